@@ -56,11 +56,12 @@ fn run() -> Result<()> {
     Ok(())
 }
 
-/// Writes the tables of `src/language/texts/`, sorted by key, for `src/language/mod.rs`.
+/// Writes the tables of `src/language/texts/`, sorted by key, and the constants for their keys.
 fn write_text_tables(out: &Path) -> Result<()> {
     let folder = Path::new("src/language/texts");
     println!("cargo::rerun-if-changed={}", folder.display());
     let texts = texts::read(folder)?;
+    fs::write(out.join("keys.rs"), key_constants(&texts.chinese))?;
     let tables = [
         ("FIRST_ENGLISH", texts.first_english),
         ("MORE_ENGLISH", texts.more_english),
@@ -69,6 +70,14 @@ fn write_text_tables(out: &Path) -> Result<()> {
     let tables = tables.map(|(name, sentences)| table_source(name, &sentences));
     fs::write(out.join("texts.rs"), tables.concat())?;
     Ok(())
+}
+
+fn key_constants(sentences: &Sentences) -> String {
+    let constant = |key: &String| {
+        let name = key.replace(|c: char| !c.is_ascii_alphanumeric(), "_");
+        format!("pub const {}: &str = {key:?};\n", name.to_uppercase())
+    };
+    sentences.keys().map(constant).collect()
 }
 
 fn table_source(name: &str, sentences: &Sentences) -> String {

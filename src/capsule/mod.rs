@@ -36,6 +36,7 @@ use crate::decode::num::usize_of;
 use crate::evidence::aliases::Aliases;
 use crate::facts;
 use crate::language::Language;
+use crate::language::keys;
 use crate::recovery::{Fact, Facts};
 use crate::store::{ReadAt, ReadError, StorePath};
 use serde::{Deserialize, Serialize};
@@ -64,8 +65,8 @@ const REASON_REDACTED: &str = "not in the capsule, which was made without names"
 /// file is not damaged, so the text says what to do instead.
 pub fn describe_read_error(error: &ReadError, language: Language) -> String {
     match error.why.as_str() {
-        REASON_NOT_INCLUDED => language.text("capsule.not-kept").to_owned(),
-        REASON_REDACTED => language.text("capsule.no-bytes").to_owned(),
+        REASON_NOT_INCLUDED => language.text(keys::CAPSULE_NOT_KEPT).to_owned(),
+        REASON_REDACTED => language.text(keys::CAPSULE_NO_BYTES).to_owned(),
         _ => error.to_string(),
     }
 }

@@ -8,8 +8,8 @@
 //!
 //! The texts are in `texts/`, with one TOML file per subject that holds both languages.
 //!
-//! Callers choose the key. The key for a recovery step is built from the ID of its rule, and the
-//! key for a finding from the finding's ID.
+//! Callers name a text by a constant of [`keys`]. The key for a recovery step is built from the ID
+//! of its rule, and the key for a finding from the finding's ID.
 
 mod compat;
 pub mod escape;
@@ -21,6 +21,12 @@ pub use sentence::{Sentence, TextSpan, TextStyle};
 
 use crate::recovery::{Facts, Finding};
 use serde::{Deserialize, Serialize};
+
+/// A constant for the key of each text, so that a misspelt key does not compile. `why.when` is
+/// `WHY_WHEN`.
+pub mod keys {
+    include!(concat!(env!("OUT_DIR"), "/keys.rs"));
+}
 
 /// A table of keys and templates, sorted by key.
 type TextTable = &'static [(&'static str, &'static str)];
@@ -98,7 +104,7 @@ impl Language {
     /// are shown as "none" instead of a date.
     pub fn time(self, ms: i64) -> String {
         match ms {
-            0 | -1 => self.text("time.none").to_owned(),
+            0 | -1 => self.text(keys::TIME_NONE).to_owned(),
             _ => numbers::time(ms),
         }
     }

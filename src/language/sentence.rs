@@ -17,6 +17,7 @@
 //! notice it.
 
 use super::{Language, numbers};
+use crate::language::keys;
 use crate::recovery::replay::fact::{Fact, FactValue, Facts};
 use std::fmt;
 
@@ -215,7 +216,7 @@ fn format_slot_value(fact: &Fact, format: &str, language: Language) -> (String, 
         FactValue::Text(text) if format == "file" => return short_file_name(text),
         // A redacted checksum has an alias, which would read as a garbled value.
         FactValue::Text(_) if format == "hex" => {
-            return (language.text("report.hidden").to_owned(), None);
+            return (language.text(keys::REPORT_HIDDEN).to_owned(), None);
         }
         FactValue::Text(text) => return (text.to_owned(), None),
     };

@@ -7,7 +7,7 @@ use super::document::{
 use super::{ReportContext, consequences};
 use crate::evidence::inputs;
 use crate::facts;
-use crate::language::{Language, Sentence, numbers};
+use crate::language::{Language, Sentence, keys, numbers};
 use crate::recovery::replay::rule::{Phase, StepKind};
 use crate::recovery::replay::trace::{Mark, StoreSnapshotPoint};
 use crate::recovery::result::outcome::{Fate, FileFate, SettingSource};
@@ -28,7 +28,7 @@ const STEPS_PER_RULE: usize = 3;
 
 /// Adds the appendix to the document.
 pub(super) fn write_appendix(report: &ReportContext<'_>, document: &mut Document) {
-    document.push(Block::Appendix(report.translate("report.appendix")));
+    document.push(Block::Appendix(report.translate(keys::REPORT_APPENDIX)));
     consequences::write_consequences(report, document);
     write_findings(report, document);
     write_check_results(report, document);
@@ -37,7 +37,7 @@ pub(super) fn write_appendix(report: &ReportContext<'_>, document: &mut Document
     write_offsets_before_and_after(report, document);
     let others = side_by_side::describe_other_releases(report.outcome, report.language);
     let others = others.into_iter().map(|other| [other]);
-    document.titled_table("report.versions", ["report.difference"], others, 10);
+    document.titled_table(keys::REPORT_VERSIONS, [keys::REPORT_DIFFERENCE], others, 10);
     write_changed_files(report, document);
     write_settings(report, document);
     if report.options.with_names {
@@ -67,7 +67,11 @@ fn finding_rows(
     })
 }
 
-const FINDING_COLUMNS: [&str; 3] = ["report.severity", "report.finding", "report.place"];
+const FINDING_COLUMNS: [&str; 3] = [
+    keys::REPORT_SEVERITY,
+    keys::REPORT_FINDING,
+    keys::REPORT_PLACE,
+];
 
 fn write_findings(report: &ReportContext<'_>, document: &mut Document) {
     let all = report
@@ -76,15 +80,15 @@ fn write_findings(report: &ReportContext<'_>, document: &mut Document) {
         .iter()
         .chain(&report.evidence.first_hour);
     let rows = finding_rows(all.collect(), report.language);
-    document.titled_table("report.findings", FINDING_COLUMNS, rows, MAX_ROWS);
+    document.titled_table(keys::REPORT_FINDINGS, FINDING_COLUMNS, rows, MAX_ROWS);
 }
 
 /// Lists every error and the first warnings from the store's integrity check, except for findings
 /// that the recovery already reported.
 fn write_check_results(report: &ReportContext<'_>, document: &mut Document) {
-    document.heading("report.check");
+    document.heading(keys::REPORT_CHECK);
     let Some(check) = &report.evidence.checked else {
-        return document.add_translated_paragraph("report.check.not-run", &facts! {});
+        return document.add_translated_paragraph(keys::REPORT_CHECK_NOT_RUN, &facts! {});
     };
     let is_already_reported = |finding: &Finding| {
         report
@@ -108,7 +112,7 @@ fn write_check_results(report: &ReportContext<'_>, document: &mut Document) {
         warnings = problems.len().saturating_sub(error_count),
     };
     document.add_translated_paragraph(
-        &broker_specific_text_key(report.outcome, "report.check.found", report.language),
+        &broker_specific_text_key(report.outcome, keys::REPORT_CHECK_FOUND, report.language),
         &facts,
     );
     // The rows are sorted with the errors first, so the limit applies only to the warnings.
@@ -140,11 +144,11 @@ fn write_decisive_steps(report: &ReportContext<'_>, document: &mut Document) {
     });
     let columns = [
         "#report.step",
-        "report.step-does",
-        "report.source",
-        "report.rule",
+        keys::REPORT_STEP_DOES,
+        keys::REPORT_SOURCE,
+        keys::REPORT_RULE,
     ];
-    document.titled_table("report.steps", columns, rows, usize::MAX);
+    document.titled_table(keys::REPORT_STEPS, columns, rows, usize::MAX);
 }
 
 /// Returns how many steps of this step's rule are listed. Rebuilding queue or index entries is
@@ -167,7 +171,7 @@ fn decisive_step_row(
 ) -> [Sentence; 4] {
     let language = report.language;
     let mut sentences =
-        vec![steps::sentence(step, language).ended(report.translate("verdict.full-stop"))];
+        vec![steps::sentence(step, language).ended(report.translate(keys::VERDICT_FULL_STOP))];
     if ordinal == 1 {
         sentences.extend(steps::describe_known_bug(
             report.outcome,
@@ -177,7 +181,7 @@ fn decisive_step_row(
     }
     let omitted = total.saturating_sub(ordinal);
     if ordinal == max_examples(step) && omitted > 0 {
-        sentences.push(language.sentence("report.more-steps", &facts! { n = omitted }));
+        sentences.push(language.sentence(keys::REPORT_MORE_STEPS, &facts! { n = omitted }));
     }
     let rule = report.outcome.rules.get(&step.rule);
     let source = rule.map(|rule| monospace(&rule.source));
@@ -193,13 +197,13 @@ fn decisive_step_row(
 fn write_byte_totals(report: &ReportContext<'_>, document: &mut Document) {
     let ledger = &report.outcome.ledger;
     let parts = [
-        ("report.ledger.kept", ledger.kept),
-        ("report.ledger.cut-readable", ledger.cut_readable),
-        ("report.ledger.cut-unreadable", ledger.cut_unreadable),
-        ("report.ledger.blank", ledger.blank),
-        ("report.ledger.unwritten", ledger.unwritten),
-        ("report.ledger.unread", ledger.unread),
-        ("report.ledger.total", ledger.total),
+        (keys::REPORT_LEDGER_KEPT, ledger.kept),
+        (keys::REPORT_LEDGER_CUT_READABLE, ledger.cut_readable),
+        (keys::REPORT_LEDGER_CUT_UNREADABLE, ledger.cut_unreadable),
+        (keys::REPORT_LEDGER_BLANK, ledger.blank),
+        (keys::REPORT_LEDGER_UNWRITTEN, ledger.unwritten),
+        (keys::REPORT_LEDGER_UNREAD, ledger.unread),
+        (keys::REPORT_LEDGER_TOTAL, ledger.total),
     ];
     let non_empty = parts.into_iter().filter(|(_, amount)| amount.bytes > 0);
     let rows = non_empty.map(|(key, amount)| {
@@ -209,8 +213,8 @@ fn write_byte_totals(report: &ReportContext<'_>, document: &mut Document) {
         ]
     });
     document.titled_table(
-        "report.ledger",
-        ["report.part", "#report.bytes"],
+        keys::REPORT_LEDGER,
+        [keys::REPORT_PART, "#report.bytes"],
         rows,
         MAX_ROWS,
     );
@@ -236,8 +240,8 @@ fn write_offsets_before_and_after(report: &ReportContext<'_>, document: &mut Doc
             ]);
         }
     }
-    let columns = ["report.name", "#report.before", "#report.after"];
-    document.titled_table("report.marks", columns, rows, MAX_ROWS);
+    let columns = [keys::REPORT_NAME, "#report.before", "#report.after"];
+    document.titled_table(keys::REPORT_MARKS, columns, rows, MAX_ROWS);
 }
 
 /// Lists the files that prevent startup or that recovery changes. Log files come before the files
@@ -258,12 +262,12 @@ fn write_changed_files(report: &ReportContext<'_>, document: &mut Document) {
         .into_iter()
         .map(|file| changed_file_row(file, report.language));
     let columns = [
-        "report.file",
+        keys::REPORT_FILE,
         "#report.bytes-before",
         "#report.bytes-after",
-        "report.fate",
+        keys::REPORT_FATE,
     ];
-    document.titled_table("report.files", columns, rows, MAX_ROWS);
+    document.titled_table(keys::REPORT_FILES, columns, rows, MAX_ROWS);
 }
 
 fn changed_file_row(file: &FileFate, language: Language) -> [Sentence; 4] {
@@ -284,9 +288,9 @@ fn write_settings(report: &ReportContext<'_>, document: &mut Document) {
     let options = &report.outcome.options;
     let rows = options.settings.iter().map(|(key, value)| {
         let from = match options.assumed.get(key) {
-            None => "report.given",
-            Some(SettingSource::Files) => "report.from-files",
-            Some(SettingSource::Default) => "report.default",
+            None => keys::REPORT_GIVEN,
+            Some(SettingSource::Files) => keys::REPORT_FROM_FILES,
+            Some(SettingSource::Default) => keys::REPORT_DEFAULT,
         };
         [
             monospace(key),
@@ -294,16 +298,19 @@ fn write_settings(report: &ReportContext<'_>, document: &mut Document) {
             Sentence::plain(report.translate(from)),
         ]
     });
-    let columns = ["report.setting", "report.value", "report.from"];
-    document.titled_table("report.settings", columns, rows, usize::MAX);
+    let columns = [keys::REPORT_SETTING, keys::REPORT_VALUE, keys::REPORT_FROM];
+    document.titled_table(keys::REPORT_SETTINGS, columns, rows, usize::MAX);
 }
 
 fn write_input_files(report: &ReportContext<'_>, document: &mut Document) {
     let Some(inputs) = &report.evidence.inputs else {
         return;
     };
-    document.heading("report.inputs");
-    document.add_translated_paragraph("report.digest", &facts! { digest = inputs::digest(inputs) });
+    document.heading(keys::REPORT_INPUTS);
+    document.add_translated_paragraph(
+        keys::REPORT_DIGEST,
+        &facts! { digest = inputs::digest(inputs) },
+    );
     let rows = inputs.iter();
     let rows = rows.map(|input| {
         [
@@ -313,7 +320,7 @@ fn write_input_files(report: &ReportContext<'_>, document: &mut Document) {
         ]
     });
     document.table(
-        ["report.file", "#report.bytes", "report.sha256"],
+        [keys::REPORT_FILE, "#report.bytes", keys::REPORT_SHA256],
         rows,
         MAX_INPUT_ROWS,
     );

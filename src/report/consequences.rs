@@ -6,7 +6,7 @@ use super::document::{Document, MAX_ROWS, count_cell, join_sentences, monospace}
 use crate::contents::consumer_offsets::GroupProgress;
 use crate::contents::loss_table::LostTopic;
 use crate::facts;
-use crate::language::{Language, Sentence};
+use crate::language::{Language, Sentence, keys};
 use crate::view_model::results::{consumer_offsets, losses, plans};
 use serde::{Deserialize, Serialize};
 
@@ -26,10 +26,10 @@ impl AuthorNotes {
     /// Returns the notes that are not empty, each with the text key of its heading.
     pub fn sections(&self) -> impl Iterator<Item = (&'static str, &str)> {
         let all = [
-            ("report.words.summary", &self.summary),
-            ("report.words.impact", &self.impact),
-            ("report.words.timeline", &self.timeline),
-            ("report.words.next", &self.next),
+            (keys::REPORT_WORDS_SUMMARY, &self.summary),
+            (keys::REPORT_WORDS_IMPACT, &self.impact),
+            (keys::REPORT_WORDS_TIMELINE, &self.timeline),
+            (keys::REPORT_WORDS_NEXT, &self.next),
         ];
         let all = all.into_iter().map(|(key, text)| (key, text.trim()));
         all.filter(|(_, text)| !text.is_empty())
@@ -41,13 +41,13 @@ pub(super) fn write_consequences(report: &ReportContext<'_>, document: &mut Docu
     let rows = report.lost_topics.iter();
     let rows = rows.map(|topic| lost_topic_row(topic, report.language));
     let columns = [
-        "report.topic",
+        keys::REPORT_TOPIC,
         "#report.lost",
         "#report.whole",
-        "report.offsets",
-        "report.stored",
+        keys::REPORT_OFFSETS,
+        keys::REPORT_STORED,
     ];
-    document.titled_table("report.topics", columns, rows, usize::MAX);
+    document.titled_table(keys::REPORT_TOPICS, columns, rows, usize::MAX);
     write_affected_consumers(report, document);
     write_plans(report, document);
 }
@@ -56,14 +56,14 @@ fn lost_topic_row(topic: &LostTopic, language: Language) -> [Sentence; 5] {
     const QUEUES: usize = 8;
     let span = topic.stored.map(|(from, to)| {
         let key = if from == to {
-            "report.stored-at"
+            keys::REPORT_STORED_AT
         } else {
-            "report.stored-span"
+            keys::REPORT_STORED_SPAN
         };
         language.sentence(key, &facts! { from = from, to = to })
     });
     let timeless = (topic.timeless > 0)
-        .then(|| language.sentence("report.timeless", &facts! { n = topic.timeless }));
+        .then(|| language.sentence(keys::REPORT_TIMELESS, &facts! { n = topic.timeless }));
     [
         monospace(&topic.topic),
         count_cell(topic.lost),
@@ -92,19 +92,19 @@ fn write_affected_consumers(report: &ReportContext<'_>, document: &mut Document)
         .filter(|group| group.next.again.is_some() || group.next.skipped.is_some())
         .map(|group| affected_group_row(group, language))
         .collect();
-    document.heading("report.concerned");
+    document.heading(keys::REPORT_CONCERNED);
     if incident_sentences.is_empty() && rows.is_empty() {
         let key = if !report.outcome.end.gets_ready() {
-            "report.concerned-waiting"
+            keys::REPORT_CONCERNED_WAITING
         } else if offsets.groups.is_empty() {
-            "positions.none"
+            keys::POSITIONS_NONE
         } else {
-            "report.concerned-none"
+            keys::REPORT_CONCERNED_NONE
         };
         document.add_translated_paragraph(key, &facts! {});
     }
     document.list(incident_sentences);
-    let columns = ["report.group", "report.queue", "report.effect"];
+    let columns = [keys::REPORT_GROUP, keys::REPORT_QUEUE, keys::REPORT_EFFECT];
     document.table(columns, rows, MAX_ROWS);
 }
 
@@ -133,8 +133,8 @@ fn write_plans(report: &ReportContext<'_>, document: &mut Document) {
         [join_sentences(plans::instructions(plan, language)), result]
     });
     document.titled_table(
-        "report.tried",
-        ["report.plan", "report.fate"],
+        keys::REPORT_TRIED,
+        [keys::REPORT_PLAN, keys::REPORT_FATE],
         rows,
         MAX_ROWS,
     );

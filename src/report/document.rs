@@ -3,7 +3,7 @@
 
 use crate::decode::num::long_of;
 use crate::facts;
-use crate::language::{Language, Sentence, TextSpan, TextStyle, numbers};
+use crate::language::{Language, Sentence, TextSpan, TextStyle, keys, numbers};
 use crate::recovery::Facts;
 use crate::view_model::Tone;
 
@@ -107,7 +107,7 @@ impl Document {
         self.push(Block::Table(columns.into(), shown));
         let more = rows.count();
         if more > 0 {
-            self.add_translated_paragraph("report.more", &facts! { n = more });
+            self.add_translated_paragraph(keys::REPORT_MORE, &facts! { n = more });
         }
     }
 

@@ -5,7 +5,7 @@ use super::ReportContext;
 use super::document::{Block, Document, count_cell, optional_count_cell};
 use crate::contents::loss_table::LostTopic;
 use crate::facts;
-use crate::language::{Sentence, numbers};
+use crate::language::{Sentence, keys, numbers};
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::outcome::EndKind;
 use crate::recovery::versions::release::VersionSource;
@@ -38,14 +38,14 @@ pub(super) fn write_first_page(report: &ReportContext<'_>, document: &mut Docume
         write_what_happened(report, document);
     }
     if let Some(cause) = &summary.cause {
-        document.heading("report.cause");
+        document.heading(keys::REPORT_CAUSE);
         document.paragraph([cause.clone()]);
     }
     if has_result {
         write_impact(report, &summary, document);
     }
     write_recommended_action(report, &summary, document);
-    document.details("report.details", |document| {
+    document.details(keys::REPORT_DETAILS, |document| {
         write_options(&summary, document);
         write_counts_and_basis(&summary, document);
         if has_result {
@@ -57,9 +57,9 @@ pub(super) fn write_first_page(report: &ReportContext<'_>, document: &mut Docume
 /// Says whether the report contains the real names.
 fn redaction_notice(report: &ReportContext<'_>) -> Sentence {
     let key = if report.options.with_names {
-        "report.with-names"
+        keys::REPORT_WITH_NAMES
     } else {
-        "report.without-names"
+        keys::REPORT_WITHOUT_NAMES
     };
     report.language.sentence(key, &facts! {})
 }
@@ -77,16 +77,16 @@ fn metadata_lines(report: &ReportContext<'_>) -> Vec<(&'static str, String)> {
     if broker.version_source() != VersionSource::Given {
         release = report
             .language
-            .plain("report.assumed", &facts! { release = release });
+            .plain(keys::REPORT_ASSUMED, &facts! { release = release });
     }
     let made = report.options.made_ms.map(numbers::time);
     let at = report.evidence.asked.at.map(numbers::time);
     let lines = [
-        ("report.release", Some(release)),
-        ("report.startup-time", at),
-        ("report.made", made),
+        (keys::REPORT_RELEASE, Some(release)),
+        (keys::REPORT_STARTUP_TIME, at),
+        (keys::REPORT_MADE, made),
         (
-            "report.tool",
+            keys::REPORT_TOOL,
             Some(format!("storescope {}", report.outcome.tool)),
         ),
     ];
@@ -105,13 +105,13 @@ fn write_what_happened(report: &ReportContext<'_>, document: &mut Document) {
     let outcome = report.outcome;
     let is_edited = edited_notice(outcome, report.language).is_some();
     let method = if is_edited {
-        "report.method-edited"
+        keys::REPORT_METHOD_EDITED
     } else {
-        "report.method"
+        keys::REPORT_METHOD
     };
-    document.heading("report.happened");
+    document.heading(keys::REPORT_HAPPENED);
     let notes = is_crash(outcome)
-        .then_some("report.copied")
+        .then_some(keys::REPORT_COPIED)
         .into_iter()
         .chain([method]);
     let notes = notes.map(|key| broker_specific_sentence(report, key, &facts! {}));
@@ -132,7 +132,7 @@ fn write_impact(report: &ReportContext<'_>, summary: &Summary, document: &mut Do
     if outcome.end.kind == EndKind::Started {
         sentences.extend(describe_affected_topics(report, &report.lost_topics));
     }
-    document.heading("report.impact");
+    document.heading(keys::REPORT_IMPACT);
     document.paragraph(sentences);
 
     write_warnings(report, summary, document);
@@ -144,19 +144,19 @@ fn describe_impact(report: &ReportContext<'_>, lost: u64) -> Sentence {
     let losses = outcome.losses.unwrap_or_default();
     let refetched = losses.refetched_user_messages();
     let key = if outcome.end.kind != EndKind::Started {
-        "report.impact.down"
+        keys::REPORT_IMPACT_DOWN
     } else if outcome.losses.is_none() {
-        "report.impact.unknown"
+        keys::REPORT_IMPACT_UNKNOWN
     } else if lost > 0 && losses.intact_lost_user_messages() == 0 {
-        "report.impact.missing"
+        keys::REPORT_IMPACT_MISSING
     } else if lost > 0 {
-        "report.impact.loses"
+        keys::REPORT_IMPACT_LOSES
     } else if refetched > 0 {
-        "report.impact.refetches"
+        keys::REPORT_IMPACT_REFETCHES
     } else if losses.torn_bytes > 0 {
-        "report.impact.torn"
+        keys::REPORT_IMPACT_TORN
     } else {
-        "report.impact.none"
+        keys::REPORT_IMPACT_NONE
     };
     let facts = facts! { n = lost, refetched = refetched, bytes = losses.torn_bytes };
     broker_specific_sentence(report, key, &facts)
@@ -176,7 +176,7 @@ fn write_warnings(report: &ReportContext<'_>, summary: &Summary, document: &mut 
     if let Some(offsets) = &report.evidence.positions {
         let incidents = consumer_offsets::serious_incident_labels(offsets, report.language);
         if !incidents.is_empty() {
-            let label = Sentence::plain(report.translate("positions.consumers"));
+            let label = Sentence::plain(report.translate(keys::POSITIONS_CONSUMERS));
             items.push(label.then(Sentence::plain(&incidents.join(" · "))));
         }
     }
@@ -185,7 +185,7 @@ fn write_warnings(report: &ReportContext<'_>, summary: &Summary, document: &mut 
         let facts = facts! { n = omitted };
         items.push(broker_specific_sentence(
             report,
-            "report.more-warnings",
+            keys::REPORT_MORE_WARNINGS,
             &facts,
         ));
     }
@@ -199,7 +199,7 @@ fn describe_affected_topics(report: &ReportContext<'_>, topics: &[LostTopic]) ->
     let when = span.map(|(from, to)| {
         broker_specific_sentence(
             report,
-            "report.impact.stored",
+            keys::REPORT_IMPACT_STORED,
             &facts! { from = from, to = to },
         )
     });
@@ -209,10 +209,10 @@ fn describe_affected_topics(report: &ReportContext<'_>, topics: &[LostTopic]) ->
         .collect();
     let key = match topics.len() {
         0 => return Vec::new(),
-        1..=MAX_TOPICS => "report.impact.topics",
-        _ => "report.impact.most-topics",
+        1..=MAX_TOPICS => keys::REPORT_IMPACT_TOPICS,
+        _ => keys::REPORT_IMPACT_MOST_TOPICS,
     };
-    let names = Fact::text(names.join(report.translate("losses.and")));
+    let names = Fact::text(names.join(report.translate(keys::LOSSES_AND)));
     let which = broker_specific_sentence(report, key, &facts! { n = topics.len(), names = names });
     when.into_iter().chain([which]).collect()
 }
@@ -223,9 +223,9 @@ fn write_recommended_action(
     document: &mut Document,
 ) {
     let language = report.language;
-    document.heading("report.action");
+    document.heading(keys::REPORT_ACTION);
     let start = (summary.action == AdvisedAction::Start)
-        .then(|| broker_specific_sentence(report, "report.start", &facts! {}));
+        .then(|| broker_specific_sentence(report, keys::REPORT_START, &facts! {}));
     document.paragraph(start.into_iter().chain(summary.fix.clone()));
     let best = report
         .evidence
@@ -235,7 +235,7 @@ fn write_recommended_action(
     if let Some(best) = best
         && summary.action == AdvisedAction::Repair
     {
-        let how = broker_specific_sentence(report, "report.how", &facts! {});
+        let how = broker_specific_sentence(report, keys::REPORT_HOW, &facts! {});
         document.paragraph(plans::instructions(best, language).into_iter().chain([how]));
     }
     document.list(summary.conditions.clone());
@@ -252,7 +252,7 @@ fn write_options(summary: &Summary, document: &mut Document) {
         ]
     });
     document.table(
-        ["report.option", "#screen.lost", "#screen.redelivered"],
+        [keys::REPORT_OPTION, "#screen.lost", "#screen.redelivered"],
         rows,
         usize::MAX,
     );
@@ -263,7 +263,7 @@ fn write_counts_and_basis(summary: &Summary, document: &mut Document) {
         .numbers
         .iter()
         .map(|(label, count)| [label.clone(), count_cell(*count)]);
-    document.table(["report.as-it-is", "#report.count"], rows, usize::MAX);
-    let label = document.language.sentence("report.basis", &facts! {});
+    document.table([keys::REPORT_AS_IT_IS, "#report.count"], rows, usize::MAX);
+    let label = document.language.sentence(keys::REPORT_BASIS, &facts! {});
     document.paragraph([label, summary.basis.clone()]);
 }

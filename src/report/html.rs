@@ -5,11 +5,11 @@ use super::ReportContext;
 use super::document::{Block, Column};
 use super::markup::{STYLE, escape_html};
 use super::picture;
-use crate::language::{Sentence, TextSpan, TextStyle};
+use crate::language::{Sentence, TextSpan, TextStyle, keys};
 
 /// Returns the report as a complete HTML document.
 pub(super) fn render(report: &ReportContext<'_>) -> String {
-    let title = escape_html(report.translate("report.title"));
+    let title = escape_html(report.translate(keys::REPORT_TITLE));
     let lang = report.language.tag();
     let blocks = report.build_document_blocks();
     let body: Vec<String> = blocks.iter().map(|one| render_block(report, one)).collect();
@@ -85,7 +85,7 @@ fn render_prose(text: &str) -> String {
 }
 
 fn render_picture(report: &ReportContext<'_>) -> String {
-    let heading = escape_html(report.translate("report.picture"));
+    let heading = escape_html(report.translate(keys::REPORT_PICTURE));
     format!(
         "<section class=\"picture\"><h2>{heading}</h2>{}</section>",
         picture::diagram_with_legend_html(report)

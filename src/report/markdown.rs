@@ -5,7 +5,7 @@ use super::ReportContext;
 use super::document::{Block, Column};
 use super::markup::escape_html;
 use crate::language::escape::is_control_or_bidi;
-use crate::language::{Sentence, TextSpan, TextStyle, numbers};
+use crate::language::{Sentence, TextSpan, TextStyle, keys, numbers};
 
 /// Returns the report as Markdown. The first page is visible, and each section of the appendix is
 /// folded.
@@ -13,7 +13,7 @@ pub(super) fn render(report: &ReportContext<'_>) -> String {
     let blocks = report.build_document_blocks();
     let is_appendix = |block: &Block| matches!(block, Block::Appendix(_));
     let mut pages = blocks.split_inclusive(is_appendix);
-    let mut parts = vec![format!("# {}", report.translate("report.title"))];
+    let mut parts = vec![format!("# {}", report.translate(keys::REPORT_TITLE))];
     parts.extend(render_blocks(report, pages.next().unwrap_or_default()));
     let appendix = pages.next().unwrap_or_default();
     for section in appendix.chunk_by(|_, next| !matches!(next, Block::Heading(_))) {
@@ -46,7 +46,7 @@ fn render_block(report: &ReportContext<'_>, block: &Block) -> Option<String> {
     Some(match block {
         Block::Notice(notice) => format!("> {}", render_sentence(notice)),
         Block::Metadata(lines) => {
-            let colon = report.translate("verdict.colon");
+            let colon = report.translate(keys::VERDICT_COLON);
             let render_item = |(label, value): &(&str, String)| {
                 format!("{}{colon}{}", render_text(label), render_text(value))
             };
@@ -68,7 +68,7 @@ fn render_block(report: &ReportContext<'_>, block: &Block) -> Option<String> {
         Block::Table(columns, rows) => render_table(columns, rows),
         Block::Picture => {
             let file = report.options.picture.as_ref()?;
-            format!("![{}]({file})", report.translate("report.picture"))
+            format!("![{}]({file})", report.translate(keys::REPORT_PICTURE))
         }
         Block::Details(title, blocks) => render_details(report, title, blocks),
         Block::Appendix(heading) => format!("# {heading}"),

@@ -1,7 +1,7 @@
 //! Turns the explanation of a log into sentences and JSON.
 
 use crate::facts;
-use crate::language::{Language, Sentence, sentence};
+use crate::language::{Language, Sentence, keys, sentence};
 use crate::recovery::result::outcome::SCHEMA;
 use crate::recovery::server_log::explain::{ExplainedLine, LogExplanation};
 use crate::recovery::{Fact, Severity};
@@ -15,13 +15,13 @@ pub fn headline(log: &LogExplanation, language: Language) -> Sentence {
         events.any(|event| event.severity == severity && !event.is_unknown())
     };
     let key = if has_known(Severity::Error) {
-        "explain.head.fails"
+        keys::EXPLAIN_HEAD_FAILS
     } else if has_known(Severity::Warning) {
-        "explain.head.harms"
+        keys::EXPLAIN_HEAD_HARMS
     } else if log.needs_attention() {
-        "explain.head.unknown"
+        keys::EXPLAIN_HEAD_UNKNOWN
     } else {
-        "explain.head.quiet"
+        keys::EXPLAIN_HEAD_QUIET
     };
     language.sentence(key, &facts! { broker = Fact::word(log.broker.clone()) })
 }
@@ -37,13 +37,13 @@ pub fn by_importance(log: &LogExplanation) -> Vec<&ExplainedLine> {
 /// Says where the line is and how serious it is, such as "Error · server.log, line 12".
 pub fn label(event: &ExplainedLine, language: Language) -> String {
     let kind = language.text(match event.severity {
-        Severity::Error => "explain.kind.error",
-        Severity::Warning => "explain.kind.warning",
-        Severity::Info => "explain.kind.info",
+        Severity::Error => keys::EXPLAIN_KIND_ERROR,
+        Severity::Warning => keys::EXPLAIN_KIND_WARNING,
+        Severity::Info => keys::EXPLAIN_KIND_INFO,
     });
     let key = match event.count {
-        1 => "explain.place",
-        _ => "explain.place.repeated",
+        1 => keys::EXPLAIN_PLACE,
+        _ => keys::EXPLAIN_PLACE_REPEATED,
     };
     let facts = facts! { file = &event.file, line = event.line, count = event.count };
     format!("{kind} · {}", language.plain(key, &facts))
@@ -65,10 +65,13 @@ pub fn meaning(event: &ExplainedLine, language: Language) -> Sentence {
 /// Says what the explanation does not cover.
 pub fn limits(log: &LogExplanation, language: Language) -> Vec<Sentence> {
     let partial = log.partly_read.iter().map(|(file, line)| {
-        language.sentence("explain.partly-read", &facts! { file = file, line = *line })
+        language.sentence(
+            keys::EXPLAIN_PARTLY_READ,
+            &facts! { file = file, line = *line },
+        )
     });
     let warnings = (log.unknown_warnings > 0)
-        .then(|| language.sentence("explain.warnings", &facts! { n = log.unknown_warnings }));
+        .then(|| language.sentence(keys::EXPLAIN_WARNINGS, &facts! { n = log.unknown_warnings }));
     partial.chain(warnings).collect()
 }
 

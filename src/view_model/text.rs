@@ -12,7 +12,7 @@ use super::results::verdict::{amounts, headline, verdict};
 use super::results::{losses, startup_time};
 use super::summary::edited_notice;
 use crate::facts;
-use crate::language::{Language, Sentence};
+use crate::language::{Language, Sentence, keys};
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::check_report::CheckReport;
 use crate::recovery::versions::release::VersionSource;
@@ -66,7 +66,7 @@ pub fn check_lines(report: &CheckReport, language: Language) -> Vec<String> {
         lines.push(plain_text(&totals));
     }
     if let Some(advice) = &report.advice {
-        let label = language.text("next.label");
+        let label = language.text(keys::NEXT_LABEL);
         lines.push(format!("{label} {}", advice.sentence));
     }
     lines.push(plain_text(&check_totals(report, language)));
@@ -83,7 +83,7 @@ fn finding_lines(finding: &Finding, language: Language) -> [String; 2] {
     if let Some(dependency) = &finding.depends_on {
         explanation.push(' ');
         explanation
-            .push_str(&language.plain("check.depends-on", &facts! { step = dependency.step }));
+            .push_str(&language.plain(keys::CHECK_DEPENDS_ON, &facts! { step = dependency.step }));
     }
     [
         format!("{severity:<8} {:<20} {location}", finding.id),
@@ -102,17 +102,17 @@ pub fn check_totals(checked: &CheckReport, language: Language) -> Sentence {
         findings = checked.problem_count(),
     };
     match seen.units {
-        0 => language.sentence("check.seen-without-queues", &facts),
-        _ => language.sentence("check.seen", &facts),
+        0 => language.sentence(keys::CHECK_SEEN_WITHOUT_QUEUES, &facts),
+        _ => language.sentence(keys::CHECK_SEEN, &facts),
     }
 }
 
 /// Returns the label of a severity.
 pub fn severity_label(severity: Severity, language: Language) -> &'static str {
     match severity {
-        Severity::Error => language.text("severity.error"),
-        Severity::Warning => language.text("severity.warning"),
-        Severity::Info => language.text("severity.info"),
+        Severity::Error => language.text(keys::SEVERITY_ERROR),
+        Severity::Warning => language.text(keys::SEVERITY_WARNING),
+        Severity::Info => language.text(keys::SEVERITY_INFO),
     }
 }
 
@@ -124,7 +124,7 @@ pub fn verdict_lines(outcome: &Outcome, language: Language) -> Vec<String> {
     let rules_of = broker.stand_in().map(|rules| {
         let release = format!("{} {}", broker.family, broker.release);
         let facts = facts! { release = Fact::word(release), rules = Fact::word(rules.clone()) };
-        language.plain("release.rules-of", &facts)
+        language.plain(keys::RELEASE_RULES_OF, &facts)
     });
     std::iter::once(plain_text(&verdict.headline))
         .chain(because)
@@ -139,13 +139,13 @@ pub fn outcome_lines(outcome: &Outcome, language: Language) -> Vec<String> {
     let mut line = |words: String| lines.push(words);
     if outcome.broker.version_source() != VersionSource::Given {
         let release = format!("{} {}", outcome.broker.family, outcome.broker.release);
-        line(language.plain("candidates.assumed", &facts! { release = release }));
+        line(language.plain(keys::CANDIDATES_ASSUMED, &facts! { release = release }));
     }
     let advice = outcome.advice.as_ref();
     let next = advice.map_or(verdict.next, |advice| Sentence::plain(&advice.sentence));
-    let mut next = Sentence::plain(language.text("next.label")).then(next);
+    let mut next = Sentence::plain(language.text(keys::NEXT_LABEL)).then(next);
     if advice.is_some_and(|advice| advice.action == AdvisedAction::Repair) {
-        next = next.then(language.sentence("next.plan", &facts! {}));
+        next = next.then(language.sentence(keys::NEXT_PLAN, &facts! {}));
     }
     line(plain_text(&next));
     lines.extend(detail_lines(outcome, language));

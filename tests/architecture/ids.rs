@@ -1,5 +1,5 @@
-//! Checks that findings and repairs are named by the constants of the `ids` modules, so that a
-//! misspelt id does not compile, and that ids and literal text keys have texts.
+//! Checks that findings, repairs and texts are named by constants, so that a misspelt id or key
+//! does not compile, and that every id has a text.
 
 use crate::direction::sources;
 use storescope::language::Language;
@@ -69,14 +69,13 @@ fn every_id_has_a_text() {
 }
 
 #[test]
-fn every_literal_text_key_has_a_text() {
-    let mut missing = Vec::new();
+fn texts_are_named_by_constants() {
+    let mut found = Vec::new();
     for (name, source) in sources("src") {
-        let keys = literals_after(BEFORE_A_KEY, &source).into_iter();
-        let unknown = keys.filter(|key| !has_text(key));
-        missing.extend(unknown.map(|key| format!("{name}: {key}")));
+        let literals = literals_after(BEFORE_A_KEY, &source).into_iter();
+        found.extend(literals.map(|key| format!("{name}: {key}")));
     }
-    assert!(missing.is_empty(), "{missing:#?}");
+    assert!(found.is_empty(), "use constants of `keys`: {found:#?}");
 }
 
 #[test]

@@ -14,7 +14,7 @@ use landing::drag_drop::{DropEvent, DroppedOrPickedFiles};
 use landing::preferences::{self, Theme};
 use landing::samples::{self, Sample};
 use landing::{RootProps, drag_drop, handoff, icons, load_language_or_english};
-use storescope::language::Language;
+use storescope::language::{Language, keys};
 use web_sys::Event;
 use yew::prelude::*;
 
@@ -159,7 +159,7 @@ impl Component for LandingPage {
                     <main class="alone">
                         <section class="card work">
                             <progress />
-                            <p class="quiet" role="status">{ language.text("work.start") }</p>
+                            <p class="quiet" role="status">{ language.text(keys::WORK_START) }</p>
                         </section>
                     </main>
                 } else {

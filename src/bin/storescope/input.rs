@@ -9,7 +9,7 @@ use std::path::PathBuf;
 use storescope::Analysis;
 use storescope::analysis::ReplicaError;
 use storescope::broker::RecoveryOptions;
-use storescope::language::Language;
+use storescope::language::{Language, keys};
 use storescope::recovery::{Finding, Outcome, Severity, ids};
 use storescope::types::{OpenedStore, Store};
 use storescope::view_model::compare::nodes::explain_why_not_comparable;
@@ -80,7 +80,7 @@ pub fn open_listed(files: Store, options: &RecoveryOptions) -> Result<Analysis, 
 
 fn queue_notes_about_input(opened: &OpenedStore, options: &RecoveryOptions) {
     if let Some(about) = &opened.capsule {
-        queue_note(&Language::English.plain("capsule.of", &about.facts()));
+        queue_note(&Language::English.plain(keys::CAPSULE_OF, &about.facts()));
         let findings = opened.findings.iter();
         for unused in findings.filter(|finding| finding.id.starts_with("names-")) {
             queue_note(&Language::English.finding(unused).to_string());

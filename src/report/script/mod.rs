@@ -12,7 +12,7 @@ use crate::evidence::inputs::{InputFile, checksum_files};
 use crate::facts;
 use crate::language::escape::{escape_control, is_control_or_bidi};
 use crate::language::numbers::with_plain_spaces;
-use crate::language::{Language, Sentence};
+use crate::language::{Language, Sentence, keys};
 use crate::recovery::edit::Edit;
 use crate::recovery::replay::reserved_names;
 use crate::recovery::result::plan::{ExpectedPlanResult, Plan};
@@ -293,7 +293,7 @@ fn append_startup_instructions(
     layout: &CopyLayout<'_>,
     language: Language,
 ) {
-    append_say(text, &language.sentence("script.settings", &facts! {}));
+    append_say(text, &language.sentence(keys::SCRIPT_SETTINGS, &facts! {}));
     append_path_settings(text, layout, language);
     for edit in plan.steps() {
         if let Edit::Set { setting, value } = edit {
@@ -306,10 +306,13 @@ fn append_startup_instructions(
     for caveat in plans::describe_caveats_and_side_effects(plan, language) {
         append_say(text, &caveat);
     }
-    append_say(text, &language.sentence("script.keep-original", &facts! {}));
+    append_say(
+        text,
+        &language.sentence(keys::SCRIPT_KEEP_ORIGINAL, &facts! {}),
+    );
     for line in &plan.log {
         let facts = facts! { line = &line.text };
-        append_say(text, &language.sentence("plan.expect-log", &facts));
+        append_say(text, &language.sentence(keys::PLAN_EXPECT_LOG, &facts));
     }
 }
 
@@ -330,14 +333,14 @@ fn append_path_settings(text: &mut String, layout: &CopyLayout<'_>, language: La
                 let name = shell_quote(&escape_control(name));
                 let _ = writeln!(text, "say {name}={}", paths.join(","));
                 if *is_inferred {
-                    append_say(text, &language.sentence("script.log-dirs", &facts! {}));
+                    append_say(text, &language.sentence(keys::SCRIPT_LOG_DIRS, &facts! {}));
                 }
             }
             PathSetting::ReplaceEntry { name, directory } => {
                 // Consecutive replacements in one setting share an explanation.
                 if last_explained != Some(name) {
                     let facts = facts! { setting = Fact::word(name.clone()) };
-                    append_say(text, &language.sentence("script.replace-entry", &facts));
+                    append_say(text, &language.sentence(keys::SCRIPT_REPLACE_ENTRY, &facts));
                     last_explained = Some(name);
                 }
                 let _ = writeln!(text, "replacement {}", quoted_folder(layout, *directory));

@@ -4,7 +4,7 @@
 
 use crate::decode::num::long_of;
 use crate::facts;
-use crate::language::Language;
+use crate::language::{Language, keys};
 use crate::recovery::replay::map::LaneKind;
 use crate::recovery::replay::rule::StepKind;
 use crate::recovery::result::outcome::{Fate, FileFate};
@@ -41,13 +41,13 @@ pub fn tone(fate: Fate) -> Tone {
 /// Describes why retention deletes a file after startup.
 pub fn retention_reason(goes: ScheduledDeletion, language: Language) -> String {
     let why = language.text(match goes.because {
-        DeletionReason::Age => "goes.age",
-        DeletionReason::Size => "goes.size",
-        DeletionReason::Disk => "goes.disk",
-        DeletionReason::Useless => "goes.useless",
+        DeletionReason::Age => keys::GOES_AGE,
+        DeletionReason::Size => keys::GOES_SIZE,
+        DeletionReason::Disk => keys::GOES_DISK,
+        DeletionReason::Useless => keys::GOES_USELESS,
     });
     if goes.waits {
-        format!("{why} ({})", language.plain("goes.waits", &facts! {}))
+        format!("{why} ({})", language.plain(keys::GOES_WAITS, &facts! {}))
     } else {
         why.to_owned()
     }

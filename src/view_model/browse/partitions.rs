@@ -6,7 +6,7 @@
 
 use crate::decode::num::{long_len, long_of};
 use crate::facts;
-use crate::language::{Language, Sentence, numbers};
+use crate::language::{Language, Sentence, keys, numbers};
 use crate::recovery::replay::map::MapFile;
 use crate::recovery::replay::rule::StepKind;
 use crate::recovery::result::outcome::BeforeAfter;
@@ -50,16 +50,16 @@ pub fn counts_by_verdict(partitions: &[PartitionFate]) -> Vec<(PartitionVerdict,
 pub fn sentence(partition: &PartitionFate, language: Language) -> Sentence {
     let log_end_decreases = partition.log_end.before > partition.log_end.after;
     let key = match partition.verdict {
-        PartitionVerdict::Cut if log_end_decreases => "partition.cut.back",
-        PartitionVerdict::Cut if partition.cut_readable.bytes > 0 => "partition.cut.inside",
-        PartitionVerdict::Cut => "partition.cut.torn",
-        PartitionVerdict::Fails => "partition.fails.what",
-        PartitionVerdict::Offline => "partition.offline.what",
-        PartitionVerdict::Rebuilt => "partition.rebuilt.what",
-        PartitionVerdict::NotLoaded => "partition.not-loaded.what",
-        PartitionVerdict::Kept => "partition.kept.what",
-        PartitionVerdict::NotRead => "partition.not-read.what",
-        PartitionVerdict::ToDelete => "partition.to-delete.what",
+        PartitionVerdict::Cut if log_end_decreases => keys::PARTITION_CUT_BACK,
+        PartitionVerdict::Cut if partition.cut_readable.bytes > 0 => keys::PARTITION_CUT_INSIDE,
+        PartitionVerdict::Cut => keys::PARTITION_CUT_TORN,
+        PartitionVerdict::Fails => keys::PARTITION_FAILS_WHAT,
+        PartitionVerdict::Offline => keys::PARTITION_OFFLINE_WHAT,
+        PartitionVerdict::Rebuilt => keys::PARTITION_REBUILT_WHAT,
+        PartitionVerdict::NotLoaded => keys::PARTITION_NOT_LOADED_WHAT,
+        PartitionVerdict::Kept => keys::PARTITION_KEPT_WHAT,
+        PartitionVerdict::NotRead => keys::PARTITION_NOT_READ_WHAT,
+        PartitionVerdict::ToDelete => keys::PARTITION_TO_DELETE_WHAT,
     };
     // All of these texts share one set of values. An offset that is not known is given as -1.
     let facts = facts! {
@@ -225,7 +225,7 @@ fn segment_bar(scale: &Scale, (from, to): (i64, i64), tone: Tone, name: &str) ->
 pub fn lines(partitions: &[PartitionFate], language: Language) -> Vec<String> {
     const MAX_LISTED: usize = 10;
     let mut lines = vec![language.plain(
-        "partitions.count",
+        keys::PARTITIONS_COUNT,
         &facts! { n = long_len(partitions.len()) },
     )];
     for (verdict, count) in counts_by_verdict(partitions) {
@@ -241,7 +241,7 @@ pub fn lines(partitions: &[PartitionFate], language: Language) -> Vec<String> {
         .checked_sub(MAX_LISTED)
         .filter(|more| *more > 0)
     {
-        lines.push(language.plain("partitions.more", &facts! { n = long_len(more) }));
+        lines.push(language.plain(keys::PARTITIONS_MORE, &facts! { n = long_len(more) }));
     }
     lines
 }

@@ -1,7 +1,7 @@
 //! The list of recovery steps: the text and colour of each step, and the groups into which
 //! repetitive steps are collapsed.
 
-use crate::language::{Language, Sentence, sentence};
+use crate::language::{Language, Sentence, keys, sentence};
 use crate::recovery::replay::rule::{Phase, StepKind};
 use crate::recovery::{Facts, Outcome, Step, Trace};
 use crate::view_model::Tone;
@@ -169,15 +169,15 @@ fn is_routine(kind: StepKind) -> bool {
 /// Returns the text key of the short label for a kind of step.
 pub fn kind_key(kind: StepKind) -> &'static str {
     match kind {
-        StepKind::Notice => "kind.notice",
-        StepKind::Choice => "kind.choice",
-        StepKind::Accept => "kind.accept",
-        StepKind::Reject => "kind.reject",
-        StepKind::Cut => "kind.cut",
-        StepKind::Rebuild => "kind.rebuild",
-        StepKind::Refuse => "kind.refuse",
-        StepKind::Hang => "kind.hang",
-        StepKind::Limit => "kind.limit",
+        StepKind::Notice => keys::KIND_NOTICE,
+        StepKind::Choice => keys::KIND_CHOICE,
+        StepKind::Accept => keys::KIND_ACCEPT,
+        StepKind::Reject => keys::KIND_REJECT,
+        StepKind::Cut => keys::KIND_CUT,
+        StepKind::Rebuild => keys::KIND_REBUILD,
+        StepKind::Refuse => keys::KIND_REFUSE,
+        StepKind::Hang => keys::KIND_HANG,
+        StepKind::Limit => keys::KIND_LIMIT,
     }
 }
 
@@ -247,7 +247,7 @@ pub fn sentence(step: &Step, language: Language) -> Sentence {
         return sentence;
     }
     let times = crate::facts! { n = step.count };
-    sentence.then(language.sentence("steps.times", &times))
+    sentence.then(language.sentence(keys::STEPS_TIMES, &times))
 }
 
 /// Returns a sentence that names the broker's bug report for a recovery rule, if the simulated
@@ -256,7 +256,7 @@ pub fn describe_known_bug(outcome: &Outcome, rule: &str, language: Language) -> 
     let fault = outcome.rules.get(rule)?.fault_of(&outcome.broker.release)?;
     let facts =
         crate::facts! { issue = fault.issue.to_string(), release = fault.mended.to_string() };
-    Some(language.sentence("rule.fault", &facts))
+    Some(language.sentence(keys::RULE_FAULT, &facts))
 }
 
 /// Describes a recovery rule that applied many times within one step. Only the count was recorded,
@@ -290,7 +290,7 @@ pub fn group_sentence(trace: &Trace, step_group: &StepGroup, language: Language)
             return language.sentence(&own, &facts);
         }
         return language
-            .sentence("run.same", &facts)
+            .sentence(keys::RUN_SAME, &facts)
             .then(sentence(head, language));
     }
     language.sentence(phase_key("run.phase", head.phase), &facts)
@@ -300,17 +300,17 @@ pub fn group_sentence(trace: &Trace, step_group: &StepGroup, language: Language)
 /// collapsed group of the phase's steps. Otherwise the text is the name of the phase.
 pub fn phase_key(group: &str, phase: Phase) -> &'static str {
     let (name_key, group_key) = match phase {
-        Phase::Load => ("phase.load", "run.phase.load"),
-        Phase::Queues => ("phase.queues", "run.phase.queues"),
-        Phase::StartFile => ("phase.start-file", "run.phase.start-file"),
-        Phase::Scan => ("phase.scan", "run.phase.scan"),
-        Phase::Truncate => ("phase.truncate", "run.phase.truncate"),
-        Phase::Reput => ("phase.reput", "run.phase.reput"),
-        Phase::Ready => ("phase.ready", "run.phase.ready"),
-        Phase::Walk => ("phase.walk", "run.phase.walk"),
-        Phase::Check => ("phase.check", "run.phase.check"),
-        Phase::Producers => ("phase.producers", "run.phase.producers"),
-        Phase::Shutdown => ("phase.shutdown", "run.phase.shutdown"),
+        Phase::Load => (keys::PHASE_LOAD, keys::RUN_PHASE_LOAD),
+        Phase::Queues => (keys::PHASE_QUEUES, keys::RUN_PHASE_QUEUES),
+        Phase::StartFile => (keys::PHASE_START_FILE, keys::RUN_PHASE_START_FILE),
+        Phase::Scan => (keys::PHASE_SCAN, keys::RUN_PHASE_SCAN),
+        Phase::Truncate => (keys::PHASE_TRUNCATE, keys::RUN_PHASE_TRUNCATE),
+        Phase::Reput => (keys::PHASE_REPUT, keys::RUN_PHASE_REPUT),
+        Phase::Ready => (keys::PHASE_READY, keys::RUN_PHASE_READY),
+        Phase::Walk => (keys::PHASE_WALK, keys::RUN_PHASE_WALK),
+        Phase::Check => (keys::PHASE_CHECK, keys::RUN_PHASE_CHECK),
+        Phase::Producers => (keys::PHASE_PRODUCERS, keys::RUN_PHASE_PRODUCERS),
+        Phase::Shutdown => (keys::PHASE_SHUTDOWN, keys::RUN_PHASE_SHUTDOWN),
     };
     if group == "run.phase" {
         group_key

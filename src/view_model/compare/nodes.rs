@@ -4,7 +4,7 @@
 use crate::contents::node_pair::{FailoverResult, NodePairComparison, SlaveTruncationAction};
 use crate::contents::rows::Explanation;
 use crate::facts;
-use crate::language::{Language, Sentence};
+use crate::language::{Language, Sentence, keys};
 use crate::recovery::{Fact, Facts};
 use crate::view_model::results::consumer_offsets;
 
@@ -21,7 +21,7 @@ pub fn sentences(pair: &NodePairComparison, names: [&str; 2], language: Language
         .into_iter()
         .filter_map(|(one, names)| describe_cost_of_following(one.follower?, names, language));
     if pair.is_same() {
-        let same = language.sentence("nodes.same", &facts! {});
+        let same = language.sentence(keys::NODES_SAME, &facts! {});
         return [same].into_iter().chain(followers).collect();
     }
     let mut output = vec![
@@ -30,7 +30,7 @@ pub fn sentences(pair: &NodePairComparison, names: [&str; 2], language: Language
     ];
     output.extend(followers);
     if pair.forked() > 0 {
-        output.push(language.sentence("nodes.forked", &facts! { queues = pair.forked() }));
+        output.push(language.sentence(keys::NODES_FORKED, &facts! { queues = pair.forked() }));
     }
     output.extend(advise_takeover(pair, names, language));
     output
@@ -80,16 +80,16 @@ fn describe_takeover_cost(
     });
     let say = |key| language.sentence(key, &facts);
     let mut sentence = say(match survivor.lost {
-        _ if survivor.is_file && survivor.loses_offsets() => "nodes.with-file",
-        _ if survivor.is_file => "nodes.file-is-newer",
-        0 => "nodes.loses-nothing",
-        _ => "nodes.loses",
+        _ if survivor.is_file && survivor.loses_offsets() => keys::NODES_WITH_FILE,
+        _ if survivor.is_file => keys::NODES_FILE_IS_NEWER,
+        0 => keys::NODES_LOSES_NOTHING,
+        _ => keys::NODES_LOSES,
     });
     if survivor.groups_back > 0 {
-        sentence = sentence.then(say("nodes.goes-back"));
+        sentence = sentence.then(say(keys::NODES_GOES_BACK));
     }
     if survivor.groups_without > 0 {
-        sentence = sentence.then(say("nodes.without"));
+        sentence = sentence.then(say(keys::NODES_WITHOUT));
     }
     sentence
 }
@@ -106,7 +106,7 @@ fn describe_cost_of_following(
         SlaveTruncationAction::KeepsAll => return None,
         SlaveTruncationAction::Cuts { offset, bytes } => {
             facts.extend(facts! { offset = offset, bytes = bytes });
-            "nodes.follower-cuts"
+            keys::NODES_FOLLOWER_CUTS
         }
         SlaveTruncationAction::CutsAtOnce {
             offset,
@@ -114,10 +114,10 @@ fn describe_cost_of_following(
             kept_to,
         } => {
             facts.extend(facts! { offset = offset, bytes = bytes, to = kept_to });
-            "nodes.follower-cuts-at-once"
+            keys::NODES_FOLLOWER_CUTS_AT_ONCE
         }
-        SlaveTruncationAction::Never => "nodes.follower-never",
-        SlaveTruncationAction::Unasked => "nodes.follower-unasked",
+        SlaveTruncationAction::Never => keys::NODES_FOLLOWER_NEVER,
+        SlaveTruncationAction::Unasked => keys::NODES_FOLLOWER_UNASKED,
     };
     Some(language.sentence(key, &facts))
 }
@@ -140,7 +140,7 @@ fn advise_takeover(
     let advise = |key, names| Some(language.sentence(key, &node_name_facts(names)));
     let both_lose_messages = pair.left.lost > 0 && pair.right.lost > 0;
     if pair.forked() > 0 || both_lose_messages {
-        return advise("nodes.both-written", (left, right));
+        return advise(keys::NODES_BOTH_WRITTEN, (left, right));
     }
     let candidates = [
         TakeoverCandidate {
@@ -159,7 +159,7 @@ fn advise_takeover(
         .iter()
         .filter(|candidate| !candidate.node.is_file);
     if let Some(complete) = stores.clone().find(|candidate| candidate.node.has_all()) {
-        return advise("nodes.take", complete.names);
+        return advise(keys::NODES_TAKE, complete.names);
     }
     // Otherwise choose a node that has all messages, preferably one that can get all consumer
     // offsets from the other node.
@@ -176,9 +176,9 @@ fn advise_on_lagging_offsets(candidate: &TakeoverCandidate<'_>, language: Langua
     match &candidate.other.positions_file {
         Some(path) if !candidate.other.loses_offsets() => {
             facts.extend(facts! { path = Fact::path(path.as_str()) });
-            language.sentence("nodes.take-with-positions", &facts)
+            language.sentence(keys::NODES_TAKE_WITH_POSITIONS, &facts)
         }
-        _ => language.sentence("nodes.take-and-reset", &facts),
+        _ => language.sentence(keys::NODES_TAKE_AND_RESET, &facts),
     }
 }
 

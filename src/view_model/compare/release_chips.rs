@@ -3,7 +3,7 @@
 
 use super::side_by_side::describe_main_difference;
 use crate::facts;
-use crate::language::{Language, Sentence};
+use crate::language::{Language, Sentence, keys};
 use crate::recovery::Outcome;
 use crate::recovery::result::difference::ComparedVerdictField;
 use crate::recovery::versions::release::VersionSource;
@@ -69,9 +69,9 @@ pub fn release_options(
     let mut options = Vec::new();
     for group in offered {
         let fallback_key = if is_simulated(group) {
-            "ask.own"
+            keys::ASK_OWN
         } else {
-            "ask.same"
+            keys::ASK_SAME
         };
         options.push(ReleaseOption {
             release: group.first().cloned().unwrap_or_default(),
@@ -169,10 +169,10 @@ fn release_difference_label(
     language: Language,
 ) -> Sentence {
     match describe_main_difference(differs, language) {
-        None => language.sentence("chip.releases-same", &facts! { releases = releases }),
+        None => language.sentence(keys::CHIP_RELEASES_SAME, &facts! { releases = releases }),
         Some(what) => {
             let facts = facts! { releases = releases, what = what };
-            language.sentence("chip.releases-differ", &facts)
+            language.sentence(keys::CHIP_RELEASES_DIFFER, &facts)
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use crate::contents::replicas::{ComparedLog, ReplicaComparison, ReplicaFix, ReplicaLogStatus};
 use crate::facts;
-use crate::language::{Language, Sentence};
+use crate::language::{Language, Sentence, keys};
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::{Fact, Facts};
 use crate::sort::CollectBTree;
@@ -42,8 +42,8 @@ pub fn replica_advice(comparison: &ReplicaComparison, language: Language) -> Rep
         return ReplicaAdvice {
             action: AdvisedAction::Unknown,
             tone: Tone::Warn,
-            headline: language.sentence("replicas.unrelated", &facts! {}),
-            steps: vec![writer.broker_sentence("replicas.confirm", &facts! {})],
+            headline: language.sentence(keys::REPLICAS_UNRELATED, &facts! {}),
+            steps: vec![writer.broker_sentence(keys::REPLICAS_CONFIRM, &facts! {})],
             leader: None,
         };
     }
@@ -93,11 +93,11 @@ fn headline_key(comparison: &ReplicaComparison, leader_count: usize) -> &'static
         .differing_logs()
         .all(|log| log.best.contains(&log.leader));
     match leader_count {
-        0 if comparison.has_unexplained_difference() => "replicas.not-equal",
-        0 => "replicas.same",
-        1 if is_complete => "replicas.leader",
-        1 => "replicas.leader-incomplete",
-        _ => "replicas.leaders",
+        0 if comparison.has_unexplained_difference() => keys::REPLICAS_NOT_EQUAL,
+        0 => keys::REPLICAS_SAME,
+        1 if is_complete => keys::REPLICAS_LEADER,
+        1 => keys::REPLICAS_LEADER_INCOMPLETE,
+        _ => keys::REPLICAS_LEADERS,
     }
 }
 
@@ -163,11 +163,11 @@ fn table_row(
 ) -> Option<Vec<String>> {
     let copy = log.nodes.get(node)?;
     let state_key = match copy.fix {
-        ReplicaFix::None if node == log.leader => "replicas.state.leader",
-        ReplicaFix::None => "replicas.state.complete",
-        ReplicaFix::Fetch => "replicas.state.fetch",
-        ReplicaFix::Replace => "replicas.state.replace",
-        ReplicaFix::Repair => "replicas.state.repair",
+        ReplicaFix::None if node == log.leader => keys::REPLICAS_STATE_LEADER,
+        ReplicaFix::None => keys::REPLICAS_STATE_COMPLETE,
+        ReplicaFix::Fetch => keys::REPLICAS_STATE_FETCH,
+        ReplicaFix::Replace => keys::REPLICAS_STATE_REPLACE,
+        ReplicaFix::Repair => keys::REPLICAS_STATE_REPAIR,
     };
     Some(vec![
         log.name.clone(),
@@ -209,9 +209,10 @@ impl AdviceWriter<'_> {
         let names = logs.get(..MAX_NAMED_LOGS).unwrap_or(logs).join(", ");
         match logs.len().saturating_sub(MAX_NAMED_LOGS) {
             0 => names,
-            more => self
-                .language
-                .plain("replicas.more-logs", &facts! { names = names, n = more }),
+            more => self.language.plain(
+                keys::REPLICAS_MORE_LOGS,
+                &facts! { names = names, n = more },
+            ),
         }
     }
 
@@ -220,17 +221,17 @@ impl AdviceWriter<'_> {
         let comparison = self.comparison;
         let mut steps = Vec::new();
         if comparison.is_unconfirmed {
-            steps.push(self.broker_sentence("replicas.confirm", &facts! {}));
+            steps.push(self.broker_sentence(keys::REPLICAS_CONFIRM, &facts! {}));
         }
         if !comparison.recreated.is_empty() {
             let logs: Vec<&str> = comparison.recreated.iter().map(String::as_str).collect();
             let facts = facts! { logs = self.list_of_logs(&logs) };
-            steps.push(self.language.sentence("replicas.recreated", &facts));
+            steps.push(self.language.sentence(keys::REPLICAS_RECREATED, &facts));
         }
         let altered = comparison.logs.iter().filter_map(|log| {
             let facts =
                 facts! { log = Fact::path(&log.name), n = log.altered, offset = log.altered_at? };
-            Some(self.broker_sentence("replicas.altered", &facts))
+            Some(self.broker_sentence(keys::REPLICAS_ALTERED, &facts))
         });
         steps.extend(altered.take(MAX_NAMED_LOGS));
         steps
@@ -255,19 +256,23 @@ impl AdviceWriter<'_> {
             .differing_logs()
             .flat_map(|log| self.export_advice_for_diverged_nodes(log));
         steps.extend(exports.take(MAX_NAMED_LOGS));
-        steps.extend(instructions_for("replicas.repair", ReplicaFix::Repair));
-        steps.extend(instructions_for("replicas.replace", ReplicaFix::Replace));
+        steps.extend(instructions_for(keys::REPLICAS_REPAIR, ReplicaFix::Repair));
+        steps.extend(instructions_for(
+            keys::REPLICAS_REPLACE,
+            ReplicaFix::Replace,
+        ));
         for (index, node) in self.comparison.nodes.iter().enumerate() {
             if !node.starts {
                 let facts = facts! { node = self.node_name(index), path = self.quoted_path(index) };
-                steps.push(self.broker_sentence("replicas.fails", &facts));
+                steps.push(self.broker_sentence(keys::REPLICAS_FAILS, &facts));
             }
         }
-        let appointments = self.sentences_by_node_and_leader("replicas.appoint", |log, copy| {
-            copy.fix != ReplicaFix::None && needs_appointed_leader(log)
-        });
+        let appointments = self
+            .sentences_by_node_and_leader(keys::REPLICAS_APPOINT, |log, copy| {
+                copy.fix != ReplicaFix::None && needs_appointed_leader(log)
+            });
         steps.extend(appointments.into_iter().next());
-        steps.extend(instructions_for("replicas.fetch", ReplicaFix::Fetch));
+        steps.extend(instructions_for(keys::REPLICAS_FETCH, ReplicaFix::Fetch));
         steps
     }
 
@@ -292,7 +297,7 @@ impl AdviceWriter<'_> {
                     filter = self.export_filter(log, offset),
                     path = self.quoted_path(node),
                 };
-                instructions.push(self.broker_sentence("replicas.export", &facts));
+                instructions.push(self.broker_sentence(keys::REPLICAS_EXPORT, &facts));
             }
         }
         instructions

@@ -4,7 +4,7 @@
 use crate::contents::log_pair::{EntryTotals, LogComparison};
 use crate::decode::num::{long_len, long_of};
 use crate::facts;
-use crate::language::{Language, Sentence, numbers};
+use crate::language::{Language, Sentence, keys, numbers};
 use crate::recovery::replay::map::StoreMap;
 use crate::recovery::replay::rule::RuleCitation;
 use crate::recovery::replay::trace::Mark;
@@ -30,7 +30,7 @@ pub struct ComparedValue {
 pub fn compared_value(field: &ComparedVerdictField, language: Language) -> ComparedValue {
     match field {
         ComparedVerdictField::End { left, right, .. } => ComparedValue {
-            label: language.text("differs.end").to_owned(),
+            label: language.text(keys::DIFFERS_END).to_owned(),
             left: startup_result_label(*left, language).to_owned(),
             right: startup_result_label(*right, language).to_owned(),
         },
@@ -66,17 +66,17 @@ fn mark_value_text(mark: &Mark, value: Option<i64>, language: Language) -> Strin
         Some(UNUSED_MARK) => "–".to_owned(),
         Some(time) if mark.is_time() => language.time(time),
         Some(offset) => numbers::offset(offset),
-        None => language.text("differs.none").to_owned(),
+        None => language.text(keys::DIFFERS_NONE).to_owned(),
     }
 }
 
 fn hazard_cost_text(cost: Option<AffectedMessageCount>, language: Language) -> String {
     match cost.map(|cost| cost.messages) {
-        None => language.text("differs.not").to_owned(),
-        Some(None) => language.text("differs.so").to_owned(),
+        None => language.text(keys::DIFFERS_NOT).to_owned(),
+        Some(None) => language.text(keys::DIFFERS_SO).to_owned(),
         Some(Some(messages)) => {
             let facts = facts! { messages = messages };
-            language.plain("differs.messages", &facts)
+            language.plain(keys::DIFFERS_MESSAGES, &facts)
         }
     }
 }
@@ -96,11 +96,11 @@ pub struct ComparisonRow {
 pub fn comparison_rows(left: &Outcome, right: &Outcome, language: Language) -> Vec<ComparisonRow> {
     let line = |one: &ComparedVerdictField| {
         let (group, id) = match one {
-            ComparedVerdictField::End { .. } => ("beside.start", "end"),
-            ComparedVerdictField::Mark { mark, .. } => ("beside.marks", &*mark.0),
-            ComparedVerdictField::Ledger { part, .. } => ("beside.ledger", part.as_str()),
-            ComparedVerdictField::Count { count, .. } => ("beside.counts", count.as_str()),
-            ComparedVerdictField::Hazard { hazard, .. } => ("beside.hazards", hazard.as_str()),
+            ComparedVerdictField::End { .. } => (keys::BESIDE_START, "end"),
+            ComparedVerdictField::Mark { mark, .. } => (keys::BESIDE_MARKS, &*mark.0),
+            ComparedVerdictField::Ledger { part, .. } => (keys::BESIDE_LEDGER, part.as_str()),
+            ComparedVerdictField::Count { count, .. } => (keys::BESIDE_COUNTS, count.as_str()),
+            ComparedVerdictField::Hazard { hazard, .. } => (keys::BESIDE_HAZARDS, hazard.as_str()),
         };
         ComparisonRow {
             group,
@@ -115,40 +115,40 @@ pub fn comparison_rows(left: &Outcome, right: &Outcome, language: Language) -> V
 
 fn startup_result_label(kind: EndKind, language: Language) -> &'static str {
     language.text(match kind {
-        EndKind::Started => "differs.starts",
-        EndKind::Refused => "differs.refuses",
-        EndKind::Hangs => "differs.hangs",
-        EndKind::Unreadable => "differs.unreadable",
+        EndKind::Started => keys::DIFFERS_STARTS,
+        EndKind::Refused => keys::DIFFERS_REFUSES,
+        EndKind::Hangs => keys::DIFFERS_HANGS,
+        EndKind::Unreadable => keys::DIFFERS_UNREADABLE,
     })
 }
 
 fn byte_total_text_key(part: &str) -> &'static str {
     match part {
-        "kept" => "report.ledger.kept",
-        "cutReadable" => "report.ledger.cut-readable",
-        "cutUnreadable" => "report.ledger.cut-unreadable",
-        "blank" => "report.ledger.blank",
-        "unwritten" => "report.ledger.unwritten",
-        "unread" => "report.ledger.unread",
-        _ => "report.ledger.total",
+        "kept" => keys::REPORT_LEDGER_KEPT,
+        "cutReadable" => keys::REPORT_LEDGER_CUT_READABLE,
+        "cutUnreadable" => keys::REPORT_LEDGER_CUT_UNREADABLE,
+        "blank" => keys::REPORT_LEDGER_BLANK,
+        "unwritten" => keys::REPORT_LEDGER_UNWRITTEN,
+        "unread" => keys::REPORT_LEDGER_UNREAD,
+        _ => keys::REPORT_LEDGER_TOTAL,
     }
 }
 
 fn entry_count_text_key(count: &str) -> &'static str {
     match count {
-        "queueEntriesRebuilt" => "tile.queue-rebuilt",
-        "queueEntriesCut" => "tile.queue-cut",
-        "indexEntriesRebuilt" => "tile.index-rebuilt",
-        _ => "tile.index-lost",
+        "queueEntriesRebuilt" => keys::TILE_QUEUE_REBUILT,
+        "queueEntriesCut" => keys::TILE_QUEUE_CUT,
+        "indexEntriesRebuilt" => keys::TILE_INDEX_REBUILT,
+        _ => keys::TILE_INDEX_LOST,
     }
 }
 
 fn amount_text(amount: Amount, language: Language) -> String {
     let facts = facts! { bytes = amount.bytes, messages = amount.messages.unwrap_or(0) };
     let key = if amount.messages.is_some_and(|messages| messages > 0) {
-        "differs.amount"
+        keys::DIFFERS_AMOUNT
     } else {
-        "differs.bytes"
+        keys::DIFFERS_BYTES
     };
     language.plain(key, &facts)
 }
@@ -169,14 +169,14 @@ pub fn describe_other_releases(outcome: &Outcome, language: Language) -> Vec<Sen
         .collect();
     if !names.is_empty() {
         let facts = facts! { releases = names.join(", ") };
-        sentences.push(language.sentence("candidates.same", &facts));
+        sentences.push(language.sentence(keys::CANDIDATES_SAME, &facts));
     }
     for candidate in other {
         let facts = facts! {
             releases = candidate.releases.join(", "),
             what = describe_differences(&candidate.differs, language),
         };
-        sentences.push(language.sentence("candidates.differ", &facts));
+        sentences.push(language.sentence(keys::CANDIDATES_DIFFER, &facts));
     }
     sentences
 }
@@ -187,7 +187,7 @@ pub fn describe_differences(differs: &[ComparedVerdictField], language: Language
         .iter()
         .map(|differs| describe_difference(differs, language))
         .collect();
-    rows.join(language.text("candidates.and"))
+    rows.join(language.text(keys::CANDIDATES_AND))
 }
 
 /// Describes the most important difference, and says how many others there are.
@@ -203,7 +203,7 @@ pub fn describe_main_difference(
     if more == 0 {
         return Some(what);
     }
-    Some(language.plain("differs.and-more", &facts! { what = what, n = more }))
+    Some(language.plain(keys::DIFFERS_AND_MORE, &facts! { what = what, n = more }))
 }
 
 /// Ranks a difference by importance, with 0 as the highest: first whether the broker starts, then
@@ -225,11 +225,11 @@ pub(crate) fn importance_rank(differs: &ComparedVerdictField) -> u8 {
 fn describe_difference(differs: &ComparedVerdictField, language: Language) -> String {
     let row = compared_value(differs, language);
     let key = match differs {
-        ComparedVerdictField::End { .. } => "candidates.end",
-        ComparedVerdictField::Hazard { right: None, .. } => "candidates.hazard-less",
-        ComparedVerdictField::Hazard { left: None, .. } => "candidates.hazard-more",
-        ComparedVerdictField::Hazard { .. } => "candidates.hazard",
-        _ => "candidates.row",
+        ComparedVerdictField::End { .. } => keys::CANDIDATES_END,
+        ComparedVerdictField::Hazard { right: None, .. } => keys::CANDIDATES_HAZARD_LESS,
+        ComparedVerdictField::Hazard { left: None, .. } => keys::CANDIDATES_HAZARD_MORE,
+        ComparedVerdictField::Hazard { .. } => keys::CANDIDATES_HAZARD,
+        _ => keys::CANDIDATES_ROW,
     };
     let facts = facts! { label = row.label, left = row.left, right = row.right };
     language.plain(key, &facts)
@@ -375,7 +375,7 @@ pub fn terminal_lines(
     }
     lines.push(String::new());
     if difference.verdict.is_empty() {
-        lines.push(language.text("differs.same").to_owned());
+        lines.push(language.text(keys::DIFFERS_SAME).to_owned());
     }
     for field in &difference.verdict {
         let row = compared_value(field, language);
@@ -411,9 +411,9 @@ pub fn describe_rule_releases(rule: &RuleCitation, family: &str, language: Langu
     let until = rule.until.clone().unwrap_or_default();
     let facts = facts! { family = family.to_owned(), since = Fact::word(rule.since.clone()), until = Fact::word(until) };
     let key = match &rule.until {
-        None => "rule.since",
-        Some(until) if *until == rule.since => "rule.only",
-        Some(_) => "rule.until",
+        None => keys::RULE_SINCE,
+        Some(until) if *until == rule.since => keys::RULE_ONLY,
+        Some(_) => keys::RULE_UNTIL,
     };
     language.plain(key, &facts)
 }
@@ -430,14 +430,14 @@ fn rule_citation(rule: &RuleCitation) -> String {
 pub fn log_comparison_lines(log: &LogComparison, language: Language) -> Vec<String> {
     let Some(offset) = log.first_difference else {
         let facts = facts! { log = &log.log };
-        return vec![language.plain("logs.same", &facts)];
+        return vec![language.plain(keys::LOGS_SAME, &facts)];
     };
     let facts = facts! { log = &log.log, offset = offset };
-    let mut lines = vec![language.plain("logs.differ", &facts)];
+    let mut lines = vec![language.plain(keys::LOGS_DIFFER, &facts)];
     for (key, range) in [
-        ("logs.only-left", log.only_left),
-        ("logs.only-right", log.only_right),
-        ("logs.other-bytes", log.other_bytes),
+        (keys::LOGS_ONLY_LEFT, log.only_left),
+        (keys::LOGS_ONLY_RIGHT, log.only_right),
+        (keys::LOGS_OTHER_BYTES, log.other_bytes),
     ] {
         lines.push(format!(
             "  {:<18} {}",
@@ -450,10 +450,10 @@ pub fn log_comparison_lines(log: &LogComparison, language: Language) -> Vec<Stri
 
 fn describe_log_range(range: EntryTotals, language: Language) -> String {
     let (Some(first), Some(last)) = (range.first, range.last) else {
-        return language.text("logs.nothing").to_owned();
+        return language.text(keys::LOGS_NOTHING).to_owned();
     };
     let facts = facts! { n = range.entries, bytes = range.bytes, first = first, last = last };
-    language.plain("logs.held", &facts)
+    language.plain(keys::LOGS_HELD, &facts)
 }
 
 #[doc(hidden)]

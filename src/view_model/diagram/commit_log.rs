@@ -15,7 +15,7 @@ use super::{Diagram, DiagramInput, DiagramTable, ExpandedRowGroups};
 use crate::contents::loss_map::LossClass;
 use crate::decode::num::{long_len, long_of};
 use crate::facts;
-use crate::language::numbers;
+use crate::language::{keys, numbers};
 use crate::recovery::replay::map::StoreStateAtStep;
 use crate::view_model::common::scale::Scale;
 use crate::view_model::layout::timeline::{
@@ -58,7 +58,7 @@ pub(super) fn draw_commit_log_result(
     let mut elements = log_with_axes(input, &timeline, &log, &spans);
     elements.extend(queues_heading(&timeline, left, &rows));
     if has_lost_messages {
-        let lost = input.language.text("diagram.lost");
+        let lost = input.language.text(keys::DIAGRAM_LOST);
         let baseline = QUEUES_HEADING.baseline();
         elements.push(text_ending_at("count", width, baseline, lost));
     }
@@ -79,7 +79,7 @@ pub(super) fn draw_commit_log_result(
     Diagram {
         width,
         height: y,
-        label: input.language.plain("diagram.label", &facts),
+        label: input.language.plain(keys::DIAGRAM_LABEL, &facts),
         elements,
     }
 }
@@ -227,8 +227,8 @@ pub(super) fn entry_counts(
         return Vec::new();
     }
     let queue_counts = [
-        ("diagram.rebuilt", state.of_queues.rebuilt),
-        ("diagram.truncated", state.of_queues.cut),
+        (keys::DIAGRAM_REBUILT, state.of_queues.rebuilt),
+        (keys::DIAGRAM_TRUNCATED, state.of_queues.cut),
     ];
     let queue_track = RowGeometry {
         band: QUEUES_HEADING,
@@ -241,7 +241,7 @@ pub(super) fn entry_counts(
         &queue_track,
         queue_track.left,
     );
-    let index_counts = [("diagram.rebuilt", state.of_index.rebuilt)];
+    let index_counts = [(keys::DIAGRAM_REBUILT, state.of_index.rebuilt)];
     let bar_ends = timeline.index.iter().map(|bar| bar.x + bar.width);
     let after_bars = index_track.left + bar_ends.fold(0.0, f64::max) + GAP_AFTER_BARS;
     let index_label = entry_count_label(input, "index", &index_counts, index_track, after_bars);
@@ -287,7 +287,7 @@ fn choose_loss_to_magnify(
     let range = candidates.into_iter().flatten().find(is_narrow)?;
     let file = timeline::location_at(input.outcome, range.0);
     Some(CloseUp {
-        name: input.language.text("diagram.close-up").to_owned(),
+        name: input.language.text(keys::DIAGRAM_CLOSE_UP).to_owned(),
         caption: file.map(|place| place.file.as_str().to_owned()),
         range,
     })
@@ -296,11 +296,11 @@ fn choose_loss_to_magnify(
 /// Returns a table with the rebuilt, truncated and lost counts of each topic.
 pub(super) fn topic_counts_table(input: &DiagramInput<'_>) -> DiagramTable {
     let headings = [
-        "diagram.column.topic",
-        "diagram.column.queues",
-        "diagram.column.rebuilt",
-        "diagram.column.truncated",
-        "diagram.column.lost",
+        keys::DIAGRAM_COLUMN_TOPIC,
+        keys::DIAGRAM_COLUMN_QUEUES,
+        keys::DIAGRAM_COLUMN_REBUILT,
+        keys::DIAGRAM_COLUMN_TRUNCATED,
+        keys::DIAGRAM_COLUMN_LOST,
     ];
     let topics = input.data.user.iter().chain(&input.data.internal);
     let rows = topics.map(|topic| {

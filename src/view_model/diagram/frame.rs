@@ -6,7 +6,7 @@ use super::log_row::RowGeometry;
 use super::paint::Paint;
 use super::svg::{Element, VerticalExtent, centred_text, group, path, rect, text, text_width};
 use crate::facts;
-use crate::language::{Language, numbers};
+use crate::language::{Language, keys, numbers};
 use crate::view_model::Tone;
 use crate::view_model::common::scale::ScaleSegment;
 use crate::view_model::layout::timeline::{ClockTick, Timeline};
@@ -81,7 +81,7 @@ fn draw_break(input: &DiagramInput<'_>, track: &RowGeometry, segment: &ScaleSegm
     let x = track.left + segment.x;
     let paint = break_paint(input, from.midpoint(to));
     // A range that no file covers has no paint, and is labelled as missing.
-    let state_key = paint.map_or("loss.gone", Paint::legend_text_key);
+    let state_key = paint.map_or(keys::LOSS_GONE, Paint::legend_text_key);
     let label = |baseline: f64, content: String| {
         text("", x + width / 2.0, LOG_BAND.y + baseline, content)
             .with_attribute("text-anchor", "middle")
@@ -99,7 +99,7 @@ fn draw_break(input: &DiagramInput<'_>, track: &RowGeometry, segment: &ScaleSegm
     let facts = facts! { from = from, to = to, files = file_count };
     group("break", [rect("break-box", (x, width), LOG_BAND)])
         .with_attribute("data-names", paint.map_or("", Paint::id))
-        .with_tooltip(input.language.plain("diagram.break", &facts))
+        .with_tooltip(input.language.plain(keys::DIAGRAM_BREAK, &facts))
         .with_children(edges)
         .with_children([
             label(SIZE_BASELINE, numbers::bytes(to.saturating_sub(from))),
@@ -155,7 +155,7 @@ pub(super) fn process_offset_line(
     if let Some(step) = pending_step {
         label = input
             .language
-            .plain("map.coming", &facts! { name = label, step = step });
+            .plain(keys::MAP_COMING, &facts! { name = label, step = step });
         class.push_str(" coming");
     }
     let truncates_data = !input.outcome.map.dirty.is_empty();
@@ -186,7 +186,7 @@ pub(super) fn checkpoint_lines(
         let x = track.left + line.x;
         path("", format_args!("M{x:.1} {top}V{bottom:.1}")).with_tooltip(&line.title)
     });
-    let caption = language.text("diagram.checkpoint").to_owned();
+    let caption = language.text(keys::DIAGRAM_CHECKPOINT).to_owned();
     let limits = (0.0, track.right());
     let label = centred_text("", label_x, bottom + LABEL_OFFSET, limits, caption);
     Some(group("times", lines).with_children([label]))

@@ -5,6 +5,7 @@ use super::log_row::{PaintedRange, RowGeometry, painted_log_ranges};
 use super::steps::{NAMES_WIDTH, step_diagram_scale};
 use super::svg::{VerticalExtent, group, text};
 use super::{Diagram, DiagramInput};
+use crate::language::keys;
 use crate::sort::StableSort;
 use crate::view_model::common::broker_terms::broker_text;
 
@@ -25,7 +26,7 @@ pub fn draw(input: &DiagramInput<'_>, width: f64) -> Diagram {
     let mut spans = merge_narrow_spans(painted_log_ranges(input, &row.scale), &row);
     // Losses are drawn last, so that they are on top.
     spans.stable_sort_by_key(|span| span.paint.is_loss());
-    let label = broker_text(input.outcome, "overview.name", input.language);
+    let label = broker_text(input.outcome, keys::OVERVIEW_NAME, input.language);
     Diagram {
         width,
         height: HEIGHT,

@@ -2,6 +2,7 @@
 
 use super::svg::{Element, VerticalExtent, path, rect};
 use crate::contents::loss_map::LossClass;
+use crate::language::keys;
 use crate::view_model::Tone;
 
 /// The fill of a range in a diagram, which shows what recovery does with the range.
@@ -73,16 +74,16 @@ impl Paint {
     /// Returns the key of the text in the legend.
     pub fn legend_text_key(self) -> &'static str {
         match self {
-            Self::Verified => "legend.verified",
-            Self::Skipped => "legend.trusted",
-            Self::NotReached => "legend.unread",
-            Self::Entries => "legend.entries",
-            Self::Rebuilt => "legend.rebuilt",
-            Self::Loss(LossClass::Truncated) => "legend.dropped",
-            Self::Loss(LossClass::Destroyed) => "legend.destroyed",
-            Self::Loss(LossClass::Unreachable) => "loss.unreachable",
-            Self::Loss(LossClass::Undelivered) => "loss.undelivered",
-            Self::Unused => "legend.blank",
+            Self::Verified => keys::LEGEND_VERIFIED,
+            Self::Skipped => keys::LEGEND_TRUSTED,
+            Self::NotReached => keys::LEGEND_UNREAD,
+            Self::Entries => keys::LEGEND_ENTRIES,
+            Self::Rebuilt => keys::LEGEND_REBUILT,
+            Self::Loss(LossClass::Truncated) => keys::LEGEND_DROPPED,
+            Self::Loss(LossClass::Destroyed) => keys::LEGEND_DESTROYED,
+            Self::Loss(LossClass::Unreachable) => keys::LOSS_UNREACHABLE,
+            Self::Loss(LossClass::Undelivered) => keys::LOSS_UNDELIVERED,
+            Self::Unused => keys::LEGEND_BLANK,
         }
     }
 

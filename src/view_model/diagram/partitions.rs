@@ -13,7 +13,7 @@ use super::{Diagram, DiagramInput, DiagramTable, ExpandedRowGroups};
 use crate::contents::loss_map::{DiagramRowLosses, LossClass};
 use crate::decode::num::{long_len, long_of};
 use crate::facts;
-use crate::language::numbers;
+use crate::language::{keys, numbers};
 use crate::recovery::result::amount::BeforeAfter;
 use crate::recovery::result::partition::{PartitionFate, PartitionVerdict};
 use crate::sort::StableSort;
@@ -207,10 +207,10 @@ impl<'p> PartitionWithLosses<'p> {
         match self.fate {
             Some(fate) if self.torn_tail() == Some(*span) => {
                 let facts = facts! { bytes = fate.cut_unreadable.bytes };
-                input.language.plain("diagram.torn-batch", &facts)
+                input.language.plain(keys::DIAGRAM_TORN_BATCH, &facts)
             }
             _ => input.language.plain(
-                "diagram.offsets",
+                keys::DIAGRAM_OFFSETS,
                 &facts! { n = span.length(), state = state },
             ),
         }
@@ -246,8 +246,8 @@ impl CheckpointOffset {
 
     fn label_key(self) -> &'static str {
         match self {
-            Self::RecoveryPoint => "diagram.column.recovery-point",
-            Self::HighWatermark => "diagram.column.high-watermark",
+            Self::RecoveryPoint => keys::DIAGRAM_COLUMN_RECOVERY_POINT,
+            Self::HighWatermark => keys::DIAGRAM_COLUMN_HIGH_WATERMARK,
         }
     }
 
@@ -321,7 +321,7 @@ pub fn draw(
     Diagram {
         width,
         height: y,
-        label: input.language.plain("diagram.label.kafka", &facts),
+        label: input.language.plain(keys::DIAGRAM_LABEL_KAFKA, &facts),
         elements,
     }
 }
@@ -341,7 +341,7 @@ fn bar_area(
     let end_offsets = partitions
         .iter()
         .filter_map(PartitionWithLosses::log_end_offset);
-    let end_heading = input.language.text("diagram.column.log-end");
+    let end_heading = input.language.text(keys::DIAGRAM_COLUMN_LOG_END);
     let end_width = widest_offset(end_offsets).max(text_width(end_heading));
     let left = label_width + widest_offset(start_offsets) + LABEL_GAP;
     let right = width - end_width - END_OFFSET_PADDING - counts_width;
@@ -418,16 +418,21 @@ fn column_headings(
     const LEGEND_GAP: f64 = 40.0;
     let language = input.language;
     let y = HEADING.baseline();
-    let title = broker_text(input.outcome, "map.queues", language);
-    let start = language.text("diagram.column.log-start");
-    let end = language.text("diagram.column.log-end");
+    let title = broker_text(input.outcome, keys::MAP_QUEUES, language);
+    let start = language.text(keys::DIAGRAM_COLUMN_LOG_START);
+    let end = language.text(keys::DIAGRAM_COLUMN_LOG_END);
     let mut elements = vec![
         row_name(title, area.left, HEADING),
         text("count", area.left - START_OUTDENT, y, start),
         text("count", area.right() + LABEL_GAP, y, end),
     ];
     if let Some(x) = counts_end {
-        elements.push(text_ending_at("count", x, y, language.text("diagram.lost")));
+        elements.push(text_ending_at(
+            "count",
+            x,
+            y,
+            language.text(keys::DIAGRAM_LOST),
+        ));
     }
     let legend_x = area.left + text_width(start) + LEGEND_GAP;
     group("heading", elements).with_children(marker_legend(input, legend_x, area.right()))
@@ -541,7 +546,7 @@ fn draw_collapsed_partitions(
         let to = from.saturating_add(count);
         let facts = facts! { n = count, state = input.language.text(paint.legend_text_key()) };
         let bar = track.draw_bar(&PaintedRange { from, to, paint });
-        bars.push(bar.with_tooltip(input.language.plain("diagram.partitions", &facts)));
+        bars.push(bar.with_tooltip(input.language.plain(keys::DIAGRAM_PARTITIONS, &facts)));
         from = to;
     }
     bars
@@ -574,13 +579,13 @@ fn draw_close_up(
 /// Returns a table with the offsets and the losses of each partition.
 pub(super) fn partition_offsets_table(input: &DiagramInput<'_>) -> DiagramTable {
     let headings = [
-        "diagram.column.partition",
-        "diagram.column.log-start",
+        keys::DIAGRAM_COLUMN_PARTITION,
+        keys::DIAGRAM_COLUMN_LOG_START,
         CheckpointOffset::RecoveryPoint.label_key(),
         CheckpointOffset::HighWatermark.label_key(),
-        "diagram.column.log-end",
-        "diagram.column.lost-offsets",
-        "diagram.column.lost.kafka",
+        keys::DIAGRAM_COLUMN_LOG_END,
+        keys::DIAGRAM_COLUMN_LOST_OFFSETS,
+        keys::DIAGRAM_COLUMN_LOST_KAFKA,
     ];
     let members = input.data.user.iter().chain(&input.data.internal);
     let rows = members.map(|member| offsets_table_row(input, member));

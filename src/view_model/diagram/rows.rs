@@ -11,7 +11,7 @@ use super::{CollapsibleRowGroup, DiagramClickAction, DiagramInput, ExpandedRowGr
 use crate::contents::loss_map::{LossClass, LossRange};
 use crate::decode::num::long_of;
 use crate::facts;
-use crate::language::numbers;
+use crate::language::{keys, numbers};
 use crate::recovery::replay::map::StoreStateAtStep;
 use crate::recovery::replay::trace::LaneMove;
 use crate::sort::StableSort;
@@ -97,8 +97,8 @@ impl<'d> DiagramRow<'d> {
     pub fn name(&self, input: &DiagramInput<'_>) -> String {
         let key = match (self.single_member(), self.fold) {
             (Some(member), _) => return member.name.clone(),
-            (None, Some(CollapsibleRowGroup::Internal)) => "diagram.internal",
-            (None, _) => "diagram.more",
+            (None, Some(CollapsibleRowGroup::Internal)) => keys::DIAGRAM_INTERNAL,
+            (None, _) => keys::DIAGRAM_MORE,
         };
         let key = broker_specific_text_key(input.outcome, key, input.language);
         input
@@ -170,10 +170,10 @@ impl<'d> DiagramRow<'d> {
         let name = self.name(input);
         let truncated = Paint::Loss(LossClass::Truncated);
         for (change, paint, key) in [
-            (LaneMove::Read, Paint::Entries, "map.lane.read"),
-            (LaneMove::Destroyed, truncated, "map.lane.cut"),
-            (LaneMove::Cut, truncated, "map.lane.cut"),
-            (LaneMove::Rebuilt, Paint::Rebuilt, "map.lane.rebuilt"),
+            (LaneMove::Read, Paint::Entries, keys::MAP_LANE_READ),
+            (LaneMove::Destroyed, truncated, keys::MAP_LANE_CUT),
+            (LaneMove::Cut, truncated, keys::MAP_LANE_CUT),
+            (LaneMove::Rebuilt, Paint::Rebuilt, keys::MAP_LANE_REBUILT),
         ] {
             if let Some(EntryRange { from, to, entries }) = self.entry_range(state, change)
                 && track.scale.overlaps(from, to)
@@ -204,7 +204,7 @@ impl<'d> DiagramRow<'d> {
             let state = input.language.text(paint.legend_text_key());
             let facts = facts! { name = &name, n = messages, state = state };
             let bar = track.draw_bar(&PaintedRange { from, to, paint });
-            bars.push(bar.with_tooltip(input.language.plain("diagram.topic-loss", &facts)));
+            bars.push(bar.with_tooltip(input.language.plain(keys::DIAGRAM_TOPIC_LOSS, &facts)));
         }
         bars
     }

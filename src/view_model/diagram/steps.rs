@@ -8,7 +8,7 @@ use super::rows::{BAR_HEIGHT, DiagramRow, INDENT, ROW_PITCH, label_text};
 use super::svg::{Element, VerticalExtent, group, path, rect, text};
 use super::{CollapsibleRowGroup, Diagram, DiagramClickAction, DiagramInput, ExpandedRowGroups};
 use crate::facts;
-use crate::language::Language;
+use crate::language::{Language, keys};
 use crate::recovery::replay::map::StoreStateAtStep;
 use crate::view_model::common::scale::{self, AxisTick, Scale};
 use crate::view_model::layout::lane_filter::QueueRowFilter;
@@ -274,7 +274,7 @@ fn file_outline(file: &FileBox, x: f64, language: Language) -> Vec<Element> {
     let mut elements = vec![rect(class, (x, file.width), LOG_BAND)];
     if let Some(name) = &file.label {
         let label = if file.deleted && file.width > DELETED_LABEL_WIDTH {
-            format!("{name} · {}", language.text("map.deleted"))
+            format!("{name} · {}", language.text(keys::MAP_DELETED))
         } else {
             name.clone()
         };
@@ -414,7 +414,7 @@ fn reader_markers(
     let mut markers = Vec::new();
     for (&offset, groups) in resume_points.into_iter().flatten() {
         if track.scale.contains(offset) {
-            let title = language.plain("map.reader", &facts! { groups = groups.join(", ") });
+            let title = language.plain(keys::MAP_READER, &facts! { groups = groups.join(", ") });
             let triangle = format!(
                 "M{:.1} {:.1}h10l-5 8z",
                 track.x(offset) - 5.0,
@@ -446,9 +446,9 @@ fn more_queues_toggle(
 ) -> Element {
     const BASELINE: f64 = 9.0;
     let label = if is_open {
-        language.text("map.less-queues").to_owned()
+        language.text(keys::MAP_LESS_QUEUES).to_owned()
     } else {
-        language.plain("map.more-queues", &facts! { n = hidden_queues })
+        language.plain(keys::MAP_MORE_QUEUES, &facts! { n = hidden_queues })
     };
     group("link", [text("", INDENT, top + BASELINE, label)])
         .with_attribute("id", "more-queues")
@@ -472,9 +472,9 @@ fn queue_name(
         return label.with_tooltip(&row.name);
     }
     let key = if is_pinned {
-        "lanes.unpin"
+        keys::LANES_UNPIN
     } else {
-        "lanes.pin"
+        keys::LANES_PIN
     };
     let button =
         group("pin", [label]).with_tooltip(language.plain(key, &facts! { name = &row.name }));

@@ -4,7 +4,7 @@
 use crate::broker::{LogRecordSpan, RecordKind};
 use crate::decode::num::{long_len, long_of};
 use crate::facts;
-use crate::language::Language;
+use crate::language::{Language, keys};
 use crate::recovery::replay::scanned_ranges::ScannedRanges;
 use crate::view_model::Tone;
 use crate::view_model::common::scale::to_float;
@@ -180,12 +180,12 @@ pub const KIND_LABEL_WIDTH: f64 = 100.0;
 /// Returns a short label for a kind of record.
 pub fn kind_label(kind: RecordKind, language: Language) -> &'static str {
     language.text(match kind {
-        RecordKind::Message => "zoom.kind.message",
-        RecordKind::Bad => "zoom.kind.bad",
-        RecordKind::Torn => "zoom.kind.torn",
-        RecordKind::Blank => "zoom.kind.blank",
-        RecordKind::Zeros => "zoom.kind.zeros",
-        RecordKind::Unknown => "zoom.kind.unknown",
+        RecordKind::Message => keys::ZOOM_KIND_MESSAGE,
+        RecordKind::Bad => keys::ZOOM_KIND_BAD,
+        RecordKind::Torn => keys::ZOOM_KIND_TORN,
+        RecordKind::Blank => keys::ZOOM_KIND_BLANK,
+        RecordKind::Zeros => keys::ZOOM_KIND_ZEROS,
+        RecordKind::Unknown => keys::ZOOM_KIND_UNKNOWN,
     })
 }
 
@@ -195,9 +195,9 @@ pub fn record_tooltip(record: &LogRecordSpan, language: Language) -> String {
         label = &record.label, bytes = record.place.length, offset = record.log_offset, kind = kind_label(record.kind, language),
     };
     let key = if record.label.is_empty() {
-        "zoom.unnamed"
+        keys::ZOOM_UNNAMED
     } else {
-        "zoom.record"
+        keys::ZOOM_RECORD
     };
     language.plain(key, &facts)
 }

@@ -4,7 +4,7 @@
 
 use super::phase_strip::{self, PhaseSection};
 use crate::facts;
-use crate::language::{Language, Sentence};
+use crate::language::{Language, Sentence, keys};
 use crate::recovery::replay::lane::is_internal_topic;
 use crate::recovery::replay::rule::{Phase, StepKind};
 use crate::recovery::result::partition::{PartitionFate, PartitionVerdict};
@@ -156,8 +156,8 @@ pub fn group_sentence(outcome: &Outcome, group: &StepGroup, language: Language) 
     if let Some(worst) = members.first() {
         let what = match (members.len(), is_internal_topic(&worst.name)) {
             (1, _) => worst.name.clone(),
-            (n, true) => language.plain("run.partitions.internal", &facts! { n = n }),
-            (n, false) => language.plain("run.partitions.user", &facts! { n = n }),
+            (n, true) => language.plain(keys::RUN_PARTITIONS_INTERNAL, &facts! { n = n }),
+            (n, false) => language.plain(keys::RUN_PARTITIONS_USER, &facts! { n = n }),
         };
         let key = format!("run.partitions.{}", worst.verdict.as_str());
         if language.find(&key).is_some() {
@@ -168,7 +168,9 @@ pub fn group_sentence(outcome: &Outcome, group: &StepGroup, language: Language) 
         .trace
         .between(group.first.saturating_sub(1), group.last);
     match own.iter().all(is_segment_routine).then(|| count_scans(own)) {
-        Some(n @ MIN_SEGMENTS_TO_FOLD..) => language.sentence("run.segments", &facts! { n = n }),
+        Some(n @ MIN_SEGMENTS_TO_FOLD..) => {
+            language.sentence(keys::RUN_SEGMENTS, &facts! { n = n })
+        }
         _ => steps::group_sentence(&outcome.trace, group, language),
     }
 }

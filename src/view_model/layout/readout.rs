@@ -5,7 +5,7 @@ use crate::contents::filter::{Filter, RowCategory};
 use crate::contents::rows::{MessageRow, RowContent, RowFate};
 use crate::decode::num::long_of;
 use crate::facts;
-use crate::language::{Language, numbers};
+use crate::language::{Language, keys, numbers};
 use crate::recovery::Outcome;
 
 /// The categories of rows that are counted in a selected range.
@@ -40,9 +40,9 @@ pub fn describe_offset(outcome: &Outcome, offset: i64, language: Language) -> St
     match place.then(|| location_at(outcome, offset)).flatten() {
         Some(place) => {
             let facts = facts! { path = &place.file, at = place.offset };
-            language.plain("readout.byte", &facts)
+            language.plain(keys::READOUT_BYTE, &facts)
         }
-        None => language.plain("readout.offset", &facts! { offset = offset }),
+        None => language.plain(keys::READOUT_OFFSET, &facts! { offset = offset }),
     }
 }
 
@@ -50,7 +50,7 @@ pub fn describe_offset(outcome: &Outcome, offset: i64, language: Language) -> St
 /// it. `None` is space without a row.
 pub fn describe_row(row: Option<&MessageRow>, language: Language) -> Vec<String> {
     let Some(row) = row else {
-        return vec![language.text("readout.nothing").to_owned()];
+        return vec![language.text(keys::READOUT_NOTHING).to_owned()];
     };
     let (title, time_ms) = match &row.what {
         RowContent::Message(message) => {
@@ -84,18 +84,18 @@ pub fn describe_row(row: Option<&MessageRow>, language: Language) -> Vec<String>
 fn fate_text_key(row: &MessageRow) -> &'static str {
     let is_damaged = !row.wrong.is_empty();
     match row.fate {
-        RowFate::Kept if is_damaged => "readout.kept-damaged",
-        RowFate::Kept => "readout.kept",
-        RowFate::Cut if is_damaged => "readout.truncated-damaged",
-        RowFate::Cut => "readout.truncated",
-        RowFate::Unknown => "readout.undecided",
+        RowFate::Kept if is_damaged => keys::READOUT_KEPT_DAMAGED,
+        RowFate::Kept => keys::READOUT_KEPT,
+        RowFate::Cut if is_damaged => keys::READOUT_TRUNCATED_DAMAGED,
+        RowFate::Cut => keys::READOUT_TRUNCATED,
+        RowFate::Unknown => keys::READOUT_UNDECIDED,
     }
 }
 
 fn name_with_key(name: String, key: Option<&str>, language: Language) -> String {
     match key {
         Some(key) => language.plain(
-            "readout.keyed",
+            keys::READOUT_KEYED,
             &facts! { name = name, key = key.to_owned() },
         ),
         None => name,

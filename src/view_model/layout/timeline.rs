@@ -11,7 +11,7 @@ use super::replay::ReplayCache;
 use super::{selection, step_changes};
 use crate::decode::num::{long_len, long_of};
 use crate::facts;
-use crate::language::{Language, numbers};
+use crate::language::{Language, keys, numbers};
 use crate::recovery::replay::map::{FileState, LaneKind, LaneState, StoreStateAtStep};
 use crate::recovery::replay::trace::Mark;
 use crate::recovery::result::outcome::Fate;
@@ -184,13 +184,13 @@ impl RowLabels {
         let text = |key| broker_text(outcome, key, language);
         let of_entries = |key| outcome.broker.rebuilds_entries.then(|| text(key));
         Self {
-            axis: text("map.axis"),
-            log: text("map.log"),
-            queues: text("map.queues"),
-            no_queues: text("map.queues-none"),
-            clock: of_entries("map.clock"),
-            index: of_entries("map.index"),
-            summary: broker_specific_text_key(outcome, "map.summary", language),
+            axis: text(keys::MAP_AXIS),
+            log: text(keys::MAP_LOG),
+            queues: text(keys::MAP_QUEUES),
+            no_queues: text(keys::MAP_QUEUES_NONE),
+            clock: of_entries(keys::MAP_CLOCK),
+            index: of_entries(keys::MAP_INDEX),
+            summary: broker_specific_text_key(outcome, keys::MAP_SUMMARY, language),
         }
     }
 }
@@ -566,12 +566,12 @@ fn region_tooltip(
         to = region.to,
     };
     let key = match region.tone {
-        Tone::Lost if file.deleted => "map.piece.deleted",
-        Tone::Lost => "map.piece.dropped",
-        Tone::Verified => "map.piece.verified",
-        Tone::Blank => "map.piece.blank",
-        Tone::Unread => "map.piece.unread",
-        _ => "map.piece.trusted",
+        Tone::Lost if file.deleted => keys::MAP_PIECE_DELETED,
+        Tone::Lost => keys::MAP_PIECE_DROPPED,
+        Tone::Verified => keys::MAP_PIECE_VERIFIED,
+        Tone::Blank => keys::MAP_PIECE_BLANK,
+        Tone::Unread => keys::MAP_PIECE_UNREAD,
+        _ => keys::MAP_PIECE_TRUSTED,
     };
     language.plain(&broker_specific_text_key(outcome, key, language), &facts)
 }
@@ -584,9 +584,9 @@ fn queue_or_index_tooltip(
 ) -> String {
     let facts = facts! { name = lane.lane.name.clone(), entries = entries };
     let key = match tone {
-        Tone::Lost => "map.lane.cut",
-        Tone::Rebuilt => "map.lane.rebuilt",
-        _ => "map.lane.read",
+        Tone::Lost => keys::MAP_LANE_CUT,
+        Tone::Rebuilt => keys::MAP_LANE_REBUILT,
+        _ => keys::MAP_LANE_READ,
     };
     language.plain(key, &facts)
 }

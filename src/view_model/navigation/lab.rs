@@ -9,7 +9,7 @@ use crate::broker::{LogRecordSpan, RecoveryOptions};
 use crate::decode::num::long_of;
 use crate::decode::{FieldRow, FieldTree, Value};
 use crate::facts;
-use crate::language::{Language, Sentence};
+use crate::language::{Language, Sentence, keys};
 use crate::recovery::lab_action::{
     PAGE, PowerLossRisk, SimulatedMessageSpec, SimulatedWriteOrFault, SurvivingPages, WriteStage,
 };
@@ -105,34 +105,35 @@ pub fn describe_lab_action(
         Action::Live { message, until } => {
             return describe_simulated_writes(outcome, message, until, language);
         }
-        Action::Empty => ("lab.did.empty", facts! {}),
-        Action::Cut { at, .. } => ("lab.did.cut", facts! { at = *at }),
-        Action::Flip { at, bit, .. } => {
-            ("lab.did.flip", facts! { at = *at, bit = i64::from(*bit) })
-        }
+        Action::Empty => (keys::LAB_DID_EMPTY, facts! {}),
+        Action::Cut { at, .. } => (keys::LAB_DID_CUT, facts! { at = *at }),
+        Action::Flip { at, bit, .. } => (
+            keys::LAB_DID_FLIP,
+            facts! { at = *at, bit = i64::from(*bit) },
+        ),
         Action::Zero { at, length, .. } => match length {
-            None => ("lab.did.unwritten", facts! { at = *at }),
-            Some(length) => ("lab.did.zero", facts! { at = *at, n = *length }),
+            None => (keys::LAB_DID_UNWRITTEN, facts! { at = *at }),
+            Some(length) => (keys::LAB_DID_ZERO, facts! { at = *at, n = *length }),
         },
         Action::Garbage {
             at, length, seed, ..
         } => (
-            "lab.did.garbage",
+            keys::LAB_DID_GARBAGE,
             facts! { at = *at, n = *length, seed = *seed },
         ),
-        Action::Delete { .. } => ("lab.did.delete", facts! {}),
-        Action::Create { .. } => ("lab.did.create", facts! {}),
-        Action::Swap { with, .. } => ("lab.did.swap", facts! { with = with }),
+        Action::Delete { .. } => (keys::LAB_DID_DELETE, facts! {}),
+        Action::Create { .. } => (keys::LAB_DID_CREATE, facts! {}),
+        Action::Swap { with, .. } => (keys::LAB_DID_SWAP, facts! { with = with }),
         Action::Set { field, value, .. } => {
-            ("lab.did.set", facts! { field = field, value = value })
+            (keys::LAB_DID_SET, facts! { field = field, value = value })
         }
-        Action::Checksum { at, .. } => ("lab.did.checksum", facts! { at = *at }),
+        Action::Checksum { at, .. } => (keys::LAB_DID_CHECKSUM, facts! { at = *at }),
         Action::PowerLoss { at, kept, .. } => match kept {
-            SurvivingPages::Nothing => ("lab.did.power-nothing", facts! { at = *at }),
-            SurvivingPages::Log => ("lab.did.power-log", facts! { at = *at }),
-            SurvivingPages::Queues => ("lab.did.power-queues", facts! { at = *at }),
+            SurvivingPages::Nothing => (keys::LAB_DID_POWER_NOTHING, facts! { at = *at }),
+            SurvivingPages::Log => (keys::LAB_DID_POWER_LOG, facts! { at = *at }),
+            SurvivingPages::Queues => (keys::LAB_DID_POWER_QUEUES, facts! { at = *at }),
             SurvivingPages::Some { seed } => {
-                ("lab.did.power-some", facts! { at = *at, seed = *seed })
+                (keys::LAB_DID_POWER_SOME, facts! { at = *at, seed = *seed })
             }
         },
     };
@@ -153,10 +154,10 @@ fn describe_simulated_writes(
         queue = Fact::queue(format!("{}/{}", message.topic, message.queue)),
     };
     let key = match until {
-        WriteStage::Stored => "lab.did.live-stored",
-        WriteStage::Dispatched => "lab.did.live-dispatched",
-        WriteStage::Forced => "lab.did.live-forced",
-        WriteStage::Stopped => "lab.did.live-stopped",
+        WriteStage::Stored => keys::LAB_DID_LIVE_STORED,
+        WriteStage::Dispatched => keys::LAB_DID_LIVE_DISPATCHED,
+        WriteStage::Forced => keys::LAB_DID_LIVE_FORCED,
+        WriteStage::Stopped => keys::LAB_DID_LIVE_STOPPED,
     };
     language.sentence(
         &broker_terms::broker_specific_text_key(outcome, key, language),
@@ -262,11 +263,11 @@ pub fn describe_location(
     match record.filter(|record| !record.label.is_empty()) {
         Some(record) => {
             let facts = facts! { what = Fact::queue(record.label.clone()) };
-            language.sentence("lab.at-record", &facts)
+            language.sentence(keys::LAB_AT_RECORD, &facts)
         }
         None => {
             let facts = facts! { path = &place.file, at = long_of(place.offset) };
-            language.sentence("lab.at-byte", &facts)
+            language.sentence(keys::LAB_AT_BYTE, &facts)
         }
     }
 }

@@ -3,7 +3,7 @@
 
 use super::route::View;
 use crate::facts;
-use crate::language::{Language, numbers};
+use crate::language::{Language, keys, numbers};
 use crate::recovery::{Outcome, Step};
 use crate::view_model::common::{broker_terms, steps};
 
@@ -33,28 +33,28 @@ pub struct PaletteEntry {
 /// The keyboard shortcut and the text key of each command. The list of shortcuts uses the same
 /// texts.
 const COMMANDS: [(&str, &str); 14] = [
-    ("p", "palette.play"),
-    ("n", "palette.next-decision"),
-    ("N", "palette.previous-decision"),
-    ("d", "palette.decide"),
-    ("Home", "palette.first"),
-    ("End", "palette.last"),
-    ("t", "palette.table"),
-    ("b", "palette.bytes"),
-    ("w", "palette.why"),
-    ("z", "palette.zoom-step"),
-    ("0", "palette.zoom-all"),
-    ("s", "palette.settings"),
-    ("c", "palette.copy"),
-    ("?", "palette.keys"),
+    ("p", keys::PALETTE_PLAY),
+    ("n", keys::PALETTE_NEXT_DECISION),
+    ("N", keys::PALETTE_PREVIOUS_DECISION),
+    ("d", keys::PALETTE_DECIDE),
+    ("Home", keys::PALETTE_FIRST),
+    ("End", keys::PALETTE_LAST),
+    ("t", keys::PALETTE_TABLE),
+    ("b", keys::PALETTE_BYTES),
+    ("w", keys::PALETTE_WHY),
+    ("z", keys::PALETTE_ZOOM_STEP),
+    ("0", keys::PALETTE_ZOOM_ALL),
+    ("s", keys::PALETTE_SETTINGS),
+    ("c", keys::PALETTE_COPY),
+    ("?", keys::PALETTE_KEYS),
 ];
 
 const BUTTONS: [(&str, &str); 5] = [
-    ("copy-json", "action.copy-json"),
-    ("copy-link", "action.copy-link"),
-    ("theme", "action.theme"),
-    ("language", "palette.language"),
-    ("open-other", "action.open.title"),
+    ("copy-json", keys::ACTION_COPY_JSON),
+    ("copy-link", keys::ACTION_COPY_LINK),
+    ("theme", keys::ACTION_THEME),
+    ("language", keys::PALETTE_LANGUAGE),
+    ("open-other", keys::ACTION_OPEN_TITLE),
 ];
 
 /// The most entries that a search returns.
@@ -140,7 +140,7 @@ fn command_entries(
 ) -> impl Iterator<Item = PaletteEntry> {
     let views_of = views.iter().map(move |view| PaletteEntry {
         label: broker_terms::broker_text(outcome, view.title(), language).to_owned(),
-        hint: language.text("palette.view").to_owned(),
+        hint: language.text(keys::PALETTE_VIEW).to_owned(),
         act: PaletteAction::View(*view),
     });
     let commands = COMMANDS.iter().map(move |(key, text)| PaletteEntry {
@@ -157,7 +157,7 @@ fn command_entries(
 }
 
 fn message_search_entry(query: &str, outcome: &Outcome, language: Language) -> PaletteEntry {
-    let key = broker_terms::broker_specific_text_key(outcome, "palette.messages", language);
+    let key = broker_terms::broker_specific_text_key(outcome, keys::PALETTE_MESSAGES, language);
     PaletteEntry {
         label: language.plain(&key, &facts! { text = query.to_owned() }),
         hint: broker_terms::broker_text(outcome, View::Messages.title(), language).to_owned(),
@@ -168,7 +168,7 @@ fn message_search_entry(query: &str, outcome: &Outcome, language: Language) -> P
 fn step_entry(step: &Step, language: Language) -> PaletteEntry {
     PaletteEntry {
         label: steps::sentence(step, language).to_string(),
-        hint: language.plain("palette.step", &facts! { step = step.number }),
+        hint: language.plain(keys::PALETTE_STEP, &facts! { step = step.number }),
         act: PaletteAction::Step(step.number),
     }
 }
@@ -197,7 +197,7 @@ fn step_and_offset_entries(
     found.extend(step.map(|step| step_entry(step, language)));
     if number >= 0 {
         found.push(PaletteEntry {
-            label: language.plain("palette.offset", &facts! { offset = number }),
+            label: language.plain(keys::PALETTE_OFFSET, &facts! { offset = number }),
             hint: numbers::hex(number),
             act: PaletteAction::Offset(number),
         });

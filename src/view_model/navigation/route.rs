@@ -7,6 +7,7 @@
 //! The page itself manages the browser's history, and each view parses its own filter text.
 
 use crate::broker::RecoveryOptions;
+use crate::language::keys;
 use crate::recovery::Location;
 use crate::recovery::lab_action::SimulatedWriteOrFault;
 use crate::recovery::replay::trace::StoreSnapshotPoint;
@@ -85,22 +86,22 @@ impl View {
     /// Returns the text key of the view's title.
     pub fn title(self) -> &'static str {
         match self {
-            Self::Recovery => "nav.recovery",
-            Self::Lesson => "nav.lesson",
-            Self::Lab => "nav.lab",
-            Self::Plans => "nav.plans",
-            Self::Positions => "nav.positions",
-            Self::Partitions => "nav.partitions",
-            Self::Files => "nav.files",
-            Self::Losses => "nav.losses",
-            Self::Messages => "nav.messages",
-            Self::Queues => "nav.queues",
-            Self::Index => "nav.index",
-            Self::Bytes => "nav.bytes",
-            Self::Check => "nav.check",
-            Self::Releases => "nav.releases",
-            Self::Report => "nav.report",
-            Self::Result => "nav.result",
+            Self::Recovery => keys::NAV_RECOVERY,
+            Self::Lesson => keys::NAV_LESSON,
+            Self::Lab => keys::NAV_LAB,
+            Self::Plans => keys::NAV_PLANS,
+            Self::Positions => keys::NAV_POSITIONS,
+            Self::Partitions => keys::NAV_PARTITIONS,
+            Self::Files => keys::NAV_FILES,
+            Self::Losses => keys::NAV_LOSSES,
+            Self::Messages => keys::NAV_MESSAGES,
+            Self::Queues => keys::NAV_QUEUES,
+            Self::Index => keys::NAV_INDEX,
+            Self::Bytes => keys::NAV_BYTES,
+            Self::Check => keys::NAV_CHECK,
+            Self::Releases => keys::NAV_RELEASES,
+            Self::Report => keys::NAV_REPORT,
+            Self::Result => keys::NAV_RESULT,
         }
     }
 

@@ -1,6 +1,7 @@
 //! The five sections of the page, and the views in each.
 
 use super::route::View;
+use crate::language::keys;
 
 /// A top-level section of the page, which groups related views.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -55,11 +56,11 @@ impl PageSection {
     /// Returns the key of the title.
     pub fn title(self) -> &'static str {
         match self {
-            Self::Result => "section.result",
-            Self::Timeline => "nav.recovery",
-            Self::Browse => "section.browse",
-            Self::Consumers => "nav.positions",
-            Self::Lab => "section.lab",
+            Self::Result => keys::SECTION_RESULT,
+            Self::Timeline => keys::NAV_RECOVERY,
+            Self::Browse => keys::SECTION_BROWSE,
+            Self::Consumers => keys::NAV_POSITIONS,
+            Self::Lab => keys::SECTION_LAB,
         }
     }
 

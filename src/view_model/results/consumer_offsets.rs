@@ -4,7 +4,7 @@
 use crate::contents::consumer_offsets::{ConsumerOffsets, GroupProgress, MessageSpan, QueueEnds};
 use crate::decode::num::{long_of, u64_of};
 use crate::facts;
-use crate::language::{Language, Sentence, numbers};
+use crate::language::{Language, Sentence, keys, numbers};
 use crate::recovery::{Fact, Finding, Severity, ids};
 use crate::sort::StableSort;
 use std::collections::BTreeMap;
@@ -88,11 +88,14 @@ impl ConsumerFindingGroup<'_> {
         let first = self.findings.first();
         let who = first.and_then(|finding| match (finding.facts.get("group"), groups) {
             (Some(group), 1) => Some(group.to_string()),
-            (Some(_), _) => Some(language.plain("positions.groups", &facts! { groups = groups })),
+            (Some(_), _) => {
+                Some(language.plain(keys::POSITIONS_GROUPS, &facts! { groups = groups }))
+            }
             (None, _) => None,
         });
-        let how_many = sum("messages")
-            .map(|messages| language.plain("positions.messages", &facts! { messages = messages }));
+        let how_many = sum("messages").map(|messages| {
+            language.plain(keys::POSITIONS_MESSAGES, &facts! { messages = messages })
+        });
         let items: Vec<String> = [who, how_many].into_iter().flatten().collect();
         if items.is_empty() {
             self.title.to_owned()
@@ -195,11 +198,11 @@ pub fn group_details(group: &GroupProgress, language: Language) -> Vec<Sentence>
             files = retention.files_before,
         };
         let key = if retention.left <= 0 {
-            "positions.kept-due"
+            keys::POSITIONS_KEPT_DUE
         } else if retention.files_before == 0 {
-            "positions.kept-first"
+            keys::POSITIONS_KEPT_FIRST
         } else {
-            "positions.kept"
+            keys::POSITIONS_KEPT
         };
         details.push(language.sentence(key, &facts));
     }
@@ -227,15 +230,15 @@ fn duration_fact(ms: i64) -> Fact {
 pub fn queue_details(ends: &QueueEnds, language: Language) -> Vec<Sentence> {
     let before = ends.before.map(|before| {
         let facts = facts! { min = before.min_offset, max = before.max_offset };
-        language.sentence("positions.ends-before", &facts)
+        language.sentence(keys::POSITIONS_ENDS_BEFORE, &facts)
     });
     let up_to = |key, end: Option<i64>| {
         let end = end.filter(|end| *end < ends.max_offset)?;
         Some(language.sentence(key, &facts! { end = end }))
     };
     let limits = [
-        up_to("positions.high-watermark", ends.high_watermark),
-        up_to("positions.last-stable", ends.last_stable_offset),
+        up_to(keys::POSITIONS_HIGH_WATERMARK, ends.high_watermark),
+        up_to(keys::POSITIONS_LAST_STABLE, ends.last_stable_offset),
     ];
     before
         .into_iter()
@@ -252,9 +255,9 @@ pub fn dispatch_progress(consumer_offsets: &ConsumerOffsets) -> Vec<(&'static st
     };
 
     let ends = [
-        ("positions.log", Some(log.max_offset)),
-        ("positions.in-queues", dispatch.queues_to),
-        ("positions.in-index", dispatch.index_to),
+        (keys::POSITIONS_LOG, Some(log.max_offset)),
+        (keys::POSITIONS_IN_QUEUES, dispatch.queues_to),
+        (keys::POSITIONS_IN_INDEX, dispatch.index_to),
     ];
     let known = ends.into_iter().filter_map(|(key, end)| Some((key, end?)));
     known

@@ -2,23 +2,23 @@
 
 use crate::broker::salvage::ExportSummary;
 use crate::facts;
-use crate::language::{Language, Sentence};
+use crate::language::{Language, Sentence, keys};
 
 /// Says how many messages were exported, and what to know before sending them again.
 pub fn sentences(summary: &ExportSummary, language: Language) -> Vec<Sentence> {
     let caveats = [
-        ("exported.rescued", summary.rescued),
+        (keys::EXPORTED_RESCUED, summary.rescued),
         (
-            "exported.destroyed",
+            keys::EXPORTED_DESTROYED,
             summary.destroyed.saturating_sub(summary.rescued),
         ),
-        ("exported.undecoded", summary.undecoded),
-        ("exported.damaged", summary.damaged_ranges),
-        ("exported.undecided", summary.undecided),
-        ("exported.refetched", summary.refetched),
-        ("exported.compressed", summary.still_compressed),
+        (keys::EXPORTED_UNDECODED, summary.undecoded),
+        (keys::EXPORTED_DAMAGED, summary.damaged_ranges),
+        (keys::EXPORTED_UNDECIDED, summary.undecided),
+        (keys::EXPORTED_REFETCHED, summary.refetched),
+        (keys::EXPORTED_COMPRESSED, summary.still_compressed),
     ];
-    let counts = [("exported.count", summary.exported)]
+    let counts = [(keys::EXPORTED_COUNT, summary.exported)]
         .into_iter()
         .chain(caveats.into_iter().filter(|(_, count)| *count > 0));
     counts

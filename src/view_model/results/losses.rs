@@ -3,7 +3,7 @@
 use super::amounts::Amounts;
 use crate::contents::loss_table::{LostOffsets, LostTopic};
 use crate::facts;
-use crate::language::{Language, Sentence, numbers};
+use crate::language::{Language, Sentence, keys, numbers};
 use crate::recovery::result::losses::{Loss, LossCount, LossFate};
 use crate::recovery::result::outcome::BrokerUsed;
 use crate::view_model::common::broker_terms;
@@ -12,12 +12,12 @@ use std::collections::BTreeMap;
 /// Returns the label for the way in which a message is lost.
 pub fn loss_kind_label(fate: LossFate, language: Language) -> &'static str {
     match fate {
-        LossFate::Cut => language.text("loss.cut"),
-        LossFate::Unreachable => language.text("loss.unreachable"),
-        LossFate::Undelivered => language.text("loss.undelivered"),
-        LossFate::Damaged => language.text("loss.damaged"),
-        LossFate::Gone => language.text("loss.gone"),
-        LossFate::Cleaned => language.text("loss.cleaned"),
+        LossFate::Cut => language.text(keys::LOSS_CUT),
+        LossFate::Unreachable => language.text(keys::LOSS_UNREACHABLE),
+        LossFate::Undelivered => language.text(keys::LOSS_UNDELIVERED),
+        LossFate::Damaged => language.text(keys::LOSS_DAMAGED),
+        LossFate::Gone => language.text(keys::LOSS_GONE),
+        LossFate::Cleaned => language.text(keys::LOSS_CLEANED),
     }
 }
 
@@ -43,9 +43,9 @@ pub fn describe_losses_in_unlisted_hours(
     let rest = topic.lost.saturating_sub(named.sum());
     let last = topic.hours.keys().next_back().copied().unwrap_or(0);
     let (key, from, to) = match topic.between {
-        _ if topic.hours.len() > hours => ("losses.other-times", 0, last),
-        Some((from, to)) if topic.timeless == 0 => ("losses.times-between", from, to),
-        _ => ("losses.times-unknown", 0, 0),
+        _ if topic.hours.len() > hours => (keys::LOSSES_OTHER_TIMES, 0, last),
+        Some((from, to)) if topic.timeless == 0 => (keys::LOSSES_TIMES_BETWEEN, from, to),
+        _ => (keys::LOSSES_TIMES_UNKNOWN, 0, 0),
     };
     let facts = facts! { rest = rest, from = from, last = to };
     (rest > 0).then(|| language.plain(key, &facts))
@@ -66,7 +66,8 @@ pub fn format_lost_offsets(topic: &LostTopic, max_queues: usize, language: Langu
     };
     let mut shown: Vec<String> = topic.queues.iter().take(max_queues).map(one).collect();
     let more = topic.queues.len().saturating_sub(max_queues);
-    shown.extend((more > 0).then(|| language.plain("losses.more-queues", &facts! { n = more })));
+    shown
+        .extend((more > 0).then(|| language.plain(keys::LOSSES_MORE_QUEUES, &facts! { n = more })));
     shown.join("; ")
 }
 
@@ -85,7 +86,7 @@ pub fn loss_kind_definitions(
             broker_terms::key_for_broker(broker, &format!("loss.why.{}", kind.as_str()), language);
         let [word, colon] = [
             loss_kind_label(kind, language),
-            language.text("verdict.colon"),
+            language.text(keys::VERDICT_COLON),
         ];
         format!("{word}{colon}{}", language.plain(&key, &facts! {}))
     };
@@ -133,11 +134,11 @@ pub fn describe_totals(
     language: Language,
 ) -> Sentence {
     let none = match count {
-        None => "losses.not-started",
+        None => keys::LOSSES_NOT_STARTED,
         Some(count) if count.lost() == 0 && count.torn_bytes > 0 => {
             return describe_torn_tail(count, language);
         }
-        Some(count) if count.lost() == 0 => "losses.none",
+        Some(count) if count.lost() == 0 => keys::LOSSES_NONE,
         Some(count) => return describe_user_losses(count, broker, language),
     };
     language.sentence(
@@ -149,7 +150,7 @@ pub fn describe_totals(
 /// Describes truncated bytes that hold no intact message, and so do not appear in the list of lost
 /// messages.
 pub(crate) fn describe_torn_tail(count: &LossCount, language: Language) -> Sentence {
-    language.sentence("losses.torn", &facts! { bytes = count.torn_bytes })
+    language.sentence(keys::LOSSES_TORN, &facts! { bytes = count.torn_bytes })
 }
 
 /// Summarizes the losses for the verdict. If recovery truncates records but no consumer would have
@@ -164,7 +165,7 @@ pub fn headline(
         return describe_totals(Some(count), broker, language);
     }
     let cut = facts! { bytes = amounts.dropped, at = amounts.process_offset.unwrap_or(-1) };
-    let key = broker_terms::key_for_broker(broker, "losses.bytes", language);
+    let key = broker_terms::key_for_broker(broker, keys::LOSSES_BYTES, language);
     language.sentence(&key, &cut)
 }
 
@@ -180,9 +181,10 @@ pub fn describe_counts_by_loss_kind(count: &LossCount, language: Language) -> St
             if of_kind == count.lost() {
                 return word.to_owned();
             }
-            language.plain("losses.of-kind", &facts! { n = of_kind, kind = word })
+            language.plain(keys::LOSSES_OF_KIND, &facts! { n = of_kind, kind = word })
         });
-    each.collect::<Vec<_>>().join(language.text("losses.and"))
+    each.collect::<Vec<_>>()
+        .join(language.text(keys::LOSSES_AND))
 }
 
 /// Describes the number of lost user messages. Internal and aborted records are mentioned
@@ -204,21 +206,21 @@ fn describe_user_losses(count: &LossCount, broker: &BrokerUsed, language: Langua
     let describe =
         |key| language.sentence(&broker_terms::key_for_broker(broker, key, language), &facts);
     if user_lost > 0 && refetched == user_lost {
-        return describe("losses.all-refetched");
+        return describe(keys::LOSSES_ALL_REFETCHED);
     }
     let intact_key = match intact {
-        0 => "losses.readable-none",
-        _ if intact == user_lost => "losses.readable-all",
-        _ => "losses.readable",
+        0 => keys::LOSSES_READABLE_NONE,
+        _ if intact == user_lost => keys::LOSSES_READABLE_ALL,
+        _ => keys::LOSSES_READABLE,
     };
     let parts = [
-        ("losses.lost", others_lost == 0),
-        ("losses.user", others_lost > 0 && user_lost > 0),
-        ("losses.no-user", user_lost == 0),
+        (keys::LOSSES_LOST, others_lost == 0),
+        (keys::LOSSES_USER, others_lost > 0 && user_lost > 0),
+        (keys::LOSSES_NO_USER, user_lost == 0),
         (intact_key, user_lost > 0),
-        ("losses.some-refetched", refetched > 0),
-        ("losses.consumed", count.consumed > 0),
-        ("losses.others", others_lost > 0),
+        (keys::LOSSES_SOME_REFETCHED, refetched > 0),
+        (keys::LOSSES_CONSUMED, count.consumed > 0),
+        (keys::LOSSES_OTHERS, others_lost > 0),
     ];
     parts
         .into_iter()

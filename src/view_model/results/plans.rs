@@ -4,7 +4,7 @@ use super::losses;
 use crate::broker::RecoveryOptions;
 use crate::decode::num::long_of;
 use crate::facts;
-use crate::language::{Language, Sentence, numbers};
+use crate::language::{Language, Sentence, keys, numbers};
 use crate::recovery::edit::Edit;
 use crate::recovery::result::plan::{ExpectedPlanResult, Plan, Repair};
 use crate::view_model::Tone;
@@ -13,7 +13,7 @@ use crate::view_model::Tone;
 /// without changes gets a single sentence.
 pub fn instructions(plan: &Plan, language: Language) -> Vec<Sentence> {
     if plan.is_unrepaired() {
-        return vec![language.sentence("plan.as-it-is", &facts! {})];
+        return vec![language.sentence(keys::PLAN_AS_IT_IS, &facts! {})];
     }
     let remedies = plan.remedies.iter();
     let remedies = remedies.map(|remedy| repair_instruction(remedy, language));
@@ -46,7 +46,7 @@ fn list_changed_files(edits: &[Edit], language: Language) -> String {
     let named = files.get(..MAX_NAMED_FILES).unwrap_or(&files).join(", ");
     match files.len().saturating_sub(MAX_NAMED_FILES) {
         0 => named,
-        more => language.plain("plan.more-files", &facts! { names = named, n = more }),
+        more => language.plain(keys::PLAN_MORE_FILES, &facts! { names = named, n = more }),
     }
 }
 
@@ -82,7 +82,7 @@ pub fn describe_settings(plan: &Plan, language: Language) -> Vec<Sentence> {
         _ => None,
     });
     settings
-        .map(|facts| language.sentence("plan.setting", &facts))
+        .map(|facts| language.sentence(keys::PLAN_SETTING, &facts))
         .collect()
 }
 
@@ -105,11 +105,12 @@ pub fn describe_result(
     let has_known_losses = expect.losses.is_some();
     let saved_entries = unrepaired.index_lost.saturating_sub(expect.index_lost);
     if has_known_losses && saved_entries > 0 {
-        sentences.push(language.sentence("plan.why.keeps-index", &facts! { n = saved_entries }));
+        sentences
+            .push(language.sentence(keys::PLAN_WHY_KEEPS_INDEX, &facts! { n = saved_entries }));
     }
     if expect.lost_by_crash > 0 {
         let facts = facts! { lost = expect.lost_by_crash };
-        sentences.push(language.sentence("plan.why.crash", &facts));
+        sentences.push(language.sentence(keys::PLAN_WHY_CRASH, &facts));
     }
     sentences
 }
@@ -119,9 +120,12 @@ fn describe_worse_releases(plan: &Plan, language: Language) -> Vec<Sentence> {
     let describe = |(release, lost): &(String, Option<u64>)| match lost {
         Some(lost) => {
             let facts = facts! { release = release, lost = *lost };
-            language.sentence("plan.why.elsewhere", &facts)
+            language.sentence(keys::PLAN_WHY_ELSEWHERE, &facts)
         }
-        None => language.sentence("plan.why.elsewhere.no-start", &facts! { release = release }),
+        None => language.sentence(
+            keys::PLAN_WHY_ELSEWHERE_NO_START,
+            &facts! { release = release },
+        ),
     };
     plan.elsewhere.iter().map(describe).collect()
 }
@@ -135,12 +139,12 @@ fn describe_user_result(
     let refetched = expect.losses.unwrap_or_default().refetched_user_messages();
     let saved = messages_saved_by(expect, unrepaired);
     let key = match expect.user_lost() {
-        _ if !expect.starts => "plan.why.no-start",
-        None => "plan.why.restore",
-        Some(0) if refetched > 0 => "plan.why.refetched",
-        Some(0) => "plan.why.none-lost",
-        Some(_) if saved > 0 => "plan.why.saves",
-        Some(_) => "plan.why.lost",
+        _ if !expect.starts => keys::PLAN_WHY_NO_START,
+        None => keys::PLAN_WHY_RESTORE,
+        Some(0) if refetched > 0 => keys::PLAN_WHY_REFETCHED,
+        Some(0) => keys::PLAN_WHY_NONE_LOST,
+        Some(_) if saved > 0 => keys::PLAN_WHY_SAVES,
+        Some(_) => keys::PLAN_WHY_LOST,
     };
     let lost = expect.user_lost().unwrap_or(0);
     let facts = facts! { lost = lost, saved = saved, refetched = refetched };
@@ -156,16 +160,16 @@ fn describe_other_losses(expect: &ExpectedPlanResult, language: Language) -> Vec
         .saturating_sub(count.lost_user_messages())
         .saturating_sub(count.refetched_other);
     if others > 0 {
-        sentences.push(language.sentence("losses.others", &facts! { others = others }));
+        sentences.push(language.sentence(keys::LOSSES_OTHERS, &facts! { others = others }));
     }
     if count.lost() == 0 && count.torn_bytes > 0 {
         sentences.push(losses::describe_torn_tail(&count, language));
     }
     if expect.destroyed > 0 {
         let key = if expect.permanently_lost() == Some(expect.destroyed) {
-            "plan.why.destroyed-all"
+            keys::PLAN_WHY_DESTROYED_ALL
         } else {
-            "plan.why.destroyed"
+            keys::PLAN_WHY_DESTROYED
         };
         sentences.push(language.sentence(key, &facts! { n = expect.destroyed }));
     }
@@ -184,9 +188,9 @@ fn describe_counts(counts: &[(&str, u64)], language: Language) -> Vec<Sentence> 
 pub(crate) fn describe_consumer_problems(plan: &Plan, language: Language) -> Vec<Sentence> {
     let effects = plan.expect.effects.unwrap_or_default();
     let counts = [
-        ("plan.why.blocking", plan.expect.decoder_failures()),
-        ("effect.transactions-stuck", effects.transactions_stuck),
-        ("effect.aborted-delivered", effects.aborted_delivered),
+        (keys::PLAN_WHY_BLOCKING, plan.expect.decoder_failures()),
+        (keys::EFFECT_TRANSACTIONS_STUCK, effects.transactions_stuck),
+        (keys::EFFECT_ABORTED_DELIVERED, effects.aborted_delivered),
     ];
     describe_counts(&counts, language)
 }
@@ -197,20 +201,23 @@ fn describe_side_effects(plan: &Plan, language: Language) -> Vec<Sentence> {
     let effects = plan.expect.effects.unwrap_or_default();
     let counts = [
         (
-            "effect.redelivered",
+            keys::EFFECT_REDELIVERED,
             plan.expect.delivered_twice.unwrap_or(0),
         ),
-        ("effect.delivered-early", effects.delivered_early),
-        ("effect.committed-hidden", effects.committed_hidden),
-        ("effect.transactions-changed", effects.transactions_changed),
-        ("effect.offsets-shifted", effects.offsets_shifted),
+        (keys::EFFECT_DELIVERED_EARLY, effects.delivered_early),
+        (keys::EFFECT_COMMITTED_HIDDEN, effects.committed_hidden),
         (
-            "effect.internal-offsets-shifted",
+            keys::EFFECT_TRANSACTIONS_CHANGED,
+            effects.transactions_changed,
+        ),
+        (keys::EFFECT_OFFSETS_SHIFTED, effects.offsets_shifted),
+        (
+            keys::EFFECT_INTERNAL_OFFSETS_SHIFTED,
             effects.internal_offsets_shifted,
         ),
-        ("effect.fillers", effects.fillers),
-        ("effect.replicas-diverge", effects.replicas_diverge),
-        ("effect.metadata-lost", effects.metadata_lost),
+        (keys::EFFECT_FILLERS, effects.fillers),
+        (keys::EFFECT_REPLICAS_DIVERGE, effects.replicas_diverge),
+        (keys::EFFECT_METADATA_LOST, effects.metadata_lost),
     ];
     let mut sentences = describe_counts(&counts, language);
     if effects.deleted_by_retention > 0 {
@@ -221,9 +228,9 @@ fn describe_side_effects(plan: &Plan, language: Language) -> Vec<Sentence> {
             .collect();
         let facts = facts! { n = effects.deleted_by_retention, settings = settings.join(", ") };
         let key = if settings.is_empty() {
-            "effect.deleted-as-usual"
+            keys::EFFECT_DELETED_AS_USUAL
         } else {
-            "effect.deleted-by-retention"
+            keys::EFFECT_DELETED_BY_RETENTION
         };
         sentences.push(language.sentence(key, &facts));
     }
@@ -244,7 +251,7 @@ pub fn describe_faster_startup(
     // A difference that rounding hides would read as "1.92 MiB instead of 1.92 MiB".
     let [shown, other] = [read, otherwise].map(|bytes| numbers::bytes(long_of(bytes)));
     (is_as_good && read < otherwise && shown != other)
-        .then(|| language.sentence("plan.why.quicker", &facts))
+        .then(|| language.sentence(keys::PLAN_WHY_QUICKER, &facts))
 }
 
 /// Returns the best plan that needs no backup, or `None` if that plan is to start the store
@@ -284,15 +291,15 @@ pub fn explain_why_repair_first(plans: &[Plan], language: Language) -> Option<Se
             .saturating_add(expect.effects.unwrap_or_default().transactions_stuck)
     };
     let key = if !as_it_is.is_served() {
-        "plan.next.starts"
+        keys::PLAN_NEXT_STARTS
     } else if saved > 0 {
-        "plan.next.saves"
+        keys::PLAN_NEXT_SAVES
     } else if stuck(before) > stuck(&better.expect) {
-        "plan.next.passes"
+        keys::PLAN_NEXT_PASSES
     } else if before.lost_by_crash > better.expect.lost_by_crash {
-        "plan.next.lasts"
+        keys::PLAN_NEXT_LASTS
     } else {
-        "plan.next.avoids"
+        keys::PLAN_NEXT_AVOIDS
     };
     let lost = better.expect.user_lost().unwrap_or(0);
     Some(language.sentence(key, &facts! { lost = lost, saved = saved }))
@@ -307,12 +314,12 @@ pub fn restore_and_repair_advice(plans: &[Plan], language: Language) -> Option<S
             .fold(first, Sentence::then)
     };
     let say = |key| language.sentence(key, &facts! {});
-    let better = explain_why_repair_first(plans, language)?.then(say("plan.change"));
-    let better = all(better, self::best_repair(plans)?).then(say("plan.then"));
+    let better = explain_why_repair_first(plans, language)?.then(say(keys::PLAN_CHANGE));
+    let better = all(better, self::best_repair(plans)?).then(say(keys::PLAN_THEN));
     let elsewhere = plans.iter().find(|plan| plan.needs_a_backup());
     Some(match elsewhere {
         Some(plan) => all(Sentence::default(), plan)
-            .then(say("plan.else"))
+            .then(say(keys::PLAN_ELSE))
             .then(better),
         None => better,
     })
@@ -322,11 +329,11 @@ pub fn restore_and_repair_advice(plans: &[Plan], language: Language) -> Option<S
 pub fn result_label(plan: &Plan, language: Language) -> (Sentence, Tone) {
     match (plan.expect.starts, plan.expect.user_lost()) {
         (false, _) => (
-            language.sentence("plan.result.no-start", &facts! {}),
+            language.sentence(keys::PLAN_RESULT_NO_START, &facts! {}),
             Tone::Lost,
         ),
         (true, None) => (
-            language.sentence("plan.result.unknown", &facts! {}),
+            language.sentence(keys::PLAN_RESULT_UNKNOWN, &facts! {}),
             Tone::Plain,
         ),
         (true, Some(lost)) => {
@@ -336,7 +343,7 @@ pub fn result_label(plan: &Plan, language: Language) -> (Sentence, Tone) {
                 Tone::Lost
             };
             let facts = facts! { lost = lost };
-            (language.sentence("plan.result.lost", &facts), tone)
+            (language.sentence(keys::PLAN_RESULT_LOST, &facts), tone)
         }
     }
 }
@@ -364,10 +371,10 @@ pub fn describe_caveats_and_side_effects(plan: &Plan, language: Language) -> Vec
         .map(|key| language.sentence(&key, &facts! {}));
     let of_index = (expect.index_lost > 0).then(|| {
         let facts = facts! { entries = expect.index_lost };
-        language.sentence("price.index-lost", &facts)
+        language.sentence(keys::PRICE_INDEX_LOST, &facts)
     });
     let is_unassessed = expect.effects.is_none() && !plan.needs_a_backup();
-    let unassessed = is_unassessed.then(|| language.sentence("price.not-assessed", &facts! {}));
+    let unassessed = is_unassessed.then(|| language.sentence(keys::PRICE_NOT_ASSESSED, &facts! {}));
     notes
         .chain(of_remedies)
         .chain(describe_side_effects(plan, language))
@@ -396,7 +403,7 @@ pub fn describe_fastest_plan(plans: &[Plan], language: Language) -> Option<Sente
         return None;
     }
     let facts = facts! { bytes = shortest.expect.bytes_read, otherwise = as_it_is.bytes_read };
-    let intro = language.sentence("how-long.shorter", &facts);
+    let intro = language.sentence(keys::HOW_LONG_SHORTER, &facts);
     Some(
         instructions(shortest, language)
             .into_iter()

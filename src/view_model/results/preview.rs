@@ -2,7 +2,7 @@
 
 use super::startup_time;
 use crate::facts;
-use crate::language::{Language, Sentence};
+use crate::language::{Language, Sentence, keys};
 use crate::recovery::Step;
 use crate::recovery::result::preview::StartupPreview;
 use crate::view_model::common::steps;
@@ -11,20 +11,20 @@ use crate::view_model::common::steps;
 pub fn sentences(preview: &StartupPreview, language: Language) -> Vec<Sentence> {
     let mut lines = Vec::new();
     if preview.is_refused {
-        lines.push(language.sentence("foreseen.refused", &facts! {}));
+        lines.push(language.sentence(keys::FORESEEN_REFUSED, &facts! {}));
     }
-    let stop = language.text("verdict.full-stop");
+    let stop = language.text(keys::VERDICT_FULL_STOP);
     let (stopped, decided) = preview.steps.split_at_checked(1).unwrap_or_default();
     let steps = stopped.iter().map(|step| describe_shutdown(step, language));
     let steps = steps.chain(decided.iter().map(|step| steps::sentence(step, language)));
     lines.extend(steps.map(|sentence| sentence.ended(stop)));
     let speed = startup_time::DEFAULT_DISK_SPEED;
     lines.extend(preview.reads.map(|bytes| match bytes {
-        0 => language.sentence("foreseen.reads-nothing", &facts! {}),
+        0 => language.sentence(keys::FORESEEN_READS_NOTHING, &facts! {}),
         bytes => {
             let time = startup_time::read_duration(bytes, speed);
             let facts = facts! { bytes = bytes, speed = speed, time = time };
-            language.sentence("foreseen.reads", &facts)
+            language.sentence(keys::FORESEEN_READS, &facts)
         }
     }));
     lines

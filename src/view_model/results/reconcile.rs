@@ -5,7 +5,7 @@ use super::verdict::StatTile;
 use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::decode::num::long_of;
 use crate::facts;
-use crate::language::{Language, Sentence, numbers};
+use crate::language::{Language, Sentence, keys, numbers};
 use crate::recovery::result::plan::{ExpectedPlanResult, Plan};
 use crate::view_model::Tone;
 
@@ -23,7 +23,7 @@ fn unlisted_losses(plans: &[Plan]) -> Option<u64> {
 /// Says that the summary counts more lost messages than the list of losses can show.
 pub fn describe_unlisted_losses(plans: &[Plan], language: Language) -> Option<Sentence> {
     let facts = facts! { n = unlisted_losses(plans)?, total = unrepaired(plans)?.user_lost()? };
-    Some(language.sentence("reconcile.unlisted", &facts))
+    Some(language.sentence(keys::RECONCILE_UNLISTED, &facts))
 }
 
 /// Returns the tile that completes the timeline's count of lost messages to the summary's.
@@ -31,7 +31,7 @@ pub fn unlisted_losses_tile(plans: &[Plan], language: Language) -> Option<StatTi
     let value = long_of(unlisted_losses(plans)?);
     Some(StatTile {
         id: "unlisted",
-        label: language.text("tile.unlisted"),
+        label: language.text(keys::TILE_UNLISTED),
         value,
         shown: numbers::grouped(value),
         exact: numbers::grouped(value),
@@ -51,17 +51,17 @@ pub fn describe_consumer_totals(
     };
     let mut parts = Vec::new();
     if let Some(lost) = expect.user_lost().filter(|lost| *lost > 0) {
-        parts.push(language.sentence("reconcile.lost", &facts! { n = lost }));
+        parts.push(language.sentence(keys::RECONCILE_LOST, &facts! { n = lost }));
         let unconsumed = expect.losses.and_then(|losses| losses.unconsumed());
         parts.extend(
-            unconsumed.map(|n| language.sentence("reconcile.unconsumed", &facts! { n = n })),
+            unconsumed.map(|n| language.sentence(keys::RECONCILE_UNCONSUMED, &facts! { n = n })),
         );
     }
     let total = expect.delivered_twice;
     let by_group = offsets.delivered_twice();
     if let Some(total) = total.filter(|total| *total > by_group) {
         let facts = facts! { total = total, n = total.saturating_sub(by_group) };
-        parts.push(language.sentence("reconcile.redelivered", &facts));
+        parts.push(language.sentence(keys::RECONCILE_REDELIVERED, &facts));
     }
     parts.into_iter().fold(Sentence::default(), Sentence::then)
 }

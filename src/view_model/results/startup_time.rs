@@ -3,7 +3,7 @@
 
 use crate::decode::num::long_of;
 use crate::facts;
-use crate::language::{Language, Sentence, numbers};
+use crate::language::{Language, Sentence, keys, numbers};
 use crate::recovery::replay::rule::Phase;
 use crate::recovery::{Fact, Outcome};
 use crate::view_model::common::steps;
@@ -25,7 +25,7 @@ pub fn describe_startup_work_and_time(
         speed = speed,
         time = read_duration(bytes, speed),
     };
-    language.sentence("how-long.work", &facts)
+    language.sentence(keys::HOW_LONG_WORK, &facts)
 }
 
 /// Returns the formatted time that reading `bytes` takes at `speed` MB per second.
@@ -40,7 +40,7 @@ pub fn read_duration(bytes: u64, speed: u64) -> Fact {
 pub fn describe_scan_start(outcome: &Outcome, language: Language) -> Option<Sentence> {
     let mut steps = outcome.trace.steps.iter().rev();
     let chose = steps.find(|step| step.phase == Phase::StartFile)?;
-    let why = language.sentence("how-long.cause", &facts! {});
+    let why = language.sentence(keys::HOW_LONG_CAUSE, &facts! {});
     Some(why.then(steps::sentence(chose, language)))
 }
 

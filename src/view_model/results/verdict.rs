@@ -5,7 +5,7 @@ pub use super::amounts::{Amounts, amounts};
 use super::losses;
 use crate::decode::num::long_of;
 use crate::facts;
-use crate::language::{Language, Sentence, numbers};
+use crate::language::{Language, Sentence, keys, numbers};
 use crate::recovery::replay::map::StoreStateAtStep;
 use crate::recovery::replay::rule::Phase;
 use crate::recovery::result::outcome::{EndKind, EntryCounts};
@@ -148,8 +148,8 @@ pub(crate) fn describe_unchecked_parts(outcome: &Outcome, language: Language) ->
         return Sentence::plain("");
     }
     let names: Vec<String> = names.into_iter().collect();
-    let what = names.join(language.text("limit.and"));
-    language.sentence("verdict.limited", &facts! { what = what })
+    let what = names.join(language.text(keys::LIMIT_AND));
+    language.sentence(keys::VERDICT_LIMITED, &facts! { what = what })
 }
 
 fn has_lost_entries(counts: &EntryCounts) -> bool {
@@ -160,7 +160,7 @@ fn has_lost_entries(counts: &EntryCounts) -> bool {
 pub fn headline(outcome: &Outcome, amounts: &Amounts, language: Language) -> Sentence {
     let end = &outcome.end;
     if end.kind == EndKind::Unreadable && end.rule.is_none() {
-        return language.sentence("verdict.unreadable", &Facts::new());
+        return language.sentence(keys::VERDICT_UNREADABLE, &Facts::new());
     }
     if let Some(rule) = &end.rule
         && !end.beside
@@ -168,8 +168,8 @@ pub fn headline(outcome: &Outcome, amounts: &Amounts, language: Language) -> Sen
         let rule_key = format!("end.{rule}");
         let key = match end.kind {
             _ if language.find(&rule_key).is_some() => rule_key.as_str(),
-            EndKind::Hangs => "verdict.hangs",
-            _ => "verdict.refused",
+            EndKind::Hangs => keys::VERDICT_HANGS,
+            _ => keys::VERDICT_REFUSED,
         };
         return language.sentence(key, &end.facts);
     }
@@ -185,15 +185,15 @@ pub fn headline(outcome: &Outcome, amounts: &Amounts, language: Language) -> Sen
 fn describe_whether_broker_starts(outcome: &Outcome, language: Language) -> Sentence {
     let mut obstacles = outcome.hazards().filter(|hazard| hazard.blocks_startup());
     let Some(obstacle) = obstacles.next() else {
-        return language.sentence("verdict.starts", &Facts::new());
+        return language.sentence(keys::VERDICT_STARTS, &Facts::new());
     };
     let obstacle_key = format!("starts.{}", obstacle.id);
     let once_removed = if outcome.end.beside && obstacles.next().is_some() {
-        "verdict.more-in-the-way"
+        keys::VERDICT_MORE_IN_THE_WAY
     } else if language.find(&obstacle_key).is_some() {
         &obstacle_key
     } else {
-        "verdict.starts-alone"
+        keys::VERDICT_STARTS_ALONE
     };
     language
         .sentence(&format!("headline.{}", obstacle.id), &obstacle.facts)
@@ -226,17 +226,26 @@ fn describe_log_result(outcome: &Outcome, amounts: &Amounts, language: Language)
 /// log.
 fn truncation_text_key(amounts: &Amounts) -> &'static str {
     if amounts.total == 0 {
-        return "verdict.no-log";
+        return keys::VERDICT_NO_LOG;
     }
     let truncates_data = amounts.dropped != 0;
     let (all_read, partly_read) = if truncates_data && amounts.cut_messages != 0 {
-        ("verdict.cut.all-read", "verdict.cut.unread")
+        (keys::VERDICT_CUT_ALL_READ, keys::VERDICT_CUT_UNREAD)
     } else if truncates_data {
-        ("verdict.cut-bytes.all-read", "verdict.cut-bytes.unread")
+        (
+            keys::VERDICT_CUT_BYTES_ALL_READ,
+            keys::VERDICT_CUT_BYTES_UNREAD,
+        )
     } else if amounts.zeros > 0 {
-        ("verdict.cut-zeros.all-read", "verdict.cut-zeros.unread")
+        (
+            keys::VERDICT_CUT_ZEROS_ALL_READ,
+            keys::VERDICT_CUT_ZEROS_UNREAD,
+        )
     } else {
-        ("verdict.cut-none.all-read", "verdict.cut-none.unread")
+        (
+            keys::VERDICT_CUT_NONE_ALL_READ,
+            keys::VERDICT_CUT_NONE_UNREAD,
+        )
     };
     if amounts.unread == 0 {
         all_read
@@ -273,10 +282,10 @@ fn verdict_reasons(outcome: &Outcome, data: &VerdictData, language: Language) ->
     if amounts.dropped > 0
         && let Some(step) = steps::step(&outcome.trace, data.deciding)
     {
-        reasons.push(steps::sentence(step, language).ended(language.text("verdict.full-stop")));
+        reasons.push(steps::sentence(step, language).ended(language.text(keys::VERDICT_FULL_STOP)));
     }
     if amounts.cut_messages > 0 && amounts.torn > 0 {
-        let key = broker_specific_text_key(outcome, "verdict.torn-too", language);
+        let key = broker_specific_text_key(outcome, keys::VERDICT_TORN_TOO, language);
         reasons.push(language.sentence(&key, &facts! { bytes = amounts.torn }));
     }
     reasons.extend(main_findings(outcome).map(|finding| language.finding(finding)));
@@ -284,9 +293,9 @@ fn verdict_reasons(outcome: &Outcome, data: &VerdictData, language: Language) ->
     // Nothing is wrong. Say so only if the entire store was simulated.
     if reasons.is_empty() && !outcome.is_limited() {
         let key = if amounts.verified == 0 && amounts.unread > 0 {
-            "verdict.none-read".to_owned()
+            keys::VERDICT_NONE_READ.to_owned()
         } else {
-            broker_specific_text_key(outcome, "verdict.all-there", language)
+            broker_specific_text_key(outcome, keys::VERDICT_ALL_THERE, language)
         };
         reasons.push(language.sentence(&key, &Facts::new()));
     }
@@ -325,7 +334,7 @@ fn reasons_for_no_result(outcome: &Outcome, language: Language) -> Vec<Sentence>
             length = error.len,
             why = error.why.clone(),
         };
-        reasons.push(language.sentence("verdict.read-error", &facts));
+        reasons.push(language.sentence(keys::VERDICT_READ_ERROR, &facts));
     }
     reasons
 }
@@ -337,10 +346,10 @@ fn reasons_for_failed_startup(
     language: Language,
 ) -> Vec<Sentence> {
     let key = match (amounts.dropped, amounts.verified) {
-        (1.., _) => "verdict.ended-after-cut",
-        (_, 0) if outcome.counts.queue_entries_cut > 0 => "verdict.ended-after-queues",
-        (_, 0) => "verdict.nothing-checked",
-        _ => "verdict.ended-after",
+        (1.., _) => keys::VERDICT_ENDED_AFTER_CUT,
+        (_, 0) if outcome.counts.queue_entries_cut > 0 => keys::VERDICT_ENDED_AFTER_QUEUES,
+        (_, 0) => keys::VERDICT_NOTHING_CHECKED,
+        _ => keys::VERDICT_ENDED_AFTER,
     };
     let facts = facts! { bytes = amounts.verified, cut = amounts.dropped };
     let mut reasons = vec![language.sentence(key, &facts)];
@@ -363,9 +372,9 @@ fn describe_entry_changes(
         0
     };
     let changes = [
-        ("verdict.queue-cut", ahead_of_log),
-        ("verdict.queue-rebuilt", counts.queue_entries_rebuilt),
-        ("verdict.index-rebuilt", counts.index_entries_rebuilt),
+        (keys::VERDICT_QUEUE_CUT, ahead_of_log),
+        (keys::VERDICT_QUEUE_REBUILT, counts.queue_entries_rebuilt),
+        (keys::VERDICT_INDEX_REBUILT, counts.index_entries_rebuilt),
     ];
     changes
         .into_iter()
@@ -386,7 +395,7 @@ pub(crate) fn restore_advice(outcome: &Outcome, language: Language) -> Option<Se
 /// before following any advice.
 pub(crate) fn advice_to_copy_older_files(outcome: &Outcome, language: Language) -> Sentence {
     let advice = partial_log::partial_log_finding(outcome)
-        .map(|relevant| language.sentence("next.older-files", &relevant.facts));
+        .map(|relevant| language.sentence(keys::NEXT_OLDER_FILES, &relevant.facts));
     advice.unwrap_or_default()
 }
 
@@ -403,7 +412,7 @@ pub(crate) fn advice_without_plans(outcome: &Outcome, language: Language) -> Sen
         .iter()
         .any(|finding| finding.id == ids::ONLY_A_LOG);
     if is_only_a_log {
-        return language.sentence("next.only-a-log", &Facts::new());
+        return language.sentence(keys::NEXT_ONLY_A_LOG, &Facts::new());
     }
     if matches!(outcome.end.kind, EndKind::Started | EndKind::Hangs)
         && let Some(restore) = restore_advice(outcome, language)
@@ -417,10 +426,10 @@ pub(crate) fn advice_without_plans(outcome: &Outcome, language: Language) -> Sen
         }
     }
     let key = match outcome.end.kind {
-        EndKind::Refused => "next.refused",
-        EndKind::Hangs => "next.hangs",
-        EndKind::Unreadable => "next.unreadable",
-        EndKind::Started => "advice.not-assessed",
+        EndKind::Refused => keys::NEXT_REFUSED,
+        EndKind::Hangs => keys::NEXT_HANGS,
+        EndKind::Unreadable => keys::NEXT_UNREADABLE,
+        EndKind::Started => keys::ADVICE_NOT_ASSESSED,
     };
     language.sentence(
         &broker_specific_text_key(outcome, key, language),
@@ -438,7 +447,7 @@ fn reason_chips(outcome: &Outcome, data: &VerdictData, language: Language) -> Ve
         let broker = &outcome.broker;
         let facts = facts! { family = broker.family.clone(), release = broker.release.clone() };
         chips.push(ReasonChip {
-            text: language.sentence("chip.release-assumed", &facts),
+            text: language.sentence(keys::CHIP_RELEASE_ASSUMED, &facts),
             tone: Tone::Plain,
             step: None,
         });
@@ -487,7 +496,7 @@ fn step_chip(
     // but is not coloured as damage.
     let ends_healthy_scan = is_deciding && tone == Tone::Plain && step.phase == Phase::Scan;
     let text = if ends_healthy_scan && let Some(offset) = data.amounts.process_offset {
-        language.sentence("chip.end", &facts! { offset = offset })
+        language.sentence(keys::CHIP_END, &facts! { offset = offset })
     } else if language.find(&key).is_some() {
         language.sentence(&key, &step.facts)
     } else if tone == Tone::Lost {
@@ -505,15 +514,15 @@ fn step_chip(
 /// A tile's ID, the text key of its label, and its colour if its value is not zero.
 type TileKind = (&'static str, &'static str, Tone);
 
-const LOST: TileKind = ("lost", "tile.lost", Tone::Lost);
-const REFETCHED: TileKind = ("refetched", "tile.refetched", Tone::Warn);
-const VERIFIED: TileKind = ("verified", "tile.verified", Tone::Verified);
-const UNREAD: TileKind = ("unread", "tile.unread", Tone::Trusted);
-const TRUNCATED: TileKind = ("dropped", "tile.dropped", Tone::Lost);
-const QUEUE_TRUNCATED: TileKind = ("queue-cut", "tile.queue-cut", Tone::Lost);
-const QUEUE_REBUILT: TileKind = ("queue-rebuilt", "tile.queue-rebuilt", Tone::Rebuilt);
-const INDEX_REBUILT: TileKind = ("index-rebuilt", "tile.index-rebuilt", Tone::Rebuilt);
-const INDEX_LOST: TileKind = ("index-lost", "tile.index-lost", Tone::Lost);
+const LOST: TileKind = ("lost", keys::TILE_LOST, Tone::Lost);
+const REFETCHED: TileKind = ("refetched", keys::TILE_REFETCHED, Tone::Warn);
+const VERIFIED: TileKind = ("verified", keys::TILE_VERIFIED, Tone::Verified);
+const UNREAD: TileKind = ("unread", keys::TILE_UNREAD, Tone::Trusted);
+const TRUNCATED: TileKind = ("dropped", keys::TILE_DROPPED, Tone::Lost);
+const QUEUE_TRUNCATED: TileKind = ("queue-cut", keys::TILE_QUEUE_CUT, Tone::Lost);
+const QUEUE_REBUILT: TileKind = ("queue-rebuilt", keys::TILE_QUEUE_REBUILT, Tone::Rebuilt);
+const INDEX_REBUILT: TileKind = ("index-rebuilt", keys::TILE_INDEX_REBUILT, Tone::Rebuilt);
+const INDEX_LOST: TileKind = ("index-lost", keys::TILE_INDEX_LOST, Tone::Lost);
 
 /// Returns the labelled numbers that are shown next to the verdict. There are none if a recovery
 /// rule ended the simulation without a result, because zeros would look like one.

@@ -3,7 +3,7 @@
 
 use super::{SummaryContext, join_sentences};
 use crate::facts;
-use crate::language::{Language, Sentence};
+use crate::language::{Language, Sentence, keys};
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::basis::{Basis, StatedPremise};
 
@@ -14,11 +14,11 @@ pub(super) fn basis_line(context: &SummaryContext<'_>) -> Sentence {
     for (_, premise) in context.basis.premises() {
         let phrase = language.sentence(&format!("basis.{}.short", premise.id), &premise.facts);
         if !line.is_empty() {
-            line.0.extend(context.text("basis.separator").0);
+            line.0.extend(context.text(keys::BASIS_SEPARATOR).0);
         }
         line = line.then(phrase);
     }
-    line.ended(language.text("verdict.full-stop"))
+    line.ended(language.text(keys::VERDICT_FULL_STOP))
 }
 
 /// Returns every premise as a full sentence.
@@ -45,7 +45,7 @@ pub(super) fn branches(context: &SummaryContext<'_>) -> Option<Sentence> {
         .then(|| context.sentence(&format!("branches.{}", role.id), &role.facts));
     let of_version = version
         .is_decisive
-        .then(|| context.sentence("branches.version", &version.facts));
+        .then(|| context.sentence(keys::BRANCHES_VERSION, &version.facts));
     join_sentences(of_role.into_iter().chain(of_version))
 }
 
@@ -53,11 +53,11 @@ pub(super) fn branches(context: &SummaryContext<'_>) -> Option<Sentence> {
 pub(super) fn version_caveat(context: &SummaryContext<'_>) -> Option<Sentence> {
     let version = &context.basis.version;
     let differs = !version.is_decisive && version.facts.contains_key("other");
-    differs.then(|| context.sentence("branches.version", &version.facts))
+    differs.then(|| context.sentence(keys::BRANCHES_VERSION, &version.facts))
 }
 
 /// Says that the files cannot show messages that a crash kept from reaching the disk.
 pub(super) fn unflushed_caveat(context: &SummaryContext<'_>) -> Option<Sentence> {
     let time = context.basis.unflushed_after?;
-    Some(context.sentence("basis.unflushed", &facts! { time = time }))
+    Some(context.sentence(keys::BASIS_UNFLUSHED, &facts! { time = time }))
 }

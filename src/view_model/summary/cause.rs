@@ -6,7 +6,7 @@
 use super::SummaryContext;
 use crate::decode::num::long_of;
 use crate::facts;
-use crate::language::{Sentence, TextStyle, sentence};
+use crate::language::{Sentence, TextStyle, keys, sentence};
 use crate::recovery::edit::Edit;
 use crate::recovery::replay::map::{LaneKind, MapFile};
 use crate::recovery::replay::rule::{Phase, StepKind};
@@ -120,7 +120,7 @@ fn explain_no_result(context: &SummaryContext<'_>) -> Option<ProblemExplanation>
     let facts = facts! {
         file = Fact::path(error.file.as_str()), offset = ungrouped_offset_text(long_of(error.offset)), length = error.len, why = error.why.clone(),
     };
-    Some(context.sentence("verdict.read-error", &facts).into())
+    Some(context.sentence(keys::VERDICT_READ_ERROR, &facts).into())
 }
 
 /// Explains why the broker does not become ready. Returns `None` if no rule ends the startup, or if
@@ -139,7 +139,8 @@ fn explain_failure(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
     if let Some(location) = location
         && !sentence.to_string().contains(location.file.as_str())
     {
-        sentence = sentence.then(context.sentence("cause.see", &facts! { path = &location.file }));
+        sentence =
+            sentence.then(context.sentence(keys::CAUSE_SEE, &facts! { path = &location.file }));
     }
     let cause = ProblemExplanation {
         sentence,
@@ -183,7 +184,7 @@ fn describe_failed_rule(
             &context.outcome.end.facts,
             language,
         )),
-        None => steps::sentence(step?, language).ended(language.text("verdict.full-stop")),
+        None => steps::sentence(step?, language).ended(language.text(keys::VERDICT_FULL_STOP)),
     })
 }
 
@@ -249,7 +250,7 @@ fn explain_queue_gap(context: &SummaryContext<'_>, loss: &Loss) -> ProblemExplan
     let path = format!("consumequeue/{}/{}", loss.topic, loss.slot.queue_number());
     let offset = ungrouped_offset_text(loss.slot.offset());
     let facts = facts! { path = Fact::path(path), offset = offset };
-    context.sentence("cause.queue-gap", &facts).into()
+    context.sentence(keys::CAUSE_QUEUE_GAP, &facts).into()
 }
 
 /// Explains why one message is lost, by a specific cause or else by its location. Returns `None` if
@@ -270,19 +271,19 @@ fn explain_lost_message(
         |key| Some(name_damage(context, loss.place.as_ref()).then(with_location(key)?));
     match loss.fate {
         LossFate::Cut => {
-            explain_truncated_message(context, loss).or_else(|| with_location("cause.cut"))
+            explain_truncated_message(context, loss).or_else(|| with_location(keys::CAUSE_CUT))
         }
         LossFate::Gone => {
-            explain_missing_message(context, loss).or_else(|| with_damage("cause.gone"))
+            explain_missing_message(context, loss).or_else(|| with_damage(keys::CAUSE_GONE))
         }
         LossFate::Damaged => {
-            explain_missing_file(context, loss).or_else(|| with_damage("cause.damaged"))
+            explain_missing_file(context, loss).or_else(|| with_damage(keys::CAUSE_DAMAGED))
         }
-        LossFate::Undelivered => with_location("cause.undelivered"),
+        LossFate::Undelivered => with_location(keys::CAUSE_UNDELIVERED),
         LossFate::Cleaned => None,
         LossFate::Unreachable => explain_unreachable(context, location.as_ref()?)
             .or_else(|| explain_blocking_batch(context, loss, first_losses))
-            .or_else(|| with_location("cause.unreachable")),
+            .or_else(|| with_location(keys::CAUSE_UNREACHABLE)),
     }
 }
 
@@ -352,10 +353,10 @@ fn explain_incomplete_segment(
         .unwrap_or(0);
     let is_segment_empty = segment.before == Some(0);
     let key = match loss.evidence {
-        _ if is_segment_empty => "cause.segment-empty",
-        LossEvidence::Offset if watermark > offset => "cause.segment-below-watermark",
-        LossEvidence::Offset => "cause.segment-short",
-        _ => "cause.segment-gap",
+        _ if is_segment_empty => keys::CAUSE_SEGMENT_EMPTY,
+        LossEvidence::Offset if watermark > offset => keys::CAUSE_SEGMENT_BELOW_WATERMARK,
+        LossEvidence::Offset => keys::CAUSE_SEGMENT_SHORT,
+        _ => keys::CAUSE_SEGMENT_GAP,
     };
     let offset = ungrouped_offset_text(offset);
     let facts = facts! { path = &segment.path, offset = offset, watermark = watermark };
@@ -382,7 +383,7 @@ fn explain_missing_file(context: &SummaryContext<'_>, loss: &Loss) -> Option<Pro
         return None;
     }
     if let Some(hole) = finding_by_id(outcome, ids::LOG_HOLE) {
-        let sentence = context.sentence("cause.file-missing", &hole.facts);
+        let sentence = context.sentence(keys::CAUSE_FILE_MISSING, &hole.facts);
         return Some(ProblemExplanation::from_finding(hole, sentence));
     }
     let physical_offset = loss.physical_offset?;
@@ -393,9 +394,9 @@ fn explain_missing_file(context: &SummaryContext<'_>, loss: &Loss) -> Option<Pro
     let sentence = match previous_file {
         Some(file) => {
             let facts = facts! { path = &file.path, offset = offset };
-            context.sentence("cause.after-last-file", &facts)
+            context.sentence(keys::CAUSE_AFTER_LAST_FILE, &facts)
         }
-        None => context.sentence("cause.no-file", &facts! { offset = offset }),
+        None => context.sentence(keys::CAUSE_NO_FILE, &facts! { offset = offset }),
     };
     Some(sentence.into())
 }
@@ -437,7 +438,7 @@ fn explain_replaced_segment(context: &SummaryContext<'_>) -> Option<ProblemExpla
     })?;
     Some(
         context
-            .sentence("cause.replaced", &facts! { path = &swap.path })
+            .sentence(keys::CAUSE_REPLACED, &facts! { path = &swap.path })
             .into(),
     )
 }
@@ -472,7 +473,7 @@ fn explain_metadata_truncation(context: &SummaryContext<'_>) -> Option<ProblemEx
         steps.find(|step| step.kind == StepKind::Reject && step.place.as_ref().is_some_and(in_dir));
     let facts = rejected_record_facts(context.outcome, damage?)?;
     let cause =
-        ProblemExplanation::from_finding(matched, context.sentence("cause.metadata", &facts));
+        ProblemExplanation::from_finding(matched, context.sentence(keys::CAUSE_METADATA, &facts));
     Some(name_damage(context, damage?.place.as_ref()).then(cause))
 }
 
@@ -508,11 +509,11 @@ fn explain_truncation(
     let own = format!("cause.{}", step.rule);
     let what = match language.find(&own) {
         Some(_) => context.sentence(&own, &facts),
-        None => context.sentence("cause.invalid", &facts),
+        None => context.sentence(keys::CAUSE_INVALID, &facts),
     };
     let then = match others {
-        0 => context.text("cause.truncates"),
-        _ => context.sentence("cause.truncates-more", &facts! { n = others }),
+        0 => context.text(keys::CAUSE_TRUNCATES),
+        _ => context.sentence(keys::CAUSE_TRUNCATES_MORE, &facts! { n = others }),
     };
     Some(name_damage(context, step.place.as_ref()).then(what.then(then).into()))
 }
@@ -523,10 +524,10 @@ fn name_damage(context: &SummaryContext<'_>, place: Option<&Location>) -> Proble
     let mut known = context.unrepaired.iter().flat_map(|plan| &plan.damage);
     let named = known.find(|named| Some(&named.place) == place);
     let sentence = named.map(|named| match named.kind {
-        DamageKind::FlippedBit => context.text("damage.flipped-bit"),
-        DamageKind::CorruptByte => context.text("damage.corrupt-byte"),
-        DamageKind::TornWrite => context.text("damage.torn-write"),
-        DamageKind::Zeros(bytes) => context.count_sentence("damage.zeros", bytes),
+        DamageKind::FlippedBit => context.text(keys::DAMAGE_FLIPPED_BIT),
+        DamageKind::CorruptByte => context.text(keys::DAMAGE_CORRUPT_BYTE),
+        DamageKind::TornWrite => context.text(keys::DAMAGE_TORN_WRITE),
+        DamageKind::Zeros(bytes) => context.count_sentence(keys::DAMAGE_ZEROS, bytes),
     });
     sentence.unwrap_or_default().into()
 }
@@ -560,10 +561,14 @@ fn explain_other_problem(context: &SummaryContext<'_>) -> Option<ProblemExplanat
 /// Names the damaged file and offset. Both are inferred from the first edit of the advised repair.
 fn infer_damage_from_repair(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
     let (key, place) = match context.advised_plan()?.steps().next()? {
-        Edit::Write { path, offset, .. } => {
-            ("cause.repaired-bytes", Location::before(path, *offset, 0))
-        }
-        other => ("cause.repaired-file", Location::before(other.path()?, 0, 0)),
+        Edit::Write { path, offset, .. } => (
+            keys::CAUSE_REPAIRED_BYTES,
+            Location::before(path, *offset, 0),
+        ),
+        other => (
+            keys::CAUSE_REPAIRED_FILE,
+            Location::before(other.path()?, 0, 0),
+        ),
     };
     Some(
         context

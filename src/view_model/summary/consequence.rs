@@ -3,7 +3,7 @@
 
 use super::{SummaryContext, cause, warnings};
 use crate::facts;
-use crate::language::{Language, Sentence};
+use crate::language::{Language, Sentence, keys};
 use crate::recovery::Outcome;
 use crate::recovery::result::outcome::EndKind;
 use crate::view_model::results::{losses, verdict};
@@ -15,9 +15,9 @@ const MAX_SIDE_EFFECTS: usize = 2;
 pub fn consequence(outcome: &Outcome, language: Language) -> Sentence {
     let context = SummaryContext::new(outcome, None, language);
     let failure = match outcome.end.kind {
-        EndKind::Refused => "consequence.fails",
-        EndKind::Hangs => "consequence.hangs",
-        EndKind::Unreadable => "summary.no-result",
+        EndKind::Refused => keys::CONSEQUENCE_FAILS,
+        EndKind::Hangs => keys::CONSEQUENCE_HANGS,
+        EndKind::Unreadable => keys::SUMMARY_NO_RESULT,
         EndKind::Started => {
             let warnings = warnings::warnings(&context, &[], &[]).into_iter();
             let side_effects = warnings.filter(|warning| warning.finding.hazard.is_some());
@@ -42,11 +42,11 @@ fn describe_losses(context: &SummaryContext<'_>) -> Sentence {
     let is_complete =
         ledger.total.bytes > 0 && verdict::restore_advice(outcome, language).is_none();
     match (context.lost_user_message_count(), &outcome.losses) {
-        (n @ 1.., _) => context.count_sentence("consequence.loses", n),
+        (n @ 1.., _) => context.count_sentence(keys::CONSEQUENCE_LOSES, n),
         (_, Some(count)) if is_complete || count.lost() > 0 => {
             losses::describe_totals(Some(count), &outcome.broker, language)
         }
-        _ if bytes > 0 => context.sentence("consequence.truncates", &facts! { bytes = bytes }),
-        _ => context.text("consequence.truncates-nothing"),
+        _ if bytes > 0 => context.sentence(keys::CONSEQUENCE_TRUNCATES, &facts! { bytes = bytes }),
+        _ => context.text(keys::CONSEQUENCE_TRUNCATES_NOTHING),
     }
 }

@@ -2,7 +2,7 @@
 
 use super::SummaryContext;
 use crate::facts;
-use crate::language::Sentence;
+use crate::language::{Sentence, keys};
 use crate::recovery::result::plan::Plan;
 
 /// Returns the most serious way in which `plan` is worse than the advised plan, or `None` if `plan`
@@ -10,9 +10,9 @@ use crate::recovery::result::plan::Plan;
 pub(super) fn drawback(context: &SummaryContext<'_>, plan: &Plan) -> Option<Sentence> {
     if !plan.is_served() {
         let key = if plan.expect.starts {
-            "drawback.hangs"
+            keys::DRAWBACK_HANGS
         } else {
-            "drawback.fails"
+            keys::DRAWBACK_FAILS
         };
         return Some(context.text(key));
     }
@@ -24,8 +24,8 @@ pub(super) fn drawback(context: &SummaryContext<'_>, plan: &Plan) -> Option<Sent
     let mut both = harms(plan).into_iter().zip(harms(best));
     let (key, n) = match both.find(|((_, own), (_, least))| own > least) {
         Some((harm, _)) => harm,
-        None if best.copies_from_replica() => ("drawback.needs-replica", 0),
-        None => ("drawback.more-changes", 0),
+        None if best.copies_from_replica() => (keys::DRAWBACK_NEEDS_REPLICA, 0),
+        None => (keys::DRAWBACK_MORE_CHANGES, 0),
     };
     Some(context.sentence(key, &facts! { n = n }))
 }
@@ -38,18 +38,21 @@ fn harms(plan: &Plan) -> [(&'static str, u64); 13] {
     let lost = expect.permanently_lost().unwrap_or(0);
     let internal = lost.saturating_sub(expect.user_lost().unwrap_or(0));
     [
-        ("drawback.aborted", effects.aborted_delivered),
-        ("drawback.internal", internal),
-        ("drawback.version", u64::from(!plan.elsewhere.is_empty())),
-        ("drawback.incomplete", u64::from(plan.lacks.is_some())),
-        ("drawback.blocked", expect.decoder_failures()),
-        ("drawback.stuck", effects.transactions_stuck),
-        ("drawback.metadata", effects.metadata_lost),
-        ("drawback.shifted", effects.internal_offsets_shifted),
-        ("drawback.transactions", effects.transactions_changed),
-        ("drawback.early", effects.delivered_early),
-        ("drawback.shifted", effects.offsets_shifted),
-        ("drawback.next-crash", expect.lost_by_crash),
-        ("drawback.index", expect.index_lost),
+        (keys::DRAWBACK_ABORTED, effects.aborted_delivered),
+        (keys::DRAWBACK_INTERNAL, internal),
+        (
+            keys::DRAWBACK_VERSION,
+            u64::from(!plan.elsewhere.is_empty()),
+        ),
+        (keys::DRAWBACK_INCOMPLETE, u64::from(plan.lacks.is_some())),
+        (keys::DRAWBACK_BLOCKED, expect.decoder_failures()),
+        (keys::DRAWBACK_STUCK, effects.transactions_stuck),
+        (keys::DRAWBACK_METADATA, effects.metadata_lost),
+        (keys::DRAWBACK_SHIFTED, effects.internal_offsets_shifted),
+        (keys::DRAWBACK_TRANSACTIONS, effects.transactions_changed),
+        (keys::DRAWBACK_EARLY, effects.delivered_early),
+        (keys::DRAWBACK_SHIFTED, effects.offsets_shifted),
+        (keys::DRAWBACK_NEXT_CRASH, expect.lost_by_crash),
+        (keys::DRAWBACK_INDEX, expect.index_lost),
     ]
 }

@@ -2,7 +2,7 @@
 
 use super::{SummaryContext, basis, join_sentences};
 use crate::facts;
-use crate::language::{Language, Sentence};
+use crate::language::{Language, Sentence, keys};
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::advice_reason::AdviceReason;
 use crate::recovery::result::plan::{FROM_BACKUP, ManualPrerequisite, ONLY_WITHOUT_REPLICAS, Plan};
@@ -38,7 +38,9 @@ pub(super) fn describe_fix(context: &SummaryContext<'_>) -> Option<Sentence> {
         AdviceReason::NoResult | AdviceReason::DoesNotStart => {
             Some(advice_without_plans(outcome, language))
         }
-        AdviceReason::NotAssessed if outcome.end.gets_ready() => Some(context.text("fix.assess")),
+        AdviceReason::NotAssessed if outcome.end.gets_ready() => {
+            Some(context.text(keys::FIX_ASSESS))
+        }
         AdviceReason::NotAssessed => Some(advice_without_plans(outcome, language)),
         AdviceReason::Limited => Some(advise_on_limits(context)),
         AdviceReason::Follow(plan) if plan.needs_a_backup() => {
@@ -62,7 +64,7 @@ fn advise_on_limits(context: &SummaryContext<'_>) -> Sentence {
                 .finding_text("fix", finding)
                 .or_else(|| context.finding_text("restore", finding))
         });
-    join_sentences(advice).unwrap_or_else(|| context.text("fix.limited"))
+    join_sentences(advice).unwrap_or_else(|| context.text(keys::FIX_LIMITED))
 }
 
 fn advise_without_repair(context: &SummaryContext<'_>, plan: &Plan) -> Vec<Sentence> {
@@ -73,9 +75,9 @@ fn advise_without_repair(context: &SummaryContext<'_>, plan: &Plan) -> Vec<Sente
     let is_backup_only = repairs.any(|repair| repair.id == FROM_BACKUP);
     let has_restore = !is_backup_only && context.plans.iter().any(Plan::needs_a_backup);
     let parts = [
-        ("fix.beyond-repair", is_lossy),
-        ("fix.or-restore", is_lossy && has_restore),
-        ("fix.copy-first", is_lossy && losses.readable > 0),
+        (keys::FIX_BEYOND_REPAIR, is_lossy),
+        (keys::FIX_OR_RESTORE, is_lossy && has_restore),
+        (keys::FIX_COPY_FIRST, is_lossy && losses.readable > 0),
     ];
     let keys = parts.into_iter().filter(|(_, applies)| *applies);
     let first = plan.prerequisite.as_ref();
@@ -88,7 +90,7 @@ fn advise_without_repair(context: &SummaryContext<'_>, plan: &Plan) -> Vec<Sente
 fn advise_repair(context: &SummaryContext<'_>, plan: &Plan) -> Vec<Sentence> {
     let mut sentences = match context.action {
         AdvisedAction::Configure => plans::describe_settings(plan, context.language),
-        _ => vec![context.text("fix.repair")],
+        _ => vec![context.text(keys::FIX_REPAIR)],
     };
     let saved = plans::messages_saved(context.plans).unwrap_or(0);
     // If the user edited the store, no plan can save the messages that the edit destroyed. The
@@ -101,12 +103,12 @@ fn advise_repair(context: &SummaryContext<'_>, plan: &Plan) -> Vec<Sentence> {
         .effects
         .is_some_and(|effects| effects.uncounted_losses > 0);
     let key = match (saved, lost) {
-        (1.., _) if has_uncounted_losses => "fix.saves-uncounted",
-        (0, _) if has_uncounted_losses => "fix.loses-uncounted",
-        (1.., 0) => "fix.saves-all",
-        (1.., _) => "fix.saves",
-        (0, 0) => "fix.loses-none",
-        (0, _) => "fix.loses",
+        (1.., _) if has_uncounted_losses => keys::FIX_SAVES_UNCOUNTED,
+        (0, _) if has_uncounted_losses => keys::FIX_LOSES_UNCOUNTED,
+        (1.., 0) => keys::FIX_SAVES_ALL,
+        (1.., _) => keys::FIX_SAVES,
+        (0, 0) => keys::FIX_LOSES_NONE,
+        (0, _) => keys::FIX_LOSES,
     };
     sentences.push(context.sentence(key, &facts! { saved = saved, lost = lost }));
     sentences
@@ -127,7 +129,7 @@ pub(super) fn advice_conditions(context: &SummaryContext<'_>) -> Vec<Sentence> {
         conditions.extend(plan_conditions(plan, language));
         if plan.expect.unexamined_bytes > 0 {
             let facts = facts! { bytes = plan.expect.unexamined_bytes };
-            conditions.push(context.sentence("advice.unexamined", &facts));
+            conditions.push(context.sentence(keys::ADVICE_UNEXAMINED, &facts));
         }
     }
     conditions.extend(untested_version_caveat(context));
@@ -189,5 +191,5 @@ fn untested_version_caveat(context: &SummaryContext<'_>) -> Option<Sentence> {
         release = Fact::word(format!("{} {}", broker.family, broker.release)),
         rules = Fact::word(broker.stand_in()?.clone()),
     };
-    Some(context.sentence("release.rules-of", &facts))
+    Some(context.sentence(keys::RELEASE_RULES_OF, &facts))
 }

@@ -2,17 +2,17 @@
 //! ends, and what is rebuilt and truncated.
 
 use crate::facts;
-use crate::language::{Language, Sentence};
+use crate::language::{Language, Sentence, keys};
 use crate::recovery::replay::trace::Mark;
 use crate::recovery::result::outcome::EndKind;
 use crate::recovery::{Fact, Facts, Outcome, ids};
 
 /// The rules that show how the broker stopped, each with the key of its text.
 const SHUTDOWN_RULES: [(&str, &str); 4] = [
-    ("load.abort-present", "happened.crash"),
-    ("load.abort-absent", "happened.clean"),
-    ("k.flag-absent", "happened.crash"),
-    ("k.flag-present", "happened.clean"),
+    ("load.abort-present", keys::HAPPENED_CRASH),
+    ("load.abort-absent", keys::HAPPENED_CLEAN),
+    ("k.flag-absent", keys::HAPPENED_CRASH),
+    ("k.flag-present", keys::HAPPENED_CLEAN),
 ];
 /// The findings that say that the file which shows the kind of shutdown may have been left out of
 /// the input.
@@ -36,7 +36,7 @@ pub fn what_happened(outcome: &Outcome, language: Language) -> Option<Sentence> 
 
 /// Returns true if the broker treats its last shutdown as a crash.
 pub(crate) fn is_crash(outcome: &Outcome) -> bool {
-    shutdown_key(outcome) == Some("happened.crash")
+    shutdown_key(outcome) == Some(keys::HAPPENED_CRASH)
 }
 
 fn shutdown_key(outcome: &Outcome) -> Option<&'static str> {
@@ -56,14 +56,14 @@ fn shutdown(outcome: &Outcome, language: Language) -> Option<Sentence> {
 /// Returns what recovery will scan, truncate and rebuild.
 pub fn recovery_work(outcome: &Outcome, language: Language) -> Sentence {
     if !outcome.end.is_loaded() {
-        return language.sentence("happened.unfinished", &Facts::new());
+        return language.sentence(keys::HAPPENED_UNFINISHED, &Facts::new());
     }
     let counts = outcome.counts;
     let changes = [
-        ("happened.queue-truncated", counts.queue_entries_cut),
-        ("happened.queue-rebuilt", counts.queue_entries_rebuilt),
-        ("happened.index-rebuilt", counts.index_entries_rebuilt),
-        ("happened.index-lost", counts.index_entries_lost),
+        (keys::HAPPENED_QUEUE_TRUNCATED, counts.queue_entries_cut),
+        (keys::HAPPENED_QUEUE_REBUILT, counts.queue_entries_rebuilt),
+        (keys::HAPPENED_INDEX_REBUILT, counts.index_entries_rebuilt),
+        (keys::HAPPENED_INDEX_LOST, counts.index_entries_lost),
     ];
     let mut phrases = scan_and_log_end(outcome, language);
     for (key, count) in changes {
@@ -72,13 +72,13 @@ pub fn recovery_work(outcome: &Outcome, language: Language) -> Sentence {
         }
     }
     if changes.iter().all(|(_, count)| *count == 0) {
-        phrases.push(language.text("happened.no-entries").to_owned());
+        phrases.push(language.text(keys::HAPPENED_NO_ENTRIES).to_owned());
     }
     // The template puts a conjunction before the last phrase.
     let last = phrases.pop().unwrap_or_default();
-    let leading = phrases.join(language.text("happened.comma"));
+    let leading = phrases.join(language.text(keys::HAPPENED_COMMA));
     let facts = facts! { first = Fact::word(leading), last = Fact::word(last) };
-    language.sentence("happened.work", &facts)
+    language.sentence(keys::HAPPENED_WORK, &facts)
 }
 
 /// Returns the phrases that say how much recovery reads, and where the log then ends.
@@ -87,11 +87,11 @@ fn scan_and_log_end(outcome: &Outcome, language: Language) -> Vec<String> {
     let process_offset = outcome.marks.get(&Mark::new("processOffset"));
     if let Some(offset) = process_offset.and_then(|mark| mark.after) {
         let facts = facts! { bytes = bytes, offset = offset };
-        return vec![language.plain("happened.scan-to", &facts)];
+        return vec![language.plain(keys::HAPPENED_SCAN_TO, &facts)];
     }
     let scan = match bytes {
-        0 => language.text("happened.no-scan").to_owned(),
-        _ => language.plain("happened.scan", &facts! { bytes = bytes }),
+        0 => language.text(keys::HAPPENED_NO_SCAN).to_owned(),
+        _ => language.plain(keys::HAPPENED_SCAN, &facts! { bytes = bytes }),
     };
     let mut phrases = vec![scan];
     phrases.extend(partition_log_end(outcome, language));
@@ -106,11 +106,11 @@ fn partition_log_end(outcome: &Outcome, language: Language) -> Option<String> {
         .filter(|partition| partition.cut_bytes() > 0)
         .collect();
     let (key, partition) = match (truncated.as_slice(), outcome.partitions.as_slice()) {
-        ([only], _) => ("happened.truncated", *only),
-        ([worst, ..], _) => ("happened.truncated-several", *worst),
-        ([], [only]) => ("happened.ends", only),
+        ([only], _) => (keys::HAPPENED_TRUNCATED, *only),
+        ([worst, ..], _) => (keys::HAPPENED_TRUNCATED_SEVERAL, *worst),
+        ([], [only]) => (keys::HAPPENED_ENDS, only),
         ([], []) => return None,
-        ([], _) => return Some(language.text("happened.not-truncated").to_owned()),
+        ([], _) => return Some(language.text(keys::HAPPENED_NOT_TRUNCATED).to_owned()),
     };
     let log_end = partition.log_end.after?;
     let facts = facts! { name = &partition.name, offset = log_end, n = truncated.len() };

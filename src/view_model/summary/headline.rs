@@ -3,7 +3,7 @@
 
 use super::SummaryContext;
 use crate::facts;
-use crate::language::Sentence;
+use crate::language::{Sentence, keys};
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::advice_reason::AdviceReason;
 use crate::recovery::result::outcome::EndKind;
@@ -15,12 +15,12 @@ use crate::view_model::results::plans;
 pub(super) fn headline(context: &SummaryContext<'_>) -> (Tone, Sentence) {
     let end = &context.outcome.end;
     match context.reason {
-        AdviceReason::NoResult => (Tone::Warn, context.text("summary.no-result")),
+        AdviceReason::NoResult => (Tone::Warn, context.text(keys::SUMMARY_NO_RESULT)),
         AdviceReason::Limited | AdviceReason::NotAssessed => {
             let key = match (end.kind, context.lost_user_message_count()) {
-                (EndKind::Refused | EndKind::Hangs, _) => "summary.unknown.fails",
-                (_, 1..) => "summary.unknown.loses",
-                _ => "summary.unknown",
+                (EndKind::Refused | EndKind::Hangs, _) => keys::SUMMARY_UNKNOWN_FAILS,
+                (_, 1..) => keys::SUMMARY_UNKNOWN_LOSES,
+                _ => keys::SUMMARY_UNKNOWN,
             };
             (
                 Tone::Warn,
@@ -50,12 +50,15 @@ fn can_start_headline(context: &SummaryContext<'_>, plan: &Plan) -> (Tone, Sente
     let expect = &plan.expect;
     let effects = expect.effects.unwrap_or_default();
     let consequences = [
-        ("summary.start.loses", context.lost_user_message_count()),
-        ("summary.start.stuck", count_consumer_blockers(expect)),
-        ("summary.start.aborted", effects.aborted_delivered),
-        ("summary.start.refetches", losses.refetched_user_messages()),
+        (keys::SUMMARY_START_LOSES, context.lost_user_message_count()),
+        (keys::SUMMARY_START_STUCK, count_consumer_blockers(expect)),
+        (keys::SUMMARY_START_ABORTED, effects.aborted_delivered),
         (
-            "summary.start.internal",
+            keys::SUMMARY_START_REFETCHES,
+            losses.refetched_user_messages(),
+        ),
+        (
+            keys::SUMMARY_START_INTERNAL,
             expect.permanently_lost().unwrap_or(0),
         ),
     ];
@@ -64,14 +67,17 @@ fn can_start_headline(context: &SummaryContext<'_>, plan: &Plan) -> (Tone, Sente
     }
     if losses.torn_bytes > 0 {
         let facts = facts! { bytes = losses.torn_bytes };
-        return (Tone::Warn, context.sentence("summary.start.torn", &facts));
+        return (
+            Tone::Warn,
+            context.sentence(keys::SUMMARY_START_TORN, &facts),
+        );
     }
     if !plan.notes.is_empty() {
-        (Tone::Warn, context.text("summary.start.condition"))
+        (Tone::Warn, context.text(keys::SUMMARY_START_CONDITION))
     } else if plan.prerequisite.is_some() {
-        (Tone::Trusted, context.text("summary.start.precaution"))
+        (Tone::Trusted, context.text(keys::SUMMARY_START_PRECAUTION))
     } else {
-        (Tone::Verified, context.text("summary.start"))
+        (Tone::Verified, context.text(keys::SUMMARY_START))
     }
 }
 
@@ -79,8 +85,8 @@ fn can_start_headline(context: &SummaryContext<'_>, plan: &Plan) -> (Tone, Sente
 /// starting the store unchanged.
 fn do_not_start_headline(context: &SummaryContext<'_>) -> Sentence {
     match context.outcome.end.kind {
-        EndKind::Refused => return context.text("summary.wait.fails"),
-        EndKind::Hangs => return context.text("summary.wait.hangs"),
+        EndKind::Refused => return context.text(keys::SUMMARY_WAIT_FAILS),
+        EndKind::Hangs => return context.text(keys::SUMMARY_WAIT_HANGS),
         EndKind::Started | EndKind::Unreadable => {}
     }
     let unrepaired = context
@@ -94,13 +100,13 @@ fn do_not_start_headline(context: &SummaryContext<'_>) -> Sentence {
         .advised_plan()
         .is_some_and(Plan::copies_from_replica);
     match context.action {
-        AdvisedAction::Restore => context.text("summary.wait.restore"),
-        AdvisedAction::Configure => context.text("summary.wait.configure"),
-        _ if copies_from_replica => context.text("summary.wait.from-replica"),
+        AdvisedAction::Restore => context.text(keys::SUMMARY_WAIT_RESTORE),
+        AdvisedAction::Configure => context.text(keys::SUMMARY_WAIT_CONFIGURE),
+        _ if copies_from_replica => context.text(keys::SUMMARY_WAIT_FROM_REPLICA),
         _ if unrepaired.index_lost > 0 => {
-            context.count_sentence("summary.wait.index", unrepaired.index_lost)
+            context.count_sentence(keys::SUMMARY_WAIT_INDEX, unrepaired.index_lost)
         }
-        _ => context.text("summary.wait.side-effects"),
+        _ => context.text(keys::SUMMARY_WAIT_SIDE_EFFECTS),
     }
 }
 
@@ -131,14 +137,17 @@ fn worst_consequence(
     };
     // The worst consequence comes first.
     let consequences = [
-        ("summary.wait.metadata", effects.metadata_lost),
-        ("summary.wait.stuck", count_consumer_blockers(unrepaired)),
-        ("summary.wait.aborted", effects.aborted_delivered),
-        ("summary.wait.retention", deleted_by_retention),
-        ("summary.wait.next-crash", unrepaired.lost_by_crash),
-        ("summary.wait.internal", internal_lost),
-        ("summary.wait.early", effects.delivered_early),
-        ("summary.wait.shifts", effects.offsets_shifted),
+        (keys::SUMMARY_WAIT_METADATA, effects.metadata_lost),
+        (
+            keys::SUMMARY_WAIT_STUCK,
+            count_consumer_blockers(unrepaired),
+        ),
+        (keys::SUMMARY_WAIT_ABORTED, effects.aborted_delivered),
+        (keys::SUMMARY_WAIT_RETENTION, deleted_by_retention),
+        (keys::SUMMARY_WAIT_NEXT_CRASH, unrepaired.lost_by_crash),
+        (keys::SUMMARY_WAIT_INTERNAL, internal_lost),
+        (keys::SUMMARY_WAIT_EARLY, effects.delivered_early),
+        (keys::SUMMARY_WAIT_SHIFTS, effects.offsets_shifted),
         (loss_key, lost),
     ];
     consequences.into_iter().find(|(_, count)| *count > 0)
@@ -153,10 +162,10 @@ fn lost_messages_key(
     let losses = context.losses;
     let effects = unrepaired.effects.unwrap_or_default();
     if losses.readable == 0 && effects.committed_hidden == 0 {
-        "summary.wait.missing"
+        keys::SUMMARY_WAIT_MISSING
     } else if losses.cut > losses.lost() / 2 {
-        "summary.wait.discards"
+        keys::SUMMARY_WAIT_DISCARDS
     } else {
-        "summary.wait.loses"
+        keys::SUMMARY_WAIT_LOSES
     }
 }

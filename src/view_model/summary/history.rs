@@ -1,7 +1,7 @@
 //! Describes the result for a store that an earlier startup has already truncated.
 
 use super::{SummaryContext, join_sentences};
-use crate::language::Sentence;
+use crate::language::{Sentence, keys};
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::advice_reason::AdviceReason;
 use crate::recovery::{Finding, history};
@@ -36,13 +36,13 @@ pub(super) fn summarize_earlier_truncation<'r>(
     let intact_count = history::intact_truncated_message_count(finding);
     // Exporting the truncated messages that are still intact is more urgent than any plan.
     if intact_count > 0 {
-        let mut fix = vec![context.text("fix.export")];
+        let mut fix = vec![context.text(keys::FIX_EXPORT)];
         if context.action == AdvisedAction::Repair
             && let Some(saved) = plans::messages_saved(context.plans)
         {
-            fix.push(context.count_sentence("fix.or-repair", saved));
+            fix.push(context.count_sentence(keys::FIX_OR_REPAIR, saved));
         }
-        let headline = context.count_sentence("summary.copy-now", intact_count);
+        let headline = context.count_sentence(keys::SUMMARY_COPY_NOW, intact_count);
         return Some(EarlierTruncationSummary {
             finding,
             tone: Tone::Lost,
@@ -57,8 +57,8 @@ pub(super) fn summarize_earlier_truncation<'r>(
     is_next_startup_harmless.then(|| EarlierTruncationSummary {
         finding,
         tone: Tone::Warn,
-        headline: context.text("summary.start.truncated-earlier"),
+        headline: context.text(keys::SUMMARY_START_TRUNCATED_EARLIER),
         cause,
-        fix: Some(context.text("fix.truncated-earlier")),
+        fix: Some(context.text(keys::FIX_TRUNCATED_EARLIER)),
     })
 }

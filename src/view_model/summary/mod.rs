@@ -20,7 +20,7 @@ pub use fix::plan_conditions;
 use super::Tone;
 use super::common::broker_terms::broker_specific_text_key;
 use crate::facts;
-use crate::language::{Language, Sentence};
+use crate::language::{Language, Sentence, keys};
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::advice_reason::AdviceReason;
 use crate::recovery::result::basis::Basis;
@@ -82,7 +82,10 @@ impl PlanComparisonRow {
     /// Returns the label, marked if this is the advised option.
     pub fn marked_label(&self, language: Language) -> Sentence {
         if self.is_advised {
-            language.sentence("option.advised", &facts! { label = self.label.to_string() })
+            language.sentence(
+                keys::OPTION_ADVISED,
+                &facts! { label = self.label.to_string() },
+            )
         } else {
             self.label.clone()
         }
@@ -95,7 +98,7 @@ impl PlanComparisonRow {
             return label;
         };
         let facts = facts! { label = label.to_string(), drawback = drawback.to_string() };
-        language.sentence("option.drawback", &facts)
+        language.sentence(keys::OPTION_DRAWBACK, &facts)
     }
 }
 
@@ -199,7 +202,7 @@ pub fn edited_notice(outcome: &Outcome, language: Language) -> Option<Sentence> 
 /// was edited.
 pub fn edited_notice_from_findings(findings: &[Finding], language: Language) -> Option<Sentence> {
     let is_edited = findings.iter().any(reports_edited_store);
-    is_edited.then(|| language.sentence("summary.edited", &facts! {}))
+    is_edited.then(|| language.sentence(keys::SUMMARY_EDITED, &facts! {}))
 }
 
 fn is_edited(outcome: &Outcome) -> bool {
@@ -282,7 +285,7 @@ impl<'r> SummaryContext<'r> {
             .min()
             .and_then(|end| template.get(..end));
         crate::language::sentence::fill(first.unwrap_or(template), &finding.facts, self.language)
-            .ended(self.language.text("verdict.full-stop"))
+            .ended(self.language.text(keys::VERDICT_FULL_STOP))
     }
 
     /// Returns the findings about truncations by earlier startups.

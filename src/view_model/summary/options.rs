@@ -4,7 +4,7 @@
 use super::drawback::drawback;
 use super::{PlanComparisonRow, SummaryContext};
 use crate::facts;
-use crate::language::Sentence;
+use crate::language::{Sentence, keys};
 use crate::recovery::edit::Edit;
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::plan::Plan;
@@ -24,7 +24,7 @@ pub(super) fn plan_comparison_rows(context: &SummaryContext<'_>) -> Vec<PlanComp
         let ordinal = label_keys.iter().filter(|other| **other == key).count();
         let mut label = context.text(key);
         if ordinal > 1 {
-            label = label.then(context.sentence("option.number", &facts! { n = ordinal }));
+            label = label.then(context.sentence(keys::OPTION_NUMBER, &facts! { n = ordinal }));
         }
         // The first plan is the best one. If it is to start the store unchanged, mark it as advised
         // only if the advice really is to start. The advice may instead be to restore a file or
@@ -58,19 +58,19 @@ fn label_key(context: &SummaryContext<'_>, plan: &Plan) -> &'static str {
             && describe_faster_startup(plan, context.plans, context.language).is_some()
     };
     if plan.is_unrepaired() {
-        "option.as-it-is"
+        keys::OPTION_AS_IT_IS
     } else if plan.needs_a_backup() {
-        "option.restore"
+        keys::OPTION_RESTORE
     } else if plan.steps().all(|step| matches!(step, Edit::Set { .. })) {
-        "option.configure"
+        keys::OPTION_CONFIGURE
     } else if plan.copies_from_replica() {
-        "option.from-replica"
+        keys::OPTION_FROM_REPLICA
     } else if refetches {
-        "option.refetch"
+        keys::OPTION_REFETCH
     } else if is_only_faster() {
-        "option.faster"
+        keys::OPTION_FASTER
     } else {
-        "option.repair"
+        keys::OPTION_REPAIR
     }
 }
 
@@ -100,16 +100,16 @@ pub(super) fn impact_counts(context: &SummaryContext<'_>) -> Vec<(Sentence, u64)
         .saturating_sub(losses.lost_user_messages())
         .saturating_sub(losses.refetched_other);
     let counts = [
-        ("number.listed", listed),
-        ("number.hidden", effects.committed_hidden),
-        ("number.uncounted", effects.uncounted_losses),
-        ("number.unconsumed", unconsumed),
-        ("number.consumed", consumed),
-        ("number.intact", intact),
-        ("number.refetched", losses.refetched_user_messages()),
-        ("number.internal", internal),
-        ("number.redelivered", effects.redelivered),
-        ("number.transactions", effects.transactions_affected()),
+        (keys::NUMBER_LISTED, listed),
+        (keys::NUMBER_HIDDEN, effects.committed_hidden),
+        (keys::NUMBER_UNCOUNTED, effects.uncounted_losses),
+        (keys::NUMBER_UNCONSUMED, unconsumed),
+        (keys::NUMBER_CONSUMED, consumed),
+        (keys::NUMBER_INTACT, intact),
+        (keys::NUMBER_REFETCHED, losses.refetched_user_messages()),
+        (keys::NUMBER_INTERNAL, internal),
+        (keys::NUMBER_REDELIVERED, effects.redelivered),
+        (keys::NUMBER_TRANSACTIONS, effects.transactions_affected()),
     ];
     let positive = counts.into_iter().filter(|(_, count)| *count > 0);
     positive

@@ -20,7 +20,7 @@ use drag_drop::DroppedOrPickedFiles;
 use preferences::Theme;
 use samples::Sample;
 use storescope::facts;
-use storescope::language::Language;
+use storescope::language::{Language, keys};
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -86,7 +86,7 @@ impl LandingContent<'_> {
                 <main class="first">
                     <div class="hero">
                         <div class="pitch">
-                            <div><h1>{ text("first.head") }</h1><p>{ text("first.lead") }</p></div>
+                            <div><h1>{ text(keys::FIRST_HEAD) }</h1><p>{ text(keys::FIRST_LEAD) }</p></div>
                             { render_drop_zone(self.awaited_store, language, on_files) }
                         </div>
                         { self.example.unwrap_or_else(placeholder) }
@@ -94,10 +94,10 @@ impl LandingContent<'_> {
                     if !self.samples.is_empty() {
                         { render_course(self.samples, language, on_sample) }
                         { render_sample_stores(self.samples, language, on_sample) }
-                        <p><a id="to-designs" href="#designs">{ text("first.designs") }</a></p>
+                        <p><a id="to-designs" href="#designs">{ text(keys::FIRST_DESIGNS) }</a></p>
                     }
                 </main>
-                <footer class="foot"><span>{ text("first.foot") }</span></footer>
+                <footer class="foot"><span>{ text(keys::FIRST_FOOT) }</span></footer>
             </>
         }
     }
@@ -109,18 +109,18 @@ fn render_drop_zone(
     language: Language,
     on_files: &Callback<DroppedOrPickedFiles>,
 ) -> Html {
-    let prompt =
-        awaited.map(|name| language.sentence("drop.awaited", &facts! { name = name.to_owned() }));
+    let prompt = awaited
+        .map(|name| language.sentence(keys::DROP_AWAITED, &facts! { name = name.to_owned() }));
     html! {
         <section id="drop" class="drop" aria-labelledby="drop-head">
-            <b id="drop-head">{ language.text("drop.here") }</b>
+            <b id="drop-head">{ language.text(keys::DROP_HERE) }</b>
             if let Some(prompt) = prompt {
                 <p id="awaited" role="status">{ sentence::render_sentence(&prompt) }</p>
             }
-            <span class="quiet">{ language.text("drop.or") }</span>
+            <span class="quiet">{ language.text(keys::DROP_OR) }</span>
             { picker::render_file_pickers(language, on_files) }
             { paste::render_paste_box(language, on_files) }
-            <span class="quiet">{ language.text("drop.privacy") }</span>
+            <span class="quiet">{ language.text(keys::DROP_PRIVACY) }</span>
         </section>
     }
 }
@@ -139,14 +139,14 @@ fn render_sample_stores(
     let card = |sample: &&Sample| render_sample_card(sample, language, on_sample);
     html! {
         <>
-            <h2 id="samples-head">{ language.text("first.samples") }</h2>
+            <h2 id="samples-head">{ language.text(keys::FIRST_SAMPLES) }</h2>
             <ul class="samples" aria-labelledby="samples-head">
                 { for unfolded.iter().map(card) }
             </ul>
             if !folded.is_empty() {
                 <details id="more-samples">
                     <summary>
-                        { language.plain("first.more-samples", &facts! { n = folded.len() }) }
+                        { language.plain(keys::FIRST_MORE_SAMPLES, &facts! { n = folded.len() }) }
                     </summary>
                     <ul class="samples">{ for folded.iter().map(card) }</ul>
                 </details>
@@ -169,16 +169,16 @@ fn render_course(samples: &[Sample], language: Language, on_sample: &Callback<St
         let id = lesson.id.clone();
         html! {
             <button id="course-next" class="small" onclick={on_sample.reform(move |_| id.clone())}>
-                { language.plain("first.lesson.open", &facts! { number = number }) }
+                { language.plain(keys::FIRST_LESSON_OPEN, &facts! { number = number }) }
             </button>
         }
     });
     html! {
         <section aria-labelledby="lessons-head">
             <div class="course-head">
-                <h2 id="lessons-head">{ language.text("first.lessons") }</h2>
+                <h2 id="lessons-head">{ language.text(keys::FIRST_LESSONS) }</h2>
                 <span id="course-progress">
-                    { language.plain("first.lessons.progress", &progress) }
+                    { language.plain(keys::FIRST_LESSONS_PROGRESS, &progress) }
                 </span>
                 { next_button }
             </div>
@@ -191,7 +191,7 @@ fn render_sample_card(sample: &Sample, language: Language, on_sample: &Callback<
     let id = sample.id.clone();
     let sample_text = |part: &str| language.find(&format!("sample.{id}.{part}"));
     let size = language.plain(
-        "sample.size",
+        keys::SAMPLE_SIZE,
         &facts! { broker = release_label(&sample.release), bytes = sample.bytes },
     );
     html! {
@@ -222,8 +222,9 @@ fn render_lesson_link(
     let title = sample.lesson.as_ref()?.in_language(language).to_owned();
     let id = sample.id.clone();
     let is_answered = preferences::is_lesson_answered(&id);
-    let mark = is_answered
-        .then(|| html! { <span aria-label={language.text("first.lesson.taken")}>{ " ✓" }</span> });
+    let mark = is_answered.then(
+        || html! { <span aria-label={language.text(keys::FIRST_LESSON_TAKEN)}>{ " ✓" }</span> },
+    );
     Some(html! {
         <li>
             <button id={format!("sample-{id}")} class="lesson-link"
@@ -246,14 +247,14 @@ pub fn render_language_and_theme_buttons(
     let other_language = language.other();
     let other_theme = theme.opposite();
     let theme_title = text(match other_theme {
-        Theme::Dark => "action.theme.dark",
-        Theme::Light => "action.theme.light",
+        Theme::Dark => keys::ACTION_THEME_DARK,
+        Theme::Light => keys::ACTION_THEME_LIGHT,
     });
     html! {
         <>
             <button id="language" onclick={on_language.reform(move |_| other_language)}
-                    title={text("action.language.title")} lang={other_language.tag()}>
-                { text("action.language") }
+                    title={text(keys::ACTION_LANGUAGE_TITLE)} lang={other_language.tag()}>
+                { text(keys::ACTION_LANGUAGE) }
             </button>
             <button id="theme" class="icon-button" onclick={on_theme.reform(move |_| other_theme)}
                     aria-label={theme_title} title={theme_title}>
@@ -266,6 +267,6 @@ pub fn render_language_and_theme_buttons(
 /// Renders the overlay that covers the page while files are dragged over it.
 pub fn render_drop_overlay(language: Language) -> Html {
     html! {
-        <div class="drop-veil" aria-hidden="true"><b>{ language.text("drop.anywhere") }</b></div>
+        <div class="drop-veil" aria-hidden="true"><b>{ language.text(keys::DROP_ANYWHERE) }</b></div>
     }
 }

@@ -4,7 +4,7 @@ use super::drag_drop::DroppedOrPickedFiles;
 use crate::js;
 use gloo::events::{EventListener, EventListenerOptions};
 use js_sys::Array;
-use storescope::language::Language;
+use storescope::language::{Language, keys};
 use wasm_bindgen::JsCast;
 use web_sys::{DataTransfer, Element, Event, File};
 use yew::prelude::*;
@@ -24,7 +24,7 @@ pub fn render_paste_box(language: Language, on_files: &Callback<DroppedOrPickedF
             on_files.emit(file);
         }
     };
-    let hint = language.text("drop.paste");
+    let hint = language.text(keys::DROP_PASTE);
     html! {
         <textarea id="paste-log" rows="1" spellcheck="false" placeholder={hint} aria-label={hint}
                   {onchange} />

@@ -1,7 +1,7 @@
 //! Buttons that open the browser's file dialog, for a folder and for files.
 
 use super::drag_drop::DroppedOrPickedFiles;
-use storescope::language::Language;
+use storescope::language::{Language, keys};
 use wasm_bindgen::JsCast;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
@@ -24,12 +24,12 @@ pub fn render_file_pickers(language: Language, on_files: &Callback<DroppedOrPick
     html! {
         <div class="pickers">
             <label class="button">
-                { language.text("action.choose-folder") }
+                { language.text(keys::ACTION_CHOOSE_FOLDER) }
                 <input id="pick-folder" class="visually-hidden" type="file" webkitdirectory=true
                        onchange={onchange.clone()} />
             </label>
             <label class="button">
-                { language.text("action.choose-files") }
+                { language.text(keys::ACTION_CHOOSE_FILES) }
                 <input id="pick-files" class="visually-hidden" type="file" multiple=true
                        {onchange} />
             </label>

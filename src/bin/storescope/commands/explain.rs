@@ -11,6 +11,7 @@ use std::process::ExitCode;
 use std::rc::Rc;
 use storescope::brokers::{self, ExplainedInput};
 use storescope::facts;
+use storescope::language::keys;
 use storescope::recovery::Severity;
 use storescope::recovery::server_log::explain::LogExplanation;
 use storescope::store::{Store, StorePath};
@@ -30,11 +31,15 @@ pub fn run(args: &Args) -> ExitCode {
         }
     }
     let Some(log) = explained.explanation else {
-        return fail(&args.language.plain("explain.not-a-log.command", &facts! {}));
+        return fail(
+            &args
+                .language
+                .plain(keys::EXPLAIN_NOT_A_LOG_COMMAND, &facts! {}),
+        );
     };
     if !explained.ignored.is_empty() {
         let facts = facts! { files = explained.ignored.join(", "), broker = &log.broker };
-        queue_note(&args.language.plain("explain.ignored", &facts));
+        queue_note(&args.language.plain(keys::EXPLAIN_IGNORED, &facts));
     }
     let status = attention_status(log.needs_attention());
     if args.json {
@@ -96,10 +101,10 @@ fn text_lines(args: &Args, log: &LogExplanation) -> Vec<String> {
     lines.push(String::new());
     let limits = explained_log::limits(log, language);
     lines.extend(limits.iter().map(ToString::to_string));
-    lines.push(language.plain("explain.next.command", &facts! {}));
+    lines.push(language.plain(keys::EXPLAIN_NEXT_COMMAND, &facts! {}));
     if !log.needs.is_empty() {
         let facts = facts! { paths = log.needs.join(", ") };
-        lines.push(language.plain("explain.needs", &facts));
+        lines.push(language.plain(keys::EXPLAIN_NEEDS, &facts));
     }
     lines
 }

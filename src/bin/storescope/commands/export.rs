@@ -7,6 +7,7 @@ use crate::terminal::queue_note;
 use std::process::ExitCode;
 use storescope::Analysis;
 use storescope::broker::salvage::ExportSelection;
+use storescope::language::keys;
 use storescope::recovery::Outcome;
 use storescope::view_model::browse::message_filter;
 use storescope::view_model::results::export;
@@ -42,7 +43,7 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
         queue_note(&sentence.to_string());
     }
     if args.only_lost && !outcome.end.is_loaded() {
-        queue_note(args.language.text("exported.no-startup"));
+        queue_note(args.language.text(keys::EXPORTED_NO_STARTUP));
         return output.finish(EXIT_NO_STARTUP);
     }
     output.finish(attention_status(!summary.is_complete()))

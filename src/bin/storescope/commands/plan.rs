@@ -13,7 +13,7 @@ use std::process::ExitCode;
 use storescope::Analysis;
 use storescope::broker::repaired_copy::CopyLayout;
 use storescope::facts;
-use storescope::language::{Language, Sentence};
+use storescope::language::{Language, Sentence, keys};
 use storescope::recovery::result::advice::{Advice, AdvisedAction};
 use storescope::recovery::result::effects::StartupSideEffects;
 use storescope::recovery::result::losses::LossCount;
@@ -118,7 +118,7 @@ fn with_summary(
     lines.push(String::new());
     lines.extend(plan_lines);
     lines.extend(plan_text::describe_fastest_plan(plans, language).map(|why| why.to_string()));
-    let basis_label = language.text("banner.basis");
+    let basis_label = language.text(keys::BANNER_BASIS);
     lines.push(format!("{basis_label} {}", summary.basis));
     lines
 }
@@ -229,7 +229,7 @@ fn plan_lines(
         && let Some(index) = plans.iter().position(|plan| !plan.needs_a_backup())
     {
         let facts = facts! { n = index + 1, bytes = bytes };
-        lines.push(language.plain("screen.apply", &facts));
+        lines.push(language.plain(keys::SCREEN_APPLY, &facts));
     }
     lines
 }

@@ -5,7 +5,7 @@ use crate::args::Args;
 use crate::wrap;
 use storescope::decode::num::long_of;
 use storescope::facts;
-use storescope::language::{Language, numbers};
+use storescope::language::{Language, keys, numbers};
 use storescope::recovery::Outcome;
 use storescope::recovery::result::advice::AdvisedAction;
 use storescope::recovery::result::outcome::EndKind;
@@ -133,11 +133,17 @@ impl SummaryScreen {
 
     fn cause_and_fix_lines(&self, outcome: &Outcome) -> Vec<String> {
         let summary = &self.summary;
-        let cause = summary.cause.iter().map(|cause| ("screen.cause", cause));
-        let fix = summary.fix.iter().map(|fix| ("screen.fix", fix));
-        let conditions = summary.conditions.iter().map(|one| ("screen.note", one));
+        let cause = summary
+            .cause
+            .iter()
+            .map(|cause| (keys::SCREEN_CAUSE, cause));
+        let fix = summary.fix.iter().map(|fix| (keys::SCREEN_FIX, fix));
+        let conditions = summary
+            .conditions
+            .iter()
+            .map(|one| (keys::SCREEN_NOTE, one));
         let happened = what_happened(outcome, self.language);
-        let happened = happened.iter().map(|line| ("screen.happened", line));
+        let happened = happened.iter().map(|line| (keys::SCREEN_HAPPENED, line));
         let parts = cause.chain(fix).chain(conditions).chain(happened);
         parts
             .flat_map(|(label, text)| self.wrap_with_label(Some(label), &text.to_string()))
@@ -156,8 +162,8 @@ impl SummaryScreen {
         let count_cell = |count: Option<u64>| count.map_or("–".to_owned(), format_count);
         let mut rows = vec![[
             String::new(),
-            text("screen.lost"),
-            text("screen.redelivered"),
+            text(keys::SCREEN_LOST),
+            text(keys::SCREEN_REDELIVERED),
         ]];
         for option in self.summary.options.iter().take(MAX_OPTIONS) {
             rows.push([
@@ -172,7 +178,7 @@ impl SummaryScreen {
         });
         let align_right =
             |cell: &str, width: usize| " ".repeat(width + COLUMN_GAP - display_width(cell)) + cell;
-        let heading = text("screen.options");
+        let heading = text(keys::SCREEN_OPTIONS);
         let mut lines = Vec::new();
         for (index, [name, lost, redelivered]) in rows.iter().enumerate() {
             let label = if index == 0 { &heading } else { "" };
@@ -195,7 +201,7 @@ impl SummaryScreen {
             .iter()
             .map(|[name, count]| display_width(name) + display_width(count));
         let width = widths.max().unwrap_or(0) + 3;
-        let mut label = self.language.text("screen.as-it-is");
+        let mut label = self.language.text(keys::SCREEN_AS_IT_IS);
         let line = |[name, count]: &[String; 2]| {
             let label = wrap::pad_to_width(std::mem::take(&mut label), LABEL_COLUMNS);
             label + &wrap::pad_to_width(name, width - display_width(count)) + count
@@ -208,13 +214,13 @@ impl SummaryScreen {
         let warnings = &self.summary.warnings;
         let mut lines = Vec::new();
         for (index, warning) in warnings.iter().enumerate() {
-            let label = (index == 0).then_some("screen.warnings");
+            let label = (index == 0).then_some(keys::SCREEN_WARNINGS);
             let wrapped = self.wrap_with_label(label, &warning.short.to_string());
             let left = warnings.len() - index;
             if index > 0 && lines.len() + wrapped.len() + usize::from(left > 1) > max_lines {
                 let more = self
                     .language
-                    .plain("screen.more-warnings", &facts! { n = left });
+                    .plain(keys::SCREEN_MORE_WARNINGS, &facts! { n = left });
                 lines.extend(self.wrap_with_label(None, &more));
                 break;
             }
@@ -229,7 +235,7 @@ impl SummaryScreen {
         }
         let command = self.choose_next_command(outcome, is_capsule);
         let introduction = self.language.text(command.text_key);
-        let mut lines = self.wrap_with_label(Some("screen.next"), introduction);
+        let mut lines = self.wrap_with_label(Some(keys::SCREEN_NEXT), introduction);
         lines.extend(self.wrap_shell_command(command.words(args).into_iter()));
         lines
     }
@@ -242,22 +248,28 @@ impl SummaryScreen {
             arguments,
         };
         if outcome.has_exportable_truncated_messages() && !is_capsule {
-            return command("screen.next.export", "export", &["--lost", "-o lost.jsonl"]);
+            return command(
+                keys::SCREEN_NEXT_EXPORT,
+                "export",
+                &["--lost", "-o lost.jsonl"],
+            );
         }
         let has_losses = outcome
             .losses
             .is_some_and(|losses| losses.lost() > losses.refetched);
         match self.summary.action {
-            AdvisedAction::Repair if !is_capsule => command("screen.next.repair", "repair", &[]),
+            AdvisedAction::Repair if !is_capsule => {
+                command(keys::SCREEN_NEXT_REPAIR, "repair", &[])
+            }
             AdvisedAction::Start if has_losses => command(
-                "screen.next.losses",
+                keys::SCREEN_NEXT_LOSSES,
                 "losses",
                 &["--user-messages", "--csv", "> lost.csv"],
             ),
-            AdvisedAction::Start => command("screen.next.offsets", "offsets", &[]),
-            AdvisedAction::Unknown => command("screen.next.check", "check", &[]),
-            _ if !self.summary.options.is_empty() => command("screen.next.plan", "plan", &[]),
-            _ => command("screen.next.again", "recover", &[]),
+            AdvisedAction::Start => command(keys::SCREEN_NEXT_OFFSETS, "offsets", &[]),
+            AdvisedAction::Unknown => command(keys::SCREEN_NEXT_CHECK, "check", &[]),
+            _ if !self.summary.options.is_empty() => command(keys::SCREEN_NEXT_PLAN, "plan", &[]),
+            _ => command(keys::SCREEN_NEXT_AGAIN, "recover", &[]),
         }
     }
 
@@ -282,9 +294,10 @@ impl SummaryScreen {
         if outcome.end.kind == EndKind::Unreadable {
             return Vec::new();
         }
-        let mut lines = self.wrap_with_label(Some("screen.basis"), &self.summary.basis.to_string());
+        let mut lines =
+            self.wrap_with_label(Some(keys::SCREEN_BASIS), &self.summary.basis.to_string());
         if !args.verbose {
-            lines.push(self.language.plain("screen.verbose", &facts! {}));
+            lines.push(self.language.plain(keys::SCREEN_VERBOSE, &facts! {}));
         }
         lines
     }

@@ -4,7 +4,7 @@ use super::Result;
 use crate::args::Args;
 use crate::progress::with_read_progress;
 use storescope::Analysis;
-use storescope::language::Language;
+use storescope::language::{Language, keys};
 use storescope::recovery::result::advice::AdvisedAction;
 use storescope::recovery::result::basis::{Basis, Subject};
 use storescope::recovery::result::plan::{ExpectedPlanResult, Plan};
@@ -85,13 +85,13 @@ impl<'a> Choice<'a> {
     /// Says what the advice depends on, and which options settle that.
     pub fn unsettled_text(&self, language: Language) -> Option<String> {
         let sentences = self.unsettled.iter().map(|subject| match subject {
-            Subject::Role => "repair.unsettled.role",
-            Subject::Version => "repair.unsettled.version",
+            Subject::Role => keys::REPAIR_UNSETTLED_ROLE,
+            Subject::Version => keys::REPAIR_UNSETTLED_VERSION,
             Subject::Settings | Subject::Files | Subject::Space | Subject::Owners => {
-                "repair.unsettled.other"
+                keys::REPAIR_UNSETTLED_OTHER
             }
         });
-        let keys = sentences.chain(["repair.unsettled.choose"]);
+        let keys = sentences.chain([keys::REPAIR_UNSETTLED_CHOOSE]);
         let text: Vec<_> = keys
             .map(|key| language.plain(key, &storescope::facts! {}))
             .collect();

@@ -12,7 +12,7 @@ use crate::store_writer::UndoFile;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
-use storescope::language::Language;
+use storescope::language::{Language, keys};
 use storescope::recovery::edit::Edit;
 use storescope::recovery::ids;
 use storescope::recovery::result::advice::AdvisedAction;
@@ -98,7 +98,7 @@ impl Promise {
         let reason = self.find_breach(args, paths).unwrap_or_else(|error| {
             Some(
                 args.language
-                    .plain("repair.broken.unread", &facts! { why = error }),
+                    .plain(keys::REPAIR_BROKEN_UNREAD, &facts! { why = error }),
             )
         });
         reason.map_or(Verdict::Holds, Verdict::Broken)
@@ -130,7 +130,7 @@ impl Promise {
         };
         if lost > promised {
             let facts = facts! { lost = lost, promised = promised };
-            return Ok(Some(args.language.plain("repair.broken.loses", &facts)));
+            return Ok(Some(args.language.plain(keys::REPAIR_BROKEN_LOSES, &facts)));
         }
         let is_startup_blocked = outcome.end.beside;
         let is_incomplete = self.is_contradicted_by(AdvisedAction::of(&outcome, Some(plans)));
@@ -162,11 +162,11 @@ fn notes(choice: &Choice<'_>, language: Language) -> Vec<String> {
     let expected_log = choice.plan.log.iter();
     sentences.extend(
         expected_log
-            .map(|line| language.sentence("plan.expect-log", &facts! { line = &line.text })),
+            .map(|line| language.sentence(keys::PLAN_EXPECT_LOG, &facts! { line = &line.text })),
     );
     sentences.extend(order.iter().map(|note| language.finding(note)));
     if order.is_empty() && choice.basis.role.id != "role.only-copy" {
-        sentences.push(language.sentence("repair.next.nodes", &facts! {}));
+        sentences.push(language.sentence(keys::REPAIR_NEXT_NODES, &facts! {}));
     }
     sentences.iter().map(ToString::to_string).collect()
 }

@@ -12,6 +12,7 @@ use crate::wrap::wrap_line;
 use std::path::Path;
 use std::process::ExitCode;
 use storescope::facts;
+use storescope::language::keys;
 use storescope::recovery::result::advice::AdvisedAction;
 use storescope::recovery::result::outcome::SCHEMA;
 use storescope::recovery::{Fact, Facts};
@@ -44,13 +45,13 @@ impl<'a> Report<'a> {
 
     /// Prints the result for a plan that changes no file.
     pub fn print_unchanged(mut self, choice: &Choice<'_>) -> ExitCode {
-        self.add_text("repair.nothing", facts! {});
+        self.add_text(keys::REPAIR_NOTHING, facts! {});
         if choice.number == 1 {
             self.add_sentence(&choice.advice);
         }
         let has_settings = !choice.plan.is_unrepaired();
         if has_settings {
-            self.add_settings("repair.settings", &[]);
+            self.add_settings(keys::REPAIR_SETTINGS, &[]);
         }
         let is_done = choice.action == AdvisedAction::Start && choice.unsettled.is_empty();
         self.finish(None, attention_status(has_settings || !is_done))
@@ -60,7 +61,7 @@ impl<'a> Report<'a> {
     pub fn print_changes(mut self, choice: &Choice<'_>, target: &Target<'_>) -> ExitCode {
         let language = self.args.language;
         let plan = choice.plan;
-        self.add_text("repair.plan", facts! { n = choice.number });
+        self.add_text(keys::REPAIR_PLAN, facts! { n = choice.number });
         for sentence in plan_text::instructions(plan, language) {
             self.add_sentence(&format!("  - {sentence}"));
         }
@@ -70,15 +71,15 @@ impl<'a> Report<'a> {
         self.lines.push(String::new());
         self.add_steps(&target.steps);
         self.lines.push(String::new());
-        self.add_settings("repair.settings", &[]);
+        self.add_settings(keys::REPAIR_SETTINGS, &[]);
         for sentence in plan_text::describe_caveats_and_side_effects(plan, language) {
             self.add_sentence(&sentence.to_string());
         }
         let can_repair_in_place = target.location_on_disk().is_ok();
         let next_step_key = if can_repair_in_place {
-            "repair.next.apply"
+            keys::REPAIR_NEXT_APPLY
         } else {
-            "repair.next.apply-elsewhere"
+            keys::REPAIR_NEXT_APPLY_ELSEWHERE
         };
         self.add_text(next_step_key, facts! {});
         if let Some(text) = choice.unsettled_text(language) {
@@ -100,10 +101,10 @@ impl<'a> Report<'a> {
             }
         }
         let next_step_key = match (done, is_verified) {
-            (Done::Copy(..), true) => "script.keep-original",
-            (Done::InPlace(_), true) => "repair.next.start",
-            (Done::Copy(..), false) => "repair.next.inspect-copy",
-            (Done::InPlace(_), false) => "repair.next.inspect",
+            (Done::Copy(..), true) => keys::SCRIPT_KEEP_ORIGINAL,
+            (Done::InPlace(_), true) => keys::REPAIR_NEXT_START,
+            (Done::Copy(..), false) => keys::REPAIR_NEXT_INSPECT_COPY,
+            (Done::InPlace(_), false) => keys::REPAIR_NEXT_INSPECT,
         };
         self.add_text(next_step_key, facts! {});
         self.finish(Some(is_verified), attention_status(!is_verified))
@@ -112,7 +113,7 @@ impl<'a> Report<'a> {
     /// Verifies a repaired copy, and adds its path, the verdict and the settings that point to it.
     fn verify_copy(&mut self, copy: &Path, settings: &PathSettings) -> Verdict {
         let path = Fact::path(copy.display().to_string());
-        self.add_text("repair.copied", facts! { path = path });
+        self.add_text(keys::REPAIR_COPIED, facts! { path = path });
         let verdict = self.promise.verify(self.args, &[copy.to_path_buf()]);
         self.add_verdict(&verdict);
         self.add_path_settings(settings);
@@ -122,32 +123,35 @@ impl<'a> Report<'a> {
     /// Verifies the repaired store, and adds the undo file, the verdict and the plan's settings.
     fn verify_in_place(&mut self, undo: &UndoFile) -> Verdict {
         let path = Fact::path(undo.path().display().to_string());
-        self.add_text("repair.repaired", facts! { path = path });
+        self.add_text(keys::REPAIR_REPAIRED, facts! { path = path });
         if undo.discarded_bytes > 0 {
-            self.add_text("repair.discarded", facts! { bytes = undo.discarded_bytes });
+            self.add_text(
+                keys::REPAIR_DISCARDED,
+                facts! { bytes = undo.discarded_bytes },
+            );
         }
         let verdict = self.promise.verify(self.args, &self.args.paths);
         self.add_verdict(&verdict);
-        self.add_settings("repair.settings", &[]);
+        self.add_settings(keys::REPAIR_SETTINGS, &[]);
         verdict
     }
 
     fn add_verdict(&mut self, verdict: &Verdict) {
         match (verdict, self.promise.user_lost) {
             (Verdict::Broken(why), _) => {
-                let text = self.args.language.plain("repair.broken", &facts! {});
+                let text = self.args.language.plain(keys::REPAIR_BROKEN, &facts! {});
                 self.warn(&format!("{text} {why}"));
             }
-            (Verdict::Holds, None | Some(0)) => self.add_text("repair.verified", facts! {}),
+            (Verdict::Holds, None | Some(0)) => self.add_text(keys::REPAIR_VERIFIED, facts! {}),
             (Verdict::Holds, Some(lost)) => {
-                self.add_text("repair.verified.losses", facts! { lost = lost })
+                self.add_text(keys::REPAIR_VERIFIED_LOSSES, facts! { lost = lost })
             }
         }
     }
 
     /// Prints that the store has been restored.
     pub fn print_reverted(mut self) -> ExitCode {
-        self.add_text("repair.reverted", facts! {});
+        self.add_text(keys::REPAIR_REVERTED, facts! {});
         let names: Vec<&str> = self
             .promise
             .settings()
@@ -155,7 +159,7 @@ impl<'a> Report<'a> {
             .collect();
         if !names.is_empty() {
             self.add_text(
-                "repair.reverted.settings",
+                keys::REPAIR_REVERTED_SETTINGS,
                 facts! { names = Fact::word(names.join(", ")) },
             );
         }
@@ -166,16 +170,18 @@ impl<'a> Report<'a> {
     fn add_steps(&mut self, steps: &[Step]) {
         for group in steps.chunk_by(write_to_same_file) {
             let (path, key, facts) = match &group[0] {
-                Step::Delete(path) => (path, "repair.step.delete", facts! {}),
-                Step::Create(path, bytes) => {
-                    (path, "repair.step.create", facts! { bytes = bytes.len() })
-                }
+                Step::Delete(path) => (path, keys::REPAIR_STEP_DELETE, facts! {}),
+                Step::Create(path, bytes) => (
+                    path,
+                    keys::REPAIR_STEP_CREATE,
+                    facts! { bytes = bytes.len() },
+                ),
                 Step::Truncate(path, length) => {
-                    (path, "repair.step.length", facts! { length = *length })
+                    (path, keys::REPAIR_STEP_LENGTH, facts! { length = *length })
                 }
                 Step::Rename(path, to) => (
                     path,
-                    "repair.step.rename",
+                    keys::REPAIR_STEP_RENAME,
                     facts! { to = Fact::path(to.to_string()) },
                 ),
                 Step::Write(path, offset, _) => {
@@ -188,7 +194,7 @@ impl<'a> Report<'a> {
                         places = group.len(),
                         offset = Fact::word(offset.to_string()),
                     };
-                    (path, "repair.step.write", facts)
+                    (path, keys::REPAIR_STEP_WRITE, facts)
                 }
             };
             let change = self.args.language.plain(key, &facts);
@@ -197,23 +203,23 @@ impl<'a> Report<'a> {
     }
 
     fn add_path_settings(&mut self, paths: &PathSettings) {
-        self.add_settings("script.settings", &paths.values);
+        self.add_settings(keys::SCRIPT_SETTINGS, &paths.values);
         if paths.is_inferred {
-            self.warn(&self.args.language.plain("script.log-dirs", &facts! {}));
+            self.warn(&self.args.language.plain(keys::SCRIPT_LOG_DIRS, &facts! {}));
         }
         for list in paths
             .replacements
             .chunk_by(|one, next| one.setting == next.setting)
         {
             let facts = facts! { setting = Fact::word(list[0].setting.clone()) };
-            self.warn(&self.args.language.plain("script.replace-entry", &facts));
+            self.warn(&self.args.language.plain(keys::SCRIPT_REPLACE_ENTRY, &facts));
             for Replacement { old, new, .. } in list {
                 let [old, new] = [old, new].map(|path| properties_escapes(path));
                 self.add_line_or_note(format!("  {old} -> {new}"));
             }
         }
         if paths.values.iter().any(|(_, value)| !value.is_ascii()) {
-            self.add_text("repair.settings.escapes", facts! {});
+            self.add_text(keys::REPAIR_SETTINGS_ESCAPES, facts! {});
         }
     }
 

@@ -10,7 +10,7 @@ use std::collections::HashMap;
 use std::mem::discriminant;
 use storescope::decode::num::long_of;
 use storescope::facts;
-use storescope::language::{Language, numbers};
+use storescope::language::{Language, keys, numbers};
 use storescope::recovery::edit::Edit;
 use storescope::recovery::replay::trace::StoreSnapshotPoint;
 use storescope::recovery::result::outcome::{Fate, FileFate};
@@ -35,12 +35,12 @@ const MAX_STEPS_SEARCHED_IN_PAGE: u32 = 100_000;
 
 /// The text keys of the column headings.
 const COLUMN_KEYS: [&str; 6] = [
-    "files.path",
-    "files.role",
-    "files.before",
-    "files.after",
-    "files.written",
-    "files.fate",
+    keys::FILES_PATH,
+    keys::FILES_ROLE,
+    keys::FILES_BEFORE,
+    keys::FILES_AFTER,
+    keys::FILES_WRITTEN,
+    keys::FILES_FATE,
 ];
 
 /// Lists the files that match the filter, next to the details of the selected one. More rows are
@@ -86,12 +86,12 @@ pub fn FilesView(props: &ViewProps) -> Html {
                     </table>
                     if hidden_count > 0 {
                         <p class="quiet say">
-                            { language.plain("files.more", &facts! { n = hidden_count }) }
+                            { language.plain(keys::FILES_MORE, &facts! { n = hidden_count }) }
                         </p>
                     }
                 </div>
             </section>
-            <aside class="pane detail" aria-label={language.text("files.detail")}>
+            <aside class="pane detail" aria-label={language.text(keys::FILES_DETAIL)}>
                 { render_selected_file(props) }
             </aside>
         </div>
@@ -111,10 +111,10 @@ fn render_toolbar(filter: String, match_count: usize, props: &ViewProps) -> Html
     html! {
         <div class="toolbar">
             <input id="files-filter" type="search" value={filter} {oninput}
-                   placeholder={language.text("files.filter")}
-                   aria-label={language.text("files.filter")} />
+                   placeholder={language.text(keys::FILES_FILTER)}
+                   aria-label={language.text(keys::FILES_FILTER)} />
             <span class="quiet" id="files-count">
-                { language.plain("files.count", &facts! { n = match_count }) }
+                { language.plain(keys::FILES_COUNT, &facts! { n = match_count }) }
             </span>
         </div>
     }
@@ -175,7 +175,7 @@ fn render_selected_file(props: &ViewProps) -> Html {
     {
         return render_file_detail(&detail, location, props);
     }
-    html! { <p class="quiet say">{ props.language.text("files.choose") }</p> }
+    html! { <p class="quiet say">{ props.language.text(keys::FILES_CHOOSE) }</p> }
 }
 
 /// Returns the first files that match all the search words, and the total number of matches. A word
@@ -227,7 +227,7 @@ pub fn render_file_options(
             }) }
             if more > 0 {
                 <option disabled=true>
-                    { language.plain("files.not-in-menu", &facts! { n = more }) }
+                    { language.plain(keys::FILES_NOT_IN_MENU, &facts! { n = more }) }
                 </option>
             }
         </>
@@ -256,9 +256,9 @@ fn SimulateDeletionButton(props: &SimulateDeletionButtonProps) -> Html {
     }
     let file_count = props.files.len();
     let key = if file_count == 1 {
-        "files.without.one"
+        keys::FILES_WITHOUT_ONE
     } else {
-        "files.without.all"
+        keys::FILES_WITHOUT_ALL
     };
     let label = language.plain(key, &facts! { n = file_count });
     if !*is_requested {
@@ -283,11 +283,11 @@ fn SimulateDeletionButton(props: &SimulateDeletionButtonProps) -> Html {
 fn describe_deletion(result: Option<&DeletionResult>, language: Language) -> String {
     match result {
         Some(Ok(summary)) if summary.differs.is_empty() => {
-            language.text("files.without.same").to_owned()
+            language.text(keys::FILES_WITHOUT_SAME).to_owned()
         }
         Some(Ok(summary)) => side_by_side::describe_differences(&summary.differs, language),
         Some(Err(error)) => error.clone(),
-        None => language.text("files.without.running").to_owned(),
+        None => language.text(keys::FILES_WITHOUT_RUNNING).to_owned(),
     }
 }
 
@@ -348,18 +348,18 @@ fn render_file_detail(detail: &FileDetail<'_>, location: &Location, props: &View
             <h2 class="mono">{ location.file.as_str() }</h2>
             if let Some(about) = language.find(&about_key) { <p class="quiet">{ about }</p> }
             <dl class="facts">
-                <dt>{ language.text("files.fate") }</dt>
+                <dt>{ language.text(keys::FILES_FATE) }</dt>
                 <dd class={format!("tone-{}", tone.id())}>{ fate_label(file.fate, *language) }</dd>
                 if let Some(change) = file_rows::length_change(file) {
-                    <dt>{ language.text("files.change") }</dt>
+                    <dt>{ language.text(keys::FILES_CHANGE) }</dt>
                     <dd class="mono">{ format!("{change:+}") }</dd>
                 }
             </dl>
             { render_show_in_view_buttons(location, props) }
-            <h3>{ language.text("files.why") }</h3>
+            <h3>{ language.text(keys::FILES_WHY) }</h3>
             <FileRecoveryStepList key={location.file.as_str()} file={location.file.clone()}
                 view={props.clone()} />
-            <h3>{ language.text("files.delete") }</h3>
+            <h3>{ language.text(keys::FILES_DELETE) }</h3>
             if let Some(key) = deletion_text_key {
                 <p id="file-delete">
                     { sentence::render_sentence(&language.sentence(key, &facts! {})) }
@@ -370,7 +370,7 @@ fn render_file_detail(detail: &FileDetail<'_>, location: &Location, props: &View
                     files={files.clone()} view={props.clone()} />
             }) }
             if deletion_text_key.is_none() && deletable_sets.is_empty() {
-                <p id="file-delete">{ language.text("file.delete.unknown") }</p>
+                <p id="file-delete">{ language.text(keys::FILE_DELETE_UNKNOWN) }</p>
             }
         </div>
     }
@@ -403,7 +403,7 @@ fn FileRecoveryStepList(props: &FileRecoveryStepListProps) -> Html {
     });
     match file_steps.as_deref() {
         None => html! { <p class="quiet">{ "…" }</p> },
-        Some([]) => html! { <p class="quiet">{ view.language.text("files.no-steps") }</p> },
+        Some([]) => html! { <p class="quiet">{ view.language.text(keys::FILES_NO_STEPS) }</p> },
         Some(steps) => html! {
             <ol class="touching">{ for steps.iter().map(|step| render_step_link(step, view)) }</ol>
         },

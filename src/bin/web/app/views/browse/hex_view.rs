@@ -18,7 +18,7 @@ use storescope::capsule::describe_read_error;
 use storescope::contents::InspectedBytes;
 use storescope::decode::num::long_of;
 use storescope::facts;
-use storescope::language::{Language, numbers};
+use storescope::language::{Language, keys, numbers};
 use storescope::recovery::Location;
 use storescope::recovery::replay::trace::StoreSnapshotPoint;
 use storescope::store::find::{self, SearchResult};
@@ -74,8 +74,8 @@ enum SearchError {
 impl SearchError {
     fn describe(&self, language: Language) -> String {
         match self {
-            Self::InvalidTerm => language.text("bytes.find.what").to_owned(),
-            Self::NotFound => language.text("bytes.find.none").to_owned(),
+            Self::InvalidTerm => language.text(keys::BYTES_FIND_WHAT).to_owned(),
+            Self::NotFound => language.text(keys::BYTES_FIND_NONE).to_owned(),
             Self::Read(error) => describe_read_error(error, language),
         }
     }
@@ -161,10 +161,10 @@ impl Component for HexView {
             return self.render_file_picker(ctx);
         };
         let content = match &self.inspected {
-            None => html! { <p class="quiet say">{ language.text("bytes.waiting") }</p> },
+            None => html! { <p class="quiet say">{ language.text(keys::BYTES_WAITING) }</p> },
             Some(Err(error)) => {
                 let facts = facts! { why = describe_read_error(error, language) };
-                html! { <p class="quiet say">{ language.plain("bytes.error", &facts) }</p> }
+                html! { <p class="quiet say">{ language.plain(keys::BYTES_ERROR, &facts) }</p> }
             }
             Some(Ok(inspected)) => self.render_bytes(inspected, location, ctx),
         };
@@ -286,13 +286,13 @@ impl HexView {
         html! {
             <div class="byte-view view" id="byte-view">
                 <div class="toolbar">
-                    <label for="bytes-file">{ language.text("bytes.which-file") }</label>
+                    <label for="bytes-file">{ language.text(keys::BYTES_WHICH_FILE) }</label>
                     <select id="bytes-file" {onchange}>
                         <option value="" selected=true disabled=true></option>
                         { options }
                     </select>
                 </div>
-                <p class="quiet say">{ language.text("bytes.choose") }</p>
+                <p class="quiet say">{ language.text(keys::BYTES_CHOOSE) }</p>
             </div>
         }
     }
@@ -305,24 +305,24 @@ impl HexView {
         let on_search_input =
             link.callback(|event: InputEvent| Msg::NeedleTyped(input_value(&event)));
         let search_label = language.text(if self.is_searching {
-            "bytes.find.running"
+            keys::BYTES_FIND_RUNNING
         } else {
-            "bytes.find.next"
+            keys::BYTES_FIND_NEXT
         });
         let on_search_key = link
             .batch_callback(|event: KeyboardEvent| (event.key() == "Enter").then_some(Msg::Search));
         html! {
             <div class="toolbar tight">
                 <label>
-                    { language.text("bytes.jump") }
+                    { language.text(keys::BYTES_JUMP) }
                     <input id="bytes-jump" class="short" inputmode="numeric"
                            value={location.offset.to_string()} onchange={on_jump} />
                 </label>
                 <label>
-                    { language.text("bytes.find") }
+                    { language.text(keys::BYTES_FIND) }
                     <input id="bytes-find" type="search" value={self.needle.clone()}
                            oninput={on_search_input} onkeydown={on_search_key}
-                           placeholder={language.text("bytes.find.example")} />
+                           placeholder={language.text(keys::BYTES_FIND_EXAMPLE)} />
                 </label>
                 <button class="small" id="bytes-next" onclick={link.callback(|_| Msg::Search)}>
                     { search_label }
@@ -359,16 +359,16 @@ impl HexView {
         html! {
             <>
                 <div class="byte-range">
-                    { render_page_button("bytes.earlier", pages.previous, ctx) }
-                    { render_page_button("bytes.later", pages.next, ctx) }
-                    <span class="quiet">{ language.plain("bytes.range", &range_facts) }</span>
+                    { render_page_button(keys::BYTES_EARLIER, pages.previous, ctx) }
+                    { render_page_button(keys::BYTES_LATER, pages.next, ctx) }
+                    <span class="quiet">{ language.plain(keys::BYTES_RANGE, &range_facts) }</span>
                     { clipboard::render_copy_buttons(copyable, &ctx.props().copy, language) }
                 </div>
                 <div class="byte-panes">
                     <div class="hex wide" id="hex" tabindex="0" data-own-keys="true"
-                         aria-label={language.text("bytes.bytes")} onkeydown={on_key}>
+                         aria-label={language.text(keys::BYTES_BYTES)} onkeydown={on_key}>
                         if inspected.bytes.is_empty() {
-                            <p class="quiet say">{ language.text("bytes.empty") }</p>
+                            <p class="quiet say">{ language.text(keys::BYTES_EMPTY) }</p>
                         }
                         { for hex_rows }
                     </div>
@@ -423,13 +423,13 @@ impl HexView {
     fn render_fields(&self, inspected: &InspectedBytes, ctx: &Context<Self>) -> Html {
         let language = ctx.props().language;
         if inspected.fields.rows.is_empty() {
-            return html! { <p class="quiet say">{ language.text("bytes.no-record") }</p> };
+            return html! { <p class="quiet say">{ language.text(keys::BYTES_NO_RECORD) }</p> };
         }
         let row = |entry| match entry {
             field_gaps::FieldOrGap::Gap { start, len } => html! {
                 <tr class="gap">
-                    <th scope="row">{ language.text("bytes.gap") }</th>
-                    <td>{ language.plain("bytes.gap.of", &facts! { n = len, at = start }) }</td>
+                    <th scope="row">{ language.text(keys::BYTES_GAP) }</th>
+                    <td>{ language.plain(keys::BYTES_GAP_OF, &facts! { n = len, at = start }) }</td>
                 </tr>
             },
             field_gaps::FieldOrGap::Field(index) => self.render_field_row(index, inspected, ctx),
@@ -438,13 +438,13 @@ impl HexView {
             <>
                 <p class="quiet">{ record_title(inspected, language) }</p>
                 <table class="fields wide" id="byte-fields"
-                       aria-label={language.text("bytes.fields")}>
+                       aria-label={language.text(keys::BYTES_FIELDS)}>
                     { for field_gaps::fields_and_gaps(&inspected.fields).into_iter().map(row) }
                 </table>
                 { message_panel::render_omitted_row_count(inspected.fields.more, language) }
                 if let Some(reason) = &inspected.fields.stopped {
                     <p class="stopped">
-                        { language.plain("bytes.stopped", &facts! { why = reason }) }
+                        { language.plain(keys::BYTES_STOPPED, &facts! { why = reason }) }
                     </p>
                 }
             </>
@@ -522,10 +522,10 @@ fn render_snapshot_switch(selected: StoreSnapshotPoint, ctx: &Context<HexView>) 
         }
     };
     html! {
-        <span class="images" role="group" aria-label={language.text("image.label")}>
-            { button(StoreSnapshotPoint::Before, "image.before") }
-            { button(StoreSnapshotPoint::AfterLoad, "image.load") }
-            { button(StoreSnapshotPoint::AfterReput, "image.reput") }
+        <span class="images" role="group" aria-label={language.text(keys::IMAGE_LABEL)}>
+            { button(StoreSnapshotPoint::Before, keys::IMAGE_BEFORE) }
+            { button(StoreSnapshotPoint::AfterLoad, keys::IMAGE_LOAD) }
+            { button(StoreSnapshotPoint::AfterReput, keys::IMAGE_REPUT) }
         </span>
     }
 }
@@ -563,7 +563,7 @@ fn record_title(inspected: &InspectedBytes, language: Language) -> String {
     let start = inspected.fields.start;
     let what = byte_rows::structure_name(&inspected.fields, language);
     language.plain(
-        "bytes.record",
+        keys::BYTES_RECORD,
         &facts! { what = what, at = start, bytes = inspected.fields.end() - start },
     )
 }

@@ -8,7 +8,7 @@ use storescope::contents::rows::{MessageDetails, PayloadPart};
 use storescope::decode::Value;
 use storescope::decode::num::long_of;
 use storescope::facts;
-use storescope::language::{Language, numbers};
+use storescope::language::{Language, keys, numbers};
 use storescope::view_model::browse::{byte_rows, payload};
 use storescope::view_model::common::broker_terms;
 use yew::prelude::*;
@@ -49,12 +49,12 @@ impl MessageTab {
     /// Returns the text key of the tab's title.
     pub fn title_key(self) -> &'static str {
         match self {
-            Self::Fields => "bytes.fields",
-            Self::Properties => "message.properties",
-            Self::Text => "message.text",
-            Self::Json => "message.json",
-            Self::Hex => "message.hex",
-            Self::Bytes => "bytes.bytes",
+            Self::Fields => keys::BYTES_FIELDS,
+            Self::Properties => keys::MESSAGE_PROPERTIES,
+            Self::Text => keys::MESSAGE_TEXT,
+            Self::Json => keys::MESSAGE_JSON,
+            Self::Hex => keys::MESSAGE_HEX,
+            Self::Bytes => keys::BYTES_BYTES,
         }
     }
 }
@@ -88,7 +88,7 @@ fn render_fields(message: &MessageDetails, language: Language) -> Html {
             <table class="fields wide" id="message-fields">{ for rows }</table>
             { render_omitted_row_count(message.fields.more, language) }
             if let Some(reason) = &message.fields.stopped {
-                <p class="stopped">{ language.plain("bytes.stopped", &facts! { why = reason }) }</p>
+                <p class="stopped">{ language.plain(keys::BYTES_STOPPED, &facts! { why = reason }) }</p>
             }
         </>
     }
@@ -97,7 +97,7 @@ fn render_fields(message: &MessageDetails, language: Language) -> Html {
 fn render_properties(message: &MessageDetails, props: &ViewProps) -> Html {
     if message.properties.is_empty() {
         return html! {
-            <p class="quiet say">{ props.broker_specific_text("message.no-properties") }</p>
+            <p class="quiet say">{ props.broker_specific_text(keys::MESSAGE_NO_PROPERTIES) }</p>
         };
     }
     html! {
@@ -120,14 +120,14 @@ pub fn render_omitted_row_count(rows: u64, language: Language) -> Html {
     if rows == 0 {
         return html! {};
     }
-    html! { <p class="quiet">{ language.plain("message.more-rows", &facts! { n = rows }) }</p> }
+    html! { <p class="quiet">{ language.plain(keys::MESSAGE_MORE_ROWS, &facts! { n = rows }) }</p> }
 }
 
 /// Renders every part of a message's payload in the format of `tab`.
 fn render_payloads(tab: MessageTab, message: &MessageDetails, props: &ViewProps) -> Html {
     let language = props.language;
     if message.parts.is_empty() {
-        return html! { <p class="quiet say">{ language.text("message.no-body") }</p> };
+        return html! { <p class="quiet say">{ language.text(keys::MESSAGE_NO_BODY) }</p> };
     }
     // Show headings only if the payload has several parts, such as a Kafka record's key and value.
     let shows_headings = message.parts.len() > 1;
@@ -142,7 +142,7 @@ fn render_payloads(tab: MessageTab, message: &MessageDetails, props: &ViewProps)
     });
     html! {
         <>
-            if message.compressed { <p class="quiet">{ language.text("message.compressed") }</p> }
+            if message.compressed { <p class="quiet">{ language.text(keys::MESSAGE_COMPRESSED) }</p> }
             { for parts }
         </>
     }
@@ -153,17 +153,17 @@ fn render_payload(tab: MessageTab, part: &PayloadPart, props: &ViewProps) -> Htm
     let language = props.language;
     let id = format!("message-{}", part.name);
     let Some(bytes) = &part.bytes else {
-        return render_notice(language.text("message.null"), id);
+        return render_notice(language.text(keys::MESSAGE_NULL), id);
     };
     if bytes.is_empty() {
-        return render_notice(props.broker_specific_text("message.no-body"), id);
+        return render_notice(props.broker_specific_text(keys::MESSAGE_NO_BODY), id);
     }
     let omitted_bytes = part.size.saturating_sub(bytes.len() as u64);
     let content = match tab {
         MessageTab::Hex => render_hex_dump(part, bytes, &id),
         // A payload that was only partly fetched cannot be parsed as JSON.
         MessageTab::Json if omitted_bytes > 0 => {
-            render_notice(language.text("message.long-json"), id)
+            render_notice(language.text(keys::MESSAGE_LONG_JSON), id)
         }
         MessageTab::Json => render_json(bytes, id, props),
         _ => html! {
@@ -178,7 +178,7 @@ fn render_payload(tab: MessageTab, part: &PayloadPart, props: &ViewProps) -> Htm
             { content }
             if omitted_bytes > 0 {
                 <p class="quiet">
-                    { language.plain("message.more", &facts! { bytes = omitted_bytes }) }
+                    { language.plain(keys::MESSAGE_MORE, &facts! { bytes = omitted_bytes }) }
                 </p>
             }
         </>
@@ -197,7 +197,7 @@ fn render_json(bytes: &[u8], id: String, props: &ViewProps) -> Html {
         Err(error) => {
             let key = broker_terms::broker_specific_text_key(
                 &props.loaded.outcome,
-                "message.no-json",
+                keys::MESSAGE_NO_JSON,
                 language,
             );
             render_notice(&language.plain(&key, &facts! { why = error }), id)

@@ -11,7 +11,7 @@ use crate::app::views::widgets::virtual_table::{
 use crate::app::views::{ViewProps, sentence};
 use storescope::decode::num::long_of;
 use storescope::facts;
-use storescope::language::numbers;
+use storescope::language::{keys, numbers};
 use storescope::recovery::result::outcome::BeforeAfter;
 use storescope::recovery::result::partition::{PartitionFate, PartitionVerdict};
 use storescope::recovery::{Location, Step};
@@ -28,13 +28,13 @@ const DRAWING_WIDTH: f64 = 360.0;
 
 /// The CSS class and the heading's text key of each column.
 const COLUMNS: [(&str, &str); 7] = [
-    ("c-name", "partitions.name"),
-    ("c-verdict", "partitions.verdict"),
-    ("c-number", "partitions.cut"),
-    ("c-number", "partitions.log-end"),
-    ("c-number", "partitions.high-watermark"),
-    ("c-number", "partitions.recovery-point"),
-    ("c-number", "partitions.log-start"),
+    ("c-name", keys::PARTITIONS_NAME),
+    ("c-verdict", keys::PARTITIONS_VERDICT),
+    ("c-number", keys::PARTITIONS_CUT),
+    ("c-number", keys::PARTITIONS_LOG_END),
+    ("c-number", keys::PARTITIONS_HIGH_WATERMARK),
+    ("c-number", keys::PARTITIONS_RECOVERY_POINT),
+    ("c-number", keys::PARTITIONS_LOG_START),
 ];
 
 /// A user action in the Partitions view.
@@ -104,16 +104,16 @@ impl Component for PartitionsView {
         let rows = filtered_partitions(props);
         let detail = match selected_partition(props) {
             Some(partition) => render_partition_detail(partition, props),
-            None => html! { <p class="quiet say">{ language.text("partitions.choose") }</p> },
+            None => html! { <p class="quiet say">{ language.text(keys::PARTITIONS_CHOOSE) }</p> },
         };
         html! {
             <>
                 <div class="view two-panes partitions-view" id="partitions-view">
-                    <section class="pane" aria-label={language.text("partitions.head")}>
+                    <section class="pane" aria-label={language.text(keys::PARTITIONS_HEAD)}>
                         { render_toolbar(rows.len(), ctx) }
                         { self.render_table(ctx, &rows) }
                     </section>
-                    <aside class="pane detail" aria-label={language.text("partitions.detail")}>
+                    <aside class="pane detail" aria-label={language.text(keys::PARTITIONS_DETAIL)}>
                         { detail }
                     </aside>
                 </div>
@@ -159,7 +159,7 @@ impl PartitionsView {
         let columns = COLUMNS.map(|(class, key)| (class, language.text(key).to_owned()));
         let table = VirtualTable {
             id: "partitions",
-            label: language.text("partitions.head"),
+            label: language.text(keys::PARTITIONS_HEAD),
             columns: columns.into(),
             widths: Vec::new(),
             total: rows.len() as u64,
@@ -188,11 +188,11 @@ fn render_toolbar(match_count: usize, ctx: &Context<PartitionsView>) -> Html {
     html! {
         <div class="toolbar">
             <input id="partitions-filter" type="search" value={filter.words.join(" ")} {oninput}
-                   placeholder={language.text("partitions.filter")}
-                   aria-label={language.text("partitions.filter")} />
+                   placeholder={language.text(keys::PARTITIONS_FILTER)}
+                   aria-label={language.text(keys::PARTITIONS_FILTER)} />
             { for chips }
             <span class="quiet" id="partitions-count" data-rows={match_count.to_string()}>
-                { language.plain("partitions.count", &facts! { n = match_count }) }
+                { language.plain(keys::PARTITIONS_COUNT, &facts! { n = match_count }) }
             </span>
         </div>
     }
@@ -285,7 +285,7 @@ fn render_partition_detail(partition: &PartitionFate, props: &ViewProps) -> Html
                 <b class={format!("tone-{}", partitions::tone(partition.verdict).id())}>
                     { partitions::verdict_label(partition.verdict, language) }
                 </b>
-                { language.text("verdict.colon") }
+                { language.text(keys::VERDICT_COLON) }
                 { sentence::render_sentence(&partitions::sentence(partition, language)) }
             </p>
             { render_segments(&drawing) }
@@ -298,15 +298,15 @@ fn render_partition_detail(partition: &PartitionFate, props: &ViewProps) -> Html
                         </dd>
                     </>
                 }) }
-                <dt>{ language.text("partitions.segments") }</dt>
+                <dt>{ language.text(keys::PARTITIONS_SEGMENTS) }</dt>
                 <dd class="mono">{ format_before_after(partition.segments) }</dd>
             </dl>
             <p>
                 <button id="partition-on-map" class="small" onclick={show_on_map}>
-                    { language.text("partitions.on-map") }
+                    { language.text(keys::PARTITIONS_ON_MAP) }
                 </button>
             </p>
-            <h3>{ language.text("partitions.steps") }</h3>
+            <h3>{ language.text(keys::PARTITIONS_STEPS) }</h3>
             { render_partition_steps(partition, props) }
         </div>
     }
@@ -356,13 +356,13 @@ fn render_partition_steps(partition: &PartitionFate, props: &ViewProps) -> Html 
     html! {
         <>
             if partition_steps.is_empty() {
-                <p class="quiet">{ language.text("partitions.no-steps") }</p>
+                <p class="quiet">{ language.text(keys::PARTITIONS_NO_STEPS) }</p>
             } else {
                 <ol class="touching">{ for links }</ol>
             }
             if hidden_count > 0 {
                 <p class="quiet">
-                    { language.plain("partitions.more-steps", &facts! { n = hidden_count }) }
+                    { language.plain(keys::PARTITIONS_MORE_STEPS, &facts! { n = hidden_count }) }
                 </p>
             }
         </>

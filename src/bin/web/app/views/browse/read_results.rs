@@ -10,7 +10,7 @@ use storescope::contents::rows::{
 use storescope::decode::Value;
 use storescope::decode::num::long_of;
 use storescope::facts;
-use storescope::language::{Language, numbers};
+use storescope::language::{Language, keys, numbers};
 use storescope::recovery::Location;
 use storescope::recovery::replay::trace::StoreSnapshotPoint;
 use storescope::view_model::navigation::route::View;
@@ -41,7 +41,7 @@ pub fn render_message_link(target: &TargetMessage, props: &ViewProps) -> Html {
                 <span class="quiet">{ format!(" @ {}", numbers::offset(offset)) }</span>
             </button>
             if is_truncated {
-                <span class="badge fate-cut">{ props.language.text("row.fate.cut") }</span>
+                <span class="badge fate-cut">{ props.language.text(keys::ROW_FATE_CUT) }</span>
             }
         </p>
     }
@@ -57,13 +57,13 @@ pub fn render_key_lookup(lookup: &KeyQueryResult, props: &ViewProps) -> Html {
     let language = props.language;
     let match_count = lookup.found.iter().filter(|hit| hit.has_key).count();
     let hashing = language.sentence(
-        "look.hashed",
+        keys::LOOK_HASHED,
         &facts! { text = &lookup.hashed, hash = lookup.hash },
     );
     html! {
         <div id="looked-up" data-found={match_count.to_string()}>
             <p>{ sentence::render_sentence(&hashing) }</p>
-            <p><b>{ language.plain("look.result", &facts! { n = match_count }) }</b></p>
+            <p><b>{ language.plain(keys::LOOK_RESULT, &facts! { n = match_count }) }</b></p>
             <ol class="found-list">
                 { for lookup.found.iter().map(|hit| html! {
                     <li data-has-key={hit.has_key.to_string()}>
@@ -95,7 +95,7 @@ fn render_hash_chain(file: &IndexFileSearch, language: Language) -> Html {
     };
     let slot_description = file.slot.as_ref().map(|slot| {
         language.sentence(
-            "look.slot",
+            keys::LOOK_SLOT,
             &facts! { slot = slot.number, entry = slot.value },
         )
     });
@@ -134,7 +134,12 @@ fn render_chain_entries(file: &IndexFileSearch, language: Language) -> Html {
             </tr>
         }
     });
-    let heading_keys = ["look.entry", "look.time", "lists.message", "lists.note"];
+    let heading_keys = [
+        keys::LOOK_ENTRY,
+        keys::LOOK_TIME,
+        keys::LISTS_MESSAGE,
+        keys::LISTS_NOTE,
+    ];
     html! {
         <table class="list chain-table">
             { render_table_head(&heading_keys, language) }
@@ -153,7 +158,7 @@ pub fn render_pull_result(pull: &PullResponse, props: &ViewProps) -> Html {
     html! {
         <div id="pulled" data-status={pull.status.clone()} data-taken={returned_count.to_string()}>
             { render_status("pull", &pull.status, language) }
-            <p class="quiet">{ language.plain("pull.bounds", &bounds) }</p>
+            <p class="quiet">{ language.plain(keys::PULL_BOUNDS, &bounds) }</p>
             if !tag_codes.is_empty() {
                 <p class="quiet">
                     { for tag_codes.iter().map(|(tag, code)| html! {
@@ -195,7 +200,7 @@ pub fn render_fetch_result(response: &FetchResponse, props: &ViewProps) -> Html 
     let language = props.language;
     let bytes_button = |location: &Location| {
         let onclick = props.navigate_on_click(props.route.at(View::Bytes, location.clone()));
-        html! { <button class="small" {onclick}>{ language.text("nav.bytes") }</button> }
+        html! { <button class="small" {onclick}>{ language.text(keys::NAV_BYTES) }</button> }
     };
     html! {
         <div id="fetched" data-status={response.status.clone()}

@@ -8,6 +8,7 @@ use crate::app::state::LoadedStore;
 use crate::app::views::ViewProps;
 use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
+use storescope::language::keys;
 use storescope::protocol::StoreSummary;
 use storescope::view_model::compare::side_by_side::RecoveryComparison;
 use storescope::what_if::WhatIf;
@@ -31,7 +32,7 @@ pub fn render_store_comparison(view: &ViewProps) -> Html {
         }
     };
     html! {
-        <SecondStoreComparison<query::CompareWhatIf> id="other-start" lead="beside.other-store"
+        <SecondStoreComparison<query::CompareWhatIf> id="other-start" lead={keys::BESIDE_OTHER_STORE}
             language={view.language} shown={view.loaded.source.clone()}
             baseline={view.loaded.clone()} {query} {show} />
     }
@@ -55,9 +56,9 @@ fn options_for_other_store(other: Option<&StoreSummary>, loaded: &LoadedStore) -
 
 fn render_comparison(comparison: &RecoveryComparison, view: &ViewProps) -> Html {
     let other = ComparedRecovery {
-        name: view.language.text("beside.that-store").to_owned(),
+        name: view.language.text(keys::BESIDE_THAT_STORE).to_owned(),
         comparison,
         route: None,
     };
-    render_side_by_side(view.language.text("beside.this-store"), &other, view)
+    render_side_by_side(view.language.text(keys::BESIDE_THIS_STORE), &other, view)
 }

@@ -10,7 +10,7 @@ use crate::app::views::sentence;
 use crate::app::views::widgets::release_picker::{self, selected_release};
 use crate::app::views::widgets::table_head::render_table_head;
 use storescope::facts;
-use storescope::language::Language;
+use storescope::language::{Language, keys};
 use storescope::view_model::compare::side_by_side::{self, RecoveryComparison};
 use storescope::view_model::navigation::route::{Navigation, View};
 use yew::prelude::*;
@@ -37,7 +37,7 @@ pub fn ReleaseComparison(props: &BackgroundRunProps) -> Html {
     );
     let chosen = requested.or_else(|| default_release_to_compare(background, view));
     let lead = view.language.sentence(
-        "beside.lead",
+        keys::BESIDE_LEAD,
         &facts! { release = current_release_label(view) },
     );
     html! {
@@ -74,7 +74,7 @@ fn render_comparison_with(release: &str, view: &ViewProps) -> Html {
         Some(Err(error)) => {
             let message = view
                 .language
-                .plain("beside.failed", &facts! { release = name, why = error });
+                .plain(keys::BESIDE_FAILED, &facts! { release = name, why = error });
             html! { <p class="problem-inline" role="alert">{ message }</p> }
         }
         None => html! {},
@@ -147,7 +147,7 @@ fn render_release_selector(chosen: Option<&str>, view: &ViewProps) -> Html {
         html! { <option value={release.clone()} {selected}>{ name }</option> }
     });
     let label = language.plain(
-        "beside.choose",
+        keys::BESIDE_CHOOSE,
         &facts! { release = current_release_label(view) },
     );
     html! {
@@ -155,7 +155,7 @@ fn render_release_selector(chosen: Option<&str>, view: &ViewProps) -> Html {
             { label }
             <select id="beside" key={chosen.unwrap_or("").to_owned()} {onchange}>
                 if chosen.is_none() {
-                    <option value="" selected=true>{ language.text("beside.first") }</option>
+                    <option value="" selected=true>{ language.text(keys::BESIDE_FIRST) }</option>
                 }
                 { for options }
             </select>
@@ -179,11 +179,11 @@ fn render_run_all_button(props: &BackgroundRunProps) -> Html {
     html! {
         <>
             if background.is_stopped {
-                <span class="quiet" role="status">{ language.text("beside.stopped") }</span>
+                <span class="quiet" role="status">{ language.text(keys::BESIDE_STOPPED) }</span>
             }
             if background.all_release_differences(loaded).is_none() {
                 <button class="small" id="beside-all" onclick={all}>
-                    { language.text("beside.all") }
+                    { language.text(keys::BESIDE_ALL) }
                 </button>
             }
         </>
@@ -221,7 +221,7 @@ fn render_release_groups(chosen: Option<&str>, props: &BackgroundRunProps) -> Ht
     }
     html! {
         <table class="list" id="beside-others">
-            { render_table_head(&["beside.others", "beside.verdict"], view.language) }
+            { render_table_head(&[keys::BESIDE_OTHERS, keys::BESIDE_VERDICT], view.language) }
             <tbody>{ for rows }</tbody>
         </table>
     }
@@ -234,7 +234,7 @@ fn describe_result(result: Option<&ComparisonResult>, language: Language) -> Str
         Some(Err(error)) => error.clone(),
         Some(Ok(comparison)) => {
             side_by_side::describe_main_difference(&comparison.differs, language)
-                .unwrap_or_else(|| language.text("differs.same").to_owned())
+                .unwrap_or_else(|| language.text(keys::DIFFERS_SAME).to_owned())
         }
     }
 }

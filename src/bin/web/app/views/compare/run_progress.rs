@@ -3,6 +3,7 @@
 use super::background_runs::{BackgroundJob, BackgroundRunMsg};
 use crate::app::views::ViewProps;
 use storescope::facts;
+use storescope::language::keys;
 use yew::prelude::*;
 
 /// The properties of a view that starts background simulations, such as those of other releases or
@@ -31,7 +32,7 @@ pub fn render_run_progress(props: &BackgroundRunProps) -> Html {
             // gets the cancel button for slow queries.
             if *run != BackgroundJob::Plans {
                 <button class="small" id="beside-stop" onclick={stop}>
-                    { props.view.language.text("beside.stop") }
+                    { props.view.language.text(keys::BESIDE_STOP) }
                 </button>
             }
         </>
@@ -44,14 +45,14 @@ fn progress_text(job: &BackgroundJob, props: &BackgroundRunProps) -> String {
         loaded, language, ..
     } = &props.view;
     let (plain_key, progress_key) = match job {
-        BackgroundJob::ReleaseGroups => return language.text("beside.finding").to_owned(),
-        BackgroundJob::Plans => ("plans.running", "plans.running-of"),
+        BackgroundJob::ReleaseGroups => return language.text(keys::BESIDE_FINDING).to_owned(),
+        BackgroundJob::Plans => (keys::PLANS_RUNNING, keys::PLANS_RUNNING_OF),
         BackgroundJob::Repairs | BackgroundJob::WhatIf(_) => {
-            ("by-hand.running", "by-hand.running-of")
+            (keys::BY_HAND_RUNNING, keys::BY_HAND_RUNNING_OF)
         }
-        BackgroundJob::Script(_) => ("plans.script.making", "plans.script.making-of"),
-        BackgroundJob::Archive(_) => ("plans.archive.making", "plans.archive.making-of"),
-        BackgroundJob::Release(_) => ("beside.running", "beside.running-of"),
+        BackgroundJob::Script(_) => (keys::PLANS_SCRIPT_MAKING, keys::PLANS_SCRIPT_MAKING_OF),
+        BackgroundJob::Archive(_) => (keys::PLANS_ARCHIVE_MAKING, keys::PLANS_ARCHIVE_MAKING_OF),
+        BackgroundJob::Release(_) => (keys::BESIDE_RUNNING, keys::BESIDE_RUNNING_OF),
     };
     // Only the texts for a release's simulation have a placeholder for its name.
     let release = match job {

@@ -12,7 +12,7 @@ use crate::landing::picker::render_file_pickers;
 use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
 use storescope::facts;
-use storescope::language::Language;
+use storescope::language::{Language, keys};
 use storescope::protocol::{OutcomeDetail, Response, StoreSummary};
 use storescope::view_model::compare::nodes::SERVED_STORE_SUFFIX;
 use storescope::view_model::navigation::route::{Route, StoreSource};
@@ -121,7 +121,7 @@ impl<Q: Query> Component for SecondStoreComparison<Q> {
                     { self.render_node_buttons(ctx) }
                 }
                 if self.worker.is_some() {
-                    <p class="quiet say" role="status">{ language.text("nodes.running") }</p>
+                    <p class="quiet say" role="status">{ language.text(keys::NODES_RUNNING) }</p>
                 }
                 { for self.render_result(ctx) }
             </section>
@@ -178,8 +178,10 @@ impl<Q: Query> SecondStoreComparison<Q> {
         let SecondStoreComparisonProps {
             language, shown, ..
         } = ctx.props();
-        let heading =
-            language.sentence("nodes.beside", &facts! { name = node_label(shown.name()) });
+        let heading = language.sentence(
+            keys::NODES_BESIDE,
+            &facts! { name = node_label(shown.name()) },
+        );
         let render_node = |(index, node): (usize, &InputFiles)| {
             let is_chosen = self.chosen == Some(index);
             let choose = ctx.link().callback(move |_| Msg::Chosen(index));
@@ -190,7 +192,7 @@ impl<Q: Query> SecondStoreComparison<Q> {
                         { node_label(&node.names.name) }
                     </button>
                     if is_chosen {
-                        { " " }<a href={format!("#{fragment}")}>{ language.text("nodes.open") }</a>
+                        { " " }<a href={format!("#{fragment}")}>{ language.text(keys::NODES_OPEN) }</a>
                     }
                 </li>
             }

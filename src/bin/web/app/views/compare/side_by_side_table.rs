@@ -4,7 +4,7 @@
 use crate::app::views::{ViewProps, sentence};
 use storescope::decode::num::long_len;
 use storescope::facts;
-use storescope::language::Language;
+use storescope::language::{Language, keys};
 use storescope::recovery::Step;
 use storescope::view_model::common::steps;
 use storescope::view_model::compare::side_by_side::{
@@ -31,9 +31,9 @@ pub fn render_side_by_side(left: &str, other: &ComparedRecovery<'_>, view: &View
     let differs = |line: &&ComparisonRow| line.is_otherwise;
     let difference_count = lines.iter().filter(differs).count();
     let summary = if difference_count == 0 {
-        language.text("beside.same").to_owned()
+        language.text(keys::BESIDE_SAME).to_owned()
     } else {
-        language.plain("beside.differs", &facts! { n = difference_count })
+        language.plain(keys::BESIDE_DIFFERS, &facts! { n = difference_count })
     };
     let verdict = |outcome| sentence::render_sentence(&consequence(outcome, language));
     html! {
@@ -44,14 +44,14 @@ pub fn render_side_by_side(left: &str, other: &ComparedRecovery<'_>, view: &View
             <table class="list" id="beside-verdict">
                 <thead>
                     <tr>
-                        <th scope="col">{ language.text("beside.what") }</th>
+                        <th scope="col">{ language.text(keys::BESIDE_WHAT) }</th>
                         <th scope="col">{ left }</th>
                         <th scope="col">{ &other.name }</th>
                     </tr>
                 </thead>
                 <tbody>
                     <tr data-line="verdict">
-                        <th scope="row">{ language.text("beside.verdict") }</th>
+                        <th scope="row">{ language.text(keys::BESIDE_VERDICT) }</th>
                         <td>{ verdict(left_outcome) }</td>
                         <td>{ verdict(right_outcome) }</td>
                     </tr>
@@ -95,7 +95,7 @@ fn render_divergent_steps(left: &str, other: &ComparedRecovery<'_>, view: &ViewP
     let total_count = other.comparison.all_parted;
     if total_count == 0 {
         return html! {
-            <p class="say" id="beside-no-steps">{ language.text("beside.no-steps") }</p>
+            <p class="say" id="beside-no-steps">{ language.text(keys::BESIDE_NO_STEPS) }</p>
         };
     }
     let hidden_count = total_count.saturating_sub(long_len(listed_steps.len()));
@@ -104,20 +104,20 @@ fn render_divergent_steps(left: &str, other: &ComparedRecovery<'_>, view: &ViewP
         .map(|pair| render_divergent_step(pair, other.route.as_ref(), view));
     html! {
         <>
-            <h2>{ language.plain("beside.steps", &facts! { n = total_count }) }</h2>
+            <h2>{ language.plain(keys::BESIDE_STEPS, &facts! { n = total_count }) }</h2>
             <table class="list" id="beside-steps" data-steps={total_count.to_string()}>
                 <thead>
                     <tr>
                         <th scope="col">{ left }</th>
                         <th scope="col">{ &other.name }</th>
-                        <th scope="col">{ language.text("beside.rule") }</th>
+                        <th scope="col">{ language.text(keys::BESIDE_RULE) }</th>
                     </tr>
                 </thead>
                 <tbody>{ for rows }</tbody>
             </table>
             if hidden_count > 0 {
                 <p class="quiet say">
-                    { language.plain("beside.more", &facts! { n = hidden_count }) }
+                    { language.plain(keys::BESIDE_MORE, &facts! { n = hidden_count }) }
                 </p>
             }
         </>
@@ -165,7 +165,7 @@ fn render_step_cell(
     language: Language,
 ) -> Html {
     let Some(step) = step else {
-        return html! { <td class="quiet">{ language.text("beside.no-step") }</td> };
+        return html! { <td class="quiet">{ language.text(keys::BESIDE_NO_STEP) }</td> };
     };
     let disabled = onclick.is_none();
     html! {

@@ -5,15 +5,16 @@ use crate::app::query;
 use crate::app::views::ViewProps;
 use crate::app::views::widgets::table_head::render_table_head;
 use storescope::facts;
+use storescope::language::keys;
 use storescope::recovery::versions::matrix::{ReleaseTestResult, TestedRelease};
 use yew::prelude::*;
 
 const COLUMN_KEYS: [&str; 5] = [
-    "matrix.release",
-    "matrix.rules",
-    "matrix.cases",
-    "matrix.differences",
-    "matrix.date",
+    keys::MATRIX_RELEASE,
+    keys::MATRIX_RULES,
+    keys::MATRIX_CASES,
+    keys::MATRIX_DIFFERENCES,
+    keys::MATRIX_DATE,
 ];
 
 /// The table of tested releases.
@@ -29,8 +30,8 @@ pub fn TestedReleasesTable(props: &ViewProps) -> Html {
     });
     html! {
         if !releases.is_empty() {
-            <h2>{ language.plain("matrix.head", &facts! { family = family }) }</h2>
-            <p class="say">{ language.text("matrix.lead") }</p>
+            <h2>{ language.plain(keys::MATRIX_HEAD, &facts! { family = family }) }</h2>
+            <p class="say">{ language.text(keys::MATRIX_LEAD) }</p>
             <table class="list" id="matrix">
                 { render_table_head(&COLUMN_KEYS, language) }
                 <tbody>
@@ -58,7 +59,7 @@ fn render_release_row(tested: &TestedRelease, props: &ViewProps) -> Html {
         },
         ReleaseTestResult::Lacks(module) => html! {
             <td colspan="3">
-                { props.language.plain("matrix.lacks", &facts! { module = module }) }
+                { props.language.plain(keys::MATRIX_LACKS, &facts! { module = module }) }
             </td>
         },
     };

@@ -13,7 +13,7 @@ use storescope::contents::consumer_offsets::{
 };
 use storescope::decode::num::long_of;
 use storescope::facts;
-use storescope::language::{Language, Sentence, numbers};
+use storescope::language::{Language, Sentence, keys, numbers};
 use storescope::view_model::common::broker_terms::is_internal_topic;
 use storescope::view_model::results::consumer_offsets::{
     self, ConsumerFindingGroup, ConsumerOffsetDrawing,
@@ -54,14 +54,14 @@ pub fn ConsumerOffsetsView(props: &ViewProps) -> Html {
     let language = props.language;
     let content = match &props.consumer_offsets {
         None => {
-            html! { <p class="quiet say" role="status">{ language.text("positions.running") }</p> }
+            html! { <p class="quiet say" role="status">{ language.text(keys::POSITIONS_RUNNING) }</p> }
         }
         Some(Err(error)) => html! { <p class="problem-inline" role="alert">{ error }</p> },
         Some(Ok(offsets)) => render_offsets(offsets, &filter, props),
     };
     html! {
         <div class="view positions-view" id="positions-view">
-            <p class="say">{ language.text("positions.lead") }</p>
+            <p class="say">{ language.text(keys::POSITIONS_LEAD) }</p>
             { content }
         </div>
     }
@@ -96,7 +96,7 @@ fn render_offsets(
             { render_findings_by_kind(offsets, props) }
             <div class="toolbar">
                 <label>
-                    { language.text("positions.filter") }
+                    { language.text(keys::POSITIONS_FILTER) }
                     <input id="positions-filter" value={(**filter).clone()} spellcheck="false"
                            {oninput} />
                 </label>
@@ -136,7 +136,7 @@ fn render_group_summary(offsets: &Offsets, language: Language) -> Html {
     html! {
         <details open={group_totals.len() <= MAX_EXPANDED_GROUPS}>
             <summary>
-                { language.plain("positions.by-group", &facts! { n = group_totals.len() }) }
+                { language.plain(keys::POSITIONS_BY_GROUP, &facts! { n = group_totals.len() }) }
             </summary>
             <table class="list" id="positions-by-group">
                 { render_headings(&SUMMARY_COLUMNS, language) }
@@ -202,7 +202,7 @@ fn render_incident(incident: &ConsumerFindingGroup<'_>, props: &ViewProps) -> Op
                 <li class="more-like-it">
                     <details>
                         <summary>
-                            { props.language.plain("positions.more-like-it", &count) }
+                            { props.language.plain(keys::POSITIONS_MORE_LIKE_IT, &count) }
                         </summary>
                         <ul class="findings-list">{ for items }</ul>
                     </details>
@@ -215,7 +215,7 @@ fn render_incident(incident: &ConsumerFindingGroup<'_>, props: &ViewProps) -> Op
 fn render_omitted_row_count(hidden: usize, language: Language) -> Html {
     html! {
         if hidden > 0 {
-            <p class="quiet say">{ language.plain("positions.more", &facts! { n = hidden }) }</p>
+            <p class="quiet say">{ language.plain(keys::POSITIONS_MORE, &facts! { n = hidden }) }</p>
         }
     }
 }
@@ -224,7 +224,7 @@ fn render_omitted_row_count(hidden: usize, language: Language) -> Html {
 /// them.
 fn render_group_tables(offsets: &Offsets, filter: &str, language: Language) -> Html {
     if offsets.groups.is_empty() {
-        return html! { <p class="say"><b>{ language.text("positions.none") }</b></p> };
+        return html! { <p class="say"><b>{ language.text(keys::POSITIONS_NONE) }</b></p> };
     }
     let matching = (offsets.groups.iter())
         .filter(|row| row.group.contains(filter) || row.topic.contains(filter));
@@ -237,7 +237,7 @@ fn render_group_tables(offsets: &Offsets, filter: &str, language: Language) -> H
             if !internal.is_empty() {
                 <details open={user.is_empty()}>
                     <summary>
-                        { language.plain("positions.internal", &facts! { n = internal.len() }) }
+                        { language.plain(keys::POSITIONS_INTERNAL, &facts! { n = internal.len() }) }
                     </summary>
                     { render_group_table("positions-internal", &internal, offsets, language) }
                 </details>
@@ -273,7 +273,7 @@ fn render_group_table(
     html! {
         <>
             <div class="wide-table" tabindex="0" role="region"
-                 aria-label={language.text("nav.positions")}>
+                 aria-label={language.text(keys::NAV_POSITIONS)}>
                 <table class="list group-offsets" {id} data-rows={groups.len().to_string()}>
                     { render_headings(&COLUMNS, language) }
                     <tbody>{ for rows }</tbody>
@@ -329,13 +329,13 @@ fn render_legend(language: Language) -> Html {
     let bar = |class: &'static str| html! { <rect {class} y="2" width="14" height="8" /> };
     html! {
         <ul class="legend">
-            { part(bar("fill-blank"), "positions.legend-queue") }
+            { part(bar("fill-blank"), keys::POSITIONS_LEGEND_QUEUE) }
             { part(html! {
                 <rect class="mark" x="6" width="2" height="12" />
-            }, "positions.legend-position") }
-            { part(html! { <path class="mark" d="M1 1h12l-6 7z" /> }, "positions.legend-next") }
-            { part(bar("fill-rebuilt"), "positions.legend-again") }
-            { part(bar("fill-lost"), "positions.legend-skipped") }
+            }, keys::POSITIONS_LEGEND_POSITION) }
+            { part(html! { <path class="mark" d="M1 1h12l-6 7z" /> }, keys::POSITIONS_LEGEND_NEXT) }
+            { part(bar("fill-rebuilt"), keys::POSITIONS_LEGEND_AGAIN) }
+            { part(bar("fill-lost"), keys::POSITIONS_LEGEND_SKIPPED) }
         </ul>
     }
 }
@@ -382,7 +382,7 @@ fn render_log_queue_index_ends(offsets: &Offsets, language: Language) -> Html {
     html! {
         if !ends.is_empty() {
             <table class="list" id="positions-reaches">
-                <caption class="say">{ language.text("positions.reaches") }</caption>
+                <caption class="say">{ language.text(keys::POSITIONS_REACHES) }</caption>
                 <tbody>{ for ends.into_iter().map(row) }</tbody>
             </table>
         }
@@ -405,15 +405,15 @@ fn render_queue_table(offsets: &Offsets, filter: &str, language: Language) -> Ht
     html! {
         <details open={offsets.groups.is_empty()}>
             <summary>
-                { language.plain("positions.queues", &facts! { n = offsets.topics.len() }) }
+                { language.plain(keys::POSITIONS_QUEUES, &facts! { n = offsets.topics.len() }) }
             </summary>
             <table class="list" id="positions-queues">
                 <thead>
                     <tr>
-                        <th scope="col">{ language.text("positions.queue") }</th>
+                        <th scope="col">{ language.text(keys::POSITIONS_QUEUE) }</th>
                         <th scope="col" class="number">{ "minOffset" }</th>
                         <th scope="col" class="number">{ "maxOffset" }</th>
-                        <th scope="col">{ language.text("positions.last") }</th>
+                        <th scope="col">{ language.text(keys::POSITIONS_LAST) }</th>
                     </tr>
                 </thead>
                 <tbody>{ for rows }</tbody>

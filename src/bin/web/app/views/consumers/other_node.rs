@@ -12,7 +12,7 @@ use storescope::broker::RecoveryOptions;
 use storescope::contents::consumer_offsets::ConsumerOffsets;
 use storescope::contents::node_pair::{GroupPair, NodePairComparison, QueuePair};
 use storescope::contents::rows::Explanation;
-use storescope::language::{Language, numbers};
+use storescope::language::{Language, keys, numbers};
 use storescope::view_model::compare::nodes;
 use storescope::view_model::navigation::route::StoreSource;
 use yew::prelude::*;
@@ -47,7 +47,7 @@ pub fn NodeComparison(props: &NodeComparisonProps) -> Html {
         Err(error) => Err(nodes::explain_why_not_comparable(error, language)),
     };
     html! {
-        <SecondStoreComparison<query::CompareNode> id="other-node" lead="nodes.drop" {language}
+        <SecondStoreComparison<query::CompareNode> id="other-node" lead={keys::NODES_DROP} {language}
             {shown} {query} {show} />
     }
 }
@@ -55,7 +55,7 @@ pub fn NodeComparison(props: &NodeComparisonProps) -> Html {
 /// Renders what each node has that the other lacks, with tables of the consumer offsets and queue
 /// ends on both nodes.
 fn render_node_pair(pair: &NodePairComparison, language: Language) -> Html {
-    let node_names = ["nodes.this", "nodes.other"].map(|key| language.text(key));
+    let node_names = [keys::NODES_THIS, keys::NODES_OTHER].map(|key| language.text(key));
     let sentences = nodes::sentences(pair, node_names, language);
     let table_head = |caption_key, leading_keys: &[&'static str]| {
         html! {
@@ -85,13 +85,13 @@ fn render_node_pair(pair: &NodePairComparison, language: Language) -> Html {
             </ul>
             if !pair.groups.is_empty() {
                 <table class="list">
-                    { table_head("nodes.positions", &["positions.group", "positions.queue"]) }
+                    { table_head(keys::NODES_POSITIONS, &[keys::POSITIONS_GROUP, keys::POSITIONS_QUEUE]) }
                     <tbody>{ for group_rows }</tbody>
                 </table>
             }
             if !pair.queues.is_empty() {
                 <table class="list">
-                    { table_head("nodes.ends", &["positions.queue"]) }
+                    { table_head(keys::NODES_ENDS, &[keys::POSITIONS_QUEUE]) }
                     <tbody>{ for queue_rows }</tbody>
                 </table>
             }

@@ -19,7 +19,7 @@ use storescope::broker::{LogRecordSpan, RecordKind, RecoveryOptions};
 use storescope::capsule::describe_read_error;
 use storescope::contents::InspectedBytes;
 use storescope::facts;
-use storescope::language::{Language, Sentence};
+use storescope::language::{Language, Sentence, keys};
 use storescope::recovery::lab_action::{PowerLossRisk, SimulatedWriteOrFault};
 use storescope::recovery::{Fact, Location};
 use storescope::store::{ReadError, StorePath};
@@ -196,7 +196,7 @@ impl Component for DamageSimulatorView {
                     { self.render_verdict(ctx.props()) }
                     { self.render_errors(ctx.props().language) }
                     <section class="card lab-map"
-                             aria-label={ctx.props().language.text("timeline.label")}>
+                             aria-label={ctx.props().language.text(keys::TIMELINE_LABEL)}>
                         <div ref={self.drawing.clone()}>{ self.render_log_diagram(ctx) }</div>
                     </section>
                     { self.render_damage_buttons(ctx) }
@@ -342,13 +342,13 @@ impl DamageSimulatorView {
         html! {
             <section class="card lab-verdict">
                 <p id="lab-now" role="status" tabindex="-1" ref={self.verdict_node.clone()}>
-                    <b>{ language.text("lab.now") }</b>{ " " }
+                    <b>{ language.text(keys::LAB_NOW) }</b>{ " " }
                     { sentence::render_sentence(&headline) }
                 </p>
                 if let Some(baseline) = &self.baseline {
                     { render_baseline(baseline, language) }
                 } else {
-                    <p class="quiet">{ language.text("lab.lead") }</p>
+                    <p class="quiet">{ language.text(keys::LAB_LEAD) }</p>
                 }
             </section>
         }
@@ -413,13 +413,13 @@ impl DamageSimulatorView {
         html! {
             <div class="toolbar lab-place">
                 <label>
-                    { language.text("lab.file") }
+                    { language.text(keys::LAB_FILE) }
                     <select id="lab-file" onchange={on_file_change}>
                         { render_file_options(&files, file.as_ref(), shorten_path, language) }
                     </select>
                 </label>
                 <label>
-                    { language.text("lab.bytes") }
+                    { language.text(keys::LAB_BYTES) }
                     <input id="lab-byte" class="short" inputmode="numeric"
                            value={selected.map(|location| location.offset.to_string())}
                            onchange={on_offset_change} />
@@ -457,18 +457,18 @@ impl DamageSimulatorView {
         html! {
             <>
                 <label>
-                    { language.text("lab.field") }
+                    { language.text(keys::LAB_FIELD) }
                     <select id="lab-field" {onchange}>
                         { for fields.iter().map(|(name, _)| html! {
                             <option value={name.clone()} selected={name == field}>{ name }</option>
                         }) }
                     </select>
                 </label>
-                <input id="lab-value" class="short" aria-label={language.text("lab.value")} {value}
+                <input id="lab-value" class="short" aria-label={language.text(keys::LAB_VALUE)} {value}
                        {oninput} />
                 <button class="small" id="lab-set"
                         onclick={link.callback(move |_: MouseEvent| Msg::Apply(action.clone()))}>
-                    { language.text("lab.set") }
+                    { language.text(keys::LAB_SET) }
                 </button>
             </>
         }
@@ -498,9 +498,9 @@ impl DamageSimulatorView {
             <span class="row">
                 <button class="small" id="lab-swap"
                         onclick={link.callback(move |_: MouseEvent| Msg::Apply(action.clone()))}>
-                    { props.language.text("lab.swap") }
+                    { props.language.text(keys::LAB_SWAP) }
                 </button>
-                <select id="lab-with" aria-label={props.language.text("lab.swap")} {onchange}>
+                <select id="lab-with" aria-label={props.language.text(keys::LAB_SWAP)} {onchange}>
                     { for siblings.iter().map(|other| html! {
                         <option value={(*other).to_owned()} selected={*other == partner}>
                             { short_name(StorePath::new(other).name()) }
@@ -527,7 +527,7 @@ impl DamageSimulatorView {
         let props = ctx.props();
         let language = props.language;
         let Some(location) = selected_location(props) else {
-            return html! { <p class="quiet say">{ language.text("lab.choose") }</p> };
+            return html! { <p class="quiet say">{ language.text(keys::LAB_CHOOSE) }</p> };
         };
         let fields = self.inspected.as_ref().map(|inspected| &inspected.fields);
         let damage_actions = lab::lab_actions_at_location(&props.loaded.outcome, location, fields);
@@ -551,11 +551,11 @@ impl DamageSimulatorView {
                 { button_row(damage_actions) }
                 if let Some(actions) = power_loss_actions {
                     if !actions.is_empty() {
-                        <h2>{ language.text("lab.power") }</h2>
+                        <h2>{ language.text(keys::LAB_POWER) }</h2>
                         { button_row(actions) }
                     } else if is_message {
                         // A power failure cannot lose this message, so say that instead.
-                        <p class="quiet" id="lab-forced">{ language.text("lab.forced") }</p>
+                        <p class="quiet" id="lab-forced">{ language.text(keys::LAB_FORCED) }</p>
                     }
                 }
             </section>
@@ -594,18 +594,18 @@ impl DamageSimulatorView {
         };
         html! {
             <aside class="lab-side" aria-labelledby="lab-happened">
-                <h2 id="lab-happened">{ language.text("lab.happened") }</h2>
+                <h2 id="lab-happened">{ language.text(keys::LAB_HAPPENED) }</h2>
                 if actions.is_empty() && earlier_edits.is_none() {
-                    <p class="quiet">{ language.text("lab.nothing-yet") }</p>
+                    <p class="quiet">{ language.text(keys::LAB_NOTHING_YET) }</p>
                 }
                 <ol id="lab-actions">{ for earlier_edits }{ for entries }</ol>
                 <div class="row">
-                    { route_button("lab-undo", "lab.undo", route.undone()) }
-                    { route_button("lab-redo", "lab.redo", route.redone()) }
+                    { route_button("lab-undo", keys::LAB_UNDO, route.undone()) }
+                    { route_button("lab-redo", keys::LAB_REDO, route.redone()) }
                 </div>
                 { for shutdown_toggle.map(|action| render_damage_button(action, ctx)) }
                 <WriteMessagesForm ..props.clone() />
-                { route_button("lab-steps", "lab.see-steps", Some(timeline_route)) }
+                { route_button("lab-steps", keys::LAB_SEE_STEPS, Some(timeline_route)) }
             </aside>
         }
     }
@@ -635,11 +635,11 @@ fn render_baseline(baseline: &RecoveryComparison, language: Language) -> Html {
     html! {
         <>
             <p id="lab-before">
-                <b>{ language.text("lab.as-it-was") }</b>{ " " }
+                <b>{ language.text(keys::LAB_AS_IT_WAS) }</b>{ " " }
                 { sentence::render_sentence(&consequence(&baseline.outcome, language)) }
             </p>
             if differences.is_empty() {
-                <p class="quiet" id="lab-same">{ language.text("lab.same") }</p>
+                <p class="quiet" id="lab-same">{ language.text(keys::LAB_SAME) }</p>
             } else {
                 <ul id="lab-differs" data-differs={differences.len().to_string()}>
                     { for differences.iter().map(item) }
@@ -665,7 +665,7 @@ fn render_history_entry(
     route_without_entry: Route,
     props: &ViewProps,
 ) -> Html {
-    let label = props.language.text("lab.take-out");
+    let label = props.language.text(keys::LAB_TAKE_OUT);
     let onclick = props.navigate_on_click(route_without_entry);
     html! {
         <li data-action={id}>
@@ -683,7 +683,7 @@ fn render_earlier_edits(props: &ViewProps) -> Option<Html> {
         return None;
     }
     let facts = facts! { files = plans::changed_files(&route.asked.edits).join(", ") };
-    let description = props.language.sentence("lab.changed-before", &facts);
+    let description = props.language.sentence(keys::LAB_CHANGED_BEFORE, &facts);
     let options = RecoveryOptions {
         edits: Vec::new(),
         ..route.asked.clone()

@@ -13,7 +13,7 @@ use crate::landing::preferences;
 use serde_json::Value;
 use storescope::broker::RecoveryOptions;
 use storescope::facts;
-use storescope::language::{Language, Sentence, sentence as template};
+use storescope::language::{Language, Sentence, keys, sentence as template};
 use storescope::lesson::{
     AnswerChoice, Lesson as LessonContent, LocalizedText, SuggestedStoreEdits,
 };
@@ -132,7 +132,7 @@ impl Component for LessonView {
             Some(Ok(lesson)) => self.render_lesson(lesson, ctx),
             Some(Err(error)) => html! {
                 <div class="lesson">
-                    <p class="problem-inline" role="alert">{ language.text("lesson.unread") }</p>
+                    <p class="problem-inline" role="alert">{ language.text(keys::LESSON_UNREAD) }</p>
                     <pre>{ error }</pre>
                 </div>
             },
@@ -148,7 +148,7 @@ impl LessonView {
         let glossary = ctx.props().broker_glossary();
         let course_position = ctx.props().course.as_ref().map(|course| {
             language.plain(
-                "lesson.number",
+                keys::LESSON_NUMBER,
                 &facts! { number = course.number, of = course.of },
             )
         });
@@ -223,8 +223,10 @@ impl LessonView {
             return html! {};
         };
         let Some(answer) = lesson.correct_answer(outcome, &self.consumer_offsets) else {
-            let error =
-                language.sentence("lesson.no-answer", &facts! { path = lesson.answer.clone() });
+            let error = language.sentence(
+                keys::LESSON_NO_ANSWER,
+                &facts! { path = lesson.answer.clone() },
+            );
             return html! { <p class="problem-inline">{ sentence::render_sentence(&error) }</p> };
         };
         let experiments = lesson
@@ -242,12 +244,12 @@ impl LessonView {
                 </p>
                 if let Some(claim) = &lesson.claim {
                     <p class="claim">
-                        <b>{ language.text("lesson.claim") }</b>{ " " }{ with_tooltips(claim) }
+                        <b>{ language.text(keys::LESSON_CLAIM) }</b>{ " " }{ with_tooltips(claim) }
                     </p>
                 }
                 { render_follow_up_buttons(lesson, ctx) }
                 if !lesson.tries.is_empty() {
-                    <h3>{ language.text("lesson.try") }</h3>
+                    <h3>{ language.text(keys::LESSON_TRY) }</h3>
                     <div class="row">{ for experiments }</div>
                 }
             </>
@@ -286,9 +288,9 @@ fn render_verdict(
         None => correct_answer.to_string(),
     };
     let key = if is_correct {
-        "lesson.right"
+        keys::LESSON_RIGHT
     } else {
-        "lesson.other"
+        keys::LESSON_OTHER
     };
     let verdict = language.sentence(key, &facts! { answer = answer_text });
     html! {
@@ -304,7 +306,7 @@ fn render_rule_source(lesson: &LessonContent, outcome: &Value, language: Languag
     let source = outcome
         .pointer(&format!("/rules/{rule}/source"))?
         .as_str()?;
-    let text = language.sentence("lesson.source", &facts! { source = source.to_owned() });
+    let text = language.sentence(keys::LESSON_SOURCE, &facts! { source = source.to_owned() });
     Some(sentence::render_sentence(&text))
 }
 
@@ -327,15 +329,15 @@ fn render_follow_up_buttons(lesson: &LessonContent, ctx: &Context<LessonView>) -
         <p class="row">
             if let Some(onclick) = show_step {
                 <button class="small primary" id="lesson-see" {onclick}>
-                    { language.text("lesson.see") }
+                    { language.text(keys::LESSON_SEE) }
                 </button>
             }
             <button class="small" id="lesson-again" onclick={ask_again}>
-                { language.text("lesson.again") }
+                { language.text(keys::LESSON_AGAIN) }
             </button>
             if let Some(onclick) = open_next {
                 <button class="small" id="lesson-next" {onclick}>
-                    { language.text("lesson.next") }
+                    { language.text(keys::LESSON_NEXT) }
                 </button>
             }
         </p>

@@ -4,6 +4,7 @@
 use crate::app::views::ViewProps;
 use crate::app::views::widgets::form::input_value;
 use storescope::broker::RecoveryOptions;
+use storescope::language::keys;
 use storescope::recovery::lab_action::{SimulatedMessageSpec, SimulatedWriteOrFault, WriteStage};
 use storescope::view_model::navigation::lab;
 use storescope::view_model::navigation::route::Route;
@@ -79,13 +80,13 @@ pub fn WriteMessagesForm(props: &ViewProps) -> Html {
     let empty_store = props.navigate_on_click(route_with_pinned_release(props).emptied(outcome));
     html! {
         <section class="lab-write" aria-labelledby="lab-write">
-            <h2 id="lab-write">{ language.text("lab.write") }</h2>
+            <h2 id="lab-write">{ language.text(keys::LAB_WRITE) }</h2>
             <button type="button" class="small" id="lab-empty" onclick={empty_store}>
-                { language.text("lab.write.empty") }
+                { language.text(keys::LAB_WRITE_EMPTY) }
             </button>
             <div class="lab-fields">{ for inputs }</div>
             if is_rocketmq { { render_half_message_checkbox(&message, props) } }
-            <p class="quiet">{ language.text("lab.write.lead") }</p>
+            <p class="quiet">{ language.text(keys::LAB_WRITE_LEAD) }</p>
             <div class="lab-until">{ for write_buttons }</div>
         </section>
     }
@@ -108,7 +109,7 @@ fn render_half_message_checkbox(
     html! {
         <label>
             <input type="checkbox" data-write="half" checked={message.half} {onchange} />
-            { props.language.text("lab.write.half") }
+            { props.language.text(keys::LAB_WRITE_HALF) }
         </label>
     }
 }

@@ -7,7 +7,7 @@ use crate::app::views::shell::workbench::Dialog;
 use crate::app::views::{ViewProps, sentence};
 use storescope::broker::RecoveryOptions;
 use storescope::facts;
-use storescope::language::Sentence;
+use storescope::language::{Sentence, keys};
 use storescope::recovery::result::advice::AdvisedAction;
 use storescope::recovery::result::basis::Basis;
 use storescope::view_model::Tone;
@@ -80,14 +80,14 @@ fn render_banner_details(summary: &Summary, view: &ViewProps) -> Html {
                 }
                 { render_replicas_prompt(view, &basis) }
             </div>
-            { labelled("cause", "banner.cause", summary.cause.as_ref()) }
-            { labelled("fix", "banner.fix", summary.fix.as_ref()) }
+            { labelled("cause", keys::BANNER_CAUSE, summary.cause.as_ref()) }
+            { labelled("fix", keys::BANNER_FIX, summary.fix.as_ref()) }
             { for conditions.into_iter().map(|condition| html! {
                 <p class="condition">{ sentence::render_sentence(condition) }</p>
             }) }
             { render_release_prompt(view) }
             <details id="basis">
-                <summary>{ language.text("banner.assumptions") }</summary>
+                <summary>{ language.text(keys::BANNER_ASSUMPTIONS) }</summary>
                 { for assumptions.map(|assumption| html! {
                     <p>{ sentence::render_sentence(assumption) }</p>
                 }) }
@@ -107,7 +107,7 @@ fn unflushed_data_as_background(
         return None;
     }
     let time = basis.unflushed_after?;
-    let key = broker_specific_text_key(&view.loaded.outcome, "basis.unflushed", view.language);
+    let key = broker_specific_text_key(&view.loaded.outcome, keys::BASIS_UNFLUSHED, view.language);
     Some(view.language.sentence(&key, &facts! { time = time }))
 }
 
@@ -119,7 +119,7 @@ pub fn render_compact_banner(view: &ViewProps) -> Html {
     };
     let button = html! {
         <button id="to-result" onclick={view.navigate_on_click(view.route.in_view(View::Result))}>
-            { view.language.text("banner.to-result") }
+            { view.language.text(keys::BANNER_TO_RESULT) }
         </button>
     };
     render_banner_frame(&summary, html! {}, button)
@@ -147,7 +147,7 @@ fn render_banner_without_advice(view: &ViewProps) -> Html {
         loaded, language, ..
     } = view;
     let headline = if loaded.options.has_no_store_edits() {
-        Sentence::plain(language.text("advice.working"))
+        Sentence::plain(language.text(keys::ADVICE_WORKING))
     } else {
         summary::consequence(&loaded.outcome, *language)
     };
@@ -166,7 +166,7 @@ fn render_export_button(view: &ViewProps) -> Html {
         .reform(|_: MouseEvent| Dialog::ExportLostMessages);
     html! {
         <button id="to-export" class="primary" aria-haspopup="dialog" {onclick}>
-            { view.language.text("banner.export") }
+            { view.language.text(keys::BANNER_EXPORT) }
         </button>
     }
 }
@@ -181,12 +181,12 @@ fn render_plan_button(view: &ViewProps) -> Html {
         return html! {};
     };
     let (route, label) = if best.needs_a_backup() || !view.loaded.has_file_contents() {
-        (view.route.in_view(View::Plans), "plans.see")
+        (view.route.in_view(View::Plans), keys::PLANS_SEE)
     } else {
         (
             view.route
                 .in_filtered(View::Plans, SCRIPT_FILTER.to_owned()),
-            "banner.script",
+            keys::BANNER_SCRIPT,
         )
     };
     html! {
@@ -227,8 +227,8 @@ fn render_replicas_prompt(view: &ViewProps, basis: &Basis) -> Html {
     };
     html! {
         <p id="which-role">
-            { button("only-copy", "ask.replicas.none", ONLY_COPY) }{ " " }
-            { button("has-replicas", "ask.replicas.some", SEVERAL_COPIES) }
+            { button("only-copy", keys::ASK_REPLICAS_NONE, ONLY_COPY) }{ " " }
+            { button("has-replicas", keys::ASK_REPLICAS_SOME, SEVERAL_COPIES) }
         </p>
     }
 }
@@ -256,7 +256,7 @@ fn render_release_prompt(view: &ViewProps) -> Html {
     }
     let broker = &loaded.outcome.broker;
     let guessed_release = format!("{} {}", broker.family, broker.release);
-    let question = language.sentence("ask.release", &facts! { release = guessed_release });
+    let question = language.sentence(keys::ASK_RELEASE, &facts! { release = guessed_release });
     let choose_on_click = |release: &str| {
         view.navigate_on_click(view.route_with_release(&broker.release_option(release)))
     };

@@ -4,7 +4,7 @@
 use crate::app::views::{ViewProps, sentence};
 use storescope::decode::num::long_of;
 use storescope::facts;
-use storescope::language::numbers;
+use storescope::language::{keys, numbers};
 use storescope::recovery::result::advice::AdvisedAction;
 use storescope::view_model::navigation::route::View;
 use storescope::view_model::results::consumer_offsets;
@@ -33,7 +33,7 @@ pub fn render_result_summary_cards(view: &ViewProps, summary: &Summary) -> Html 
 
 fn format_count(value: Option<u64>, view: &ViewProps) -> String {
     value.map_or_else(
-        || view.language.text("result.unknown").to_owned(),
+        || view.language.text(keys::RESULT_UNKNOWN).to_owned(),
         |value| numbers::grouped(long_of(value)),
     )
 }
@@ -71,13 +71,13 @@ fn render_startup_options_card(view: &ViewProps, summary: &Summary) -> Html {
         .map(|option| render_startup_option(option, view));
     html! {
         <section class="card" id="options">
-            <h2>{ text("result.options") }</h2>
+            <h2>{ text(keys::RESULT_OPTIONS) }</h2>
             <table>
                 <thead>
                     <tr>
                         <td></td>
-                        <th scope="col">{ text("diagram.lost") }</th>
-                        <th scope="col">{ text("result.redelivered") }</th>
+                        <th scope="col">{ text(keys::DIAGRAM_LOST) }</th>
+                        <th scope="col">{ text(keys::RESULT_REDELIVERED) }</th>
                     </tr>
                 </thead>
                 <tbody>{ for rows }</tbody>
@@ -110,7 +110,7 @@ fn render_impact_card(view: &ViewProps, summary: &Summary) -> Html {
     }
     html! {
         <section class="card" id="impact">
-            <h2>{ view.language.text("result.impact") }</h2>
+            <h2>{ view.language.text(keys::RESULT_IMPACT) }</h2>
             <table>
                 <tbody>
                     { for summary.numbers.iter().take(MAX_NUMBERS).map(|(label, value)| html! {
@@ -147,7 +147,7 @@ fn render_warnings_card(view: &ViewProps, summary: &Summary) -> Html {
         .split_at(visible_warning_count(&summary.warnings));
     html! {
         <section class="card" id="warnings">
-            <h2>{ language.text("result.warnings") }</h2>
+            <h2>{ language.text(keys::RESULT_WARNINGS) }</h2>
             { for visible.iter().map(|warning| html! {
                 <details>
                     <summary>{ sentence::render_sentence(&warning.short) }</summary>
@@ -157,7 +157,7 @@ fn render_warnings_card(view: &ViewProps, summary: &Summary) -> Html {
             if !folded.is_empty() {
                 <details>
                     <summary>
-                        { language.plain("result.more-warnings", &facts! { n = folded.len() }) }
+                        { language.plain(keys::RESULT_MORE_WARNINGS, &facts! { n = folded.len() }) }
                     </summary>
                     { for folded.iter().map(full_text) }
                 </details>
@@ -165,7 +165,7 @@ fn render_warnings_card(view: &ViewProps, summary: &Summary) -> Html {
             if has_consumer_incidents {
                 <button id="to-positions" class="plain link"
                         onclick={view.navigate_on_click(view.route.in_view(View::Positions))}>
-                    { language.text("result.consumers") }
+                    { language.text(keys::RESULT_CONSUMERS) }
                 </button>
             }
         </section>

@@ -6,6 +6,7 @@ use crate::app::query;
 use crate::app::views::widgets::view_links::{render_show_in_view_buttons, render_step_button};
 use crate::app::views::{ViewProps, send_query, sentence};
 use storescope::facts;
+use storescope::language::keys;
 use storescope::recovery::result::check_report::CheckReport;
 use storescope::recovery::{Finding, Hazard, Location, Severity, Step};
 use storescope::view_model::text::check_totals;
@@ -44,7 +45,7 @@ impl Component for IntegrityCheckView {
         let Some(report) = &self.report else {
             return html! {
                 <div class="view check-view" id="check-view">
-                    <p class="quiet say" role="status">{ language.text("check.running") }</p>
+                    <p class="quiet say" role="status">{ language.text(keys::CHECK_RUNNING) }</p>
                 </div>
             };
         };
@@ -62,12 +63,12 @@ impl Component for IntegrityCheckView {
                     <p class="problem-inline" role="alert">{ read_error.to_string() }</p>
                 }
                 if findings.is_empty() {
-                    <p class="say"><b>{ language.text("check.nothing") }</b></p>
+                    <p class="say"><b>{ language.text(keys::CHECK_NOTHING) }</b></p>
                 }
                 <ul class="findings-list" tabindex="0" data-own-keys="true">{ for items }</ul>
                 if hidden_count > 0 {
                     <p class="quiet say">
-                        { language.plain("check.more", &facts! { n = hidden_count }) }
+                        { language.plain(keys::CHECK_MORE, &facts! { n = hidden_count }) }
                     </p>
                 }
                 <ServerLogComparison ..ctx.props().clone() />
@@ -116,9 +117,9 @@ pub fn render_untitled_finding(finding: &Finding, props: &ViewProps) -> Html {
 pub fn render_finding(finding: &Finding, title: Option<String>, props: &ViewProps) -> Html {
     let language = props.language;
     let (severity, severity_key) = match finding.severity {
-        Severity::Error => ("error", "check.error"),
-        Severity::Warning => ("warning", "check.warning"),
-        Severity::Info => ("info", "check.info"),
+        Severity::Error => ("error", keys::CHECK_ERROR),
+        Severity::Warning => ("warning", keys::CHECK_WARNING),
+        Severity::Info => ("info", keys::CHECK_INFO),
     };
     let text = language.finding(finding);
     let step = related_step(finding, &props.loaded.outcome.trace.steps);
@@ -134,7 +135,7 @@ pub fn render_finding(finding: &Finding, title: Option<String>, props: &ViewProp
                 </p>
                 <p class="quiet">
                     <code>{ &finding.id }</code>
-                    if finding.decisive { { " · " }{ language.text("check.decisive") } }
+                    if finding.decisive { { " · " }{ language.text(keys::CHECK_DECISIVE) } }
                     if let Some(step) = step { { " " }{ render_step_button(step, props) } }
                     if let Some(location) = &finding.place {
                         { " · " }{ render_byte_range(location) }
@@ -161,7 +162,7 @@ fn render_affected_messages(hazard: &Hazard, props: &ViewProps) -> Html {
     let facts = facts! { n = others.len() };
     html! {
         <details class="concerned">
-            <summary>{ props.language.plain("check.concerned", &facts) }</summary>
+            <summary>{ props.language.plain(keys::CHECK_CONCERNED, &facts) }</summary>
             { for others.iter().map(|location| html! {
                 <p class="quiet">
                     { render_byte_range(location) }

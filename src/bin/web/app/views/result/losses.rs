@@ -15,7 +15,7 @@ use crate::js;
 use storescope::capsule::describe_read_error;
 use storescope::contents::loss_table::{LossFilter, LostRows, LostTopic};
 use storescope::facts;
-use storescope::language::numbers;
+use storescope::language::{keys, numbers};
 use storescope::recovery::result::losses::{Loss, LossFate};
 use storescope::recovery::result::outcome::LARGE_LOG_BYTES;
 use storescope::report::loss_export::ExportFormat;
@@ -76,13 +76,13 @@ pub struct LossesView {
 const ASSUMED_ROWS: u64 = 10_000;
 
 const COLUMNS: [(&str, &str); 7] = [
-    ("c-topic", "messages.topic"),
-    ("c-queue", "messages.queue"),
-    ("c-fate", "losses.fate"),
-    ("c-readable", "losses.whole"),
-    ("c-time", "messages.time"),
-    ("c-tag", "messages.tag"),
-    ("c-keys", "messages.keys"),
+    ("c-topic", keys::MESSAGES_TOPIC),
+    ("c-queue", keys::MESSAGES_QUEUE),
+    ("c-fate", keys::LOSSES_FATE),
+    ("c-readable", keys::LOSSES_WHOLE),
+    ("c-time", keys::MESSAGES_TIME),
+    ("c-tag", keys::MESSAGES_TAG),
+    ("c-keys", keys::MESSAGES_KEYS),
 ];
 
 impl Component for LossesView {
@@ -232,13 +232,13 @@ impl LossesView {
         }
         if self.is_scan_enabled {
             return html! {
-                <span class="quiet" role="status">{ language.text("losses.counting") }</span>
+                <span class="quiet" role="status">{ language.text(keys::LOSSES_COUNTING) }</span>
             };
         }
         let log_size = facts! { bytes = outcome.ledger.total.bytes };
         html! {
             <button id="losses-read" onclick={ctx.link().callback(|_| Msg::StartScan)}>
-                { language.plain("losses.read", &log_size) }
+                { language.plain(keys::LOSSES_READ, &log_size) }
             </button>
         }
     }
@@ -326,15 +326,15 @@ impl LossesView {
         html! {
             <div class="toolbar">
                 <input id="losses-filter" type="search" value={filter} {onchange}
-                       spellcheck="false" placeholder={language.text("losses.filter.example")}
-                       aria-label={language.text("messages.filter")} />
+                       spellcheck="false" placeholder={language.text(keys::LOSSES_FILTER_EXAMPLE)}
+                       aria-label={language.text(keys::MESSAGES_FILTER)} />
                 { for fate_toggles }
                 if count.readable > 0 {
-                    { toggle("is:readable".to_owned(), language.text("losses.whole")) }
+                    { toggle("is:readable".to_owned(), language.text(keys::LOSSES_WHOLE)) }
                 }
                 <span id="losses-count" class="quiet" aria-live="polite"
                       data-rows={self.row_count.to_string()}>
-                    { language.plain("messages.found", &facts! { n = self.row_count }) }
+                    { language.plain(keys::MESSAGES_FOUND, &facts! { n = self.row_count }) }
                 </span>
                 { render_unknown_filter_terms(&self.parsed.unknown, language) }
                 { self.render_download_button(ctx) }
@@ -356,10 +356,10 @@ impl LossesView {
         html! {
             <>
                 <button id="losses-export" class="small" {disabled} {onclick}>
-                    { language.text("losses.export") }
+                    { language.text(keys::LOSSES_EXPORT) }
                 </button>
                 if self.download == DownloadState::Saved {
-                    <span class="quiet" role="status">{ language.text("losses.exported") }</span>
+                    <span class="quiet" role="status">{ language.text(keys::LOSSES_EXPORTED) }</span>
                 }
                 if let DownloadState::Failed(reason) = &self.download {
                     <span class="problem-inline" role="alert">{ reason }</span>
@@ -380,7 +380,7 @@ impl LossesView {
         render_virtual_table(
             &VirtualTable {
                 id: "losses",
-                label: language.text("nav.losses"),
+                label: language.text(keys::NAV_LOSSES),
                 columns: columns.collect(),
                 widths: Vec::new(),
                 total: self.row_count,
@@ -404,9 +404,9 @@ impl LossesView {
         let keys = joined_keys(loss);
         let time = loss.store_timestamp.map(numbers::time).unwrap_or_default();
         let readable_key = if loss.readable {
-            "losses.yes"
+            keys::LOSSES_YES
         } else {
-            "losses.no"
+            keys::LOSSES_NO
         };
         html! {
             <tr key={self.cached_rows.key(number)} class={classes!(is_selected.then_some("on"))}
@@ -475,15 +475,15 @@ fn render_download_confirmation(ctx: &Context<LossesView>) -> Html {
     let save = |format: ExportFormat| link.callback(move |_: MouseEvent| Msg::Save(format));
     let cancel = link.callback(|_| Msg::SetDownloadState(DownloadState::Idle));
     html! {
-        <span class="ask" role="group" aria-label={language.text("losses.export")}>
-            { language.text("losses.export.names") }{ " " }
+        <span class="ask" role="group" aria-label={language.text(keys::LOSSES_EXPORT)}>
+            { language.text(keys::LOSSES_EXPORT_NAMES) }{ " " }
             <button id="losses-csv" class="small primary" onclick={save(ExportFormat::Csv)}>
                 { "CSV" }
             </button>
             <button id="losses-json" class="small primary" onclick={save(ExportFormat::Json)}>
                 { "JSON Lines" }
             </button>
-            <button class="small" onclick={cancel}>{ language.text("action.cancel") }</button>
+            <button class="small" onclick={cancel}>{ language.text(keys::ACTION_CANCEL) }</button>
         </span>
     }
 }
@@ -510,7 +510,7 @@ fn render_unlisted_harm(view: &ViewProps) -> Html {
             if !items.is_empty() {
                 <details id="besides" class="say">
                     <summary>
-                        { language.plain("losses.side-effects", &facts! { n = items.len() }) }
+                        { language.plain(keys::LOSSES_SIDE_EFFECTS, &facts! { n = items.len() }) }
                     </summary>
                     <ul>{ for items }</ul>
                 </details>

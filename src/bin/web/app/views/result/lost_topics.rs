@@ -5,7 +5,7 @@ use crate::app::views::ViewProps;
 use storescope::contents::loss_table::LostTopic;
 use storescope::decode::num::long_of;
 use storescope::facts;
-use storescope::language::numbers;
+use storescope::language::{keys, numbers};
 use storescope::view_model::browse::{loss_filter, message_filter};
 use storescope::view_model::navigation::route::{Navigation, View};
 use storescope::view_model::results::losses;
@@ -39,13 +39,13 @@ pub fn render_losses_by_topic(
     let (unfolded, folded) = counts.split_at(counts.len().min(MAX_UNFOLDED_TOPICS));
     html! {
         <div class="lost-topics" id="lost-topics" role="group"
-             aria-label={language.text("losses.topics")}>
+             aria-label={language.text(keys::LOSSES_TOPICS)}>
             { for unfolded.iter().map(topic_button) }
             { render_internal_records_toggle(view) }
             if !folded.is_empty() {
                 <details>
                     <summary>
-                        { language.plain("diagram.more", &facts! { n = folded.len() }) }
+                        { language.plain(keys::DIAGRAM_MORE, &facts! { n = folded.len() }) }
                     </summary>
                     <div>{ for folded.iter().take(MAX_TOPICS).map(topic_button) }</div>
                 </details>
@@ -64,7 +64,7 @@ fn render_internal_records_toggle(view: &ViewProps) -> Html {
     }
     let label = view
         .language
-        .plain("losses.internal", &facts! { n = internal_count });
+        .plain(keys::LOSSES_INTERNAL, &facts! { n = internal_count });
     render_filter_toggle(&["is:internal".to_owned()], label.into(), view)
 }
 

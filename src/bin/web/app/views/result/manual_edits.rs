@@ -9,6 +9,7 @@ use crate::app::views::compare::side_by_side_table::{ComparedRecovery, render_si
 use crate::app::views::widgets::form::input_value;
 use crate::app::views::widgets::release_picker::ReleasePicker;
 use std::collections::BTreeSet;
+use storescope::language::keys;
 use storescope::recovery::edit::Edit;
 use storescope::recovery::result::plan::Repair;
 use storescope::store::StorePath;
@@ -90,7 +91,7 @@ impl Component for ManualEditsForm {
                 html! {
                     <p>
                         <button class="small" id="by-hand-open" onclick={list_repairs}>
-                            { language.text("by-hand.open") }
+                            { language.text(keys::BY_HAND_OPEN) }
                         </button>
                     </p>
                 }
@@ -98,7 +99,7 @@ impl Component for ManualEditsForm {
         };
         html! {
             <section id="by-hand" aria-labelledby="by-hand-head">
-                <h2 id="by-hand-head">{ language.text("by-hand.head") }</h2>
+                <h2 id="by-hand-head">{ language.text(keys::BY_HAND_HEAD) }</h2>
                 { content }
             </section>
         }
@@ -153,20 +154,20 @@ impl ManualEditsForm {
                     { for repairs.iter().map(|repair| self.render_repair_checkbox(repair, ctx)) }
                     { self.render_deletion_input(ctx) }
                     <label>
-                        { language.text("settings.release") }
+                        { language.text(keys::SETTINGS_RELEASE) }
                         <ReleasePicker id="by-hand-release" loaded={loaded.clone()}
                             chosen={self.release.clone()} {language}
                             choose={link.callback(Msg::Release)} />
                     </label>
                     <label>
-                        { language.text("by-hand.settings") }
+                        { language.text(keys::BY_HAND_SETTINGS) }
                         <input id="by-hand-settings" value={self.settings.clone()}
                                spellcheck="false" placeholder="name=value"
                                oninput={on_settings_input} />
                     </label>
                     <p class="row">
                         <button type="submit" class="small primary" id="by-hand-run">
-                            { language.text("by-hand.run") }
+                            { language.text(keys::BY_HAND_RUN) }
                         </button>
                         if is_running { { render_run_progress(props) } }
                     </p>
@@ -188,7 +189,7 @@ impl ManualEditsForm {
             files.map(|file| html! { <option value={file.path.as_str().to_owned()} /> });
         html! {
             <label>
-                { view.language.text("by-hand.delete") }
+                { view.language.text(keys::BY_HAND_DELETE) }
                 <input id="by-hand-delete" list="by-hand-paths" value={self.deleted.clone()}
                        spellcheck="false" {oninput} />
                 <datalist id="by-hand-paths">{ for suggestions }</datalist>
@@ -216,11 +217,11 @@ fn render_latest_simulation(view: &ViewProps) -> Html {
         Some((what_if, Ok(comparison))) => {
             let options = plan_text::options_with_edits(what_if.edits.iter(), &what_if.asked);
             let edited = ComparedRecovery {
-                name: view.language.text("start.changed").to_owned(),
+                name: view.language.text(keys::START_CHANGED).to_owned(),
                 comparison,
                 route: Some(view.route.with_options(options)),
             };
-            render_side_by_side(view.language.text("start.as-it-is"), &edited, view)
+            render_side_by_side(view.language.text(keys::START_AS_IT_IS), &edited, view)
         }
         Some((_, Err(error))) => html! { <p class="problem-inline" role="alert">{ error }</p> },
         None => html! {},

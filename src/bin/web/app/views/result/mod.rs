@@ -16,6 +16,7 @@ use super::widgets::svg::{self, DiagramInteraction};
 use super::widgets::width_observer::WidthObserver;
 use super::{ViewProps, sentence};
 use storescope::facts;
+use storescope::language::keys;
 use storescope::view_model::diagram::{self, DiagramClickAction, DiagramInput, ExpandedRowGroups};
 use storescope::view_model::summary::happened::what_happened;
 use web_sys::Element;
@@ -105,14 +106,14 @@ fn render_diagram_header(view: &ViewProps, shows_table: &UseStateHandle<bool>) -
     html! {
         <header>
             <h2 id="diagram-head" class={description.is_some().then_some("visually-hidden")}>
-                { language.text("result.diagram") }
+                { language.text(keys::RESULT_DIAGRAM) }
             </h2>
             if let Some(description) = &description {
                 <p id="happened">{ sentence::render_sentence(description) }</p>
             }
             <button id="result-table-toggle" class="small" aria-pressed={is_pressed.to_string()}
                     onclick={move |_| setter.set(!is_pressed)}>
-                { language.text("table.show") }
+                { language.text(keys::TABLE_SHOW) }
             </button>
         </header>
     }
@@ -139,7 +140,7 @@ fn render_diagram_table(input: &DiagramInput<'_>) -> Html {
             </table>
             if hidden_count > 0 {
                 <p class="quiet">
-                    { input.language.plain("map.more-queues", &facts! { n = hidden_count }) }
+                    { input.language.plain(keys::MAP_MORE_QUEUES, &facts! { n = hidden_count }) }
                 </p>
             }
         </div>

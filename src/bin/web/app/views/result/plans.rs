@@ -9,7 +9,7 @@ use crate::app::views::widgets::form::input_value;
 use crate::app::views::widgets::term_tooltips::render_with_glossary_tooltips;
 use crate::app::views::{ViewProps, sentence};
 use storescope::facts;
-use storescope::language::{Language, Sentence};
+use storescope::language::{Language, Sentence, keys};
 use storescope::recovery::Fact;
 use storescope::recovery::result::plan::{ExpectedPlanResult, Plan};
 use storescope::report::script::{FILE, Script};
@@ -67,7 +67,7 @@ pub fn PlansView(props: &BackgroundRunProps) -> Html {
             html! {
                 <p>
                     <button class="primary" id="plans-search" onclick={search}>
-                        { language.text("plans.search") }
+                        { language.text(keys::PLANS_SEARCH) }
                     </button>
                 </p>
             }
@@ -75,7 +75,7 @@ pub fn PlansView(props: &BackgroundRunProps) -> Html {
     };
     html! {
         <div class="view plans-view" id="plans-view">
-            <p class="say">{ language.text("plans.lead") }</p>
+            <p class="say">{ language.text(keys::PLANS_LEAD) }</p>
             { content }
             { render_startup_time(&disk_speed, &props.view) }
             if props.view.loaded.has_file_contents() { <ManualEditsForm ..props.clone() /> }
@@ -167,7 +167,7 @@ fn render_startup_time(disk_speed: &UseStateHandle<u64>, view: &ViewProps) -> Ht
         <p class="quiet" id="how-long">
             { for explanations }
             <label>
-                { language.text("how-long.speed") }
+                { language.text(keys::HOW_LONG_SPEED) }
                 <input id="disk-speed" type="number" min="1" value={disk_speed.to_string()}
                        {oninput} />
             </label>
@@ -223,7 +223,7 @@ impl PlanCard<'_> {
             .map(|line| html! { <li><code>{ &line.text }</code></li> });
         html! {
             <details>
-                <summary>{ language.text("plans.expect-log") }</summary>
+                <summary>{ language.text(keys::PLANS_EXPECT_LOG) }</summary>
                 <ul class="log">{ for lines }</ul>
             </details>
         }
@@ -231,7 +231,7 @@ impl PlanCard<'_> {
 
     /// Renders the plan's title and result, and a bar with the share of messages that it loses.
     fn render_heading(&self, language: Language) -> Html {
-        let default_title = Sentence::plain(language.text("option.as-it-is"));
+        let default_title = Sentence::plain(language.text(keys::OPTION_AS_IT_IS));
         let (result, tone) = plan_text::result_label(self.plan, language);
         html! {
             <>
@@ -293,7 +293,7 @@ impl PlanCard<'_> {
         html! {
             if !costs.is_empty() {
                 <details open={is_best_repair || self.index == BEST_PLAN}>
-                    <summary>{ language.text("plans.costs") }</summary>
+                    <summary>{ language.text(keys::PLANS_COSTS) }</summary>
                     <ul class="costs">{ render_list_items(&costs, view) }</ul>
                 </details>
             }
@@ -319,7 +319,7 @@ impl PlanCard<'_> {
         };
         html! {
             <button class="small" data-play={self.index.to_string()} {onclick}>
-                { view.language.text("plans.play") }
+                { view.language.text(keys::PLANS_PLAY) }
             </button>
         }
     }
@@ -340,11 +340,11 @@ impl PlanCard<'_> {
                 <>
                     <a class="button small" data-save={index.to_string()} href={url.clone()}
                        download="storescope-store.tar">
-                        { language.text("plans.archive.save") }
+                        { language.text(keys::PLANS_ARCHIVE_SAVE) }
                     </a>
                     <span class="quiet" data-chown="">
                         { sentence::render_sentence(
-                            &language.sentence("plans.archive.owner", &facts! {}),
+                            &language.sentence(keys::PLANS_ARCHIVE_OWNER, &facts! {}),
                         ) }
                     </span>
                 </>
@@ -357,7 +357,7 @@ impl PlanCard<'_> {
             }
             None => html! {
                 <button class="small" data-archive={index.to_string()} onclick={build_archive}>
-                    { language.text("plans.archive") }
+                    { language.text(keys::PLANS_ARCHIVE) }
                 </button>
             },
         }
@@ -382,7 +382,7 @@ impl PlanCard<'_> {
         html! {
             <button class="small" data-script={index.to_string()}
                     aria-expanded={is_open.to_string()} {onclick}>
-                { props.view.language.text("plans.script") }
+                { props.view.language.text(keys::PLANS_SCRIPT) }
             </button>
         }
     }
@@ -396,7 +396,7 @@ impl PlanCard<'_> {
         match background.scripts.get(&self.index) {
             Some(Ok(script)) => render_script_download(script, &props.view),
             Some(Err(why)) => {
-                let why = language.plain("plans.script.failed", &facts! { why = why });
+                let why = language.plain(keys::PLANS_SCRIPT_FAILED, &facts! { why = why });
                 html! { <p class="problem-inline" role="alert">{ why }</p> }
             }
             None if background.is_pending(&BackgroundJob::Script(self.index)) => html! {
@@ -405,7 +405,7 @@ impl PlanCard<'_> {
                     <div class="toolbar">{ render_run_progress(props) }</div>
                 </div>
             },
-            None => html! { <p class="quiet">{ language.text("beside.stopped") }</p> },
+            None => html! { <p class="quiet">{ language.text(keys::BESIDE_STOPPED) }</p> },
         }
     }
 }
@@ -419,7 +419,7 @@ fn render_repair_command(view: &ViewProps) -> Html {
     let flags: String = broker.chain(replicas).collect();
     let usage = view
         .language
-        .sentence("plans.repair", &facts! { options = Fact::word(flags) });
+        .sentence(keys::PLANS_REPAIR, &facts! { options = Fact::word(flags) });
     html! { <p id="repair-command">{ sentence::render_sentence(&usage) }</p> }
 }
 
@@ -427,7 +427,7 @@ fn render_script_usage(view: &ViewProps) -> Html {
     html! {
         <p id="script-usage">
             { sentence::render_sentence(
-                &view.language.sentence("plans.script.use", &facts! { file = FILE }),
+                &view.language.sentence(keys::PLANS_SCRIPT_USE, &facts! { file = FILE }),
             ) }
         </p>
     }
@@ -442,14 +442,14 @@ fn render_script_download((script, zip): &(Script, String), view: &ViewProps) ->
     html! {
         <div class="script" id="script">
             { render_script_usage(view) }
-            if script.has_names { <p>{ language.text("plans.names") }</p> }
+            if script.has_names { <p>{ language.text(keys::PLANS_NAMES) }</p> }
             <p class="row">
                 <button class="small primary" id="script-copy" onclick={copy}>
-                    { language.text("plans.copy") }
+                    { language.text(keys::PLANS_COPY) }
                 </button>
                 <a class="button small" id="script-save" href={zip.clone()}
                    download="storescope-plan.zip">
-                    { language.text("plans.download") }
+                    { language.text(keys::PLANS_DOWNLOAD) }
                 </a>
             </p>
         </div>

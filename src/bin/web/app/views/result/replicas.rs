@@ -8,6 +8,7 @@ use storescope::broker::RecoveryOptions;
 use storescope::contents::replicas::ReplicaComparison;
 use storescope::contents::rows::Explanation;
 use storescope::facts;
+use storescope::language::keys;
 use storescope::view_model::compare::{nodes, replicas};
 use yew::prelude::*;
 
@@ -43,7 +44,7 @@ pub fn ReplicaComparisonCard(view: &ViewProps) -> Html {
         },
         None => html! {
             <section class="card replicas">
-                <p role="status">{ language.text("replicas.working") }</p>
+                <p role="status">{ language.text(keys::REPLICAS_WORKING) }</p>
                 { store_buttons }
             </section>
         },
@@ -65,7 +66,7 @@ fn render_store_buttons(view: &ViewProps) -> Html {
             </button>
         }
     });
-    html! { <p class="row">{ view.language.text("replicas.analyse") }{ for buttons }</p> }
+    html! { <p class="row">{ view.language.text(keys::REPLICAS_ANALYSE) }{ for buttons }</p> }
 }
 
 /// Renders the advice on which replica should lead, the table of the replicas, and the buttons that
@@ -97,7 +98,7 @@ fn render_comparison_card(
                 if !advice.steps.is_empty() { <ol>{ for steps }</ol> }
                 if !rows.is_empty() { { render_replica_table(&headings, &rows) } }
                 if hidden_count > 0 {
-                    <p>{ language.plain("replicas.more-rows", &facts! { n = hidden_count }) }</p>
+                    <p>{ language.plain(keys::REPLICAS_MORE_ROWS, &facts! { n = hidden_count }) }</p>
                 }
                 { store_buttons }
             </div>

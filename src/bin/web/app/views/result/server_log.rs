@@ -7,7 +7,7 @@ use crate::app::views::widgets::view_links::render_step_button;
 use crate::app::views::{ViewProps, sentence};
 use std::rc::Rc;
 use storescope::facts;
-use storescope::language::Language;
+use storescope::language::{Language, keys};
 use storescope::recovery::server_log::{LineMatch, MatchedLine, ServerLogCheck};
 use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
@@ -37,9 +37,9 @@ pub fn ServerLogComparison(props: &ViewProps) -> Html {
     };
     html! {
         <section id="own-log">
-            if is_from_input { <p class="say">{ language.text("own-log.dropped") }</p> }
+            if is_from_input { <p class="say">{ language.text(keys::OWN_LOG_DROPPED) }</p> }
             <label>
-                { language.text("own-log.paste") }
+                { language.text(keys::OWN_LOG_PASTE) }
                 <textarea id="own-log-pasted" rows="4" spellcheck="false" data-own-keys="true"
                           {oninput} />
             </label>
@@ -61,7 +61,7 @@ fn render_check(check: &ServerLogCheck, props: &ViewProps) -> Html {
             <p class="say" id="own-log-held" data-same={check.same.to_string()}
                data-others={check.others.to_string()} data-before={check.before.to_string()}
                role="status">
-                { props.language.plain("own-log.held", &counts) }
+                { props.language.plain(keys::OWN_LOG_HELD, &counts) }
             </p>
             <ol class="log">{ for lines }</ol>
         </>
@@ -91,9 +91,9 @@ fn explain_line(line_match: &LineMatch, language: Language) -> Option<Html> {
     match line_match {
         LineMatch::Same { .. } => None,
         LineMatch::Other { expected, .. } => Some(html! {
-            <>{ language.text("own-log.expected") }{ " " }<code>{ expected }</code></>
+            <>{ language.text(keys::OWN_LOG_EXPECTED) }{ " " }<code>{ expected }</code></>
         }),
-        LineMatch::Alone => Some(html! { language.text("own-log.alone") }),
+        LineMatch::Alone => Some(html! { language.text(keys::OWN_LOG_ALONE) }),
         LineMatch::Before { id, facts } => {
             let explanation = language.sentence(&format!("own-log.{id}"), facts);
             Some(sentence::render_sentence(&explanation))

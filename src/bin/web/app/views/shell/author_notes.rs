@@ -1,6 +1,6 @@
 //! A collapsible form with four fields for the report author's own notes.
 
-use storescope::language::Language;
+use storescope::language::{Language, keys};
 use storescope::report::consequences::AuthorNotes;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
@@ -9,10 +9,10 @@ use yew::prelude::*;
 type FieldAccessor = fn(&mut AuthorNotes) -> &mut String;
 
 const FIELDS: [(&str, FieldAccessor); 4] = [
-    ("report.words.summary", |notes| &mut notes.summary),
-    ("report.words.impact", |notes| &mut notes.impact),
-    ("report.words.timeline", |notes| &mut notes.timeline),
-    ("report.words.next", |notes| &mut notes.next),
+    (keys::REPORT_WORDS_SUMMARY, |notes| &mut notes.summary),
+    (keys::REPORT_WORDS_IMPACT, |notes| &mut notes.impact),
+    (keys::REPORT_WORDS_TIMELINE, |notes| &mut notes.timeline),
+    (keys::REPORT_WORDS_NEXT, |notes| &mut notes.next),
 ];
 
 /// Renders the form and writes each edit to the state handle.
@@ -35,7 +35,7 @@ pub fn render_author_notes(notes: &UseStateHandle<AuthorNotes>, language: Langua
     };
     html! {
         <details id="authors-words">
-            <summary>{ language.text("report.words") }</summary>
+            <summary>{ language.text(keys::REPORT_WORDS) }</summary>
             { for FIELDS.into_iter().map(field) }
         </details>
     }

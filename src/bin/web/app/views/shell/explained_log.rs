@@ -7,7 +7,7 @@ use crate::landing::paste::{PASTED_FILE, render_paste_box};
 use crate::landing::picker::render_file_pickers;
 use crate::landing::samples::Sample;
 use storescope::facts;
-use storescope::language::Language;
+use storescope::language::{Language, keys};
 use storescope::recovery::Severity;
 use storescope::recovery::server_log::explain::{ExplainedLine, LogExplanation};
 use storescope::view_model::explained_log;
@@ -34,23 +34,23 @@ pub fn render_log_screen(
                 if let Some(log) = log {
                     { render_lines(log, samples, language) }
                 } else {
-                    <p class="problem">{ language.text("explain.not-a-log.page") }</p>
+                    <p class="problem">{ language.text(keys::EXPLAIN_NOT_A_LOG_PAGE) }</p>
                 }
             </section>
             <section id="log-next" class="drop">
-                <b>{ language.text("drop.here") }</b>
-                if log.is_some() { <p>{ language.text("explain.next.page") }</p> }
+                <b>{ language.text(keys::DROP_HERE) }</b>
+                if log.is_some() { <p>{ language.text(keys::EXPLAIN_NEXT_PAGE) }</p> }
                 if !needed_paths.is_empty() {
                     <p id="log-needs">
                         { render_sentence(
-                            &language.sentence("explain.needs", &facts! { paths = needed_paths }),
+                            &language.sentence(keys::EXPLAIN_NEEDS, &facts! { paths = needed_paths }),
                         ) }
                     </p>
                 }
                 { render_file_pickers(language, &on_files) }
                 { render_paste_box(language, &on_files) }
                 <button onclick={link.callback(|_| AppMsg::StartOver)}>
-                    { language.text("action.start-over") }
+                    { language.text(keys::ACTION_START_OVER) }
                 </button>
             </section>
         </main>
@@ -102,6 +102,6 @@ fn render_sample_link(sample: &Sample, language: Language) -> Html {
             .find(&format!("sample.{}.title", sample.id))
             .unwrap_or(&sample.id),
     };
-    let text = language.plain("explain.sample", &facts! { title = title.to_owned() });
+    let text = language.plain(keys::EXPLAIN_SAMPLE, &facts! { title = title.to_owned() });
     html! { <a href={format!("#{}", sample.url_fragment())} target="_blank">{ text }</a> }
 }

@@ -12,7 +12,7 @@ use crate::app::views::{ViewProps, sentence};
 use crate::js;
 use crate::landing::fetch;
 use storescope::facts;
-use storescope::language::Language;
+use storescope::language::{Language, keys};
 use storescope::report::consequences::AuthorNotes;
 use storescope::report::{Format, ReportOptions};
 use storescope::view_model::navigation::route::{
@@ -83,7 +83,7 @@ pub fn ExportDialog(props: &ExportProps) -> Html {
         <div class="veil">
             <section id="export-dialog" class="card dialog export" role="dialog" aria-modal="true"
                      aria-labelledby="export-head">
-                <h2 id="export-head">{ language.text("export.open") }</h2>
+                <h2 id="export-head">{ language.text(keys::EXPORT_OPEN) }</h2>
                 if let Some(edits) = notices::describe_edits(view) {
                     <p class="notice edited">{ sentence::render_sentence(&edits) }</p>
                 }
@@ -97,7 +97,7 @@ pub fn ExportDialog(props: &ExportProps) -> Html {
                         { status_text(&status, language) }
                     </p>
                     <button id="export-close" onclick={props.close.reform(|_| ())}>
-                        { language.text("action.close") }
+                        { language.text(keys::ACTION_CLOSE) }
                     </button>
                 </div>
             </section>
@@ -118,7 +118,7 @@ fn render_names_checkbox(with_names: UseStateHandle<bool>, exporter: &Exporter) 
     html! {
         <label>
             <input id={INITIAL_FOCUS_ID} type="checkbox" {checked} {onchange} />
-            { exporter.language.text("export.names") }
+            { exporter.language.text(keys::EXPORT_NAMES) }
         </label>
     }
 }
@@ -133,16 +133,16 @@ fn render_report_section(exporter: &Exporter, notes: &UseStateHandle<AuthorNotes
     };
     html! {
         <section>
-            <h3>{ language.text("export.report") }</h3>
-            <p>{ language.text("export.report.holds") }</p>
+            <h3>{ language.text(keys::EXPORT_REPORT) }</h3>
+            <p>{ language.text(keys::EXPORT_REPORT_HOLDS) }</p>
             { render_author_notes(notes, language) }
             <div class="row">
                 <button id="report-save" class="primary" {disabled}
                         onclick={export_as(Format::Html)}>
-                    { language.text("report.save") }
+                    { language.text(keys::REPORT_SAVE) }
                 </button>
                 <button id="report-copy" {disabled} onclick={export_as(Format::Markdown)}>
-                    { language.text("report.copy") }
+                    { language.text(keys::REPORT_COPY) }
                 </button>
             </div>
         </section>
@@ -157,18 +157,18 @@ fn render_capsule_section(exporter: &Exporter) -> Html {
     let copy_link = exporter.on_click(Exporter::copy_capsule_link);
     html! {
         <section>
-            <h3>{ language.text("export.capsule") }</h3>
-            <p>{ language.text("export.capsule.holds") }</p>
+            <h3>{ language.text(keys::EXPORT_CAPSULE) }</h3>
+            <p>{ language.text(keys::EXPORT_CAPSULE_HOLDS) }</p>
             <div class="row">
                 <button id="capsule-save" {disabled} onclick={save_as(CAPSULE_ZIP_FILE)}>
-                    { language.text("capsule.save") }
+                    { language.text(keys::CAPSULE_SAVE) }
                 </button>
                 <button id="capsule-page" {disabled} onclick={save_as(CAPSULE_HTML_FILE)}>
-                    { language.text("capsule.page") }
+                    { language.text(keys::CAPSULE_PAGE) }
                 </button>
                 if is_page_shareable() && !exporter.with_names {
                     <button id="capsule-link" {disabled} onclick={copy_link}>
-                        { language.text("capsule.link") }
+                        { language.text(keys::CAPSULE_LINK) }
                     </button>
                 }
                 { render_save_name_mapping_button(&exporter.status, language) }
@@ -186,14 +186,14 @@ fn render_raw_section(view: &ViewProps) -> Html {
     };
     html! {
         <section>
-            <h3>{ language.text("export.raw") }</h3>
-            <p>{ language.text("export.raw.holds") }</p>
+            <h3>{ language.text(keys::EXPORT_RAW) }</h3>
+            <p>{ language.text(keys::EXPORT_RAW_HOLDS) }</p>
             <div class="row">
                 <button id="copy-link" onclick={on_click(copy_current_page_link)}>
-                    { language.text("action.copy-link") }
+                    { language.text(keys::ACTION_COPY_LINK) }
                 </button>
                 <button id="copy-json" onclick={on_click(copy_outcome_json)}>
-                    { language.text("action.copy-json") }
+                    { language.text(keys::ACTION_COPY_JSON) }
                 </button>
             </div>
         </section>
@@ -338,24 +338,26 @@ fn render_save_name_mapping_button(status: &ExportStatus, language: Language) ->
     let onclick = move |_: MouseEvent| {
         let _ = download::download_text(&names, ALIAS_TABLE_FILE);
     };
-    html! { <button id="capsule-names" {onclick}>{ language.text("capsule.names") }</button> }
+    html! { <button id="capsule-names" {onclick}>{ language.text(keys::CAPSULE_NAMES) }</button> }
 }
 
 fn status_text(status: &ExportStatus, language: Language) -> String {
     let text = |key| language.text(key).to_owned();
     match status {
         ExportStatus::Nothing => String::new(),
-        ExportStatus::Waiting => text("export.working"),
-        ExportStatus::Saved => text("report.saved"),
-        ExportStatus::Copied => text("report.copied"),
-        ExportStatus::Capsule(None) => text("report.saved"),
-        ExportStatus::Capsule(Some(_)) => text("capsule.saved"),
+        ExportStatus::Waiting => text(keys::EXPORT_WORKING),
+        ExportStatus::Saved => text(keys::REPORT_SAVED),
+        ExportStatus::Copied => text(keys::REPORT_COPIED),
+        ExportStatus::Capsule(None) => text(keys::REPORT_SAVED),
+        ExportStatus::Capsule(Some(_)) => text(keys::CAPSULE_SAVED),
         ExportStatus::TooLong(letters) => {
             // Four base64 characters encode three bytes.
-            language.plain("capsule.too-long", &facts! { bytes = letters / 4 * 3 })
+            language.plain(keys::CAPSULE_TOO_LONG, &facts! { bytes = letters / 4 * 3 })
         }
-        ExportStatus::PressAgain(..) => text("report.press-again"),
-        ExportStatus::Failed(reason) => language.plain("report.failed", &facts! { why = reason }),
+        ExportStatus::PressAgain(..) => text(keys::REPORT_PRESS_AGAIN),
+        ExportStatus::Failed(reason) => {
+            language.plain(keys::REPORT_FAILED, &facts! { why = reason })
+        }
     }
 }
 

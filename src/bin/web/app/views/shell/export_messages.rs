@@ -5,7 +5,7 @@ use crate::app::views::widgets::download;
 use crate::app::views::{ViewProps, sentence};
 use storescope::broker::salvage::{ExportSelection, ExportSummary};
 use storescope::facts;
-use storescope::language::Language;
+use storescope::language::{Language, keys};
 use storescope::view_model::browse::message_filter;
 use storescope::view_model::results::export;
 use web_sys::HtmlInputElement;
@@ -49,19 +49,19 @@ pub fn MessageExportForm(view: &ViewProps) -> Html {
     let is_busy = *status == MessageExportStatus::Exporting;
     html! {
         <section>
-            <h3>{ language.text("export.messages") }</h3>
-            <p>{ language.text("export.messages.holds") }</p>
+            <h3>{ language.text(keys::EXPORT_MESSAGES) }</h3>
+            <p>{ language.text(keys::EXPORT_MESSAGES_HOLDS) }</p>
             <div class="row">
                 <button id={SAVE_LOST_BUTTON_ID} disabled={is_busy}
                         onclick={save(ExportScope::Lost)}>
-                    { language.text("export.messages.lost") }
+                    { language.text(keys::EXPORT_MESSAGES_LOST) }
                 </button>
                 <button id="messages-all" disabled={is_busy} onclick={save(ExportScope::All)}>
-                    { language.text("export.messages.all") }
+                    { language.text(keys::EXPORT_MESSAGES_ALL) }
                 </button>
                 <input id="export-messages-filter" ref={filter_input.clone()} type="text"
                        placeholder="topic:orders"
-                       aria-label={language.text("export.messages.filter")} />
+                       aria-label={language.text(keys::EXPORT_MESSAGES_FILTER)} />
             </div>
             <p class="quiet" aria-live="polite">{ render_status(&status, language) }</p>
         </section>
@@ -79,7 +79,7 @@ fn export_messages(
     if let Some(word) = parsed.unknown.first() {
         let error = view
             .language
-            .plain("exported.bad-filter", &facts! { word = word });
+            .plain(keys::EXPORTED_BAD_FILTER, &facts! { word = word });
         return status.set(MessageExportStatus::Failed(error));
     }
     status.set(MessageExportStatus::Exporting);
@@ -97,7 +97,7 @@ fn export_messages(
 fn render_status(status: &MessageExportStatus, language: Language) -> Html {
     match status {
         MessageExportStatus::Idle => html! {},
-        MessageExportStatus::Exporting => html! { language.text("export.working") },
+        MessageExportStatus::Exporting => html! { language.text(keys::EXPORT_WORKING) },
         MessageExportStatus::Saved(summary) => {
             let sentences = export::sentences(summary, language);
             html! {
@@ -109,7 +109,7 @@ fn render_status(status: &MessageExportStatus, language: Language) -> Html {
             }
         }
         MessageExportStatus::Failed(reason) => {
-            html! { language.plain("report.failed", &facts! { why = reason }) }
+            html! { language.plain(keys::REPORT_FAILED, &facts! { why = reason }) }
         }
     }
 }

@@ -10,7 +10,7 @@ use crate::landing::preferences::Theme;
 use crate::landing::{icons, render_language_and_theme_buttons};
 use storescope::decode::num::long_of;
 use storescope::facts;
-use storescope::language::{Language, numbers};
+use storescope::language::{Language, keys, numbers};
 use storescope::view_model::navigation::route::{Navigation, Route, View};
 use storescope::view_model::navigation::sections::PageSection;
 use web_sys::{Element, HtmlSelectElement};
@@ -36,7 +36,7 @@ pub fn render_header(
     );
     html! {
         <header class="bar">
-            <button class="logo" onclick={start_over.clone()} title={text("action.start-over")}>
+            <button class="logo" onclick={start_over.clone()} title={text(keys::ACTION_START_OVER)}>
                 { icons::logo() }
                 <span>{ "storescope" }</span>
             </button>
@@ -47,10 +47,10 @@ pub fn render_header(
                 <div class="grow"></div>
                 { render_version_picker(loaded, route, language, link) }
                 <button id="export" aria-haspopup="dialog" onclick={open_export}>
-                    { text("export.open") }
+                    { text(keys::EXPORT_OPEN) }
                 </button>
-                <button id="open-other" onclick={start_over} title={text("action.open.title")}>
-                    { text("action.open") }
+                <button id="open-other" onclick={start_over} title={text(keys::ACTION_OPEN_TITLE)}>
+                    { text(keys::ACTION_OPEN) }
                 </button>
                 { render_menu(loaded, preference_buttons, language, link) }
             } else {
@@ -63,10 +63,10 @@ pub fn render_header(
 
 fn render_store_name(loaded: &LoadedStore, language: Language) -> Html {
     let name = match loaded.summary.name.as_str() {
-        "" => language.text("header.loose"),
+        "" => language.text(keys::HEADER_LOOSE),
         name => name,
     };
-    let files = language.plain("header.files", &facts! { n = loaded.summary.files });
+    let files = language.plain(keys::HEADER_FILES, &facts! { n = loaded.summary.files });
     let title = format!(
         "{name} · {files} · {}",
         numbers::bytes(long_of(loaded.summary.bytes))
@@ -97,7 +97,7 @@ fn render_section_tabs(
         })
     };
     html! {
-        <nav class="sections" aria-label={language.text("section.label")}>
+        <nav class="sections" aria-label={language.text(keys::SECTION_LABEL)}>
             { for PageSection::ALL.into_iter().filter_map(tab) }
         </nav>
     }
@@ -116,9 +116,9 @@ fn render_version_picker(
                 choose={link.callback(AppMsg::OpenRelease)} />
             <button data-view="releases"
                     aria-current={(route.view == View::Releases).then_some("page")}
-                    title={language.text("nav.releases")}
+                    title={language.text(keys::NAV_RELEASES)}
                     onclick={view_click_handler(route, View::Releases, link)}>
-                { language.text("header.compare") }
+                { language.text(keys::HEADER_COMPARE) }
             </button>
         </div>
     }
@@ -143,17 +143,17 @@ fn render_menu(
     html! {
         <details class="menu"
                  onkeydown={|event: KeyboardEvent| if event.key() == "Escape" { close_menu() }}>
-            <summary id="menu" class="button" aria-label={language.text("header.menu")}
-                     title={language.text("header.menu")}>
+            <summary id="menu" class="button" aria-label={language.text(keys::HEADER_MENU)}
+                     title={language.text(keys::HEADER_MENU)}>
                 { "⋯" }
             </summary>
             <div class="card" onclick={|_| close_menu()}>
-                { item("inventory-open", "inventory.open", None, Dialog::Files) }
+                { item("inventory-open", keys::INVENTORY_OPEN, None, Dialog::Files) }
                 if loaded.has_file_contents() {
-                    { item("settings-open", "settings.open", Some("s"), Dialog::Settings) }
+                    { item("settings-open", keys::SETTINGS_OPEN, Some("s"), Dialog::Settings) }
                 }
-                { item("palette-open", "header.palette", Some("Ctrl K"), Dialog::Palette) }
-                { item("keys", "action.keys", Some("?"), Dialog::Help) }
+                { item("palette-open", keys::HEADER_PALETTE, Some("Ctrl K"), Dialog::Palette) }
+                { item("keys", keys::ACTION_KEYS, Some("?"), Dialog::Help) }
                 <div class="switches">{ preference_buttons }</div>
             </div>
         </details>
@@ -184,7 +184,7 @@ fn render_store_selector(loaded: &LoadedStore, language: Language, link: &Scope<
         let select: HtmlSelectElement = event.target_unchecked_into();
         AppMsg::OpenStore(select.value())
     });
-    let label = language.plain("header.stores", &facts! { n = stores.len() });
+    let label = language.plain(keys::HEADER_STORES, &facts! { n = stores.len() });
     html! {
         <select id="stores" aria-label={label.clone()} title={label} {onchange}>
             { for stores.iter().map(|store| html! {

@@ -1,27 +1,27 @@
 //! The dialog that lists the keyboard shortcuts.
 
-use storescope::language::Language;
+use storescope::language::{Language, keys};
 use yew::prelude::*;
 
 const SHORTCUTS: [(&str, &str); 18] = [
-    ("↓ ↑ → ← j k", "help.arrows"),
-    ("n N", "help.decision"),
-    ("d", "help.decide"),
-    ("Home End", "help.ends"),
-    ("o", "help.fold"),
-    ("p", "help.play"),
-    ("< >", "help.speed"),
-    (", .", "help.message"),
-    ("+ - 0 z", "help.zoom"),
-    ("Shift→ Shift←", "help.pan"),
-    ("→ ← Shift→ Shift←", "help.crosshair"),
-    ("t", "help.table"),
-    ("b w", "help.why"),
-    ("1 … 5", "help.views"),
-    ("s", "help.settings"),
-    ("c C", "help.copy"),
-    ("Ctrl+K", "help.palette"),
-    ("?", "help.help"),
+    ("↓ ↑ → ← j k", keys::HELP_ARROWS),
+    ("n N", keys::HELP_DECISION),
+    ("d", keys::HELP_DECIDE),
+    ("Home End", keys::HELP_ENDS),
+    ("o", keys::HELP_FOLD),
+    ("p", keys::HELP_PLAY),
+    ("< >", keys::HELP_SPEED),
+    (", .", keys::HELP_MESSAGE),
+    ("+ - 0 z", keys::HELP_ZOOM),
+    ("Shift→ Shift←", keys::HELP_PAN),
+    ("→ ← Shift→ Shift←", keys::HELP_CROSSHAIR),
+    ("t", keys::HELP_TABLE),
+    ("b w", keys::HELP_WHY),
+    ("1 … 5", keys::HELP_VIEWS),
+    ("s", keys::HELP_SETTINGS),
+    ("c C", keys::HELP_COPY),
+    ("Ctrl+K", keys::HELP_PALETTE),
+    ("?", keys::HELP_HELP),
 ];
 
 /// The id of the close button, which gets the focus when the dialog opens.
@@ -33,7 +33,7 @@ pub fn render_shortcuts_dialog(language: Language, close: Callback<MouseEvent>) 
         <div class="veil">
             <section class="card dialog help" role="dialog" aria-modal="true"
                      aria-labelledby="help-head">
-                <h2 id="help-head">{ language.text("help.head") }</h2>
+                <h2 id="help-head">{ language.text(keys::HELP_HEAD) }</h2>
                 <dl>
                     { for SHORTCUTS.iter().map(|(keys, key)| html! {
                         <>
@@ -43,7 +43,7 @@ pub fn render_shortcuts_dialog(language: Language, close: Callback<MouseEvent>) 
                     }) }
                 </dl>
                 <button id={CLOSE_BUTTON_ID} onclick={close}>
-                    { language.text("action.close") }
+                    { language.text(keys::ACTION_CLOSE) }
                 </button>
             </section>
         </div>

@@ -7,7 +7,7 @@ use crate::app::views::widgets::table_head::render_table_head;
 use crate::landing::drag_drop::DroppedOrPickedFiles;
 use crate::landing::picker::render_file_pickers;
 use storescope::facts;
-use storescope::language::Language;
+use storescope::language::{Language, keys};
 use storescope::view_model::browse::inventory::{FileKind, Inventory, KindState};
 use storescope::view_model::navigation::drops::DropAction;
 use yew::prelude::*;
@@ -57,7 +57,7 @@ pub fn render_inventory_notice(
             if shows_kinds {
                 <button id="inventory-add" class="small" aria-haspopup="dialog"
                         onclick={open_dialog}>
-                    { language.text("inventory.add") }
+                    { language.text(keys::INVENTORY_ADD) }
                 </button>
             }
         </div>
@@ -78,8 +78,8 @@ fn render_file_kind(kind: &FileKind, view: &ViewProps) -> Html {
 /// Renders the button that takes the other action for the latest drop.
 pub fn render_latest_drop(actions: &FileActions, language: Language) -> Html {
     let (done, other) = match actions.latest {
-        Some(DropAction::Add) => ("inventory.added", "inventory.replace-instead"),
-        Some(DropAction::Replace) => ("inventory.replaced", "inventory.add-instead"),
+        Some(DropAction::Add) => (keys::INVENTORY_ADDED, keys::INVENTORY_REPLACE_INSTEAD),
+        Some(DropAction::Replace) => (keys::INVENTORY_REPLACED, keys::INVENTORY_ADD_INSTEAD),
         None => return html! {},
     };
     let is_evident = actions.latest == Some(DropAction::Add);
@@ -105,7 +105,7 @@ fn render_state(state: KindState, language: Language) -> Html {
 
 fn unrecognised_label(inventory: &Inventory, language: Language) -> String {
     let facts = facts! { n = inventory.unrecognised.len() };
-    language.plain("inventory.unrecognised", &facts)
+    language.plain(keys::INVENTORY_UNRECOGNISED, &facts)
 }
 
 /// Renders each kind of file, whether the input has it, and what it adds to the analysis. `text`
@@ -116,9 +116,9 @@ pub fn render_inventory_table(
     text: impl Fn(&str) -> &'static str,
 ) -> Html {
     let headings = [
-        "inventory.column.kind",
-        "inventory.column.state",
-        "inventory.column.adds",
+        keys::INVENTORY_COLUMN_KIND,
+        keys::INVENTORY_COLUMN_STATE,
+        keys::INVENTORY_COLUMN_ADDS,
     ];
     html! {
         <table id="inventory-table" class="list">
@@ -149,7 +149,7 @@ pub fn render_files_dialog(
         <div class="veil">
             <section id="inventory-dialog" class="card dialog inventory" role="dialog"
                      aria-modal="true" aria-labelledby="inventory-head">
-                <h2 id="inventory-head">{ language.text("inventory.head") }</h2>
+                <h2 id="inventory-head">{ language.text(keys::INVENTORY_HEAD) }</h2>
                 { render_inventory_table(&inventory, language, |key| {
                     view.broker_specific_text(key)
                 }) }
@@ -162,11 +162,11 @@ pub fn render_files_dialog(
                     </ul>
                 }
                 if let Some(add) = &actions.add {
-                    <p class="quiet">{ language.text("inventory.hint") }</p>
+                    <p class="quiet">{ language.text(keys::INVENTORY_HINT) }</p>
                     { render_file_pickers(language, add) }
                 }
                 <button id={CLOSE_BUTTON_ID} onclick={close}>
-                    { language.text("action.close") }
+                    { language.text(keys::ACTION_CLOSE) }
                 </button>
             </section>
         </div>

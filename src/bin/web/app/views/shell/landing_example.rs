@@ -11,7 +11,7 @@ use crate::app::views::{StepRenderContext, sentence};
 use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
 use std::collections::BTreeSet;
-use storescope::language::Language;
+use storescope::language::{Language, keys};
 use storescope::recovery::replay::map::StoreStateAtStep;
 use storescope::view_model::common::steps;
 use storescope::view_model::common::steps::StepRow;
@@ -136,12 +136,12 @@ impl Component for LandingPageRecoveryDemo {
         html! {
             <section class="card picture" aria-labelledby="picture-head"
                      data-step={step.to_string()} data-playing={self.playing.is_some().to_string()}>
-                <h2 id="picture-head">{ language.text("first.picture") }</h2>
+                <h2 id="picture-head">{ language.text(keys::FIRST_PICTURE) }</h2>
                 { self.render_player(step, ctx) }
                 <div ref={self.node.clone()}>{ diagram }</div>
                 <p class="caption">{ sentence::render_sentence(&caption) }</p>
                 <button id="open-picture" onclick={on_open.reform(|_| ())}>
-                    { language.text("first.picture.open") }
+                    { language.text(keys::FIRST_PICTURE_OPEN) }
                 </button>
             </section>
         }
@@ -181,7 +181,7 @@ impl LandingPageRecoveryDemo {
                     language,
                 ) }
                 <input type="range" min="1" max={ctx.props().loaded.step_count().to_string()}
-                       value={step.to_string()} aria-label={language.text("strip.label")}
+                       value={step.to_string()} aria-label={language.text(keys::STRIP_LABEL)}
                        {oninput} />
             </div>
         }

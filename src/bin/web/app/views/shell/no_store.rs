@@ -7,7 +7,7 @@ use crate::app::views::sentence;
 use crate::app::{App, AppMsg};
 use crate::landing::picker::render_file_pickers;
 use storescope::facts;
-use storescope::language::{Language, numbers};
+use storescope::language::{Language, keys, numbers};
 use storescope::recovery::{Finding, Severity};
 use storescope::view_model::browse::inventory::Inventory;
 use yew::html::Scope;
@@ -40,19 +40,19 @@ pub fn render_no_store_screen(
             <section id="problem" class="card work" role="alert">
                 { for findings.iter().map(|finding| render_finding(finding, language)) }
                 if let Some(inventory) = &inventory {
-                    <p class="problem">{ language.text("inventory.needs-log") }</p>
+                    <p class="problem">{ language.text(keys::INVENTORY_NEEDS_LOG) }</p>
                     { render_inventory_table(inventory, language, |key| {
                         language.find(key).unwrap_or("")
                     }) }
-                    <p>{ language.text("inventory.hint") }</p>
+                    <p>{ language.text(keys::INVENTORY_HINT) }</p>
                 } else {
-                    <p>{ language.text("problem.next") }</p>
+                    <p>{ language.text(keys::PROBLEM_NEXT) }</p>
                 }
                 { render_file_pickers(language, &link.callback(AppMsg::FilesPicked)) }
                 if !input.files.is_empty() { { render_file_listing(&input.files, language) } }
                 { render_latest_drop(actions, language) }
                 <button onclick={link.callback(|_| AppMsg::StartOver)}>
-                    { language.text("action.start-over") }
+                    { language.text(keys::ACTION_START_OVER) }
                 </button>
             </section>
         </main>
@@ -77,11 +77,11 @@ fn render_file_listing(files: &[(String, u64)], language: Language) -> Html {
     let hidden_count = files.len().saturating_sub(MAX_LISTED_FILES);
     html! {
         <>
-            <h2>{ language.text("problem.shown") }</h2>
+            <h2>{ language.text(keys::PROBLEM_SHOWN) }</h2>
             <ul class="listing">{ for items }</ul>
             if hidden_count > 0 {
                 <p class="quiet">
-                    { language.plain("findings.more", &facts! { n = hidden_count }) }
+                    { language.plain(keys::FINDINGS_MORE, &facts! { n = hidden_count }) }
                 </p>
             }
         </>

@@ -5,7 +5,7 @@
 use crate::app::views::{ViewProps, sentence};
 use storescope::broker::RecoveryOptions;
 use storescope::facts;
-use storescope::language::Sentence;
+use storescope::language::{Sentence, keys};
 use storescope::view_model::navigation::route::Route;
 use storescope::view_model::results::plans;
 use yew::prelude::*;
@@ -21,7 +21,7 @@ pub fn render_notices(view: &ViewProps, verifying: Option<(u64, u64)>) -> Html {
                 <div class="notice" id="provisional">
                     <p id="provisional-text" role="status">
                         { sentence::render_sentence(
-                            &view.language.sentence("notice.provisional", &facts! {}),
+                            &view.language.sentence(keys::NOTICE_PROVISIONAL, &facts! {}),
                         ) }
                     </p>
                     <progress aria-labelledby="provisional-text" max={of.max(1).to_string()}
@@ -39,10 +39,10 @@ pub fn describe_edits(view: &ViewProps) -> Option<Sentence> {
     } = view;
     (!loaded.options.has_no_store_edits()).then(|| match loaded.options.actions.len() {
         0 => language.sentence(
-            "start.changed.says",
+            keys::START_CHANGED_SAYS,
             &facts! { files = plans::changed_files(&loaded.options.edits).join(", ") },
         ),
-        n => language.sentence("lab.changed", &facts! { n = n }),
+        n => language.sentence(keys::LAB_CHANGED, &facts! { n = n }),
     })
 }
 
@@ -55,7 +55,7 @@ fn render_edited_notice(view: &ViewProps) -> Html {
         <div class="notice edited" id="changed-copy" role="note">
             <p>{ sentence::render_sentence(&edits) }</p>
             <button class="small" id="start-as-it-is" {onclick}>
-                { view.language.text("notice.original") }
+                { view.language.text(keys::NOTICE_ORIGINAL) }
             </button>
         </div>
     }
@@ -84,14 +84,14 @@ fn render_exported_analysis_notice(view: &ViewProps) -> Html {
     };
     let language = view.language;
     let missing = if capsule.with_names {
-        "capsule.part"
+        keys::CAPSULE_PART
     } else {
-        "capsule.no-bytes"
+        keys::CAPSULE_NO_BYTES
     };
     let missing = (!capsule.is_whole).then(|| language.text(missing));
     html! {
         <div class="notice" id="capsule" role="note">
-            <p>{ language.plain("capsule.of", &capsule.facts) }{ " " }{ missing }</p>
+            <p>{ language.plain(keys::CAPSULE_OF, &capsule.facts) }{ " " }{ missing }</p>
         </div>
     }
 }

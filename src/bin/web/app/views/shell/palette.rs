@@ -4,6 +4,7 @@ use crate::app::views::ViewProps;
 use crate::app::views::widgets::form::input_value;
 use crate::app::views::widgets::scroll::scroll_within_container;
 use gloo::timers::callback::Timeout;
+use storescope::language::keys;
 use storescope::view_model::navigation::palette::{PaletteAction, PaletteSearch};
 use storescope::view_model::navigation::route::View;
 use yew::prelude::*;
@@ -91,7 +92,7 @@ impl Component for CommandPalette {
         let link = ctx.link();
         let language = ctx.props().view.language;
         let oninput = link.callback(|event: InputEvent| Msg::Query(input_value(&event)));
-        let label = language.text("palette.head");
+        let label = language.text(keys::PALETTE_HEAD);
         let option_id = |index: usize| format!("palette-{index}");
         let entries = &self.search.entries;
         let options = entries.iter().enumerate().map(|(index, entry)| {
@@ -117,9 +118,9 @@ impl Component for CommandPalette {
                     <ul id="palette-list" role="listbox" aria-label={label}>
                         { for options }
                         if self.search_timer.is_some() {
-                            <li class="quiet">{ language.text("palette.searching") }</li>
+                            <li class="quiet">{ language.text(keys::PALETTE_SEARCHING) }</li>
                         } else if entries.is_empty() {
-                            <li class="quiet">{ language.text("palette.none") }</li>
+                            <li class="quiet">{ language.text(keys::PALETTE_NONE) }</li>
                         }
                     </ul>
                 </section>

@@ -5,7 +5,7 @@ use crate::app::state::{LoadJob, LoadStage};
 use crate::app::views::sentence;
 use crate::app::{App, AppMsg};
 use storescope::facts;
-use storescope::language::Language;
+use storescope::language::{Language, keys};
 use storescope::recovery::Progress;
 use storescope::view_model::results::preview;
 use yew::html::Scope;
@@ -17,7 +17,7 @@ const SLOW_DROP_FILES: usize = 4000;
 
 /// Renders the screen for a load in progress, with the preview of its result if there is one.
 pub fn render_load_progress(load: &LoadJob, language: Language, link: &Scope<App>) -> Html {
-    let title = language.plain("work.finding", &facts! { name = &load.name });
+    let title = language.plain(keys::WORK_FINDING, &facts! { name = &load.name });
     let is_slow_drop =
         matches!(load.stage, LoadStage::Walking(progress) if progress.listed >= SLOW_DROP_FILES);
     html! {
@@ -26,7 +26,7 @@ pub fn render_load_progress(load: &LoadJob, language: Language, link: &Scope<App
                 <h1>{ title }</h1>
                 { render_progress_bar(load.stage) }
                 <p class="quiet" role="status">{ describe_stage(load.stage, language) }</p>
-                if is_slow_drop { <p id="faster">{ language.text("drop.faster") }</p> }
+                if is_slow_drop { <p id="faster">{ language.text(keys::DROP_FASTER) }</p> }
                 if let Some(preview) = &load.preview {
                     <div id="foreseen">
                         { for preview::sentences(preview, language).iter().map(|text| html! {
@@ -35,7 +35,7 @@ pub fn render_load_progress(load: &LoadJob, language: Language, link: &Scope<App
                     </div>
                 }
                 <button id="cancel" onclick={link.callback(|_| AppMsg::Cancel)}>
-                    { language.text("action.cancel") }
+                    { language.text(keys::ACTION_CANCEL) }
                 </button>
             </section>
         </main>
@@ -58,10 +58,10 @@ fn render_progress_bar(stage: LoadStage) -> Html {
 fn describe_stage(stage: LoadStage, language: Language) -> String {
     match stage {
         LoadStage::Walking(FolderWalkProgress { listed: files, .. })
-        | LoadStage::Listing { files } => language.plain("drop.reading", &facts! { n = files }),
-        LoadStage::Starting => language.text("work.start").to_owned(),
+        | LoadStage::Listing { files } => language.plain(keys::DROP_READING, &facts! { n = files }),
+        LoadStage::Starting => language.text(keys::WORK_START).to_owned(),
         LoadStage::Reading { bytes, of } => {
-            language.plain("work.of", &facts! { bytes = bytes, of = of })
+            language.plain(keys::WORK_OF, &facts! { bytes = bytes, of = of })
         }
     }
 }
@@ -72,20 +72,20 @@ pub fn render_query_progress(
     language: Language,
     link: &Scope<App>,
 ) -> Html {
-    let title = language.text("work.answering");
+    let title = language.text(keys::WORK_ANSWERING);
     html! {
         <section id="answering" class="card trouble answering" aria-label={title}>
             <p>{ title }</p>
             if let Some(Progress { bytes, of }) = so_far {
                 <progress max={of.max(1).to_string()} value={bytes.to_string()} />
                 <span class="quiet" role="status">
-                    { language.plain("work.of", &facts! { bytes = bytes, of = of }) }
+                    { language.plain(keys::WORK_OF, &facts! { bytes = bytes, of = of }) }
                 </span>
             } else {
                 <progress />
             }
             <button id="give-up" onclick={link.callback(|_| AppMsg::CancelQueries)}>
-                { language.text("action.cancel") }
+                { language.text(keys::ACTION_CANCEL) }
             </button>
         </section>
     }

@@ -7,7 +7,7 @@ use crate::app::views::widgets::release_picker::ReleasePicker;
 use std::collections::{BTreeMap, BTreeSet};
 use storescope::broker::RecoveryOptions;
 use storescope::facts;
-use storescope::language::Language;
+use storescope::language::{Language, keys};
 use storescope::recovery::Fact;
 use storescope::recovery::result::outcome::SettingSource;
 use storescope::view_model::navigation::route::Navigation;
@@ -107,24 +107,24 @@ impl Component for SettingsDialog {
             <div class="veil">
                 <form class="card dialog settings" id="settings" role="dialog" aria-modal="true"
                       aria-labelledby="settings-head" {onsubmit}>
-                    <h2 id="settings-head">{ text("settings.head") }</h2>
-                    <p class="quiet">{ text("settings.lead") }</p>
+                    <h2 id="settings-head">{ text(keys::SETTINGS_HEAD) }</h2>
+                    <p class="quiet">{ text(keys::SETTINGS_LEAD) }</p>
                     <table>
                         { self.render_release_row(ctx) }
                         { for setting_keys.map(|key| self.render_setting_row(key, ctx)) }
                     </table>
                     <div class="dialog-buttons">
                         <button type="button" class="plain" onclick={link.callback(|_| Msg::Reset)}>
-                            { text("settings.reset") }
+                            { text(keys::SETTINGS_RESET) }
                         </button>
                         <div class="grow"></div>
                         <button type="button" id="settings-close"
                                 onclick={close.reform(|_: MouseEvent| ())}>
-                            { text("action.close") }
+                            { text(keys::ACTION_CLOSE) }
                         </button>
                         <button type="submit" id="settings-run" class="primary"
                                 disabled={!has_changes}>
-                            { text("settings.run") }
+                            { text(keys::SETTINGS_RUN) }
                         </button>
                     </div>
                 </form>
@@ -140,7 +140,7 @@ impl SettingsDialog {
         html! {
             <tr>
                 <th scope="row">
-                    <label for="release">{ language.text("settings.release") }</label>
+                    <label for="release">{ language.text(keys::SETTINGS_RELEASE) }</label>
                 </th>
                 <td>
                     <ReleasePicker id="release" loaded={view.loaded.clone()}
@@ -204,12 +204,12 @@ impl Setting<'_> {
     fn source_label(&self, view: &ViewProps) -> String {
         let language = view.language;
         if self.overridden.is_some() {
-            return language.text("settings.from.asked").to_owned();
+            return language.text(keys::SETTINGS_FROM_ASKED).to_owned();
         }
         if self.is_in_conf
             && let Some(conf) = &view.loaded.summary.conf
         {
-            return language.plain("settings.from.conf", &facts! { file = &conf.file });
+            return language.plain(keys::SETTINGS_FROM_CONF, &facts! { file = &conf.file });
         }
         let source = view.loaded.outcome.options.assumed.get(self.key);
         value_source_label(source, language).to_owned()
@@ -226,7 +226,7 @@ impl Setting<'_> {
             self.simulated.to_owned()
         } else {
             language.plain(
-                "settings.value.none",
+                keys::SETTINGS_VALUE_NONE,
                 &facts! { value = self.simulated.to_owned() },
             )
         };
@@ -238,7 +238,7 @@ impl Setting<'_> {
                 if self.overridden.is_none() {
                     <option value="" selected=true>{ default_label }</option>
                 } else {
-                    <option value="">{ language.text("settings.unset") }</option>
+                    <option value="">{ language.text(keys::SETTINGS_UNSET) }</option>
                 }
                 { for flags }
             </select>
@@ -260,16 +260,16 @@ impl Setting<'_> {
 
 fn value_source_label(source: Option<&SettingSource>, language: Language) -> &'static str {
     language.text(match source {
-        Some(SettingSource::Files) => "settings.from.files",
-        Some(SettingSource::Default) => "settings.from.default",
-        None => "settings.from.asked",
+        Some(SettingSource::Files) => keys::SETTINGS_FROM_FILES,
+        Some(SettingSource::Default) => keys::SETTINGS_FROM_DEFAULT,
+        None => keys::SETTINGS_FROM_ASKED,
     })
 }
 
 fn release_source_label(view: &ViewProps, release: Option<&str>) -> &'static str {
     view.language.text(if release.is_some() {
-        "settings.from.asked"
+        keys::SETTINGS_FROM_ASKED
     } else {
-        "settings.release.why"
+        keys::SETTINGS_RELEASE_WHY
     })
 }

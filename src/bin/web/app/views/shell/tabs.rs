@@ -2,7 +2,7 @@
 
 use crate::app::views::ViewProps;
 use storescope::decode::num::{long_len, long_of};
-use storescope::language::numbers;
+use storescope::language::{keys, numbers};
 use storescope::view_model::navigation::route::View;
 use storescope::view_model::navigation::sections::PageSection;
 use yew::prelude::*;
@@ -28,7 +28,7 @@ pub fn render_view_tabs(props: &ViewProps, shown: View) -> Html {
         }
     };
     html! {
-        <nav class="view-tabs" aria-label={props.language.text("nav.label")}>
+        <nav class="view-tabs" aria-label={props.language.text(keys::NAV_LABEL)}>
             { for views.into_iter().map(tab) }
         </nav>
     }

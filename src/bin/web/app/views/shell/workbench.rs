@@ -39,6 +39,7 @@ use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
 use storescope::contents::consumer_offsets::ConsumerOffsets;
 use storescope::facts;
+use storescope::language::keys;
 use storescope::view_model::common::scale;
 use storescope::view_model::layout::timeline;
 use storescope::view_model::navigation::palette::PaletteAction;
@@ -212,11 +213,13 @@ impl Component for OpenStoreScreen {
                 ctx.link().send_future(copy_and_report(text));
                 false
             }
-            Msg::NothingToCopy => self.show_toast(ctx, language.text("copied.none").to_owned()),
-            Msg::CopyRefused => self.show_toast(ctx, language.text("copied.refused").to_owned()),
+            Msg::NothingToCopy => self.show_toast(ctx, language.text(keys::COPIED_NONE).to_owned()),
+            Msg::CopyRefused => {
+                self.show_toast(ctx, language.text(keys::COPIED_REFUSED).to_owned())
+            }
             Msg::Copied(text) => {
                 let facts = facts! { text = shorten_for_toast(&text) };
-                self.show_toast(ctx, language.plain("copied.what", &facts))
+                self.show_toast(ctx, language.plain(keys::COPIED_WHAT, &facts))
             }
             Msg::HideToast => self.toast.take().is_some(),
             Msg::Background(msg) => self.update_background_jobs(ctx, msg),

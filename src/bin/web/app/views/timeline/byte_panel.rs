@@ -14,7 +14,7 @@ use storescope::capsule::describe_read_error;
 use storescope::contents::InspectedBytes;
 use storescope::decode::num::long_of;
 use storescope::facts;
-use storescope::language::{Language, numbers};
+use storescope::language::{Language, keys, numbers};
 use storescope::recovery::Location;
 use storescope::recovery::replay::trace::StoreSnapshotPoint;
 use storescope::view_model::Tone;
@@ -36,14 +36,14 @@ pub fn render_byte_panel(
         .filter(|request| Some(&request.location) == location)
         .and_then(|request| request.inspected.as_ref());
     let content = match (location, reply) {
-        (None, _) => notice(language.text("bytes.none")),
+        (None, _) => notice(language.text(keys::BYTES_NONE)),
         (Some(location), _) if location.image == StoreSnapshotPoint::Missing => {
             render_missing_file(location, language)
         }
-        (Some(_), None) => notice(language.text("bytes.waiting")),
+        (Some(_), None) => notice(language.text(keys::BYTES_WAITING)),
         (Some(_), Some(Err(error))) => {
             let reason = describe_read_error(error, language);
-            notice(&language.plain("bytes.error", &facts! { why = reason }))
+            notice(&language.plain(keys::BYTES_ERROR, &facts! { why = reason }))
         }
         (Some(_), Some(Ok(inspected))) => render_bytes(inspected, selected_field, language, sender),
     };
@@ -64,7 +64,7 @@ pub fn scroll_to_selected_field() {
 }
 
 fn render_missing_file(location: &Location, language: Language) -> Html {
-    let sentence = language.sentence("bytes.missing", &facts! { file = &location.file });
+    let sentence = language.sentence(keys::BYTES_MISSING, &facts! { file = &location.file });
     html! { <p class="quiet say">{ sentence::render_sentence(&sentence) }</p> }
 }
 
@@ -84,9 +84,9 @@ fn render_bytes(
         <>
             { render_page_heading(inspected, selected_field, language, sender) }
             if inspected.bytes.is_empty() {
-                <p class="quiet say">{ language.text("bytes.empty") }</p>
+                <p class="quiet say">{ language.text(keys::BYTES_EMPTY) }</p>
             } else {
-                <div class="hex" tabindex="0" aria-label={language.text("bytes.bytes")}>
+                <div class="hex" tabindex="0" aria-label={language.text(keys::BYTES_BYTES)}>
                     { for hex_rows }
                 </div>
             }
@@ -96,7 +96,7 @@ fn render_bytes(
                 }
                 if let Some(reason) = &inspected.fields.stopped {
                     <p class="stopped">
-                        { language.plain("bytes.stopped", &facts! { why = reason }) }
+                        { language.plain(keys::BYTES_STOPPED, &facts! { why = reason }) }
                     </p>
                 }
             </div>
@@ -116,9 +116,9 @@ fn render_page_heading(
     let offset = long_of(inspected.fields.start.max(inspected.from));
     let position = facts! { file = log_bars::short_name(location.file.name()), offset = offset };
     let snapshot_key = match location.image {
-        StoreSnapshotPoint::AfterLoad => "bytes.after-load",
-        StoreSnapshotPoint::AfterReput => "bytes.after-reput",
-        StoreSnapshotPoint::Before | StoreSnapshotPoint::Missing => "bytes.before",
+        StoreSnapshotPoint::AfterLoad => keys::BYTES_AFTER_LOAD,
+        StoreSnapshotPoint::AfterReput => keys::BYTES_AFTER_REPUT,
+        StoreSnapshotPoint::Before | StoreSnapshotPoint::Missing => keys::BYTES_BEFORE,
     };
     let copyable = bytes_to_copy(inspected, selected_field);
     let on_copy = sender.callback(TimelineMsg::Copy);
@@ -127,12 +127,12 @@ fn render_page_heading(
     html! {
         <div class="place">
             <span title={location.file.as_str().to_owned()}>
-                { language.plain("bytes.of-file", &position) }
+                { language.plain(keys::BYTES_OF_FILE, &position) }
             </span>
             <span class="quiet">{ language.text(snapshot_key) }</span>
             { clipboard::render_copy_buttons(copyable, &on_copy, language) }
-            { page_button("bytes.earlier", icons::step_back_icon(), pages.previous) }
-            { page_button("bytes.later", icons::step_forward_icon(), pages.next) }
+            { page_button(keys::BYTES_EARLIER, icons::step_back_icon(), pages.previous) }
+            { page_button(keys::BYTES_LATER, icons::step_forward_icon(), pages.next) }
         </div>
     }
 }
@@ -214,7 +214,7 @@ fn render_fields(
                 </tr>
             }
         });
-    html! { <table class="fields" aria-label={language.text("bytes.fields")}>{ for rows }</table> }
+    html! { <table class="fields" aria-label={language.text(keys::BYTES_FIELDS)}>{ for rows }</table> }
 }
 
 /// Returns a click handler that selects a field. If the field starts outside the visible bytes, the

@@ -3,7 +3,7 @@
 
 use crate::app::views::StepRenderContext;
 use storescope::facts;
-use storescope::language::numbers;
+use storescope::language::{keys, numbers};
 use storescope::view_model::common::broker_terms::broker_text;
 use storescope::view_model::layout::step_changes::{self, Counter};
 use yew::prelude::*;
@@ -17,7 +17,7 @@ pub fn render_recovery_io_counters(context: &StepRenderContext<'_>) -> Html {
         .filter(|counter| !counter.is_of_entries || outcome.broker.rebuilds_entries);
     html! {
         <section class="counters" id="counters" aria-labelledby="counters-head">
-            <span class="head" id="counters-head">{ context.language.text("counter.label") }</span>
+            <span class="head" id="counters-head">{ context.language.text(keys::COUNTER_LABEL) }</span>
             <dl>{ for counters.map(|counter| render_counter(counter, context)) }</dl>
         </section>
     }
@@ -34,8 +34,12 @@ fn render_counter(counter: &Counter, context: &StepRenderContext<'_>) -> Html {
         }
     };
     let increase = counter.more;
-    let increase_label = (increase != 0)
-        .then(|| language.plain("counter.more", &facts! { more = format_value(increase) }));
+    let increase_label = (increase != 0).then(|| {
+        language.plain(
+            keys::COUNTER_MORE,
+            &facts! { more = format_value(increase) },
+        )
+    });
     let label = broker_text(
         &context.loaded.outcome,
         &format!("counter.{}", counter.id),

@@ -6,6 +6,7 @@ use super::playback::Playback;
 use crate::app::views::StepRenderContext;
 use crate::app::views::widgets::form::input_value;
 use storescope::facts;
+use storescope::language::keys;
 use yew::prelude::*;
 
 /// Renders the slider, or nothing if the selected step reads at most one message.
@@ -23,9 +24,9 @@ pub fn render_message_slider(
     let offset = playback.offset_in_step.unwrap_or(step_end);
     let facts = facts! { number = messages_read, of = run.messages, offset = offset };
     let key = if is_exact {
-        "inside.message"
+        keys::INSIDE_MESSAGE
     } else {
-        "inside.about"
+        keys::INSIDE_ABOUT
     };
     let oninput = sender.batch_callback(|event: InputEvent| {
         input_value(&event)
@@ -33,7 +34,7 @@ pub fn render_message_slider(
             .ok()
             .map(TimelineMsg::SelectMessage)
     });
-    let label = language.text("inside.label");
+    let label = language.text(keys::INSIDE_LABEL);
     let position = language.plain(key, &facts);
     html! {
         <div class="inside" id="inside" data-message={messages_read.to_string()}
@@ -42,7 +43,7 @@ pub fn render_message_slider(
             <label for="inside-slider">{ label }</label>
             <input id="inside-slider" type="range" min="0" max={run.messages.to_string()}
                    value={messages_read.to_string()} aria-valuetext={position.clone()}
-                   title={language.text("inside.title")} {oninput} />
+                   title={language.text(keys::INSIDE_TITLE)} {oninput} />
             <span class="position">{ position }</span>
         </div>
     }

@@ -2,7 +2,7 @@
 //! the worst partitions.
 
 use crate::app::views::{ViewProps, sentence};
-use storescope::language::numbers;
+use storescope::language::{keys, numbers};
 use storescope::recovery::result::partition::{PartitionFate, PartitionVerdict};
 use storescope::view_model::browse::partitions::{self, PartitionFilter};
 use storescope::view_model::common::scale;
@@ -43,11 +43,11 @@ pub fn render_partition_summary(props: &ViewProps) -> Html {
         .filter(|partition| partition.verdict <= PartitionVerdict::Rebuilt)
         .take(MAX_PARTITIONS);
     let total = language.plain(
-        "partitions.count",
+        keys::PARTITIONS_COUNT,
         &storescope::facts! { n = all_partitions.len() },
     );
     html! {
-        <section class="card roll-up" id="roll-up" aria-label={language.text("partitions.head")}>
+        <section class="card roll-up" id="roll-up" aria-label={language.text(keys::PARTITIONS_HEAD)}>
             <div class="chips">
                 <button class="plain" id="all-partitions"
                         onclick={open_filtered(PartitionFilter::default())}>

@@ -7,6 +7,7 @@ use crate::app::views::widgets::form::select_value;
 use crate::app::views::widgets::play_button::render_play_button;
 use crate::app::views::{StepRenderContext, icons};
 use storescope::facts;
+use storescope::language::keys;
 use storescope::view_model::layout::selection::StepMove;
 use yew::prelude::*;
 
@@ -25,14 +26,14 @@ pub fn render_player_controls(
         }
     });
     let position = language.plain(
-        "player.position",
+        keys::PLAYER_POSITION,
         &facts! { step = context.selected, of = context.step_count() },
     );
     html! {
         <div class="player">
             { render_buttons(context, playback, sender) }
-            <select id="speed" aria-label={language.text("player.speed")}
-                    title={language.text("player.speed")} onchange={on_speed_change}>
+            <select id="speed" aria-label={language.text(keys::PLAYER_SPEED)}
+                    title={language.text(keys::PLAYER_SPEED)} onchange={on_speed_change}>
                 { for speed_options }
             </select>
             <span id="position" class="position" data-step={context.selected.to_string()}
@@ -60,28 +61,28 @@ fn render_buttons(
         }
     };
     let toggle_playback = sender.callback(|_| TimelineMsg::TogglePlayback);
-    let deciding_label = language.text("player.decide");
+    let deciding_label = language.text(keys::PLAYER_DECIDE);
     let is_at_deciding_step = context.selected == context.loaded.verdict_data.deciding;
     html! {
         <div class="buttons">
-            { move_button("first-step", "palette.first", icons::skip_to_start(), StepMove::First) }
+            { move_button("first-step", keys::PALETTE_FIRST, icons::skip_to_start(), StepMove::First) }
             { move_button(
                 "previous-step",
-                "player.back",
+                keys::PLAYER_BACK,
                 icons::step_back_icon(),
                 StepMove::Previous,
             ) }
             { render_play_button("play", playback.is_playing(), toggle_playback, language) }
             { move_button(
                 "next-step",
-                "player.forward",
+                keys::PLAYER_FORWARD,
                 icons::step_forward_icon(),
                 StepMove::Next,
             ) }
-            { move_button("last-step", "palette.last", icons::skip_to_end(), StepMove::Last) }
+            { move_button("last-step", keys::PALETTE_LAST, icons::skip_to_end(), StepMove::Last) }
             { move_button(
                 "next-decision",
-                "palette.next-decision",
+                keys::PALETTE_NEXT_DECISION,
                 icons::next_decision_icon(),
                 StepMove::NextDecision,
             ) }

@@ -24,6 +24,7 @@ use crate::app::views::result::banner;
 use crate::app::views::widgets::legend::render_step_legend;
 use crate::app::views::widgets::svg::{self, DiagramInteraction};
 use storescope::capsule::describe_read_error;
+use storescope::language::keys;
 use storescope::view_model::common::scale::Scale;
 use storescope::view_model::diagram;
 use storescope::view_model::layout::lane_filter::QueueRowFilter;
@@ -49,12 +50,12 @@ impl TimelineView {
             <div class="recovery">
                 { banner::render_compact_banner(props) }
                 <div id="timeline-tools" class="timeline-tools" role="toolbar"
-                     aria-label={language.text("timeline.label")}>
+                     aria-label={language.text(keys::TIMELINE_LABEL)}>
                     { render_player_controls(&context, &self.playback, sender) }
                     { toolbar.render(&context, sender) }
                 </div>
                 <div class="center">
-                    <section class="timeline" aria-label={language.text("timeline.label")}>
+                    <section class="timeline" aria-label={language.text(keys::TIMELINE_LABEL)}>
                         { self.render_drawings(ctx, sender) }
                         { render_log_diagram_as_table(&context, self.shows_table) }
                         <div class="transport">
@@ -72,7 +73,7 @@ impl TimelineView {
                     { render_verdict_details(&context, &self.verdict, props, sender) }
                     { render_partition_summary(props) }
                 </div>
-                <aside class="side" aria-label={language.text("steps.head")}>
+                <aside class="side" aria-label={language.text(keys::STEPS_HEAD)}>
                     { render_step_list(
                         &context,
                         &props.loaded,
@@ -250,11 +251,11 @@ impl TimelineView {
             <section class="below">
                 <div role="tablist" class="tabs">
                     if stories::is_sample_with_explanation(&props.loaded.source) {
-                        { tab(SidePanel::Story, "story.label", "tab-story") }
+                        { tab(SidePanel::Story, keys::STORY_LABEL, "tab-story") }
                     }
-                    { tab(SidePanel::Rule, "why.head", "tab-why") }
+                    { tab(SidePanel::Rule, keys::WHY_HEAD, "tab-why") }
                     if props.loaded.has_any_bytes() {
-                        { tab(SidePanel::Bytes, "bytes.bytes", "tab-bytes") }
+                        { tab(SidePanel::Bytes, keys::BYTES_BYTES, "tab-bytes") }
                     }
                 </div>
                 <div role="tabpanel" id="side-panel">{ content }</div>

@@ -3,7 +3,7 @@
 
 use crate::app::views::widgets::term_tooltips::render_with_glossary_tooltips;
 use crate::app::views::{StepRenderContext, sentence};
-use storescope::language::{Language, numbers};
+use storescope::language::{Language, keys, numbers};
 use storescope::recovery::Step;
 use storescope::view_model::common::steps;
 use storescope::view_model::compare::side_by_side;
@@ -35,17 +35,17 @@ pub fn render_rule_panel(context: &StepRenderContext<'_>) -> Html {
         <div class="why" id="why" data-rule={step.rule.to_string()}>
             <dl>
                 if let Some(condition) = rule_text("when") {
-                    <dt>{ language.text("why.when") }</dt>
+                    <dt>{ language.text(keys::WHY_WHEN) }</dt>
                     <dd>{ condition }</dd>
                 }
                 if let Some(effect) = rule_text("then") {
-                    <dt>{ language.text("why.then") }</dt>
+                    <dt>{ language.text(keys::WHY_THEN) }</dt>
                     <dd>{ effect }</dd>
                 }
-                <dt>{ language.text("why.source") }</dt>
+                <dt>{ language.text(keys::WHY_SOURCE) }</dt>
                 <dd><code>{ &*rule.source }</code><br />{ releases }</dd>
                 if let Some(known_bug) = known_bug {
-                    <dt>{ language.text("why.fault") }</dt>
+                    <dt>{ language.text(keys::WHY_FAULT) }</dt>
                     <dd>{ sentence::render_sentence(&known_bug) }</dd>
                 }
             </dl>
@@ -68,6 +68,6 @@ fn render_tally(step: &Step, language: Language) -> Html {
         }
     });
     html! {
-        <table class="tally"><caption>{ language.text("why.tally") }</caption>{ for rows }</table>
+        <table class="tally"><caption>{ language.text(keys::WHY_TALLY) }</caption>{ for rows }</table>
     }
 }

@@ -6,7 +6,7 @@ use crate::app::query;
 use crate::app::views::widgets::table_head::render_table_head;
 use crate::app::views::{ViewProps, sentence};
 use storescope::facts;
-use storescope::language::{Language, Sentence, numbers};
+use storescope::language::{Language, Sentence, keys, numbers};
 use storescope::recovery::edit::Edit;
 use storescope::recovery::result::check_report::CheckReport;
 use storescope::recovery::result::outcome::{EndKind, LARGE_LOG_BYTES};
@@ -22,11 +22,11 @@ const MAX_FINDINGS: usize = 3;
 
 /// The text keys of the headings of the table that compares startups.
 const WHAT_IF_COLUMNS: [&str; 5] = [
-    "self-check.what-if",
-    "self-check.ends",
-    "self-check.read",
-    "self-check.cut-records",
-    "self-check.cut-bytes",
+    keys::SELF_CHECK_WHAT_IF,
+    keys::SELF_CHECK_ENDS,
+    keys::SELF_CHECK_READ,
+    keys::SELF_CHECK_CUT_RECORDS,
+    keys::SELF_CHECK_CUT_BYTES,
 ];
 
 /// A button press or a worker reply for the card.
@@ -87,19 +87,19 @@ impl SkippedValidationCard {
             return html! {};
         }
         let language = props.language;
-        let checksum_note = language.sentence("self-check.no-file-checksum", &Facts::new());
+        let checksum_note = language.sentence(keys::SELF_CHECK_NO_FILE_CHECKSUM, &Facts::new());
         html! {
             <section class="card self-check" id="self-check"
-                     aria-label={language.text("self-check.head")}>
+                     aria-label={language.text(keys::SELF_CHECK_HEAD)}>
                 <div class="two-verdicts">
                     <div>
-                        <h2>{ language.text("self-check.start") }</h2>
+                        <h2>{ language.text(keys::SELF_CHECK_START) }</h2>
                         <p id="verdict-of-start">
                             { sentence::render_sentence(&startup_verdict(props)) }
                         </p>
                     </div>
                     <div>
-                        <h2>{ language.text("self-check.audit") }</h2>
+                        <h2>{ language.text(keys::SELF_CHECK_AUDIT) }</h2>
                         { self.render_full_check(props, on_msg) }
                     </div>
                 </div>
@@ -112,7 +112,7 @@ impl SkippedValidationCard {
                     <p>
                         <button class="small" id="what-if-no-flag"
                                 onclick={on_msg.reform(|_| SkippedValidationMsg::WhatIf)}>
-                            { language.text("self-check.what-if") }
+                            { language.text(keys::SELF_CHECK_WHAT_IF) }
                         </button>
                     </p>
                 }
@@ -132,14 +132,14 @@ impl SkippedValidationCard {
             return render_check_result(report, props);
         }
         if self.is_checking {
-            return html! { <p class="quiet" role="status">{ language.text("check.running") }</p> };
+            return html! { <p class="quiet" role="status">{ language.text(keys::CHECK_RUNNING) }</p> };
         }
         let size = facts! { bytes = props.loaded.outcome.ledger.total.bytes };
         let onclick = on_msg.reform(|_| SkippedValidationMsg::Check);
         html! {
             <p>
                 <button class="small" id="check-all" {onclick}>
-                    { language.plain("self-check.check", &size) }
+                    { language.plain(keys::SELF_CHECK_CHECK, &size) }
                 </button>
             </p>
         }
@@ -179,14 +179,14 @@ impl SkippedValidationCard {
     fn render_what_if_table(&self, props: &ViewProps) -> Html {
         let language = props.language;
         let outcome = &props.loaded.outcome;
-        let unmodified_label = language.text("self-check.as-it-is").to_owned();
+        let unmodified_label = language.text(keys::SELF_CHECK_AS_IT_IS).to_owned();
         let unmodified_row =
             render_outcome_row(unmodified_label, &OutcomeSummary::of(outcome), language);
         let deleted_sets = &outcome.spared;
         let results = deleted_sets.iter().zip(&self.summaries);
         let deletion_rows =
             results.map(|(files, summary)| render_deletion_row(files, summary.as_ref(), language));
-        let cost_note = language.sentence("self-check.cost", &Facts::new());
+        let cost_note = language.sentence(keys::SELF_CHECK_COST, &Facts::new());
         html! {
             <>
                 <table class="list" id="what-if-table">
@@ -209,7 +209,7 @@ fn startup_verdict(props: &ViewProps) -> Sentence {
         return consequence(outcome, *language);
     }
     let facts = facts! { bytes = outcome.ledger.unread.bytes };
-    language.sentence("self-check.start.says", &facts)
+    language.sentence(keys::SELF_CHECK_START_SAYS, &facts)
 }
 
 /// Renders the startup without `files`. `summary` is `None` while it is being simulated.
@@ -219,8 +219,8 @@ fn render_deletion_row(
     language: Language,
 ) -> Html {
     let names: Vec<&str> = files.iter().map(|file| file.name()).collect();
-    let facts = facts! { files = names.join(language.text("self-check.and")) };
-    let label = language.plain("self-check.without", &facts);
+    let facts = facts! { files = names.join(language.text(keys::SELF_CHECK_AND)) };
+    let label = language.plain(keys::SELF_CHECK_WITHOUT, &facts);
     match summary {
         Some(Ok(summary)) => render_outcome_row(label, summary, language),
         Some(Err(error)) => {
@@ -229,7 +229,7 @@ fn render_deletion_row(
         None => html! {
             <tr>
                 <th scope="row">{ label }</th>
-                <td colspan="4" class="quiet">{ language.text("check.running") }</td>
+                <td colspan="4" class="quiet">{ language.text(keys::CHECK_RUNNING) }</td>
             </tr>
         },
     }
@@ -242,10 +242,10 @@ fn render_outcome_row(label: String, summary: &OutcomeSummary, language: Languag
     let truncated_bytes = to_i64(ledger.cut_readable.bytes + ledger.cut_unreadable.bytes);
     let truncated_records = to_i64(ledger.cut_readable.messages.unwrap_or(0));
     let (end_key, tone) = match summary.end.kind {
-        EndKind::Started => ("differs.starts", "plain"),
-        EndKind::Refused => ("differs.refuses", "lost"),
-        EndKind::Hangs => ("differs.hangs", "lost"),
-        EndKind::Unreadable => ("differs.unreadable", "lost"),
+        EndKind::Started => (keys::DIFFERS_STARTS, "plain"),
+        EndKind::Refused => (keys::DIFFERS_REFUSES, "lost"),
+        EndKind::Hangs => (keys::DIFFERS_HANGS, "lost"),
+        EndKind::Unreadable => (keys::DIFFERS_UNREADABLE, "lost"),
     };
     let loss_class = (truncated_bytes > 0).then_some("tone-lost");
     html! {
@@ -273,14 +273,15 @@ fn check_verdict(report: &CheckReport, language: Language) -> Sentence {
     let unhandled = unhandled_problem_count(report);
     let totals = facts! { records = report.seen.messages, n = unhandled };
     if report.problem_count() == 0 {
-        return language.sentence("self-check.audit.sound", &totals);
+        return language.sentence(keys::SELF_CHECK_AUDIT_SOUND, &totals);
     }
     let mut verdict = Sentence::default();
     if unhandled > 0 {
-        verdict = language.sentence("self-check.audit.wrong", &totals);
+        verdict = language.sentence(keys::SELF_CHECK_AUDIT_WRONG, &totals);
     }
     if handled > 0 {
-        verdict = verdict.then(language.sentence("self-check.audit.met", &facts! { n = handled }));
+        verdict =
+            verdict.then(language.sentence(keys::SELF_CHECK_AUDIT_MET, &facts! { n = handled }));
     }
     verdict
 }
@@ -309,7 +310,7 @@ fn render_check_result(report: &CheckReport, props: &ViewProps) -> Html {
                 }) }
             </ul>
             if report.problem_count() > 0 {
-                <button class="small" onclick={open_check}>{ language.text("nav.check") }</button>
+                <button class="small" onclick={open_check}>{ language.text(keys::NAV_CHECK) }</button>
             }
         </div>
     }

@@ -7,7 +7,7 @@ use crate::app::views::widgets::term_tooltips::render_button_text_with_tooltips;
 use crate::app::views::{StepRenderContext, icons};
 use std::ops::Range;
 use storescope::facts;
-use storescope::language::{Language, Sentence};
+use storescope::language::{Language, Sentence, keys};
 use storescope::view_model::common::steps::{self, StepRow};
 use storescope::view_model::layout::partition_steps;
 use wasm_bindgen::JsCast;
@@ -47,15 +47,15 @@ pub fn render_step_list(
     html! {
         <section class="steps">
             <h2 id="steps-head">
-                { language.text("steps.head") }
+                { language.text(keys::STEPS_HEAD) }
                 <span class="quiet">
                     { format!("{} / {}", context.selected, context.step_count()) }
                 </span>
             </h2>
             <ol id="steps" aria-labelledby="steps-head">
-                { shift_button("steps.earlier", window.start, -ROWS_PER_SHIFT) }
+                { shift_button(keys::STEPS_EARLIER, window.start, -ROWS_PER_SHIFT) }
                 <>{ for rows.get(window.clone()).unwrap_or(&[]).iter().map(render_row) }</>
-                { shift_button("steps.later", later_count, ROWS_PER_SHIFT) }
+                { shift_button(keys::STEPS_LATER, later_count, ROWS_PER_SHIFT) }
             </ol>
         </section>
     }
@@ -132,9 +132,11 @@ impl StepRowProps {
         } else {
             self.sender.callback(move |_| TimelineMsg::Select(last))
         };
-        let toggle_label = self
-            .language
-            .text(if is_open { "steps.close" } else { "steps.open" });
+        let toggle_label = self.language.text(if is_open {
+            keys::STEPS_CLOSE
+        } else {
+            keys::STEPS_OPEN
+        });
         Some(html! {
             <li class={classes!(self.row_classes(), "group", is_open.then_some("open"))}>
                 <button data-first={first.to_string()} data-last={last.to_string()}

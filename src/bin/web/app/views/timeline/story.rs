@@ -4,6 +4,7 @@
 use super::messages::{TimelineMsg, TimelineSender};
 use crate::app::views::StepRenderContext;
 use crate::app::views::widgets::term_tooltips::render_with_glossary_tooltips;
+use storescope::language::keys;
 use storescope::recovery::Facts;
 use storescope::view_model::navigation::stories;
 use yew::prelude::*;
@@ -33,16 +34,16 @@ pub fn render_sample_description_panel(
         html! {
             <button id="story-step" class="small primary"
                     onclick={sender.callback(move |_| TimelineMsg::SelectFromStory(step))}>
-                { language.text("story.show") }
+                { language.text(keys::STORY_SHOW) }
             </button>
         }
     });
     html! {
         <div class="story" id="story">
-            { paragraph("happened", "story.happened") }
-            { paragraph("watch", "story.watch") }
+            { paragraph("happened", keys::STORY_HAPPENED) }
+            { paragraph("watch", keys::STORY_WATCH) }
             <p>{ show_step_button }</p>
-            { paragraph("why", "story.why") }
+            { paragraph("why", keys::STORY_WHY) }
         </div>
     }
 }

@@ -4,6 +4,7 @@
 use super::map::diagram::{LogDiagramOptions, render_log_diagram};
 use crate::app::state::{LoadedStore, PtrEqRc};
 use crate::app::views::{StepRenderContext, ViewProps, sentence};
+use storescope::language::keys;
 use storescope::recovery::replay::map::StoreStateAtStep;
 use storescope::recovery::result::difference::{OutcomeDifference, difference};
 use storescope::view_model::layout::selection;
@@ -59,7 +60,7 @@ impl UnmodifiedRecovery {
         html! {
             <section class="as-it-is" id="as-it-is" data-step={self.step.to_string()}
                      aria-labelledby="as-it-is-head">
-                <h2 id="as-it-is-head">{ language.text("start.as-it-is") }</h2>
+                <h2 id="as-it-is-head">{ language.text(keys::START_AS_IT_IS) }</h2>
                 <p class="quiet">{ sentence::render_sentence(&headline) }</p>
                 { render_log_diagram(&unmodified_context, location, &options) }
             </section>

@@ -7,7 +7,7 @@ use crate::app::views::compare::background_runs::{
 use crate::app::views::widgets::term_tooltips::render_with_glossary_tooltips;
 use crate::app::views::{StepRenderContext, ViewProps, sentence};
 use storescope::facts;
-use storescope::language::{Language, Sentence};
+use storescope::language::{Language, Sentence, keys};
 use storescope::recovery::result::outcome::EndKind;
 use storescope::recovery::{Finding, Severity};
 use storescope::view_model::compare::release_chips;
@@ -30,7 +30,7 @@ pub fn render_verdict_details(
     let outcome = &context.loaded.outcome;
     let reasons = verdict_reasons(verdict, context);
     let heading = what_happened(outcome, language)
-        .unwrap_or_else(|| Sentence::plain(language.text("result.diagram")));
+        .unwrap_or_else(|| Sentence::plain(language.text(keys::RESULT_DIAGRAM)));
     let unlisted_losses = unlisted_losses_tile(view.repair_plans().unwrap_or_default(), language);
     html! {
         <section class="card verdict" id="grounds" aria-labelledby="happened">
@@ -41,7 +41,7 @@ pub fn render_verdict_details(
                 { for verdict.tiles.iter().chain(&unlisted_losses).map(render_statistic_tile) }
             </div>
             <p>
-                <b>{ language.text("verdict.why") }</b>{ " " }
+                <b>{ language.text(keys::VERDICT_WHY) }</b>{ " " }
                 { render_with_glossary_tooltips(&reasons, &view.broker_glossary()) }
             </p>
             <div class="chips">
@@ -97,7 +97,7 @@ fn render_process_offset_chip(context: &StepRenderContext<'_>) -> Html {
     };
     let text = context
         .language
-        .sentence("chip.process-offset", &facts! { offset = offset });
+        .sentence(keys::CHIP_PROCESS_OFFSET, &facts! { offset = offset });
     html! {
         <span class="chip" id="process-offset" data-value={offset.to_string()}>
             { sentence::render_sentence(&text) }
@@ -141,9 +141,9 @@ fn render_pending_releases_chip(view: &ViewProps) -> Html {
     let is_about_to_run = BackgroundSimulationQueue::should_auto_compare_releases(&view.loaded)
         && view.background == BackgroundSimulationQueue::default();
     let (state, label_key) = if view.background.is_comparing_releases() || is_about_to_run {
-        ("running", "chip.releases-running")
+        ("running", keys::CHIP_RELEASES_RUNNING)
     } else {
-        ("open", "chip.releases-open")
+        ("open", keys::CHIP_RELEASES_OPEN)
     };
     let onclick = view.navigate_on_click(view.route.in_view(View::Releases));
     html! {
@@ -164,7 +164,7 @@ fn render_findings(findings: &[Finding], language: Language) -> Html {
     let more = findings.len().saturating_sub(MAX_FINDINGS);
     html! {
         <details id="findings" class="findings">
-            <summary>{ language.plain("findings.head", &facts! { n = findings.len() }) }</summary>
+            <summary>{ language.plain(keys::FINDINGS_HEAD, &facts! { n = findings.len() }) }</summary>
             <ul>
                 { for findings.iter().take(MAX_FINDINGS).map(|finding| html! {
                     <li class={severity_class(finding.severity)} data-finding={finding.id.clone()}>
@@ -172,7 +172,7 @@ fn render_findings(findings: &[Finding], language: Language) -> Html {
                     </li>
                 }) }
                 if more > 0 {
-                    <li class="quiet">{ language.plain("findings.more", &facts! { n = more }) }</li>
+                    <li class="quiet">{ language.plain(keys::FINDINGS_MORE, &facts! { n = more }) }</li>
                 }
             </ul>
         </details>

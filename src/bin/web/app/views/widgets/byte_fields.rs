@@ -5,7 +5,7 @@ use std::ops::Range;
 use storescope::contents::InspectedBytes;
 use storescope::decode::{FieldTree, Value};
 use storescope::facts;
-use storescope::language::Language;
+use storescope::language::{Language, keys};
 use storescope::recovery::Location;
 use storescope::store::StorePath;
 use storescope::view_model::browse::byte_rows::{self, ByteRun};
@@ -46,7 +46,7 @@ pub fn page_range(inspected: &InspectedBytes) -> Range<u64> {
 pub fn format_field_value(value: &Value, language: Language) -> String {
     byte_rows::format_value(value, &|stored, computed| {
         let facts = facts! { stored = stored.to_owned(), computed = computed.to_owned() };
-        language.plain("bytes.differs", &facts)
+        language.plain(keys::BYTES_DIFFERS, &facts)
     })
 }
 

@@ -1,7 +1,7 @@
 //! Writes to the clipboard, and finds the text to copy under the pointer or the keyboard focus.
 //! That text is a number without separators, or a row with tabs between its cells.
 
-use storescope::language::Language;
+use storescope::language::{Language, keys};
 use storescope::view_model::browse::byte_rows;
 use wasm_bindgen::JsCast;
 use web_sys::{Document, Element, HtmlElement};
@@ -20,8 +20,8 @@ pub fn render_copy_buttons(bytes: &[u8], copy: &Callback<String>, language: Lang
     };
     html! {
         <>
-            { button("copy-hex", "hex", "bytes.copy-hex", byte_rows::hex(bytes)) }
-            { button("copy-java", "Java", "bytes.copy-java", byte_rows::java_array_literal(bytes)) }
+            { button("copy-hex", "hex", keys::BYTES_COPY_HEX, byte_rows::hex(bytes)) }
+            { button("copy-java", "Java", keys::BYTES_COPY_JAVA, byte_rows::java_array_literal(bytes)) }
         </>
     }
 }

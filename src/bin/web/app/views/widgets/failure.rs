@@ -5,7 +5,7 @@ use crate::app::crash_reason::CrashReason;
 use crate::app::state::{FailureCause, LoadFailure};
 use crate::app::{App, AppMsg};
 use storescope::facts;
-use storescope::language::Language;
+use storescope::language::{Language, keys};
 use yew::html::Scope;
 use yew::prelude::*;
 
@@ -14,16 +14,18 @@ pub fn failure_message(cause: &FailureCause, language: Language) -> String {
     let reason = |key, reason: &str| language.plain(key, &facts! { why = reason.to_owned() });
     match cause {
         FailureCause::WorkerCrash(CrashReason::OtherBuild) => {
-            language.text("failure.build").to_owned()
+            language.text(keys::FAILURE_BUILD).to_owned()
         }
         FailureCause::WorkerCrash(CrashReason::OutOfMemory) => {
-            language.text("failure.memory").to_owned()
+            language.text(keys::FAILURE_MEMORY).to_owned()
         }
-        FailureCause::WorkerCrash(CrashReason::Error(because)) => reason("failure.what", because),
-        FailureCause::RequestFailed(because) => reason("failure.unanswered", because),
-        FailureCause::EmptyInput => language.text("drop.nothing").to_owned(),
-        FailureCause::Drop(because) => reason("drop.failed", because),
-        FailureCause::Fetch(because) => reason("failure.fetch", because),
+        FailureCause::WorkerCrash(CrashReason::Error(because)) => {
+            reason(keys::FAILURE_WHAT, because)
+        }
+        FailureCause::RequestFailed(because) => reason(keys::FAILURE_UNANSWERED, because),
+        FailureCause::EmptyInput => language.text(keys::DROP_NOTHING).to_owned(),
+        FailureCause::Drop(because) => reason(keys::DROP_FAILED, because),
+        FailureCause::Fetch(because) => reason(keys::FAILURE_FETCH, because),
     }
 }
 
@@ -42,9 +44,9 @@ fn retry_on_click(failure: &LoadFailure, link: &Scope<App>) -> Option<Callback<M
 
 /// Renders the screen that replaces the result when a load fails.
 pub fn render_failure_screen(failure: &LoadFailure, language: Language, link: &Scope<App>) -> Html {
-    let last_progress = failure
-        .progress
-        .map(|(read, total)| language.plain("failure.last", &facts! { bytes = read, of = total }));
+    let last_progress = failure.progress.map(|(read, total)| {
+        language.plain(keys::FAILURE_LAST, &facts! { bytes = read, of = total })
+    });
     let has_known_remedy = matches!(
         failure.cause,
         FailureCause::EmptyInput | FailureCause::WorkerCrash(CrashReason::OutOfMemory)
@@ -52,17 +54,17 @@ pub fn render_failure_screen(failure: &LoadFailure, language: Language, link: &S
     html! {
         <main class="alone">
             <section id="failure" class="card work" role="alert">
-                <h1>{ language.text("failure.head") }</h1>
+                <h1>{ language.text(keys::FAILURE_HEAD) }</h1>
                 <p>{ failure_message(&failure.cause, language) }</p>
                 if let Some(last_progress) = last_progress { <p>{ last_progress }</p> }
-                if !has_known_remedy { <p class="quiet">{ language.text("failure.next") }</p> }
+                if !has_known_remedy { <p class="quiet">{ language.text(keys::FAILURE_NEXT) }</p> }
                 <div class="pickers">
                     <button class="primary" onclick={link.callback(|_| AppMsg::StartOver)}>
-                        { language.text("action.start-over") }
+                        { language.text(keys::ACTION_START_OVER) }
                     </button>
                     if let Some(onclick) = retry_on_click(failure, link) {
                         <button id="try-again" {onclick}>
-                            { language.text("action.try-again") }
+                            { language.text(keys::ACTION_TRY_AGAIN) }
                         </button>
                     }
                 </div>
@@ -76,13 +78,13 @@ pub fn render_query_error(cause: &FailureCause, language: Language, link: &Scope
     html! {
         <section id="trouble" class="card trouble" role="alert">
             <p>{ failure_message(cause, language) }</p>
-            <p class="quiet">{ language.text("trouble.store-stays") }</p>
+            <p class="quiet">{ language.text(keys::TROUBLE_STORE_STAYS) }</p>
             <button id="ask-again" class="primary"
                     onclick={link.callback(|_| AppMsg::RetryQueries)}>
-                { language.text("trouble.again") }
+                { language.text(keys::TROUBLE_AGAIN) }
             </button>
             <button id="close-trouble" onclick={link.callback(|_| AppMsg::DismissError)}>
-                { language.text("action.close") }
+                { language.text(keys::ACTION_CLOSE) }
             </button>
         </section>
     }

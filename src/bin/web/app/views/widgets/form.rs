@@ -1,7 +1,7 @@
 //! Reads the values of form controls in event handlers, and reports invalid input.
 
 use storescope::facts;
-use storescope::language::Language;
+use storescope::language::{Language, keys};
 use web_sys::{Event, HtmlInputElement, HtmlSelectElement};
 use yew::{Html, TargetCast, html};
 
@@ -20,7 +20,7 @@ pub fn render_unknown_filter_terms(terms: &[String], language: Language) -> Html
     html! {
         if !terms.is_empty() {
             <span class="problem-inline" role="alert">
-                { language.plain("messages.unknown", &facts! { words = terms.join(", ") }) }
+                { language.plain(keys::MESSAGES_UNKNOWN, &facts! { words = terms.join(", ") }) }
             </span>
         }
     }

@@ -1,7 +1,7 @@
 //! The button that starts and pauses playback.
 
 use super::icons;
-use storescope::language::Language;
+use storescope::language::{Language, keys};
 use yew::prelude::*;
 
 /// Renders a pause button during playback, and a play button otherwise.
@@ -12,9 +12,9 @@ pub fn render_play_button(
     language: Language,
 ) -> Html {
     let label = language.text(if is_playing {
-        "player.pause"
+        keys::PLAYER_PAUSE
     } else {
-        "player.play"
+        keys::PLAYER_PLAY
     });
     html! {
         <button {id} class="icon-button" title={label} aria-label={label}

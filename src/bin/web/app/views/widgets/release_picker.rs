@@ -3,7 +3,7 @@
 
 use crate::app::state::{LoadedStore, PtrEqRc};
 use storescope::facts;
-use storescope::language::Language;
+use storescope::language::{Language, keys};
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
@@ -31,7 +31,7 @@ pub fn ReleasePicker(props: &ReleasePickerProps) -> Html {
         .map(|name| expand_short_name(name, &releases, loaded));
     include_chosen(&mut releases, chosen.as_deref());
     let node = use_select_value(chosen.unwrap_or_default());
-    let label = language.text("header.release");
+    let label = language.text(keys::HEADER_RELEASE);
     html! {
         <select ref={node} id={props.id} aria-label={label} title={label}
                 disabled={!loaded.has_file_contents()}
@@ -102,9 +102,9 @@ pub fn selected_release(event: &Event) -> Option<String> {
 fn default_option_label(loaded: &LoadedStore, language: Language) -> String {
     let broker = &loaded.outcome.broker;
     let key = match broker.found.as_str() {
-        "narrowed" => "release.narrowed",
-        "assumed" => "release.assumed",
-        _ => "release.none",
+        "narrowed" => keys::RELEASE_NARROWED,
+        "assumed" => keys::RELEASE_ASSUMED,
+        _ => keys::RELEASE_NONE,
     };
     let release = format!("{} {}", broker.family, broker.release);
     if loaded.summary.capsule.is_some() {
@@ -119,7 +119,7 @@ fn release_label(loaded: &LoadedStore, release: &str, language: Language) -> Str
         Some(rules_of) => {
             let facts =
                 facts! { release = loaded.outcome.broker.display_name(release), rules = rules_of };
-            language.plain("release.rules-of", &facts)
+            language.plain(keys::RELEASE_RULES_OF, &facts)
         }
         None => loaded.outcome.broker.display_name(release),
     }

@@ -3,6 +3,7 @@
 
 use crate::app::views::ViewProps;
 use storescope::facts;
+use storescope::language::keys;
 use storescope::recovery::replay::map::LaneKind;
 use storescope::recovery::replay::trace::StoreSnapshotPoint;
 use storescope::recovery::{Location, Outcome};
@@ -25,7 +26,7 @@ pub fn render_show_in_view_buttons(location: &Location, props: &ViewProps) -> Ht
     });
     html! {
         <div class="doors">
-            <span class="quiet">{ props.language.text("doors.show-in") }</span>
+            <span class="quiet">{ props.language.text(keys::DOORS_SHOW_IN) }</span>
             { for buttons }
         </div>
     }
@@ -53,7 +54,7 @@ pub fn render_step_button(step: u32, props: &ViewProps) -> Html {
     let onclick = props.navigate_on_click(props.route.at_step(step));
     html! {
         <button class="small" data-step={step.to_string()} {onclick}>
-            { props.language.plain("check.step", &facts! { step = step }) }
+            { props.language.plain(keys::CHECK_STEP, &facts! { step = step }) }
         </button>
     }
 }

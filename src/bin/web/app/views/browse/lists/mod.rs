@@ -11,6 +11,7 @@ use storescope::contents::rows::{
     EntryRow, FetchFrom, FetchRequest, FetchResponse, KeyQuery, KeyQueryResult, PullRequest,
     PullResponse, QueueOrIndexEntryList,
 };
+use storescope::language::keys;
 use storescope::recovery::Location;
 use storescope::recovery::replay::map::LaneKind;
 use storescope::recovery::replay::trace::StoreSnapshotPoint;
@@ -238,7 +239,7 @@ impl Component for QueueOrIndexView {
                     { self.render_toolbar(ctx) }
                     { self.render_table(ctx) }
                 </section>
-                <aside class="pane detail" aria-label={ctx.props().language.text("lists.detail")}>
+                <aside class="pane detail" aria-label={ctx.props().language.text(keys::LISTS_DETAIL)}>
                     { self.render_selected_entry(ctx) }
                     { self.render_lookup_or_consume_form(ctx) }
                 </aside>

@@ -13,7 +13,7 @@ use storescope::capsule::describe_read_error;
 use storescope::contents::rows::EntryRow;
 use storescope::decode::Value;
 use storescope::facts;
-use storescope::language::{Language, numbers};
+use storescope::language::{Language, keys, numbers};
 use storescope::recovery::replay::map::LaneKind;
 use storescope::recovery::replay::trace::StoreSnapshotPoint;
 use storescope::view_model::browse::list_names::QueueOrIndexSummary;
@@ -38,41 +38,41 @@ struct TextField {
 
 const FETCH_TIME: TextField = TextField {
     id: "fetch-time",
-    label_key: "fetch.time",
+    label_key: keys::FETCH_TIME,
     value: |settings| settings.time.clone(),
     to_message: Msg::Time,
 };
 const FETCH_OFFSET: TextField = TextField {
     id: "fetch-offset",
-    label_key: "fetch.offset",
+    label_key: keys::FETCH_OFFSET,
     value: offset_text,
     to_message: Msg::Offset,
 };
 const LOOKUP_TOPIC: TextField = TextField {
     id: "look-topic",
-    label_key: "look.topic",
+    label_key: keys::LOOK_TOPIC,
     value: |settings| settings.topic.clone(),
     to_message: Msg::Topic,
 };
 const LOOKUP_KEY: TextField = TextField {
     id: "look-key",
-    label_key: "look.key",
+    label_key: keys::LOOK_KEY,
     value: |settings| settings.key.clone(),
     to_message: Msg::Key,
 };
 const LOOKUP_TIME: TextField = TextField {
     id: "look-time",
-    label_key: "look.window",
+    label_key: keys::LOOK_WINDOW,
     ..FETCH_TIME
 };
 const PULL_OFFSET: TextField = TextField {
     id: "pull-offset",
-    label_key: "pull.offset",
+    label_key: keys::PULL_OFFSET,
     ..FETCH_OFFSET
 };
 const PULL_TAGS: TextField = TextField {
     id: "pull-tags",
-    label_key: "pull.tags",
+    label_key: keys::PULL_TAGS,
     value: |settings| settings.tags.clone(),
     to_message: Msg::Tags,
 };
@@ -97,21 +97,21 @@ impl QueueOrIndexView {
             .link()
             .callback(|event: InputEvent| Msg::FilterNames(input_value(&event)));
         let label_key = if queue_or_index_kind(props) == LaneKind::Index {
-            "nav.index"
+            keys::NAV_INDEX
         } else {
-            "nav.queues"
+            keys::NAV_QUEUES
         };
         html! {
             <section class="pane lane-list" aria-label={props.broker_specific_text(label_key)}>
                 <div class="toolbar">
                     <input type="search" {oninput} value={self.name_filter.clone()}
-                           placeholder={language.text("lists.named")}
-                           aria-label={language.text("lists.named")} />
+                           placeholder={language.text(keys::LISTS_NAMED)}
+                           aria-label={language.text(keys::LISTS_NAMED)} />
                 </div>
                 <ul tabindex="0" data-own-keys="true">{ for buttons }</ul>
                 if hidden_count > 0 {
                     <p class="quiet say">
-                        { language.plain("lists.not-shown", &facts! { n = hidden_count }) }
+                        { language.plain(keys::LISTS_NOT_SHOWN, &facts! { n = hidden_count }) }
                     </p>
                 }
             </section>
@@ -138,12 +138,12 @@ impl QueueOrIndexView {
                     <span class="numbers">
                         { list.entries.map(numbers::grouped).unwrap_or_default() }
                         if truncated > 0 {
-                            <span class="tone-lost" title={language.text("table.cut")}>
+                            <span class="tone-lost" title={language.text(keys::TABLE_CUT)}>
                                 { format!(" −{}", numbers::grouped(truncated)) }
                             </span>
                         }
                         if list.rebuilt > 0 {
-                            <span class="tone-rebuilt" title={language.text("table.rebuilt")}>
+                            <span class="tone-rebuilt" title={language.text(keys::TABLE_REBUILT)}>
                                 { format!(" +{}", numbers::grouped(list.rebuilt)) }
                             </span>
                         }
@@ -162,16 +162,17 @@ impl QueueOrIndexView {
         let snapshot_buttons =
             snapshots.map(|(id, snapshot)| self.render_snapshot_button(id, snapshot, ctx));
         let search_label = match self.search_position {
-            Some(row) => {
-                language.plain("lists.seeking", &facts! { n = row, of = self.row_count() })
-            }
-            None => language.text("lists.next-wrong").to_owned(),
+            Some(row) => language.plain(
+                keys::LISTS_SEEKING,
+                &facts! { n = row, of = self.row_count() },
+            ),
+            None => language.text(keys::LISTS_NEXT_WRONG).to_owned(),
         };
         html! {
             <div class="toolbar">
                 <b>{ self.settings.list.as_deref().unwrap_or("") }</b>
                 <span class="quiet" id="entries-count" data-rows={self.row_count().to_string()}>
-                    { language.plain("lists.entries", &facts! { n = self.row_count() }) }
+                    { language.plain(keys::LISTS_ENTRIES, &facts! { n = self.row_count() }) }
                 </span>
                 <button class="small" id="next-wrong"
                         onclick={link.callback(|_| Msg::FindNextInvalid)}
@@ -180,7 +181,7 @@ impl QueueOrIndexView {
                 </button>
                 if self.has_no_invalid_entry {
                     <span class="quiet" role="status" id="none-wrong">
-                        { language.text("lists.none-wrong") }
+                        { language.text(keys::LISTS_NONE_WRONG) }
                     </span>
                 }
                 if let Some(error) = &self.error {
@@ -188,7 +189,7 @@ impl QueueOrIndexView {
                         { describe_read_error(error, language) }
                     </span>
                 }
-                <span class="images" role="group" aria-label={language.text("image.label")}>
+                <span class="images" role="group" aria-label={language.text(keys::IMAGE_LABEL)}>
                     { for snapshot_buttons }
                 </span>
             </div>
@@ -218,11 +219,11 @@ impl QueueOrIndexView {
         // The note comes before the fields, because the last columns may be off the screen.
         let mut columns = vec![
             ("c-number", "#".to_owned()),
-            ("c-note", props.language.text("lists.note").to_owned()),
+            ("c-note", props.language.text(keys::LISTS_NOTE).to_owned()),
         ];
         let fields = self.list.iter().flat_map(|list| &list.columns);
         columns.extend(fields.map(|name| (column_class(name), name.clone())));
-        let message_heading = props.broker_specific_text("lists.message");
+        let message_heading = props.broker_specific_text(keys::LISTS_MESSAGE);
         columns.push(("c-message", message_heading.to_owned()));
         columns
     }
@@ -239,7 +240,7 @@ impl QueueOrIndexView {
         render_virtual_table(
             &VirtualTable {
                 id: "entries",
-                label: language.text("lists.label"),
+                label: language.text(keys::LISTS_LABEL),
                 columns,
                 widths: Vec::new(),
                 total: self.row_count(),
@@ -292,7 +293,7 @@ impl QueueOrIndexView {
         let props = ctx.props();
         let language = props.language;
         let Some(row) = self.selected_row.and_then(|row| self.cached_rows.row(row)) else {
-            return html! { <p class="quiet say">{ language.text("lists.choose") }</p> };
+            return html! { <p class="quiet say">{ language.text(keys::LISTS_CHOOSE) }</p> };
         };
         let heading = format!(
             "{} #{}",
@@ -313,7 +314,7 @@ impl QueueOrIndexView {
                 </table>
                 if let Some(reason) = &row.wrong {
                     <p class="marks-line">
-                        <span class="badge wrong">{ language.text("row.wrong") }</span>
+                        <span class="badge wrong">{ language.text(keys::ROW_WRONG) }</span>
                         { explain(reason) }
                     </p>
                 }
@@ -344,11 +345,16 @@ impl QueueOrIndexView {
         let props = ctx.props();
         let language = props.language;
         let (id, heading_key, about_key, field) = match queue_or_index_kind(props) {
-            LaneKind::Index => ("by-time", "fetch.head.time", "fetch.about.time", FETCH_TIME),
+            LaneKind::Index => (
+                "by-time",
+                keys::FETCH_HEAD_TIME,
+                keys::FETCH_ABOUT_TIME,
+                FETCH_TIME,
+            ),
             _ => (
                 "consumer",
-                "fetch.head.offset",
-                "fetch.about.offset",
+                keys::FETCH_HEAD_OFFSET,
+                keys::FETCH_ABOUT_OFFSET,
                 FETCH_OFFSET,
             ),
         };
@@ -357,10 +363,10 @@ impl QueueOrIndexView {
                 <h3>{ language.text(heading_key) }</h3>
                 <form onsubmit={read_on_submit(ctx)}>
                     { self.render_text_field(&field, ctx) }
-                    <button class="small" id="fetch-go">{ language.text("fetch.go") }</button>
+                    <button class="small" id="fetch-go">{ language.text(keys::FETCH_GO) }</button>
                 </form>
                 if self.has_invalid_time() {
-                    <p class="problem-inline" role="alert">{ language.text("look.no-time") }</p>
+                    <p class="problem-inline" role="alert">{ language.text(keys::LOOK_NO_TIME) }</p>
                 }
                 if let Some(response) = &self.fetch_response {
                     { read_results::render_fetch_result(response, props) }
@@ -377,20 +383,20 @@ impl QueueOrIndexView {
         let language = props.language;
         html! {
             <section class="reader" id="look-up">
-                <h3>{ language.text("look.head") }</h3>
+                <h3>{ language.text(keys::LOOK_HEAD) }</h3>
                 <form onsubmit={read_on_submit(ctx)}>
                     { self.render_text_field(&LOOKUP_TOPIC, ctx) }
                     { self.render_text_field(&LOOKUP_KEY, ctx) }
                     { self.render_text_field(&LOOKUP_TIME, ctx) }
-                    <button class="small" id="look-go">{ language.text("look.go") }</button>
+                    <button class="small" id="look-go">{ language.text(keys::LOOK_GO) }</button>
                 </form>
                 if self.has_invalid_time() {
-                    <p class="problem-inline" role="alert">{ language.text("look.no-time") }</p>
+                    <p class="problem-inline" role="alert">{ language.text(keys::LOOK_NO_TIME) }</p>
                 }
                 if let Some(result) = &self.lookup_result {
                     { read_results::render_key_lookup(result, props) }
                 } else {
-                    <p class="quiet">{ language.text("look.about") }</p>
+                    <p class="quiet">{ language.text(keys::LOOK_ABOUT) }</p>
                 }
             </section>
         }
@@ -402,16 +408,16 @@ impl QueueOrIndexView {
         let language = props.language;
         html! {
             <section class="reader" id="consumer">
-                <h3>{ language.text("pull.head") }</h3>
+                <h3>{ language.text(keys::PULL_HEAD) }</h3>
                 <form onsubmit={read_on_submit(ctx)}>
                     { self.render_text_field(&PULL_OFFSET, ctx) }
                     { self.render_text_field(&PULL_TAGS, ctx) }
-                    <button class="small" id="pull-go">{ language.text("pull.go") }</button>
+                    <button class="small" id="pull-go">{ language.text(keys::PULL_GO) }</button>
                 </form>
                 if let Some(pull) = &self.pull_response {
                     { read_results::render_pull_result(pull, props) }
                 } else {
-                    <p class="quiet">{ language.text("pull.about") }</p>
+                    <p class="quiet">{ language.text(keys::PULL_ABOUT) }</p>
                 }
             </section>
         }

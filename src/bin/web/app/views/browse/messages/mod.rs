@@ -19,7 +19,7 @@ use storescope::capsule::describe_read_error;
 use storescope::contents::filter::Filter;
 use storescope::contents::rows::{LogScanProgress, MessageDetails, MessageRow, ScanPosition};
 use storescope::facts;
-use storescope::language::Language;
+use storescope::language::{Language, keys};
 use storescope::recovery::Location;
 use storescope::store::ReadError;
 use storescope::view_model::browse::message_filter::{self, ParsedMessageFilter};
@@ -199,7 +199,7 @@ impl Component for MessagesView {
                     { self.render_table(ctx) }
                 </section>
                 <aside class="pane detail"
-                       aria-label={ctx.props().broker_specific_text("messages.detail")}>
+                       aria-label={ctx.props().broker_specific_text(keys::MESSAGES_DETAIL)}>
                     { self.render_selected_message(ctx) }
                 </aside>
             </div>
@@ -373,13 +373,13 @@ impl MessagesView {
                 <div class="toolbar">
                     <input id="messages-filter" type="search" value={self.filter_text.clone()}
                            {oninput} {onchange} spellcheck="false"
-                           placeholder={props.broker_specific_text("messages.filter.example")}
-                           aria-label={language.text("messages.filter")}
+                           placeholder={props.broker_specific_text(keys::MESSAGES_FILTER_EXAMPLE)}
+                           aria-label={language.text(keys::MESSAGES_FILTER)}
                            aria-describedby="messages-help" />
-                    { self.render_state_toggle("cut", "messages.only.cut", ctx) }
-                    { self.render_state_toggle("wrong", "messages.only.wrong", ctx) }
+                    { self.render_state_toggle("cut", keys::MESSAGES_ONLY_CUT, ctx) }
+                    { self.render_state_toggle("wrong", keys::MESSAGES_ONLY_WRONG, ctx) }
                     <details class="filter-help">
-                        <summary>{ language.text("messages.filter.help") }</summary>
+                        <summary>{ language.text(keys::MESSAGES_FILTER_HELP) }</summary>
                         <dl class="card" id="messages-help">{ for help_entries }</dl>
                     </details>
                 </div>
@@ -429,18 +429,18 @@ impl MessagesView {
             <div class="found" aria-live="polite">
                 <span id="messages-count" data-rows={self.row_count.to_string()}
                       data-done={(!is_unfinished).to_string()}>
-                    { language.plain("messages.found", &facts! { n = self.row_count }) }
+                    { language.plain(keys::MESSAGES_FOUND, &facts! { n = self.row_count }) }
                 </span>
                 if is_unfinished {
                     <progress max="100" value={percent.to_string()}></progress>
-                    <span class="quiet">{ language.plain("messages.reading", &progress) }</span>
+                    <span class="quiet">{ language.plain(keys::MESSAGES_READING, &progress) }</span>
                     if self.is_stopped {
                         <button class="small" onclick={link.callback(|_| Msg::Resume)}>
-                            { language.text("messages.go-on") }
+                            { language.text(keys::MESSAGES_GO_ON) }
                         </button>
                     } else {
                         <button class="small" onclick={link.callback(|_| Msg::Stop)}>
-                            { language.text("action.cancel") }
+                            { language.text(keys::ACTION_CANCEL) }
                         </button>
                     }
                 }
@@ -460,11 +460,11 @@ impl MessagesView {
         let language = props.language;
         let notice = |text: &str| html! { <p class="quiet say">{ text.to_owned() }</p> };
         let Some(location) = &props.route.place else {
-            return notice(props.broker_specific_text("messages.choose"));
+            return notice(props.broker_specific_text(keys::MESSAGES_CHOOSE));
         };
         let details = match &self.details {
             Some((opened_location, details)) if opened_location == location => details,
-            _ => return notice(language.text("bytes.waiting")),
+            _ => return notice(language.text(keys::BYTES_WAITING)),
         };
         let message = match details {
             Ok(message) => message,

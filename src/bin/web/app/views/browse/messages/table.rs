@@ -10,7 +10,7 @@ use storescope::contents::rows::{
 };
 use storescope::decode::num::long_of;
 use storescope::facts;
-use storescope::language::{Language, numbers};
+use storescope::language::{Language, keys, numbers};
 use storescope::view_model::browse::byte_rows;
 use storescope::view_model::layout::readout;
 use yew::prelude::*;
@@ -54,13 +54,13 @@ const OFFSET_COLUMN: (&str, u16) = ("c-offset", 112);
 const MESSAGE_COLUMNS: &[Column<Message>] = &[
     Column {
         class: "c-topic",
-        head: "messages.topic",
+        head: keys::MESSAGES_TOPIC,
         width: 112,
         cell: |message, _, _| message.topic.clone().into(),
     },
     Column {
         class: "c-queue",
-        head: "messages.queue",
+        head: keys::MESSAGES_QUEUE,
         width: 116,
         cell: |message, _, _| {
             let offset = numbers::offset(message.queue_offset);
@@ -69,25 +69,25 @@ const MESSAGE_COLUMNS: &[Column<Message>] = &[
     },
     Column {
         class: "c-fate",
-        head: "messages.fate",
+        head: keys::MESSAGES_FATE,
         width: 122,
         cell: |_, row, language| render_truncated_and_invalid_badges(row, language).into(),
     },
     Column {
         class: "c-time",
-        head: "messages.time",
+        head: keys::MESSAGES_TIME,
         width: 176,
         cell: |message, _, language| time_cell(Some(message.store_ms), language),
     },
     Column {
         class: "c-tag",
-        head: "messages.tag",
+        head: keys::MESSAGES_TAG,
         width: 68,
         cell: |message, _, _| message.tag.clone().unwrap_or_default().into(),
     },
     Column {
         class: "c-keys",
-        head: "messages.keys",
+        head: keys::MESSAGES_KEYS,
         width: 110,
         cell: |message, _, _| {
             let keys = [&message.keys, &message.unique_key];
@@ -97,7 +97,7 @@ const MESSAGE_COLUMNS: &[Column<Message>] = &[
     },
     Column {
         class: "c-size",
-        head: "messages.size",
+        head: keys::MESSAGES_SIZE,
         width: 68,
         cell: |_, row, _| numbers::grouped(long_of(row.place.length)).into(),
     },
@@ -106,49 +106,49 @@ const MESSAGE_COLUMNS: &[Column<Message>] = &[
 const RECORD_COLUMNS: &[Column<BatchRecord>] = &[
     Column {
         class: "c-partition",
-        head: "records.partition",
+        head: keys::RECORDS_PARTITION,
         width: 96,
         cell: |_, row, _| row.place.file.parent().as_str().to_owned().into(),
     },
     Column {
         class: "c-time",
-        head: "records.time",
+        head: keys::RECORDS_TIME,
         width: 176,
         cell: |record, _, language| time_cell(record.time_ms, language),
     },
     Column {
         class: "c-key",
-        head: "records.key",
+        head: keys::RECORDS_KEY,
         width: 108,
         cell: |record, _, _| key_and_value_text(record).0.into(),
     },
     Column {
         class: "c-value",
-        head: "records.value",
+        head: keys::RECORDS_VALUE,
         width: 170,
         cell: |record, _, _| key_and_value_text(record).1.into(),
     },
     Column {
         class: "c-fate",
-        head: "messages.fate",
+        head: keys::MESSAGES_FATE,
         width: 92,
         cell: |_, row, language| render_truncated_and_invalid_badges(row, language).into(),
     },
     Column {
         class: "c-batch",
-        head: "records.batch",
+        head: keys::RECORDS_BATCH,
         width: 150,
         cell: |record, _, language| batch_cell(&record.batch, language),
     },
     Column {
         class: "c-headers",
-        head: "records.headers",
+        head: keys::RECORDS_HEADERS,
         width: 120,
         cell: |record, _, _| headers_cell(record),
     },
     Column {
         class: "c-producer",
-        head: "records.producer",
+        head: keys::RECORDS_PRODUCER,
         width: 128,
         cell: |record, _, language| producer_cell(&record.batch, language),
     },
@@ -177,9 +177,9 @@ impl MessagesView {
     fn header_columns(ctx: &Context<Self>) -> Vec<(&'static str, &'static str, u16)> {
         let (class, width) = OFFSET_COLUMN;
         let (offset, heads) = if ctx.props().loaded.outcome.broker.has_records() {
-            ("records.offset", column_headers(RECORD_COLUMNS))
+            (keys::RECORDS_OFFSET, column_headers(RECORD_COLUMNS))
         } else {
-            ("messages.offset", column_headers(MESSAGE_COLUMNS))
+            (keys::MESSAGES_OFFSET, column_headers(MESSAGE_COLUMNS))
         };
         [vec![(class, offset, width)], heads].concat()
     }
@@ -196,7 +196,7 @@ impl MessagesView {
         render_virtual_table(
             &VirtualTable {
                 id: "messages",
-                label: ctx.props().broker_specific_text("messages.label"),
+                label: ctx.props().broker_specific_text(keys::MESSAGES_LABEL),
                 columns: headers
                     .iter()
                     .map(|(class, key, _)| (*class, language.text(key).to_owned()))
@@ -306,7 +306,7 @@ fn batch_cell(batch: &Batch, language: Language) -> Cell {
     };
     Cell {
         content: says,
-        title: Some(language.plain("records.of-batch", &facts)),
+        title: Some(language.plain(keys::RECORDS_OF_BATCH, &facts)),
     }
 }
 
@@ -330,10 +330,10 @@ fn producer_cell(batch: &Batch, language: Language) -> Cell {
         <>
             { producer.unwrap_or_default() }
             if batch.transactional {
-                <span class="badge" title={language.text("records.transactional")}>{ "txn" }</span>
+                <span class="badge" title={language.text(keys::RECORDS_TRANSACTIONAL)}>{ "txn" }</span>
             }
             if batch.control {
-                <span class="badge" title={language.text("records.control")}>{ "ctl" }</span>
+                <span class="badge" title={language.text(keys::RECORDS_CONTROL)}>{ "ctl" }</span>
             }
         </>
     };
@@ -377,9 +377,9 @@ pub(super) fn kept_or_truncated_id(fate: RowFate) -> &'static str {
 /// Returns the key of the localized text that says whether recovery keeps or truncates a row.
 pub(super) fn kept_or_truncated_text_key(fate: RowFate) -> &'static str {
     match fate {
-        RowFate::Kept => "row.fate.kept",
-        RowFate::Cut => "row.fate.cut",
-        RowFate::Unknown => "row.fate.unknown",
+        RowFate::Kept => keys::ROW_FATE_KEPT,
+        RowFate::Cut => keys::ROW_FATE_CUT,
+        RowFate::Unknown => keys::ROW_FATE_UNKNOWN,
     }
 }
 
@@ -390,10 +390,10 @@ fn render_truncated_and_invalid_badges(row: &MessageRow, language: Language) -> 
     html! {
         <>
             if row.fate == RowFate::Cut {
-                <span class="badge fate-cut">{ language.text("row.fate.cut") }</span>
+                <span class="badge fate-cut">{ language.text(keys::ROW_FATE_CUT) }</span>
             }
             if let Some(why) = why {
-                <span class="badge wrong" title={why}>{ language.text("row.wrong") }</span>
+                <span class="badge wrong" title={why}>{ language.text(keys::ROW_WRONG) }</span>
             }
         </>
     }

@@ -17,7 +17,7 @@ use gloo::timers::callback::Timeout;
 use sample_recovery::SampleRecovery;
 use storescope::broker::RecoveryOptions;
 use storescope::facts;
-use storescope::language::Language;
+use storescope::language::{Language, keys};
 use storescope::recovery::Facts;
 use storescope::view_model::Tone;
 use storescope::view_model::compare::designs::{
@@ -61,10 +61,10 @@ pub struct BrokerDesignComparisonView {
 const ANSWER_MS: u32 = 5000;
 /// The legend for the bar that shows what recovery does with each of the sample's messages.
 const LEGEND: [(Tone, &str); 4] = [
-    (Tone::Verified, "legend.verified"),
-    (Tone::Trusted, "legend.trusted"),
-    (Tone::Unread, "legend.unread"),
-    (Tone::Lost, "legend.dropped"),
+    (Tone::Verified, keys::LEGEND_VERIFIED),
+    (Tone::Trusted, keys::LEGEND_TRUSTED),
+    (Tone::Unread, keys::LEGEND_UNREAD),
+    (Tone::Lost, keys::LEGEND_DROPPED),
 ];
 const LAST_QUESTION: u32 = DesignQuestion::ALL.len() as u32;
 
@@ -157,8 +157,8 @@ impl Component for BrokerDesignComparisonView {
             <main class="designs" id="designs" data-scene={scene.id()}
                   data-step={step.map(|step| step.to_string())}>
                 <div class="designs-head">
-                    <h1>{ language.text("designs.head") }</h1>
-                    <nav aria-label={language.text("designs.scenes")}>{ for scenario_links }</nav>
+                    <h1>{ language.text(keys::DESIGNS_HEAD) }</h1>
+                    <nav aria-label={language.text(keys::DESIGNS_SCENES)}>{ for scenario_links }</nav>
                     { self.render_question_playback_controls(ctx) }
                 </div>
                 <p class="designs-story">{ sentence::render_sentence(&story) }</p>
@@ -197,7 +197,7 @@ impl BrokerDesignComparisonView {
                         </p>
                     } else {
                         <progress />
-                        <p class="quiet" role="status">{ language.text("work.start") }</p>
+                        <p class="quiet" role="status">{ language.text(keys::WORK_START) }</p>
                     }
                 </section>
             </main>
@@ -220,20 +220,20 @@ impl BrokerDesignComparisonView {
         };
         let position = step.map(|step| {
             language.plain(
-                "player.position",
+                keys::PLAYER_POSITION,
                 &facts! { step = step, of = LAST_QUESTION },
             )
         });
         let back = step_button(
             "previous-step",
-            "player.back",
+            keys::PLAYER_BACK,
             icons::step_back_icon(),
             previous_question(step),
         );
         let play = render_play_button("play", self.playing.is_some(), toggle_playback, language);
         let forward = step_button(
             "next-step",
-            "player.forward",
+            keys::PLAYER_FORWARD,
             icons::step_forward_icon(),
             next_question(step),
         );
@@ -295,7 +295,7 @@ fn render_broker_header(
     let broker = &column.outcome.broker;
     let sent = column.sent();
     let surviving = column.surviving_order_count(last_revealed);
-    let summary = language.sentence("designs.left", &facts! { left = surviving, of = sent });
+    let summary = language.sentence(keys::DESIGNS_LEFT, &facts! { left = surviving, of = sent });
     html! {
         <th scope="col" data-left={surviving.to_string()}>
             <span>{ format!("{} {}", broker.family, broker.release) }</span>
@@ -364,7 +364,7 @@ fn render_answer(
         <>
             { sentence::render_sentence(&answer.says) }{ " " }
             <a href={format!("#{to}")} data-step={answer.step.to_string()}>
-                { language.plain("designs.see", &facts! { step = answer.step }) }
+                { language.plain(keys::DESIGNS_SEE, &facts! { step = answer.step }) }
             </a>
         </>
     }

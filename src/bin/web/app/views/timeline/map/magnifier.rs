@@ -9,7 +9,7 @@ use crate::app::views::widgets::legend::fill_for_tone;
 use storescope::broker::{LogRecordSpan, RecordKind};
 use storescope::capsule::describe_read_error;
 use storescope::facts;
-use storescope::language::{Language, numbers};
+use storescope::language::{Language, keys, numbers};
 use storescope::recovery::Location;
 use storescope::view_model::diagram::svg::shorten_to_width;
 use storescope::view_model::layout::magnifier::{self, RecordBox};
@@ -34,10 +34,10 @@ pub fn render_nearby_records_strip(
     let language = context.language;
     let reply = request.and_then(|request| Some((request.around, request.records.as_ref()?)));
     let content = match reply {
-        None => render_notice(language.text("bytes.waiting"), context.width),
+        None => render_notice(language.text(keys::BYTES_WAITING), context.width),
         Some((_, Err(error))) => {
             let facts = facts! { why = describe_read_error(error, language) };
-            render_notice(&language.plain("zoom.error", &facts), context.width)
+            render_notice(&language.plain(keys::ZOOM_ERROR, &facts), context.width)
         }
         Some((around, Ok(records))) => {
             render_record_boxes(context, records, around, selected, on_select)
@@ -48,8 +48,8 @@ pub fn render_nearby_records_strip(
     html! {
         <div class="zoom" id="zoom">
             <svg width={context.width.to_string()} height="58" role="group"
-                 aria-label={language.text("zoom.head")}>
-                <text class="name" x="0" y="26">{ language.text("zoom.head") }</text>
+                 aria-label={language.text(keys::ZOOM_HEAD)}>
+                <text class="name" x="0" y="26">{ language.text(keys::ZOOM_HEAD) }</text>
                 <text class="mono count" x="0" y="41">{ focused_offset }</text>
                 <rect class="frame" x={NAME_COLUMN_WIDTH.to_string()} y="1"
                       width={frame_width.to_string()} height="55" rx="4" />
@@ -78,7 +78,7 @@ fn render_record_boxes(
 ) -> Html {
     let language = context.language;
     if records.is_empty() {
-        return render_notice(language.text("zoom.none"), context.width);
+        return render_notice(language.text(keys::ZOOM_NONE), context.width);
     }
     let width = (context.width - NAME_COLUMN_WIDTH - 2.0 * BOX_MARGIN).max(1.0);
     let boxes = magnifier::lay_out_magnified_records(records, around, &context.scan_state(), width);

@@ -6,7 +6,7 @@ use super::phase_strip::{
 };
 use crate::app::state::{LoadedStore, PtrEqRc};
 use crate::app::views::widgets::svg;
-use storescope::language::Language;
+use storescope::language::{Language, keys};
 use storescope::view_model::common::scale::{self, Scale};
 use storescope::view_model::diagram::{overview, steps};
 use storescope::view_model::navigation::route::Navigation;
@@ -48,7 +48,7 @@ pub fn Overview(props: &OverviewProps) -> Html {
     let move_window = move_window_on_drag(window, scale, props.on_navigate.clone());
     let frame = window.map(|(from, to)| scale.pixel_extent(from, to, MIN_WINDOW_WIDTH));
     html! {
-        <div id="overview" class="map overview" title={language.text("overview.title")}
+        <div id="overview" class="map overview" title={language.text(keys::OVERVIEW_TITLE)}
              onpointerdown={move_window.clone()} onpointermove={move_window}>
             <svg width={props.width.to_string()} height={overview::HEIGHT.to_string()}
                  aria-hidden="true">

@@ -5,7 +5,7 @@ use crate::app::views::StepRenderContext;
 use crate::app::views::timeline::messages::{TimelineMsg, TimelineSender};
 use std::rc::Rc;
 use storescope::facts;
-use storescope::language::Language;
+use storescope::language::{Language, keys};
 use storescope::recovery::replay::rule::Phase;
 use storescope::view_model::common::glossary::Glossary;
 use storescope::view_model::common::steps;
@@ -73,7 +73,7 @@ pub fn render_startup_phase_slider(
     let step = steps::step(&context.loaded.outcome.trace, context.selected);
     let phase = step.map(|step| language.text(steps::phase_key("phase", step.phase)));
     let position = language.plain(
-        "player.position",
+        keys::PLAYER_POSITION,
         &facts! { step = context.selected, of = context.step_count() },
     );
     let onpointerdown = sender.callback(|event: PointerEvent| {
@@ -88,12 +88,12 @@ pub fn render_startup_phase_slider(
     let onkeydown = sender.batch_callback(|event| move_slider_on_key(&event));
     html! {
         <div class="strip" id="strip" role="slider" tabindex="0"
-             aria-label={language.text("strip.label")} aria-valuemin="1"
+             aria-label={language.text(keys::STRIP_LABEL)} aria-valuemin="1"
              aria-valuemax={context.step_count().to_string()}
              aria-valuenow={context.selected.to_string()} aria-valuetext={position}
              data-own-keys="true" {onpointerdown} {onpointermove} {onkeydown}>
             <svg width={context.width.to_string()} height="34" aria-hidden="true">
-                <text class="name" x="0" y="14">{ language.text("strip.steps") }</text>
+                <text class="name" x="0" y="14">{ language.text(keys::STRIP_STEPS) }</text>
                 // The phase is also named here, because a bar may be too narrow for its label and
                 // one bar covers all phases of Kafka's partitions.
                 <text id="phase" x="0" y="28">{ phase }</text>

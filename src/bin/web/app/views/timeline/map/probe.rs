@@ -11,6 +11,7 @@ use gloo::events::EventListener;
 use storescope::capsule::describe_read_error;
 use storescope::contents::filter::RowCategory;
 use storescope::contents::rows::MessageRow;
+use storescope::language::keys;
 use storescope::protocol::SearchProgress;
 use storescope::store::ReadError;
 use storescope::view_model::common::scale::Scale;
@@ -139,7 +140,7 @@ impl Component for Probe {
         html! {
             <>
                 <div id="probe" class="probe" role="slider" tabindex="0" data-own-keys="true"
-                     aria-label={view.language.text("readout.label")}
+                     aria-label={view.language.text(keys::READOUT_LABEL)}
                      aria-valuemin={scale.from.to_string()} aria-valuemax={scale.to.to_string()}
                      aria-valuenow={offset.unwrap_or(scale.from).to_string()}
                      aria-valuetext={lines.as_ref().map(|lines| lines.join(". "))}

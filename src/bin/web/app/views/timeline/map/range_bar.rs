@@ -4,7 +4,7 @@ use crate::app::views::{ViewProps, sentence};
 use storescope::capsule::describe_read_error;
 use storescope::contents::filter::RowCategory;
 use storescope::facts;
-use storescope::language::Sentence;
+use storescope::language::{Sentence, keys};
 use storescope::protocol::SearchProgress;
 use storescope::store::ReadError;
 use storescope::view_model::common::broker_terms::broker_specific_text_key;
@@ -61,7 +61,7 @@ pub fn render_range_bar(view: &ViewProps, range: (i64, i64), counts: Option<&Ran
     let (from, to) = range;
     let describe = |offset| readout::describe_offset(outcome, offset, language);
     let heading = language.sentence(
-        "range.head",
+        keys::RANGE_HEAD,
         &facts! { from = describe(from), to = describe(to), bytes = to.saturating_sub(from) },
     );
     let [kept, truncated, damaged] = counts.map(RangeCounts::as_attributes).unwrap_or_default();
@@ -84,12 +84,12 @@ pub fn render_range_bar(view: &ViewProps, range: (i64, i64), counts: Option<&Ran
             if view.loaded.has_view(View::Messages) {
                 { button(
                     "range-messages",
-                    "range.messages",
+                    keys::RANGE_MESSAGES,
                     route.in_filtered(View::Messages, readout::filter_text(range)),
                 ) }
             }
-            { button("range-zoom", "range.zoom", Route { zoom: Some(range), ..route.clone() }) }
-            { button("range-clear", "range.clear", Route { range: None, ..route.clone() }) }
+            { button("range-zoom", keys::RANGE_ZOOM, Route { zoom: Some(range), ..route.clone() }) }
+            { button("range-clear", keys::RANGE_CLEAR, Route { range: None, ..route.clone() }) }
         </div>
     }
 }
@@ -101,16 +101,16 @@ fn describe_counts(counts: Option<&RangeCounts>, view: &ViewProps) -> Sentence {
     match counts.map(|counts| counts.rows.as_deref()) {
         Some(Ok(&[kept, truncated, damaged])) => {
             let key = if outcome.end.is_loaded() {
-                broker_specific_text_key(outcome, "range.counts", language)
+                broker_specific_text_key(outcome, keys::RANGE_COUNTS, language)
             } else {
-                "range.undecided".to_owned()
+                keys::RANGE_UNDECIDED.to_owned()
             };
-            let damage =
-                (damaged > 0).then(|| language.sentence("range.damaged", &facts! { n = damaged }));
+            let damage = (damaged > 0)
+                .then(|| language.sentence(keys::RANGE_DAMAGED, &facts! { n = damaged }));
             let totals = language.sentence(&key, &facts! { kept = kept, truncated = truncated });
             totals.then(damage.unwrap_or_default())
         }
         Some(Err(error)) => Sentence::plain(&describe_read_error(error, language)),
-        _ => Sentence::plain(language.text("range.counting")),
+        _ => Sentence::plain(language.text(keys::RANGE_COUNTING)),
     }
 }

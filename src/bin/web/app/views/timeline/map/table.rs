@@ -3,7 +3,7 @@
 
 use crate::app::views::StepRenderContext;
 use storescope::facts;
-use storescope::language::{Language, numbers};
+use storescope::language::{Language, keys, numbers};
 use storescope::recovery::replay::map::LaneKind;
 use storescope::view_model::layout::map_table::{self, FileLine, LaneLine, MarkLine};
 use yew::prelude::*;
@@ -15,21 +15,21 @@ const SHORTENED_ROWS: usize = 8;
 
 /// The number of columns that a row across the entire table spans.
 const COLUMN_SPAN: &str = "7";
-const OFFSET_COLUMNS: [&str; 2] = ["table.mark", "table.value"];
+const OFFSET_COLUMNS: [&str; 2] = [keys::TABLE_MARK, keys::TABLE_VALUE];
 const FILE_COLUMNS: [&str; 6] = [
-    "table.file",
-    "table.lane",
-    "table.start",
-    "table.size",
-    "table.wrote",
-    "table.fate",
+    keys::TABLE_FILE,
+    keys::TABLE_LANE,
+    keys::TABLE_START,
+    keys::TABLE_SIZE,
+    keys::TABLE_WROTE,
+    keys::TABLE_FATE,
 ];
 const QUEUE_COLUMNS: [&str; 5] = [
-    "table.lane",
-    "table.end",
-    "table.log-offset",
-    "table.rebuilt",
-    "table.cut",
+    keys::TABLE_LANE,
+    keys::TABLE_END,
+    keys::TABLE_LOG_OFFSET,
+    keys::TABLE_REBUILT,
+    keys::TABLE_CUT,
 ];
 
 /// Renders the offsets, files and queues at the selected step. A hidden table stays in the document
@@ -47,7 +47,7 @@ pub fn render_log_diagram_as_table(context: &StepRenderContext<'_>, is_visible: 
     };
     let table = map_table::table(&loaded.layout, context.before, context.now, max_rows);
     let caption = language.plain(
-        "table.title",
+        keys::TABLE_TITLE,
         &facts! { step = context.selected, of = context.step_count() },
     );
     let offset_row = |line| render_offset_row(line, language);
@@ -63,16 +63,16 @@ pub fn render_log_diagram_as_table(context: &StepRenderContext<'_>, is_visible: 
                    data-lanes={table.all_lanes.to_string()}>
                 <caption>{ caption }</caption>
                 <tbody>
-                    { render_headings("table.marks", &OFFSET_COLUMNS, language) }
+                    { render_headings(keys::TABLE_MARKS, &OFFSET_COLUMNS, language) }
                     <>{ for table.marks.iter().map(offset_row) }</>
                 </tbody>
                 <tbody>
-                    { render_headings("table.files", &FILE_COLUMNS, language) }
+                    { render_headings(keys::TABLE_FILES, &FILE_COLUMNS, language) }
                     <>{ for table.files.into_iter().map(file_row) }</>
                     { render_omitted_row_count(table.all_files.saturating_sub(max_rows), language) }
                 </tbody>
                 <tbody>
-                    { render_headings("table.lanes", &QUEUE_COLUMNS, language) }
+                    { render_headings(keys::TABLE_LANES, &QUEUE_COLUMNS, language) }
                     <>{ for table.lanes.into_iter().map(queue_row) }</>
                     { render_omitted_row_count(table.all_lanes.saturating_sub(max_rows), language) }
                 </tbody>
@@ -105,7 +105,7 @@ fn render_omitted_row_count(count: usize, language: Language) -> Html {
         if count > 0 {
             <tr class="more">
                 <td colspan={COLUMN_SPAN}>
-                    { language.plain("table.more", &facts! { n = count }) }
+                    { language.plain(keys::TABLE_MORE, &facts! { n = count }) }
                 </td>
             </tr>
         }
@@ -117,7 +117,7 @@ fn render_offset_row(line: &MarkLine, language: Language) -> Html {
     let value = match line.value {
         Some(time) if is_time => language.time(time),
         Some(value) => numbers::offset(value),
-        None => language.text("table.not-known").to_owned(),
+        None => language.text(keys::TABLE_NOT_KNOWN).to_owned(),
     };
     html! {
         <tr class={line.changed.then_some("changed")} data-row="mark" data-mark={line.name.clone()}
@@ -141,8 +141,8 @@ struct RowProps<L: PartialEq> {
 fn FileRow(RowProps { line, language }: &RowProps<FileLine>) -> Html {
     let number = |value: u64| numbers::grouped(i64::try_from(value).unwrap_or(i64::MAX));
     let fate = match line.fate {
-        _ if line.deleted => language.text("fate.deleted"),
-        _ if line.created => language.text("fate.created"),
+        _ if line.deleted => language.text(keys::FATE_DELETED),
+        _ if line.created => language.text(keys::FATE_CREATED),
         Some(fate) => language
             .find(&format!("fate.{}", map_table::fate_id(fate)))
             .unwrap_or(""),
@@ -177,7 +177,10 @@ fn QueueOrIndexRow(RowProps { line, language }: &RowProps<LaneLine>) -> Html {
             numbers::offset(line.log_offset),
         )
     } else {
-        (language.text("table.not-known").to_owned(), String::new())
+        (
+            language.text(keys::TABLE_NOT_KNOWN).to_owned(),
+            String::new(),
+        )
     };
     let truncated = line.cut;
     html! {

@@ -5,7 +5,7 @@ use crate::app::views::widgets::form::{input_value, select_value};
 use crate::app::views::{StepRenderContext, icons};
 use storescope::decode::num::long_len;
 use storescope::facts;
-use storescope::language::{Language, numbers};
+use storescope::language::{Language, keys, numbers};
 use storescope::view_model::common::broker_terms::{broker_specific_text_key, broker_text};
 use storescope::view_model::layout::lane_filter::{QueueRowFilter, QueueSortOrder};
 use yew::prelude::*;
@@ -27,12 +27,12 @@ impl DiagramToolbar<'_> {
         let language = context.language;
         let shows_diagram = !self.shows_table;
         let toggle_key = if self.shows_table {
-            "table.hide"
+            keys::TABLE_HIDE
         } else {
-            "table.show"
+            keys::TABLE_SHOW
         };
         html! {
-            <div class="map-tools" role="group" aria-label={language.text("zoom.label")}>
+            <div class="map-tools" role="group" aria-label={language.text(keys::ZOOM_LABEL)}>
                 if shows_diagram { { self.render_zoom_controls(language, sender) } }
                 <div class="grow"></div>
                 if shows_diagram && context.loaded.layout.queues.len() > 1 {
@@ -43,9 +43,9 @@ impl DiagramToolbar<'_> {
                 if shows_diagram && context.loaded.outcome.broker.rebuilds_entries {
                     <button id="map-groups" class="small"
                             aria-pressed={self.shows_consumers.to_string()}
-                            title={language.text("map.groups.title")}
+                            title={language.text(keys::MAP_GROUPS_TITLE)}
                             onclick={sender.callback(|_| TimelineMsg::ToggleConsumers)}>
-                        { language.text("map.groups") }
+                        { language.text(keys::MAP_GROUPS) }
                     </button>
                 }
                 <button id="table-toggle" class="small" aria-pressed={self.shows_table.to_string()}
@@ -74,19 +74,19 @@ impl DiagramToolbar<'_> {
         let range_label = match self.window {
             None => self
                 .partition
-                .unwrap_or(language.text("zoom.all"))
+                .unwrap_or(language.text(keys::ZOOM_ALL))
                 .to_owned(),
             Some((from, to)) => language.plain(
-                "zoom.window",
+                keys::ZOOM_WINDOW,
                 &facts! { from = from, to = to, bytes = to.saturating_sub(from) },
             ),
         };
         html! {
             <>
-                { button("zoom-in", "zoom.in", icons::zoom_in_icon(), ZoomCommand::In) }
-                { button("zoom-out", "zoom.out", icons::zoom_out_icon(), ZoomCommand::Out) }
-                { button("zoom-step", "zoom.step", icons::deciding_step_icon(), ZoomCommand::Step) }
-                { button("zoom-fit", "zoom.fit", icons::zoom_to_fit(), ZoomCommand::Fit) }
+                { button("zoom-in", keys::ZOOM_IN, icons::zoom_in_icon(), ZoomCommand::In) }
+                { button("zoom-out", keys::ZOOM_OUT, icons::zoom_out_icon(), ZoomCommand::Out) }
+                { button("zoom-step", keys::ZOOM_STEP, icons::deciding_step_icon(), ZoomCommand::Step) }
+                { button("zoom-fit", keys::ZOOM_FIT, icons::zoom_to_fit(), ZoomCommand::Fit) }
                 <span id="window" class="quiet"
                       data-from={self.window.map(|(from, _)| from.to_string())}
                       data-to={self.window.map(|(_, to)| to.to_string())}>
@@ -127,7 +127,7 @@ impl DiagramToolbar<'_> {
         });
         let queue_count = long_len(context.loaded.layout.queues.len());
         let placeholder = language.plain(
-            &broker_specific_text_key(outcome, "lanes.filter", language),
+            &broker_specific_text_key(outcome, keys::LANES_FILTER, language),
             &facts! { n = numbers::grouped(queue_count) },
         );
         let sort_options = QueueSortOrder::ALL.iter().map(|sort| {
@@ -141,9 +141,9 @@ impl DiagramToolbar<'_> {
             <>
                 <input id="lane-filter" type="search" value={self.queue_filter.words.join(" ")}
                        {placeholder}
-                       aria-label={broker_text(outcome, "lanes.filter.label", language)}
+                       aria-label={broker_text(outcome, keys::LANES_FILTER_LABEL, language)}
                        {oninput} />
-                <select id="lane-sort" aria-label={broker_text(outcome, "lanes.sort", language)}
+                <select id="lane-sort" aria-label={broker_text(outcome, keys::LANES_SORT, language)}
                         {onchange}>
                     { for sort_options }
                 </select>
