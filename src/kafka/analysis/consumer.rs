@@ -61,6 +61,11 @@ pub(crate) struct ServedPartition {
 }
 
 impl ServedPartition {
+    /// Returns true if the broker sets the partition aside, and no other broker can have it.
+    pub fn is_stray_only_copy(&self) -> bool {
+        self.is_stray && self.replication == ReplicationRole::OnlyCopy
+    }
+
     /// Returns the oldest transaction that has not ended.
     pub fn oldest_open_transaction(&self) -> Option<OpenTransaction> {
         self.all_open.first().copied()

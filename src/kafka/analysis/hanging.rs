@@ -1,5 +1,5 @@
 //! Finds transactions that are open in a partition after startup although the coordinator has
-//! finished with them.
+//! finished with them or has lost them.
 //!
 //! The coordinator will write no marker for these transactions. Each one either blocks
 //! `read_committed` consumers, or is committed or aborted together with the producer's next
@@ -13,6 +13,7 @@ use crate::recovery::result::effects::ReplicationRole;
 use crate::recovery::result::partition::PartitionFate;
 use crate::recovery::{Fact, Finding, Hazard, Location, Severity};
 use crate::store::{ReadError, Store};
+use std::collections::BTreeSet;
 
 /// The id of the finding about a hanging transaction.
 pub(crate) const FINDING: &str = ids::K_MARKER_LOST;
@@ -25,7 +26,8 @@ pub(crate) fn hanging_transaction_findings(
     fates: &[PartitionFate],
 ) -> Result<Vec<Finding>, ReadError> {
     let log_before = TransactionCoordinatorLog::new(original);
-    let log_after = TransactionCoordinatorLog::new(recovered);
+    let served = without_stray_only_copies(recovered, partitions);
+    let log_after = TransactionCoordinatorLog::new(&served);
     let mut findings = Vec::new();
     for log in partitions {
         if log.all_open.is_empty() || log.is_stray || !is_missing_marker_conclusive(log, fates) {
@@ -38,6 +40,19 @@ pub(crate) fn hanging_transaction_findings(
         }
     }
     Ok(findings)
+}
+
+/// Returns `store` without the stray partitions whose state no coordinator will load.
+fn without_stray_only_copies(store: &Store, partitions: &[ServedPartition]) -> Store {
+    let strays = partitions.iter().filter(|log| log.is_stray_only_copy());
+    let stray_dirs = BTreeSet::from_iter(strays.map(|log| &log.dir));
+    let mut served = store.clone();
+    for (path, _) in store.files() {
+        if stray_dirs.contains(&path.parent()) {
+            served.remove(path);
+        }
+    }
+    served
 }
 
 /// Returns true if this node has the only copy of the log or has just truncated it. A follower may
@@ -60,7 +75,7 @@ fn is_transaction_hanging(
 ) -> Result<bool, ReadError> {
     let Some(latest) = after.transactions_of(open.producer)?.and_then(<[_]>::last) else {
         // The coordinator's log on this node has no record of the producer after startup. If the
-        // log had a record before startup, truncation removed it and the transaction hangs.
+        // log had a record before startup, the coordinator has lost it and the transaction hangs.
         // Otherwise another node is the coordinator.
         return Ok(before.transactions_of(open.producer)?.is_some());
     };

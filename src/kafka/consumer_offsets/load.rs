@@ -71,6 +71,10 @@ pub(super) fn load_as_coordinator(
 ) -> Result<(CoordinatorState, Option<CoordinatorFailure>), ReadError> {
     let behavior = broker.policy.coordinator;
     let mut state = CoordinatorState::new(behavior);
+    // The broker creates an empty partition in the place of a stray one.
+    if log.is_stray_only_copy() {
+        return Ok((state, None));
+    }
     let mut last_batch = None;
     let Err(error) = replay_log_into_coordinator(&mut state, &mut last_batch, broker, log) else {
         return Ok((state, None));

@@ -23,6 +23,8 @@ pub struct ClusterImage {
     /// The topics, by topic id.
     topics: BTreeMap<String, Topic>,
     topic_names: BTreeSet<String>,
+    /// The ids of the topics that were deleted since the snapshot. A crash can leave their folders.
+    pub(crate) removed_topic_ids: BTreeSet<String>,
     /// The config overrides of each topic, by topic name.
     pub configs: ConfigsByResource,
     /// The dynamic broker configs, by node id. The empty key holds the cluster-wide defaults.
@@ -245,6 +247,7 @@ impl ClusterImage {
             self.has_dangling_record = true;
             return;
         };
+        self.removed_topic_ids.insert(topic_id_field(fields));
         self.topic_names.remove(&topic.name);
         self.configs.remove(&topic.name);
     }
@@ -516,6 +519,7 @@ mod tests {
                 image.apply_record(&metadata_record::read(&record).unwrap());
             }
             assert_eq!(image.has_dangling_record, fails);
+            assert_eq!(image.removed_topic_ids.is_empty(), fails);
         }
     }
 }

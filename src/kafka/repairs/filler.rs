@@ -41,6 +41,9 @@ pub(super) struct MissingBatchRange {
     pub size: Option<u64>,
     /// The missing offsets, which no intact batch has and which filler batches may use.
     pub offsets: Range<i64>,
+    /// The leader epoch for new batches. A follower stops fetching a partition at a batch without
+    /// one (`LeaderEpochFileCache#assign`).
+    pub leader_epoch: i32,
 }
 
 /// Returns the edits that fill a destroyed range with the lost `markers` and filler batches.
@@ -107,7 +110,14 @@ fn encode_next_filler(
     let segment_base = layout::offset_from_name(hole.path.name()).unwrap_or(0);
     let fits_empty_batch = size >= HEADER_U64 && last_offset >= segment_base;
     if fits_empty_batch && !read_mode.is_legacy() {
-        return Some(empty_batch(old_bytes, first_offset, last_offset));
+        // No follower accepts a repeated offset. `is_filler_before` knows it by its missing epoch.
+        let repeats_offset = first_offset < unfilled.next_offset;
+        let epoch = if repeats_offset {
+            batch::NO_LEADER_EPOCH
+        } else {
+            hole.leader_epoch
+        };
+        return Some(empty_batch(old_bytes, first_offset, last_offset, epoch));
     }
     let previous_offset = unfilled.next_offset.saturating_sub(1);
     (size >= MIN_MESSAGE_BYTES).then(|| placeholder_message(old_bytes, previous_offset))
@@ -167,7 +177,8 @@ fn place_markers(
             size = size.saturating_add(unfilled.bytes);
             unfilled.bytes = 0;
         }
-        encoded.extend(encode_transaction_marker(marker, offset, size).unwrap_or_default());
+        let bytes = encode_transaction_marker(marker, offset, hole.leader_epoch, size);
+        encoded.extend(bytes.unwrap_or_default());
     }
     unfilled.position = unfilled.position.saturating_add(u64_of(encoded.len()));
     encoded
@@ -178,10 +189,11 @@ fn place_markers(
 fn encode_transaction_marker(
     marker: &MissingTransactionMarker,
     offset: i64,
+    leader_epoch: i32,
     size: u64,
 ) -> Option<Vec<u8>> {
     let header = BatchHeaderFields {
-        leader_epoch: batch::NO_LEADER_EPOCH,
+        leader_epoch,
         attributes: batch::TRANSACTIONAL | batch::CONTROL,
         producer_id: marker.producer,
         producer_epoch: marker.epoch,
@@ -248,7 +260,12 @@ pub(super) fn length_field(batch: &[u8]) -> [u8; 4] {
 
 /// Turns `old_bytes` into a v2 batch with no records. The bytes after the header stay, covered by
 /// the checksum but never read.
-fn empty_batch(old_bytes: &[u8], first_offset: i64, last_offset: i64) -> Vec<u8> {
+fn empty_batch(
+    old_bytes: &[u8],
+    first_offset: i64,
+    last_offset: i64,
+    leader_epoch: i32,
+) -> Vec<u8> {
     const MAGIC_V2: u8 = 2;
     const CRC_PLACEHOLDER: u32 = 0;
     const NO_ATTRIBUTES: i16 = 0;
@@ -259,7 +276,7 @@ fn empty_batch(old_bytes: &[u8], first_offset: i64, last_offset: i64) -> Vec<u8>
     let mut header = Vec::with_capacity(HEADER);
     header.extend(first_offset.to_be_bytes());
     header.extend(length_field(old_bytes));
-    header.extend(batch::NO_LEADER_EPOCH.to_be_bytes());
+    header.extend(leader_epoch.to_be_bytes());
     header.push(MAGIC_V2);
     header.extend(CRC_PLACEHOLDER.to_be_bytes());
     header.extend(NO_ATTRIBUTES.to_be_bytes());
@@ -322,7 +339,7 @@ mod tests {
             offset: 0,
         };
         for size in MARKER_BYTES..MARKER_BYTES + 400 {
-            let bytes = encode_transaction_marker(&marker, 5, size);
+            let bytes = encode_transaction_marker(&marker, 5, 0, size);
             assert_eq!(bytes.map(|bytes| u64_of(bytes.len())), Some(size));
         }
     }

@@ -9,6 +9,8 @@
 //! - Otherwise the range gets records for the topics whose folders the metadata no longer knows,
 //!   and `NoOpRecord`s for the rest.
 //!
+//! If the end of the log is destroyed, the records for such topics are appended in its place.
+//!
 //! The repair is offered only if no remaining record depends on a lost one, because the controller
 //! fails on replaying such a record.
 
@@ -55,6 +57,7 @@ pub(super) fn repair_metadata_log(
 ) -> Result<Option<Repair>, ReadError> {
     let repaired =
         segments::repair_segments(store, read_mode, &StorePath::new(layout::METADATA_DIR))?;
+    let lost_tail = repaired.truncated_tail().cloned();
     let mut edits = repaired.edits;
     // A range without a size is only the end of a segment, not destroyed data.
     let holes: Vec<&MissingBatchRange> = repaired
@@ -62,21 +65,24 @@ pub(super) fn repair_metadata_log(
         .iter()
         .filter(|hole| hole.size.is_some())
         .collect();
-    // No repair is needed if the only damage is a torn tail, because startup truncates that itself.
-    let only_truncates = edits
-        .iter()
-        .all(|edit| matches!(edit, Edit::Truncate { .. }));
-    if holes.is_empty() && only_truncates {
+    if holes.is_empty() && edits.is_empty() {
         return Ok(None);
     }
     let restored = edit::apply(store, &edits)?;
+    let has_lost_records = !holes.is_empty() || lost_tail.is_some();
     // The folders show a partition's entire assignment only if there is no other node.
     let mut unplaced_records = match ClusterImage::read_past_damage(&restored)? {
-        Some(image) if replicas.is_single_node() && !holes.is_empty() => {
+        Some(image) if replicas.is_single_node() && has_lost_records => {
             rebuild_lost_records(store, read_mode, &image)?
         }
         _ => Vec::new(),
     };
+    let replaces_records = !holes.is_empty() || !unplaced_records.is_empty();
+    // Startup truncates a torn tail itself.
+    let is_truncation = |edit: &Edit| matches!(edit, Edit::Truncate { .. });
+    if !replaces_records && edits.iter().all(is_truncation) {
+        return Ok(None);
+    }
     for hole in &holes {
         let Some(bytes) =
             encode_replacement_metadata_batches(&restored, read_mode, hole, &mut unplaced_records)?
@@ -89,16 +95,68 @@ pub(super) fn repair_metadata_log(
             bytes: HexBytes(bytes),
         });
     }
-    // The repair is incomplete if the holes had no room for some of the rebuilt records.
+    if let Some(tail) = &lost_tail
+        && let Some(append) = append_records(&restored, read_mode, tail, &unplaced_records)?
+    {
+        edits.push(append);
+        unplaced_records.clear();
+    }
+    // The repair is incomplete if the log had no room for some of the rebuilt records.
     if !replays_without_errors(&edit::apply(store, &edits)?)? || !unplaced_records.is_empty() {
         return Ok(None);
     }
-    let id = if holes.is_empty() {
-        ids::REPAIR_METADATA_RESTORED
-    } else {
+    let id = if replaces_records {
         ids::REPAIR_METADATA_FILLED
+    } else {
+        ids::REPAIR_METADATA_RESTORED
     };
     Ok(Some(Repair::new(id, edits)))
+}
+
+/// Returns the edit that appends `records` as one batch at `tail`, the end of the log in `store`.
+/// Returns `None` if there is no record, or if the controller would not replay the batch.
+fn append_records(
+    store: &Store,
+    read_mode: SegmentReadMode,
+    tail: &MissingBatchRange,
+    records: &[Vec<u8>],
+) -> Result<Option<Edit>, ReadError> {
+    let mut records = records.to_vec();
+    let Some(last_record) = records.last_mut() else {
+        return Ok(None);
+    };
+    // The padding marks the batch as a replacement, so that the plan warns of lost metadata.
+    append_padding(last_record, 0);
+    // A snapshot that ends after the log hides the offsets before its end.
+    let replayed_end = ClusterImage::read_past_damage(store)?.map(|image| image.end);
+    if replayed_end != Some(tail.offsets.start) {
+        return Ok(None);
+    }
+    let batch = last_intact_batch(store, read_mode)?
+        .and_then(|model| encode_batch_like(&model, tail.offsets.start, records))
+        .filter(|batch| u64_of(batch.len()) <= LARGEST_BATCH);
+    Ok(batch.map(|batch| Edit::Write {
+        path: tail.path.clone(),
+        offset: tail.position,
+        bytes: HexBytes(batch),
+    }))
+}
+
+/// Returns the last intact batch of the metadata log.
+fn last_intact_batch(
+    store: &Store,
+    read_mode: SegmentReadMode,
+) -> Result<Option<LocatedBatchHeader>, ReadError> {
+    let segments = input_segments(store, read_mode, &StorePath::new(layout::METADATA_DIR))?;
+    let mut last = None;
+    for run in scan_known_offsets(&segments, read_mode, &mut drop)? {
+        for range in run.ranges(&segments, read_mode) {
+            if let OffsetEvidence::Batch(_, batch) = range?.by {
+                last = Some(batch);
+            }
+        }
+    }
+    Ok(last)
 }
 
 /// Returns true if the metadata log has a version, no hole, and no record that needs a lost one.
@@ -222,6 +280,7 @@ fn rebuild_lost_records(
         let accepts_later_versions = false;
         if let Ok(id) = checkpoint::topic_id(&read_small_file(&**file)?, accepts_later_versions)
             && !known_ids.contains(id.as_str())
+            && !image.removed_topic_ids.contains(&id)
             && let Some(uuid) = checkpoint::decode_uuid(&id)
         {
             let epochs = lost_topics.entry((name.topic, uuid)).or_default();

@@ -19,10 +19,10 @@ use crate::kafka::analysis::offset_evidence::{
     InputSegment, KnownOffsetRange, OffsetEvidence, intact_batch_at, scan_known_offsets,
 };
 use crate::kafka::analysis::offset_set::OffsetSet;
-use crate::kafka::format::batch::{HEADER, LOG_OVERHEAD, computed_crc};
+use crate::kafka::format::batch::{HEADER, LOG_OVERHEAD, NO_LEADER_EPOCH, computed_crc};
 use crate::kafka::format::legacy::LegacyMessage;
 use crate::kafka::release::SegmentReadMode;
-use crate::kafka::startup::batches::BatchReader;
+use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
 use crate::kafka::startup::{BrokerException, none_if_thrown};
 use crate::recovery::edit::{Edit, HexBytes};
 use crate::store::find::end_of_data;
@@ -51,8 +51,15 @@ impl SegmentRepairs {
 
     /// Returns true if the only edit truncates a torn tail of the newest segment.
     pub fn only_truncates_tail(&self) -> bool {
-        let newest = self.holes.last().map(|hole| &hole.path);
-        matches!(self.edits.as_slice(), [Edit::Truncate { path, .. }] if Some(path) == newest)
+        self.edits.len() == 1 && self.truncated_tail().is_some()
+    }
+
+    /// Returns the new end of the newest segment, if an edit truncates that segment.
+    pub fn truncated_tail(&self) -> Option<&MissingBatchRange> {
+        let tail = self.holes.last()?;
+        let truncates_it =
+            |edit: &Edit| matches!(edit, Edit::Truncate { path, .. } if *path == tail.path);
+        self.edits.iter().any(truncates_it).then_some(tail)
     }
 }
 
@@ -108,6 +115,7 @@ fn repair_between_batches(
             if !batch.fits_between_neighbours(repairer.next_offset, next_base) {
                 continue;
             }
+            repairer.leader_epoch = batch.leader_epoch.unwrap_or(repairer.leader_epoch);
             repairer.repair_range(segment, position..batch.position, Some(batch.first))?;
             repairer.accept_batch(segment, &batch, next_base)?;
             position = batch.end;
@@ -119,6 +127,7 @@ fn repair_between_batches(
             position: end,
             size: None,
             offsets: repairer.next_offset..next_segment_base.unwrap_or(i64::MAX),
+            leader_epoch: repairer.leader_epoch,
         });
     }
     Ok(SegmentRepairs {
@@ -137,23 +146,25 @@ struct ReadableBatch {
     end: u64,
     first: i64,
     last: i64,
+    leader_epoch: Option<i32>,
     /// True if the stored base offset is wrong.
     has_wrong_base: bool,
 }
 
 impl ReadableBatch {
     fn from_range(ranges: KnownOffsetRange) -> Option<Self> {
-        let (path, position, size, has_wrong_base) = match ranges.by {
-            OffsetEvidence::Batch(path, batch) => (path, batch.position, batch.size, false),
-            OffsetEvidence::Neighbours(path, batch) => (path, batch.position, batch.size, true),
+        let (path, batch, has_wrong_base) = match ranges.by {
+            OffsetEvidence::Batch(path, batch) => (path, batch, false),
+            OffsetEvidence::Neighbours(path, batch) => (path, batch, true),
             OffsetEvidence::Header(_) | OffsetEvidence::Gap(_) => return None,
         };
         Some(Self {
             path,
-            position,
-            end: position.saturating_add(size),
+            position: batch.position,
+            end: batch.end(),
             first: ranges.first,
             last: ranges.last,
+            leader_epoch: valid_leader_epoch(&batch),
             has_wrong_base,
         })
     }
@@ -164,6 +175,12 @@ impl ReadableBatch {
     }
 }
 
+/// Returns the leader epoch of a batch, unless it has none, as in the formats before v2.
+fn valid_leader_epoch(batch: &LocatedBatchHeader) -> Option<i32> {
+    let epoch = batch.header.leader_epoch().unwrap_or(NO_LEADER_EPOCH);
+    (batch.is_v2() && epoch >= 0).then_some(epoch)
+}
+
 struct SegmentRepairer {
     read_mode: SegmentReadMode,
     edits: Vec<Edit>,
@@ -172,6 +189,8 @@ struct SegmentRepairer {
     has_lost_data: bool,
     /// The next expected offset.
     next_offset: i64,
+    /// The leader epoch of the batch after the current range, or else of the last one before it.
+    leader_epoch: i32,
 }
 
 impl SegmentRepairer {
@@ -183,6 +202,7 @@ impl SegmentRepairer {
             restored: OffsetSet::default(),
             has_lost_data: false,
             next_offset,
+            leader_epoch: 0,
         }
     }
 
@@ -235,6 +255,7 @@ impl SegmentRepairer {
                 position,
                 size: Some(range.end.saturating_sub(position)),
                 offsets: self.next_offset..next_base,
+                leader_epoch: self.leader_epoch,
             }),
             None => self.edits.push(Edit::Truncate {
                 path: segment.path.clone(),
@@ -571,6 +592,7 @@ pub(super) fn replace_batch_with_filler(
         position,
         size: Some(intact.batch.size),
         offsets: intact.base..intact.last.saturating_add(1),
+        leader_epoch: valid_leader_epoch(&intact.batch).unwrap_or(0),
     };
     filler::fill_hole_with_filler_batches(store, read_mode, &hole, &[])
 }
