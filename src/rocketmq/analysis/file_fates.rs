@@ -82,7 +82,7 @@ impl StartupContext<'_> {
             insert(file, self.has_truncated_tail(file, truncated));
         }
         for queue in self.queues.iter() {
-            let has_truncated_entries = queue.cut > 0;
+            let has_truncated_entries = queue.truncated_entries > 0;
             for file in &queue.files.files {
                 let discards_data =
                     has_truncated_entries || self.has_data_after_write_position(file);

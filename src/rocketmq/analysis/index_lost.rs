@@ -98,7 +98,7 @@ struct RemainingIndexFile {
 
 impl RemainingIndexFile {
     fn new(broker: &StartupContext<'_>, at: usize, index: &IndexFile) -> Result<Self, ReadError> {
-        let (opened, header) = match &index.puts {
+        let (opened, header) = match &index.pending_entries {
             Some(puts) => (puts.opened.clone(), puts.header),
             None => (broker.disk.shared(index.file), index.header),
         };

@@ -82,7 +82,7 @@ impl ClassifiedLog {
         log_end: Option<i64>,
     ) -> Result<TruncatedTailTotals, ReadError> {
         let kept_bytes = scanned.kept_bytes(log_end);
-        let is_truncated_again = kept_bytes < scanned.good;
+        let is_truncated_again = kept_bytes < scanned.valid_len;
         let kept_messages = if is_truncated_again {
             // In controller mode the broker truncated the log again on becoming master. The scan
             // counted the removed messages too, so recount.

@@ -156,14 +156,14 @@ pub fn record_playback_sub_steps(
     let mut chosen = options::resolve_options(options, store, &layout)?;
     chosen.options.release = release.known;
     let mut broker = StartupContext::new(store, &chosen.options, &layout, progress);
-    broker.moments = Some(SubStepRecorder::new(range, limit));
+    broker.playback = Some(SubStepRecorder::new(range, limit));
     // The result is ignored: the caller already knows how the startup ends, and needs only the
     // recorded events.
     let _ = broker
         .load()
         .and_then(|()| broker.prepare_load_snapshot())
         .and_then(|()| broker.start());
-    let recorder = broker.moments.take();
+    let recorder = broker.playback.take();
     Ok(recorder
         .unwrap_or_else(|| SubStepRecorder::new(range, limit))
         .finish())
@@ -386,7 +386,7 @@ impl StartupContext<'_> {
 
     /// Takes the map of the files, with one store time per log offset, in order of offset.
     fn take_store_map(&mut self) -> StoreMap {
-        let mut map = std::mem::take(&mut self.map.before);
+        let mut map = std::mem::take(&mut self.diagram.before);
         map.clock.stable_sort();
         map.clock.dedup_by_key(|(offset, _)| *offset);
         map

@@ -48,7 +48,7 @@ impl<'b, 's> ProvidedLogFiles<'b, 's> {
         if broker.scan.files.is_empty() && !broker.scan.no_log {
             return None;
         }
-        let files = broker.map.before.files.iter();
+        let files = broker.diagram.before.files.iter();
         let files = files.filter(|file| file.lane == LOG_LANE);
         Some(Self {
             broker,
@@ -204,7 +204,7 @@ impl<'b, 's> ProvidedLogFiles<'b, 's> {
     /// Retention is therefore ruled out if the second file of a queue or of the index points before
     /// the start of the log.
     fn cause_of_missing_files(&self) -> MissingLogFilesCause {
-        let map = &self.broker.map.before;
+        let map = &self.broker.diagram.before;
         let index = map.lanes.iter().filter(|lane| lane.kind == LaneKind::Index);
         let index = index.skip(1).map(|lane| lane.log_start);
         let lanes = map.files.chunk_by(|one, next| one.lane == next.lane);
@@ -223,7 +223,7 @@ impl<'b, 's> ProvidedLogFiles<'b, 's> {
     /// later than the start of the log. The finding names the file just before the first provided
     /// one.
     fn older_queue_file_findings(&self) -> impl Iterator<Item = Finding> {
-        let map = &self.broker.map.before;
+        let map = &self.broker.diagram.before;
         let size = i64::from(self.broker.settings.mapped_file_size_consume_queue);
         let lanes = map.files.chunk_by(|one, next| one.lane == next.lane);
         lanes.filter_map(move |files| {

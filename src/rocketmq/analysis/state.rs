@@ -280,7 +280,7 @@ impl StartupContext<'_> {
     }
 
     fn rocksdb_copy_state(&self) -> Option<Value> {
-        let copy = self.copy.as_ref()?;
+        let copy = self.rocksdb_copy.as_ref()?;
         let mut queues = Map::new();
         for (key, queue) in copy
             .queues

@@ -168,7 +168,7 @@ impl StartupContext<'_> {
     /// back message by message. Does nothing unless playback was requested and samples this
     /// message.
     pub(crate) fn record_message_playback_step(&mut self, phase: Phase, from: i64, to: i64) {
-        let Some(playback) = &mut self.moments else {
+        let Some(playback) = &mut self.playback else {
             return;
         };
         let is_sampled = playback.read(phase, from, to, self.recorder.steps().len());
@@ -269,7 +269,7 @@ impl StartupContext<'_> {
         if self.rocksdb.is_some() {
             return self.put_in_rocksdb(record);
         }
-        if self.copy.is_some() {
+        if self.rocksdb_copy.is_some() {
             self.put_in_rocksdb_copy(request, &record.topic());
         }
         // Batch queues are not simulated. The first test avoids decoding the topic in most stores.
@@ -487,7 +487,7 @@ impl StartupContext<'_> {
             return (MappedFile::empty(file, diagram_index, name, start), rewound);
         }
         let file = self.disk.create(path.clone(), size);
-        let diagram_index = self.map.allocate_file_index();
+        let diagram_index = self.diagram.allocate_file_index();
         let created = Change::Created {
             path: path.clone(),
             lane,

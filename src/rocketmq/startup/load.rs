@@ -491,7 +491,7 @@ impl StartupContext<'_> {
     /// Returns a file's index among the files in the diagram of the store, or [`OFF_MAP`] if it is
     /// not shown.
     pub(crate) fn diagram_file_index(&self, path: &StorePath) -> usize {
-        self.map
+        self.diagram
             .before
             .files
             .iter()
@@ -503,7 +503,7 @@ impl StartupContext<'_> {
     /// non-numeric names are skipped.
     fn load_consume_queues(&mut self) -> StartupResult {
         let root = layout::consume_queue_dir();
-        let diagram = DiagramLookup::new(&self.map.before);
+        let diagram = DiagramLookup::new(&self.diagram.before);
         let topics = match self.store.list(&root) {
             Some(topics) if self.is_rule_enabled(&rules::QUEUE_FILES) => topics,
             _ => Vec::new(),

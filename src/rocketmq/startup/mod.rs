@@ -130,7 +130,7 @@ pub(crate) struct StartupContext<'s> {
     pub(crate) rules: ActiveRules<'s>,
     pub(crate) disk: Overlay,
     pub(crate) recorder: TraceRecorder,
-    pub(crate) map: StoreDiagramBuilder,
+    pub(crate) diagram: StoreDiagramBuilder,
     pub(crate) progress: &'s mut dyn FnMut(Progress),
     pub(crate) read: Progress,
 
@@ -158,13 +158,13 @@ pub(crate) struct StartupContext<'s> {
     /// file-based queues.
     pub(crate) rocksdb: Option<RocksDbQueues>,
     /// The RocksDB copy of the file-based consume queues (double write), once its database is open.
-    pub(crate) copy: Option<RocksDbQueueCopy>,
+    pub(crate) rocksdb_copy: Option<RocksDbQueueCopy>,
     /// The queues that are not stored in ordinary queue files.
     pub(crate) special_queues: RocksDbAndBatchQueues,
     pub(crate) observations: StartupObservations,
     pub(crate) store_log: SimulatedBrokerLog,
     /// Records the effect of each single message, if message-by-message playback was requested.
-    pub(crate) moments: Option<SubStepRecorder>,
+    pub(crate) playback: Option<SubStepRecorder>,
 }
 
 /// Holds the diagram of the store as it is before startup, and numbers the files and rows that
@@ -266,8 +266,8 @@ impl<'s> StartupContext<'s> {
         layout: &Layout,
         progress: &'s mut dyn FnMut(Progress),
     ) -> Self {
-        let map = StoreDiagramBuilder::new(store, layout);
-        let log_bytes = map.log_bytes();
+        let diagram = StoreDiagramBuilder::new(store, layout);
+        let log_bytes = diagram.log_bytes();
         let keep_transcript = false;
         Self {
             store,
@@ -275,7 +275,7 @@ impl<'s> StartupContext<'s> {
             rules: settings.rules(),
             disk: Overlay::over(store),
             recorder: TraceRecorder::default(),
-            map,
+            diagram,
             progress,
             read: Progress {
                 bytes: 0,
@@ -300,11 +300,11 @@ impl<'s> StartupContext<'s> {
             dispatched: DispatchEffectsSinceLastStep::default(),
             scan: recover::LogScanState::default(),
             rocksdb: None,
-            copy: None,
+            rocksdb_copy: None,
             special_queues: RocksDbAndBatchQueues::detect(layout, settings),
             observations: StartupObservations::default(),
             store_log: SimulatedBrokerLog::new(settings.release, keep_transcript),
-            moments: None,
+            playback: None,
         }
     }
 

@@ -85,7 +85,7 @@ pub(crate) struct ScannedFile {
     /// The file's start offset, parsed from its name.
     pub from: i64,
     /// The length of the valid messages at the start of the file.
-    pub good: u64,
+    pub valid_len: u64,
     pub messages: u64,
     /// True if the scan of the file ended at the end-of-file filler.
     pub blank: bool,
@@ -97,7 +97,7 @@ impl ScannedFile {
         Self {
             path,
             from,
-            good: 0,
+            valid_len: 0,
             messages: 0,
             blank: false,
         }
@@ -106,7 +106,7 @@ impl ScannedFile {
     /// Returns how many of the file's valid bytes are before `log_end`.
     pub fn kept_bytes(&self, log_end: Option<i64>) -> u64 {
         let limit = log_end.map_or(i64::MAX, |end| end.saturating_sub(self.from));
-        self.good.min(pos_of(limit))
+        self.valid_len.min(pos_of(limit))
     }
 }
 
@@ -302,7 +302,7 @@ impl StartupContext<'_> {
                 reported_bytes = scan.position;
             }
         };
-        let valid_len = scan.scanned.good;
+        let valid_len = scan.scanned.valid_len;
         self.record_scanned_messages_step(file, &mut scan.run, valid_len);
         scan.scanned.blank = matches!(end, FileScanEnd::Blank { .. });
         self.scan.files.push(scan.scanned);
@@ -354,7 +354,7 @@ impl StartupContext<'_> {
             // Tests disable the rule `SCAN_ACCEPTED` to see its effect. No message then counts
             // towards the valid length of the file.
             if self.is_rule_enabled(&rules::SCAN_ACCEPTED) {
-                scan.scanned.good = scan.position;
+                scan.scanned.valid_len = scan.position;
             }
         }
         Ok(None)

@@ -201,7 +201,7 @@ impl StartupContext<'_> {
             return Ok(false);
         }
         // The diagram's time axis gets a sample from each file that is examined.
-        self.map
+        self.diagram
             .before
             .clock
             .push((file.from, request.store_timestamp));
@@ -422,7 +422,7 @@ impl StartupContext<'_> {
             return Ok(false);
         }
         // The diagram's time axis gets a sample from each file that is examined.
-        self.map.before.clock.push((file.from, store_timestamp));
+        self.diagram.before.clock.push((file.from, store_timestamp));
         let location = Location::before(&path, time_position, LONG_LEN);
         Ok(self.try_start_at_time(file_index, store_timestamp, location))
     }

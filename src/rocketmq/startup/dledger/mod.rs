@@ -315,7 +315,7 @@ impl<'s> StartupContext<'s> {
         self.record_scanned_dledger_file(ScannedFile {
             path,
             from: file.from,
-            good: valid_len,
+            valid_len,
             messages,
             blank: matches!(scan_end, EntryScanEnd::Filler),
         });

@@ -46,7 +46,7 @@ pub(crate) struct IndexFile {
     pub lane: usize,
     pub end_at_last_step: Option<LaneEnd>,
     /// The entries that this startup has added to the index file, if any.
-    pub puts: Option<PendingIndexEntries>,
+    pub pending_entries: Option<PendingIndexEntries>,
 }
 
 impl IndexFile {
@@ -241,14 +241,14 @@ impl StartupContext<'_> {
             header.index_count = 1;
         }
         let diagram_index = self.diagram_file_index(path);
-        let diagram_file = self.map.before.files.get(diagram_index);
+        let diagram_file = self.diagram.before.files.get(diagram_index);
         Ok(IndexFile {
             file,
             name: name.to_owned(),
             header,
             lane: diagram_file.map_or(OFF_MAP, |file| file.lane),
             end_at_last_step: None,
-            puts: None,
+            pending_entries: None,
         })
     }
 
@@ -361,7 +361,7 @@ impl StartupContext<'_> {
         }
         // If nothing was added to this file yet, `put_index_entry` registers the record instead.
         if let Some(file) = self.index.files.get_mut(file_index)
-            && let Some(pending) = &mut file.puts
+            && let Some(pending) = &mut file.pending_entries
         {
             let keys_in_previous_file = 0;
             pending.begin_record(record, keys_in_previous_file);
@@ -449,7 +449,7 @@ impl StartupContext<'_> {
             header,
             lane,
             end_at_last_step: None,
-            puts: None,
+            pending_entries: None,
         });
         Ok(())
     }
@@ -457,9 +457,9 @@ impl StartupContext<'_> {
     /// Adds a new index file to the diagram of the store, records that as a step, and returns the
     /// file's lane.
     fn record_new_index_file(&mut self, path: &StorePath, size: u64) -> usize {
-        let lane = self.map.allocate_lane_index();
+        let lane = self.diagram.allocate_lane_index();
         // The file takes up an index in the diagram, although no later change refers to it.
-        self.map.allocate_file_index();
+        self.diagram.allocate_file_index();
         let changes = vec![
             Change::NewLane {
                 lane: Lane {
@@ -497,7 +497,7 @@ impl StartupContext<'_> {
         }
         self.write_index_file(self.index.files.len().saturating_sub(1))?;
         if let Some(file) = self.index.files.last_mut()
-            && let Some(pending) = &mut file.puts
+            && let Some(pending) = &mut file.pending_entries
         {
             pending.close();
         }
@@ -557,7 +557,7 @@ impl StartupContext<'_> {
         let Some(file) = self.index.files.get_mut(file_index) else {
             return Ok(());
         };
-        let pending = file.puts.get_or_insert_with(|| {
+        let pending = file.pending_entries.get_or_insert_with(|| {
             let mut pending = PendingIndexEntries::new(self.disk.shared(file.file), file.header);
             pending.begin_record(record, key_number);
             pending
@@ -617,7 +617,7 @@ impl StartupContext<'_> {
         let index = self.index.files.get(file_index)?;
         let log = |log| self.store.get(&self.disk.path(log)).cloned();
         Some(RebuiltIndexFile::new(
-            index.puts.as_ref()?,
+            index.pending_entries.as_ref()?,
             index.header,
             self.index.slots,
             self.new_record_validator(false),

@@ -327,7 +327,7 @@ impl RebuiltIndexFile {
     /// Creates the index file without generating its content yet. `log` looks up a commit log file
     /// as it was when startup read it.
     pub fn new(
-        puts: &PendingIndexEntries,
+        pending_entries: &PendingIndexEntries,
         header: IndexHeader,
         slots: i32,
         validator: RecordValidator,

@@ -71,7 +71,7 @@ pub(crate) struct ConsumeQueue {
     /// The number of entries that recovery has rebuilt.
     pub rebuilt: u64,
     /// The number of entries that recovery has truncated.
-    pub cut: u64,
+    pub truncated_entries: u64,
     /// For each queue file that recovery read, a cached summary of its valid entries, so that the
     /// file need not be read again.
     summaries: Vec<(FileNo, QueueEntrySummary)>,
@@ -305,7 +305,7 @@ impl ConsumeQueues {
     pub fn truncated_count(&self) -> u64 {
         self.queues
             .iter()
-            .fold(0, |sum, queue| sum.saturating_add(queue.cut))
+            .fold(0, |sum, queue| sum.saturating_add(queue.truncated_entries))
     }
 }
 
@@ -391,7 +391,7 @@ impl StartupContext<'_> {
             end_at_last_step: None,
             reported_out_of_order: false,
             rebuilt: 0,
-            cut: 0,
+            truncated_entries: 0,
             summaries: Vec::new(),
         })
     }
@@ -404,7 +404,7 @@ impl StartupContext<'_> {
             log_start: NO_OFFSET,
         };
         self.dispatched.changes.push(Change::NewLane { lane });
-        self.map.allocate_lane_index()
+        self.diagram.allocate_lane_index()
     }
 
     /// Returns a queue's name as a fact for a step or a finding.

@@ -41,7 +41,9 @@ impl StartupContext<'_> {
         };
         let after = queue.end();
         let removed_entries = count_removed_entries(before, after, first_entry);
-        queue.cut = queue.cut.saturating_add(pos_of(removed_entries));
+        queue.truncated_entries = queue
+            .truncated_entries
+            .saturating_add(pos_of(removed_entries));
         let end_changes =
             queue_end_diagram_changes(queue.lane, before, after, removed_entries, LaneMove::Cut);
         let Some(stop) = stop else {
@@ -282,7 +284,9 @@ impl StartupContext<'_> {
         queue.min_logic_offset = 0;
         queue.files.flushed_where = 0;
         let files = std::mem::take(&mut queue.files.files);
-        queue.cut = queue.cut.saturating_add(pos_of(removed_entries));
+        queue.truncated_entries = queue
+            .truncated_entries
+            .saturating_add(pos_of(removed_entries));
         let lane = queue.lane;
         for file in files {
             self.log_mapped_file_deletion(&file);

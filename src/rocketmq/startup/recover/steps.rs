@@ -91,7 +91,7 @@ impl StartupContext<'_> {
         }
         // The diagram maps offsets to times by the first message of each file.
         if position == 0 {
-            self.map
+            self.diagram
                 .before
                 .clock
                 .push((offset, request.store_timestamp));
@@ -122,7 +122,7 @@ impl StartupContext<'_> {
         let bytes = end_position.saturating_sub(run.from);
         let log_offset = |position: u64| file.from.wrapping_add(long_of(position));
         // The diagram's time axis gets a sample at the end of each run.
-        self.map
+        self.diagram
             .before
             .clock
             .push((log_offset(end_position), run.last_store_timestamp));

@@ -128,7 +128,7 @@ impl StartupContext<'_> {
         let queues = all_bounds
             .into_iter()
             .map(|(key, bounds)| (key, CopiedQueue::without_gaps(bounds)));
-        self.copy = Some(RocksDbQueueCopy {
+        self.rocksdb_copy = Some(RocksDbQueueCopy {
             database,
             max_phy_offset,
             queues: queues.collect(),
@@ -163,7 +163,7 @@ impl StartupContext<'_> {
     /// Lowers the dispatch offset after a clean shutdown so that the RocksDB copy of the queues
     /// also gets the messages that it lacks (`getDispatchFromPhyOffset`).
     pub(crate) fn rewind_dispatch_for_rocksdb_copy(&mut self) {
-        let end = self.copy.as_ref().map(|copy| copy.max_phy_offset);
+        let end = self.rocksdb_copy.as_ref().map(|copy| copy.max_phy_offset);
         let files = self.observations.queues_max;
         if let Some(end) =
             end.filter(|end| self.rule_applies(&rules::COPY_DISPATCH_FROM, *end < files))
@@ -182,7 +182,7 @@ impl StartupContext<'_> {
         path: &StorePath,
         offset: i64,
     ) -> StartupResult<bool> {
-        let Some(copy) = &mut self.copy else {
+        let Some(copy) = &mut self.rocksdb_copy else {
             return Ok(false);
         };
         if offset <= copy.max_phy_offset {
@@ -218,7 +218,7 @@ impl StartupContext<'_> {
     #[inline(never)]
     pub(crate) fn put_in_rocksdb_copy(&mut self, request: &DispatchRequest, topic: &str) {
         let is_enabled = self.is_rule_enabled(&rules::COPY_PUT);
-        let Some(copy) = self.copy.as_mut().filter(|_| is_enabled) else {
+        let Some(copy) = self.rocksdb_copy.as_mut().filter(|_| is_enabled) else {
             return;
         };
         let (phy, cq) = (request.commit_log_offset, request.queue_offset);
@@ -236,7 +236,7 @@ impl StartupContext<'_> {
     pub(crate) fn truncate_rocksdb_copy(&mut self, log_end: i64) -> StartupResult {
         let is_enabled = self.is_rule_enabled(&rules::COPY_CUT);
         let is_ahead = |copy: &&mut RocksDbQueueCopy| is_enabled && copy.max_phy_offset > log_end;
-        let Some(copy) = self.copy.as_mut().filter(is_ahead) else {
+        let Some(copy) = self.rocksdb_copy.as_mut().filter(is_ahead) else {
             return Ok(());
         };
         let from = std::mem::replace(&mut copy.max_phy_offset, log_end);
@@ -258,7 +258,7 @@ impl StartupContext<'_> {
     /// keeps the old queue ends in memory.
     pub(crate) fn destroy_rocksdb_copy(&mut self) {
         let is_enabled = self.is_rule_enabled(&rules::COPY_CUT);
-        if let Some(copy) = self.copy.as_mut().filter(|_| is_enabled) {
+        if let Some(copy) = self.rocksdb_copy.as_mut().filter(|_| is_enabled) {
             copy.database = Database::default();
             copy.max_phy_offset = 0;
             for queue in copy.queues.values_mut() {
@@ -274,7 +274,7 @@ impl StartupContext<'_> {
         if !self.is_rule_enabled(&rules::COPY_ANEW) {
             return Ok(());
         }
-        let Some(copy) = &mut self.copy else {
+        let Some(copy) = &mut self.rocksdb_copy else {
             return Ok(());
         };
         let mut resets = Vec::new();
@@ -310,7 +310,7 @@ impl StartupContext<'_> {
     /// Reports entries that are only in the queue files or only in their RocksDB copy. The
     /// differences affect consumers once they read from the copy.
     pub(crate) fn report_rocksdb_copy_differences(&mut self) {
-        let Some(copy) = &self.copy else {
+        let Some(copy) = &self.rocksdb_copy else {
             return;
         };
         let empty_queue = CopiedQueue::default();

@@ -382,7 +382,9 @@ impl StartupContext<'_> {
             rocksdb.queues.entry(queue_index).or_default().max = Some(new_last);
         }
         if let Some(queue) = self.queues.get_mut(queue_index) {
-            queue.cut = queue.cut.saturating_add(pos_of(removed_entries));
+            queue.truncated_entries = queue
+                .truncated_entries
+                .saturating_add(pos_of(removed_entries));
         }
         let changes = self.set_last_rocksdb_entry(queue_index, Some(new_last), LaneMove::Cut)?;
         let facts = facts! {
