@@ -152,21 +152,22 @@ impl StartupContext<'_> {
         let entries = self.store.list(dir).unwrap_or_default();
         for entry in &entries {
             let path = dir.join(&entry.name);
+            // A subdirectory is ignored.
             let Some(file) = self.disk.find(&path) else {
                 continue;
             };
             let location = self.file_location(file);
             if location.length == 0 && entries.last() == Some(entry) {
                 self.disk.delete(file);
-                self.record_decision(
-                    &rules::LOG_EMPTY_LAST,
-                    Some(location),
-                    facts! { path = &path },
-                );
-            } else if long_of(location.length) != i64::from(file_size) {
+                let facts = facts! { path = &path };
+                self.record_decision(&rules::LOG_EMPTY_LAST, Some(location), facts);
+                break;
+            }
+            if long_of(location.length) != i64::from(file_size) {
                 self.skip_compacted_queue(key, location);
                 return Ok(None);
-            } else if let Some(start_offset) = java::parse_long(&entry.name) {
+            }
+            if let Some(start_offset) = java::parse_long(&entry.name) {
                 files.add_loaded(file, OFF_MAP, &entry.name, start_offset);
             } else if self.is_rule_enabled(&rules::COMPACTION_NAME) {
                 return Err(self.fail_on_invalid_compaction_name(&path));

@@ -278,7 +278,8 @@ impl StartupContext<'_> {
         }
         let queue_index = self.find_or_create_record_queue(record);
         let can_write = self.queues_writable || !self.is_rule_enabled(&rules::DISPATCH_NO_FILE);
-        if !can_write || !self.put_message_position_info(queue_index, record)? {
+        let is_queued = can_write && self.put_message_position_info(queue_index, record)?;
+        if !is_queued {
             self.mark_queues_unwritable(queue_index, request.commit_log_offset);
             return Ok(());
         }
@@ -366,14 +367,14 @@ impl StartupContext<'_> {
             );
             return Ok(true);
         }
-        let expected_offset = request.queue_offset.wrapping_mul(i64::from(UNIT));
-        if !self.ensure_queue_file(queue_index, expected_offset)? {
+        let entry_byte_offset = request.queue_offset.wrapping_mul(i64::from(UNIT));
+        if !self.ensure_queue_file(queue_index, entry_byte_offset)? {
             return Ok(false);
         }
         // The broker appends the entry for queue offset 0 without checking where the queue ends.
         if request.queue_offset != 0 {
-            self.fill_pre_blank(queue_index, expected_offset)?;
-            if !self.accepts_entry_at(queue_index, expected_offset) {
+            self.fill_pre_blank(queue_index, entry_byte_offset)?;
+            if !self.accepts_entry_at(queue_index, entry_byte_offset) {
                 return Ok(true);
             }
         }

@@ -298,7 +298,7 @@ impl StartupContext<'_> {
         for (index, entry) in entries.iter().enumerate() {
             let path = dir.join(&entry.name);
             let is_last = index.saturating_add(1) == entries.len();
-            let start_offset = match self.check_file(&path, &entry.name, is_last, checks)? {
+            let start_offset = match self.decide_load_action(&path, &entry.name, is_last, checks)? {
                 LoadAction::Load { start_offset } => start_offset,
                 LoadAction::Skip => continue,
                 LoadAction::Stop => break,
@@ -314,13 +314,14 @@ impl StartupContext<'_> {
 
     /// Checks the size and the name of one entry of a log or queue directory, and decides whether
     /// the broker loads it. Fails if the broker refuses to start because of the entry.
-    fn check_file(
+    fn decide_load_action(
         &mut self,
         path: &StorePath,
         name: &str,
         is_last: bool,
         checks: &FileChecks,
     ) -> StartupResult<LoadAction> {
+        // A subdirectory has no size.
         let size = self.store.get(path).map(|file| file.size());
         let expected = checks.expected_size;
         if self.skip_directory_or_empty_file(path, size, is_last) {
@@ -349,6 +350,7 @@ impl StartupContext<'_> {
                     facts! { path = path, name = Fact::path(name) },
                 ))
             }
+            // A test has disabled the check of the name.
             None => Ok(LoadAction::Skip),
         }
     }
@@ -371,24 +373,29 @@ impl StartupContext<'_> {
             return true;
         }
         if self.rule_applies(&rules::LOG_EMPTY_LAST, size == Some(0) && is_last) {
-            let changes = match self.diagram_file_index(path) {
-                OFF_MAP => Vec::new(),
-                file => vec![Change::Deleted { file }],
-            };
-            if let Some(file) = self.disk.find(path) {
-                self.disk.delete(file);
-            }
-            self.store_log
-                .print(&lines::EMPTY_FILE_DELETED, || facts! { path = path });
-            self.record_step(
-                &rules::LOG_EMPTY_LAST,
-                Some(Location::whole(path, 0)),
-                facts! { path = path },
-                changes,
-            );
+            self.delete_empty_last_file(path);
             return true;
         }
         false
+    }
+
+    /// Deletes the empty last file of a log or queue directory, and records that as a step.
+    fn delete_empty_last_file(&mut self, path: &StorePath) {
+        let changes = match self.diagram_file_index(path) {
+            OFF_MAP => Vec::new(),
+            file => vec![Change::Deleted { file }],
+        };
+        if let Some(file) = self.disk.find(path) {
+            self.disk.delete(file);
+        }
+        self.store_log
+            .print(&lines::EMPTY_FILE_DELETED, || facts! { path = path });
+        self.record_step(
+            &rules::LOG_EMPTY_LAST,
+            Some(Location::whole(path, 0)),
+            facts! { path = path },
+            changes,
+        );
     }
 
     /// Reports gaps between commit log files. The broker starts despite a gap, but consumers cannot
@@ -667,6 +674,7 @@ impl StartupContext<'_> {
     /// Reads an existing checkpoint, and keeps the fields that the simulated release knows.
     fn read_checkpoint(&mut self, path: &StorePath, file: FileNo) -> StartupResult {
         let length = self.disk.size(file);
+        // Mapping a short file pads it with zeros.
         self.disk.extend(file, checkpoint::FILE_SIZE);
         let mut bytes = [0; checkpoint::FIELDS_WITH_LOGICS_OFFSET * size_of::<i64>()];
         self.disk.reader(file).read_exact_at(0, &mut bytes)?;
@@ -832,7 +840,9 @@ impl StartupContext<'_> {
 
         let backup_path = StorePath::new(&format!("{path}.bak"));
         let backup = config::read_text(self.store, &backup_path)?;
-        if backup.is_some() || self.disk.find(&path).is_some() {
+        // A new store has neither file, and so has lost nothing.
+        let has_either_file = backup.is_some() || self.disk.find(&path).is_some();
+        if has_either_file {
             self.observations.delay_offsets_lost = backup.as_ref().is_none_or(String::is_empty);
             self.record_decision(
                 fallback_rule,

@@ -57,7 +57,7 @@ use crate::decode::num::pos_of;
 use crate::recovery::replay::map::{Lane, LaneKind, MapFile, StoreMap};
 use crate::recovery::replay::sub_steps::SubStepRecorder;
 use crate::recovery::replay::trace::{Change, Mark, TraceRecorder};
-use crate::recovery::result::outcome::{EndKind, StartupEnd};
+use crate::recovery::result::outcome::{EndKind, Outcome, StartupEnd};
 use crate::recovery::versions::release::ActiveRules;
 use crate::recovery::{Facts, Location, Progress, Rule};
 use crate::rocketmq::ids;
@@ -131,8 +131,8 @@ pub(crate) struct StartupContext<'s> {
     pub(crate) disk: Overlay,
     pub(crate) recorder: TraceRecorder,
     pub(crate) diagram: StoreDiagramBuilder,
-    pub(crate) progress: &'s mut dyn FnMut(Progress),
-    pub(crate) read: Progress,
+    pub(crate) on_progress: &'s mut dyn FnMut(Progress),
+    pub(crate) progress: Progress,
 
     pub(crate) log: MappedFileQueue,
     /// Set after recovery if the log is a DLedger log.
@@ -150,7 +150,7 @@ pub(crate) struct StartupContext<'s> {
     /// False once the broker has given up writing a consume queue entry. It then writes no more
     /// entries (`RunningFlags#isCQWriteable`).
     pub(crate) queues_writable: bool,
-    pub(crate) buffer: BrokerCopyBufferSize,
+    pub(crate) copy_buffer: BrokerCopyBufferSize,
     /// The effects of dispatch since the last recorded step.
     pub(crate) dispatched: DispatchEffectsSinceLastStep,
     pub(crate) scan: recover::LogScanState,
@@ -236,6 +236,11 @@ impl StoreDiagramBuilder {
         log_files.map(|file| file.size).fold(0, u64::saturating_add)
     }
 
+    /// Adds a sample to the diagram's time axis, which maps log offsets to store times.
+    pub(crate) fn add_time_sample(&mut self, log_offset: i64, store_time: i64) {
+        self.before.clock.push((log_offset, store_time));
+    }
+
     /// Allocates the index of a newly created file in the diagram of the store.
     pub(crate) fn allocate_file_index(&mut self) -> usize {
         let index = self.next_file_index;
@@ -251,6 +256,12 @@ impl StoreDiagramBuilder {
     }
 }
 
+/// Returns the store time of the furthest message that recovery has sampled, which stands for the
+/// time of the broker's last write. Returns `None` if recovery has seen no message.
+pub(crate) fn last_store_time(outcome: &Outcome) -> Option<i64> {
+    outcome.map.clock.last().map(|(_, time)| *time)
+}
+
 /// The index of the commit log's row in the diagram of the store.
 pub(crate) const LOG_LANE: usize = 0;
 
@@ -264,7 +275,7 @@ impl<'s> StartupContext<'s> {
         store: &'s Store,
         settings: &'s Settings,
         layout: &Layout,
-        progress: &'s mut dyn FnMut(Progress),
+        on_progress: &'s mut dyn FnMut(Progress),
     ) -> Self {
         let diagram = StoreDiagramBuilder::new(store, layout);
         let log_bytes = diagram.log_bytes();
@@ -276,8 +287,8 @@ impl<'s> StartupContext<'s> {
             disk: Overlay::over(store),
             recorder: TraceRecorder::default(),
             diagram,
-            progress,
-            read: Progress {
+            on_progress,
+            progress: Progress {
                 bytes: 0,
                 of: log_bytes,
             },
@@ -292,7 +303,7 @@ impl<'s> StartupContext<'s> {
             topic_queue_table: BTreeMap::new(),
             delays: DelayLevels::default(),
             queues_writable: true,
-            buffer: if settings.release.policy().keeps_buffer {
+            copy_buffer: if settings.release.policy().keeps_buffer {
                 BrokerCopyBufferSize::REUSED
             } else {
                 BrokerCopyBufferSize::PER_RECORD
@@ -332,7 +343,7 @@ impl<'s> StartupContext<'s> {
             body,
             dup_info: false,
             property_crc: self.settings.force_verify_prop_crc,
-            buffer: self.buffer,
+            buffer: self.copy_buffer,
             delays: &self.delays,
             splits_values: self.settings.release.policy().splits_values,
             rules: self.rules,
@@ -360,7 +371,7 @@ impl<'s> StartupContext<'s> {
             crc,
             dup_info: false,
             property_crc: self.settings.force_verify_prop_crc,
-            buffer: self.buffer,
+            buffer: self.copy_buffer,
             delays: self.delays.clone(),
             release: self.settings.release,
             without: self.settings.without_rule.clone(),
@@ -454,8 +465,12 @@ impl<'s> StartupContext<'s> {
 
     /// Adds `bytes` to the number of log bytes processed and notifies the caller.
     pub(crate) fn report_progress(&mut self, bytes: u64) {
-        self.read.bytes = self.read.bytes.saturating_add(bytes).min(self.read.of);
-        (self.progress)(self.read);
+        self.progress.bytes = self
+            .progress
+            .bytes
+            .saturating_add(bytes)
+            .min(self.progress.of);
+        (self.on_progress)(self.progress);
     }
 }
 

@@ -297,8 +297,9 @@ impl StartupContext<'_> {
             if let Some(end) = self.scan_block(&mut scan)? {
                 break end;
             }
-            if scan.position.saturating_sub(reported_bytes) >= PROGRESS_BYTES {
-                self.report_progress(scan.position.saturating_sub(reported_bytes));
+            let unreported_bytes = scan.position.saturating_sub(reported_bytes);
+            if unreported_bytes >= PROGRESS_BYTES {
+                self.report_progress(unreported_bytes);
                 reported_bytes = scan.position;
             }
         };
@@ -320,7 +321,7 @@ impl StartupContext<'_> {
         while scan.position < block_end {
             let position = scan.position;
             // The broker's copy buffer may have grown for the previous record.
-            scan.options.buffer = self.buffer;
+            scan.options.buffer = self.copy_buffer;
             let (result, texts) = scan
                 .scanner
                 .check_at(position, &scan.options)
@@ -346,7 +347,7 @@ impl StartupContext<'_> {
                 splits_values: scan.options.splits_values,
                 parsed_properties: OnceCell::new(),
             };
-            self.buffer.grow_for(request.msg_size);
+            self.copy_buffer.grow_for(request.msg_size);
             self.count_format_features(request);
             self.dispatch_scanned_message_if_needed(&record, scan.mode)?;
             self.record_valid_message(file, &mut scan.run, &record);
@@ -369,11 +370,13 @@ impl StartupContext<'_> {
     ) -> StartupResult {
         let request = record.request;
         match mode {
-            RecoveryMode::Normal if self.is_past_queue_end(request) => {
+            RecoveryMode::Normal => {
+                if !self.is_past_queue_end(request) {
+                    return Ok(());
+                }
                 self.dispatched
                     .count_rule_application(&rules::SCAN_BEHIND_QUEUES);
             }
-            RecoveryMode::Normal => return Ok(()),
             RecoveryMode::Abnormal => {
                 if let Some(rule) = self.rule_blocking_dispatch(request) {
                     self.dispatched.count_rule_application(rule);

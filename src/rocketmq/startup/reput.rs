@@ -33,6 +33,13 @@ pub(super) struct DispatchedMessagesSinceLastStep {
     pub messages: u64,
 }
 
+impl DispatchedMessagesSinceLastStep {
+    /// Returns a run without messages that begins at log offset `from`.
+    pub fn starting_at(from: i64) -> Self {
+        Self { from, messages: 0 }
+    }
+}
+
 /// The number of dispatched bytes after which a new trace step begins.
 const RUN_BYTES: i64 = 64 << 20;
 
@@ -215,10 +222,7 @@ impl StartupContext<'_> {
     /// if it never would.
     fn reput(&mut self, start: i64) -> StartupResult {
         let mut offset = start;
-        let mut run = DispatchedMessagesSinceLastStep {
-            from: start,
-            messages: 0,
-        };
+        let mut run = DispatchedMessagesSinceLastStep::starting_at(start);
         // Detect an endless loop. Dispatch can jump backwards if file names are not multiples of
         // the file size. Its next move depends only on the offset, so visiting an offset twice
         // means that it never ends.
@@ -234,6 +238,7 @@ impl StartupContext<'_> {
                 return Err(self.record_startup_hang(&rules::REPUT_DUPLICATION, None, facts));
             }
             if let Some((file, position)) = self.locate_log_data(offset) {
+                // A run begins where its data is, which can be after `offset`.
                 if run.messages == 0 {
                     run.from = file.from.wrapping_add(long_of(position));
                 }
@@ -309,6 +314,7 @@ impl StartupContext<'_> {
         let written = pos_of(i64::from(file.wrote));
         let mut offset = file.from.wrapping_add(long_of(start));
         let Some(content) = self.store.get(&path).cloned() else {
+            // A file that is not in the input has no messages.
             return Ok(self.log.next_file_offset(offset));
         };
         let mut scanner = LogScanner::new(&*content, start..written.min(content.size()));
@@ -450,27 +456,27 @@ impl StartupContext<'_> {
         run: &mut DispatchedMessagesSinceLastStep,
         to: i64,
     ) {
-        if run.messages > 0 {
-            let bytes = to.saturating_sub(run.from);
-            // A run can span several files, but a location covers only its part of the first.
-            let location = self.log.file_containing(run.from).map(|file| {
-                let position = pos_of(i64::from(self.log.position_of(run.from)));
-                let rest_of_file = self.disk.size(file.file).saturating_sub(position);
-                Location::before(
-                    &self.disk.path(file.file),
-                    position,
-                    rest_of_file.min(pos_of(bytes)),
-                )
-            });
-            self.record_step_with_changes(
-                &rules::REPUT_DISPATCHED,
-                location,
-                facts! { messages = run.messages, bytes = bytes, from = run.from, to = to },
-                Vec::new(),
-            );
+        let finished = std::mem::replace(run, DispatchedMessagesSinceLastStep::starting_at(to));
+        if finished.messages == 0 {
+            return;
         }
-        run.from = to;
-        run.messages = 0;
+        let bytes = to.saturating_sub(finished.from);
+        // A run can span several files, but a location covers only its part of the first.
+        let location = self.log.file_containing(finished.from).map(|file| {
+            let position = pos_of(i64::from(self.log.position_of(finished.from)));
+            let rest_of_file = self.disk.size(file.file).saturating_sub(position);
+            Location::before(
+                &self.disk.path(file.file),
+                position,
+                rest_of_file.min(pos_of(bytes)),
+            )
+        });
+        self.record_step_with_changes(
+            &rules::REPUT_DISPATCHED,
+            location,
+            facts! { messages = finished.messages, bytes = bytes, from = finished.from, to = to },
+            Vec::new(),
+        );
     }
 
     /// Creates `abort`, by which the next startup detects a crash (`createTempFile`). Since 5.0 the

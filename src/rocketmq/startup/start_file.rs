@@ -200,11 +200,8 @@ impl StartupContext<'_> {
             self.record_missing_store_time(&path, 0);
             return Ok(false);
         }
-        // The diagram's time axis gets a sample from each file that is examined.
         self.diagram
-            .before
-            .clock
-            .push((file.from, request.store_timestamp));
+            .add_time_sample(file.from, request.store_timestamp);
         let first = FirstMessage {
             path: &path,
             physical_offset: request.commit_log_offset,
@@ -249,8 +246,10 @@ impl StartupContext<'_> {
         let mut window = ReadWindow::for_point_reads(self.disk.reader(file));
         let (checked, _) = read_and_check(&mut window, 0, size, &check)?;
         match &checked {
-            RecordCheckResult::Message(request) => self.buffer.grow_for(request.msg_size),
-            RecordCheckResult::Bad(bad) if bad.stopped_at > 8 => self.buffer.grow_for(bad.claimed),
+            RecordCheckResult::Message(request) => self.copy_buffer.grow_for(request.msg_size),
+            RecordCheckResult::Bad(bad) if bad.stopped_at > 8 => {
+                self.copy_buffer.grow_for(bad.claimed)
+            }
             _ => {}
         }
         Ok(checked)
@@ -403,7 +402,8 @@ impl StartupContext<'_> {
         let (magic, sys_flag) = self.read_first_magic_and_sys_flag(file.file)?;
         let is_message = match MessageVersion::from_magic(magic) {
             Some(MessageVersion::V2) => self.is_rule_enabled(&rules::CHECK_TOPIC_OF_TWO_BYTES),
-            version => version.is_some(),
+            Some(MessageVersion::V1) => true,
+            None => false,
         };
         if self.rule_applies(&rules::START_NO_MAGIC, !is_message) {
             let location = Location::before(&path, message::MAGIC_AT, INT_LEN);
@@ -421,8 +421,7 @@ impl StartupContext<'_> {
             self.record_missing_store_time(&path, time_position);
             return Ok(false);
         }
-        // The diagram's time axis gets a sample from each file that is examined.
-        self.diagram.before.clock.push((file.from, store_timestamp));
+        self.diagram.add_time_sample(file.from, store_timestamp);
         let location = Location::before(&path, time_position, LONG_LEN);
         Ok(self.try_start_at_time(file_index, store_timestamp, location))
     }

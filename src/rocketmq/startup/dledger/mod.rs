@@ -46,7 +46,7 @@ enum EntryScanEnd {
     Filler,
     Unwritten,
     /// An invalid entry header. The string names the header field that is wrong.
-    Bad(&'static str),
+    InvalidField(&'static str),
 }
 
 /// The value of an entry index that refers to no entry.
@@ -134,7 +134,7 @@ impl<'s> StartupContext<'s> {
         self.scan.start = self.dledger_start_file(&mut state.index)?;
         let end = self.scan_dledger_log(&mut state)?;
         self.truncate_dledger(&mut state, end)?;
-        self.read_dledger_checkpoint(&mut state)?;
+        self.recover_committed_index(&mut state)?;
         self.dledger = Some(state);
         self.reconcile_queues_with_dledger(mode)
     }
@@ -244,7 +244,7 @@ impl<'s> StartupContext<'s> {
                     self.record_end_padding_step(&rules::SCAN_NEXT_FILE, file, valid_len);
                     end_offset = file.from.wrapping_add(i64::from(self.log.file_size));
                 }
-                EntryScanEnd::Unwritten | EntryScanEnd::Bad(_) => {
+                EntryScanEnd::Unwritten | EntryScanEnd::InvalidField(_) => {
                     self.record_dledger_scan_stop(file, valid_len, scan_end);
                     break;
                 }
@@ -263,7 +263,7 @@ impl<'s> StartupContext<'s> {
         let path = self.disk.path(file.file);
         let offset = file.from.wrapping_add(long_of(position));
         let mut facts = facts! { path = &path, offset = offset };
-        if let EntryScanEnd::Bad(field) = reason {
+        if let EntryScanEnd::InvalidField(field) = reason {
             facts.extend(facts! { field = field });
             let rest_of_file = self.disk.size(file.file).saturating_sub(position);
             let header = Location::before(&path, position, rest_of_file.min(dledger::BODY_AT));
@@ -302,7 +302,7 @@ impl<'s> StartupContext<'s> {
                     .index
                     .verify_or_rebuild_record(&mut self.disk, entry)?
             {
-                break EntryScanEnd::Bad("index");
+                break EntryScanEnd::InvalidField("index");
             }
             state.end_index = entry.index;
             state.end_term = entry.term;
@@ -340,11 +340,11 @@ impl<'s> StartupContext<'s> {
         }
         // Parsing fails only if the file ends within the header.
         let Ok(entry) = dledger::parse_entry_header(&mut Cursor::whole(header), &mut ()) else {
-            return Err(EntryScanEnd::Bad("size"));
+            return Err(EntryScanEnd::InvalidField("size"));
         };
         match state.first_invalid_field(entry, offset, rest_of_file) {
             Some(field) if self.is_rule_enabled(&rules::DLEDGER_BAD) => {
-                Err(EntryScanEnd::Bad(field))
+                Err(EntryScanEnd::InvalidField(field))
             }
             // A test has disabled the rule that stops the scan, so it continues in the next file.
             Some(_) => Err(EntryScanEnd::Filler),
@@ -356,17 +356,23 @@ impl<'s> StartupContext<'s> {
     fn record_scanned_dledger_file(&mut self, file: ScannedFile) {
         let ScannedFile {
             from,
-            good,
+            valid_len,
             messages,
             ..
         } = file;
         if messages > 0 {
             let path = &file.path;
-            let to = from.wrapping_add(long_of(good));
+            let to = from.wrapping_add(long_of(valid_len));
             self.record_step(
                 &rules::DLEDGER_ENTRIES,
-                Some(Location::before(path, 0, good)),
-                facts! { messages = messages, bytes = good, from = from, to = to, path = path },
+                Some(Location::before(path, 0, valid_len)),
+                facts! {
+                    messages = messages,
+                    bytes = valid_len,
+                    from = from,
+                    to = to,
+                    path = path,
+                },
                 vec![Change::Verified { from, to, messages }],
             );
         }
@@ -441,8 +447,9 @@ impl<'s> StartupContext<'s> {
 
     /// Reads the committed index from DLedger's checkpoint, which is written every three seconds.
     /// The backup is not read. Warns if committed entries are missing from the log.
-    fn read_dledger_checkpoint(&mut self, state: &mut DLedgerState<'s>) -> StartupResult {
+    fn recover_committed_index(&mut self, state: &mut DLedgerState<'s>) -> StartupResult {
         let path = state.folder.join(dledger::CHECKPOINT);
+        // A missing file or key counts as an empty value, which leaves nothing committed.
         let text = config::read_text(self.store, &path)?.unwrap_or_default();
         let property = properties(text.as_bytes())
             .remove("committedIndex")
@@ -460,20 +467,25 @@ impl<'s> StartupContext<'s> {
             && self.is_rule_enabled(&rules::DLEDGER_COMMITTED)
         {
             self.update_committed_index(state, committed_index)?;
-            if committed_index > state.end_index {
-                let facts = facts! { committed = committed_index, last = state.end_index };
-                let finding = Finding::new(
-                    ids::DLEDGER_SHORT,
-                    Severity::Warning,
-                    location.clone(),
-                    facts,
-                );
-                self.observations.findings.push(finding);
-            }
+            self.warn_if_committed_entries_are_missing(state, committed_index, location.clone());
         }
         let facts = facts! { committed = state.committed_index, last = state.end_index };
         self.record_step_with_dispatch(&rules::DLEDGER_COMMITTED, location, facts);
         Ok(())
+    }
+
+    /// Warns if the checkpoint at `location` has committed entries after the end of the log.
+    fn warn_if_committed_entries_are_missing(
+        &mut self,
+        state: &DLedgerState<'s>,
+        committed_index: i64,
+        location: Option<Location>,
+    ) {
+        if committed_index > state.end_index {
+            let facts = facts! { committed = committed_index, last = state.end_index };
+            let finding = Finding::new(ids::DLEDGER_SHORT, Severity::Warning, location, facts);
+            self.observations.findings.push(finding);
+        }
     }
 
     /// Advances the committed index, at most to the last entry (`updateCommittedIndex`).

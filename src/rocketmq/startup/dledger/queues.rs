@@ -22,7 +22,7 @@ use crate::rocketmq::startup::reput::DispatchedMessagesSinceLastStep;
 use crate::rocketmq::startup::{
     REPUT_FROM_OFFSET, StartupContext, StartupError, StartupResult, log_location,
 };
-use crate::store::ReadWindow;
+use crate::store::{ReadAt, ReadWindow};
 
 use std::ops::Range;
 
@@ -101,30 +101,42 @@ impl StartupContext<'_> {
             let Some(data) = self.store.get(&self.disk.path(file.file)) else {
                 break;
             };
-            let mut window = ReadWindow::scan(&**data);
-            let mut position = 0u64;
-            let mut messages = 0u64;
-            log_end = file.from;
-            let last_result = loop {
-                let (message_position, result) =
-                    self.check_dledger_entry(&mut window, position..data.size(), BodyCheck::Read)?;
-                let RecordCheckResult::Message(request) = result else {
-                    break result;
-                };
-                self.dispatch_entry(&mut window, file, message_position, &request)?;
-                messages = messages.saturating_add(1);
-                log_end = log_end.wrapping_add(request.msg_size.into());
-                position = message_position.saturating_add(u64_of(request.read));
-            };
-            let location = Location::before(&self.disk.path(file.file), 0, position);
-            let facts = facts! { path = &location.file, messages = messages };
-            self.record_step_with_dispatch(&rules::DLEDGER_AGAIN, Some(location), facts);
+            let (message_bytes, last_result) = self.redispatch_dledger_file(file, &**data)?;
+            log_end = file.from.wrapping_add(message_bytes);
             // Only end-of-file padding leads on to the next file.
             if last_result != RecordCheckResult::Blank {
                 break;
             }
         }
         Ok(log_end)
+    }
+
+    /// Dispatches the leading valid messages of one file. Returns their total size without the
+    /// entry headers, and the result of checking the record after them.
+    fn redispatch_dledger_file(
+        &mut self,
+        file: &MappedFile,
+        data: &dyn ReadAt,
+    ) -> StartupResult<(i64, RecordCheckResult)> {
+        let mut window = ReadWindow::scan(data);
+        let mut position = 0u64;
+        let mut messages = 0u64;
+        let mut message_bytes = 0i64;
+        let last_result = loop {
+            let (message_position, result) =
+                self.check_dledger_entry(&mut window, position..data.size(), BodyCheck::Read)?;
+            let RecordCheckResult::Message(request) = result else {
+                break result;
+            };
+            self.dispatch_entry(&mut window, file, message_position, &request)?;
+            messages = messages.saturating_add(1);
+            message_bytes = message_bytes.wrapping_add(request.msg_size.into());
+            position = message_position.saturating_add(u64_of(request.read));
+        };
+        let location = Location::before(&self.disk.path(file.file), 0, position);
+        let facts = facts! { path = &location.file, messages = messages };
+        self.record_step_with_dispatch(&rules::DLEDGER_AGAIN, Some(location), facts);
+        Ok((message_bytes, last_result))
     }
 
     /// Returns the index of the last log file before which everything was dispatched.
@@ -187,7 +199,7 @@ impl StartupContext<'_> {
             }
         };
         if let RecordCheckResult::Message(request) = &result {
-            self.buffer.grow_for(request.msg_size);
+            self.copy_buffer.grow_for(request.msg_size);
         }
         Ok((position, result))
     }
@@ -220,7 +232,7 @@ impl StartupContext<'_> {
         self.record_step(rule, None, facts, vec![change]);
         // Reset the array that the broker copies record fields into. The array is thread-local, and
         // dispatch runs on another thread than `load()`.
-        self.buffer.reset();
+        self.copy_buffer.reset();
         if !waits {
             return Ok(());
         }
@@ -322,10 +334,7 @@ impl StartupContext<'_> {
         let dispatch_limit = self.dledger_dispatch_limit();
         let mut window = ReadWindow::scan(&**data);
         let mut unread_bytes = long_of(committed_end.saturating_sub(position));
-        let mut run = DispatchedMessagesSinceLastStep {
-            from: offset,
-            messages: 0,
-        };
+        let mut run = DispatchedMessagesSinceLastStep::starting_at(offset);
         while unread_bytes > 0 && offset < dispatch_limit {
             let (message_position, result) =
                 self.check_dledger_entry(&mut window, position..committed_end, BodyCheck::Skip)?;
@@ -337,6 +346,7 @@ impl StartupContext<'_> {
                     return Ok(self.log.next_file_offset(offset));
                 }
             };
+            // Without a positive size, dispatch cannot find the next entry.
             let Some(size) = size else {
                 return Ok(self.skip_rest_of_entries(&mut run, offset, unread_bytes));
             };
@@ -354,6 +364,7 @@ impl StartupContext<'_> {
             } else if self.is_rule_enabled(&rules::DLEDGER_SKIPPED) {
                 self.record_skipped_entry(&mut run, offset, entry_len);
             } else {
+                // Without the skip, dispatch never gets past the invalid message.
                 break;
             }
             offset = next_offset;

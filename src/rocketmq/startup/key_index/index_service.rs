@@ -262,7 +262,8 @@ impl StartupContext<'_> {
             begin_timestamp: index_file.header.begin_timestamp,
         });
         // The broker never moves the write and flush positions of an index file.
-        self.log_file_deletion(path, 0, 0);
+        let (write_position, flush_position) = (0, 0);
+        self.log_file_deletion(path, write_position, flush_position);
         let facts = facts! {
             path = path,
             end = index_file.header.end_timestamp,
@@ -346,15 +347,10 @@ impl StartupContext<'_> {
         let Some(file_index) = self.get_or_create_index_file()? else {
             return Ok(());
         };
-        let indexed_up_to = self
-            .index
-            .files
-            .get(file_index)
-            .map_or(0, |file| file.header.end_phy_offset);
-        if self.rule_applies(
-            &rules::INDEX_REPEATED,
-            request.commit_log_offset < indexed_up_to,
-        ) {
+        let file = self.index.files.get(file_index);
+        let is_indexed =
+            file.is_some_and(|file| request.commit_log_offset < file.header.end_phy_offset);
+        if self.rule_applies(&rules::INDEX_REPEATED, is_indexed) {
             self.dispatched
                 .count_rule_application(&rules::INDEX_REPEATED);
             return Ok(());
@@ -378,21 +374,20 @@ impl StartupContext<'_> {
     ) -> StartupResult {
         let request = record.request;
         let is_rollback = message::transaction(request.sys_flag) == Transaction::Rollback;
-        let KeyCount {
-            keys: mut key_count,
-            has_tag,
-        } = record.key_count();
         if self.rule_applies(&rules::INDEX_ROLLBACK, is_rollback) {
             self.dispatched
                 .count_rule_application(&rules::INDEX_ROLLBACK);
             return Ok(());
         }
-        if self.rule_applies(&rules::INDEX_TAGS, has_tag) {
+        let KeyCount { keys, has_tag } = record.key_count();
+        let indexes_tag = self.rule_applies(&rules::INDEX_TAGS, has_tag);
+        if indexes_tag {
             self.dispatched.count_rule_application(&rules::INDEX_TAGS);
-            key_count = key_count.saturating_add(1);
         }
-        // A file can fill up between two keys of one message.
+        // A file can fill up between two keys of one message, so `put_key` returns the file to use.
         if self.index.counts_only {
+            // Counting entries needs no slots, so the keys are not hashed.
+            let key_count = keys.saturating_add(usize::from(indexes_tag));
             for key_number in 0..key_count {
                 file_index = self.put_key(file_index, None, record, key_number)?;
             }

@@ -333,10 +333,10 @@ impl RebuiltIndexFile {
         validator: RecordValidator,
         log: impl Fn(FileNo) -> Option<Rc<dyn ReadAt>>,
     ) -> Self {
-        let runs = puts.runs.iter();
+        let runs = pending_entries.runs.iter();
         Self {
-            opened: puts.opened.clone(),
-            original_header: puts.header,
+            opened: pending_entries.opened.clone(),
+            original_header: pending_entries.header,
             header,
             slots,
             runs: runs
@@ -371,13 +371,11 @@ impl RebuiltIndexFile {
                 let properties = request.properties_for_release(texts, options.splits_values);
                 let topic = request.topic_bytes(texts);
                 let hashes = key_hashes(&request, topic, &properties, options.rules);
-                for hash in hashes
-                    .skip(std::mem::take(&mut keys_to_skip))
-                    .take(usize_of(entries_left))
-                {
+                for hash in hashes.skip(keys_to_skip).take(usize_of(entries_left)) {
                     entries_left = entries_left.saturating_sub(1);
                     visit(hash, request.commit_log_offset, request.store_timestamp)?;
                 }
+                keys_to_skip = 0;
                 position = position.saturating_add(record_len(request.msg_size));
             }
         }
@@ -397,6 +395,7 @@ impl RebuiltIndexFile {
         store.insert(path.clone(), self.opened.clone());
         let mut disk = Overlay::over(&store);
         let Some(file) = disk.find(&path) else {
+            // This cannot happen, because the file has just been inserted.
             return Ok(self.opened.clone());
         };
         let active_rules = self.validator.options().rules;

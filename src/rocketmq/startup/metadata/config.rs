@@ -169,10 +169,9 @@ fn load_from_rocksdb(
             });
         }
     };
-    let database_version = table.changes;
     let is_file_newer = json_content
         .get("dataVersion")
-        .is_some_and(|version| config_in_rocksdb::version_counter(version) > database_version);
+        .is_some_and(|version| config_in_rocksdb::version_counter(version) > table.data_version);
     let mut source = table.folder;
     if is_file_newer {
         let file_entries = json_content.get(table.name).and_then(Value::as_object);

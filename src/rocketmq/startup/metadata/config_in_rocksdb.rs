@@ -74,7 +74,7 @@ pub struct MetadataTable {
     pub name: &'static str,
     pub entries: Map<String, Value>,
     /// The data version counter, which grows with every change.
-    pub changes: i64,
+    pub data_version: i64,
 }
 
 /// Returns the names of the JSON files whose tables can be stored in RocksDB, in load order.
@@ -114,7 +114,7 @@ fn open_and_read_table(store: &Store, names: &MetadataTableNames) -> DatabaseRes
         replay: WalRecoveryMode::PastDamage,
     };
     let database = Database::open(store, &folder, options)?;
-    let version = read_version_counter(&database, &version_family)?;
+    let data_version = read_version_counter(&database, &version_family)?;
     let mut entries = match database.family(data_family) {
         Some(family) => read_entries(family)?,
         None => Map::new(),
@@ -130,7 +130,7 @@ fn open_and_read_table(store: &Store, names: &MetadataTableNames) -> DatabaseRes
         folder,
         name: names.table,
         entries,
-        changes: version,
+        data_version,
     })
 }
 

@@ -33,9 +33,10 @@ use std::collections::{BTreeMap, HashMap};
 #[derive(Default)]
 pub(crate) struct QueueExtension {
     pub files: MappedFileQueue,
-    /// The end offset of the extension files and the entry count of their queue, as recovery found
-    /// them before dispatching any message.
-    pub(super) recovered: (i64, i64),
+    /// The end offset of the extension files before recovery dispatched any message.
+    pub(super) end_before_dispatch: i64,
+    /// The queue's next offset before recovery dispatched any message.
+    pub(super) queue_end_before_dispatch: i64,
 }
 
 impl QueueExtension {
@@ -102,9 +103,9 @@ impl ConsumeQueue {
 
     fn scanner_for(&self, file: &MappedFile) -> QueueFileScanner {
         QueueFileScanner {
-            queue: QueueEntryDigest::queue_hash(self.key.topic.as_bytes(), self.key.id),
-            first: java_div(file.from, i64::from(UNIT)),
-            size: pos_of(self.files.file_size.into()),
+            queue_hash: QueueEntryDigest::queue_hash(self.key.topic.as_bytes(), self.key.id),
+            first_queue_offset: java_div(file.from, i64::from(UNIT)),
+            file_size: pos_of(self.files.file_size.into()),
         }
     }
 
@@ -541,9 +542,9 @@ impl StartupContext<'_> {
         let mut changes = Vec::new();
         if rewinds {
             for rewind in queue.files.rewind_write_position_to(end_offset) {
-                let file = queue.files.files.get(rewind.at);
-                changes
-                    .extend(file.map(|file| write_position_change(file, rewind.from, rewind.to)));
+                if let Some(file) = queue.files.files.get(rewind.at) {
+                    changes.push(write_position_change(file, rewind.from, rewind.to));
+                }
             }
         }
         let later_files = if deletes_later_files {
@@ -589,17 +590,20 @@ impl StartupContext<'_> {
         let Some(queue) = self.queues.get(queue_index) else {
             return;
         };
-        let path_of = |index: usize| {
-            let file = queue.files.files.get(index);
-            file.map_or_else(|| StorePath::new(""), |file| self.disk.path(file.file))
+        let scanned = queue
+            .files
+            .files
+            .get(scan.skipped_files..=scan.last_file_index);
+        let Some(scanned @ [.., last_file]) = scanned else {
+            return;
         };
-        for index in scan.skipped_files.saturating_add(1)..=scan.last_file_index {
+        for file in scanned.iter().skip(1) {
             self.store_log.print(
                 &lines::QUEUE_NEXT_FILE,
-                || facts! { path = &path_of(index) },
+                || facts! { path = &self.disk.path(file.file) },
             );
         }
-        let path = path_of(scan.last_file_index);
+        let path = self.disk.path(last_file.file);
         let Some(InvalidEntry { entry, .. }) = scan.invalid_entry else {
             self.store_log
                 .print(&lines::QUEUE_LAST_FILE, || facts! { path = &path });
@@ -667,9 +671,9 @@ impl StartupContext<'_> {
         scan: &mut QueueEndScanResult,
     ) -> StartupResult<bool> {
         let QueueFileScanner {
-            queue: queue_hash,
-            first: first_queue_offset,
-            size: file_size,
+            queue_hash,
+            first_queue_offset,
+            file_size,
         } = queue.scanner_for(file);
         let mut reader = QueueEntryReader::new(self.disk.reader(file.file));
         reader.at = summary.bytes();

@@ -16,26 +16,26 @@ use crate::rocketmq::startup::{NO_OFFSET, StartupContext, StartupResult};
 use crate::store::overlay::FileNo;
 
 impl StartupContext<'_> {
-    /// Removes from every queue the entries that point at or after `phy_offset`, working backwards
+    /// Removes from every queue the entries that point at or after `log_end`, working backwards
     /// from its last file (`truncateDirtyLogicFiles`).
-    pub(crate) fn truncate_dirty_logic_files(&mut self, phy_offset: i64) -> StartupResult {
+    pub(crate) fn truncate_dirty_logic_files(&mut self, log_end: i64) -> StartupResult {
         if self.rocksdb.is_some() {
-            return self.truncate_rocksdb_queues(phy_offset);
+            return self.truncate_rocksdb_queues(log_end);
         }
         for queue_index in self.queues.indices_in_broker_order() {
-            self.truncate_queue_and_record(queue_index, phy_offset)?;
+            self.truncate_queue_and_record(queue_index, log_end)?;
         }
         Ok(())
     }
 
     /// Truncates one queue, counts the entries that it loses, and records the result in the trace.
-    fn truncate_queue_and_record(&mut self, queue_index: usize, phy_offset: i64) -> StartupResult {
+    fn truncate_queue_and_record(&mut self, queue_index: usize, log_end: i64) -> StartupResult {
         let Some(queue) = self.queues.get(queue_index) else {
             return Ok(());
         };
         let before = queue.end();
         let first_entry = queue.first_in_files();
-        let stop = self.truncate_queue(queue_index, phy_offset)?;
+        let stop = self.truncate_queue(queue_index, log_end)?;
         let Some(queue) = self.queues.get_mut(queue_index) else {
             return Ok(());
         };
@@ -63,7 +63,7 @@ impl StartupContext<'_> {
             queue = Fact::queue(queue.key.label()),
             cut = removed_entries,
             entries = after.entries,
-            offset = phy_offset,
+            offset = log_end,
         };
         self.record_step(stop.rule, Some(location), facts, changes);
         Ok(())
@@ -74,12 +74,12 @@ impl StartupContext<'_> {
     fn truncate_queue(
         &mut self,
         queue_index: usize,
-        phy_offset: i64,
+        log_end: i64,
     ) -> StartupResult<Option<TruncationStop>> {
         // This value of `maxPhysicOffset` remains only if no entry is accepted below.
         let max_offset = match self.settings.release.policy().queue_end {
-            QueueEnd::MessageBegins => phy_offset.wrapping_sub(1),
-            QueueEnd::MessageEnds => phy_offset,
+            QueueEnd::MessageBegins => log_end.wrapping_sub(1),
+            QueueEnd::MessageEnds => log_end,
         };
         if let Some(queue) = self.queues.get_mut(queue_index) {
             queue.max_physic_offset = max_offset;
@@ -88,7 +88,7 @@ impl StartupContext<'_> {
         while let Some(queue) = self.queues.get(queue_index)
             && let Some(last_file) = queue.files.files.last()
         {
-            let scan = self.scan_last_file(queue, last_file, phy_offset)?;
+            let scan = self.scan_last_file(queue, last_file, log_end)?;
             let holds_one_entry = queue.files.file_size <= UNIT;
             if let Some(entry) = scan.sole_entry
                 && self.rule_applies(&rules::LOGIC_GOES_TOO, has_deleted_file && holds_one_entry)
@@ -99,7 +99,7 @@ impl StartupContext<'_> {
                     queue.max_physic_offset = entry.end();
                 }
                 self.delete_last_file(queue_index, &rules::LOGIC_GOES_TOO, entry.offset);
-            } else if let Some(entry) = scan.first_dirty {
+            } else if let Some(entry) = scan.dirty_first_entry {
                 has_deleted_file = true;
                 self.delete_last_file(queue_index, &rules::LOGIC_FIRST_DIRTY, entry.offset);
             } else {
@@ -125,10 +125,10 @@ impl StartupContext<'_> {
         let Some(file) = queue.files.last_mut() else {
             return Ok(None);
         };
-        let change =
-            (file.wrote != scan.wrote).then(|| write_position_change(file, file.wrote, scan.wrote));
-        file.wrote = scan.wrote;
-        file.flushed = scan.wrote;
+        let change = (file.wrote != scan.kept_len)
+            .then(|| write_position_change(file, file.wrote, scan.kept_len));
+        file.wrote = scan.kept_len;
+        file.flushed = scan.kept_len;
         let file_number = file.file;
         if scan.kept_invalid_first {
             self.dispatched
@@ -189,35 +189,34 @@ impl StartupContext<'_> {
     }
 
     /// Reads a queue's last file up to the first entry that is invalid or points at or after
-    /// `phy_offset`.
+    /// `log_end`.
     fn scan_last_file(
         &self,
         queue: &ConsumeQueue,
         file: &MappedFile,
-        phy_offset: i64,
+        log_end: i64,
     ) -> StartupResult<LastFileScan> {
         let mut reader = QueueEntryReader::new(self.disk.reader(file.file));
         let mut scan = LastFileScan::default();
         // Shortcut: the file's cached summary shows that its leading entries all point before
-        // `phy_offset`. They are kept, so resume reading at the last of them.
-        if let Some(summary) =
-            queue.cached_summary_if_before_offset(phy_offset, file.file, &self.disk)
+        // `log_end`. They are kept, so resume reading at the last of them.
+        if let Some(summary) = queue.cached_summary_if_before_offset(log_end, file.file, &self.disk)
         {
-            scan.wrote = summary.units.saturating_sub(1).saturating_mul(UNIT);
-            reader.at = pos_of(scan.wrote.into());
+            scan.kept_len = summary.units.saturating_sub(1).saturating_mul(UNIT);
+            reader.at = pos_of(scan.kept_len.into());
         }
-        while scan.wrote < queue.files.file_size {
+        while scan.kept_len < queue.files.file_size {
             let position = reader.at;
             let Some(entry) = reader.next()? else {
                 break;
             };
             let is_first = position == 0;
-            let is_dirty = entry.offset >= phy_offset;
+            let is_dirty = entry.offset >= log_end;
             if is_first && self.rule_applies(&rules::LOGIC_FIRST_DIRTY, is_dirty) {
-                scan.first_dirty = Some(entry);
+                scan.dirty_first_entry = Some(entry);
                 break;
             }
-            if let Some(rule) = self.rule_ending_queue_at(entry, position, phy_offset) {
+            if let Some(rule) = self.rule_ending_queue_at(entry, position, log_end) {
                 scan.stopped_by = Some((rule, position));
                 break;
             }
@@ -225,7 +224,7 @@ impl StartupContext<'_> {
                 scan.kept_invalid_first = !entry.is_valid();
             }
             scan.sole_entry = is_first.then_some(entry);
-            scan.wrote = scan.wrote.saturating_add(UNIT);
+            scan.kept_len = scan.kept_len.saturating_add(UNIT);
             scan.max_physic_offset = Some(self.max_physic_offset_for(entry));
         }
         Ok(scan)
@@ -238,7 +237,7 @@ impl StartupContext<'_> {
         &self,
         entry: Unit,
         position: u64,
-        phy_offset: i64,
+        log_end: i64,
     ) -> Option<&'static Rule> {
         if position == 0 {
             // The broker accepts the first entry without checking its size or the sign of its
@@ -249,7 +248,7 @@ impl StartupContext<'_> {
         if self.rule_applies(&rules::LOGIC_UNIT_BAD, !entry.is_valid()) {
             return Some(&rules::LOGIC_UNIT_BAD);
         }
-        self.rule_applies(&rules::LOGIC_UNIT_DIRTY, entry.offset >= phy_offset)
+        self.rule_applies(&rules::LOGIC_UNIT_DIRTY, entry.offset >= log_end)
             .then_some(&rules::LOGIC_UNIT_DIRTY)
     }
 
@@ -322,12 +321,12 @@ fn queue_end_diagram_changes(
     removed_entries: i64,
     how: LaneMove,
 ) -> impl Iterator<Item = Change> {
-    let cut = LaneEnd {
+    let truncated = LaneEnd {
         entries: from.entries.saturating_sub(removed_entries),
         ..to
     };
-    let cut = if removed_entries > 0 { cut } else { from };
-    [(from, cut, how), (cut, to, LaneMove::Read)]
+    let truncated = if removed_entries > 0 { truncated } else { from };
+    [(from, truncated, how), (truncated, to, LaneMove::Read)]
         .into_iter()
         .filter(|(from, to, _)| from != to)
         .map(move |(from, to, how)| Change::Lane {
@@ -341,12 +340,17 @@ fn queue_end_diagram_changes(
 /// The result of scanning a queue's last file during truncation.
 #[derive(Default)]
 struct LastFileScan {
-    wrote: i32,
+    /// The length in bytes of the entries that are kept.
+    kept_len: i32,
+    /// The queue's `maxPhysicOffset` according to the last entry that is kept.
     max_physic_offset: Option<i64>,
-    first_dirty: Option<Unit>,
+    /// The first entry, if it points at or after the end of the log. The file is then deleted.
+    dirty_first_entry: Option<Unit>,
     /// The file's entry, if it has exactly one.
     sole_entry: Option<Unit>,
+    /// True if the first entry is kept although it is invalid.
     kept_invalid_first: bool,
+    /// The rule that ended the scan before the end of the file, and the entry's position.
     stopped_by: Option<(&'static Rule, u64)>,
 }
 

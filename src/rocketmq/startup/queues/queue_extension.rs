@@ -68,9 +68,10 @@ impl StartupContext<'_> {
             self.truncate_extension(queue_index, &rules::EXTENSION_CUT, referenced_end);
         }
         if let Some(queue) = self.queues.get_mut(queue_index) {
-            let entry_count = queue.max_offset_in_queue();
+            let queue_end = queue.max_offset_in_queue();
             if let Some(extension) = &mut queue.extension {
-                extension.recovered = (extension.files.max_offset(), entry_count);
+                extension.end_before_dispatch = extension.files.max_offset();
+                extension.queue_end_before_dispatch = queue_end;
             }
         }
         Ok(())
@@ -121,8 +122,9 @@ impl StartupContext<'_> {
             Ok(entry) if entry.bytes_read() <= remaining => {
                 Ok(Some(offset.wrapping_add(entry.size.into())))
             }
-            _ => {
+            Ok(_) | Err(_) => {
                 self.fail_on_extension_overrun(&file, position)?;
+                // This is reached only if the rule that fails startup is disabled.
                 Ok(None)
             }
         }
@@ -288,10 +290,13 @@ impl StartupContext<'_> {
         &self,
         queue: &ConsumeQueue,
     ) -> StartupResult<Option<Location>> {
-        let Some((end, units)) = queue.extension.as_ref().map(|of| of.recovered) else {
+        let Some(extension) = &queue.extension else {
             return Ok(None);
         };
-        let last = units.min(queue.max_offset_in_queue()).saturating_sub(1);
+        let last = extension
+            .queue_end_before_dispatch
+            .min(queue.max_offset_in_queue())
+            .saturating_sub(1);
         let place = queue.locate_entry(last);
         let Some((file, at)) = place.filter(|_| last >= queue.min_offset_in_queue()) else {
             return Ok(None);
@@ -301,6 +306,6 @@ impl StartupContext<'_> {
             unit.and_then(|unit| queue_ext::extension_offset_from_tags_code(unit.tags_code));
         let at = pos_of(at.into()).saturating_add(12);
         let place = Location::before(&self.disk.path(file.file), at, 8);
-        Ok((address >= Some(end)).then_some(place))
+        Ok((address >= Some(extension.end_before_dispatch)).then_some(place))
     }
 }

@@ -14,7 +14,7 @@ use crate::rocketmq::rules;
 use crate::rocketmq::startup::common::mapped_file_queue::MappedFile;
 use crate::rocketmq::startup::common::store_log::lines::{self, BrokerLogStatement};
 use crate::rocketmq::startup::record::check_message::{RecordCheckResult, check_message};
-use crate::rocketmq::startup::{NO_OFFSET, StartupContext, StartupResult};
+use crate::rocketmq::startup::{NO_OFFSET, StartupContext, StartupError, StartupResult};
 use crate::store::ReadError;
 
 /// A record that ends within the written data of its commit log file.
@@ -50,7 +50,7 @@ impl StartupContext<'_> {
         for queue_index in self.queues.indices_in_broker_order() {
             match search {
                 MinOffsetSearch::Forwards => {
-                    self.correct_min_offset(queue_index, min_phy_offset)?
+                    self.correct_min_offset_by_scan(queue_index, min_phy_offset)?
                 }
                 MinOffsetSearch::Halves => {
                     self.correct_min_offset_by_bisection(queue_index, min_phy_offset)?
@@ -85,7 +85,11 @@ impl StartupContext<'_> {
 
     /// Sets a queue's minimum offset to its first entry whose message is still in the commit log
     /// (`correctMinOffset`, 4.9). Only the first file is searched.
-    fn correct_min_offset(&mut self, queue_index: usize, min_phy_offset: i64) -> StartupResult {
+    fn correct_min_offset_by_scan(
+        &mut self,
+        queue_index: usize,
+        min_phy_offset: i64,
+    ) -> StartupResult {
         let Some(queue) = self.queues.get(queue_index) else {
             return Ok(());
         };
@@ -183,13 +187,7 @@ impl StartupContext<'_> {
         // Up to 5.4, the broker throws if the last file has no entry.
         let last_entry = self.read_queue_entry_ending_at(&last_file, last_file.wrote)?;
         if self.rule_applies(&rules::MIN_OFFSET_EMPTY_FILE, last_entry.is_none()) {
-            let location = self.file_location(last_file.file);
-            let facts = facts! { queue = Fact::queue(label), path = &location.file };
-            return Err(self.record_startup_failure(
-                &rules::MIN_OFFSET_EMPTY_FILE,
-                Some(location),
-                facts,
-            ));
+            return Err(self.fail_on_empty_last_queue_file(label, &last_file));
         }
         let all_expired = last_entry.is_some_and(|entry| entry.offset < min_phy_offset);
         if self.rule_applies(&rules::MIN_OFFSET_PASSED, all_expired) {
@@ -200,6 +198,13 @@ impl StartupContext<'_> {
             return Ok(());
         }
         self.advance_min_offset_in_first_file(queue_index, min_phy_offset)
+    }
+
+    /// Records that `correctMinOffset` throws because the last file of a queue has no entry.
+    fn fail_on_empty_last_queue_file(&mut self, label: String, file: &MappedFile) -> StartupError {
+        let location = self.file_location(file.file);
+        let facts = facts! { queue = Fact::queue(label), path = &location.file };
+        self.record_startup_failure(&rules::MIN_OFFSET_EMPTY_FILE, Some(location), facts)
     }
 
     /// Moves a queue's minimum offset to the first entry of its first file whose message is still
@@ -324,8 +329,8 @@ impl StartupContext<'_> {
             .saturating_sub(start)
             .saturating_sub(entry_size);
         while high.saturating_sub(low) > entry_size {
-            let midpoint = java_div(low.saturating_add(high), 2);
-            let middle = java_div(midpoint, entry_size).saturating_mul(entry_size);
+            let unaligned_middle = java_div(low.saturating_add(high), 2);
+            let middle = java_div(unaligned_middle, entry_size).saturating_mul(entry_size);
             match log_offset_at(middle)? {
                 Some(offset) if offset > min_phy_offset => high = middle,
                 Some(offset) if offset == min_phy_offset => {
@@ -333,7 +338,8 @@ impl StartupContext<'_> {
                     high = middle;
                     break;
                 }
-                _ => low = middle,
+                // A missing entry counts as expired.
+                Some(_) | None => low = middle,
             }
         }
         while low <= high {
@@ -385,6 +391,7 @@ impl StartupContext<'_> {
             }
             let bytes = self.read_complete_record(&record)?;
             let frame = message::parse_size_and_magic(&mut Cursor::whole(&bytes), &mut ());
+            // A record that is too short to have a magic code fails like one with an unknown code.
             let magic = frame.map_or(0, |frame| frame.magic);
             if magic == message::BLANK_MAGIC && record.size > 0 {
                 offset = offset.wrapping_add(record.size);
@@ -443,7 +450,8 @@ impl StartupContext<'_> {
                 self.print_reject(&path, pos_of(record.position), &invalid.reject);
                 return None;
             }
-            _ => return None,
+            // The caller has ruled out padding, and `bytes` holds the entire record.
+            Ok(RecordCheckResult::Blank) | Err(_) => return None,
         };
         let key = format!("{}-{}", request.topic(bytes), request.queue_id);
         let next_offset = offset.wrapping_add(i64::from(request.msg_size));

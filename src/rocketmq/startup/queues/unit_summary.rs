@@ -81,11 +81,14 @@ impl QueueEntrySummary {
 #[derive(Clone, Copy, Serialize, Deserialize)]
 pub(crate) struct QueueFileScanner {
     /// The hash of the queue's topic and id.
-    pub queue: u64,
+    #[serde(rename = "queue")]
+    pub queue_hash: u64,
     /// The queue offset of the file's first entry.
-    pub first: i64,
+    #[serde(rename = "first")]
+    pub first_queue_offset: i64,
     /// The mapped size of the file.
-    pub size: u64,
+    #[serde(rename = "size")]
+    pub file_size: u64,
 }
 
 impl RecordScanner for QueueFileScanner {
@@ -95,14 +98,14 @@ impl RecordScanner for QueueFileScanner {
     }
 
     fn scan_records(&self, buffer: ScanBuffer<'_>, output: &mut Vec<u8>) -> ScanProgress {
-        let before = self.size.saturating_sub(buffer.left) / UNIT_U64;
-        let first = self.first.wrapping_add(long_of(before));
+        let before = self.file_size.saturating_sub(buffer.left) / UNIT_U64;
+        let first = self.first_queue_offset.wrapping_add(long_of(before));
         let units = buffer.bytes.as_chunks().0;
         let mut summary = QueueEntrySummary::EMPTY;
         let ours = buffer.until.div_ceil(usize_of(UNIT_U64));
         let units = units.get(..ours).unwrap_or(units);
         for unit in units.iter().map_while(parse_valid_queue_entry) {
-            summary.add(unit, self.queue, first);
+            summary.add(unit, self.queue_hash, first);
         }
         // Writing to a `Vec` cannot fail.
         let _ = rmp_serde::encode::write(output, &summary);
@@ -126,13 +129,13 @@ impl QueueFileScanner {
     fn start_workers(self, file: &dyn ReadAt) -> Option<ParallelScan> {
         // Start workers only if an entry near the end of the first page is valid. Many queues end
         // before that entry, and are faster to read directly.
-        let early = (self.size / 2).min(u64_of(PAGE));
+        let early = (self.file_size / 2).min(u64_of(PAGE));
         let mut unit = [0; 20];
         let number = (early / UNIT_U64).saturating_sub(1);
         file.read_exact_at(number.wrapping_mul(UNIT_U64), &mut unit)
             .ok()?;
         parse_valid_queue_entry(&unit)
-            .and_then(|_| ParallelScan::start_in_range(file, 0..self.size, self))
+            .and_then(|_| ParallelScan::start_in_range(file, 0..self.file_size, self))
     }
 }
 
@@ -202,9 +205,9 @@ mod tests {
             tags_code: number,
         };
         let units = QueueFileScanner {
-            queue: 7,
-            first: 300,
-            size: 2000,
+            queue_hash: 7,
+            first_queue_offset: 300,
+            file_size: 2000,
         };
         let mut by_hand = QueueEntrySummary::EMPTY;
         (0..70).for_each(|number| by_hand.add(unit(number), 7, 300));

@@ -36,6 +36,7 @@ pub struct RecordCheckOptions<'c> {
     pub buffer: BrokerCopyBufferSize,
     /// The delay levels. Releases 4.9.2 to 4.9.8 have not loaded them yet during recovery.
     pub delays: &'c DelayLevels,
+    /// Whether a property is ignored if its value contains the name-value separator.
     pub splits_values: bool,
     pub rules: ActiveRules<'c>,
 }
@@ -44,6 +45,28 @@ impl RecordCheckOptions<'_> {
     #[inline]
     fn has_rule(&self, rule: &'static Rule) -> bool {
         self.rules.has(rule)
+    }
+
+    #[inline]
+    fn reads_body(&self) -> bool {
+        self.body
+    }
+
+    /// Returns true if the body CRC is verified. With `forceVerifyPropCRC` it is not, because the
+    /// CRC in the properties covers the body too.
+    #[inline]
+    fn verifies_body_crc(&self) -> bool {
+        self.body && self.crc && !self.property_crc
+    }
+
+    #[inline]
+    fn verifies_property_crc(&self) -> bool {
+        self.crc && self.property_crc
+    }
+
+    #[inline]
+    fn requires_dup_info(&self) -> bool {
+        self.dup_info && self.has_rule(&rules::CHECK_DUP_INFO)
     }
 }
 
@@ -116,6 +139,7 @@ pub fn check_message(
     cursor: &mut Cursor<'_>,
     options: RecordCheckOptions<'_>,
 ) -> Result<RecordCheckResult, NeedMore> {
+    // A record that is too short for its size field claims no bytes.
     let claimed_size = cursor.clone().i32().unwrap_or(0);
     let result = validate_record(cursor, options);
     let stopped_at = cursor.pos();
@@ -129,6 +153,7 @@ pub fn check_message(
             Ok(RecordCheckResult::Blank)
         }
         Err(CheckFailure::Reject(reject)) => {
+            // Only after this fault does the broker return a size, by which dispatch can skip.
             let size = match &reject {
                 RejectReason::Lengths { total_size, .. } => Some(*total_size),
                 _ => None,
@@ -193,22 +218,22 @@ fn validate_record(
     cursor: &mut Cursor<'_>,
     options: RecordCheckOptions<'_>,
 ) -> Result<RecordCheckResult, CheckFailure> {
-    if options.has_rule(&rules::CHECK_REMAINING) {
-        check_size_fits_file(cursor, options)?;
-    }
-    let frame = message::parse_size_and_magic(cursor, &mut ())?;
-    let Some(version) = check_magic(frame, options)? else {
+    let Some((frame, version)) = validate_frame(cursor, options)? else {
         return Ok(RecordCheckResult::Blank);
     };
-    check_size_is_allocatable(frame, options)?;
+    // The broker copies each field into an array, so a field that is longer than that is invalid.
     let capacity = options
         .has_rule(&rules::CHECK_PART)
         .then_some(options.buffer.capacity(frame.total_size));
-    let v6_hosts = options.has_rule(&rules::CHECK_V6_HOSTS);
-    let head = message::parse_head_for_release(cursor, capacity, options.body, v6_hosts, &mut ())?;
-    check_body_crc(&head, options)?;
+    let supports_ipv6 = options.has_rule(&rules::CHECK_V6_HOSTS);
+    let reads_body = options.reads_body();
+    let head =
+        message::parse_head_for_release(cursor, capacity, reads_body, supports_ipv6, &mut ())?;
+    if options.verifies_body_crc() {
+        check_body_crc(&head, options)?;
+    }
     let tail = message::parse_topic_and_properties(cursor, version, capacity, &mut ())?;
-    if options.dup_info && options.has_rule(&rules::CHECK_DUP_INFO) {
+    if options.requires_dup_info() {
         check_dup_info(tail.properties)?;
     }
     let deliver_at = if tail.topic == SCHEDULE_TOPIC.as_bytes() {
@@ -216,16 +241,12 @@ fn validate_record(
     } else {
         None
     };
-    if options.crc && options.property_crc {
-        check_property_crc(
-            cursor.consumed(),
-            frame.total_size,
-            tail.properties,
-            options,
-        )?;
+    if options.verifies_property_crc() {
+        let consumed = cursor.consumed();
+        check_property_crc(consumed, frame.total_size, tail.properties, options)?;
     }
     if options.has_rule(&rules::CHECK_LENGTHS) {
-        check_lengths(frame, version, &head, &tail, v6_hosts)?;
+        check_lengths(frame, version, &head, &tail, supports_ipv6)?;
     }
     if options.has_rule(&rules::CHECK_INNER_BATCH) {
         check_inner_batch(tail.properties)?;
@@ -244,6 +265,23 @@ fn validate_record(
         read: cursor.pos(),
         key_count: None,
     }))
+}
+
+/// Reads and checks a record's size and magic code. Returns `None` for end-of-file padding.
+#[inline(always)]
+fn validate_frame(
+    cursor: &mut Cursor<'_>,
+    options: RecordCheckOptions<'_>,
+) -> Result<Option<(Frame, MessageVersion)>, CheckFailure> {
+    if options.has_rule(&rules::CHECK_REMAINING) {
+        check_size_fits_file(cursor, options)?;
+    }
+    let frame = message::parse_size_and_magic(cursor, &mut ())?;
+    let Some(version) = check_magic(frame, options)? else {
+        return Ok(None);
+    };
+    check_size_is_allocatable(frame, options)?;
+    Ok(Some((frame, version)))
 }
 
 /// Returns the message version that a record's magic code names, or `None` for end-of-file padding.
@@ -272,14 +310,13 @@ fn check_magic(
     Ok(Some(MessageVersion::V1))
 }
 
-/// Verifies the body CRC if the options ask for it. With `forceVerifyPropCRC` it is not checked,
-/// because the CRC in the properties covers the body too.
+/// Verifies the body CRC. An empty body is exempt.
 #[inline(always)]
 fn check_body_crc(
     head: &message::RecordHeaderAndBody<'_>,
     options: RecordCheckOptions<'_>,
 ) -> Result<(), RejectReason> {
-    if options.body && options.crc && head.body_len > 0 && !options.property_crc {
+    if head.body_len > 0 {
         let computed = rocketmq_crc32(head.body);
         let stored = num::u32_bits(head.body_crc);
         if computed != stored && options.has_rule(&rules::CHECK_BODY_CRC) {
@@ -296,11 +333,11 @@ fn check_lengths(
     version: MessageVersion,
     head: &message::RecordHeaderAndBody<'_>,
     tail: &message::TopicAndProperties<'_>,
-    v6_hosts: bool,
+    supports_ipv6: bool,
 ) -> Result<(), RejectReason> {
     let sum = message::expected_length(
         version,
-        message::host_flags(head.sys_flag, v6_hosts),
+        message::host_flags(head.sys_flag, supports_ipv6),
         head.body_len,
         tail.topic_len,
         tail.properties_len,
@@ -326,7 +363,7 @@ fn byte_range(at: usize, bytes: &[u8]) -> Range<usize> {
 #[inline(always)]
 fn check_size_fits_file(
     cursor: &mut Cursor<'_>,
-    check: RecordCheckOptions<'_>,
+    options: RecordCheckOptions<'_>,
 ) -> Result<(), CheckFailure> {
     const SIZE: u64 = 4;
     let left = cursor.left();
@@ -337,7 +374,7 @@ fn check_size_fits_file(
     let stored = after_size.i32()?;
     let need = i64::from(stored.wrapping_sub(4));
     let left = left.saturating_sub(SIZE);
-    let reject = if stored < 0 && check.has_rule(&rules::CHECK_NEGATIVE_FIRST) {
+    let reject = if stored < 0 && options.has_rule(&rules::CHECK_NEGATIVE_FIRST) {
         RejectReason::NegativeFirst { stored }
     } else if num::long_of(left) < need {
         let need = num::pos_of(need);
@@ -360,10 +397,10 @@ pub(super) fn check_dup_info(properties: &[u8]) -> Result<(), RejectReason> {
         .map(message::decode_text);
     // Trim trailing `_` separators first, because the broker's `String#split` drops trailing empty
     // fields.
-    let two = found
+    let has_two_parts = found
         .as_ref()
         .is_some_and(|text| text.trim_end_matches('_').split('_').count() == 2);
-    if two {
+    if has_two_parts {
         return Ok(());
     }
     let found = found.map(Cow::into_owned);
@@ -395,6 +432,7 @@ pub(super) fn check_property_crc(
     }
     let end = consumed.len();
     let start = end.saturating_sub(num::usize_of(num::pos_of(i64::from(total_size))));
+    // If the record is shorter than the CRC property, the CRC covers no bytes.
     let covered = consumed
         .get(start..end.saturating_sub(PROPERTY_CRC_LEN))
         .unwrap_or(&[]);
@@ -448,13 +486,13 @@ pub(super) fn check_inner_batch(properties: &[u8]) -> Result<(), RejectReason> {
 #[inline(always)]
 fn check_size_is_allocatable(
     frame: Frame,
-    check: RecordCheckOptions<'_>,
+    options: RecordCheckOptions<'_>,
 ) -> Result<(), RejectReason> {
     let stored = frame.total_size;
-    if stored < 0 && check.has_rule(&rules::CHECK_NEGATIVE_SIZE) {
+    if stored < 0 && options.has_rule(&rules::CHECK_NEGATIVE_SIZE) {
         return Err(RejectReason::NegativeSize { stored });
     }
-    if stored > MAX_ARRAY && check.has_rule(&rules::CHECK_HUGE_SIZE) {
+    if stored > MAX_ARRAY && options.has_rule(&rules::CHECK_HUGE_SIZE) {
         return Err(RejectReason::HugeSize { stored });
     }
     Ok(())
@@ -465,15 +503,16 @@ fn check_size_is_allocatable(
 pub(super) fn delayed_delivery_time(
     properties: &[u8],
     store_timestamp: i64,
-    check: RecordCheckOptions<'_>,
+    options: RecordCheckOptions<'_>,
 ) -> Result<Option<i64>, RejectReason> {
-    let Some(delay) = DispatchProperties::parse_for_release(properties, check.splits_values).delay
+    let Some(delay) =
+        DispatchProperties::parse_for_release(properties, options.splits_values).delay
     else {
         return Ok(None);
     };
     let text = message::decode_text(delay);
     let Some(level) = java::parse_int(&text) else {
-        return if check.has_rule(&rules::CHECK_DELAY_LEVEL) {
+        return if options.has_rule(&rules::CHECK_DELAY_LEVEL) {
             Err(RejectReason::DelayLevel {
                 text: text.into_owned(),
             })
@@ -481,9 +520,9 @@ pub(super) fn delayed_delivery_time(
             Ok(None)
         };
     };
-    let level = level.min(check.delays.max_level());
-    let known = level > 0 && check.has_rule(&rules::DISPATCH_DELIVER_TIME);
-    Ok(known.then(|| check.delays.deliver_at(level, store_timestamp)))
+    let level = level.min(options.delays.max_level());
+    let known = level > 0 && options.has_rule(&rules::DISPATCH_DELIVER_TIME);
+    Ok(known.then(|| options.delays.deliver_at(level, store_timestamp)))
 }
 
 /// The topic in which delayed messages wait (`TopicValidator.RMQ_SYS_SCHEDULE_TOPIC`).

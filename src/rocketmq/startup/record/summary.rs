@@ -201,17 +201,14 @@ fn summarize_record(record: &[u8], version: MessageVersion, summaries: &mut Vec<
         return None;
     }
     let key_count = properties.key_count();
+    // The header has one byte for the count. A count that is too large or ambiguous is not flagged.
     let keys = u8::try_from(key_count.keys).ok();
+    let has_key_count = keys.is_some() && properties.has_unambiguous_keys();
+    let has_crc = has_property_crc(record, frame.total_size, tail.properties);
     let flag = |bit, is_set: bool| if is_set { bit } else { 0 };
     let flags = flag(IS_V2, version == MessageVersion::V2)
-        | flag(
-            HAS_PROPERTY_CRC,
-            has_property_crc(record, frame.total_size, tail.properties),
-        )
-        | flag(
-            HAS_KEY_COUNT,
-            keys.is_some() && properties.has_unambiguous_keys(),
-        )
+        | flag(HAS_PROPERTY_CRC, has_crc)
+        | flag(HAS_KEY_COUNT, has_key_count)
         | flag(HAS_TAG, key_count.has_tag);
     summaries.extend_from_slice(bytemuck::bytes_of(&SummaryHeader {
         physical_offset: head.physical_offset,

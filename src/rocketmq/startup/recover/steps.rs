@@ -92,9 +92,7 @@ impl StartupContext<'_> {
         // The diagram maps offsets to times by the first message of each file.
         if position == 0 {
             self.diagram
-                .before
-                .clock
-                .push((offset, request.store_timestamp));
+                .add_time_sample(offset, request.store_timestamp);
         }
         run.messages = run.messages.saturating_add(1);
         run.last_store_timestamp = request.store_timestamp;
@@ -120,15 +118,12 @@ impl StartupContext<'_> {
         }
         let path = self.disk.path(file.file);
         let bytes = end_position.saturating_sub(run.from);
-        let log_offset = |position: u64| file.from.wrapping_add(long_of(position));
-        // The diagram's time axis gets a sample at the end of each run.
-        self.diagram
-            .before
-            .clock
-            .push((log_offset(end_position), run.last_store_timestamp));
+        let from = file.from.wrapping_add(long_of(run.from));
+        let to = file.from.wrapping_add(long_of(end_position));
+        self.diagram.add_time_sample(to, run.last_store_timestamp);
         let verified = Change::Verified {
-            from: log_offset(run.from),
-            to: log_offset(end_position),
+            from,
+            to,
             messages: run.messages,
         };
         self.record_step_with_changes(
@@ -137,8 +132,8 @@ impl StartupContext<'_> {
             facts! {
                 messages = run.messages,
                 bytes = bytes,
-                from = log_offset(run.from),
-                to = log_offset(end_position),
+                from = from,
+                to = to,
                 path = &path,
             },
             vec![verified],

@@ -200,7 +200,8 @@ impl StartupContext<'_> {
             return Ok(false);
         }
         // Each step back uses up one of the extra files that the settings allow.
-        if copy.extra_files_left > 0 || !self.rules.has(&rules::COPY_LEFT_BEHIND) {
+        let is_search_limited = self.rules.has(&rules::COPY_LEFT_BEHIND);
+        if !is_search_limited || copy.extra_files_left > 0 {
             copy.extra_files_left = copy.extra_files_left.saturating_sub(1);
             self.record_decision(&rules::COPY_BEHIND, location, facts);
             return Ok(self.is_rule_enabled(&rules::COPY_BEHIND));
@@ -217,8 +218,10 @@ impl StartupContext<'_> {
     /// last entry, independently of the file-based queue.
     #[inline(never)]
     pub(crate) fn put_in_rocksdb_copy(&mut self, request: &DispatchRequest, topic: &str) {
-        let is_enabled = self.is_rule_enabled(&rules::COPY_PUT);
-        let Some(copy) = self.rocksdb_copy.as_mut().filter(|_| is_enabled) else {
+        if !self.is_rule_enabled(&rules::COPY_PUT) {
+            return;
+        }
+        let Some(copy) = &mut self.rocksdb_copy else {
             return;
         };
         let (phy, cq) = (request.commit_log_offset, request.queue_offset);
@@ -257,8 +260,9 @@ impl StartupContext<'_> {
     /// Recreates the database of the RocksDB queue copy because there is no commit log. The broker
     /// keeps the old queue ends in memory.
     pub(crate) fn destroy_rocksdb_copy(&mut self) {
-        let is_enabled = self.is_rule_enabled(&rules::COPY_CUT);
-        if let Some(copy) = self.rocksdb_copy.as_mut().filter(|_| is_enabled) {
+        if self.is_rule_enabled(&rules::COPY_CUT)
+            && let Some(copy) = &mut self.rocksdb_copy
+        {
             copy.database = Database::default();
             copy.max_phy_offset = 0;
             for queue in copy.queues.values_mut() {
@@ -283,6 +287,7 @@ impl StartupContext<'_> {
             let copied = copy.queues.entry(queue.key.clone()).or_default();
             let copy_end = copied.next_offset();
             let files_end = queue.max_offset_in_queue();
+            // A negative end counts as an empty queue.
             if copy_end.max(0) == files_end.max(0) {
                 continue;
             }

@@ -6,6 +6,7 @@
 use crate::rocketmq::format::consume_queue::Unit;
 use crate::rocketmq::format::rocksdb_queue::PhyAndCqOffset;
 use crate::rocketmq::startup::StartupResult;
+use std::ops::RangeInclusive;
 
 /// A function that reads the entry at a queue offset (`getCQInKV`).
 pub(crate) type QueueEntryLookup<'u> = &'u dyn Fn(i64) -> StartupResult<Option<Unit>>;
@@ -70,7 +71,7 @@ impl QueueBounds {
         let old_offset = old_min.map_or(0, |min| min.cq);
         if let Some(first) = binary_search_in_queue(
             entry_at,
-            (old_offset, max.cq),
+            old_offset..=max.cq,
             log_min,
             SearchTarget::FirstAtOrAfter,
         )? {
@@ -96,7 +97,7 @@ impl QueueBounds {
         };
         let last = self.next_offset().wrapping_sub(1);
         let found =
-            binary_search_in_queue(entry_at, (first, last), log_end, SearchTarget::LastBefore)?;
+            binary_search_in_queue(entry_at, first..=last, log_end, SearchTarget::LastBefore)?;
         let found = found.or((last != first).then_some(min));
         Ok(found.map_or(TruncationResult::Unchanged, TruncationResult::To))
     }
@@ -107,10 +108,11 @@ impl QueueBounds {
 /// highest earlier entry probed so far, which may not be the immediate predecessor.
 fn binary_search_in_queue(
     entry_at: QueueEntryLookup<'_>,
-    (mut low, mut high): (i64, i64),
+    queue_offsets: RangeInclusive<i64>,
     log_offset: i64,
     target: SearchTarget,
 ) -> StartupResult<Option<PhyAndCqOffset>> {
+    let (mut low, mut high) = queue_offsets.into_inner();
     let mut best = None;
     while high >= low {
         let middle = low.wrapping_add(high.wrapping_sub(low).wrapping_shr(1));

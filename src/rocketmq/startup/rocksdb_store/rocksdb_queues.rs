@@ -253,13 +253,7 @@ impl StartupContext<'_> {
             tags_code: record.tags_code(),
         };
         let queue_offset = request.queue_offset;
-        let file_start = self.virtual_file_start(queue_offset);
-        if let Some(file) = self.virtual_queue_file(queue_index, file_start) {
-            let position = queue_offset
-                .wrapping_mul(i64::from(UNIT))
-                .wrapping_sub(file_start);
-            self.disk.write(file, pos_of(position), &entry.to_bytes())?;
-        }
+        self.write_virtual_entry(queue_index, queue_offset, entry)?;
         if let Some(rocksdb) = &mut self.rocksdb {
             rocksdb.max_phy_offset = entry.end();
             rocksdb.queues.entry(queue_index).or_default().max = Some(PhyAndCqOffset {
@@ -278,6 +272,25 @@ impl StartupContext<'_> {
         self.dispatched.count_queued();
         if self.settings.release.policy().rocksdb_moves_checkpoint {
             self.checkpoint.logics_msg_timestamp = request.store_timestamp;
+        }
+        Ok(())
+    }
+
+    /// Writes an entry to the view that presents a RocksDB queue as files. The database itself is
+    /// never written.
+    #[inline]
+    fn write_virtual_entry(
+        &mut self,
+        queue_index: usize,
+        queue_offset: i64,
+        entry: Unit,
+    ) -> StartupResult {
+        let file_start = self.virtual_file_start(queue_offset);
+        if let Some(file) = self.virtual_queue_file(queue_index, file_start) {
+            let position = queue_offset
+                .wrapping_mul(i64::from(UNIT))
+                .wrapping_sub(file_start);
+            self.disk.write(file, pos_of(position), &entry.to_bytes())?;
         }
         Ok(())
     }
@@ -473,10 +486,10 @@ impl StartupContext<'_> {
         };
         let first_start = self.virtual_file_start(min);
         let last_start = self.virtual_file_start(next.wrapping_sub(1));
+        // A damaged queue can end before it begins, and `range` panics on reversed bounds.
+        let views = (queue_index, first_start)..=(queue_index, last_start.max(first_start));
         // Dispatch writes to the views only, so the database lacks the entries of this startup.
-        let written = rocksdb
-            .files
-            .range((queue_index, first_start)..=(queue_index, last_start.max(first_start)));
+        let written = rocksdb.files.range(views);
         let mut starts: Vec<i64> = written.map(|((_, start), _)| *start).collect();
         // The last file is needed even if it is empty, because its write position marks the queue's
         // end.
