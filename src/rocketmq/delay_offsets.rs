@@ -15,6 +15,7 @@ use super::format::message::property_value;
 use super::format::{layout, topics};
 use super::options::Settings;
 use super::release::{Release, SupportedRelease};
+use super::startup::last_store_time;
 use super::startup::metadata::config;
 use super::startup::record::delay_levels::DelayLevels;
 use crate::broker::RecoveryResult;
@@ -88,7 +89,7 @@ fn suspect_delay_queues(
     let is_file_lost = outcome
         .hazards()
         .any(|hazard| hazard.id == ids::HAZARD_DELIVERED_AGAIN);
-    let last_write = outcome.map.clock.last().map(|(_, time)| *time);
+    let last_write = last_store_time(outcome);
     let levels = DelayLevels::parse_until_error(&settings.message_delay_level);
     let mut suspects = Vec::new();
     for queue in running
@@ -122,17 +123,19 @@ impl DelayQueueOffsets {
         let resume_offset = range.max_offset.min(*stored).max(range.min_offset);
         // Since 4.9.2 the broker corrects an offset that is past the end of its queue.
         let is_stuck = *stored > range.max_offset && !release.is_since("4.9.2");
-        let (id, severity) = match self.correct {
-            _ if is_stuck => (ids::DELAY_OFFSET_STUCK, Severity::Warning),
-            Some(correct) if correct < resume_offset => {
-                (ids::DELAY_OFFSET_AHEAD, Severity::Warning)
-            }
-            // This is only a note, because another finding warns about the messages that are
-            // delivered twice.
-            Some(correct) if correct > resume_offset && correct > *stored => {
-                (ids::DELAY_OFFSET_BEHIND, Severity::Info)
-            }
-            _ => return None,
+        let skips_messages = self.correct.is_some_and(|correct| correct < resume_offset);
+        let repeats_messages = self
+            .correct
+            .is_some_and(|correct| correct > resume_offset.max(*stored));
+        let (id, severity) = if is_stuck {
+            (ids::DELAY_OFFSET_STUCK, Severity::Warning)
+        } else if skips_messages {
+            (ids::DELAY_OFFSET_AHEAD, Severity::Warning)
+        } else if repeats_messages {
+            // This is only a note, because another finding warns about the duplicates.
+            (ids::DELAY_OFFSET_BEHIND, Severity::Info)
+        } else {
+            return None;
         };
         let path = layout::delay_offset_file();
         let skipped = resume_offset.saturating_sub(self.correct.unwrap_or(resume_offset));
@@ -183,23 +186,26 @@ fn derive_delay_offsets_from_log(
     if correct_offsets.is_empty() {
         return Ok(correct_offsets);
     }
-    // These are the queue id and offset of each delayed message whose copy has not been seen, by
-    // key.
+    // Delivery stores a copy with the same `UNIQ_KEY` in the real topic. This map holds the queue
+    // id and offset of each delayed message whose copy has not been seen yet.
     let mut waiting: BTreeMap<Vec<u8>, (i32, i64)> = BTreeMap::new();
     records::scan_log(original, RecordDetail::Fields, &mut |item| {
         let ScanItem::Record(record) = item else {
             return Ok(());
         };
         let key = property_value(record.properties, "UNIQ_KEY");
-        let (queue_id, offset) = (record.stored.queue_id, record.stored.queue_offset);
-        if !record.is_in_topic(topics::SCHEDULE) {
-            if let Some((queue_id, offset)) = key.and_then(|key| waiting.remove(key)) {
-                let next = correct_offsets.entry(queue_id).or_default();
-                *next = (*next).max(Some(offset.saturating_add(1)));
+        if record.is_in_topic(topics::SCHEDULE) {
+            let (queue_id, offset) = (record.stored.queue_id, record.stored.queue_offset);
+            let Some(correct) = correct_offsets.get_mut(&queue_id) else {
+                return Ok(());
+            };
+            correct.get_or_insert(offset);
+            if let Some(key) = key {
+                waiting.insert(key.to_vec(), (queue_id, offset));
             }
-        } else if let Some(next) = correct_offsets.get_mut(&queue_id) {
-            next.get_or_insert(offset);
-            waiting.extend(key.map(|key| (key.to_vec(), (queue_id, offset))));
+        } else if let Some((queue_id, delivered)) = key.and_then(|key| waiting.remove(key)) {
+            let correct = correct_offsets.entry(queue_id).or_default();
+            *correct = (*correct).max(Some(delivered.saturating_add(1)));
         }
         Ok(())
     })?;

@@ -12,6 +12,7 @@ use super::format::consume_queue::Unit;
 use super::format::topics::SCHEDULE;
 use super::options::Settings;
 use super::release::Release;
+use super::startup::last_store_time;
 use super::startup::metadata::config;
 use super::startup::record::delay_levels::DelayLevels;
 use crate::broker::RecoveryResult;
@@ -19,7 +20,7 @@ use crate::decode::num::pos_of;
 use crate::recovery::{Fact, Finding, Outcome};
 use crate::rocketmq::ids;
 use crate::store::{ReadError, Store};
-use std::ops::RangeInclusive;
+use std::ops::{Range, RangeInclusive};
 
 const DUE_TIME_LOST: &str = ids::HAZARD_DELIVERY_TIME;
 
@@ -44,7 +45,7 @@ pub(super) fn count_early_deliveries(
     let Some(running) = RunningBroker::new(recovery, release) else {
         return Ok(0);
     };
-    let last_write = outcome.map.clock.last().map_or(0, |(_, time)| *time);
+    let last_write = last_store_time(outcome).unwrap_or(0);
     let counter = EarlyDeliveryCounter {
         running,
         levels: DelayLevels::parse_until_error(&settings.message_delay_level),
@@ -83,22 +84,13 @@ impl EarlyDeliveryCounter<'_> {
     fn count_in_queue(&self, queue_id: i32, stored_offset: i64) -> Result<u64, ReadError> {
         let running = &self.running;
         let range = running.offset_range(SCHEDULE, queue_id);
-        let first_entry_where = |offsets, predicate: &dyn Fn(Unit) -> bool| {
-            running.first_offset_where(offsets, |offset| {
-                let entry = running.unit(SCHEDULE, queue_id, offset)?;
-                Ok(entry.is_some_and(predicate))
-            })
-        };
         let first_pending = stored_offset.max(range.min_offset).min(range.max_offset);
-        // Find the range of pending entries that recovery rebuilt without a due time.
-        let rebuilt_end = first_entry_where((first_pending, range.max_offset), &|entry| {
-            entry.offset > *self.rebuilt.end()
-        })?;
-        let rebuilt_start = first_entry_where((first_pending, rebuilt_end), &|entry| {
-            entry.offset >= *self.rebuilt.start() && !has_due_time(entry)
-        })?;
+        let Range {
+            start: rebuilt_start,
+            end: rebuilt_end,
+        } = self.rebuilt_entries(queue_id, first_pending..range.max_offset)?;
 
-        // They are delivered at once, or as soon as the pending entry before them is due.
+        // Rebuilt entries are delivered at once, or when the pending entry before them is due.
         let due_time_at = |offset| due_time(running, &self.levels, queue_id, offset);
         let mut on_time_until = self.now;
         if rebuilt_start > first_pending
@@ -111,6 +103,21 @@ impl EarlyDeliveryCounter<'_> {
             Ok(due_time_at(offset)?.is_some_and(|time| time > on_time_until))
         })?;
         Ok(pos_of(rebuilt_end.saturating_sub(first_early)))
+    }
+
+    /// Returns the queue offsets in `pending` whose entries recovery rebuilt without a due time.
+    fn rebuilt_entries(&self, queue_id: i32, pending: Range<i64>) -> Result<Range<i64>, ReadError> {
+        let running = &self.running;
+        let entry_at = |offset| running.unit(SCHEDULE, queue_id, offset);
+        let end = running.first_offset_where((pending.start, pending.end), |offset| {
+            Ok(entry_at(offset)?.is_some_and(|entry| entry.offset > *self.rebuilt.end()))
+        })?;
+        let is_rebuilt =
+            |entry: Unit| entry.offset >= *self.rebuilt.start() && !has_due_time(entry);
+        let start = running.first_offset_where((pending.start, end), |offset| {
+            Ok(entry_at(offset)?.is_some_and(is_rebuilt))
+        })?;
+        Ok(start..end)
     }
 }
 

@@ -23,8 +23,8 @@ pub(super) fn catalog() -> LogCatalog {
         load_lines(),
         record_lines(),
         log_end_lines(),
-        queue_lines(),
-        other_lines(),
+        recovery_progress_lines(),
+        lines_without_cause(),
     ];
     let simulated = lines::ALL.iter().flat_map(|(_, line)| line.templates());
     LogCatalog {
@@ -188,6 +188,7 @@ fn file_size_lines() -> Vec<KnownLine> {
             .needs(CONF_FILES)
     };
     vec![
+        // The first match wins, so the lines that end in "ignore" precede the general ones.
         ignored(&rules::QUEUE_REST_PASSED, "/consumequeue/"),
         ignored(&rules::LOG_REST_PASSED, "/commitlog"),
         wrong_length(&rules::QUEUE_LENGTH, "/consumequeue/"),
@@ -282,6 +283,7 @@ fn record_lines() -> Vec<KnownLine> {
 }
 
 /// Returns the known lines about the end of the commit log, and about data that dispatch skips.
+/// The first match wins, so the harmful case of a line precedes its harmless one.
 fn log_end_lines() -> Vec<KnownLine> {
     vec![
         KnownLine::new(rules::SCAN_END.id, Harms)
@@ -309,8 +311,8 @@ fn log_end_lines() -> Vec<KnownLine> {
 }
 
 /// Returns the known lines about the kind of shutdown, a missing commit log, and the rebuilding of
-/// queues and the index.
-fn queue_lines() -> Vec<KnownLine> {
+/// queues and the index. The first match wins, so a special case precedes the general one.
+fn recovery_progress_lines() -> Vec<KnownLine> {
     vec![
         KnownLine::of_rule(&rules::ABORT_PRESENT, Harmless)
             .simulated(&lines::EXITED_ABNORMALLY)
@@ -349,7 +351,7 @@ fn queue_lines() -> Vec<KnownLine> {
 }
 
 /// Returns the known lines that do not show a cause.
-fn other_lines() -> Vec<KnownLine> {
+fn lines_without_cause() -> Vec<KnownLine> {
     vec![
         KnownLine::new(UNKNOWN, Symptom)
             .add_text("load-failed")

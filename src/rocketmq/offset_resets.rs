@@ -64,21 +64,27 @@ pub(super) fn count_offset_resets(
     let is_empty_after_startup =
         |queue: &QueueKey| running.offset_range(&queue.topic, queue.id).max_offset == 0;
     let mut restarted = find_idle_queues(&input, is_empty_after_startup)?;
-    let mut missing = None;
     // A slave takes each queue offset from the master's messages, and never assigns one.
-    if !replication::is_fixed_slave(edited, options, settings) {
-        let mut without_files = find_queues_without_files(original, release)?;
-        without_files.retain(|queue, _| is_empty_after_startup(queue));
-        if replication::is_elected(edited, options, settings) {
-            missing = missing_queues_finding(&without_files);
-        }
-        restarted.append(&mut without_files);
+    if replication::is_fixed_slave(edited, options, settings) {
+        return Ok(summarize_resets(&restarted));
     }
-    Ok(summarize_resets(&restarted, missing))
+    let mut without_files = find_queues_without_files(original, release)?;
+    without_files.retain(|queue, _| is_empty_after_startup(queue));
+    // A node of a group can get the missing files from another node.
+    let missing = if replication::is_elected(edited, options, settings) {
+        missing_queues_finding(&without_files)
+    } else {
+        None
+    };
+    restarted.append(&mut without_files);
+    Ok(OffsetResets {
+        missing,
+        ..summarize_resets(&restarted)
+    })
 }
 
 /// Sums up the queues in `restarted`, which holds the offset at which each of them ended.
-fn summarize_resets(restarted: &BTreeMap<QueueKey, i64>, missing: Option<Finding>) -> OffsetResets {
+fn summarize_resets(restarted: &BTreeMap<QueueKey, i64>) -> OffsetResets {
     let offsets = restarted
         .values()
         .fold(0u64, |sum, end| sum.saturating_add(pos_of(*end)));
@@ -90,7 +96,7 @@ fn summarize_resets(restarted: &BTreeMap<QueueKey, i64>, missing: Option<Finding
     OffsetResets {
         offsets,
         note,
-        missing,
+        missing: None,
     }
 }
 
@@ -121,6 +127,7 @@ pub(super) fn find_queues_without_files(
     let tables = ConfigTables::of(&config::load(store, release.known)?, release);
     let committed_offsets = &tables.positions;
     for ((_group, topic), offsets) in committed_offsets {
+        // Batch queues have their files in another folder, so they would all seem to be missing.
         let has_batch_queues = store.is_dir(&StorePath::new("batchconsumequeue").join(topic));
         let Some(queue_counts) = tables.topics.get(topic) else {
             continue;

@@ -472,9 +472,10 @@ impl Settings {
 
     /// Returns the value of a setting for display. Numbers and flags are always safe to show. Other
     /// non-default values may contain user data, so they are marked for redaction.
-    fn display_value(&self, key: &str) -> Fact {
+    /// Returns `None` for a key outside [`SETTINGS`] and [`STORAGE_MODE_SETTINGS`].
+    fn display_value(&self, key: &str) -> Option<Fact> {
         let plain = |value: &dyn ToString| Fact::word(value.to_string());
-        match key {
+        Some(match key {
             "mappedFileSizeCommitLog" => plain(&self.mapped_file_size_commit_log),
             "mappedFileSizeConsumeQueue" => plain(&self.mapped_file_size_consume_queue),
             "maxHashSlotNum" => plain(&self.max_hash_slot_num),
@@ -495,9 +496,8 @@ impl Settings {
             "enableDLegerCommitLog" => plain(&self.dledger_commit_log),
             "enableControllerMode" => plain(&self.controller_mode),
             "transientStorePoolEnable" => plain(&self.transient_store_pool),
-            // No other setting is displayed.
-            _ => Fact::from(""),
-        }
+            _ => return None,
+        })
     }
 }
 
@@ -588,33 +588,27 @@ pub fn resolve_options(
     let mut settings = Settings::default();
     let mut inferred_keys = infer_storage_modes(&mut settings, options, store, layout);
     inferred_keys.extend(infer_file_sizes(&mut settings, store, layout));
-    // The source of each displayed setting that the user has not given.
-    let displayed_keys = || SETTINGS.into_iter().chain(STORAGE_MODE_SETTINGS);
-    let mut assumed: BTreeMap<String, SettingSource> = displayed_keys()
-        .map(|key| (key.to_owned(), SettingSource::Default))
-        .collect_btree();
-    for key in inferred_keys {
-        assumed.insert(key.to_owned(), SettingSource::Files);
-    }
-
-    let mut ignored = Vec::new();
     let effective = file::resolve_effective_settings(options, &settings);
+    let mut ignored = Vec::new();
     for (key, value) in &effective.settings {
         let is_known = settings.set(key, value)?;
-        if is_known {
-            // The value is no longer assumed, unless the broker ignores the line that sets it.
-            let is_displayed = assumed.remove(key).is_some();
-            if is_displayed && effective.defaulted.contains(&key.as_str()) {
-                assumed.insert(key.clone(), SettingSource::Default);
-            }
-        } else if !UNSIMULATED_SETTINGS.contains(&key.as_str()) || value.trim() == "true" {
-            // An unsimulated feature matters only if it is enabled.
+        let is_disabled_feature =
+            UNSIMULATED_SETTINGS.contains(&key.as_str()) && value.trim() != "true";
+        if !is_known && !is_disabled_feature {
             ignored.push(key.clone());
         }
     }
+
+    let displayed_keys = || SETTINGS.into_iter().chain(STORAGE_MODE_SETTINGS);
+    let assumed = displayed_keys()
+        .filter_map(|key| {
+            let source = assumed_source(key, &effective, &inferred_keys)?;
+            Some((key.to_owned(), source))
+        })
+        .collect_btree();
     let used = OptionsUsed {
         settings: displayed_keys()
-            .map(|key| (key.to_owned(), settings.display_value(key)))
+            .filter_map(|key| Some((key.to_owned(), settings.display_value(key)?)))
             .collect(),
         assumed,
         at: None,
@@ -625,6 +619,25 @@ pub fn resolve_options(
         ignored,
         findings: effective.findings,
     })
+}
+
+/// Returns where the value of a setting comes from, or `None` if the user has given it.
+fn assumed_source(
+    key: &str,
+    effective: &file::EffectiveSettings,
+    inferred_keys: &[&str],
+) -> Option<SettingSource> {
+    if effective.settings.contains_key(key) {
+        // A line that the broker ignores leaves the default in effect.
+        effective
+            .defaulted
+            .contains(&key)
+            .then_some(SettingSource::Default)
+    } else if inferred_keys.contains(&key) {
+        Some(SettingSource::Files)
+    } else {
+        Some(SettingSource::Default)
+    }
 }
 
 /// Enables the storage modes that the store has files for. Returns the keys of the displayed

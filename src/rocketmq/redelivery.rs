@@ -14,6 +14,7 @@ use super::contents::running::RunningBroker;
 use super::format::message::{self, property_value};
 use super::format::{layout, topics};
 use super::release::Release;
+use super::startup::last_store_time;
 use super::startup::metadata::config;
 use crate::broker::RecoveryResult;
 use crate::facts;
@@ -41,7 +42,7 @@ pub(crate) const MASTER_ONLY_FINDINGS: [&str; 6] = [
 
 /// The maximum number of messages that are read from one queue. This is enough, because after a
 /// crash the broker reprocesses only the last few seconds of messages.
-const MAX_STAGED_MESSAGES: i64 = 200_000;
+const MAX_READS_PER_QUEUE: i64 = 200_000;
 
 /// The id of the only queue of the half topic and of the op topic.
 const TRANSACTION_QUEUE: i32 = 0;
@@ -71,7 +72,7 @@ pub(crate) fn add_duplicate_delivery_findings(
         .hazards()
         .any(|hazard| hazard.id == ids::HAZARD_DELIVERED_AGAIN);
     if !are_delay_offsets_lost {
-        let last_write = outcome.map.clock.last().map_or(0, |(_, time)| *time);
+        let last_write = last_store_time(outcome).unwrap_or(0);
         let delay_offsets = config::read_delay_queue_offsets(original, release.known)?;
         let staged = reader.due_delayed_messages(&delay_offsets, last_write)?;
         let duplicates = reader.find_duplicates(&staged)?;
@@ -150,13 +151,13 @@ impl QueueReader<'_> {
     }
 
     /// Returns the queue offsets from `stored` to the end of the queue, but at most
-    /// `MAX_STAGED_MESSAGES` of them.
+    /// `MAX_READS_PER_QUEUE` of them.
     fn offsets_to_read(&self, topic: &str, id: i32, stored: Option<i64>) -> Range<i64> {
         let ends = self.running.offset_range(topic, id);
         let from = stored.unwrap_or(0).max(ends.min_offset);
         from..ends
             .max_offset
-            .min(from.saturating_add(MAX_STAGED_MESSAGES))
+            .min(from.saturating_add(MAX_READS_PER_QUEUE))
     }
 
     /// Returns the delayed messages that were due before the crash and that `delayOffset.json` does
@@ -196,11 +197,15 @@ impl QueueReader<'_> {
         original: &Store,
         release: &Release,
     ) -> Result<Vec<DelayedOrHalfMessage>, ReadError> {
-        let committed_offsets = config::load(original, release.known)?
+        let config_files = config::load(original, release.known)?;
+        let offsets_file = config_files
             .iter()
-            .find(|file| file.name == layout::CONSUMER_OFFSETS)
-            .map(|file| tables::parse_committed_offsets(&file.said))
+            .find(|file| file.name == layout::CONSUMER_OFFSETS);
+        let offsets_json = offsets_file.map(|file| &file.said);
+        let committed_offsets = offsets_json
+            .map(tables::parse_committed_offsets)
             .unwrap_or_default();
+        // The transaction check consumes both topics as a group, from its committed offsets.
         let unchecked_offsets = |topic: &str| {
             let key = (topics::TRANSACTION_GROUP.to_owned(), topic.to_owned());
             let committed = committed_offsets
@@ -255,7 +260,7 @@ impl QueueReader<'_> {
     }
 
     /// Returns the `UNIQ_KEY`s in `wanted` whose messages were stored in the given queue at or
-    /// after the time `since`. Reads at most [`MAX_STAGED_MESSAGES`] messages.
+    /// after the time `since`. Reads at most [`MAX_READS_PER_QUEUE`] messages.
     fn find_keys_stored_since(
         &mut self,
         topic: &str,
@@ -265,6 +270,7 @@ impl QueueReader<'_> {
     ) -> Result<BTreeSet<Vec<u8>>, ReadError> {
         let running = self.running;
         let range = running.offset_range(topic, queue_id);
+        // A message without a readable store time counts as recent, so that no copy is missed.
         let is_recent = |offset| {
             Ok(running
                 .store_time(topic, queue_id, offset)?
@@ -276,7 +282,11 @@ impl QueueReader<'_> {
         for offset in self.offsets_to_read(topic, queue_id, Some(first_recent)) {
             let record = self.read(topic, queue_id, offset)?;
             let key = record.and_then(|record| property_value(record.properties, "UNIQ_KEY"));
-            keys.extend(key.filter(|key| wanted.contains(key)).map(<[u8]>::to_vec));
+            if let Some(key) = key
+                && wanted.contains(key)
+            {
+                keys.insert(key.to_vec());
+            }
             if keys.len() == wanted.len() {
                 break;
             }

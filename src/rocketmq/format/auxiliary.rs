@@ -72,6 +72,8 @@ impl AuxiliaryStore {
             ["tieredStore" | "tieredstore", ..] | ["config", "tieredStoreMetadata.json"] => {
                 Self::TieredStorage
             }
+            // Outside the standard folders, a file that is named after an offset is taken for a
+            // commit log file.
             ["commitlog" | "consumequeue" | "index" | "config", ..] => return None,
             [_, name] if is_offset_name(name) => Self::LogElsewhere,
             _ => return None,

@@ -16,18 +16,19 @@ pub fn infer_slot_and_entry_counts(
 ) -> Option<(i32, i32)> {
     const MAX_FILES_TRIED: usize = 3;
     let mut candidates = Vec::new();
-    for (path, role) in layout.files() {
+    for (path, _) in layout.files().filter(|(_, role)| **role == FileRole::Index) {
+        let Some(file) = store.get(path) else {
+            continue;
+        };
         // An unreadable file is skipped. The store records the failed read, which is reported
         // later.
-        if *role == FileRole::Index
-            && let Some(file) = store.get(path)
-            && let Ok(Some(header)) = read_header(path, &**file)
-        {
-            if Some(file.size()) == default_size {
-                return None;
-            }
-            candidates.push((file, header));
+        let Ok(Some(header)) = read_header(path, &**file) else {
+            continue;
+        };
+        if Some(file.size()) == default_size {
+            return None;
         }
+        candidates.push((file, header));
     }
     // Try the index files with the most entries first, because more entries rule out more wrong
     // slot counts.
@@ -55,11 +56,12 @@ fn search_slot_and_entry_counts(file: &dyn ReadAt, header: &IndexHeader) -> Opti
         return None;
     }
     let mut bytes = vec![0; usize_of(size)];
+    // The store records a failed read, which is reported later.
     file.read_exact_at(0, &mut bytes).ok()?;
 
     let max_entries = body_len / ENTRY;
     let mut tests_left = max_entries.saturating_mul(MAX_TESTS_PER_ENTRY);
-    for entries in (pos_of(index_count)..=max_entries).rev() {
+    'pairs: for entries in (pos_of(index_count)..=max_entries).rev() {
         let slots_len = body_len.saturating_sub(entries.saturating_mul(ENTRY));
         let slots = slots_len / SLOT;
         if slots == 0 || slots_len % SLOT != 0 {
@@ -67,13 +69,16 @@ fn search_slot_and_entry_counts(file: &dyn ReadAt, header: &IndexHeader) -> Opti
         }
         // Entries are tested from the newest, which only one slot can hold, so nearly every wrong
         // pair fails at its first entry.
-        let all_fit = (1..index_count).rev().all(|number| {
+        for number in (1..index_count).rev() {
             tests_left = tests_left.saturating_sub(1);
-            tests_left > 0 && entry_fits(&bytes, slots, number, index_count)
-        });
-        if all_fit {
-            return Some((i32::try_from(slots).ok()?, i32::try_from(entries).ok()?));
+            if tests_left == 0 {
+                return None;
+            }
+            if !entry_fits(&bytes, slots, number, index_count) {
+                continue 'pairs;
+            }
         }
+        return Some((i32::try_from(slots).ok()?, i32::try_from(entries).ok()?));
     }
     None
 }

@@ -40,8 +40,10 @@ pub(crate) fn required_access(
     if path.parent() == layout::index_dir() && !needs_index {
         RequiredFileAccess::Optional
     } else if has_numeric_name || OPENED_FOR_WRITING.contains(&name) {
+        // Log, queue and index files have numeric names.
         RequiredFileAccess::Written
     } else if path.parent() == layout::config_dir() && name.contains(".json") {
+        // This includes the backups, whose names end in `.json.bak`.
         RequiredFileAccess::Saved
     } else {
         RequiredFileAccess::Unused

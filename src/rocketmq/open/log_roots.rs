@@ -188,28 +188,30 @@ fn folders_named_by_setting<'f>(
 ) -> Vec<&'f CommitLogFolder> {
     let mut matched: Vec<&CommitLogFolder> = Vec::new();
     for path in setting.split(',').map(str::trim) {
-        let common_suffix_len = |folder: &CommitLogFolder| {
-            let configured = path.rsplit(['/', '\\']).filter(|part| !part.is_empty());
-            let actual = folder.path.as_str().rsplit('/');
-            configured.zip(actual).take_while(|(a, b)| a == b).count()
-        };
         let unmatched = folders
             .iter()
             .filter(|folder| !matched.iter().any(|other| other.path == folder.path));
-        match unmatched.max_by_key(|folder| common_suffix_len(folder)) {
-            Some(folder) if common_suffix_len(folder) > 0 => matched.push(folder),
-            _ => findings.push(
-                Finding::new(
-                    ids::LOG_ROOT_MISSING,
-                    Severity::Warning,
-                    None,
-                    facts! { path = Fact::text(path) },
-                )
-                .limiting(),
-            ),
+        let best = unmatched.max_by_key(|folder| common_suffix_len(path, &folder.path));
+        if let Some(folder) = best
+            && common_suffix_len(path, &folder.path) > 0
+        {
+            matched.push(folder);
+        } else {
+            let facts = facts! { path = Fact::text(path) };
+            let finding = Finding::new(ids::LOG_ROOT_MISSING, Severity::Warning, None, facts);
+            findings.push(finding.limiting());
         }
     }
     matched
+}
+
+/// Counts the trailing components that two paths share. `configured` may be a Windows path.
+fn common_suffix_len(configured: &str, actual: &StorePath) -> usize {
+    let configured = configured
+        .rsplit(['/', '\\'])
+        .filter(|part| !part.is_empty());
+    let actual = actual.as_str().rsplit('/');
+    configured.zip(actual).take_while(|(a, b)| a == b).count()
 }
 
 /// Reports the folders next to `commitlog/` that contain log files. A folder that shares a file

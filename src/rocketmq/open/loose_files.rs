@@ -218,14 +218,16 @@ fn queue_of_message(
 ) -> Result<Option<(layout::QueueKey, i64)>, ReadError> {
     let mut window = ReadWindow::for_point_reads(file);
     let frame_bytes = window.bytes_at(position, usize_of(FRAME_LEN))?;
-    let version = match message::parse_size_and_magic(&mut Cursor::whole(frame_bytes), &mut ()) {
-        Ok(frame) if frame.total_size == size => MessageVersion::from_magic(frame.magic),
-        _ => None,
-    };
-    let Some(version) = version else {
+    let Ok(frame) = message::parse_size_and_magic(&mut Cursor::whole(frame_bytes), &mut ()) else {
         return Ok(None);
     };
-    let bytes = window.bytes_at(position, usize::try_from(size).unwrap_or(0))?;
+    if frame.total_size != size {
+        return Ok(None);
+    }
+    let Some(version) = MessageVersion::from_magic(frame.magic) else {
+        return Ok(None);
+    };
+    let bytes = window.bytes_at(position, usize_of(pos_of(size.into())))?;
     let Some((head, tail)) = decode_message(&mut Cursor::whole(bytes), version) else {
         return Ok(None);
     };

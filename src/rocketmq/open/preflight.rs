@@ -39,7 +39,10 @@ fn check_settings(options: &RecoveryOptions, release: &Release) -> Option<Findin
     // A missing `brokerId` defaults to 0, the master's id, only if the role comes from
     // `broker.conf`. Otherwise the id is unknown.
     let broker_id = settings.get("brokerId").and_then(java::parse_long);
-    let has_master_id = broker_id.map_or(options.is_set_by_config_file("brokerRole"), |id| id <= 0);
+    let has_master_id = match broker_id {
+        Some(id) => id <= 0,
+        None => options.is_set_by_config_file("brokerRole"),
+    };
     let is_slave = settings.get("brokerRole") == Some("SLAVE");
     let has_controller = settings.get("enableControllerMode") == Some("true");
     if is_slave && has_master_id && !has_controller {

@@ -5,7 +5,7 @@ use crate::facts;
 use crate::recovery::result::basis::{Premise, PremiseState};
 use crate::recovery::result::effects::ReplicationRole;
 use crate::rocketmq::format::layout;
-use crate::rocketmq::options::{ROLE, Settings, file};
+use crate::rocketmq::options::{Settings, file};
 use crate::store::Store;
 
 /// Returns the node's role in replication.
@@ -26,7 +26,8 @@ pub(crate) fn role_and_premise(
     use PremiseState::{Given, Inferred, Read, Unknown};
     let effective = file::resolve_effective_settings(options, settings);
     // `brokerId` is not consulted, because `BrokerStartup` resets it to 0 unless the role is SLAVE.
-    let [configured_role, _broker_id, peers] = ROLE.map(|key| effective.get(key));
+    let configured_role = effective.get("brokerRole");
+    let peers = effective.get("dLegerPeers");
     let is_dledger = layout::dledger_dir(store).is_some();
     let has_one_peer = peers.is_some_and(|peers| !peers.trim_end_matches(';').contains(';'));
     let (role, premise_state, text_id) = if options.replicas == Some(1) {
@@ -36,7 +37,11 @@ pub(crate) fn role_and_premise(
     } else if is_dledger {
         // DLedger acknowledges a message only when a majority has it. A leader that the other nodes
         // elect therefore has every acknowledged message, even if this node was the leader before.
-        let state = options.replicas.map_or(Inferred, |_| Given);
+        let state = if options.replicas.is_some() {
+            Given
+        } else {
+            Inferred
+        };
         (ReplicationRole::Follower, state, "role.dledger")
     } else if settings.controller_mode {
         // A master under a controller acknowledges messages alone once its slaves have left the

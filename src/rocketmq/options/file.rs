@@ -260,6 +260,7 @@ impl<'o> SettingsReader<'o> {
             Some(number) => self.set(setting, &number),
             None => {
                 self.use_default(setting, default);
+                // A value that fails only because of its spaces may still have meant the default.
                 let differs_from_default = java::parse_long(value.trim()) != Some(default);
                 self.report_bad_value(setting, default.to_string(), differs_from_default);
             }

@@ -9,7 +9,7 @@
 
 use super::messages::{MessageReader, TIMER_QUEUE};
 use super::recover::TimerStore;
-use crate::decode::num::{java_div, java_int};
+use crate::decode::num::{java_div, java_int, long_of};
 use crate::rocketmq::contents::running::RunningBroker;
 use crate::rocketmq::format::consume_queue::Unit;
 use crate::rocketmq::format::timer::{
@@ -65,13 +65,19 @@ impl TimerEntry {
     }
 }
 
+/// The messages that the timer moves into and out of its wheel after startup.
+pub struct TimerActivity {
+    pub reenqueued: ReenqueuedMessages,
+    pub dequeued: DequeuedMessages,
+}
+
 /// The messages that the timer reads from its topic and enqueues after startup.
 #[derive(Debug, Default)]
 pub struct ReenqueuedMessages {
     pub messages: Vec<TimerEntry>,
     /// How many messages sent after startup the timer will skip, because its read offset is past
     /// the end of its topic's queue.
-    pub skipped: i64,
+    pub skipped_new_messages: i64,
     /// The number of messages that were not read because of [`MAX_MESSAGES_READ`].
     pub over_limit: i64,
 }
@@ -110,7 +116,7 @@ pub fn enqueue_unread_timer_messages(
     }
     Ok(ReenqueuedMessages {
         messages,
-        skipped: from.saturating_sub(queue.max_offset).max(0),
+        skipped_new_messages: from.saturating_sub(queue.max_offset).max(0),
         over_limit: queue.max_offset.saturating_sub(to).max(0),
     })
 }
@@ -143,7 +149,7 @@ fn enqueue(
     }
     let slot = wheel.slot(slot_time);
     let record = TimerLogRecord {
-        size: i32::try_from(LOG_RECORD).unwrap_or(0),
+        size: java_int(long_of(LOG_RECORD)),
         prev_pos: slot.map_or(NO_RECORD, |slot| slot.last_pos),
         magic,
         curr_write_time: write_time,

@@ -6,7 +6,9 @@
 //! The commit log is searched for these copies only from the due time of the earliest message that
 //! may have been delivered. After a crash, that is about the last second of the log.
 
-use super::deliver::{DequeuedMessages, MAX_MESSAGES_READ, ReenqueuedMessages, TimerEntry};
+use super::deliver::{
+    DequeuedMessages, MAX_MESSAGES_READ, ReenqueuedMessages, TimerActivity, TimerEntry,
+};
 use super::log::{ScanMode, scan_file};
 use super::messages::{MessageReader, TIMER_QUEUE, TimerProperties};
 use super::recover::TimerStore;
@@ -48,13 +50,13 @@ pub struct TimerDeliveryPrediction {
 #[derive(Clone, Copy, Debug, Default)]
 pub struct CountAndEarliestDueTime {
     pub messages: u64,
-    pub first: Option<i64>,
+    pub earliest_due: Option<i64>,
 }
 
 impl CountAndEarliestDueTime {
     fn add(&mut self, due: i64) {
         self.messages = self.messages.saturating_add(1);
-        self.first = Some(self.first.map_or(due, |first| first.min(due)));
+        self.earliest_due = Some(self.earliest_due.map_or(due, |first| first.min(due)));
     }
 }
 
@@ -121,18 +123,13 @@ pub fn predict_message_deliveries(
     timer: &TimerStore,
     running: &RunningBroker<'_>,
     timer_log: &TimerLogContents,
-    (reenqueued, dequeued): (&ReenqueuedMessages, &DequeuedMessages),
+    activity: &TimerActivity,
     times: DeliveryTimes,
 ) -> Result<TimerDeliveryPrediction, ReadError> {
     let mut messages = MessageReader::new(running);
     let unrecorded =
         find_messages_without_timer_record(timer, running, timer_log, times.delivered_before)?;
-    let cancelled = collect_cancelled_keys(
-        &mut messages,
-        timer_log,
-        (reenqueued, dequeued),
-        &unrecorded,
-    )?;
+    let cancelled = collect_cancelled_keys(&mut messages, timer_log, activity, &unrecorded)?;
     let mut predictor = DeliveryPredictor {
         messages,
         cancelled,
@@ -140,11 +137,11 @@ pub fn predict_message_deliveries(
         possibly_delivered: Vec::new(),
         prediction: TimerDeliveryPrediction::default(),
     };
-    let dequeues = count_dequeues_by_offset(dequeued);
+    let dequeues = count_dequeues_by_offset(&activity.dequeued);
     for (entry, count) in dequeues.values() {
         predictor.add_dequeued(entry, *count)?;
     }
-    let scheduled = scheduled_entries(&unrecorded, timer_log, reenqueued);
+    let scheduled = scheduled_entries(&unrecorded, timer_log, &activity.reenqueued);
     let never_dequeued: BTreeMap<i64, &TimerEntry> = scheduled
         .map(|entry| (entry.unit.offset, entry))
         .filter(|(offset, _)| !dequeues.contains_key(offset))
@@ -269,15 +266,20 @@ impl DeliveryPredictor<'_> {
                 .flatten()
                 .filter(|offset| **offset > message.offset)
                 .min();
+            if dequeues == 0 {
+                if first_copy.is_none() {
+                    self.prediction.lost.push(message);
+                }
+                continue;
+            }
+            // `add_dequeued` has already counted the messages that are due later.
             let was_due = message.due <= last_write && message.due < startup;
-            if dequeues > 0 && first_copy.is_none() && was_due {
+            if was_due && first_copy.is_none() {
                 self.prediction.late.add(message.due);
             }
             // A delivered copy that recovery truncates is reported separately, as a lost message.
             let keeps_copy = first_copy.is_some_and(|offset| *offset < log_end);
-            if dequeues == 0 && first_copy.is_none() {
-                self.prediction.lost.push(message);
-            } else if dequeues > 1 || (dequeues == 1 && keeps_copy) {
+            if dequeues > 1 || keeps_copy {
                 self.prediction.delivered_twice.push(message);
             }
         }
@@ -313,35 +315,35 @@ impl CancelledMessageKeys {
 fn collect_cancelled_keys(
     messages: &mut MessageReader<'_>,
     timer_log: &TimerLogContents,
-    (reenqueued, dequeued): (&ReenqueuedMessages, &DequeuedMessages),
+    activity: &TimerActivity,
     unrecorded: &[TimerEntry],
 ) -> Result<CancelledMessageKeys, ReadError> {
     let mut cancelled = CancelledMessageKeys::default();
-    let recorded = timer_log.cancellations.iter().chain(&reenqueued.messages);
-    for entry in recorded
-        .chain(unrecorded)
-        .filter(|entry| entry.is_cancellation())
-    {
+    let mut key_cancelled_by = |entry: &TimerEntry| -> Result<Option<String>, ReadError> {
         let message = messages.read(entry.unit)?;
-        let key = message.and_then(|message| message.properties.cancelled_key);
-        cancelled.all.extend(key);
+        Ok(message.and_then(|message| message.properties.cancelled_key))
+    };
+    let entries = timer_log
+        .cancellations
+        .iter()
+        .chain(&activity.reenqueued.messages)
+        .chain(unrecorded);
+    for entry in entries.filter(|entry| entry.is_cancellation()) {
+        cancelled.all.extend(key_cancelled_by(entry)?);
     }
-    let dequeued = dequeued.messages.iter();
-    for entry in dequeued.filter(|entry| entry.is_cancellation() && !entry.needs_roll()) {
-        let message = messages.read(entry.unit)?;
-        let key = message.and_then(|message| message.properties.cancelled_key);
-        cancelled
-            .by_slot
-            .entry(entry.slot_time)
-            .or_default()
-            .extend(key);
+    for entry in &activity.dequeued.messages {
+        // A cancellation that rolls goes back into the wheel, and has no effect in this slot.
+        if entry.is_cancellation() && !entry.needs_roll() {
+            let slot_keys = cancelled.by_slot.entry(entry.slot_time).or_default();
+            slot_keys.extend(key_cancelled_by(entry)?);
+        }
     }
     Ok(cancelled)
 }
 
 /// Finds scheduled messages that the timer has already read from its queue but that have no timer
 /// log record. Only messages due at or after `since` count. There are none unless the timer log is
-/// damaged or missing.
+/// damaged or missing. At most [`MAX_MESSAGES_READ`] messages are read.
 fn find_messages_without_timer_record(
     timer: &TimerStore,
     running: &RunningBroker<'_>,

@@ -1,10 +1,10 @@
 //! Turns the results of the timer simulation into findings.
 
 use super::dangling::{DANGLING_SLOTS, dangling_slots};
-use super::deliver::{MAX_MESSAGES_READ, ReenqueuedMessages};
+use super::deliver::{MAX_MESSAGES_READ, TimerActivity};
 use super::fates::{AffectedMessage, TimerDeliveryPrediction};
 use super::recover::{TimerStore, wheel_file};
-use crate::decode::num::pos_of;
+use crate::decode::num::{pos_of, u64_of};
 use crate::facts;
 use crate::recovery::finding::Hazard;
 use crate::recovery::versions::release::ReleaseRuleSet as _;
@@ -75,7 +75,7 @@ fn affected_messages_finding(id: &str, messages: &[AffectedMessage]) -> Option<F
     };
     let listed = messages.iter().take(MAX_LISTED_LOCATIONS);
     let locations = listed.map(|message| message.location.clone()).collect();
-    let count = u64::try_from(messages.len()).unwrap_or(u64::MAX);
+    let count = u64_of(messages.len());
     Some(delivery_warning(id, facts, locations, count))
 }
 
@@ -101,50 +101,60 @@ pub fn dangling_slots_finding(timer: &TimerStore) -> Option<Finding> {
     Some(slot_warning(DANGLING_SLOTS, facts, vec![place]))
 }
 
-/// Builds the findings about the delivery of scheduled messages. `cycle_at` is the time of a slot
-/// whose records form a cycle, and `startup_time` is `None` unless the user gave one.
-pub fn findings(
+/// Builds the warnings about scheduled messages that will be lost, delivered twice or skipped, and
+/// about a slot whose records form a cycle.
+pub fn delivery_warnings(
     timer: &TimerStore,
     prediction: &TimerDeliveryPrediction,
-    reenqueued: &ReenqueuedMessages,
-    cycle_at: Option<i64>,
-    startup_time: Option<i64>,
+    activity: &TimerActivity,
 ) -> Vec<Finding> {
-    let info = |id, facts| Finding::new(id, Severity::Info, Some(wheel_location()), facts);
-    let TimerDeliveryPrediction {
-        lost,
-        delivered_twice,
-        late,
-        waiting,
-    } = prediction;
     let mut findings = Vec::new();
-    findings.extend(affected_messages_finding(ids::HAZARD_TIMER_LOST, lost));
+    findings.extend(affected_messages_finding(
+        ids::HAZARD_TIMER_LOST,
+        &prediction.lost,
+    ));
     findings.extend(affected_messages_finding(
         ids::HAZARD_TIMER_TWICE,
-        delivered_twice,
+        &prediction.delivered_twice,
     ));
-    if let Some(time) = cycle_at {
+    if let Some(time) = activity.dequeued.cycle_at {
         let facts = facts! { time = time };
         findings.push(slot_warning(ids::HAZARD_TIMER_CIRCLE, facts, Vec::new()));
     }
-    if reenqueued.skipped > 0 {
-        let facts = facts! { messages = reenqueued.skipped, offset = timer.curr_queue_offset };
-        let skipped = pos_of(reenqueued.skipped);
-        let finding = delivery_warning(ids::HAZARD_TIMER_PASSED_BY, facts, Vec::new(), skipped);
+    let skipped = activity.reenqueued.skipped_new_messages;
+    if skipped > 0 {
+        let facts = facts! { messages = skipped, offset = timer.curr_queue_offset };
+        let count = pos_of(skipped);
+        let finding = delivery_warning(ids::HAZARD_TIMER_PASSED_BY, facts, Vec::new(), count);
         findings.push(finding);
     }
-    if reenqueued.over_limit > 0 {
-        let facts = facts! { messages = reenqueued.over_limit, looked = MAX_MESSAGES_READ };
+    findings
+}
+
+/// Builds the notes about scheduled messages that were not examined, are late or are still waiting.
+/// `startup_time` is `None` unless the user gave one.
+pub fn delivery_notes(
+    timer: &TimerStore,
+    prediction: &TimerDeliveryPrediction,
+    activity: &TimerActivity,
+    startup_time: Option<i64>,
+) -> Vec<Finding> {
+    let info = |id, facts| Finding::new(id, Severity::Info, Some(wheel_location()), facts);
+    let TimerDeliveryPrediction { late, waiting, .. } = prediction;
+    let mut findings = Vec::new();
+    let unexamined = activity.reenqueued.over_limit;
+    if unexamined > 0 {
+        let facts = facts! { messages = unexamined, looked = MAX_MESSAGES_READ };
         findings.push(info(ids::TIMER_MORE, facts));
     }
     // Whether a message is late depends on the startup time, so nothing is claimed without one.
     if startup_time.is_some()
-        && let Some(first_due) = late.first
+        && let Some(first_due) = late.earliest_due
     {
         let facts = facts! { messages = late.messages, first = first_due };
         findings.push(info(ids::TIMER_LATE, facts));
     }
-    if let Some(first_due) = waiting.first {
+    if let Some(first_due) = waiting.earliest_due {
         // `until` is the latest startup time that still delivers the first message, because the
         // timer skips slots that are too old.
         let facts = facts! {

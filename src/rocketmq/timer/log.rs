@@ -29,7 +29,7 @@ pub struct TimerLog {
     /// the simulated broker writes.
     disk: Overlay,
     /// The first file of the wrong size. Loading stops there, and the broker fails to start.
-    pub stopped_at: Option<StorePath>,
+    pub wrong_size_file: Option<StorePath>,
 }
 
 /// Reads timer log records by offset and keeps the current file's buffer between reads.
@@ -43,7 +43,7 @@ impl TimerLog {
     /// ignored, and loading stops at the first other file of the wrong size.
     pub fn load(disk: Overlay, file_size: i32) -> Self {
         let mut files = MappedFileQueue::new(file_size);
-        let mut stopped_at = None;
+        let mut wrong_size_file = None;
         let names = disk.names_in(&timer_log_dir());
         for (index, name) in names.iter().enumerate() {
             let path = timer_log_dir().join(name);
@@ -52,21 +52,20 @@ impl TimerLog {
                 continue;
             };
             let is_last = index.saturating_add(1) == names.len();
-            match disk.size(file) {
-                0 if is_last => {}
-                size if size == pos_of(file_size.into()) => {
-                    files.add_loaded(file, index, name, start_offset)
-                }
-                _ => {
-                    stopped_at = Some(path);
-                    break;
-                }
+            let size = disk.size(file);
+            if size == 0 && is_last {
+                break;
             }
+            if size != pos_of(file_size.into()) {
+                wrong_size_file = Some(path);
+                break;
+            }
+            files.add_loaded(file, index, name, start_offset);
         }
         Self {
             files,
             disk,
-            stopped_at,
+            wrong_size_file,
         }
     }
 
@@ -226,6 +225,7 @@ pub fn scan_file(
         }
         match timer::parse_log_record(&mut cursor, &mut ()) {
             Ok(record) if record.is_good() => visit(offset_of(position), &record),
+            // The end of the log is already known, so an invalid record before it is skipped.
             Ok(_) if mode == ScanMode::Written => {}
             _ => return Ok((offset_of(position), ScanEnd::Bad)),
         }

@@ -28,7 +28,7 @@ use super::format::timer::WHEEL_LENGTH;
 use super::open::auxiliary;
 use super::options::Settings;
 use super::release::Release;
-use super::startup::TIMER_TOPIC;
+use super::startup::{TIMER_TOPIC, last_store_time};
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::recovery::Finding;
 use crate::recovery::result::outcome::{Fate, FileFate};
@@ -76,12 +76,7 @@ pub fn simulate_recovery(
     if !running.serves || !has_recoverable_timer(&running) {
         return Ok(());
     }
-    let last_write = recovery
-        .outcome
-        .map
-        .clock
-        .last()
-        .map_or(0, |(_, time)| *time);
+    let last_write = last_store_time(&recovery.outcome).unwrap_or(0);
     let timer =
         recover_and_predict_deliveries(original, &running, &settings, last_write, options.at)?;
     add_to_recovery(recovery, timer);
@@ -129,7 +124,7 @@ fn recover_and_predict_deliveries(
     let now = startup_time.unwrap_or(last_write);
     let mut timer = recover::recover_timer(running, settings, now)?;
     let mut outcome = TimerOutcome::default();
-    if let Some(path) = &timer.log.stopped_at {
+    if let Some(path) = &timer.log.wrong_size_file {
         let file_size = settings.timer.mapped_file_size_timer_log;
         let finding = findings::wrong_log_size_finding(running.disk, path, file_size);
         outcome.findings.push(finding);
@@ -152,13 +147,16 @@ fn recover_and_predict_deliveries(
     let reenqueued =
         deliver::enqueue_unread_timer_messages(&mut timer, running, &settings.timer, now)?;
     let dequeued = deliver::dequeue_all(&timer)?;
-    let activity = (&reenqueued, &dequeued);
+    let activity = deliver::TimerActivity {
+        reenqueued,
+        dequeued,
+    };
     let prediction =
-        fates::predict_message_deliveries(original, &timer, running, &timer_log, activity, times)?;
-    let cycle_at = dequeued.cycle_at;
-    let delivery_findings =
-        findings::findings(&timer, &prediction, &reenqueued, cycle_at, startup_time);
-    outcome.findings.extend(delivery_findings);
+        fates::predict_message_deliveries(original, &timer, running, &timer_log, &activity, times)?;
+    let warnings = findings::delivery_warnings(&timer, &prediction, &activity);
+    let notes = findings::delivery_notes(&timer, &prediction, &activity, startup_time);
+    outcome.findings.extend(warnings);
+    outcome.findings.extend(notes);
     outcome.undelivered = prediction.lost.iter().map(|lost| lost.offset).collect();
     Ok(outcome)
 }

@@ -90,7 +90,8 @@ pub fn recover_timer(
     })
 }
 
-/// Truncates the timer log at its first invalid record and revises the wheel.
+/// Loads the timer's wheel, checkpoint and log, truncates the log at its first invalid record, and
+/// points the wheel's slots at the surviving records. `disk` is not changed.
 pub fn recover_files(
     disk: &Overlay,
     settings: &Settings,
@@ -116,8 +117,10 @@ pub fn recover_files(
         .saturating_sub(wheel.max_lookback_ms());
     let curr_read_time_ms = checkpoint.last_read_time_ms.max(oldest_slot_time);
     // Slots that point past the end of the log are rebuilt from their surviving records.
-    let oldest_record = wheel.first_pos_of_dangling_slots(curr_read_time_ms, process_offset);
-    if oldest_record < process_offset {
+    if let Some(oldest_record) =
+        wheel.first_pos_of_dangling_slots(curr_read_time_ms, process_offset)
+        && oldest_record < process_offset
+    {
         revise_slots_from(&log, &mut wheel, oldest_record)?;
     }
     Ok(TimerFiles {

@@ -122,13 +122,10 @@ impl TimerWheel {
 
     /// Finds the wheel slots whose last record is past timer log offset `end`, and returns the
     /// lowest offset of their first records (`checkPhyPos`).
-    pub fn first_pos_of_dangling_slots(&self, from_ms: i64, end: i64) -> i64 {
+    pub fn first_pos_of_dangling_slots(&self, from_ms: i64, end: i64) -> Option<i64> {
         let slots = self.slots_from(from_ms);
         let beyond = slots.iter().filter(|(_, slot)| slot.last_pos > end);
-        beyond
-            .map(|(_, slot)| slot.first_pos)
-            .min()
-            .unwrap_or(i64::MAX)
+        beyond.map(|(_, slot)| slot.first_pos).min()
     }
 
     /// Iterates over the slots that have a time, in file order.

@@ -24,19 +24,21 @@ use crate::rocketmq::format::layout::{self, FileRole, Layout, QueueKey};
 use crate::rocketmq::format::message::{Host, RecordHeaderAndBody};
 use crate::rocketmq::open::detect_version::detect_version;
 use crate::rocketmq::release::Release;
+use crate::rocketmq::startup;
 use crate::store::find::end_of_data;
 use crate::store::{ReadError, Store, StorePath};
 
 /// Returns the edits that reset a store to its state before the first message: one preallocated log
 /// file, no queues and a zeroed checkpoint.
 pub fn empty_store_edits(store: &Store) -> Vec<Edit> {
+    const PAGE_SIZE: u64 = 4096;
     let layout = Layout::of(store);
     // The new log file is as large as the old ones, or one page if there are none.
     let log_file_size = layout
         .files()
         .find(|(_, role)| matches!(role, FileRole::CommitLog { .. }))
         .and_then(|(path, _)| store.get(path))
-        .map_or(checkpoint::FILE_SIZE, |file| file.size());
+        .map_or(PAGE_SIZE, |file| file.size());
     let mut edits = Vec::new();
     for dir in [
         layout::commit_log_dir(),
@@ -145,8 +147,7 @@ fn append_messages(
     let (topic, id) = storage_topic_and_queue(spec);
     let queue = QueueKey { topic, id };
     let mut queue_offset = next_queue_offset(store, &layout, &queue)?;
-    let last_time_sample = recovery.outcome.map.clock.last();
-    let mut store_time = last_time_sample.map_or(FIRST_STORE_TIME_MS, |(_, time)| *time);
+    let mut store_time = startup::last_store_time(&recovery.outcome).unwrap_or(FIRST_STORE_TIME_MS);
     for number in 0..spec.count.clamp(1, MAX_MESSAGES) {
         store_time = store_time.saturating_add(MESSAGE_INTERVAL_MS);
         let properties = encode_properties(spec, queue_offset);
@@ -343,9 +344,9 @@ fn checkpoint_edit(
     let field_count = checkpoint::FIELDS_WITH_LOGICS_OFFSET;
     let mut bytes = vec![0; field_count.saturating_mul(size_of::<i64>())];
     file.read_exact_at(0, &mut bytes)?;
-    if until != WriteStage::Dispatched
-        && let Ok(old) = parse_checkpoint(&mut Cursor::whole(&bytes), &mut ())
-    {
+    let is_flushed = until != WriteStage::Dispatched;
+    // Parsing cannot fail, because the buffer holds every field.
+    if is_flushed && let Ok(old) = parse_checkpoint(&mut Cursor::whole(&bytes), &mut ()) {
         let advanced = Checkpoint {
             physic_msg_timestamp: last_store_time,
             logics_msg_timestamp: last_store_time,
