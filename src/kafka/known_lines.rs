@@ -22,13 +22,16 @@ const CHECKPOINTS: &[&str] = &[
 
 /// Returns the catalog that recognises a Kafka `server.log` and explains its lines.
 pub(super) fn catalog() -> LogCatalog {
+    // The first line that matches a log entry explains it, so causes precede their symptoms.
     let groups = [
         host_lines(),
         setting_lines(),
         identity_lines(),
         bootstrap_lines(),
-        state_file_lines(),
-        batch_lines(),
+        checkpoint_lines(),
+        metadata_lines(),
+        invalid_batch_lines(),
+        truncation_lines(),
         loading_lines(),
         nonfatal_lines(),
         symptom_lines(),
@@ -94,14 +97,16 @@ fn logged_by(rule: &'static Rule, impact: Impact) -> KnownLine {
 
 /// Returns the lines about permissions, locks, disk space and Windows.
 fn host_lines() -> Vec<KnownLine> {
-    let windows = || KnownLine::new(ids::K_WINDOWS, Fails).add_text("k-windows");
     vec![
-        windows().matching(&[
-            "FileSystemException: {path} && because it is being used by another process",
-            "FileSystemException: {path} && 另一个程序正在使用此文件",
-            "a file with a user-mapped section open",
-            "AccessDeniedException: {path} -> && WindowsFileCopy.move(",
-        ]),
+        // This precedes the permission line, which matches any `AccessDeniedException`.
+        KnownLine::new(ids::K_WINDOWS, Fails)
+            .add_text("k-windows")
+            .matching(&[
+                "FileSystemException: {path} && because it is being used by another process",
+                "FileSystemException: {path} && 另一个程序正在使用此文件",
+                "a file with a user-mapped section open",
+                "AccessDeniedException: {path} -> && WindowsFileCopy.move(",
+            ]),
         KnownLine::new(MIXED_OWNERS, Fails)
             .add_text("permission")
             .matching(&[
@@ -145,6 +150,7 @@ fn setting_lines() -> Vec<KnownLine> {
             .add_text("k-voters")
             .matching(&["Configured voter set: * is different from"])
             .needs(&["__cluster_metadata-0", "server.properties"]),
+        // The first match wins, so this line for any exception in `KafkaConfig` comes last.
         KnownLine::new(recovery::ids::SETTING_UNMET, Fails)
             .add_text("setting-unmet")
             .matching(&[
@@ -228,70 +234,68 @@ fn bootstrap_lines() -> Vec<KnownLine> {
     ]
 }
 
-/// Returns the lines about checkpoints and the files of the metadata log.
-fn state_file_lines() -> Vec<KnownLine> {
-    let unreadable_checkpoint = |line: KnownLine, file_name_part| {
-        line.matching(&[
-            "Error while reading checkpoint file {path}",
-            "Malformed line in checkpoint file [{path}]",
-            "Malformed line in checkpoint file ({path})",
-        ])
-        .and(file_name_part)
-    };
-    let checkpoint_finding = |id| KnownLine::new(id, Fails).add_text("k-checkpoint");
-    let fatal_rule = |rule| KnownLine::of_rule(rule, Fails);
+/// Returns the lines about checkpoint files that the broker cannot read.
+fn checkpoint_lines() -> Vec<KnownLine> {
+    const UNREADABLE: &[&str] = &[
+        "Error while reading checkpoint file {path}",
+        "Malformed line in checkpoint file [{path}]",
+        "Malformed line in checkpoint file ({path})",
+    ];
     vec![
-        unreadable_checkpoint(
-            checkpoint_finding(ids::K_HIGH_WATERMARKS_CORRUPT),
-            "/replication-offset-",
-        ),
-        unreadable_checkpoint(
-            checkpoint_finding(ids::K_CLEANER_OFFSETS_CORRUPT),
-            "/cleaner-offset-",
-        ),
-        unreadable_checkpoint(fatal_rule(&rules::EPOCHS_UNREADABLE), "/leader-epoch-"),
-        unreadable_checkpoint(
-            fatal_rule(&rules::CHECKPOINT_UNREADABLE),
-            "-offset-checkpoint",
-        )
-        .sample("kafka-partitions"),
+        KnownLine::new(ids::K_HIGH_WATERMARKS_CORRUPT, Fails)
+            .add_text("k-checkpoint")
+            .matching(UNREADABLE)
+            .and("/replication-offset-"),
+        KnownLine::new(ids::K_CLEANER_OFFSETS_CORRUPT, Fails)
+            .add_text("k-checkpoint")
+            .matching(UNREADABLE)
+            .and("/cleaner-offset-"),
+        KnownLine::of_rule(&rules::EPOCHS_UNREADABLE, Fails)
+            .matching(UNREADABLE)
+            .and("/leader-epoch-"),
+        // The first match wins, so this line for any offset checkpoint follows the specific ones.
+        KnownLine::of_rule(&rules::CHECKPOINT_UNREADABLE, Fails)
+            .matching(UNREADABLE)
+            .and("-offset-checkpoint")
+            .sample("kafka-partitions"),
         logged_by(&rules::CHECKPOINT_RESET, Harms).needs(CHECKPOINTS),
+    ]
+}
+
+/// Returns the lines about `partition.metadata` and the files of the metadata log.
+fn metadata_lines() -> Vec<KnownLine> {
+    vec![
         logged_by(&rules::METADATA_UNREADABLE, Fails).matching(&[
             "Exception: && PartitionMetadataFile.read(",
             "Exception: && PartitionMetadataReadBuffer.read(",
         ]),
-        fatal_rule(&rules::RAFT_QUORUM_UNREADABLE)
+        KnownLine::of_rule(&rules::RAFT_QUORUM_UNREADABLE, Fails)
             .matching(&[
                 "Error while reading the Quorum status from the file",
                 "Exception && StateStore.readStateFromFile(",
             ])
             .needs(METADATA_FILES),
-        fatal_rule(&rules::RAFT_NO_SNAPSHOT)
+        KnownLine::of_rule(&rules::RAFT_NO_SNAPSHOT, Fails)
             .matching(&["Inconsistent snapshot state: there must be a snapshot"])
             .needs(METADATA_FILES),
-        fatal_rule(&rules::RAFT_TOPIC_ID)
+        KnownLine::of_rule(&rules::RAFT_TOPIC_ID, Fails)
             .matching(&["InconsistentTopicIdException && __cluster_metadata-0"])
             .needs(METADATA_FILES),
-        fatal_rule(&rules::RAFT_SNAPSHOT_CORRUPT)
+        KnownLine::of_rule(&rules::RAFT_SNAPSHOT_CORRUPT, Fails)
             .matching(&["CorruptRecordException && .maybeLoadSnapshot("])
             .needs(METADATA_FILES),
     ]
 }
 
-/// Returns the lines about invalid batches, and about the truncation that follows.
-fn batch_lines() -> Vec<KnownLine> {
+/// Returns the lines about invalid batches, which differ only in the reason that they give. The
+/// first match wins, so a specific reason precedes a general one.
+fn invalid_batch_lines() -> Vec<KnownLine> {
     let invalid_batch = |rule: &'static Rule, reason: &str| {
         KnownLine::of_rule(rule, Harms)
             .add_text("k-invalid")
             .matching(&templates_of_rule(&rules::CHECK_SIZE))
             .matching(&["CorruptRecordException && LogSegment.recover("])
             .and(reason)
-            .needs(CHECKPOINTS)
-    };
-    let truncation = |rule: &'static Rule| {
-        KnownLine::of_rule(rule, Harms)
-            .add_text("k-truncated")
-            .matching(&templates_of_rule(&rules::LOG_TRUNCATED))
             .needs(CHECKPOINTS)
     };
     vec![
@@ -304,11 +308,25 @@ fn batch_lines() -> Vec<KnownLine> {
         invalid_batch(&rules::CHECK_SIZE, "than minimum record overhead"),
         invalid_batch(&rules::CHECK_LARGEST, "exceeds the largest allowable"),
         invalid_batch(&rules::SEGMENT_CUT, "Found invalid messages"),
+    ]
+}
+
+/// Returns the lines about truncation. The broker logs every truncation in the same words, so the
+/// previous line tells the cause. The first match wins, so the conditional lines come first.
+fn truncation_lines() -> Vec<KnownLine> {
+    let truncation = |rule: &'static Rule| {
+        KnownLine::of_rule(rule, Harms)
+            .add_text("k-truncated")
+            .matching(&templates_of_rule(&rules::LOG_TRUNCATED))
+            .needs(CHECKPOINTS)
+    };
+    vec![
         KnownLine::new(rules::WALK_FROM.id, Context).simulated(&server_log::UNFLUSHED),
         // An incomplete batch is the only damage that the broker truncates without naming it.
         truncation(&rules::CHECK_TORN)
             .when(|line| line.previous == Some(rules::WALK_FROM.id))
             .sample("kafka-torn-tail"),
+        // Without a previous line, the cause is uncertain.
         truncation(&rules::LOG_TRUNCATED)
             .when(|line| line.previous.is_none())
             .add_text("k-perhaps-torn")
@@ -335,6 +353,7 @@ fn loading_lines() -> Vec<KnownLine> {
         fatal_exception(
             &rules::CORRUPT_UNCAUGHT,
             &[
+                // The first two wordings also capture the file, if the exception names one.
                 "CorruptRecordException: * in file {path} && during logs loading",
                 "CorruptRecordException: * in file {path} && .readNextOffset(",
                 "CorruptRecordException && during logs loading",
@@ -393,7 +412,8 @@ fn nonfatal_lines() -> Vec<KnownLine> {
     ]
 }
 
-/// Returns the lines that do not show a cause.
+/// Returns the lines that show no cause: the consequences of an earlier failure, and network or
+/// controller noise. They come last in the catalog, so that a line with a cause matches first.
 fn symptom_lines() -> Vec<KnownLine> {
     vec![
         KnownLine::new(UNKNOWN, Symptom)
