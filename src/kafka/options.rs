@@ -275,6 +275,25 @@ impl Settings {
         }
     }
 
+    /// Applies the user's topic settings. Returns the keys to report as ignored.
+    fn apply_topic_overrides(
+        &mut self,
+        options: &RecoveryOptions,
+    ) -> Result<Vec<String>, BadSetting> {
+        let mut ignored = Vec::new();
+        for (topic, overrides) in &options.topics {
+            let mut settings = self.default.for_topic(topic);
+            for (key, value) in overrides {
+                let is_used = settings.apply_setting(key, value)?;
+                if !is_used && !IRRELEVANT_TOPIC_SETTINGS.contains(&key.as_str()) {
+                    ignored.push(key.clone());
+                }
+            }
+            self.topics.insert(topic.clone(), settings);
+        }
+        Ok(ignored)
+    }
+
     /// Marks topics as compacted, unless they already have settings of their own.
     pub(super) fn mark_topics_compacted(&mut self, topics: impl Iterator<Item = String>) {
         for topic in topics {
@@ -342,16 +361,8 @@ pub(super) fn resolve_settings(
             ignored.insert(key.clone());
         }
     }
-    for (topic, overrides) in &options.topics {
-        let mut topic_settings = settings.default.for_topic(topic);
-        for (key, value) in overrides {
-            let is_used = topic_settings.apply_setting(key, value)?;
-            if !is_used && !IRRELEVANT_TOPIC_SETTINGS.contains(&key.as_str()) {
-                ignored.insert(key.clone());
-            }
-        }
-        settings.topics.insert(topic.clone(), topic_settings);
-    }
+    // Topics inherit the broker settings, so their overrides are applied last.
+    ignored.extend(settings.apply_topic_overrides(options)?);
     Ok(ResolvedSettings {
         used: OptionsUsed {
             settings: settings.default.reported_values(),

@@ -110,10 +110,10 @@ pub(crate) enum SwapFileHandling {
 pub(crate) enum IndexMmapTiming {
     /// The indexes are mapped when the segment is opened, and checked before recovery. A corrupt
     /// index is deleted and rebuilt, and so is a missing offset index.
-    AtOnceOrRebuilt,
+    EagerRebuildingMissing,
     /// The indexes are mapped and checked when the segment is opened. A corrupt index is rebuilt,
     /// but a missing one stays empty.
-    AtOnce,
+    Eager,
     /// An index is mapped on first access, or at the latest when the segment is closed.
     LazyOrOnClose,
     /// An index is mapped on first access only.
@@ -123,7 +123,7 @@ pub(crate) enum IndexMmapTiming {
 impl IndexMmapTiming {
     /// Returns true if the release runs a sanity check on the indexes when it opens a segment.
     pub fn are_checked(self) -> bool {
-        matches!(self, Self::AtOnceOrRebuilt | Self::AtOnce)
+        matches!(self, Self::EagerRebuildingMissing | Self::Eager)
     }
 }
 
@@ -138,7 +138,7 @@ pub(crate) enum OffsetIndexMode {
     Last,
     /// The index stores the last offset, and a search tries the end of the index first, where most
     /// reads are.
-    LastFromEnd,
+    LastWithWarmSection,
 }
 
 /// How a release loads the leader epoch checkpoint, and how it handles an out-of-order epoch.
@@ -166,10 +166,10 @@ pub(crate) struct ProducerQuirks {
     /// The number of offsets in a batch is derived from its sequence numbers.
     pub counts_sequences: bool,
     /// Overwriting a snapshot truncates the file to its new length.
-    pub shortens_snapshots: bool,
+    pub truncates_overwritten_snapshot: bool,
     /// A control batch without records fails startup.
     pub empty_marker_throws: bool,
-    pub replay: ReplaySnapshotPolicy,
+    pub replay_snapshots: ReplaySnapshotPolicy,
     /// Only the last batch or marker of each producer is kept.
     pub keeps_one_batch: bool,
     /// A snapshot that is truncated or has an unknown version fails startup.
@@ -219,10 +219,10 @@ pub(crate) struct LegacyReleaseBehavior {
     pub checks_size_first: bool,
     /// If true, a `.swap` segment replaces all segments whose offsets it covers. If false, the file
     /// only loses its `.swap` suffix.
-    pub replaces_swapped: bool,
+    pub swap_replaces_covered_segments: bool,
     /// Indexes are checked before recovery and rebuilt if corrupt. Otherwise they are checked
     /// afterwards, and a corrupt one fails startup.
-    pub checks_indexes_first: bool,
+    pub checks_indexes_before_recovery: bool,
     /// An unreadable recovery point checkpoint fails startup.
     pub bad_checkpoint_is_fatal: bool,
 }
@@ -308,14 +308,14 @@ pub(crate) struct ReleaseBehavior {
     /// The behaviour of a release before 0.11, or `None` for a later one.
     pub legacy: Option<LegacyReleaseBehavior>,
     pub read_mode: SegmentReadMode,
-    pub entries: OffsetIndexMode,
+    pub offset_index_mode: OffsetIndexMode,
     pub producer_quirks: ProducerQuirks,
     /// An empty log begins at the checkpointed log start offset. Otherwise it begins at 0.
-    pub begins_at_log_start: bool,
-    pub epochs: LeaderEpochLoadingMode,
+    pub empty_log_begins_at_log_start: bool,
+    pub epoch_loading: LeaderEpochLoadingMode,
     /// When a segment is split during loading, its original files stay on disk with the `.deleted`
     /// suffix.
-    pub split_leaves_files: bool,
+    pub split_leaves_deleted_files: bool,
     /// Invalid UTF-8 in a text file is decoded as replacement characters instead of causing an
     /// error.
     pub tolerates_invalid_utf8: bool,
@@ -336,7 +336,7 @@ pub(crate) struct ReleaseBehavior {
     pub clears_state_with_segments: bool,
     /// Recovery treats a message larger than `max.message.bytes` as corrupt.
     pub checks_max_message_size: bool,
-    pub swap: SwapFileHandling,
+    pub swap_handling: SwapFileHandling,
     /// If true, leader epochs are truncated to the log start offset that loading computes, which is
     /// at least the first segment's base offset. If false, they are truncated to the checkpointed
     /// log start offset.
@@ -345,21 +345,21 @@ pub(crate) struct ReleaseBehavior {
     pub epochs_from_rebuilds: bool,
     /// Producer snapshots of deleted segments get the `.deleted` suffix at once, and not when the
     /// files are removed.
-    pub marks_snapshots: bool,
+    pub renames_deleted_snapshots: bool,
     /// If true, producer snapshots also get the `.deleted` suffix when recovery deletes all
     /// segments of a log. If false, those snapshots are removed directly.
-    pub marks_all_snapshots: bool,
-    pub indexes: IndexMmapTiming,
+    pub renames_snapshots_of_emptied_log: bool,
+    pub index_mmap_timing: IndexMmapTiming,
     /// The lowest leader epoch that segment recovery restores.
     pub first_epoch: i32,
     /// If true, the producer state rebuild before a segment's recovery replays each earlier segment
     /// from empty producer entries. State from one replayed segment is then not visible in the
     /// next.
-    pub replays_by_segment: bool,
+    pub replays_segments_in_isolation: bool,
     /// A transaction marker whose producer has no open transaction completes an empty transaction
     /// that begins at the marker.
     pub ends_empty_transactions: bool,
-    pub table: ProducerHashTableKind,
+    pub producer_hash_table: ProducerHashTableKind,
     /// If true, transaction markers keep a producer's state alive. If false, the state is dropped
     /// with the producer's last data record, and markers do not update the producer's last
     /// timestamp.
@@ -383,7 +383,7 @@ pub(crate) struct ReleaseBehavior {
     pub reads_only_first_version_byte: bool,
     /// If true, an append to a segment checks after each batch whether to add an index entry. If
     /// false, it checks once per append.
-    pub index_by_batch: bool,
+    pub checks_index_interval_per_batch: bool,
     /// A clean shutdown flushes even if the recovery point equals the log end offset.
     pub always_flushes: bool,
     /// The contents of `.kafka_cleanshutdown`.
@@ -393,7 +393,7 @@ pub(crate) struct ReleaseBehavior {
     /// name is parsed by the job that loads the folder.
     pub metadata_topic: Option<&'static str>,
     /// Truncated leader epochs are written to their file after loading has finished.
-    pub epochs_flush_later: bool,
+    pub defers_epoch_checkpoint: bool,
     /// The release recognises `remote-log-index-cache` among the partition folders.
     pub knows_remote_cache: bool,
     /// The release recognises `-stray` folders.
@@ -409,7 +409,7 @@ pub(crate) struct ReleaseBehavior {
 impl ReleaseBehavior {
     /// Returns true if a segment whose offsets overflow its indexes is split.
     pub fn splits_overflowed_segments(&self) -> bool {
-        self.entries != OffsetIndexMode::First
+        self.offset_index_mode != OffsetIndexMode::First
     }
 
     /// Returns true if segments have a time index, as they do from 0.10.1.
@@ -419,7 +419,12 @@ impl ReleaseBehavior {
 
     /// Returns true if a segment's indexes are mapped as soon as it is opened, as up to 2.2.
     pub fn maps_indexes_on_open(&self) -> bool {
-        self.legacy.is_some() || self.indexes.are_checked()
+        self.legacy.is_some() || self.index_mmap_timing.are_checked()
+    }
+
+    /// Returns true for the releases up to 1.0, which manage their index files differently.
+    pub fn is_up_to_1_0(&self) -> bool {
+        self.legacy.is_some() || self.index_mmap_timing == IndexMmapTiming::EagerRebuildingMissing
     }
 }
 
@@ -594,21 +599,21 @@ const KAFKA_2_8: ReleaseBehavior = ReleaseBehavior {
     release: SupportedRelease::R2_8_2,
     legacy: None,
     read_mode: SegmentReadMode::BatchesWithLenientZstd,
-    entries: OffsetIndexMode::LastFromEnd,
+    offset_index_mode: OffsetIndexMode::LastWithWarmSection,
     producer_quirks: ProducerQuirks {
         counts_own_transactions: false,
         counts_sequences: false,
-        shortens_snapshots: false,
+        truncates_overwritten_snapshot: false,
         empty_marker_throws: false,
-        replay: ReplaySnapshotPolicy::Complete,
+        replay_snapshots: ReplaySnapshotPolicy::Complete,
         keeps_one_batch: false,
         bad_snapshot_is_fatal: false,
         loads_placeholder_batch: false,
         reads_each_segment_to_offset: false,
     },
-    begins_at_log_start: true,
-    epochs: LeaderEpochLoadingMode::OneByOne,
-    split_leaves_files: false,
+    empty_log_begins_at_log_start: true,
+    epoch_loading: LeaderEpochLoadingMode::OneByOne,
+    split_leaves_deleted_files: false,
     tolerates_invalid_utf8: false,
     knows_future: true,
     takes_directories_offline: true,
@@ -617,16 +622,16 @@ const KAFKA_2_8: ReleaseBehavior = ReleaseBehavior {
     advances_recovery_point: false,
     clears_state_with_segments: true,
     checks_max_message_size: false,
-    swap: SwapFileHandling::Recovered,
+    swap_handling: SwapFileHandling::Recovered,
     epochs_begin_at_first_segment: true,
     epochs_from_rebuilds: false,
-    marks_snapshots: false,
-    marks_all_snapshots: false,
-    indexes: IndexMmapTiming::Lazy,
+    renames_deleted_snapshots: false,
+    renames_snapshots_of_emptied_log: false,
+    index_mmap_timing: IndexMmapTiming::Lazy,
     first_epoch: 0,
-    replays_by_segment: false,
+    replays_segments_in_isolation: false,
     ends_empty_transactions: false,
-    table: ProducerHashTableKind::Scala2_13,
+    producer_hash_table: ProducerHashTableKind::Scala2_13,
     markers_keep_producers: true,
     logs_every_missing_index: true,
     bad_number_is_malformed: true,
@@ -635,11 +640,11 @@ const KAFKA_2_8: ReleaseBehavior = ReleaseBehavior {
     searches_by_base: false,
     reads_from_base: false,
     reads_only_first_version_byte: true,
-    index_by_batch: false,
+    checks_index_interval_per_batch: false,
     always_flushes: false,
     clean_shutdown_content: "",
     metadata_topic: Some("@metadata"),
-    epochs_flush_later: false,
+    defers_epoch_checkpoint: false,
     knows_remote_cache: false,
     knows_stray: false,
     renames_strays: false,
@@ -648,7 +653,7 @@ const KAFKA_2_8: ReleaseBehavior = ReleaseBehavior {
 };
 
 const KAFKA_3_0: ReleaseBehavior = ReleaseBehavior {
-    marks_all_snapshots: true,
+    renames_snapshots_of_emptied_log: true,
     bad_number_is_malformed: true,
     ..KAFKA_3_1
 };
@@ -665,7 +670,7 @@ const KAFKA_3_2_0: ReleaseBehavior = ReleaseBehavior {
 };
 
 const KAFKA_3_4: ReleaseBehavior = ReleaseBehavior {
-    table: ProducerHashTableKind::Scala2_13,
+    producer_hash_table: ProducerHashTableKind::Scala2_13,
     read_mode: SegmentReadMode::BatchesWithLenientZstd,
     knows_remote_cache: false,
     coordinator: GroupCoordinatorBehavior::Manager,
@@ -679,32 +684,32 @@ const KAFKA_3_5: ReleaseBehavior = ReleaseBehavior {
 
 const KAFKA_3_6: ReleaseBehavior = ReleaseBehavior {
     clean_shutdown_content: "",
-    epochs_flush_later: false,
+    defers_epoch_checkpoint: false,
     renames_strays: false,
     ..KAFKA_3_9
 };
 
 const KAFKA_3_7: ReleaseBehavior = ReleaseBehavior {
-    epochs_flush_later: false,
+    defers_epoch_checkpoint: false,
     ..KAFKA_3_9
 };
 
 const KAFKA_3_9: ReleaseBehavior = ReleaseBehavior {
-    table: ProducerHashTableKind::Java,
+    producer_hash_table: ProducerHashTableKind::Java,
     read_mode: SegmentReadMode::Batches,
-    swap: SwapFileHandling::Renamed,
+    swap_handling: SwapFileHandling::Renamed,
     epochs_begin_at_first_segment: false,
     epochs_from_rebuilds: true,
-    marks_snapshots: true,
+    renames_deleted_snapshots: true,
     logs_every_missing_index: false,
     bad_number_is_malformed: false,
     continues_after_storage_exception: true,
     reads_check_offline: true,
-    index_by_batch: true,
+    checks_index_interval_per_batch: true,
     always_flushes: true,
     clean_shutdown_content: r#"{"version":0,"brokerEpoch":-1}"#,
     metadata_topic: Some("__cluster_metadata"),
-    epochs_flush_later: true,
+    defers_epoch_checkpoint: true,
     knows_remote_cache: true,
     knows_stray: true,
     renames_strays: true,
@@ -735,13 +740,13 @@ const KAFKA_2_7: ReleaseBehavior = ReleaseBehavior {
     advances_recovery_point: true,
     clears_state_with_segments: false,
     metadata_topic: None,
-    replays_by_segment: true,
+    replays_segments_in_isolation: true,
     ends_empty_transactions: true,
     ..KAFKA_2_8
 };
 
 const KAFKA_2_6: ReleaseBehavior = ReleaseBehavior {
-    epochs: LeaderEpochLoadingMode::FileUnchecked,
+    epoch_loading: LeaderEpochLoadingMode::FileUnchecked,
     ..KAFKA_2_7
 };
 
@@ -751,7 +756,7 @@ const KAFKA_2_6_0: ReleaseBehavior = ReleaseBehavior {
 };
 
 const KAFKA_2_5: ReleaseBehavior = ReleaseBehavior {
-    indexes: IndexMmapTiming::LazyOrOnClose,
+    index_mmap_timing: IndexMmapTiming::LazyOrOnClose,
     ..KAFKA_2_6_0
 };
 
@@ -765,7 +770,7 @@ const KAFKA_2_4: ReleaseBehavior = ReleaseBehavior {
 };
 
 const KAFKA_2_3: ReleaseBehavior = ReleaseBehavior {
-    table: ProducerHashTableKind::Scala2_12,
+    producer_hash_table: ProducerHashTableKind::Scala2_12,
     producer_quirks: ProducerQuirks {
         reads_each_segment_to_offset: true,
         ..KAFKA_2_4.producer_quirks
@@ -774,12 +779,12 @@ const KAFKA_2_3: ReleaseBehavior = ReleaseBehavior {
 };
 
 const KAFKA_2_2: ReleaseBehavior = ReleaseBehavior {
-    indexes: IndexMmapTiming::AtOnce,
+    index_mmap_timing: IndexMmapTiming::Eager,
     ..KAFKA_2_3
 };
 
 const KAFKA_2_1: ReleaseBehavior = ReleaseBehavior {
-    begins_at_log_start: false,
+    empty_log_begins_at_log_start: false,
     producer_quirks: ProducerQuirks {
         counts_own_transactions: true,
         ..KAFKA_2_2.producer_quirks
@@ -798,10 +803,10 @@ const KAFKA_2_1_0: ReleaseBehavior = ReleaseBehavior {
 
 const KAFKA_2_0: ReleaseBehavior = ReleaseBehavior {
     read_mode: SegmentReadMode::BatchesWithoutZstd,
-    entries: OffsetIndexMode::Last,
+    offset_index_mode: OffsetIndexMode::Last,
     tolerates_invalid_utf8: true,
     producer_quirks: ProducerQuirks {
-        shortens_snapshots: true,
+        truncates_overwritten_snapshot: true,
         ..KAFKA_2_1_0.producer_quirks
     },
     coordinator: GroupCoordinatorBehavior::PerCommitExpiry,
@@ -809,8 +814,8 @@ const KAFKA_2_0: ReleaseBehavior = ReleaseBehavior {
 };
 
 const KAFKA_2_0_0: ReleaseBehavior = ReleaseBehavior {
-    epochs: LeaderEpochLoadingMode::Appended,
-    split_leaves_files: true,
+    epoch_loading: LeaderEpochLoadingMode::Appended,
+    split_leaves_deleted_files: true,
     producer_quirks: ProducerQuirks {
         empty_marker_throws: true,
         ..KAFKA_2_0.producer_quirks
@@ -819,9 +824,9 @@ const KAFKA_2_0_0: ReleaseBehavior = ReleaseBehavior {
 };
 
 const KAFKA_1_1: ReleaseBehavior = ReleaseBehavior {
-    entries: OffsetIndexMode::First,
+    offset_index_mode: OffsetIndexMode::First,
     producer_quirks: ProducerQuirks {
-        replay: ReplaySnapshotPolicy::WithoutLogEnd,
+        replay_snapshots: ReplaySnapshotPolicy::WithoutLogEnd,
         ..KAFKA_2_0_0.producer_quirks
     },
     ..KAFKA_2_0_0
@@ -833,7 +838,7 @@ const KAFKA_1_1_0: ReleaseBehavior = ReleaseBehavior {
 };
 
 const KAFKA_1_0: ReleaseBehavior = ReleaseBehavior {
-    indexes: IndexMmapTiming::AtOnceOrRebuilt,
+    index_mmap_timing: IndexMmapTiming::EagerRebuildingMissing,
     knows_future: false,
     ..KAFKA_1_1_0
 };
@@ -843,7 +848,7 @@ const KAFKA_0_11: ReleaseBehavior = ReleaseBehavior {
     reads_end_of_deleted: true,
     advances_recovery_point: false,
     producer_quirks: ProducerQuirks {
-        replay: ReplaySnapshotPolicy::WithoutLast,
+        replay_snapshots: ReplaySnapshotPolicy::WithoutLast,
         keeps_one_batch: true,
         ..KAFKA_1_0.producer_quirks
     },
@@ -864,15 +869,15 @@ const LEGACY_0_10: LegacyReleaseBehavior = LegacyReleaseBehavior {
     creates_empty_time_index: true,
     deleted: DeletedDirParsing::ToLastDot,
     checks_size_first: true,
-    replaces_swapped: true,
-    checks_indexes_first: true,
+    swap_replaces_covered_segments: true,
+    checks_indexes_before_recovery: true,
     bad_checkpoint_is_fatal: false,
 };
 
 const KAFKA_0_10: ReleaseBehavior = ReleaseBehavior {
     legacy: Some(LEGACY_0_10),
     read_mode: SegmentReadMode::Messages,
-    entries: OffsetIndexMode::First,
+    offset_index_mode: OffsetIndexMode::First,
     tolerates_invalid_utf8: true,
     takes_directories_offline: false,
     checks_max_message_size: true,
@@ -934,8 +939,8 @@ const KAFKA_0_9: ReleaseBehavior = ReleaseBehavior {
 const KAFKA_0_8: ReleaseBehavior = ReleaseBehavior {
     legacy: Some(LegacyReleaseBehavior {
         rebuilds_missing_index: true,
-        replaces_swapped: false,
-        checks_indexes_first: false,
+        swap_replaces_covered_segments: false,
+        checks_indexes_before_recovery: false,
         bad_checkpoint_is_fatal: true,
         ..LEGACY_0_10_0
     }),

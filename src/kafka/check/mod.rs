@@ -63,8 +63,8 @@ struct IntegrityCheck<'s> {
 /// The position and offsets of a batch, for checking index entries.
 struct BatchSpan {
     position: u64,
-    base: i64,
-    last: i64,
+    first_offset: i64,
+    last_offset: i64,
 }
 
 fn is_segment(path: &StorePath) -> bool {
@@ -79,12 +79,18 @@ fn is_valid_index_entry(batches: &[BatchSpan], offset: i64, position: u64) -> bo
     };
     // Up to 0.10, an index entry holds the batch's first offset. Later releases store the last
     // offset of the append, which may span several batches.
-    if offset <= batch.base {
-        return offset == batch.base;
+    if offset <= batch.first_offset {
+        return offset == batch.first_offset;
     }
     batches
-        .binary_search_by_key(&offset, |batch| batch.last)
+        .binary_search_by_key(&offset, |batch| batch.last_offset)
         .is_ok()
+}
+
+/// Returns the relative offset and log position of an index entry, or `None` if it is incomplete.
+fn decode_offset_entry(entry: &[u8]) -> Option<(i32, i32)> {
+    let mut cursor = Cursor::whole(entry);
+    Some((cursor.i32().ok()?, cursor.i32().ok()?))
 }
 
 /// Returns true if a recovery step made a decision based on the bytes that the finding is about.
@@ -143,7 +149,7 @@ impl IntegrityCheck<'_> {
                 continue;
             };
             if let Some(span) = self.check_batch(path, &mut batches, &batch, expected_offset)? {
-                expected_offset = span.last.wrapping_add(1);
+                expected_offset = span.last_offset.wrapping_add(1);
                 spans.push(span);
             }
             unreported_bytes = unreported_bytes.saturating_add(batch.size);
@@ -226,8 +232,8 @@ impl IntegrityCheck<'_> {
         self.count_batch(batch, u64_of(decoded.records.len()));
         Ok(Some(BatchSpan {
             position: batch.position,
-            base: first_offset,
-            last: last_offset,
+            first_offset,
+            last_offset,
         }))
     }
 
@@ -306,17 +312,15 @@ impl IntegrityCheck<'_> {
         base_offset: i64,
         batches: &[BatchSpan],
     ) {
+        /// The relative offset and position that are reported for an entry in which the file ends.
+        const INCOMPLETE_ENTRY: (i32, i32) = (-1, -1);
         for (slot, entry) in bytes.chunks(usize_of(OFFSET_ENTRY)).enumerate() {
             if entry.iter().all(|byte| *byte == 0) {
                 break;
             }
             self.totals.entries = self.totals.entries.saturating_add(1);
-            let mut cursor = Cursor::whole(entry);
-            let (relative_offset, log_position) = match (cursor.i32(), cursor.i32()) {
-                (Ok(relative_offset), Ok(log_position)) => (relative_offset, log_position),
-                // An incomplete entry is reported with placeholder values.
-                _ => (-1, -1),
-            };
+            let (relative_offset, log_position) =
+                decode_offset_entry(entry).unwrap_or(INCOMPLETE_ENTRY);
             let offset = base_offset.wrapping_add(relative_offset.into());
             if !is_valid_index_entry(batches, offset, pos_of(log_position.into())) {
                 let entry_position = u64_of(slot).saturating_mul(OFFSET_ENTRY);

@@ -15,7 +15,7 @@
 use crate::decode::Cursor;
 use crate::kafka::format::batch::{NO_PRODUCER_ID, NO_TIMESTAMP};
 use crate::kafka::format::group_record::{self, GroupRecord, GroupValue};
-use crate::kafka::format::record::Record;
+use crate::kafka::format::record::{ABORT_MARKER, COMMIT_MARKER, Record};
 use crate::kafka::format::schema::{self, Members, SchemaValue};
 use crate::kafka::release::GroupCoordinatorBehavior;
 use crate::kafka::startup::batches::LocatedBatchHeader;
@@ -125,7 +125,9 @@ impl CoordinatorState {
             batch.is_transactional()
         };
         let transaction = is_in_transaction.then_some(producer_id);
-        let batch_offset = records.first().map_or(0, |record| record.offset);
+        let Some(batch_offset) = records.first().map(|record| record.offset) else {
+            return Ok(());
+        };
         for record in records {
             // Commits are ordered by record offset from 4.0, and by the offset of their batch up to
             // 3.9.
@@ -150,8 +152,6 @@ impl CoordinatorState {
         producer_id: i64,
         records: &[Record],
     ) -> Result<(), RejectedRecord> {
-        const ABORT: i16 = 0;
-        const COMMIT: i16 = 1;
         let Some(marker) = records.first() else {
             return Ok(());
         };
@@ -165,11 +165,11 @@ impl CoordinatorState {
             ));
         }
         // Kafka 4 ignores a marker of an unknown type. Earlier releases treat it as an abort.
-        if self.is_kafka_4() && !matches!(marker_type, ABORT | COMMIT) {
+        if self.is_kafka_4() && !matches!(marker_type, ABORT_MARKER | COMMIT_MARKER) {
             return Ok(());
         }
         let pending_commits = self.pending.remove(&producer_id).unwrap_or_default();
-        if marker_type != COMMIT {
+        if marker_type != COMMIT_MARKER {
             return Ok(());
         }
         for (commit_key, commit) in pending_commits {
@@ -193,8 +193,10 @@ impl CoordinatorState {
             return Err(RejectedRecord("a record without a key"));
         };
         // A key that is too short for a type counts as one of an unknown type.
-        let record_type = Cursor::whole(key_bytes).i16().unwrap_or(i16::MIN);
-        if !self.behavior.knows_record_type(record_type) {
+        let is_known_type = Cursor::whole(key_bytes)
+            .i16()
+            .is_ok_and(|record_type| self.behavior.knows_record_type(record_type));
+        if !is_known_type {
             if self.behavior.skips_unknown_records() {
                 return Ok(());
             }

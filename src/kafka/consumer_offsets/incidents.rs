@@ -38,9 +38,10 @@ pub(super) fn report_load_failure(
         .keys()
         .map(|read| read.group.as_str())
         .collect_btree();
-    let place = failed.place.clone();
+    let place = failed.location.clone();
     let place = place.unwrap_or_else(|| Location::whole(dir, 0));
-    let facts = facts! { path = dir, at = place.offset, why = failed.why, groups = groups.len() };
+    let facts =
+        facts! { path = dir, at = place.offset, why = failed.reason, groups = groups.len() };
     let id = match behavior {
         GroupCoordinatorBehavior::Shards => ids::K_GROUPS_NOT_SERVED,
         _ => ids::K_GROUPS_NOT_LOADED,
@@ -221,28 +222,25 @@ pub(super) fn report_hanging_transactions<'l>(
         }
         let name = &log.name;
         let mut facts = facts! {
-            queue = partition_name_argument(&name.topic, name.partition),
-            topic = Fact::topic(name.topic.clone()),
-            offset = transaction.first_offset,
-            // Pass the numbers as text, so that they are printed without digit separators and can
-            // be pasted into a command or a search.
-            partition = Fact::word(name.partition.to_string()),
-            start = Fact::word(transaction.first_offset.to_string()),
-            producer = Fact::word(transaction.producer.to_string()),
-            since = transaction.last_timestamp,
-            messages = log.end.saturating_sub(transaction.first_offset),
+        queue = partition_name_argument(&name.topic, name.partition),
+        topic = Fact::topic(name.topic.clone()),
+        offset = transaction.first_offset,
+        // Pass the numbers as text, so that they are printed without digit separators and can
+        // be pasted into a command or a search.
+        partition = Fact::word(name.partition.to_string()),
+        start = Fact::word(transaction.first_offset.to_string()),
+        producer = Fact::word(transaction.producer.to_string()),
+        since = transaction.last_timestamp,
         };
-        let location = Location::whole(&log.dir, 0);
-        let id = match name.topic.as_str() {
-            layout::GROUPS_TOPIC => {
-                // A transaction in `__consumer_offsets` blocks offset commits and not messages, so
-                // the message count is omitted.
-                facts.remove("messages");
-                ids::K_TRANSACTION_HOLDS_GROUPS
-            }
-            _ => ids::K_TRANSACTION_HANGS,
+        // A transaction in `__consumer_offsets` blocks offset commits and not messages.
+        let id = if name.topic == layout::GROUPS_TOPIC {
+            ids::K_TRANSACTION_HOLDS_GROUPS
+        } else {
+            let blocked_messages = log.end.saturating_sub(transaction.first_offset);
+            facts.insert("messages".into(), blocked_messages.into());
+            ids::K_TRANSACTION_HANGS
         };
-        findings.add(id, Severity::Warning, location, facts);
+        findings.add(id, Severity::Warning, Location::whole(&log.dir, 0), facts);
     }
 }
 

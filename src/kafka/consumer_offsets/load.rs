@@ -59,8 +59,8 @@ impl CoordinatorSavePoints {
 /// The reason and location of the coordinator's failure to load a partition.
 #[derive(Debug)]
 pub(super) struct CoordinatorFailure {
-    pub place: Option<Location>,
-    pub why: &'static str,
+    pub location: Option<Location>,
+    pub reason: &'static str,
 }
 
 /// Loads a `__consumer_offsets` partition as the group coordinator does. After a failure, releases
@@ -91,11 +91,7 @@ pub(super) fn load_as_coordinator(
     if !behavior.keeps_commits_before_damage() {
         state = CoordinatorState::new(behavior);
     }
-    let failure = CoordinatorFailure {
-        place: location,
-        why: reason,
-    };
-    Ok((state, Some(failure)))
+    Ok((state, Some(CoordinatorFailure { location, reason })))
 }
 
 enum LoadError {

@@ -68,22 +68,29 @@ pub fn consumer_offsets(
     incidents::report_stray_partitions(&mut analysis.findings, loaded_broker.partitions.iter());
     incidents::report_hanging_transactions(&mut analysis.findings, analysis.logs.values(), &topics);
 
-    // Recovery's findings about stray partitions are repeated, because they affect consumers.
-    let mut findings: Vec<Finding> = outcome
-        .findings
-        .iter()
-        .filter(|finding| stray::FINDING_IDS.contains(&finding.id.as_str()))
-        .cloned()
-        .collect();
-    findings.extend(analysis.findings.finish());
-    // The problems that this startup causes come first.
-    findings.stable_sort_by_key(incidents::predates_this_startup);
+    let findings = merge_findings(&outcome.findings, analysis.findings);
     Ok(ConsumerOffsets {
         topics,
         groups,
         findings,
         ..empty
     })
+}
+
+/// Returns the findings about consumers, with those that this startup causes first. Recovery's
+/// findings about stray partitions are repeated among them, because they affect consumers.
+fn merge_findings(
+    recovery_findings: &[Finding],
+    consumer_findings: FindingCollector,
+) -> Vec<Finding> {
+    let mut findings: Vec<Finding> = recovery_findings
+        .iter()
+        .filter(|finding| stray::FINDING_IDS.contains(&finding.id.as_str()))
+        .cloned()
+        .collect();
+    findings.extend(consumer_findings.finish());
+    findings.stable_sort_by_key(incidents::predates_this_startup);
+    findings
 }
 
 /// Returns the lowest and the highest offset that groups have committed for each partition. It
@@ -117,14 +124,28 @@ pub(crate) fn committed_offset_ranges(
     Ok(ranges)
 }
 
+/// Returns the timestamp of the batch that holds the offset before `end_offset`, or `None` if that
+/// offset precedes the log start offset.
+fn timestamp_before(
+    broker: &mut StartupContext<'_>,
+    log: &mut ServedPartition,
+    end_offset: i64,
+) -> Result<Option<i64>, ReadError> {
+    let offset = end_offset.saturating_sub(1);
+    if offset < log.start {
+        return Ok(None);
+    }
+    batch_timestamp_at_offset(broker, log, offset)
+}
+
 struct ConsumerOffsetAnalysis<'s> {
     broker: StartupContext<'s>,
     logs: BTreeMap<(String, i32), ServedPartition>,
     startup_time: Option<i64>,
     /// The retention time of committed offsets, in milliseconds.
-    retention: i64,
+    retention_ms: i64,
     /// The partitions that startup truncates.
-    truncated: BTreeSet<&'s str>,
+    truncated_partitions: BTreeSet<&'s str>,
     findings: FindingCollector,
 }
 
@@ -156,10 +177,10 @@ impl<'s> ConsumerOffsetAnalysis<'s> {
             broker: context,
             logs: logs.collect(),
             startup_time,
-            retention: loaded_broker
+            retention_ms: loaded_broker
                 .settings
                 .offsets_retention_ms(&loaded_broker.policy),
-            truncated: truncated.map(|fate| fate.name.as_str()).collect(),
+            truncated_partitions: truncated.map(|fate| fate.name.as_str()).collect(),
             findings: FindingCollector::default(),
         }
     }
@@ -176,24 +197,20 @@ impl<'s> ConsumerOffsetAnalysis<'s> {
             .collect_btree();
         let mut ranges = Vec::new();
         for ((topic, partition), log) in &mut self.logs {
-            let last_offset = log.end.saturating_sub(1);
-            let last_update = if last_offset >= log.start {
-                batch_timestamp_at_offset(&mut self.broker, log, last_offset)?
-            } else {
-                None
-            };
+            let log_end = log.end;
+            let last_update = timestamp_before(&mut self.broker, log, log_end)?;
             let fate = fates_by_dir.get(log.dir.as_str());
             let before = fate.and_then(|fate| range_before_recovery(fate, log));
             // A leader without followers moves its high watermark to the log end at once.
             let has_followers = log.replication != ReplicationRole::OnlyCopy;
             let high_watermark = fate
                 .and_then(|fate| fate.high_watermark.after)
-                .filter(|offset| has_followers && *offset < log.end);
+                .filter(|offset| has_followers && *offset < log_end);
             ranges.push(QueueEnds {
                 topic: topic.clone(),
                 queue_id: *partition,
                 min_offset: log.start,
-                max_offset: log.end,
+                max_offset: log_end,
                 last_update,
                 high_watermark,
                 last_stable_offset: last_stable_offset(&mut self.broker, log)?,
@@ -204,7 +221,8 @@ impl<'s> ConsumerOffsetAnalysis<'s> {
     }
 
     /// Returns the committed offset and resume point of each group in each partition.
-    /// Commits that startup truncates are read from `input_segments` for comparison.
+    /// Commits that startup truncates are read from `input_segments` for comparison. Also adds the
+    /// findings about remote groups and about lost, expiring or out-of-range commits.
     fn group_progress_rows(
         &mut self,
         input_segments: &[SegmentFile<'_>],
@@ -247,7 +265,8 @@ impl<'s> ConsumerOffsetAnalysis<'s> {
         let behavior = self.broker.policy.coordinator;
         let (state, failure) = load::load_as_coordinator(&mut self.broker, log)?;
         // The input is replayed only to find lost commits, so skip that if none can be lost.
-        let may_lose_commits = failure.is_some() || self.truncated.contains(log.dir.as_str());
+        let may_lose_commits =
+            failure.is_some() || self.truncated_partitions.contains(log.dir.as_str());
         let input_state = if may_lose_commits {
             load::replay_intact_batches(input_segments, behavior)?
         } else {
@@ -270,6 +289,7 @@ impl<'s> ConsumerOffsetAnalysis<'s> {
         let mut rows = Vec::new();
         for key in self.reported_commit_keys(&state, &input_state) {
             let commit = state.commits().get(&key);
+            // A commit in the input is lost if the coordinator loaded only an older one or none.
             let lost_commit = input_commits.get(&key).filter(|input| {
                 commit.is_none_or(|commit| commit.record_offset < input.record_offset)
             });
@@ -298,7 +318,7 @@ impl<'s> ConsumerOffsetAnalysis<'s> {
         if let Some(commit) = coordinator.commits().get(key)
             && commit.has_offset()
             && let Some(now) = self.startup_time
-            && coordinator.is_expired(key, commit, now, self.retention)
+            && coordinator.is_expired(key, commit, now, self.retention_ms)
         {
             return resume::next_delivery_after_commit_expiry(next, commit.offset, log);
         }
@@ -336,10 +356,9 @@ impl<'s> ConsumerOffsetAnalysis<'s> {
         let lag = log_end
             .zip(committed_offset)
             .map(|(end, offset)| end.saturating_sub(offset));
-        let last_consumed_offset = committed_offset.map(|offset| offset.saturating_sub(1));
-        let last_consumed_time = match (last_consumed_offset, log.as_deref_mut()) {
-            (Some(offset), Some(log)) if (log.start..log.end).contains(&offset) => {
-                batch_timestamp_at_offset(&mut self.broker, log, offset)?
+        let last_consumed_time = match (committed_offset, log.as_deref_mut()) {
+            (Some(offset), Some(log)) if offset <= log.end => {
+                timestamp_before(&mut self.broker, log, offset)?
             }
             _ => None,
         };

@@ -139,13 +139,11 @@ fn batch_json(
         none_if_thrown(batches.base_offset(batch))?
     };
     let bytes = batches.bytes(batch)?.to_vec();
-    let has_all_fields = match base {
-        Some(base) => {
-            put("base", base.into());
-            emit_format_fields(batches, batch, &bytes, &mut put).is_some()
-        }
-        None => false,
-    };
+    if let Some(base) = base {
+        put("base", base.into());
+    }
+    let has_all_fields =
+        base.is_some() && emit_format_fields(batches, batch, &bytes, &mut put).is_some();
     if !has_all_fields {
         put("error", "exception".into());
     }

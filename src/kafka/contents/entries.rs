@@ -38,20 +38,33 @@ pub fn list(
     let path = StorePath::new(name);
     let (columns, files): (&[&str], _) = match (kind, IndexFileKind::from_path(&path)) {
         (LaneKind::Index, Some((index_kind, _))) => (index_kind.columns(), vec![path]),
+        // A file that is not an index has an empty table.
         (LaneKind::Index, None) => (&[], Vec::new()),
+        // A Kafka partition is both a queue and a log, so `name` is its folder in either lane.
         (LaneKind::Queue | LaneKind::Log, _) => {
             (&PARTITION_COLUMNS, partition_index_paths(store, &path))
         }
     };
-    let mut pieces = Vec::new();
+    Ok(QueueOrIndexEntryList {
+        kind,
+        name: name.to_owned(),
+        image,
+        columns: columns.iter().map(|column| (*column).to_owned()).collect(),
+        pieces: entry_ranges(store, files)?,
+    })
+}
+
+/// Returns the written entries of each index file among `files`, numbered consecutively from 0.
+fn entry_ranges(store: &Store, files: Vec<StorePath>) -> Result<Vec<FileEntryRange>, ReadError> {
+    let mut ranges = Vec::new();
     let mut first_number = 0;
-    for index_path in files {
-        let Some((index_kind, _)) = IndexFileKind::from_path(&index_path) else {
+    for file in files {
+        let Some((index_kind, _)) = IndexFileKind::from_path(&file) else {
             continue;
         };
-        let count = written_entry_count(store, &index_path, index_kind)?;
-        pieces.push(FileEntryRange {
-            file: index_path,
+        let count = written_entry_count(store, &file, index_kind)?;
+        ranges.push(FileEntryRange {
+            file,
             start: 0,
             step: index_kind.entry_size(),
             first: first_number,
@@ -59,13 +72,7 @@ pub fn list(
         });
         first_number = first_number.saturating_add(long_of(count));
     }
-    Ok(QueueOrIndexEntryList {
-        kind,
-        name: name.to_owned(),
-        image,
-        columns: columns.iter().map(|column| (*column).to_owned()).collect(),
-        pieces,
-    })
+    Ok(ranges)
 }
 
 /// Returns the name of the index table that shows `path`: the index file's own path for

@@ -17,15 +17,19 @@ pub(crate) enum IndexFileKind {
 impl IndexFileKind {
     /// Returns the kind of index and the segment's base offset, from the file name.
     pub fn from_path(path: &StorePath) -> Option<(Self, i64)> {
-        let index_kind = [
+        let index_kind = Self::from_file_name(path.name())?;
+        Some((index_kind, layout::offset_from_name(path.name()).ok()?))
+    }
+
+    /// Returns the kind of index that the extension of `name` stands for.
+    pub fn from_file_name(name: &str) -> Option<Self> {
+        [
             (layout::TIME_INDEX, Self::Times),
             (layout::TXN_INDEX, Self::Aborted),
             (layout::INDEX, Self::Offsets),
-        ];
-        let (_, index_kind) = index_kind
-            .into_iter()
-            .find(|(extension, _)| path.name().ends_with(extension))?;
-        Some((index_kind, layout::offset_from_name(path.name()).ok()?))
+        ]
+        .into_iter()
+        .find_map(|(extension, kind)| name.ends_with(extension).then_some(kind))
     }
 
     /// Returns the size of one entry in bytes.

@@ -4,6 +4,7 @@
 //! [`super::dump`] and [`super::records`] cover all batches and records of a directory.
 
 use super::anchor::indexed_batch_start;
+use super::index_file::IndexFileKind;
 use super::record_fields::{self, InternalRecordKind};
 use super::walk::{legacy_message, none_if_thrown};
 use crate::broker::{LogRecordSpan, RecordKind};
@@ -34,35 +35,18 @@ pub fn fields(store: &Store, location: &Location) -> Result<FieldTree, ReadError
     let Some(file) = store.get(path) else {
         return Ok(FieldTree::new("no such file", 0));
     };
-    let name = without_temporary_suffix(path.name());
+    let name = layout::without_temporary_suffix(path.name());
     if name.ends_with(layout::LOG) || layout::parse_raft_snapshot_name(path.name()).is_some() {
         let scan_start = indexed_batch_start(store, path, location.offset)?;
         return batch_fields(&**file, path, scan_start, location.offset);
     }
-    let index_formats = [
-        (layout::TIME_INDEX, "time index entry", index::TIME_ENTRY),
-        (layout::TXN_INDEX, "aborted transaction", index::ABORTED_TXN),
-        (layout::INDEX, "offset index entry", index::OFFSET_ENTRY),
-    ];
-    for (extension, title, entry_size) in index_formats {
-        if name.ends_with(extension) {
-            let within_entry = location.offset.checked_rem(entry_size).unwrap_or(0);
-            let start = location.offset.saturating_sub(within_entry);
-            return decode_index_entry_fields(&**file, title, extension, start, entry_size);
-        }
+    if let Some(index_kind) = IndexFileKind::from_file_name(name) {
+        return index_entry_fields(&**file, index_kind, location.offset);
     }
     if name.ends_with(layout::SNAPSHOT) {
         return producer_snapshot_fields(&**file);
     }
     text_lines_as_fields(&**file)
-}
-
-/// Removes the suffix that a file has while it is being deleted or compacted.
-fn without_temporary_suffix(name: &str) -> &str {
-    [layout::DELETED, layout::CLEANED, layout::SWAP]
-        .iter()
-        .find_map(|suffix| name.strip_suffix(suffix))
-        .unwrap_or(name)
 }
 
 fn producer_snapshot_fields(file: &dyn ReadAt) -> Result<FieldTree, ReadError> {
@@ -77,29 +61,31 @@ fn producer_snapshot_fields(file: &dyn ReadAt) -> Result<FieldTree, ReadError> {
     Ok(tree)
 }
 
+/// Decodes the batch that contains the byte at `position`, scanning from the batch boundary
+/// `scan_start`. If damage ends the scan earlier, it decodes the damaged bytes as far as possible.
 fn batch_fields(
     file: &dyn ReadAt,
     path: &StorePath,
-    from: u64,
-    offset: u64,
+    scan_start: u64,
+    position: u64,
 ) -> Result<FieldTree, ReadError> {
-    let (batch, at) = batch_containing_byte(file, path, from, offset)?;
-    let left = file.size().saturating_sub(at);
-    let size = batch.as_ref().map_or(left.min(4096), |batch| batch.size);
-    let mut bytes = vec![0; usize_of(size.min(left))];
-    file.read_exact_at(at, &mut bytes)?;
-    let HeaderFields {
-        mut tree,
-        is_complete,
-    } = header_fields(&bytes, at);
-    if !is_complete || batch.is_none() {
-        tree.stopped = Some("incomplete batch".to_owned());
-        return Ok(tree);
-    }
-    if let Some(batch) = batch
-        && let Some(record_kind) = InternalRecordKind::from_batch(path, &batch)
-    {
-        let mut batches = BatchReader::new(file, path, at, file.size());
+    /// The number of bytes to decode if there is no usable batch length.
+    const DAMAGED_BATCH_BYTES: u64 = 4096;
+    let (batch, start) = batch_containing_byte(file, path, scan_start, position)?;
+    let size = batch
+        .as_ref()
+        .map_or(DAMAGED_BATCH_BYTES, |batch| batch.size);
+    let header = header_fields(&read_up_to(file, start, size)?, start);
+    let mut tree = header.tree;
+    let batch = match batch {
+        Some(batch) if header.is_complete => batch,
+        _ => {
+            tree.stopped = Some("incomplete batch".to_owned());
+            return Ok(tree);
+        }
+    };
+    if let Some(record_kind) = InternalRecordKind::from_batch(path, &batch) {
+        let mut batches = BatchReader::new(file, path, start, file.size());
         record_fields::append_internal_records(&mut tree, &mut batches, &batch, record_kind)?;
     }
     Ok(tree)
@@ -134,20 +120,15 @@ pub(crate) fn header_fields(bytes: &[u8], position: u64) -> HeaderFields {
     if !is_complete {
         return HeaderFields { tree, is_complete };
     }
-    if is_v2 {
+    let (stored_crc, computed) = if is_v2 {
         append_records_field(&mut tree, bytes, position);
-        flag_crc_mismatch(
-            &mut tree,
-            header.crc().unwrap_or(0),
-            batch::computed_crc(bytes),
-        );
+        (header.crc(), batch::computed_crc(bytes))
     } else {
-        let message = legacy_message(bytes);
-        flag_crc_mismatch(
-            &mut tree,
-            message.crc().unwrap_or(0),
-            message.computed_crc(),
-        );
+        (header.legacy_crc(), legacy_message(bytes).computed_crc())
+    };
+    // All header fields are present at this point, including the checksum.
+    if let Ok(stored) = stored_crc {
+        flag_crc_mismatch(&mut tree, stored, computed);
     }
     HeaderFields { tree, is_complete }
 }
@@ -191,27 +172,38 @@ fn batch_containing_byte(
     }
 }
 
-fn decode_index_entry_fields(
+/// Decodes the index entry that contains the byte at `position`.
+fn index_entry_fields(
     file: &dyn ReadAt,
-    title: &str,
-    extension: &str,
-    at: u64,
-    size: u64,
+    kind: IndexFileKind,
+    position: u64,
 ) -> Result<FieldTree, ReadError> {
-    let mut tree = FieldTree::new(title, at);
-    let left = file.size().saturating_sub(at).min(size);
-    let mut bytes = vec![0; usize_of(left)];
-    file.read_exact_at(at, &mut bytes)?;
-    let mut cursor = Cursor::whole(&bytes);
-    let read = match extension {
-        layout::TIME_INDEX => index::time_entry(&mut cursor, &mut tree),
-        layout::TXN_INDEX => index::aborted_txn(&mut cursor, &mut tree).map(|_| ()),
-        _ => index::offset_entry(&mut cursor, &mut tree),
+    let entry_size = kind.entry_size();
+    let start = position.saturating_sub(position.checked_rem(entry_size).unwrap_or(0));
+    let bytes = read_up_to(file, start, entry_size)?;
+    let title = match kind {
+        IndexFileKind::Offsets => "offset index entry",
+        IndexFileKind::Times => "time index entry",
+        IndexFileKind::Aborted => "aborted transaction",
     };
-    if read.is_err() {
+    let mut tree = FieldTree::new(title, start);
+    let mut cursor = Cursor::whole(&bytes);
+    let decoded = match kind {
+        IndexFileKind::Offsets => index::offset_entry(&mut cursor, &mut tree),
+        IndexFileKind::Times => index::time_entry(&mut cursor, &mut tree),
+        IndexFileKind::Aborted => index::aborted_txn(&mut cursor, &mut tree).map(|_| ()),
+    };
+    if decoded.is_err() {
         tree.stopped = Some("the file ends here".to_owned());
     }
     Ok(tree)
+}
+
+/// Reads `max_len` bytes from `start`, or fewer if the file ends first.
+fn read_up_to(file: &dyn ReadAt, start: u64, max_len: u64) -> Result<Vec<u8>, ReadError> {
+    let mut bytes = vec![0; usize_of(file.size().saturating_sub(start).min(max_len))];
+    file.read_exact_at(start, &mut bytes)?;
+    Ok(bytes)
 }
 
 /// Returns the lines of a text file as fields.
@@ -235,8 +227,7 @@ fn text_lines_as_fields(file: &dyn ReadAt) -> Result<FieldTree, ReadError> {
 }
 
 /// Returns the batches within `radius` bytes of `center`, which is a byte position in the
-/// concatenation of
-/// all segment files.
+/// concatenation of all segment files.
 pub fn records(
     store: &Store,
     outcome: &Outcome,
@@ -257,31 +248,36 @@ pub fn records(
         let first = pos_of(from.saturating_sub(segment.start));
         let last = pos_of(to.saturating_sub(segment.start)).min(file.size());
         let scan_start = indexed_batch_start(store, &segment.path, first)?;
-        let mut batches = BatchReader::new(&**file, &segment.path, scan_start, file.size());
-        collect_batches_in_byte_range(&mut batches, segment, &**file, first..=last, &mut spans)?;
+        spans.extend(spans_in_byte_range(
+            segment,
+            &**file,
+            scan_start,
+            first..=last,
+        )?);
     }
     Ok(spans)
 }
 
-/// Appends a span for each batch that overlaps `range`. If the batches end early, one more span
-/// covers the rest of the file.
-fn collect_batches_in_byte_range(
-    batches: &mut BatchReader<'_>,
+/// Returns a span for each batch that overlaps `range`, scanning from the batch boundary
+/// `scan_start`. If the batches end early, one more span covers the rest of the file.
+fn spans_in_byte_range(
     segment: &MapFile,
     file: &dyn ReadAt,
+    scan_start: u64,
     range: RangeInclusive<u64>,
-    spans: &mut Vec<LogRecordSpan>,
-) -> Result<(), ReadError> {
+) -> Result<Vec<LogRecordSpan>, ReadError> {
     let span = |position, length, kind, label| LogRecordSpan {
         place: Location::before(&segment.path, position, length),
         log_offset: segment.start.saturating_add(long_of(position)),
         kind,
         label,
     };
+    let mut spans = Vec::new();
+    let mut batches = BatchReader::new(file, &segment.path, scan_start, file.size());
     let (tail_start, tail_kind) = loop {
         let position = batches.position();
         if position > *range.end() {
-            return Ok(());
+            return Ok(spans);
         }
         match batches.next() {
             Ok(Some(batch)) if batch.end() <= *range.start() => {}
@@ -311,7 +307,7 @@ fn collect_batches_in_byte_range(
         };
         spans.push(span(tail_start, tail_len, kind, String::new()));
     }
-    Ok(())
+    Ok(spans)
 }
 
 /// Returns the partition and the offsets of a batch, such as `orders-0 #4–7`.

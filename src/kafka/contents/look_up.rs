@@ -51,7 +51,7 @@ pub fn fetch(
         store,
         image,
         policy: requested_release(options).recovery_behavior(),
-        bounds: recovered.bounds(&request.partition, image),
+        log_bounds: recovered.bounds(&request.partition, image),
         steps: Vec::new(),
     };
     let status = match request.from {
@@ -85,7 +85,7 @@ struct FetchTracer<'s> {
     image: StoreSnapshotPoint,
     policy: ReleaseBehavior,
     /// The log start and end offsets, if a simulated startup has determined them.
-    bounds: Option<(i64, i64)>,
+    log_bounds: Option<(i64, i64)>,
     steps: Vec<FetchStep>,
 }
 
@@ -105,7 +105,7 @@ impl FetchTracer<'_> {
         segments: &[Segment<'_>],
         offset: i64,
     ) -> Result<&'static str, ReadError> {
-        if let Some((start, end)) = self.bounds {
+        if let Some((start, end)) = self.log_bounds {
             self.add_step("bounds", facts! { start = start, end = end }, None);
             if offset < start || offset > end {
                 return Ok("OFFSET_OUT_OF_RANGE");
@@ -148,14 +148,14 @@ impl FetchTracer<'_> {
         if self.store.get(&path).is_none() {
             return Ok(None);
         }
-        let entries = self.policy.entries;
+        let entries = self.policy.offset_index_mode;
         let opened = MappedIndex::open(&mut self.disk, &path, kind, base, 0, entries);
         let Some(mut index) = none_if_thrown(opened)? else {
             return Ok(None);
         };
         // A running broker treats trailing zeros as free space.
         let written = index_file::written_entry_count(self.store, &path, index_kind)?;
-        index.entries = index.entries.min(written);
+        index.entry_count = index.entry_count.min(written);
         Ok(Some((path, index)))
     }
 
@@ -172,13 +172,14 @@ impl FetchTracer<'_> {
             return Ok(0);
         };
         let Some((slot, entry)) = index.floor(&self.disk, offset)? else {
-            let facts = facts! { path = &path, entries = index.entries, offset = offset };
+            let facts = facts! { path = &path, entries = index.entry_count, offset = offset };
             self.add_step(ids::INDEX_NONE, facts, Some(Location::before(&path, 0, 0)));
             return Ok(0);
         };
         let place = Location::before(&path, slot.saturating_mul(OFFSET_ENTRY), OFFSET_ENTRY);
         let facts = facts! {
-            path = &path, entries = index.entries, number = slot, found = entry.0, position = entry.1, offset = offset,
+            path = &path, entries = index.entry_count, number = slot, found = entry.0,
+            position = entry.1, offset = offset,
         };
         self.add_step("index", facts, Some(place));
         Ok(log_position_of_entry(entry))
@@ -228,8 +229,7 @@ impl FetchTracer<'_> {
             };
             skipped = skipped.saturating_add(1);
             if skipped <= MAX_LISTED_BATCHES {
-                let base = base_offset_of(&mut batches, &batch)?;
-                let last = batch.last_offset(log.path).unwrap_or(batch.offset);
+                let (base, last) = base_and_last_offset(&mut batches, &batch)?;
                 let facts =
                     facts! { base = base, last = last, position = batch.position, offset = offset };
                 let location = Location::before(log.path, batch.position, batch.size);
@@ -252,8 +252,7 @@ impl FetchTracer<'_> {
         is_wanted: impl Fn(&Record) -> bool,
     ) -> Result<(), ReadError> {
         let mut batches = log.batches(batch.position);
-        let base = base_offset_of(&mut batches, batch)?;
-        let last = batch.last_offset(log.path).unwrap_or(batch.offset);
+        let (base, last) = base_and_last_offset(&mut batches, batch)?;
         let facts = facts! { base = base, last = last, position = batch.position };
         let batch_location = Location::before(log.path, batch.position, batch.size);
         self.add_step("batch", facts, Some(batch_location));
@@ -296,6 +295,7 @@ impl FetchTracer<'_> {
             };
             let largest_timestamp = last_entry.map(|(timestamp, _)| timestamp);
             self.trace_segment_age(segment, largest_timestamp, time);
+            // A segment without a time index entry cannot be ruled out, so it is scanned.
             if largest_timestamp.is_some_and(|largest| largest < time) {
                 continue;
             }
@@ -349,7 +349,8 @@ impl FetchTracer<'_> {
         };
         let location = Location::before(path, slot.saturating_mul(TIME_ENTRY), TIME_ENTRY);
         let facts = facts! {
-            path = path, entries = index.entries, number = slot, found = timestamp, offset = offset,
+            path = path, entries = index.entry_count, number = slot, found = timestamp,
+            offset = offset,
         };
         self.add_step("time-index", facts, Some(location));
         Ok(Some(offset))
@@ -362,7 +363,7 @@ impl FetchTracer<'_> {
         from: u64,
         time: i64,
     ) -> Result<bool, ReadError> {
-        let log_start = self.bounds.map_or(i64::MIN, |(start, _)| start);
+        let log_start = self.log_bounds.map_or(i64::MIN, |(start, _)| start);
         let is_wanted = |record: &Record| record.timestamp >= time && record.offset >= log_start;
         let mut batches = log.batches(from);
         let mut skipped = 0u64;
@@ -390,9 +391,13 @@ impl FetchTracer<'_> {
     }
 }
 
-fn base_offset_of(
+/// Returns the base and last offset of a batch, for display. The batch's stored offset takes the
+/// place of one that cannot be decoded, so that the trace can still name a damaged batch.
+fn base_and_last_offset(
     batches: &mut BatchReader<'_>,
     batch: &LocatedBatchHeader,
-) -> Result<i64, ReadError> {
-    Ok(none_if_thrown(batches.base_offset(batch))?.unwrap_or(batch.offset))
+) -> Result<(i64, i64), ReadError> {
+    let base = none_if_thrown(batches.base_offset(batch))?.unwrap_or(batch.offset);
+    let last = batch.last_offset(batches.path()).unwrap_or(batch.offset);
+    Ok((base, last))
 }

@@ -53,7 +53,7 @@ pub fn search(
     for (index, segment) in segments.iter().enumerate().skip(from.file) {
         let builder = RecordRowBuilder {
             path: segment.path,
-            start: diagram.segment_start_position(segment.path),
+            segment_start: diagram.segment_start_position(segment.path),
             recovered,
             filter,
         };
@@ -85,7 +85,7 @@ pub fn search(
 struct RecordRowBuilder<'r> {
     path: &'r StorePath,
     /// The segment's byte position in the concatenation of all segment files.
-    start: Option<i64>,
+    segment_start: Option<i64>,
     recovered: &'r RecoveredLogState,
     filter: &'r Filter,
 }
@@ -103,7 +103,7 @@ impl RecordRowBuilder<'_> {
     ) -> Result<Option<u64>, ReadError> {
         let Some(range) = self
             .filter
-            .positions_in_file(self.start, segment.file.size())
+            .positions_in_file(self.segment_start, segment.file.size())
         else {
             return Ok(None);
         };
@@ -158,7 +158,7 @@ impl RecordRowBuilder<'_> {
             RowContent::Message(_) | RowContent::End(_) => place.offset,
         };
         let log_offset = self
-            .start
+            .segment_start
             .map(|start| start.saturating_add(long_of(position)));
         MessageRow {
             place,
@@ -406,11 +406,11 @@ fn record_details(
     };
     let records = records_with_locations(&mut batches, &batch, segment.path)?;
     // Compressed records share their bytes, so only the inner index tells them apart.
-    let exact_match = records.iter().find(|(_, candidate)| match location.inner {
+    let selected = records.iter().find(|(_, candidate)| match location.inner {
         Some(_) => candidate.inner == location.inner,
         None => candidate.offset.saturating_add(candidate.length) > location.offset,
     });
-    let Some((record, record_location)) = exact_match.or(records.first()) else {
+    let Some((record, record_location)) = selected.or(records.first()) else {
         return Ok(None);
     };
     let batch_bytes = none_if_thrown(batches.bytes(&batch))?.unwrap_or_default();

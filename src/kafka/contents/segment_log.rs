@@ -151,7 +151,7 @@ impl SegmentBatchLookup<'_> {
         };
         let mut low = 0;
         let mut high = written_entry_count(self.store, &path, IndexFileKind::Offsets)?;
-        let mut nearest = 0;
+        let mut floor_position = 0;
         while low < high {
             let middle = low.midpoint(high);
             let entry_start = middle.saturating_mul(OFFSET_ENTRY);
@@ -166,13 +166,13 @@ impl SegmentBatchLookup<'_> {
                     offset: indexed_offset,
                     position,
                 }) if indexed_offset <= offset => {
-                    nearest = pos_of(position.into());
+                    floor_position = pos_of(position.into());
                     low = middle.saturating_add(1);
                 }
                 _ => high = middle,
             }
         }
-        Ok(Some(nearest))
+        Ok(Some(floor_position))
     }
 
     /// Describes the batch that an index entry points to: its location, its label and whether

@@ -6,12 +6,10 @@
 use super::next_batch::IntactBatchFinder;
 use super::record_fields;
 use crate::broker::RecoveryOptions;
-use crate::decode::num::usize_of;
-use crate::kafka::format::batch::{CODEC_MASK, LOG_OVERHEAD};
+use crate::kafka::format::batch::CODEC_MASK;
 use crate::kafka::format::compression::Codec;
 use crate::kafka::format::layout;
 use crate::kafka::format::layout::DirSuffix;
-use crate::kafka::format::legacy::LegacyMessage;
 use crate::kafka::format::record::{DecodedRecords, Record, RecordError};
 use crate::kafka::release::SegmentReadMode;
 use crate::kafka::startup::BrokerException;
@@ -21,6 +19,9 @@ use crate::recovery::Location;
 use crate::store::find::end_of_data;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 use std::rc::Rc;
+
+pub(crate) use crate::kafka::startup::batches::legacy_message;
+pub(crate) use crate::kafka::startup::none_if_thrown;
 
 /// A segment file, with the read mode of the selected release.
 pub(crate) struct SegmentFile<'s> {
@@ -148,15 +149,6 @@ pub(crate) fn next_batch_ignoring_size_limit(
     }
 }
 
-/// Keeps an I/O error as an error, and turns every exception of the broker into `None`.
-pub(crate) fn none_if_thrown<T>(run: Result<T, BrokerException>) -> Result<Option<T>, ReadError> {
-    match run {
-        Ok(value) => Ok(Some(value)),
-        Err(BrokerException::Read(error)) => Err(error),
-        Err(_) => Ok(None),
-    }
-}
-
 /// Decodes the records of a batch. An incomplete header is reported as a decode fault.
 pub(crate) fn decode_batch_records(
     batches: &mut BatchReader<'_>,
@@ -182,10 +174,8 @@ pub(crate) fn record_locations(
     if is_plain_message {
         return Ok(vec![batch_location]);
     }
-    let spans = match none_if_thrown(batches.bytes(batch))? {
-        Some(bytes) => record_fields::record_byte_ranges(batch, bytes, count),
-        None => None,
-    };
+    let spans = none_if_thrown(batches.bytes(batch))?
+        .and_then(|bytes| record_fields::record_byte_ranges(batch, bytes, count));
     if let Some(spans) = spans {
         let location = |(start, len)| Location::before(path, start, len);
         return Ok(spans.into_iter().map(location).collect());
@@ -217,9 +207,4 @@ pub(crate) fn batch_compression_codec(batch: &LocatedBatchHeader) -> Option<Code
         i64::from(own.legacy_attributes().ok()?)
     };
     Codec::from_id(attributes & i64::from(CODEC_MASK))
-}
-
-/// Returns the legacy message in the bytes of a batch, which begin with its offset and length.
-pub(crate) fn legacy_message(batch_bytes: &[u8]) -> LegacyMessage<'_> {
-    LegacyMessage::new(batch_bytes.get(usize_of(LOG_OVERHEAD)..).unwrap_or(&[]))
 }

@@ -87,6 +87,7 @@ pub fn counted_entries<T>(
     const FIRST_ENTRY_LINE: usize = 3;
     let text = std::str::from_utf8(bytes).map_err(|_| TextFileError::Encoding)?;
     let mut lines = lines(text).into_iter();
+    // A file that ends before its version or its count is valid, and has no entries.
     let Some(version) = lines.next() else {
         return Ok(Vec::new());
     };

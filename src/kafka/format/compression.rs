@@ -384,6 +384,7 @@ fn read_lz4_header(
     let descriptor_len = if flags & CONTENT_SIZE != 0 { 10 } else { 2 };
     let descriptor = input.split_off(..descriptor_len).ok_or(LZ4_TRUNCATED)?;
     let stored_checksum = *input.split_off_first().ok_or(LZ4_TRUNCATED)?;
+    // The frame format defines the header checksum as the second byte of the hash.
     let [_, computed_checksum, ..] = xxhash(descriptor).to_le_bytes();
     if verifies_checksum && computed_checksum != stored_checksum {
         return Err("lz4: header checksum mismatch");

@@ -223,14 +223,12 @@ pub(crate) fn file_role(path: &StorePath) -> &'static str {
         };
     }
     // A file that is being deleted, compacted or swapped keeps the role of its plain name.
-    let unsuffixed_name = [DELETED, CLEANED, SWAP]
-        .iter()
-        .find_map(|suffix| name.strip_suffix(suffix))
-        .unwrap_or(name);
+    let unsuffixed_name = without_temporary_suffix(name);
     match unsuffixed_name {
         LEADER_EPOCHS => "leaderEpochs",
         PARTITION_METADATA => "partitionMetadata",
         QUORUM_STATE => "quorumState",
+        // A KRaft snapshot's suffix is part of its name format, so the full name is parsed.
         _ if parse_raft_snapshot_name(name).is_some() => "raftSnapshot",
         _ if unsuffixed_name.ends_with(LOG) => "segment",
         _ if unsuffixed_name.ends_with(TIME_INDEX) => "timeIndex",
@@ -239,6 +237,14 @@ pub(crate) fn file_role(path: &StorePath) -> &'static str {
         _ if unsuffixed_name.ends_with(SNAPSHOT) => "snapshot",
         _ => "other",
     }
+}
+
+/// Removes the suffix that a file has while it is being deleted, compacted or swapped.
+pub(crate) fn without_temporary_suffix(name: &str) -> &str {
+    [DELETED, CLEANED, SWAP]
+        .iter()
+        .find_map(|suffix| name.strip_suffix(suffix))
+        .unwrap_or(name)
 }
 
 /// Returns true if the broker reads this path or anything below it.

@@ -172,7 +172,7 @@ fn with_reader<T>(
     let decompressed = decompress_stream(codec, payload, checks);
     read(RecordReader {
         is_compressed: true,
-        fault: decompressed.fault,
+        decompression_error: decompressed.fault,
         ..RecordReader::new(header, &decompressed.bytes)
     })
 }
@@ -191,7 +191,7 @@ pub(crate) fn zstd_expansion(batch: &[u8]) -> u64 {
 struct RecordReader<'a> {
     bytes: &'a [u8],
     /// The error that ended decompression early, if any.
-    fault: Option<&'static str>,
+    decompression_error: Option<&'static str>,
     is_compressed: bool,
     position: usize,
     base_offset: i64,
@@ -205,7 +205,7 @@ impl<'a> RecordReader<'a> {
         let attributes = header.attributes().unwrap_or(0);
         Self {
             bytes,
-            fault: None,
+            decompression_error: None,
             is_compressed: false,
             position: 0,
             base_offset: header.offset().unwrap_or(0),
@@ -227,7 +227,7 @@ impl<'a> RecordReader<'a> {
             self.next_fields()
                 .is_ok_and(|fields| fields.offset_delta == delta)
         });
-        are_consecutive && self.remaining().is_empty() && self.fault.is_none()
+        are_consecutive && self.remaining().is_empty() && self.decompression_error.is_none()
     }
 
     /// Decodes `count` records, and keeps those before the first error. Kafka checks for trailing
@@ -249,21 +249,28 @@ impl<'a> RecordReader<'a> {
                 }
             }
         }
-        let trailing_error = if self.remaining().is_empty() {
-            self.fault.map(RecordError::from_decompression)
-        } else {
-            Some(RecordError::Invalid("bytes after the last record"))
-        };
-        if trailing_error.is_some() && decoded.records.pop().is_some() {
-            decoded.fault = trailing_error;
+        if count > 0
+            && let Some(error) = self.error_after_last_record()
+        {
+            decoded.records.pop();
+            decoded.fault = Some(error);
         }
         decoded
+    }
+
+    /// Returns an error if bytes remain, or if decompression failed after the last record.
+    fn error_after_last_record(&self) -> Option<RecordError> {
+        if !self.remaining().is_empty() {
+            return Some(RecordError::Invalid("bytes after the last record"));
+        }
+        self.decompression_error
+            .map(RecordError::from_decompression)
     }
 
     /// Returns the error for input that ends too early: the decompression error if decompression
     /// failed, or else the message `otherwise`.
     fn end_of_input_error(&self, otherwise: &'static str) -> RecordError {
-        match self.fault {
+        match self.decompression_error {
             Some(why) if self.is_compressed => RecordError::from_decompression(why),
             _ => RecordError::Invalid(otherwise),
         }
@@ -399,6 +406,11 @@ impl<'a> RecordFieldReader<'a> {
     }
 }
 
+/// The control record type that aborts a transaction.
+pub(crate) const ABORT_MARKER: i16 = 0;
+/// The control record type that commits a transaction.
+pub(crate) const COMMIT_MARKER: i16 = 1;
+
 /// A decoded COMMIT or ABORT marker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct EndMarker {
@@ -410,8 +422,7 @@ pub struct EndMarker {
 /// type, and the value a version and the coordinator epoch.
 pub fn end_marker(record: &Record) -> Result<EndMarker, RecordError> {
     use RecordError::{Invalid, Throws};
-    const ABORT: i16 = 0;
-    const COMMIT: i16 = 1;
+
     let mut key = Cursor::whole(record.key.as_deref().ok_or(Throws("no key"))?);
     let (Ok(key_version), Ok(marker_type)) = (key.i16(), key.i16()) else {
         return Err(Invalid("a control key too short"));
@@ -420,8 +431,8 @@ pub fn end_marker(record: &Record) -> Result<EndMarker, RecordError> {
         return Err(Invalid("an invalid control key version"));
     }
     let aborts = match marker_type {
-        ABORT => true,
-        COMMIT => false,
+        ABORT_MARKER => true,
+        COMMIT_MARKER => false,
         _ => return Err(Throws("a control record that is not a transaction marker")),
     };
     let mut value = Cursor::whole(record.value.as_deref().ok_or(Throws("no value"))?);

@@ -137,9 +137,9 @@ impl ClusterImage {
             .filter_map(|name| Some((layout::parse_raft_snapshot_name(name)?, name)))
             .filter(|(snapshot, _)| snapshot.state == SnapshotState::Complete)
             .max();
-        let segments: BTreeMap<i64, &str> = names()
+        let segments: BTreeMap<i64, StorePath> = names()
             .filter(|name| name.ends_with(layout::LOG))
-            .filter_map(|name| Some((layout::offset_from_name(name).ok()?, name)))
+            .filter_map(|name| Some((layout::offset_from_name(name).ok()?, dir.join(name))))
             .collect();
         if let Some((snapshot, name)) = newest_snapshot {
             replay.replay_snapshot(store, &dir.join(name), snapshot.end_offset)?;
@@ -147,16 +147,7 @@ impl ClusterImage {
             return Ok(None);
         }
 
-        let start_offset = replay.image.end;
-        let first_segment = segments.range(..=start_offset).next_back();
-        let first_base_offset = first_segment.map_or(0, |(base_offset, _)| *base_offset);
-        for (base_offset, name) in segments.range(first_base_offset..) {
-            let path = dir.join(name);
-            if *base_offset > replay.image.end {
-                replay.record_first_gap(&path, 0);
-            }
-            replay.replay_file(store, &path, ReplaySource::Segment { start_offset })?;
-        }
+        replay.replay_segments(store, &segments)?;
         let mut image = replay.image;
         // A transaction that is still open may have lost its end to damage.
         image.has_dangling_record |= replay.skips_damage && replay.open_transaction.is_some();
@@ -214,8 +205,10 @@ impl ClusterImage {
         match record.name {
             "TopicRecord" => self.create_topic(fields),
             "RemoveTopicRecord" => self.remove_topic(fields),
-            "PartitionRecord" | "PartitionChangeRecord" => {
-                self.update_partition(record.name, fields)
+            "PartitionRecord" => self.upsert_partition(fields),
+            "PartitionChangeRecord" => {
+                self.has_dangling_record |= !self.has_partition(fields);
+                self.upsert_partition(fields);
             }
             "FeatureLevelRecord" if schema::text(fields, "name") == Some("metadata.version") => {
                 self.version_level = Some(number("featureLevel"));
@@ -252,17 +245,19 @@ impl ClusterImage {
         self.configs.remove(&topic.name);
     }
 
-    /// Applies a `PartitionRecord` or a `PartitionChangeRecord`.
-    fn update_partition(&mut self, record_name: &str, fields: &Members) {
+    /// Returns true if an earlier record has created the partition that `fields` refer to.
+    fn has_partition(&self, fields: &Members) -> bool {
+        let topic = self.topics.get(&topic_id_field(fields));
+        topic.is_some_and(|topic| topic.partitions.contains_key(&partition_id_field(fields)))
+    }
+
+    /// Applies a `PartitionRecord` or a `PartitionChangeRecord`, creating the partition if needed.
+    fn upsert_partition(&mut self, fields: &Members) {
         let Some(topic) = self.topics.get_mut(&topic_id_field(fields)) else {
             self.has_dangling_record = true;
             return;
         };
-        let partition_id = schema::number(fields, "partitionId").unwrap_or(0);
-        let creates_partition = record_name == "PartitionRecord";
-        if !creates_partition && !topic.partitions.contains_key(&partition_id) {
-            self.has_dangling_record = true;
-        }
+        let partition_id = partition_id_field(fields);
         let partition = topic.partitions.entry(partition_id).or_default();
         for (name, brokers) in [
             ("replicas", &mut partition.replicas),
@@ -316,6 +311,10 @@ fn topic_id_field(members: &Members) -> String {
     }
 }
 
+fn partition_id_field(fields: &Members) -> i64 {
+    schema::number(fields, "partitionId").unwrap_or(0)
+}
+
 /// The kind of file that is being replayed.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum ReplaySource {
@@ -345,7 +344,7 @@ struct MetadataReplay {
     /// The records of the open metadata transaction, which are applied all together or not at all.
     open_transaction: Option<Vec<MetadataRecord>>,
     /// The record type of the last batch, if it was a control batch.
-    last_control: Option<&'static str>,
+    last_control_type: Option<&'static str>,
     skips_damage: bool,
 }
 
@@ -358,12 +357,30 @@ impl MetadataReplay {
         end_offset: i64,
     ) -> Result<(), ReadError> {
         let end_position = self.replay_file(store, path, ReplaySource::Snapshot)?;
-        if self.last_control != Some(metadata_record::SNAPSHOT_FOOTER) {
+        if self.last_control_type != Some(metadata_record::SNAPSHOT_FOOTER) {
             self.record_first_gap(path, end_position);
             self.image.torn_snapshot = Some(Location::before(path, end_position, 0));
         }
         self.image.snapshot_lacks_version = self.image.version_level.is_none();
         self.image.end = end_offset;
+        Ok(())
+    }
+
+    /// Replays `segments`, which are keyed by base offset, from the one in which the image ends.
+    fn replay_segments(
+        &mut self,
+        store: &Store,
+        segments: &BTreeMap<i64, StorePath>,
+    ) -> Result<(), ReadError> {
+        let start_offset = self.image.end;
+        let first_segment = segments.range(..=start_offset).next_back();
+        let first_base_offset = first_segment.map_or(0, |(base_offset, _)| *base_offset);
+        for (base_offset, path) in segments.range(first_base_offset..) {
+            if *base_offset > self.image.end {
+                self.record_first_gap(path, 0);
+            }
+            self.replay_file(store, path, ReplaySource::Segment { start_offset })?;
+        }
         Ok(())
     }
 
@@ -414,15 +431,16 @@ impl MetadataReplay {
             return Ok(BatchReplay::Advanced);
         }
         batches.ensure_valid(&batch)?;
+        // The first batch may begin before `start_offset`, where the snapshot ends.
         if let ReplaySource::Segment { start_offset } = source
             && batch.offset.max(start_offset) != self.image.end
         {
             self.record_first_gap(batches.path(), batch.position);
         }
         self.image.end = last_offset.saturating_add(1);
-        self.last_control = None;
+        self.last_control_type = None;
         if batch.is_control() {
-            self.last_control = batches.control_record_type(&batch)?;
+            self.last_control_type = batches.control_record_type(&batch)?;
             for record in batches.records(&batch)?.records {
                 self.apply_voters(&record);
             }

@@ -46,7 +46,7 @@ pub(crate) fn main_directory_if_mergeable<'f>(
     };
     let main_ids = node_and_cluster(main)?;
     let mut seen_partitions = BTreeSet::new();
-    let mut shutdown_states = BTreeSet::new();
+    let mut clean_shutdown_flags = BTreeSet::new();
     for folder in folders {
         if node_and_cluster(folder)? != main_ids {
             return None;
@@ -56,7 +56,7 @@ pub(crate) fn main_directory_if_mergeable<'f>(
         // when comparing how the broker stopped.
         if partitions.iter().any(|name| name != layout::METADATA_DIR) {
             let shutdown_file = input.get(&folder.join(layout::CLEAN_SHUTDOWN_FILE));
-            shutdown_states.insert(shutdown_file.is_some());
+            clean_shutdown_flags.insert(shutdown_file.is_some());
         }
         for name in partitions {
             if !seen_partitions.insert(name) {
@@ -64,7 +64,8 @@ pub(crate) fn main_directory_if_mergeable<'f>(
             }
         }
     }
-    (shutdown_states.len() <= 1).then_some(main)
+    let agree_on_shutdown = clean_shutdown_flags.len() <= 1;
+    agree_on_shutdown.then_some(main)
 }
 
 /// Merges a broker's log directories into one: the files of `main`, plus the partitions and

@@ -26,11 +26,11 @@ pub(crate) fn file_access_classifier<'s>(
     store: &'s Store,
     policy: &ReleaseBehavior,
 ) -> RequiredAccessLookup<'s> {
-    let first_recovered = match policy.indexes {
+    let first_recovered = match policy.index_mmap_timing {
         IndexMmapTiming::Lazy | IndexMmapTiming::LazyOrOnClose => {
             recovery_point_segment_bases(store, policy)
         }
-        IndexMmapTiming::AtOnce | IndexMmapTiming::AtOnceOrRebuilt => BTreeMap::new(),
+        IndexMmapTiming::Eager | IndexMmapTiming::EagerRebuildingMissing => BTreeMap::new(),
     };
     Box::new(move |path| {
         let name = path.name();

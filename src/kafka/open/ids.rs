@@ -51,6 +51,33 @@ struct MetaPropertiesIds {
     directory: Option<u128>,
 }
 
+/// The `meta.properties` of one log directory.
+enum MetaPropertiesFile {
+    Absent,
+    /// The file cannot be parsed because of the property `key`.
+    Invalid {
+        key: &'static str,
+    },
+    Valid(MetaPropertiesIds),
+}
+
+impl MetaPropertiesFile {
+    fn parse(dir: &LogDirMeta<'_>) -> Self {
+        match dir.bytes.map(parse_ids) {
+            None => Self::Absent,
+            Some(Err(key)) => Self::Invalid { key },
+            Some(Ok(ids)) => Self::Valid(ids),
+        }
+    }
+
+    fn ids(&self) -> Option<&MetaPropertiesIds> {
+        match self {
+            Self::Valid(ids) => Some(ids),
+            Self::Absent | Self::Invalid { .. } => None,
+        }
+    }
+}
+
 /// Returns the reason why a broker with these directories does not start, if any. The metadata log
 /// directory must be first in `dirs`.
 pub fn find_meta_properties_error(
@@ -58,29 +85,29 @@ pub fn find_meta_properties_error(
     configured_node_id: Option<i32>,
 ) -> Option<MetaPropertiesError> {
     use MetaPropertiesError::{MetadataLog, Missing, Unreadable};
-    // A missing file is `None`, and an invalid one has its offending key as the error.
-    let files: Vec<Option<Result<MetaPropertiesIds, &'static str>>> =
-        dirs.iter().map(|dir| dir.bytes.map(parse_ids)).collect();
-    let valid_ids: Vec<&MetaPropertiesIds> = files.iter().flatten().flatten().collect();
+    use MetaPropertiesFile::{Absent, Invalid, Valid};
+    let files: Vec<MetaPropertiesFile> = dirs.iter().map(MetaPropertiesFile::parse).collect();
+    let valid_ids: Vec<&MetaPropertiesIds> =
+        files.iter().filter_map(MetaPropertiesFile::ids).collect();
     if let Some(conflict) = find_id_conflict(&valid_ids, configured_node_id) {
         return Some(conflict);
     }
     // An invalid file is fatal only in the first directory. Any other directory just goes offline.
-    if let Some(Some(Err(key))) = files.first() {
+    if let Some(Invalid { key }) = files.first() {
         return Some(Unreadable(key));
     }
     if valid_ids.is_empty() {
         return Some(Missing);
     }
     let mut later_dirs = dirs.iter().zip(&files).skip(1);
-    if later_dirs.any(|(dir, file)| dir.has_metadata_log && matches!(file, Some(Ok(_)))) {
+    if later_dirs.any(|(dir, file)| dir.has_metadata_log && file.ids().is_some()) {
         return Some(MetadataLog);
     }
     files.iter().find_map(|file| match file {
-        None => Some(Missing),
-        Some(Ok(ids)) if ids.node.is_none() => Some(Unreadable("node.id")),
-        Some(Ok(ids)) if ids.cluster.is_none() => Some(Unreadable("cluster.id")),
-        Some(_) => None,
+        Absent => Some(Missing),
+        Valid(ids) if ids.node.is_none() => Some(Unreadable("node.id")),
+        Valid(ids) if ids.cluster.is_none() => Some(Unreadable("cluster.id")),
+        Valid(_) | Invalid { .. } => None,
     })
 }
 
@@ -177,27 +204,34 @@ pub fn conflicting_dir_ids_finding(input: &Store, folder: &StorePath) -> Option<
     if metadata_logs.count() != 1 {
         return None;
     }
-    // The directories are added one at a time, to find the one that causes the error.
     let other_dirs = log_dirs.iter().filter(|dir| *dir != folder);
+    let (dir, error) = first_conflicting_dir(input, std::iter::once(folder).chain(other_dirs))?;
+    // The simulated startup already reports an error in `folder` itself.
+    if dir == folder {
+        return None;
+    }
+    let key = match error {
+        MetaPropertiesError::Cluster | MetaPropertiesError::MetadataLog => return None,
+        MetaPropertiesError::Missing | MetaPropertiesError::Node { .. } => "node.id",
+        MetaPropertiesError::DirectoryId => "directory.id",
+        MetaPropertiesError::Unreadable(key) => key,
+    };
+    let path = dir.join(layout::META_PROPERTIES);
+    let facts = facts! { path = &path, folder = dir, key = key };
+    Some(startup_refusal_finding(ids::K_IDS_BESIDE, &path, facts))
+}
+
+/// Adds up to [`MAX_DIRS`] directories one at a time, and returns the first that causes an error.
+fn first_conflicting_dir<'d>(
+    input: &Store,
+    dirs: impl Iterator<Item = &'d StorePath>,
+) -> Option<(&'d StorePath, MetaPropertiesError)> {
     let mut compared_dirs = Vec::new();
-    for dir in std::iter::once(folder).chain(other_dirs).take(MAX_DIRS) {
+    for dir in dirs.take(MAX_DIRS) {
         compared_dirs.push(dir);
-        let Some(error) = find_error_in_directories(input, &compared_dirs) else {
-            continue;
-        };
-        // The simulated startup already reports an error in `folder` itself.
-        if dir == folder {
-            return None;
+        if let Some(error) = find_error_in_directories(input, &compared_dirs) {
+            return Some((dir, error));
         }
-        let key = match error {
-            MetaPropertiesError::Cluster | MetaPropertiesError::MetadataLog => return None,
-            MetaPropertiesError::Missing | MetaPropertiesError::Node { .. } => "node.id",
-            MetaPropertiesError::DirectoryId => "directory.id",
-            MetaPropertiesError::Unreadable(key) => key,
-        };
-        let path = dir.join(layout::META_PROPERTIES);
-        let facts = facts! { path = &path, folder = dir, key = key };
-        return Some(startup_refusal_finding(ids::K_IDS_BESIDE, &path, facts));
     }
     None
 }

@@ -69,8 +69,10 @@ impl NodeReplicationState {
         let mut assigned = Vec::new();
         let mut is_single_node = false;
         // The metadata is of use only if this node can be found in it.
-        let image_and_node = image.zip(node_id);
-        if let Some((image, node_id)) = image_and_node {
+        let image = node_id.and(image);
+        if let Some(image) = image
+            && let Some(node_id) = node_id
+        {
             for (topic, _, partition, assignment) in image.partitions() {
                 let name = format!("{topic}-{partition}");
                 if assignment.replicas.contains(&node_id) {
@@ -81,8 +83,8 @@ impl NodeReplicationState {
             let has_other_brokers = image.registered.keys().any(is_other_node);
             is_single_node = !voters.is_empty() && !has_other_controllers && !has_other_brokers;
         }
-        let usable_image = image_and_node.map(|(image, _)| image);
-        let (unlisted_role, source) = default_role(store, options, usable_image, is_single_node);
+
+        let (unlisted_role, source) = default_role(store, options, image, is_single_node);
         Self {
             partitions,
             unlisted_role,

@@ -405,7 +405,13 @@ impl<'f> BatchReader<'f> {
         let decoded = if batch.is_v2() {
             decode_v2(bytes, zstd_handling)
         } else {
-            legacy::records(legacy_message(bytes), batch.offset, wrapper_mode, i32::MAX)
+            const NO_SIZE_LIMIT: i32 = i32::MAX;
+            legacy::records(
+                legacy_message(bytes),
+                batch.offset,
+                wrapper_mode,
+                NO_SIZE_LIMIT,
+            )
         };
         let mut cost = payload_bytes(&decoded.records);
         // A batch that fails yields no records, but decompressing it was work too.
@@ -502,7 +508,7 @@ pub(crate) fn exception_for_record_error(
 }
 
 /// Returns the v0 or v1 message that follows the offset and length fields in `bytes`.
-fn legacy_message(bytes: &[u8]) -> LegacyMessage<'_> {
+pub(crate) fn legacy_message(bytes: &[u8]) -> LegacyMessage<'_> {
     LegacyMessage::new(bytes.get(usize_of(batch::LOG_OVERHEAD)..).unwrap_or(&[]))
 }
 

@@ -39,7 +39,7 @@ impl LeaderEpochs {
             Err(_) if !broker.is_rule_enabled(&rules::EPOCHS_UNREADABLE) => Vec::new(),
             Err(error) => return Err(epochs.malformed_file_exception(broker, &error)),
         };
-        if broker.policy.epochs == LeaderEpochLoadingMode::OneByOne {
+        if broker.policy.epoch_loading == LeaderEpochLoadingMode::OneByOne {
             for (epoch, offset) in entries {
                 epochs.assign(epoch, offset)?;
             }
@@ -110,7 +110,8 @@ impl LeaderEpochs {
         let goes_back = self
             .latest_epoch_start_offset()
             .is_some_and(|last| offset < last);
-        let is_skipped = goes_back && broker.policy.epochs == LeaderEpochLoadingMode::Appended;
+        let is_skipped =
+            goes_back && broker.policy.epoch_loading == LeaderEpochLoadingMode::Appended;
         if is_skipped || !broker.is_rule_enabled(&rules::EPOCH_FOUND) {
             return Ok(());
         }
@@ -139,7 +140,7 @@ impl LeaderEpochs {
     ) -> StartupResult {
         if later {
             broker
-                .scheduled
+                .scheduled_writes
                 .push((self.path.clone(), self.file_contents()));
             return Ok(());
         }
@@ -170,7 +171,7 @@ impl LeaderEpochs {
         rule: &'static Rule,
         facts: Facts,
     ) -> StartupResult {
-        self.write_or_schedule_checkpoint(broker, broker.policy.epochs_flush_later)?;
+        self.write_or_schedule_checkpoint(broker, broker.policy.defers_epoch_checkpoint)?;
         broker.record_step(
             rule,
             Some(Location::whole(&self.path, 0)),
@@ -226,9 +227,10 @@ impl LeaderEpochs {
         if retained == self.entries {
             // From 2.0.1, the broker rewrites the file even though the entries are unchanged, which
             // can normalise its formatting.
-            let rewrites_unchanged_file = broker.policy.epochs != LeaderEpochLoadingMode::Appended;
+            let rewrites_unchanged_file =
+                broker.policy.epoch_loading != LeaderEpochLoadingMode::Appended;
             if rewrites_unchanged_file {
-                self.write_or_schedule_checkpoint(broker, broker.policy.epochs_flush_later)?;
+                self.write_or_schedule_checkpoint(broker, broker.policy.defers_epoch_checkpoint)?;
             }
             return Ok(());
         }

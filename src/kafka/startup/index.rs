@@ -51,9 +51,9 @@ pub(crate) struct MappedIndex {
     indexing: OffsetIndexMode,
     pub max_size: u64,
     pub length: u64,
-    pub entries: u64,
+    pub entry_count: u64,
     max_entries: u64,
-    pub last: MappedIndexEntry,
+    pub last_entry: MappedIndexEntry,
 }
 
 impl MappedIndex {
@@ -71,6 +71,7 @@ impl MappedIndex {
         let is_new = existing_file.is_none();
         let file = existing_file
             .unwrap_or_else(|| disk.create(path.clone(), round_down(max_size, entry_size)));
+        // This check follows the creation, so the empty file stays on disk after the exception.
         if is_new && max_size < entry_size {
             let reason = "the index size is below one entry";
             return Err(fatal_exception_at(path, 0, reason));
@@ -78,7 +79,7 @@ impl MappedIndex {
         let length = disk.size(file);
         let max_entries = length.checked_div(entry_size).unwrap_or(0);
         // The entry count is not stored, so the broker assumes that an existing file is full.
-        let entries = if is_new { 0 } else { max_entries };
+        let entry_count = if is_new { 0 } else { max_entries };
         let mut index = Self {
             file,
             kind,
@@ -86,11 +87,11 @@ impl MappedIndex {
             indexing,
             max_size,
             length,
-            entries,
+            entry_count,
             max_entries,
-            last: MappedIndexEntry::default(),
+            last_entry: MappedIndexEntry::default(),
         };
-        index.last = index.last_entry(disk)?;
+        index.last_entry = index.read_last_entry(disk)?;
         Ok(index)
     }
 
@@ -103,11 +104,11 @@ impl MappedIndex {
 
     /// Returns the last entry, or `None` if the index is empty.
     pub fn last_written(&self, disk: &Overlay) -> Result<Option<MappedIndexEntry>, ReadError> {
-        let last = self.entries.checked_sub(1);
+        let last = self.entry_count.checked_sub(1);
         last.map(|last| self.entry(disk, last)).transpose()
     }
 
-    fn last_entry(&self, disk: &Overlay) -> Result<MappedIndexEntry, ReadError> {
+    fn read_last_entry(&self, disk: &Overlay) -> Result<MappedIndexEntry, ReadError> {
         Ok(self
             .last_written(disk)?
             .unwrap_or_else(|| self.entry_for_empty_index()))
@@ -155,14 +156,14 @@ impl MappedIndex {
 
     /// Appends an entry to an offset index (`OffsetIndex.append`).
     pub fn append(&mut self, disk: &mut Overlay, offset: i64, position: u64) -> StartupResult {
-        if self.entries >= self.max_entries {
+        if self.entry_count >= self.max_entries {
             return Err(fatal_exception_at(
                 &self.path(disk),
                 self.length,
                 "the index is full",
             ));
         }
-        if self.entries > 0 && offset <= self.last.0 {
+        if self.entry_count > 0 && offset <= self.last_entry.0 {
             return Err(BrokerException::InvalidOffset);
         }
         let relative = self.relative_offset_or_throw(disk, offset)?;
@@ -171,9 +172,13 @@ impl MappedIndex {
         let (front, back) = bytes.split_at_mut(4);
         front.copy_from_slice(&relative.to_be_bytes());
         back.copy_from_slice(&position.to_be_bytes());
-        disk.write(self.file, self.entries.saturating_mul(OFFSET_ENTRY), &bytes)?;
-        self.entries = self.entries.saturating_add(1);
-        self.last = (offset, i64::from(position));
+        disk.write(
+            self.file,
+            self.entry_count.saturating_mul(OFFSET_ENTRY),
+            &bytes,
+        )?;
+        self.entry_count = self.entry_count.saturating_add(1);
+        self.last_entry = (offset, i64::from(position));
         Ok(())
     }
 
@@ -185,7 +190,7 @@ impl MappedIndex {
         timestamp: i64,
         offset: i64,
     ) -> StartupResult {
-        if self.entries >= self.max_entries.saturating_sub(1) {
+        if self.entry_count >= self.max_entries.saturating_sub(1) {
             let reason = "the time index is full";
             return Err(fatal_exception_at(&self.path(disk), self.length, reason));
         }
@@ -200,18 +205,19 @@ impl MappedIndex {
         offset: i64,
     ) -> StartupResult {
         let exception = |position, reason| fatal_exception_at(&self.path(disk), position, reason);
-        let (last_timestamp, last_offset) = self.last;
-        if self.entries > 0 && offset < last_offset {
+        let (last_timestamp, last_offset) = self.last_entry;
+        if self.entry_count > 0 && offset < last_offset {
             return Err(BrokerException::InvalidOffset);
         }
-        if self.entries > 0 && timestamp < last_timestamp {
+        if self.entry_count > 0 && timestamp < last_timestamp {
             let reason = "a decreasing timestamp in the time index";
             return Err(exception(self.length, reason));
         }
+        // The index records only the points at which the largest timestamp grows.
         if timestamp <= last_timestamp {
             return Ok(());
         }
-        let position = self.entries.saturating_mul(TIME_ENTRY);
+        let position = self.entry_count.saturating_mul(TIME_ENTRY);
         if position.saturating_add(TIME_ENTRY) > self.length {
             return Err(exception(position, "no space in the time index"));
         }
@@ -221,8 +227,8 @@ impl MappedIndex {
             position,
             &encode_time_entry(timestamp, relative_offset),
         )?;
-        self.entries = self.entries.saturating_add(1);
-        self.last = (timestamp, offset);
+        self.entry_count = self.entry_count.saturating_add(1);
+        self.last_entry = (timestamp, offset);
         Ok(())
     }
 
@@ -237,7 +243,7 @@ impl MappedIndex {
         disk.set_size(self.file, size);
         self.length = size;
         self.max_entries = size.checked_div(entry).unwrap_or(0);
-        if self.entries > self.max_entries {
+        if self.entry_count > self.max_entries {
             return Err(fatal_exception_at(
                 &self.path(disk),
                 size,
@@ -245,20 +251,20 @@ impl MappedIndex {
             ));
         }
         if self.kind == MappedIndexKind::Time {
-            self.last = self.last_entry(disk)?;
+            self.last_entry = self.read_last_entry(disk)?;
         }
         Ok(())
     }
 
     /// Shrinks the file to its entries.
     pub fn trim(&mut self, disk: &mut Overlay) -> StartupResult {
-        let size = self.entries.saturating_mul(self.kind.entry_size());
+        let size = self.entry_count.saturating_mul(self.kind.entry_size());
         self.resize(disk, size)
     }
 
     fn set_entry_count(&mut self, disk: &Overlay, entries: u64) -> StartupResult {
-        self.entries = entries;
-        self.last = self.last_entry(disk)?;
+        self.entry_count = entries;
+        self.last_entry = self.read_last_entry(disk)?;
         Ok(())
     }
 
@@ -284,15 +290,15 @@ impl MappedIndex {
     }
 
     /// Returns the last slot whose key is at most `target` (`AbstractIndex#indexSlotRangeFor`).
-    /// Newer releases first probe the last 8 KiB of entries, which changes the result if the index
-    /// is out of order.
+    /// Newer releases first probe the "warm section", the last 8 KiB of entries. That changes the
+    /// result if the index is out of order, so the broker's probes are reproduced exactly.
     fn find_slot_by_key(
         &self,
         disk: &Overlay,
         target: i64,
         key: impl Fn(MappedIndexEntry) -> i64,
     ) -> Result<Option<u64>, ReadError> {
-        let Some(last_slot) = self.entries.checked_sub(1) else {
+        let Some(last_slot) = self.entry_count.checked_sub(1) else {
             return Ok(None);
         };
         let key_at = |slot| self.entry(disk, slot).map(&key);
@@ -300,7 +306,7 @@ impl MappedIndex {
             .checked_div(self.kind.entry_size())
             .unwrap_or(0);
         let first_warm_slot = last_slot.saturating_sub(warm_entries);
-        let probes_warm_section = self.indexing == OffsetIndexMode::LastFromEnd;
+        let probes_warm_section = self.indexing == OffsetIndexMode::LastWithWarmSection;
         let (mut low, mut high) = if probes_warm_section && key_at(first_warm_slot)? < target {
             (first_warm_slot, last_slot)
         } else if key_at(0)? > target {
@@ -369,7 +375,7 @@ impl MappedIndex {
 
     /// Returns all entries of the index, for the dump of the broker's state after recovery.
     pub fn all_entries(&self, disk: &Overlay) -> Result<Vec<MappedIndexEntry>, ReadError> {
-        (0..self.entries)
+        (0..self.entry_count)
             .map(|slot| self.entry(disk, slot))
             .collect()
     }

@@ -7,7 +7,7 @@ use super::server_log;
 use super::{StartupContext, StartupResult};
 use crate::facts;
 use crate::kafka::format::layout;
-use crate::kafka::release::{IndexMmapTiming, SwapFileHandling};
+use crate::kafka::release::SwapFileHandling;
 use crate::kafka::rules;
 use crate::recovery::{Fact, Location, Rule};
 use std::ops::Range;
@@ -38,8 +38,11 @@ impl LogLoader {
                 cleaned_files.push(name);
             } else if is_cleaned {
                 self.delete_leftover(broker, &name, &rules::FILE_CLEANED);
-            } else {
-                self.collect_swap_file(broker, name, &mut swap_files)?;
+            } else if let Some(final_name) = name.strip_suffix(layout::SWAP) {
+                let is_needed = self.prepare_swap_file(broker, &name, final_name)?;
+                if is_needed {
+                    swap_files.push(name);
+                }
             }
         }
         let valid_swap_files =
@@ -60,33 +63,28 @@ impl LogLoader {
         self.delete_file(broker, name, rule, facts! { path = &self.dir.join(name) });
     }
 
-    /// Adds `name` to `swap_files` if it is a `.swap` file that the release needs to complete the
-    /// swap. Releases that recover `.swap` segments need only the log, and delete the indexes here.
-    fn collect_swap_file(
+    /// Returns true if the release needs the `.swap` file `name` to complete the swap. Releases
+    /// that recover `.swap` segments need only the log, and delete the indexes here.
+    fn prepare_swap_file(
         &self,
         broker: &mut StartupContext<'_>,
-        name: String,
-        swap_files: &mut Vec<String>,
-    ) -> StartupResult {
-        let Some(final_name) = name.strip_suffix(layout::SWAP) else {
-            return Ok(());
-        };
+        name: &str,
+        final_name: &str,
+    ) -> StartupResult<bool> {
+        if broker.policy.swap_handling == SwapFileHandling::Renamed {
+            return Ok(true);
+        }
         let is_index = layout::is_index_file_name(final_name);
         let is_log = final_name.ends_with(layout::LOG);
-        if broker.policy.swap == SwapFileHandling::Renamed {
-            swap_files.push(name);
-        } else if is_index && broker.policy.indexes == IndexMmapTiming::AtOnceOrRebuilt {
-            // Releases up to 1.0 delete only this file, and not the segment's other indexes.
-            self.delete_leftover(broker, &name, &rules::SWAP_INDEX_DELETED);
+        if is_index && broker.policy.is_up_to_1_0() {
+            // These releases delete only this file, and not the segment's other indexes.
+            self.delete_leftover(broker, name, &rules::SWAP_INDEX_DELETED);
         } else if is_index || is_log {
-            let path = self.dir.join(&name);
+            let path = self.dir.join(name);
             broker.log_line(&server_log::SWAP_FOUND, facts! { path = &path });
             self.delete_swap_segment_indexes(broker, final_name, layout::NO_SUFFIX)?;
-            if is_log {
-                swap_files.push(name);
-            }
         }
-        Ok(())
+        Ok(is_log)
     }
 
     /// Deletes the `.swap` files at or after the first `.cleaned` file, which belong to a split
@@ -104,7 +102,7 @@ impl LogLoader {
                 valid_swap_files.push(name);
                 continue;
             }
-            if broker.policy.swap == SwapFileHandling::Recovered {
+            if broker.policy.swap_handling == SwapFileHandling::Recovered {
                 let final_name = name.strip_suffix(layout::SWAP).unwrap_or(&name);
                 self.delete_swap_segment_indexes(broker, final_name, layout::SWAP)?;
             }

@@ -2,7 +2,7 @@
 //! epochs or producer state, and map the indexes as soon as a segment is opened.
 
 use super::epochs::LeaderEpochs;
-use super::load_log::{CheckpointedState, LogLoader, PartitionLog};
+use super::load_log::{CheckpointedState, LoadedOffsets, LogLoader, PartitionLog};
 use super::producers::ProducerState;
 use super::segment::{LogSegment, segment_base_offsets_between};
 use super::server_log;
@@ -30,32 +30,29 @@ impl PartitionLog {
         let producers = ProducerState::empty(dir);
         let mut loader = LogLoader::new(dir, checkpointed, producers, epochs);
         let is_deleted = name.mark == DirSuffix::Delete;
-        let load_result = loader.load_legacy(broker, behavior, is_deleted);
-        broker
-            .observations
-            .record_recovered_segments(dir, &loader.recovered, &loader.rebuilt);
+        let load_result = loader.run_legacy_phases(broker, behavior, is_deleted);
+        broker.observations.record_recovered_segments(
+            dir,
+            &loader.recovered_segments,
+            &loader.rebuilt_segments,
+        );
         // The error is propagated only now, because a failed load may have recovered segments too.
         let recovery_point = load_result?;
         let log_end = loader.read_log_end(broker)?;
-        Ok(PartitionLog {
-            dir: dir.clone(),
-            name,
-            log_start: loader.segments.keys().next().copied().unwrap_or(0),
-            segments: loader.segments,
-            producers: loader.producers,
-            epochs: loader.epochs,
+        let log_start = loader.first_base_offset();
+        let offsets = LoadedOffsets {
+            log_start,
             recovery_point,
             log_end,
-            first_unstable: None,
-            topic_id: None,
-        })
+        };
+        Ok(loader.into_log(name, offsets))
     }
 }
 
 impl LogLoader {
     /// Runs all loading phases and returns the recovery point. The log of a `-delete` folder
     /// (`is_deleted`) is not recovered.
-    fn load_legacy(
+    fn run_legacy_phases(
         &mut self,
         broker: &mut StartupContext<'_>,
         behavior: LegacyReleaseBehavior,
@@ -77,14 +74,15 @@ impl LogLoader {
             }
             self.resize_active_indexes(broker)?;
         }
-        if !behavior.checks_indexes_first {
+        if !behavior.checks_indexes_before_recovery {
             self.fail_on_corrupt_indexes(broker)?;
         }
         Ok(recovery_point)
     }
 
     /// Deletes `.deleted` and `.cleaned` files, and the index of each `.swap` segment, which is
-    /// rebuilt. Returns the `.swap` segments to recover.
+    /// rebuilt. Returns the `.swap` segments to recover. A release that does not recover them
+    /// renames them here instead.
     fn remove_legacy_leftovers(
         &self,
         broker: &mut StartupContext<'_>,
@@ -105,7 +103,7 @@ impl LogLoader {
             } else if let Some(stem) = final_name.strip_suffix(layout::LOG) {
                 let index_name = format!("{stem}{}", layout::INDEX);
                 self.delete_leftover(broker, &index_name, &rules::SWAP_INDEX_DELETED);
-                if behavior.replaces_swapped {
+                if behavior.swap_replaces_covered_segments {
                     swap_files.push(name);
                 } else {
                     self.rename_legacy_swap(broker, &name, final_name);
@@ -166,14 +164,12 @@ impl LogLoader {
         let had_time_index = broker.disk.find(&segment.time_index.path).is_some();
         segment.map_indexes(broker)?;
 
-        let rebuilds_index = behavior.rebuilds_missing_index && !had_offset_index;
-        if broker.rule_applies(&rules::INDEX_MISSING, rebuilds_index) {
+        let rebuilds_missing_index = behavior.rebuilds_missing_index && !had_offset_index;
+        if broker.rule_applies(&rules::INDEX_MISSING, rebuilds_missing_index) {
             let log_path = segment.path();
             broker.log_line(&server_log::INDEX_MISSING, facts! { path = &log_path });
             segment.record_missing_offset_index(broker);
-            self.rebuilt.push(base_offset);
-            segment.recover_legacy(broker)?;
-        } else if behavior.checks_indexes_first
+        } else if behavior.checks_indexes_before_recovery
             && let Some(facts) = segment.check_legacy_indexes(broker, behavior, had_time_index)?
             && broker.is_rule_enabled(&rules::INDEX_CORRUPT)
         {
@@ -182,13 +178,15 @@ impl LogLoader {
                 Location::whole(&index_path, 0),
                 facts,
             );
-            self.rebuilt.push(base_offset);
             // Both indexes are deleted and recreated, so no old entries remain if the rebuild ends
             // early.
             segment.offset_index.delete(&mut broker.disk);
             segment.time_index.delete(&mut broker.disk);
-            segment.recover_legacy(broker)?;
+        } else {
+            return Ok(segment);
         }
+        self.rebuilt_segments.push(base_offset);
+        segment.recover_legacy(broker)?;
         Ok(segment)
     }
 
@@ -238,7 +236,7 @@ impl LogSegment {
     /// truncated bytes.
     pub(super) fn recover_legacy(&mut self, broker: &mut StartupContext<'_>) -> StartupResult<u64> {
         let mut producers = ProducerState::empty(&self.dir);
-        Ok(self.recover(broker, &mut producers, None)?.truncated)
+        self.recover(broker, &mut producers, None)
     }
 
     /// Checks the offset index and then the time index, and returns the values for the error
@@ -268,15 +266,15 @@ impl LogSegment {
     ) -> StartupResult<Option<Facts>> {
         let base = self.base_offset;
         let path = self.offset_index.path.clone();
-        let least = match broker.policy.entries {
+        let least = match broker.policy.offset_index_mode {
             OffsetIndexMode::First => base.saturating_add(1),
             _ => base,
         };
         let index = self.offset_index.get(&mut broker.disk)?;
-        let is_below_base = index.entries > 0 && index.last.0 < least;
+        let is_below_base = index.entry_count > 0 && index.last_entry.0 < least;
         let has_partial_entry = !index.length.is_multiple_of(8);
         Ok((is_below_base || has_partial_entry).then(
-            || facts! { path = &path, last = index.last.0, base = base, size = index.length },
+            || facts! { path = &path, last = index.last_entry.0, base = base, size = index.length },
         ))
     }
 
@@ -288,13 +286,13 @@ impl LogSegment {
         let base = self.base_offset;
         let path = self.time_index.path.clone();
         let index = self.time_index.get(&mut broker.disk)?.clone();
-        let is_bad = match index.entries {
+        let is_bad = match index.entry_count {
             0 => false,
-            _ => index.last.0 < index.entry(&broker.disk, 0)?.0 || index.last.1 < base,
+            _ => index.last_entry.0 < index.entry(&broker.disk, 0)?.0 || index.last_entry.1 < base,
         };
         let has_partial_entry = !index.length.is_multiple_of(12);
         Ok((is_bad || has_partial_entry).then(
-            || facts! { path = &path, last = index.last.1, base = base, size = index.length },
+            || facts! { path = &path, last = index.last_entry.1, base = base, size = index.length },
         ))
     }
 }

@@ -56,22 +56,22 @@ pub(crate) struct LogLoader {
     pub producers: ProducerState,
     pub epochs: LeaderEpochs,
     /// The segment that caused [`BrokerException::Overflow`], if it is not in `segments` yet.
-    overflowed: Option<LogSegment>,
+    overflowed_segment: Option<LogSegment>,
     /// The list of producer snapshot files after the last segment recovery. It is cached because
     /// listing the folder for each of thousands of segments would take quadratic time. The cache is
     /// dropped whenever other code may delete snapshots.
-    snapshots: Option<ProducerSnapshots>,
+    cached_snapshots: Option<ProducerSnapshots>,
     /// The base offsets of the unflushed segments that were recovered.
-    pub recovered: Vec<i64>,
+    pub recovered_segments: Vec<i64>,
     /// The base offsets of the segments that were recovered because of a missing or corrupt index.
-    pub rebuilt: Vec<i64>,
+    pub rebuilt_segments: Vec<i64>,
 }
 
 /// The offsets that loading determines for a log.
-struct LoadedOffsets {
-    log_start: i64,
-    recovery_point: i64,
-    log_end: i64,
+pub(super) struct LoadedOffsets {
+    pub log_start: i64,
+    pub recovery_point: i64,
+    pub log_end: i64,
 }
 
 /// The recovery point and the log end offset after a log's segments have been recovered.
@@ -99,33 +99,19 @@ impl PartitionLog {
         let producers = ProducerState::new(broker, dir)?;
         let mut loader = LogLoader::new(dir, checkpointed, producers, epochs);
         let is_deleted = name.mark == DirSuffix::Delete;
-        let load_result = loader.load(broker, is_deleted);
-        broker
-            .observations
-            .record_recovered_segments(dir, &loader.recovered, &loader.rebuilt);
+        let load_result = loader.run_phases(broker, is_deleted);
+        broker.observations.record_recovered_segments(
+            dir,
+            &loader.recovered_segments,
+            &loader.rebuilt_segments,
+        );
         // The error is propagated only now, because a failed load may have recovered segments too.
-        let LoadedOffsets {
-            log_start,
-            mut recovery_point,
-            log_end,
-        } = load_result?;
+        let mut log = loader.into_log(name, load_result?);
         // The recovery point is raised to the log start offset, except before 2.2.1, where a log
         // can end before its start offset.
-        if broker.policy.begins_at_log_start {
-            recovery_point = recovery_point.max(log_start);
+        if broker.policy.empty_log_begins_at_log_start {
+            log.recovery_point = log.recovery_point.max(log.log_start);
         }
-        let mut log = PartitionLog {
-            dir: dir.clone(),
-            name,
-            segments: loader.segments,
-            producers: loader.producers,
-            epochs: loader.epochs,
-            log_start,
-            recovery_point,
-            log_end,
-            first_unstable: None,
-            topic_id: None,
-        };
         log.first_unstable = log.resolve_first_unstable_offset(broker)?;
         log.topic_id = super::partition_metadata::read_topic_id(broker, dir)?;
         Ok(log)
@@ -202,36 +188,57 @@ impl LogLoader {
     /// Creates a loader that has no segments yet.
     pub fn new(
         dir: &StorePath,
-        known: CheckpointedState,
+        checkpointed: CheckpointedState,
         producers: ProducerState,
         epochs: LeaderEpochs,
     ) -> Self {
         Self {
             dir: dir.clone(),
-            checkpointed: known,
+            checkpointed,
             segments: Segments::new(),
             producers,
             epochs,
-            overflowed: None,
-            snapshots: None,
-            recovered: Vec::new(),
-            rebuilt: Vec::new(),
+            overflowed_segment: None,
+            cached_snapshots: None,
+            recovered_segments: Vec::new(),
+            rebuilt_segments: Vec::new(),
         }
+    }
+
+    /// Converts the loader into a log that has no first unstable offset and no topic id yet.
+    pub(super) fn into_log(self, name: PartitionDirName, offsets: LoadedOffsets) -> PartitionLog {
+        PartitionLog {
+            dir: self.dir,
+            name,
+            segments: self.segments,
+            producers: self.producers,
+            epochs: self.epochs,
+            log_start: offsets.log_start,
+            recovery_point: offsets.recovery_point,
+            log_end: offsets.log_end,
+            first_unstable: None,
+            topic_id: None,
+        }
+    }
+
+    /// Returns the base offset of the first segment, or 0 for a log without segments.
+    pub(super) fn first_base_offset(&self) -> i64 {
+        self.segments.keys().next().copied().unwrap_or(0)
     }
 
     /// Runs all loading phases: leftover files, segments, leader epochs and producer state. The log
     /// of a `-delete` folder (`is_deleted`) is not recovered.
-    fn load(
+    fn run_phases(
         &mut self,
         broker: &mut StartupContext<'_>,
         is_deleted: bool,
     ) -> StartupResult<LoadedOffsets> {
         let swap_files = self.remove_temp_files(broker)?;
-        if broker.policy.swap == SwapFileHandling::Renamed {
+        if broker.policy.swap_handling == SwapFileHandling::Renamed {
             self.rename_swap_files(broker, &swap_files)?;
         }
         self.split_and_retry_on_overflow(broker, Self::load_segment_files)?;
-        if broker.policy.swap == SwapFileHandling::Recovered {
+        if broker.policy.swap_handling == SwapFileHandling::Recovered {
             self.recover_swap_files(broker, &swap_files)?;
         }
         let RecoveredOffsets {
@@ -239,22 +246,43 @@ impl LogLoader {
             log_end,
         } = self.recover_or_create_segments(broker, is_deleted)?;
 
-        self.epochs.truncate_from_end(broker, log_end)?;
-        let base_offsets: Vec<i64> = self.segments.keys().copied().collect();
-        let first_base_offset = base_offsets.first().copied().unwrap_or(0);
-        let log_start = self.checkpointed.log_start.max(first_base_offset);
+        let offsets = LoadedOffsets {
+            log_start: self.checkpointed.log_start.max(self.first_base_offset()),
+            recovery_point,
+            log_end,
+        };
+        self.truncate_epochs(broker, &offsets)?;
+        self.load_producers(broker, &offsets)?;
+        Ok(offsets)
+    }
+
+    /// Removes the leader epochs that are outside the loaded log.
+    fn truncate_epochs(
+        &mut self,
+        broker: &mut StartupContext<'_>,
+        offsets: &LoadedOffsets,
+    ) -> StartupResult {
+        self.epochs.truncate_from_end(broker, offsets.log_end)?;
         let epochs_start = if broker.policy.epochs_begin_at_first_segment {
-            log_start
+            offsets.log_start
         } else {
             self.checkpointed.log_start
         };
-        self.epochs.truncate_from_start(broker, epochs_start)?;
+        self.epochs.truncate_from_start(broker, epochs_start)
+    }
 
+    /// Deletes the stray producer snapshots, and rebuilds the producer state up to the log end.
+    fn load_producers(
+        &mut self,
+        broker: &mut StartupContext<'_>,
+        offsets: &LoadedOffsets,
+    ) -> StartupResult {
+        let base_offsets: Vec<i64> = self.segments.keys().copied().collect();
         self.producers
             .remove_stray_snapshots(broker, &base_offsets)?;
         let replay = ProducerReplayParams {
-            log_start,
-            last_offset: log_end,
+            log_start: offsets.log_start,
+            target_offset: offsets.log_end,
             from_clean_shutdown: self.checkpointed.had_clean_shutdown,
             before_segment_recovery: false,
         };
@@ -264,12 +292,7 @@ impl LogLoader {
             &mut self.segments,
             &mut self.producers,
             replay,
-        )?;
-        Ok(LoadedOffsets {
-            log_start,
-            recovery_point,
-            log_end,
-        })
+        )
     }
 
     /// Recovers the opened segments, or creates the first segment of a log that begins at offset 0.
@@ -279,7 +302,7 @@ impl LogLoader {
         broker: &mut StartupContext<'_>,
         is_deleted: bool,
     ) -> StartupResult<RecoveredOffsets> {
-        let begins_at_zero = is_deleted || !broker.policy.begins_at_log_start;
+        let begins_at_zero = is_deleted || !broker.policy.empty_log_begins_at_log_start;
         if self.segments.is_empty() && begins_at_zero {
             // Only 2.2.1 has this rule, by which an empty `-delete` folder fails startup.
             if broker.is_rule_enabled(&rules::DELETED_EMPTY) {
@@ -406,7 +429,7 @@ impl LogLoader {
         // A segment that overflowed while its indexes were rebuilt is not part of the log yet.
         let loaded_segment = self.segments.get(&base_offset).map(Box::as_ref).cloned();
         let is_loaded = loaded_segment.is_some();
-        let mut segment = match self.overflowed.take().or(loaded_segment) {
+        let mut segment = match self.overflowed_segment.take().or(loaded_segment) {
             Some(segment) => segment,
             None => self.open_segment(broker, base_offset, layout::NO_SUFFIX),
         };
@@ -424,15 +447,17 @@ impl LogLoader {
 
         let parts = self.copy_into_swap_segments(broker, &segment)?;
         if !is_loaded {
-            if broker.policy.split_leaves_files {
+            // `replace_segments` marks only the files of segments that are part of the log.
+            if broker.policy.split_leaves_deleted_files {
                 self.mark_segment_deleted(broker, &mut segment, &rules::SEGMENT_REPLACED);
             }
             self.replace_segments(broker, parts, &[]);
             return Ok(());
         }
+        // The producer snapshot at `base_offset` stays if one of the parts begins there.
         let keeps_base_offset = parts.iter().any(|part| part.base_offset == base_offset);
         self.replace_segments(broker, parts, &[base_offset]);
-        if broker.policy.marks_snapshots && !keeps_base_offset {
+        if broker.policy.renames_deleted_snapshots && !keeps_base_offset {
             self.producers.mark_for_deletion(broker, base_offset);
         }
         Ok(())
@@ -505,13 +530,12 @@ impl LogLoader {
             } else if name.ends_with(layout::LOG) {
                 let base_offset = self.base_offset_from_name(&name)?;
                 let mut segment = self.open_segment(broker, base_offset, layout::NO_SUFFIX);
-                match self.check_and_rebuild_indexes(broker, &mut segment) {
-                    Err(overflow @ BrokerException::Overflow { .. }) => {
+                if let Err(exception) = self.check_and_rebuild_indexes(broker, &mut segment) {
+                    if matches!(exception, BrokerException::Overflow { .. }) {
                         // The caller splits this segment and then tries again.
-                        self.overflowed = Some(segment);
-                        return Err(overflow);
+                        self.overflowed_segment = Some(segment);
                     }
-                    result => result?,
+                    return Err(exception);
                 }
                 self.segments.insert(base_offset, Box::new(segment));
             }
@@ -540,9 +564,9 @@ impl LogLoader {
         broker: &mut StartupContext<'_>,
         segment: &mut LogSegment,
     ) -> StartupResult {
-        let checks_entries = broker.policy.indexes.are_checked();
+        let checks_entries = broker.policy.index_mmap_timing.are_checked();
         // From 1.1 to 2.2, the broker creates a missing offset index before it can notice that.
-        let notices_missing_index = broker.policy.indexes != IndexMmapTiming::AtOnce;
+        let notices_missing_index = broker.policy.index_mmap_timing != IndexMmapTiming::Eager;
         // Mapping creates the missing index files, so their presence is checked first.
         let had_time_index = broker.disk.find(&segment.time_index.path).is_some();
         let lacks_offset_index =
@@ -583,7 +607,7 @@ impl LogLoader {
             || segment.base_offset < self.checkpointed.recovery_point
             || broker.policy.logs_every_missing_index;
         if is_logged {
-            self.rebuilt.push(segment.base_offset);
+            self.rebuilt_segments.push(segment.base_offset);
             broker.log_line(
                 &server_log::INDEX_MISSING,
                 facts! { path = &segment.path() },
@@ -609,7 +633,7 @@ impl LogLoader {
         let path = &txn_index.path;
         let facts = facts! { path = path, last = txn.last_offset, base = segment.base_offset };
         broker.record_step_at(&rules::TXN_INDEX_BELOW, Location::whole(path, 0), facts);
-        self.rebuilt.push(segment.base_offset);
+        self.rebuilt_segments.push(segment.base_offset);
         delete_indexes_before_rebuild(broker, segment);
         self.recover_for_index_rebuild(broker, segment)
     }
@@ -637,7 +661,7 @@ impl LogLoader {
     ) -> StartupResult {
         let location = Location::whole(&segment.offset_index.path, 0);
         broker.record_step(&rules::INDEX_CORRUPT, Some(location), facts, Vec::new());
-        self.rebuilt.push(segment.base_offset);
+        self.rebuilt_segments.push(segment.base_offset);
         delete_indexes_before_rebuild(broker, segment);
         self.recover_segment(broker, segment, EpochRecovery::Skip)?;
         Ok(())
@@ -651,7 +675,7 @@ impl LogLoader {
         segment: &mut LogSegment,
         epoch_recovery: EpochRecovery,
     ) -> StartupResult<u64> {
-        let mut producers = match self.snapshots.take() {
+        let mut producers = match self.cached_snapshots.take() {
             Some(cached_snapshots) => {
                 let mut producers = ProducerState::empty(&self.dir);
                 producers.snapshots = cached_snapshots;
@@ -661,7 +685,7 @@ impl LogLoader {
         };
         let replay = ProducerReplayParams {
             log_start: self.checkpointed.log_start,
-            last_offset: segment.base_offset,
+            target_offset: segment.base_offset,
             from_clean_shutdown: false,
             before_segment_recovery: true,
         };
@@ -673,15 +697,15 @@ impl LogLoader {
             replay,
         )?;
         let epochs = (epoch_recovery == EpochRecovery::Restore).then_some(&mut self.epochs);
-        let recovery = segment.recover(broker, &mut producers, epochs)?;
+        let truncated_bytes = segment.recover(broker, &mut producers, epochs)?;
         producers.take_snapshot(broker)?;
-        self.snapshots = Some(producers.snapshots);
-        Ok(recovery.truncated)
+        self.cached_snapshots = Some(producers.snapshots);
+        Ok(truncated_bytes)
     }
 
     /// Drops the cached snapshot list, so that the folder is listed again.
     pub(crate) fn invalidate_snapshot_list(&mut self) {
-        self.snapshots = None;
+        self.cached_snapshots = None;
     }
 
     /// Returns the base offsets of the segments that hold offsets in `from..to`
@@ -715,10 +739,11 @@ impl LogLoader {
         };
         // After a crash, only 1.0 to 2.7 advance the recovery point. Later releases limit it to the
         // log end offset, and 0.11 leaves it unchanged.
+        let limits_recovery_point = broker.policy.empty_log_begins_at_log_start;
         let recovery_point =
             if checkpointed.had_clean_shutdown || broker.policy.advances_recovery_point {
                 log_end
-            } else if broker.policy.begins_at_log_start {
+            } else if limits_recovery_point {
                 checkpointed.recovery_point.min(log_end)
             } else {
                 checkpointed.recovery_point
@@ -753,7 +778,7 @@ impl LogLoader {
             let Some(mut segment) = self.segments.get(&base_offset).cloned() else {
                 continue;
             };
-            self.recovered.push(base_offset);
+            self.recovered_segments.push(base_offset);
             let result = self.recover_unflushed_segment(broker, &mut segment);
             // The copy is stored even after an error, because recovery may have changed its files.
             self.segments.insert(base_offset, segment);
@@ -785,7 +810,7 @@ impl LogLoader {
         let facts = facts! { path = &path, next = next_offset, later = later_count };
         broker.record_step_at(&rules::LOG_TRUNCATED, Location::before(&path, 0, 0), facts);
         self.remove_segments(broker, later_base_offsets);
-        if broker.policy.marks_snapshots {
+        if broker.policy.renames_deleted_snapshots {
             for &base_offset in later_base_offsets {
                 self.producers.mark_for_deletion(broker, base_offset);
             }
@@ -850,7 +875,7 @@ impl LogLoader {
         broker.record_step_at(&rules::LOG_START_BEYOND, location, facts);
         let base_offsets: Vec<i64> = self.segments.keys().copied().collect();
         self.remove_segments(broker, &base_offsets);
-        if broker.policy.marks_all_snapshots {
+        if broker.policy.renames_snapshots_of_emptied_log {
             for base_offset in base_offsets {
                 self.producers.mark_for_deletion(broker, base_offset);
             }
@@ -882,7 +907,7 @@ fn first_offset_to_split_off(
 /// Deletes a segment's three index files before a rebuild, so that no old entries remain. Does
 /// nothing after 1.0, where the broker reuses the files.
 fn delete_indexes_before_rebuild(broker: &mut StartupContext<'_>, segment: &mut LogSegment) {
-    if broker.policy.indexes == IndexMmapTiming::AtOnceOrRebuilt {
+    if broker.policy.index_mmap_timing == IndexMmapTiming::EagerRebuildingMissing {
         segment.offset_index.delete(&mut broker.disk);
         segment.time_index.delete(&mut broker.disk);
         segment.txn_index.delete(&mut broker.disk);

@@ -175,7 +175,7 @@ impl StartupContext<'_> {
 
     /// Performs the file writes that the broker deferred to its background scheduler.
     pub(super) fn run_scheduled_writes(&mut self) -> StartupResult {
-        for (path, text) in std::mem::take(&mut self.scheduled) {
+        for (path, text) in std::mem::take(&mut self.scheduled_writes) {
             self.replace_file(&path, &text)?;
         }
         Ok(())
@@ -190,13 +190,13 @@ impl StartupContext<'_> {
         exception: BrokerException,
         first_uncaught: &mut Option<ExceptionDetails>,
     ) -> Option<LoadFailure> {
-        let is_io_failure =
-            matches!(exception, BrokerException::Io(_)) && self.policy.takes_directories_offline;
-        let is_storage_failure = matches!(exception, BrokerException::Storage(_));
+        let is_caught = match exception {
+            BrokerException::Io(_) => self.policy.takes_directories_offline,
+            BrokerException::Storage(_) => self.policy.continues_after_storage_exception,
+            _ => false,
+        };
         // A storage exception marks the directory offline even if the release does not catch it.
-        self.marked_offline |= is_io_failure || is_storage_failure;
-        let is_caught =
-            is_io_failure || (is_storage_failure && self.policy.continues_after_storage_exception);
+        self.marked_offline |= is_caught || matches!(exception, BrokerException::Storage(_));
         let failure = load_failure_details(exception)?;
         let rule = failure.rule;
         if !self.is_rule_enabled(rule) {
@@ -298,16 +298,7 @@ impl StartupContext<'_> {
             self.observations.recovery_points.file_existed = true;
             return Err(BrokerException::Fatal(failure));
         }
-        let is_number_exception =
-            matches!(error, TextFileError::Number(_)) && !self.policy.bad_number_is_malformed;
-        let is_storage_exception = self.policy.takes_directories_offline && !is_number_exception;
-        // If the rule for one reaction is disabled, the simulation takes the other.
-        let goes_offline = if is_storage_exception {
-            self.is_rule_enabled(&rules::CHECKPOINT_UNREADABLE)
-        } else {
-            !self.is_rule_enabled(&rules::CHECKPOINT_RESET)
-        };
-        if goes_offline {
+        if self.checkpoint_error_takes_directory_offline(error) {
             self.marked_offline = true;
             let failure = ExceptionDetails::new(&rules::CHECKPOINT_UNREADABLE, location, facts);
             self.record_failure(failure.clone());
@@ -316,6 +307,19 @@ impl StartupContext<'_> {
             self.record_step_at(&rules::CHECKPOINT_RESET, location, facts);
         }
         Ok(())
+    }
+
+    /// Returns true if `error` takes the directory offline, and false if the broker just ignores
+    /// the checkpoint. If the rule for one reaction is disabled, the simulation takes the other.
+    fn checkpoint_error_takes_directory_offline(&self, error: &TextFileError) -> bool {
+        let is_number_exception =
+            matches!(error, TextFileError::Number(_)) && !self.policy.bad_number_is_malformed;
+        let is_storage_exception = self.policy.takes_directories_offline && !is_number_exception;
+        if is_storage_exception {
+            self.is_rule_enabled(&rules::CHECKPOINT_UNREADABLE)
+        } else {
+            !self.is_rule_enabled(&rules::CHECKPOINT_RESET)
+        }
     }
 
     /// Returns the partition folders with their parsed names. From 2.8, an invalid name fails
@@ -329,27 +333,33 @@ impl StartupContext<'_> {
                 continue;
             }
             let dir = root.join(&entry.name);
-            if let Some(name) = parse_partition_dir_name(&entry.name, &self.policy) {
-                let is_metadata_log = self.policy.metadata_topic == Some(name.topic.as_str());
-                if self.rule_applies(&rules::METADATA_LOG, is_metadata_log) {
-                    self.record_file_step(&rules::METADATA_LOG, &dir);
-                } else {
-                    dirs.push((dir, Ok(name)));
+            let Some(name) = parse_partition_dir_name(&entry.name, &self.policy) else {
+                if self.is_rule_enabled(&rules::DIR_NAME) {
+                    dirs.push(self.reject_dir_name(dir, entry.name)?);
                 }
-            } else if self.is_rule_enabled(&rules::DIR_NAME) {
-                let facts = facts! { path = &dir, name = Fact::path(entry.name) };
-                let failure =
-                    ExceptionDetails::new(&rules::DIR_NAME, Location::whole(&dir, 0), facts);
-                let parses_names_first = self.policy.metadata_topic.is_some();
-                if parses_names_first {
-                    return Err(self.fail_before_loading(dir, failure));
-                }
-                // Before 2.8, the name is parsed by the job that loads this folder, so the other
-                // partitions still load.
-                dirs.push((dir, Err(failure)));
+                continue;
+            };
+            // The metadata log is left out, because `open_metadata_log` loads it.
+            let is_metadata_log = self.policy.metadata_topic == Some(name.topic.as_str());
+            if self.rule_applies(&rules::METADATA_LOG, is_metadata_log) {
+                self.record_file_step(&rules::METADATA_LOG, &dir);
+            } else {
+                dirs.push((dir, Ok(name)));
             }
         }
         Ok(dirs)
+    }
+
+    /// Handles a folder whose name is not a partition's. From 2.8, startup fails at once. Earlier
+    /// releases throw only in the job that loads the folder, so the other partitions still load.
+    fn reject_dir_name(&mut self, dir: StorePath, name: String) -> StartupResult<PartitionDir> {
+        let facts = facts! { path = &dir, name = Fact::path(name) };
+        let failure = ExceptionDetails::new(&rules::DIR_NAME, Location::whole(&dir, 0), facts);
+        // A release with a metadata log parses all names first, in order to skip that log.
+        if self.policy.metadata_topic.is_some() {
+            return Err(self.fail_before_loading(dir, failure));
+        }
+        Ok((dir, Err(failure)))
     }
 
     /// Records that the folder `dir` fails startup before any log is loaded, and returns the

@@ -50,20 +50,20 @@ impl StartupContext<'_> {
         }
         let dir = StorePath::new(layout::METADATA_DIR);
         let first_step = self.next_step_number();
-        self.is_silent = true;
+        self.mutes_server_log = true;
         self.record_file_step(&rules::RAFT_OPENED, &dir);
-        let mut first = None;
+        let mut uncaught = None;
         let failed = match self.load_metadata_log(&dir) {
             Ok(()) => None,
             Err(BrokerException::Read(error)) => return Err(BrokerException::Read(error)),
             Err(BrokerException::Io(failure) | BrokerException::Storage(failure)) => {
-                self.handle_load_failure(&dir, failure.into(), &mut first)
+                self.handle_load_failure(&dir, failure.into(), &mut uncaught)
             }
-            Err(thrown) => self.handle_load_failure(&dir, thrown, &mut first),
+            Err(thrown) => self.handle_load_failure(&dir, thrown, &mut uncaught),
         };
-        self.is_silent = false;
+        self.mutes_server_log = false;
         self.record_partition_load(dir, first_step, failed);
-        first.map_or(Ok(()), |failure| Err(failure.into()))
+        uncaught.map_or(Ok(()), |failure| Err(failure.into()))
     }
 
     fn load_metadata_log(&mut self, dir: &StorePath) -> StartupResult {
@@ -189,7 +189,7 @@ impl StartupContext<'_> {
         log.producers.truncate_fully_and_start_at(self, offset);
         let replay = ProducerReplayParams {
             log_start: offset,
-            last_offset: offset,
+            target_offset: offset,
             from_clean_shutdown: false,
             before_segment_recovery: false,
         };
@@ -253,14 +253,9 @@ impl StartupContext<'_> {
         let Some(file) = self.disk.find(path) else {
             return Ok(());
         };
-        // Releases before 3.7 ignore the file's version, and 3.7 accepts only version 0.
-        let is_supported = |state: &QuorumState| match self.policy.release {
-            release if release < SupportedRelease::R3_7_2 => state.has_fields_of_version(0),
-            SupportedRelease::R3_7_2 => state.version == 0 && state.has_fields_of_version(0),
-            _ => state.has_fields_of_version(state.version),
-        };
+
         match QuorumState::read(&self.read_text(file)?) {
-            Some(state) if is_supported(&state) => {}
+            Some(state) if is_supported_quorum_state(&state, self.policy.release) => {}
             // Up to 3.7, a file that cannot be parsed is deleted instead of failing startup.
             None if self.is_rule_enabled(&rules::RAFT_QUORUM_RESET) => {
                 self.disk.delete(file);
@@ -282,6 +277,16 @@ fn refusal_exception(rule: &'static Rule, path: &StorePath, mut facts: Facts) ->
     facts.insert("path".into(), path.into());
     let place = Some(Location::whole(path, 0));
     BrokerException::Fatal(ExceptionDetails { rule, place, facts })
+}
+
+/// Returns true if `release` accepts `state`. Releases before 3.7 ignore the file's version, and
+/// 3.7 accepts only version 0.
+fn is_supported_quorum_state(state: &QuorumState, release: SupportedRelease) -> bool {
+    if release < SupportedRelease::R3_7_2 {
+        return state.has_fields_of_version(0);
+    }
+    let knows_version = release > SupportedRelease::R3_7_2 || state.version == 0;
+    knows_version && state.has_fields_of_version(state.version)
 }
 
 /// Returns the position in a KRaft snapshot file at which Kafka's `RecordsSnapshotReader` throws,

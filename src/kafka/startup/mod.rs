@@ -162,7 +162,7 @@ pub(crate) struct StartupContext<'s> {
     server_log: PendingLogLines<SupportedRelease>,
     /// True while the metadata log is being opened. No `server.log` lines are recorded during that
     /// time.
-    is_silent: bool,
+    mutes_server_log: bool,
     pub(crate) diagram: SegmentDiagramLayout,
     pub(crate) progress: &'s mut dyn FnMut(Progress),
     pub(crate) read: Progress,
@@ -171,7 +171,7 @@ pub(crate) struct StartupContext<'s> {
     pub(crate) metadata_log: Option<PartitionLog>,
     pub(crate) counts: EntryCounts,
     /// The files that the broker's scheduler writes after loading, with their contents.
-    pub(crate) scheduled: Vec<(StorePath, Vec<u8>)>,
+    pub(crate) scheduled_writes: Vec<(StorePath, Vec<u8>)>,
     /// True if the directory was marked offline (`LogDirFailureChannel`).
     pub(crate) marked_offline: bool,
     /// The first failure that took the directory offline.
@@ -197,7 +197,7 @@ impl<'s> StartupContext<'s> {
             disk: Overlay::over(store),
             recorder: TraceRecorder::default(),
             server_log: PendingLogLines::default(),
-            is_silent: false,
+            mutes_server_log: false,
             read: Progress {
                 bytes: 0,
                 of: diagram.bytes(),
@@ -207,7 +207,7 @@ impl<'s> StartupContext<'s> {
             logs: Vec::new(),
             metadata_log: None,
             counts: EntryCounts::default(),
-            scheduled: Vec::new(),
+            scheduled_writes: Vec::new(),
             marked_offline: false,
             offline: None,
             observations: StartupObservations::default(),

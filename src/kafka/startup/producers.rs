@@ -179,7 +179,8 @@ impl ProducerAppendInfo {
         let epoch = batch.field(path, batch.header.producer_epoch())?;
         let quirks = broker.policy.producer_quirks;
         if !broker.rule_applies(&rules::CHECK_CONTROL, attributes & CONTROL != 0) {
-            self.append_data(quirks, batch, path, epoch, attributes)?;
+            let first_offset = self.append_data(quirks, batch, path, epoch)?;
+            self.update_open_transaction(batch, path, attributes, first_offset)?;
             return Ok(None);
         }
         let decoded = batches.records(batch)?;
@@ -258,16 +259,15 @@ impl ProducerAppendInfo {
         })
     }
 
-    /// Applies a batch of records, which opens a transaction if it is the first transactional one
-    /// (`appendDataBatch`).
+    /// Makes a batch of records the producer's newest one (`appendDataBatch`). Returns the batch's
+    /// first offset as the release computes it.
     fn append_data(
         &mut self,
         quirks: ProducerQuirks,
         batch: &LocatedBatchHeader,
         path: &StorePath,
         producer_epoch: i16,
-        attributes: i16,
-    ) -> StartupResult {
+    ) -> StartupResult<i64> {
         let last_offset = batch.last_offset(path)?;
         let timestamp = batch.max_timestamp(path)?;
         self.entry.set_epoch(producer_epoch);
@@ -293,7 +293,18 @@ impl ProducerAppendInfo {
             self.entry.push_batch(batch_meta);
         }
         self.entry.last_timestamp = timestamp;
+        Ok(first_offset)
+    }
 
+    /// Opens a transaction at `first_offset` if `batch` is the producer's first transactional one.
+    /// Fails if a transaction is open and the batch is not part of it.
+    fn update_open_transaction(
+        &mut self,
+        batch: &LocatedBatchHeader,
+        path: &StorePath,
+        attributes: i16,
+        first_offset: i64,
+    ) -> StartupResult {
         let is_transactional = attributes & TRANSACTIONAL != 0;
         let has_open_txn = self.entry.txn_first_offset.is_some();
         if has_open_txn && !is_transactional {
@@ -319,9 +330,9 @@ pub(crate) struct ProducerState {
     /// The capacity of the broker's hash table, which determines the order of producers in a
     /// snapshot.
     slots: usize,
-    ongoing: TransactionsByOffset,
+    ongoing_txns: TransactionsByOffset,
     /// Transactions that have ended above the high watermark.
-    unreplicated: TransactionsByOffset,
+    unreplicated_txns: TransactionsByOffset,
     pub snapshots: ProducerSnapshots,
     /// The offset up to which this state is current.
     pub end_offset: i64,
@@ -348,8 +359,8 @@ impl ProducerState {
             dir: dir.clone(),
             entries: Vec::new(),
             slots: 16,
-            ongoing: TransactionsByOffset::new(),
-            unreplicated: TransactionsByOffset::new(),
+            ongoing_txns: TransactionsByOffset::new(),
+            unreplicated_txns: TransactionsByOffset::new(),
             snapshots: BTreeMap::new(),
             end_offset: 0,
             last_snapshot_offset: 0,
@@ -358,7 +369,7 @@ impl ProducerState {
 
     /// Returns true if there are no producers and no unreplicated transactions.
     pub fn is_empty(&self) -> bool {
-        self.entries.is_empty() && self.unreplicated.is_empty()
+        self.entries.is_empty() && self.unreplicated_txns.is_empty()
     }
 
     /// Returns the offset of the newest snapshot.
@@ -378,7 +389,7 @@ impl ProducerState {
     /// watermark (`firstUnstableOffset`).
     pub fn first_unstable_offset(&self) -> Option<i64> {
         let first = |txns: &TransactionsByOffset| txns.keys().next().copied();
-        match (first(&self.ongoing), first(&self.unreplicated)) {
+        match (first(&self.ongoing_txns), first(&self.unreplicated_txns)) {
             (Some(a), Some(b)) => Some(a.min(b)),
             (a, b) => a.or(b),
         }
@@ -419,7 +430,7 @@ impl ProducerState {
             entry.last_timestamp = last.map_or(-1, |batch| batch.timestamp);
         }
         for first in appended.started_txns {
-            self.ongoing.insert(first, (id, None));
+            self.ongoing_txns.insert(first, (id, None));
         }
     }
 
@@ -448,7 +459,7 @@ impl ProducerState {
             true => first != completed.first_offset,
             false => id != completed.producer_id,
         };
-        self.ongoing
+        self.ongoing_txns
             .iter()
             .find(|(first, (id, _))| is_other(**first, *id))
             .map_or(completed.last_offset.wrapping_add(1), |(first, _)| *first)
@@ -460,7 +471,7 @@ impl ProducerState {
         completed: &CompletedTxn,
         path: &StorePath,
     ) -> StartupResult {
-        let Some((id, _)) = self.ongoing.remove(&completed.first_offset) else {
+        let Some((id, _)) = self.ongoing_txns.remove(&completed.first_offset) else {
             return Err(fatal_exception_at(
                 path,
                 0,
@@ -468,18 +479,18 @@ impl ProducerState {
             ));
         };
         let ended = (id, Some(completed.last_offset));
-        self.unreplicated.insert(completed.first_offset, ended);
+        self.unreplicated_txns.insert(completed.first_offset, ended);
         Ok(())
     }
 
     fn clear(&mut self) {
         self.entries.clear();
-        self.ongoing.clear();
-        self.unreplicated.clear();
+        self.ongoing_txns.clear();
+        self.unreplicated_txns.clear();
     }
 
     /// Reproduces `truncateAndReload`: deletes the snapshots outside the log's offset range, and
-    /// loads the newest remaining one.
+    /// loads the newest remaining one unless the state is already at `log_end`.
     pub fn truncate_and_reload(
         &mut self,
         broker: &mut StartupContext<'_>,
@@ -502,7 +513,7 @@ impl ProducerState {
             return self.load_snapshot(broker, log_start);
         }
         // The state is already current, so only what precedes the log start offset is removed.
-        self.unreplicated
+        self.unreplicated_txns
             .retain(|_, (_, last_offset)| last_offset.is_none_or(|offset| offset >= log_start));
         self.end_offset = self.end_offset.max(log_start);
         self.last_snapshot_offset = self.latest_snapshot().unwrap_or(log_start);
@@ -558,7 +569,8 @@ impl ProducerState {
             return;
         }
         if let Some(first_offset) = producer.txn_first_offset {
-            self.ongoing.insert(first_offset, (entry.producer_id, None));
+            self.ongoing_txns
+                .insert(first_offset, (entry.producer_id, None));
         } else if broker.settings.is_producer_expired(producer.last_timestamp) {
             broker
                 .observations
@@ -647,13 +659,14 @@ impl ProducerState {
             layout::SNAPSHOT,
             layout::NO_SUFFIX,
         );
-        let bytes = snapshot::write(&self.entries_in_hash_table_order(broker.policy.table));
+        let bytes =
+            snapshot::write(&self.entries_in_hash_table_order(broker.policy.producer_hash_table));
         let length = u64_of(bytes.len());
         let file = match broker.disk.find(&path) {
             Some(file) => file,
             None => broker.disk.create(path.clone(), length),
         };
-        if broker.policy.producer_quirks.shortens_snapshots {
+        if broker.policy.producer_quirks.truncates_overwritten_snapshot {
             broker.disk.set_size(file, length);
         } else {
             broker.disk.extend(file, length);

@@ -21,14 +21,15 @@ const UNLIMITED_FETCH_BYTES: u64 = 0x7fff_ffff;
 #[derive(Clone, Copy)]
 pub(crate) struct ProducerReplayParams {
     pub log_start: i64,
-    pub last_offset: i64,
+    /// The offset up to which the state is rebuilt, exclusive.
+    pub target_offset: i64,
     pub from_clean_shutdown: bool,
     /// True if the state is rebuilt up to a segment that is about to be recovered.
     pub before_segment_recovery: bool,
 }
 
 /// Reproduces `rebuildProducerState`: loads the newest snapshot and replays the batches up to
-/// `replay.last_offset`.
+/// `replay.target_offset`.
 pub(crate) fn rebuild_producers(
     broker: &mut StartupContext<'_>,
     dir: &StorePath,
@@ -36,14 +37,15 @@ pub(crate) fn rebuild_producers(
     producers: &mut ProducerState,
     replay: ProducerReplayParams,
 ) -> StartupResult {
-    let always_takes_final_snapshot =
-        broker.policy.producer_quirks.replay == ReplaySnapshotPolicy::Complete;
-    // Releases up to 1.1 have a separate procedure for the replay before a segment's recovery.
-    if replay.before_segment_recovery && !always_takes_final_snapshot {
+    // Releases up to 1.1 have a separate procedure for the replay before a segment's recovery, and
+    // take no snapshot at the log end.
+    let is_up_to_1_1 =
+        broker.policy.producer_quirks.replay_snapshots != ReplaySnapshotPolicy::Complete;
+    if replay.before_segment_recovery && is_up_to_1_1 {
         return replay_producers_up_to_segment(broker, dir, segments, producers, replay);
     }
-    let last_offset = replay.last_offset;
-    let facts = || facts! { path = dir, end = last_offset };
+    let target_offset = replay.target_offset;
+    let facts = || facts! { path = dir, end = target_offset };
     broker.log_line(&server_log::PRODUCERS_LOADED, facts());
 
     // After a clean shutdown, a log without snapshots is assumed to have no producers.
@@ -51,7 +53,7 @@ pub(crate) fn rebuild_producers(
     if broker.rule_applies(&rules::PRODUCERS_ASSUMED_NONE, assumes_no_producers) {
         let location = Location::whole(dir, 0);
         broker.record_step_at(&rules::PRODUCERS_ASSUMED_NONE, location, facts());
-        for offset in snapshot_offsets(segments, last_offset) {
+        for offset in snapshot_offsets(segments, target_offset) {
             producers.end_offset = offset;
             producers.take_snapshot(broker)?;
         }
@@ -59,13 +61,14 @@ pub(crate) fn rebuild_producers(
     }
 
     broker.log_line(&server_log::PRODUCERS_RELOADED, facts());
-    let was_empty_and_current = producers.is_empty() && producers.end_offset >= last_offset;
-    producers.truncate_and_reload(broker, replay.log_start, last_offset)?;
-    if last_offset > producers.end_offset && !was_empty_and_current {
+    // A state that had no producers at or after the target has none to find in the log either.
+    let was_empty_and_current = producers.is_empty() && producers.end_offset >= target_offset;
+    producers.truncate_and_reload(broker, replay.log_start, target_offset)?;
+    if target_offset > producers.end_offset && !was_empty_and_current {
         replay_segments_after_snapshot(broker, dir, segments, producers, replay)?;
     }
-    producers.end_offset = last_offset;
-    if always_takes_final_snapshot {
+    producers.end_offset = target_offset;
+    if !is_up_to_1_1 {
         producers.take_snapshot(broker)?;
     }
     broker.log_line(&server_log::PRODUCERS_RECOVERED, facts());
@@ -73,13 +76,13 @@ pub(crate) fn rebuild_producers(
 }
 
 /// Returns the offsets at which a rebuild writes snapshots: the base offsets of the last two
-/// segments, and then `last_offset`.
-fn snapshot_offsets(segments: &Segments, last_offset: i64) -> Vec<i64> {
+/// segments, and then `target_offset`.
+fn snapshot_offsets(segments: &Segments, target_offset: i64) -> Vec<i64> {
     let last_two_base_offsets = segments.keys().rev().take(2).rev().copied();
-    last_two_base_offsets.chain([last_offset]).collect()
+    last_two_base_offsets.chain([target_offset]).collect()
 }
 
-/// Replays the batches between the loaded snapshot and `replay.last_offset`, and writes the
+/// Replays the batches between the loaded snapshot and `replay.target_offset`, and writes the
 /// snapshots that are due at segment boundaries.
 fn replay_segments_after_snapshot(
     broker: &mut StartupContext<'_>,
@@ -89,15 +92,15 @@ fn replay_segments_after_snapshot(
     replay: ProducerReplayParams,
 ) -> StartupResult {
     let quirks = broker.policy.producer_quirks;
-    let last_offset = replay.last_offset;
-    let due_snapshots = snapshot_offsets(segments, last_offset);
-    let snapshots_every_segment = quirks.replay != ReplaySnapshotPolicy::Complete;
-    let final_base_offset = segments
-        .range(..=last_offset)
+    let target_offset = replay.target_offset;
+    let due_snapshots = snapshot_offsets(segments, target_offset);
+    let snapshots_every_segment = quirks.replay_snapshots != ReplaySnapshotPolicy::Complete;
+    let target_segment = segments
+        .range(..=target_offset)
         .next_back()
         .map(|(base_offset, _)| *base_offset);
     for base_offset in
-        checked_segment_base_offsets(dir, segments, producers.end_offset, last_offset)?
+        checked_segment_base_offsets(dir, segments, producers.end_offset, target_offset)?
     {
         let Some(segment) = segments.get_mut(&base_offset) else {
             continue;
@@ -107,14 +110,14 @@ fn replay_segments_after_snapshot(
         if snapshots_every_segment || due_snapshots.contains(&base_offset) {
             producers.take_snapshot(broker)?;
         }
-        let stops_at_last_offset =
-            final_base_offset == Some(base_offset) || quirks.reads_each_segment_to_offset;
-        let mut max_position = segment.size;
-        if stops_at_last_offset
-            && let Some(batch) = segment.translate_offset(broker, last_offset)?
-        {
-            max_position = batch.position;
-        }
+        let stops_at_target =
+            target_segment == Some(base_offset) || quirks.reads_each_segment_to_offset;
+        let stop_batch = if stops_at_target {
+            segment.translate_offset(broker, target_offset)?
+        } else {
+            None
+        };
+        let max_position = stop_batch.map_or(segment.size, |batch| batch.position);
         let fetched = segment.byte_range_for_fetch(
             broker,
             start_offset,
@@ -137,14 +140,14 @@ fn replay_producers_up_to_segment(
     producers: &mut ProducerState,
     replay: ProducerReplayParams,
 ) -> StartupResult {
-    let end_offset = replay.last_offset;
-    producers.truncate_and_reload(broker, replay.log_start, end_offset)?;
+    let target_offset = replay.target_offset;
+    producers.truncate_and_reload(broker, replay.log_start, target_offset)?;
     let first_segment = segments.range(..=producers.end_offset).next_back();
-    if first_segment.is_some_and(|(base_offset, _)| *base_offset > end_offset) {
+    if first_segment.is_some_and(|(base_offset, _)| *base_offset > target_offset) {
         let reason = "a log start offset after the segment being recovered";
         return Err(fatal_exception_at(dir, 0, reason));
     }
-    for base_offset in segment_base_offsets_between(segments, producers.end_offset, end_offset) {
+    for base_offset in segment_base_offsets_between(segments, producers.end_offset, target_offset) {
         let Some(segment) = segments.get_mut(&base_offset) else {
             continue;
         };
@@ -155,9 +158,9 @@ fn replay_producers_up_to_segment(
             replay_producer_batches(broker, segment, producers, byte_range, replay)?;
         }
     }
-    producers.end_offset = end_offset;
+    producers.end_offset = target_offset;
     // Kafka 1.0 and 1.1 take a snapshot at the segment, and 0.11 does not.
-    if broker.policy.producer_quirks.replay == ReplaySnapshotPolicy::WithoutLogEnd {
+    if broker.policy.producer_quirks.replay_snapshots == ReplaySnapshotPolicy::WithoutLogEnd {
         producers.take_snapshot(broker)?;
     }
     Ok(())
@@ -175,7 +178,8 @@ fn replay_producer_batches(
     if !broker.is_rule_enabled(&rules::PRODUCERS_REPLAYED) {
         return Ok(());
     }
-    let ignores_earlier_state = replay.before_segment_recovery && broker.policy.replays_by_segment;
+    let ignores_earlier_state =
+        replay.before_segment_recovery && broker.policy.replays_segments_in_isolation;
     let path = segment.path();
     let file = broker.disk.shared(segment.log);
     let Range { start, end } = byte_range;
@@ -183,8 +187,9 @@ fn replay_producer_batches(
         .with_parallel_crc_verification(&*file, byte_range);
     let mut pending_by_producer: BTreeMap<i64, ProducerAppendInfo> = BTreeMap::new();
     let mut completed_txns = Vec::new();
-    let mut batch_count = 0u64;
+    let mut producer_batches = 0u64;
     while let Some(batch) = batches.next()? {
+        // Only v2 batches have a producer id.
         if !batch.is_v2() {
             continue;
         }
@@ -192,7 +197,7 @@ fn replay_producer_batches(
         if producer_id <= NO_PRODUCER_ID {
             continue;
         }
-        batch_count = batch_count.saturating_add(1);
+        producer_batches = producer_batches.saturating_add(1);
         let append_info = pending_by_producer.entry(producer_id).or_insert_with(|| {
             if ignores_earlier_state {
                 ProducerAppendInfo::for_new_producer(producer_id)
@@ -208,8 +213,8 @@ fn replay_producer_batches(
     for txn in &completed_txns {
         producers.complete_transaction(txn, &path)?;
     }
-    if batch_count > 0 {
-        let facts = facts! { path = &path, batches = batch_count, from = start, to = end };
+    if producer_batches > 0 {
+        let facts = facts! { path = &path, batches = producer_batches, from = start, to = end };
         let location = Location::before(&path, start, end.saturating_sub(start));
         broker.record_step_at(&rules::PRODUCERS_REPLAYED, location, facts);
     }

@@ -46,7 +46,7 @@ pub(crate) struct LogSegment {
     /// number from the total of rebuilt entries, so that the segment is counted once.
     rebuilt_entries: u64,
     /// The part of the file that the last recovery validated, in releases from 0.11.
-    validated: Option<ValidatedPrefix>,
+    validated_prefix: Option<ValidatedPrefix>,
 }
 
 /// The valid batches at the start of a segment.
@@ -64,12 +64,6 @@ impl ValidatedPrefix {
     };
 }
 
-/// The result of recovering a segment.
-pub(crate) struct SegmentRecoveryResult {
-    /// The number of bytes truncated after the last valid batch.
-    pub truncated: u64,
-}
-
 /// The number of entries in a segment's offset index and time index.
 #[derive(Clone, Copy)]
 struct IndexEntryCounts {
@@ -80,11 +74,12 @@ struct IndexEntryCounts {
 /// Totals for consecutive valid batches, which are reported together as one recovery step.
 #[derive(Default)]
 struct ValidBatchTotals {
-    from: u64,
+    start_position: u64,
     batches: u64,
+    /// The number of records, or `None` if those of a batch cannot be counted.
     records: Option<u64>,
-    first: Option<i64>,
-    last: i64,
+    first_offset: Option<i64>,
+    last_offset: i64,
 }
 
 /// Consecutive valid batches are reported as one recovery step each time they add up to this many
@@ -117,7 +112,7 @@ impl LogSegment {
             broker.disk.size(log)
         };
         let max_index_size = config.segment_index_bytes;
-        let indexing = broker.policy.entries;
+        let indexing = broker.policy.offset_index_mode;
         let lazy_index = |extension, kind| {
             LazyIndex::new(path(extension), kind, base_offset, max_index_size, indexing)
         };
@@ -139,7 +134,7 @@ impl LogSegment {
             max_timestamp: None,
             bytes_since_last_index_entry: 0,
             rebuilt_entries: 0,
-            validated: None,
+            validated_prefix: None,
         }
     }
 
@@ -151,7 +146,7 @@ impl LogSegment {
     /// Returns the number of records before `position`, or `None` unless recovery ended exactly
     /// there. Returns `Some(None)` if the records cannot be counted without decompressing them.
     pub fn record_count_before(&self, position: u64) -> Option<Option<u64>> {
-        let prefix = self.validated?;
+        let prefix = self.validated_prefix?;
         (prefix.end == position).then_some(prefix.records)
     }
 
@@ -160,7 +155,7 @@ impl LogSegment {
         if let Some(known) = self.max_timestamp {
             return Ok(known);
         }
-        let last = self.time_index.get(&mut broker.disk)?.last;
+        let last = self.time_index.get(&mut broker.disk)?.last_entry;
         self.max_timestamp = Some(last);
         Ok(last)
     }
@@ -176,13 +171,13 @@ impl LogSegment {
     }
 
     /// Reproduces `LogSegment.recover`: validates every batch, rebuilds the indexes, and truncates
-    /// after the last valid batch.
+    /// after the last valid batch. Returns the number of truncated bytes.
     pub fn recover(
         &mut self,
         broker: &mut StartupContext<'_>,
         producers: &mut ProducerState,
         epochs: Option<&mut LeaderEpochs>,
-    ) -> StartupResult<SegmentRecoveryResult> {
+    ) -> StartupResult<u64> {
         let counts_before = self.reset_indexes(broker)?;
         let mut valid_bytes = 0;
         match self.validate_and_index_batches(broker, producers, epochs, &mut valid_bytes) {
@@ -195,13 +190,13 @@ impl LogSegment {
             Err(BrokerException::Corrupt(_)) => valid_bytes = self.size,
             Err(exception) => return Err(exception),
         }
-        let truncated = self.size.saturating_sub(valid_bytes);
-        if broker.rule_applies(&rules::SEGMENT_CUT, truncated > 0) {
+        let truncated_bytes = self.size.saturating_sub(valid_bytes);
+        if broker.rule_applies(&rules::SEGMENT_CUT, truncated_bytes > 0) {
             self.truncate_file(broker, valid_bytes)?;
         }
         self.finish_rebuilt_indexes(broker)?;
         self.record_rebuilt_indexes(broker, counts_before)?;
-        Ok(SegmentRecoveryResult { truncated })
+        Ok(truncated_bytes)
     }
 
     /// Empties the indexes before a rebuild, and returns how many entries they had.
@@ -211,13 +206,13 @@ impl LogSegment {
     ) -> StartupResult<IndexEntryCounts> {
         let offset_index = self.offset_index.get(&mut broker.disk)?;
         let mut counts = IndexEntryCounts {
-            offsets: offset_index.entries,
+            offsets: offset_index.entry_count,
             timestamps: 0,
         };
         offset_index.reset(&mut broker.disk)?;
         if broker.policy.has_time_index() {
             let time_index = self.time_index.get(&mut broker.disk)?;
-            counts.timestamps = time_index.entries;
+            counts.timestamps = time_index.entry_count;
             time_index.reset(&mut broker.disk)?;
         }
         self.txn_index.reset(&mut broker.disk);
@@ -255,7 +250,7 @@ impl LogSegment {
             .with_parallel_crc_verification(&*file, 0..file.size())
             .with_max_message_size(self.config.largest_message)
             .with_read_mode(broker.policy.read_mode);
-        self.validated = (!batches.is_legacy()).then_some(ValidatedPrefix::EMPTY);
+        self.validated_prefix = (!batches.is_legacy()).then_some(ValidatedPrefix::EMPTY);
         let mut last_indexed_position = 0;
         let mut totals = ValidBatchTotals::default();
         // An error that breaks the loop is reported after the step for the valid batches before it.
@@ -290,7 +285,7 @@ impl LogSegment {
                     break Err(exception);
                 }
             }
-            if valid_bytes.saturating_sub(totals.from) >= STEP_BYTES {
+            if valid_bytes.saturating_sub(totals.start_position) >= STEP_BYTES {
                 self.record_valid_batches_step(broker, &mut totals, *valid_bytes);
             }
         };
@@ -322,7 +317,7 @@ impl LogSegment {
     ) -> StartupResult {
         // Finding a compressed legacy message's first offset needs decompression, so it is done
         // only in releases whose index stores first offsets.
-        let offset = match broker.policy.entries {
+        let offset = match broker.policy.offset_index_mode {
             OffsetIndexMode::First => batches.base_offset(batch)?,
             _ => last_offset,
         };
@@ -395,7 +390,8 @@ impl LogSegment {
     }
 
     /// Records one step for the batches that were validated since the last step, and resets
-    /// `totals` to begin at the position `end`.
+    /// `totals` to begin at the position `end`. Also extends the validated prefix to `end`, and
+    /// reports the progress.
     fn record_valid_batches_step(
         &mut self,
         broker: &mut StartupContext<'_>,
@@ -403,35 +399,35 @@ impl LogSegment {
         end: u64,
     ) {
         let next_totals = ValidBatchTotals {
-            from: end,
+            start_position: end,
             ..ValidBatchTotals::default()
         };
         let finished = std::mem::replace(totals, next_totals);
         if finished.batches == 0 {
             return;
         }
-        if let Some(prefix) = &mut self.validated {
+        if let Some(prefix) = &mut self.validated_prefix {
             prefix.end = end;
             prefix.records = add_record_counts(prefix.records, finished.records);
         }
         let mut changes = Vec::new();
         if let Some(segment_start) = broker.diagram.segment_start_position(&self.path) {
             changes.push(Change::Verified {
-                from: segment_start.saturating_add(long_of(finished.from)),
+                from: segment_start.saturating_add(long_of(finished.start_position)),
                 to: segment_start.saturating_add(long_of(end)),
                 // If the records cannot be counted, each batch counts as one.
                 messages: finished.records.unwrap_or(finished.batches),
             });
         }
-        let bytes = end.saturating_sub(finished.from);
+        let bytes = end.saturating_sub(finished.start_position);
         let facts = facts! {
             path = &self.path,
             bytes = bytes,
             batches = finished.batches,
-            first = finished.first.unwrap_or(self.base_offset),
-            last = finished.last,
+            first = finished.first_offset.unwrap_or(self.base_offset),
+            last = finished.last_offset,
         };
-        let location = Location::before(&self.path, finished.from, bytes);
+        let location = Location::before(&self.path, finished.start_position, bytes);
         broker.record_step(&rules::BATCHES_GOOD, Some(location), facts, changes);
         broker.report_bytes_read(bytes);
     }
@@ -444,19 +440,13 @@ impl LogSegment {
         counts_before: IndexEntryCounts,
     ) -> StartupResult {
         let has_time_index = broker.policy.has_time_index();
-        let offset_entries = self.offset_index.get(&mut broker.disk)?.entries;
+        let offset_entries = self.offset_index.get(&mut broker.disk)?.entry_count;
         let time_entries = if has_time_index {
-            self.time_index.get(&mut broker.disk)?.entries
+            self.time_index.get(&mut broker.disk)?.entry_count
         } else {
             0
         };
-        // A segment that is rebuilt twice is counted once.
-        let rebuilt_entries = offset_entries.saturating_add(time_entries);
-        let total = &mut broker.counts.index_entries_rebuilt;
-        *total = total
-            .saturating_sub(self.rebuilt_entries)
-            .saturating_add(rebuilt_entries);
-        self.rebuilt_entries = rebuilt_entries;
+        self.count_rebuilt_entries(broker, offset_entries.saturating_add(time_entries));
 
         let path = &self.offset_index.path;
         let facts = facts! {
@@ -477,6 +467,13 @@ impl LogSegment {
             broker.record_step_at(&rules::TIME_INDEX_LAST, Location::before(path, 0, 0), facts);
         }
         Ok(())
+    }
+
+    /// Adds `entries` to the broker's total, in place of those of this segment's previous rebuild.
+    fn count_rebuilt_entries(&mut self, broker: &mut StartupContext<'_>, entries: u64) {
+        let previous = std::mem::replace(&mut self.rebuilt_entries, entries);
+        let total = &mut broker.counts.index_entries_rebuilt;
+        *total = total.saturating_sub(previous).saturating_add(entries);
     }
 
     /// Truncates the log file to `to` bytes and records the step.
@@ -559,9 +556,7 @@ impl LogSegment {
     ) -> StartupResult<u64> {
         let first_removed_batch = self.translate_offset(broker, offset)?;
         // Releases up to 1.0 leave the indexes alone if there is no batch to remove.
-        let is_up_to_1_0 = broker.policy.legacy.is_some()
-            || broker.policy.indexes == IndexMmapTiming::AtOnceOrRebuilt;
-        if first_removed_batch.is_none() && is_up_to_1_0 {
+        if first_removed_batch.is_none() && broker.policy.is_up_to_1_0() {
             return Ok(0);
         }
         let has_time_index = broker.policy.has_time_index();
@@ -577,6 +572,7 @@ impl LogSegment {
             self.truncate_file(broker, batch.position)?;
         }
         self.bytes_since_last_index_entry = 0;
+        // The largest timestamp may have been in a removed batch. A negative one means none.
         if has_time_index {
             let (max_timestamp, _) = self.max_timestamp(broker)?;
             if max_timestamp >= 0 {
@@ -590,7 +586,7 @@ impl LogSegment {
         &mut self,
         broker: &mut StartupContext<'_>,
     ) -> StartupResult<(i64, i64)> {
-        let last = self.time_index.get(&mut broker.disk)?.last;
+        let last = self.time_index.get(&mut broker.disk)?.last_entry;
         let index = self.offset_index.get(&mut broker.disk)?.clone();
         let from = log_position_of_entry(index.lookup(&broker.disk, last.1)?);
         let path = self.path();
@@ -679,7 +675,7 @@ impl LogSegment {
         chunk: &[LocatedBatchHeader],
         chunk_start: u64,
     ) -> StartupResult {
-        let batches_per_check = if broker.policy.index_by_batch {
+        let batches_per_check = if broker.policy.checks_index_interval_per_batch {
             1
         } else {
             chunk.len().max(1)
@@ -725,7 +721,7 @@ impl LogSegment {
     /// Reproduces `close`: writes the final time index entry and trims the mapped indexes. The
     /// broker ignores exceptions here.
     pub fn close(&mut self, broker: &mut StartupContext<'_>) -> StartupResult {
-        if broker.policy.indexes != IndexMmapTiming::Lazy {
+        if broker.policy.index_mmap_timing != IndexMmapTiming::Lazy {
             self.map_indexes(broker)?;
             self.max_timestamp(broker)?;
         }
@@ -775,7 +771,7 @@ impl LogSegment {
 }
 
 impl ValidBatchTotals {
-    fn add_batch(&mut self, batch: &LocatedBatchHeader, last: i64) {
+    fn add_batch(&mut self, batch: &LocatedBatchHeader, last_offset: i64) {
         let records = super::batches::record_count(batch);
         self.records = if self.batches == 0 {
             records
@@ -783,8 +779,8 @@ impl ValidBatchTotals {
             add_record_counts(self.records, records)
         };
         self.batches = self.batches.saturating_add(1);
-        self.first.get_or_insert(batch.offset);
-        self.last = last;
+        self.first_offset.get_or_insert(batch.offset);
+        self.last_offset = last_offset;
     }
 }
 

@@ -321,7 +321,7 @@ impl StartupContext<'_> {
     pub(crate) fn log_line(&mut self, line: &'static ServerLogLineTemplates, facts: Facts) {
         let release = self.policy.release;
         if let Some(row) = line.row(release)
-            && !self.is_silent
+            && !self.mutes_server_log
         {
             self.server_log.add(row, || {
                 with_path_placeholder_values(facts, row.text, release)

@@ -45,7 +45,7 @@ pub fn edits_to_empty(store: &Store) -> Vec<Edit> {
 
 /// Simulates appending `message` after the successful startup `recovery`, with the broker stopping
 /// at the write stage `until`. Returns the resulting directory, or `None` if the append cannot be
-/// simulated on these files.
+/// simulated on these files. A failed read is not an error of the request: the store records it.
 pub fn simulate_append(
     recovery: &RecoveryResult,
     options: &RecoveryOptions,
@@ -62,7 +62,7 @@ pub fn simulate_append(
     // A running broker has no clean shutdown file, and only a flush moves the recovery point.
     let mut edits = vec![Edit::delete(StorePath::new(layout::CLEAN_SHUTDOWN_FILE))];
     if matches!(until, WriteStage::Forced | WriteStage::Stopped) {
-        // If the checkpoint cannot be read, it stays as it is. The store records the failed read.
+        // If the checkpoint cannot be read, it stays as it is.
         edits.extend(advance_recovery_point(&appended_store, message, log_end).ok());
     }
     let Ok(crashed_store) = edit::apply(&appended_store, &edits) else {
@@ -97,26 +97,17 @@ fn append_batch(
     message: &SimulatedMessageSpec,
 ) -> Result<Option<(Store, i64)>, ReadError> {
     let path = active_segment_path(store, &partition_dir(message));
-    let segment_file = store.get(&path);
-    let mut next_offset = layout::offset_from_name(path.name()).unwrap_or(0);
-    let mut last_timestamp = FIRST_TIME;
-    if let Some(file) = segment_file {
-        let mut batches = BatchReader::new(&**file, &path, 0, file.size());
-        // The new batch continues the offsets and timestamps of the last readable one.
-        while let Some(batch) = none_if_thrown(batches.next())?.flatten() {
-            next_offset = batch
-                .last_offset(&path)
-                .unwrap_or(next_offset)
-                .saturating_add(1);
-            last_timestamp = batch.max_timestamp(&path).unwrap_or(last_timestamp);
-        }
-    }
+
+    let SegmentEnd {
+        next_offset,
+        last_timestamp,
+    } = read_segment_end(store, &path)?;
     let first_timestamp = last_timestamp.saturating_add(BATCH_INTERVAL_MS);
     let records = simulated_records(message, next_offset, first_timestamp);
     let Some(bytes) = encode_batch(&BatchHeaderFields::PLAIN, &records).map(HexBytes) else {
         return Ok(None);
     };
-    let edit = match segment_file {
+    let edit = match store.get(&path) {
         None => Edit::Create { path, bytes },
         Some(file) => Edit::Write {
             path,
@@ -126,6 +117,32 @@ fn append_batch(
     };
     let log_end = next_offset.saturating_add(long_len(records.len()));
     Ok(Some((edit::apply(store, &[edit])?, log_end)))
+}
+
+/// The offset and the timestamp from which an appended batch continues.
+struct SegmentEnd {
+    next_offset: i64,
+    last_timestamp: i64,
+}
+
+/// Finds where the readable batches of a segment end. An empty or missing segment ends at its base
+/// offset and at [`FIRST_TIME`].
+fn read_segment_end(store: &Store, path: &StorePath) -> Result<SegmentEnd, ReadError> {
+    let mut end = SegmentEnd {
+        next_offset: layout::offset_from_name(path.name()).unwrap_or(0),
+        last_timestamp: FIRST_TIME,
+    };
+    let Some(file) = store.get(path) else {
+        return Ok(end);
+    };
+    let mut batches = BatchReader::new(&**file, path, 0, file.size());
+    while let Some(batch) = none_if_thrown(batches.next())?.flatten() {
+        // A batch with an incomplete header counts as one record without a timestamp.
+        let last_offset = batch.last_offset(path).unwrap_or(end.next_offset);
+        end.next_offset = last_offset.saturating_add(1);
+        end.last_timestamp = batch.max_timestamp(path).unwrap_or(end.last_timestamp);
+    }
+    Ok(end)
 }
 
 /// Returns the path of the last segment in `dir`, or that of a new one at offset 0.

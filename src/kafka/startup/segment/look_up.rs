@@ -74,7 +74,7 @@ impl LogSegment {
     /// Returns the offset after the segment's last batch, scanning from the last index entry
     /// (`readNextOffset`).
     pub fn read_next_offset(&mut self, broker: &mut StartupContext<'_>) -> StartupResult<i64> {
-        let from = self.offset_index.get(&mut broker.disk)?.last.0;
+        let from = self.offset_index.get(&mut broker.disk)?.last_entry.0;
         let size = self.size;
         let Some(Range { start, end }) = self.byte_range_for_fetch(broker, from, size, size)?
         else {
