@@ -42,6 +42,7 @@ pub struct Entry<'b> {
 /// index block.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum ValueEncoding {
+    /// Each entry's header stores the length of its value.
     BehindTheirLength,
     /// Each value is a block handle of two varints, with no stored length.
     Places,
@@ -62,16 +63,13 @@ impl Block {
                 // A block handle has no stored length.
                 ValueEncoding::Places => None,
             };
-            // A key consists of a prefix of the previous key and its own bytes.
             let previous_key = entries.last().map_or(0..0, |entry| entry.key.clone());
-            let key_start = keys.len();
-            if shared_len > previous_key.len() {
-                return None;
-            }
-            keys.extend_from_within(
-                previous_key.start..previous_key.start.checked_add(shared_len)?,
-            );
-            keys.extend_from_slice(reader.take(unshared_len)?);
+            let key = append_key(
+                &mut keys,
+                previous_key,
+                shared_len,
+                reader.take(unshared_len)?,
+            )?;
             let value_start = entries_end.checked_sub(reader.remaining())?;
             if let Some(len) = value_len {
                 reader.take(len)?;
@@ -81,7 +79,7 @@ impl Block {
                 reader.varint()?;
             }
             entries.push(EntryRanges {
-                key: key_start..keys.len(),
+                key,
                 value: value_start..entries_end.checked_sub(reader.remaining())?,
             });
         }
@@ -125,6 +123,24 @@ fn end_of_entries(bytes: &[u8]) -> Option<usize> {
             .checked_sub(usize::from(u16::from_le_bytes(*buckets)))?;
     }
     end.checked_sub(restarts)
+}
+
+/// Appends a key that consists of the first `shared_len` bytes of the `previous` key and `suffix`.
+/// Returns its range in `keys`, or `None` if the previous key is too short.
+#[inline]
+fn append_key(
+    keys: &mut Vec<u8>,
+    previous: Range<usize>,
+    shared_len: usize,
+    suffix: &[u8],
+) -> Option<Range<usize>> {
+    if shared_len > previous.len() {
+        return None;
+    }
+    let start = keys.len();
+    keys.extend_from_within(previous.start..previous.start.checked_add(shared_len)?);
+    keys.extend_from_slice(suffix);
+    Some(start..keys.len())
 }
 
 /// The values of RocksDB's `CompressionType` that can be decompressed.

@@ -27,9 +27,9 @@ pub struct Table {
     file: Rc<dyn ReadAt>,
     has_crc: bool,
     index: Vec<IndexEntry>,
-    deleted: Vec<RangeTombstone>,
+    range_tombstones: Vec<RangeTombstone>,
     /// The block that was read last.
-    cached: RefCell<Option<(usize, Rc<Block>)>>,
+    cached_block: RefCell<Option<(usize, Rc<Block>)>>,
 }
 
 struct IndexEntry {
@@ -60,7 +60,7 @@ pub struct KeyVersion<'b> {
     pub value: Option<&'b [u8]>,
 }
 
-/// The last [`FOOTER`] bytes of a table file.
+/// The last [`FOOTER_BYTES`] bytes of a table file.
 type Footer = [u8; 53];
 
 /// The compression type `kBZip2Compression`, which has no decoder here.
@@ -68,10 +68,10 @@ const BZIP2: u8 = 3;
 
 /// The checksum type `kCRC32c`. Other checksums are not verified.
 const CRC32C: u8 = 1;
-const FOOTER: u64 = 53;
+const FOOTER_BYTES: u64 = 53;
 const MAGIC: u64 = 0x88e2_41b7_85f4_cff7;
 /// The size of a block's trailer, which holds the compression type and the checksum.
-const TRAILER: u64 = 5;
+const BLOCK_TRAILER_BYTES: u64 = 5;
 
 impl Table {
     /// Opens a table by its file number, and reads its index and range tombstones. `size` is the
@@ -81,11 +81,11 @@ impl Table {
         let Some(file) = store.get(&path).cloned() else {
             return damaged_file_error(&path, DamageKind::Missing);
         };
-        if file.size() != size || size < FOOTER {
+        if file.size() != size || size < FOOTER_BYTES {
             return damaged_file_error(&path, DamageKind::Length);
         }
         let mut footer = [0; size_of::<Footer>()];
-        file.read_exact_at(size.saturating_sub(FOOTER), &mut footer)
+        file.read_exact_at(size.saturating_sub(FOOTER_BYTES), &mut footer)
             .map_err(|error| error.in_file(path.as_str()))?;
         let Some((checksum_type, metaindex_handle, index_handle)) = read_footer(&footer) else {
             return damaged_file_error(&path, DamageKind::Form);
@@ -95,13 +95,13 @@ impl Table {
             file,
             has_crc: checksum_type == CRC32C,
             index: Vec::new(),
-            deleted: Vec::new(),
-            cached: RefCell::default(),
+            range_tombstones: Vec::new(),
+            cached_block: RefCell::default(),
         };
         let metaindex = table.read_block(metaindex_handle, ValueEncoding::BehindTheirLength)?;
         let properties = table.read_meta_block(&metaindex, b"rocksdb.properties")?;
         table.index = table.read_index_block(index_handle, &properties)?;
-        table.deleted = table.read_range_tombstones(&metaindex)?;
+        table.range_tombstones = table.read_range_tombstones(&metaindex)?;
         Ok(table)
     }
 
@@ -164,7 +164,7 @@ impl Table {
     /// Reads and decompresses a block. Its trailer has one byte for the compression type, then a
     /// checksum of the block and that byte.
     fn read_block(&self, handle: BlockHandle, encoding: ValueEncoding) -> DatabaseResult<Block> {
-        let len_with_trailer = handle.size.saturating_add(TRAILER);
+        let len_with_trailer = handle.size.saturating_add(BLOCK_TRAILER_BYTES);
         if handle.offset.saturating_add(len_with_trailer) > self.file.size() {
             return damaged_file_error(&self.path, DamageKind::Form);
         }
@@ -199,7 +199,7 @@ impl Table {
 
     fn data_block(&self, number: usize) -> DatabaseResult<Option<Rc<Block>>> {
         if let Some((_, cached)) = self
-            .cached
+            .cached_block
             .borrow()
             .as_ref()
             .filter(|(cached, _)| *cached == number)
@@ -210,7 +210,7 @@ impl Table {
             return Ok(None);
         };
         let block = Rc::new(self.read_block(entry.place, ValueEncoding::BehindTheirLength)?);
-        *self.cached.borrow_mut() = Some((number, block.clone()));
+        *self.cached_block.borrow_mut() = Some((number, block.clone()));
         Ok(Some(block))
     }
 
@@ -281,7 +281,7 @@ impl Table {
     /// is none.
     pub fn deleted_at(&self, key: &[u8]) -> u64 {
         let over = |deleted: &&RangeTombstone| *deleted.from <= *key && *key < *deleted.to;
-        let over = self.deleted.iter().filter(over);
+        let over = self.range_tombstones.iter().filter(over);
         over.map(|deleted| deleted.sequence).max().unwrap_or(0)
     }
 }
@@ -355,8 +355,8 @@ mod tests {
                 file: Rc::new(bytes),
                 has_crc: true,
                 index: Vec::new(),
-                deleted: Vec::new(),
-                cached: RefCell::default(),
+                range_tombstones: Vec::new(),
+                cached_block: RefCell::default(),
             };
             table.read_block(BlockHandle { offset: 0, size: 4 }, ValueEncoding::Places)
         };

@@ -105,14 +105,14 @@ impl ReplayState<'_> {
                 NextRecord::Damaged | NextRecord::End { torn: true } => None,
             };
             let Some(batch) = batch else {
-                if self.mode == WalRecoveryMode::ToTheDamage {
-                    self.corrupt_log = Some(log_number);
-                    return Ok(());
-                }
-                // The other mode skips the damage, unless that is the torn end of the log.
-                match next {
-                    NextRecord::End { .. } => return Ok(()),
-                    NextRecord::Record(_) | NextRecord::Damaged => continue,
+                let is_torn_end = matches!(next, NextRecord::End { .. });
+                match self.mode {
+                    WalRecoveryMode::ToTheDamage => {
+                        self.corrupt_log = Some(log_number);
+                        return Ok(());
+                    }
+                    WalRecoveryMode::PastDamage if is_torn_end => return Ok(()),
+                    WalRecoveryMode::PastDamage => continue,
                 }
             };
             // After corruption, replay resumes only if the sequence numbers continue without a gap,
@@ -184,23 +184,23 @@ mod kind {
 struct WriteBatch<'a> {
     sequence: u64,
     count: u32,
-    changes: SliceReader<'a>,
+    encoded_operations: SliceReader<'a>,
 }
 
 impl<'a> WriteBatch<'a> {
     fn decode(record: &'a [u8]) -> Option<Self> {
-        let mut changes = SliceReader(record);
+        let mut reader = SliceReader(record);
         Some(Self {
-            sequence: changes.u64()?,
-            count: changes.u32()?,
-            changes,
+            sequence: reader.u64()?,
+            count: reader.u32()?,
+            encoded_operations: reader,
         })
     }
 
     /// Returns the operations with their column family ids. Returns `None` if one is incomplete or
     /// has an unknown type, or if their number is wrong.
     fn decode_operations(&self) -> Option<Vec<(u64, BatchOperation<'a>)>> {
-        let mut rest = self.changes;
+        let mut rest = self.encoded_operations;
         let count = usize_of(u64::from(self.count));
         // Each operation takes at least a byte, so a corrupt count cannot exhaust memory.
         let mut operations = Vec::with_capacity(count.min(rest.remaining()));
@@ -249,7 +249,7 @@ mod tests {
         let batch = |count| WriteBatch {
             sequence: 1,
             count,
-            changes: SliceReader(&[]),
+            encoded_operations: SliceReader(&[]),
         };
         assert!(batch(0).decode_operations().is_some());
         assert!(batch(1).decode_operations().is_none());

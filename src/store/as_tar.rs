@@ -29,7 +29,7 @@ pub fn write_tar(
         let mut header = new_header(EntryType::Regular, file.size(), now_s);
         let reader = ProgressReader {
             file: file.as_ref(),
-            at: 0,
+            offset: 0,
             progress: &mut |offset| progress(bytes_written.saturating_add(offset)),
         };
         let content = BufReader::with_capacity(READ_BYTES, reader);
@@ -50,22 +50,22 @@ fn new_header(kind: EntryType, size: u64, modified_s: u64) -> Header {
 
 struct ProgressReader<'f> {
     file: &'f dyn ReadAt,
-    at: u64,
+    offset: u64,
     progress: &'f mut dyn FnMut(u64),
 }
 
 impl Read for ProgressReader<'_> {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        let left = self.file.size().saturating_sub(self.at);
+        let left = self.file.size().saturating_sub(self.offset);
         let len = buffer.len().min(usize_of(left));
         let Some(part) = buffer.get_mut(..len) else {
             return Ok(0);
         };
         self.file
-            .read_exact_at(self.at, part)
+            .read_exact_at(self.offset, part)
             .map_err(io::Error::other)?;
-        self.at = self.at.saturating_add(u64_of(len));
-        (self.progress)(self.at);
+        self.offset = self.offset.saturating_add(u64_of(len));
+        (self.progress)(self.offset);
         Ok(len)
     }
 }

@@ -274,7 +274,7 @@ impl ReadAt for OverlayFile {
                     .decompressed
                     .copy_from(page, offset_in_page, chunk)
                     .ok_or_else(|| past_end(position, len))?,
-                _ => self.read_base(position, chunk)?,
+                Some(None) | None => self.read_base(position, chunk)?,
             }
             position = position.saturating_add(u64_of(len));
             unfilled = rest;

@@ -155,7 +155,7 @@ impl DecodedSpan {
     }
 }
 
-const ZEROS: DecodedSpan = DecodedSpan {
+const ZERO_SPAN: DecodedSpan = DecodedSpan {
     bytes: None,
     len: SPAN_BYTES,
     damage: None,
@@ -169,7 +169,7 @@ pub(super) struct DeflatedFile {
     number: u64,
     seek_index: Rc<SeekIndex>,
     /// For each span (2 MiB of output), true if the span is complete and contains only zeros.
-    zeros: RefCell<Vec<bool>>,
+    is_zero_span: RefCell<Vec<bool>>,
 }
 
 /// Opens a .gz file. It decodes the file once, up to any damage, to find its length and verify its
@@ -202,7 +202,7 @@ impl DeflatedFile {
             size,
             number,
             seek_index,
-            zeros: RefCell::default(),
+            is_zero_span: RefCell::default(),
         }
     }
 
@@ -229,8 +229,8 @@ impl DeflatedFile {
     /// Returns the decompressed 2 MiB span with index `target`, from the cache if possible. The
     /// span is empty past the end of the data.
     fn get_or_decode_span(&self, target: usize) -> Result<DecodedSpan, ReadError> {
-        if self.zeros.borrow().get(target) == Some(&true) {
-            return Ok(ZEROS);
+        if self.is_zero_span.borrow().get(target) == Some(&true) {
+            return Ok(ZERO_SPAN);
         }
         let key = self.span_key(target);
         if let Some(span) = self.seek_index.cached_span(key) {
@@ -279,7 +279,7 @@ impl DeflatedFile {
         if !is_zeros {
             self.seek_index.cache_span(key, span.clone());
         }
-        let mut zeros = self.zeros.borrow_mut();
+        let mut zeros = self.is_zero_span.borrow_mut();
         if index == zeros.len() {
             zeros.push(is_zeros);
         }
@@ -314,7 +314,7 @@ impl DeflatedFile {
         }
         if filled > declared_remaining && damage.is_none() {
             damage = Some(ArchiveDamage {
-                offset: decoder.at,
+                offset: decoder.input_offset,
                 why: "the data is longer than its declared size".to_owned(),
             });
         }
@@ -342,7 +342,7 @@ impl ReadAt for DeflatedFile {
             return Err(past_end_error(offset, len, self.size));
         }
         // Damage in a .gz file was reported when it was opened, so the bytes before the damage can
-        // be read.
+        // be read. A zip entry may not have been verified, so any read of its damaged span fails.
         let is_damage_reported = matches!(self.container, DeflateContainer::Gzip);
         read_by_blocks(offset, buf, u64_of(SPAN_BYTES), |index, start, output| {
             let span = self.get_or_decode_span(index)?;
@@ -380,7 +380,7 @@ enum DecodeFailure {
 struct ResumableInflater {
     inflate: InflateState,
     /// The offset of the next compressed byte.
-    at: u64,
+    input_offset: u64,
     /// The number of bytes decoded so far.
     out: u64,
     /// The checksum of the current gzip member so far.
@@ -430,10 +430,10 @@ fn gzip_header_len(bytes: &[u8]) -> Option<usize> {
 }
 
 impl ResumableInflater {
-    fn starting_at(at: u64, container: DeflateContainer) -> Self {
+    fn starting_at(input_offset: u64, container: DeflateContainer) -> Self {
         Self {
             inflate: InflateState::new(DataFormat::Raw),
-            at,
+            input_offset,
             out: 0,
             crc: crc32fast::Hasher::new(),
             member_bytes: 0,
@@ -446,7 +446,7 @@ impl ResumableInflater {
 
     fn damage_at_current_offset(&self, why: &str) -> DecodeFailure {
         DecodeFailure::Damaged(ArchiveDamage {
-            offset: self.at,
+            offset: self.input_offset,
             why: why.to_owned(),
         })
     }
@@ -482,9 +482,9 @@ impl ResumableInflater {
         end: u64,
         want: usize,
     ) -> Result<Ref<'s, [u8]>, DecodeFailure> {
-        let left = usize_of(end.saturating_sub(self.at));
+        let left = usize_of(end.saturating_sub(self.input_offset));
         let bytes = source
-            .bytes_from(self.at, want.min(left))
+            .bytes_from(self.input_offset, want.min(left))
             .map_err(DecodeFailure::Unreadable)?;
         Ok(Ref::map(bytes, |bytes| bytes.get(..left).unwrap_or(bytes)))
     }
@@ -505,7 +505,9 @@ impl ResumableInflater {
             && let Some(unfilled) = unfilled_part(output, filled)
         {
             let result = inflate(&mut self.inflate, unread, unfilled, MZFlush::None);
-            self.at = self.at.saturating_add(u64_of(result.bytes_consumed));
+            self.input_offset = self
+                .input_offset
+                .saturating_add(u64_of(result.bytes_consumed));
             filled = filled.saturating_add(result.bytes_written);
             match result.status {
                 Ok(MZStatus::StreamEnd) => self.stage = DecoderStage::Trailer,
@@ -518,7 +520,7 @@ impl ResumableInflater {
             unread = unread.get(result.bytes_consumed..).unwrap_or(&[]);
         }
         self.count_output(output.get(..filled).unwrap_or(&[]));
-        if filled == 0 && self.stage == DecoderStage::Data && self.at >= end {
+        if filled == 0 && self.stage == DecoderStage::Data && self.input_offset >= end {
             return Err(self.damage_at_current_offset("the compressed data ends too soon"));
         }
         Ok(filled)
@@ -577,7 +579,7 @@ impl ResumableInflater {
         let ([crc, len, ..], _) = bytes.as_chunks() else {
             return Err(self.damage_at_current_offset("the checksum is missing"));
         };
-        self.at = self.at.saturating_add(u64_of(GZIP_TRAILER_BYTES));
+        self.input_offset = self.input_offset.saturating_add(u64_of(GZIP_TRAILER_BYTES));
         Ok((u32::from_le_bytes(*crc), u32::from_le_bytes(*len)))
     }
 
@@ -588,7 +590,7 @@ impl ResumableInflater {
         let Some(len) = gzip_header_len(&bytes) else {
             return Err(self.damage_at_current_offset("the gzip header is invalid"));
         };
-        self.at = self.at.saturating_add(u64_of(len));
+        self.input_offset = self.input_offset.saturating_add(u64_of(len));
         self.stage = DecoderStage::Data;
         Ok(())
     }

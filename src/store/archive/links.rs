@@ -88,21 +88,31 @@ impl ArchiveListing {
         // already listed.
         if link.below(target).is_none() {
             self.store.link_targets.insert(target.clone());
-            let contents = self.store.rooted_at(target);
-            for dir in contents.dirs() {
-                let dir = link.join(dir.as_str());
-                self.charge_memory(dir.as_str().len())?;
-                self.insert_dir(dir);
-            }
-            for (path, file) in contents.files() {
-                let path = link.join(path.as_str());
-                self.charge_memory(path.as_str().len())?;
-                self.insert(path, file.clone());
-            }
+            self.copy_folder_contents(target, link)?;
         }
-        // Listing the folder's contents iterated over all entries. Count that work against the
-        // memory limit, so that the limit also bounds the running time.
+        // Expanding a link can iterate over all entries. Count that work against the memory limit,
+        // so that the limit also bounds the running time.
         self.charge_memory(self.store.len())?;
         Ok(true)
+    }
+
+    /// Lists everything below the folder `target` under `link` too.
+    fn copy_folder_contents(
+        &mut self,
+        target: &StorePath,
+        link: &StorePath,
+    ) -> Result<(), ArchiveError> {
+        let contents = self.store.rooted_at(target);
+        for dir in contents.dirs() {
+            let dir = link.join(dir.as_str());
+            self.charge_memory(dir.as_str().len())?;
+            self.insert_dir(dir);
+        }
+        for (path, file) in contents.files() {
+            let path = link.join(path.as_str());
+            self.charge_memory(path.as_str().len())?;
+            self.insert(path, file.clone());
+        }
+        Ok(())
     }
 }

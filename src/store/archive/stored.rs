@@ -138,12 +138,11 @@ pub(super) struct SparseFile {
     pub size: u64,
 }
 
-/// A stored extent of a sparse file: `len` bytes, at offset `at` in the file and at offset `from`
-/// in the archive.
+/// A range of a sparse file whose bytes are stored in the archive.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct SparseExtent {
-    pub at: u64,
-    pub from: u64,
+    pub file_offset: u64,
+    pub archive_offset: u64,
     pub len: u64,
 }
 
@@ -151,7 +150,7 @@ impl SparseFile {
     /// Returns the index of the first extent that ends after `offset`.
     fn extent_index_at(&self, offset: u64) -> usize {
         self.extents
-            .partition_point(|extent| extent.at.saturating_add(extent.len) <= offset)
+            .partition_point(|extent| extent.file_offset.saturating_add(extent.len) <= offset)
     }
 }
 
@@ -166,7 +165,7 @@ impl ReadAt for SparseFile {
 
     fn data_from(&self, offset: u64) -> Option<u64> {
         let next = self.extents.get(self.extent_index_at(offset))?;
-        Some(next.at.max(offset))
+        Some(next.file_offset.max(offset))
     }
 
     fn read_exact_at(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError> {
@@ -176,15 +175,17 @@ impl ReadAt for SparseFile {
         }
         buf.fill(0);
         for extent in self.extents.iter().skip(self.extent_index_at(offset)) {
-            if extent.at >= end {
+            if extent.file_offset >= end {
                 break;
             }
-            let start = extent.at.max(offset);
-            let stop = extent.at.saturating_add(extent.len).min(end);
+            let start = extent.file_offset.max(offset);
+            let stop = extent.file_offset.saturating_add(extent.len).min(end);
             let range =
                 usize_of(start.saturating_sub(offset))..usize_of(stop.saturating_sub(offset));
             if let Some(into) = buf.get_mut(range) {
-                let from = extent.from.saturating_add(start.saturating_sub(extent.at));
+                let from = extent
+                    .archive_offset
+                    .saturating_add(start.saturating_sub(extent.file_offset));
                 self.source.read_exact_at(from, into)?;
             }
         }

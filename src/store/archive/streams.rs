@@ -49,13 +49,13 @@ pub(super) fn decompress_zstd(
     let mut output = RandomAccessStreamBuffer::new(storage.clone());
     let mut max_window = SMALL_WINDOW_BYTES;
     let mut frame_start = 0;
-    let fault = loop {
+    let damage_reason = loop {
         match StreamingDecoder::new_with_max_window_size(&mut input, max_window) {
             Ok(frame) => {
                 storage.check_decompressed_size_limit(frame.decoder.content_size())?;
                 let report_offset = &mut |offset| progress(offset, size);
-                if let Some(fault) = append_zstd_frame(frame, &mut output, report_offset)? {
-                    break Some(fault);
+                if let Some(damage_reason) = append_zstd_frame(frame, &mut output, report_offset)? {
+                    break Some(damage_reason);
                 }
             }
             // pzstd writes a skippable frame before each data frame.
@@ -78,12 +78,16 @@ pub(super) fn decompress_zstd(
             }
             Err(_) => break Some(CORRUPT),
         }
+        // Asking a `BufferedReader` for its position cannot fail.
         frame_start = input.stream_position().unwrap_or(size);
         if frame_start >= size {
             break None;
         }
     };
-    Ok((output, damage_from_decoder_error(&mut input, size, fault)?))
+    Ok((
+        output,
+        damage_from_decoder_error(&mut input, size, damage_reason)?,
+    ))
 }
 
 /// Decompresses one frame into `output`, and returns what is wrong with it, if anything. `progress`
@@ -122,7 +126,7 @@ pub(super) fn decompress_xz(
         progress(decoder.inner().buffer_offset(), size);
     })?;
     drop(decoder);
-    let fault = match decode_result {
+    let damage_reason = match decode_result {
         Ok(()) => None,
         Err(error) if error.kind() == io::ErrorKind::OutOfMemory => {
             return Err(ArchiveError::Foreign {
@@ -131,7 +135,10 @@ pub(super) fn decompress_xz(
         }
         Err(_) => Some(CORRUPT),
     };
-    Ok((output, damage_from_decoder_error(&mut input, size, fault)?))
+    Ok((
+        output,
+        damage_from_decoder_error(&mut input, size, damage_reason)?,
+    ))
 }
 
 /// Converts a decoder error into archive damage at the current input offset. If the cause was a
@@ -139,13 +146,13 @@ pub(super) fn decompress_xz(
 fn damage_from_decoder_error(
     input: &mut BufferedReader,
     size: u64,
-    fault: Option<&str>,
+    damage_reason: Option<&str>,
 ) -> Result<Option<ArchiveDamage>, ReadError> {
     if let Some(error) = input.failed.take() {
         return Err(error);
     }
     let offset = input.stream_position().unwrap_or(size).min(size);
-    Ok(fault.map(|why| ArchiveDamage {
+    Ok(damage_reason.map(|why| ArchiveDamage {
         offset,
         why: match why {
             CORRUPT if offset >= size => "the compressed data ends too soon".to_owned(),
@@ -192,8 +199,8 @@ impl Deflate64File {
         let read = spool.append(&mut stream, &mut |_, bytes| crc.update(bytes))?;
         drop(stream);
         let is_intact = spool.size() == self.size && crc.finalize() == self.crc;
-        let fault = read.map_or(Some(CORRUPT), |()| (!is_intact).then_some(BAD_CHECKSUM));
-        match damage_from_decoder_error(&mut input, self.packed.size, fault)? {
+        let damage_reason = read.map_or(Some(CORRUPT), |()| (!is_intact).then_some(BAD_CHECKSUM));
+        match damage_from_decoder_error(&mut input, self.packed.size, damage_reason)? {
             Some(ArchiveDamage { offset, why }) => {
                 let offset = self.packed.start.saturating_add(offset);
                 Err(ArchiveError::Damaged(ArchiveDamage { offset, why }))

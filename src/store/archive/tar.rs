@@ -76,7 +76,7 @@ pub(super) fn list_entries(
         offset = match process_entry(&file, &entry, &mut extended, listing) {
             Ok(next_header) => next_header,
             Err(EntryError::Damaged(reason)) => return Ok(damage_at(offset, reason)),
-            Err(EntryError::Refused(error)) => return Err(error),
+            Err(EntryError::Fatal(error)) => return Err(error),
         };
         if offset > file.size() {
             return Ok(damage_at(file.size(), "the archive ends inside this file"));
@@ -259,19 +259,19 @@ fn decode_name(bytes: &[u8]) -> String {
 }
 
 enum EntryError {
-    Refused(ArchiveError),
+    Fatal(ArchiveError),
     Damaged(&'static str),
 }
 
 impl From<ArchiveError> for EntryError {
-    fn from(refused: ArchiveError) -> Self {
-        Self::Refused(refused)
+    fn from(error: ArchiveError) -> Self {
+        Self::Fatal(error)
     }
 }
 
 impl From<ReadError> for EntryError {
     fn from(error: ReadError) -> Self {
-        Self::Refused(ArchiveError::Unreadable(error))
+        Self::Fatal(ArchiveError::Unreadable(error))
     }
 }
 
@@ -492,8 +492,8 @@ fn build_sparse_file(
         };
         if len > 0 {
             extents.push(SparseExtent {
-                at: offset,
-                from: archive_offset,
+                file_offset: offset,
+                archive_offset,
                 len,
             });
         }

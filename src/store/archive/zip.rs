@@ -33,7 +33,7 @@ struct DirectoryEntry {
     method: CompressionMethod,
     crc: u32,
     modified_s: Option<i64>,
-    header_at: u64,
+    header_offset: u64,
     wayfinder: rawzip::ZipArchiveEntryWayfinder,
 }
 
@@ -47,7 +47,7 @@ impl DirectoryEntry {
             method: header.compression_method(),
             crc: header.crc32(),
             modified_s: unix_seconds(&header.last_modified()),
-            header_at: header.local_header_offset(),
+            header_offset: header.local_header_offset(),
             wayfinder: header.wayfinder(),
         }
     }
@@ -96,7 +96,7 @@ pub(super) fn list_entries(
 ) -> Result<Option<ArchiveDamage>, ArchiveError> {
     let reader = BufferedReader::new(file.clone());
     let failed_read = reader.failed.clone();
-    let damage_at = |offset, why| match failed_read.take() {
+    let read_error_or_damage = |offset, why| match failed_read.take() {
         // The zip library reports a failed read like damage, but the cause is the read.
         Some(error) => ArchiveError::Unreadable(error),
         None => ArchiveError::Damaged(ArchiveDamage { offset, why }),
@@ -104,7 +104,7 @@ pub(super) fn list_entries(
     let mut buffer = vec![0; rawzip::RECOMMENDED_BUFFER_SIZE];
     let archive = ZipLocator::new()
         .locate_in_reader(reader, &mut buffer, file.size())
-        .map_err(|(_, error)| damage_at(file.size(), error.to_string()))?;
+        .map_err(|(_, error)| read_error_or_damage(file.size(), error.to_string()))?;
     let mut opener = EntryOpener {
         archive: &archive,
         file: &file,
@@ -121,7 +121,8 @@ pub(super) fn list_entries(
             Ok(Some(header)) => DirectoryEntry::new(&header),
             Ok(None) => return Ok(None),
             // The central directory is corrupt, so only the entries before this one are listed.
-            Err(error) => match damage_at(archive.directory_offset(), error.to_string()) {
+            Err(error) => match read_error_or_damage(archive.directory_offset(), error.to_string())
+            {
                 ArchiveError::Damaged(damage) => return Ok(Some(damage)),
                 read_error => return Err(read_error),
             },
@@ -130,14 +131,14 @@ pub(super) fn list_entries(
         compressed_total = compressed_total.saturating_add(entry.wayfinder.compressed_size_hint());
         if compressed_total > file.size() {
             let reason = "its entries claim more bytes than the archive has".to_owned();
-            return Err(damage_at(entry.header_at, reason));
+            return Err(read_error_or_damage(entry.header_offset, reason));
         }
         opener.add_to_listing(&entry, listing)?;
     }
 }
 
 enum EntryError {
-    LeftOut(SkipReason),
+    Skipped(SkipReason),
     /// The entry's headers are corrupt.
     CorruptHeader,
     /// The entry's data is corrupt.
@@ -212,7 +213,7 @@ impl EntryOpener<'_> {
         match self.open_entry(entry, checksum) {
             Ok(content) => listing.insert(path, with_modified_time(content, entry.modified_s)),
             Err(EntryError::CorruptData(damage)) => listing.insert_damaged(path, size, &damage),
-            Err(EntryError::LeftOut(reason)) => listing.insert_unreadable(path, size, reason),
+            Err(EntryError::Skipped(reason)) => listing.insert_unreadable(path, size, reason),
             Err(EntryError::CorruptHeader) => match self.failed_read.take() {
                 Some(error) => return Err(ArchiveError::Unreadable(error)),
                 None => listing.insert_unreadable(path, size, SkipReason::Cut),
@@ -259,7 +260,7 @@ impl EntryOpener<'_> {
             }
             // The declared size is impossible for this much compressed data.
             CompressionMethod::STORE | CompressionMethod::DEFLATE => Err(EntryError::CorruptHeader),
-            _ => Err(EntryError::LeftOut(SkipReason::Method)),
+            _ => Err(EntryError::Skipped(SkipReason::Method)),
         }
     }
 
@@ -272,7 +273,7 @@ impl EntryOpener<'_> {
         let (start, end) = local.compressed_data_range();
         let size = end.saturating_sub(start);
         if !is_range_within_file(self.file.as_ref(), start, size) {
-            return Err(EntryError::LeftOut(SkipReason::Cut));
+            return Err(EntryError::Skipped(SkipReason::Cut));
         }
         Ok(FileSlice {
             source: self.file.clone(),

@@ -31,7 +31,7 @@ pub(super) struct CachedFile {
     scans: ScanRecordings,
     /// Whether the file's data fits in the cache's memory budget. It is `None` until the first scan
     /// of the file.
-    fits: Cell<Option<bool>>,
+    is_fully_cacheable: Cell<Option<bool>>,
     this: Weak<Self>,
 }
 
@@ -44,7 +44,7 @@ impl CachedFile {
             shared,
             extents: RefCell::default(),
             scans: ScanRecordings::default(),
-            fits: Cell::new(None),
+            is_fully_cacheable: Cell::new(None),
             this: this.clone(),
         })
     }
@@ -55,12 +55,12 @@ impl CachedFile {
     }
 
     fn fits_in_memory(&self) -> bool {
-        let fits = self.fits.get().unwrap_or_else(|| {
-            let free = self.shared.data.0.get();
+        let fits = self.is_fully_cacheable.get().unwrap_or_else(|| {
+            let free = self.shared.data_budget.0.get();
             let end = || self.tail.start().unwrap_or_else(|| self.estimated_end());
             self.size() <= free || free >= MIN_FREE_BYTES && end() <= free
         });
-        self.fits.set(Some(fits));
+        self.is_fully_cacheable.set(Some(fits));
         fits
     }
 
@@ -95,7 +95,7 @@ impl ReadAt for CachedFile {
         /// The maximum read size for a file that is cached in memory. Larger reads would make a
         /// browser read far ahead, into the preallocated zeros.
         const IN_MEMORY: usize = 256 << 10;
-        match self.fits.get() {
+        match self.is_fully_cacheable.get() {
             Some(true) => self.inner.preferred_read_size().min(IN_MEMORY),
             _ => self.inner.preferred_read_size(),
         }
@@ -127,8 +127,8 @@ impl ReadAt for CachedFile {
     fn conserve_memory(&self) {
         /// Enough for the compressed summaries of about a million records.
         const SCAN_BYTES: u64 = 40 << 20;
-        self.shared.data.reduce_to(MIN_FREE_BYTES);
-        self.shared.excerpts.reduce_to(MIN_FREE_BYTES);
+        self.shared.data_budget.reduce_to(MIN_FREE_BYTES);
+        self.shared.excerpt_budget.reduce_to(MIN_FREE_BYTES);
         self.shared.scans.budget.reduce_to(SCAN_BYTES);
     }
 
@@ -164,9 +164,9 @@ impl ReadAt for CachedFile {
         let uncached = slice_for_range(buf, offset, &(first_gap.start..last_gap.end));
         self.inner.read_exact_at(first_gap.start, uncached)?;
         // A file that is too large to cache entirely has a separate budget.
-        let budget = match self.fits.get() {
-            Some(false) => &self.shared.excerpts,
-            _ => &self.shared.data,
+        let budget = match self.is_fully_cacheable.get() {
+            Some(false) => &self.shared.excerpt_budget,
+            Some(true) | None => &self.shared.data_budget,
         };
         for gap in &gaps {
             let bytes = slice_for_range(buf, offset, gap);

@@ -56,8 +56,8 @@ impl MemoryBudget {
 }
 
 struct SharedCacheState {
-    data: MemoryBudget,
-    excerpts: MemoryBudget,
+    data_budget: MemoryBudget,
+    excerpt_budget: MemoryBudget,
     scans: Rc<ScanMemory>,
     /// Whether a preallocated file's unused end may be assumed to be zeros without reading it; see
     /// [`Cache::set_assume_trailing_zeros`].
@@ -75,8 +75,8 @@ impl Default for Cache {
     fn default() -> Self {
         Self {
             shared: Rc::new(SharedCacheState {
-                data: MemoryBudget(DATA_CAPACITY_BYTES.into()),
-                excerpts: MemoryBudget(EXCERPT_CAPACITY_BYTES.into()),
+                data_budget: MemoryBudget(DATA_CAPACITY_BYTES.into()),
+                excerpt_budget: MemoryBudget(EXCERPT_CAPACITY_BYTES.into()),
                 scans: Rc::new(ScanMemory::new(SCAN_CAPACITY_BYTES, TEMP_FILE)),
                 may_assume: false.into(),
             }),
@@ -235,7 +235,7 @@ mod tests {
         let bytes: Vec<u8> = (0..300_000).map(byte).collect();
         for budget in [0, 50_000, DATA_CAPACITY_BYTES] {
             let (cache, file, _) = cached(bytes.clone());
-            cache.shared.data.0.set(budget);
+            cache.shared.data_budget.0.set(budget);
             for step in 0..2000 {
                 let from = step * 104_729 % bytes.len();
                 let len = (step * 7919 % (1 << (step % 17))).min(bytes.len() - from);
@@ -250,7 +250,7 @@ mod tests {
     #[test]
     fn a_scan_is_replayed_as_far_as_it_was_recorded_and_then_resumed() {
         let (cache, file, host) = cached(vec![1; 4 << 20]);
-        cache.shared.data.0.set(0);
+        cache.shared.data_budget.0.set(0);
         let scan_to = |end| {
             let (mut stripes, mut at) = (ParallelScan::start(&*file, DataEndScanner).unwrap(), 0);
             while at < end {

@@ -179,11 +179,11 @@ fn scan_on_this_thread(file: Rc<dyn ReadAt>, task: ScanTask) -> StripeResults {
         }
         while let Some(read_start) = scan.wants() {
             let len = read_size.min(usize_of(size.saturating_sub(read_start)));
-            // Reads double in size until they reach the file's block size.
-            read_size = read_size
-                .saturating_mul(2)
-                .min(file.preferred_read_size())
-                .max(read_size);
+            // Reads double in size until they reach the size that the file prefers.
+            let preferred_size = file.preferred_read_size();
+            if read_size < preferred_size {
+                read_size = read_size.saturating_mul(2).min(preferred_size);
+            }
             // A read error only interrupts this scan. The caller's own sequential scan then reads
             // the same range, and reports the error.
             let offset = task.part.start.saturating_add(read_start);
@@ -202,6 +202,7 @@ fn scan_on_this_thread(file: Rc<dyn ReadAt>, task: ScanTask) -> StripeResults {
             size
         };
         scan.begin(scanned_to..size);
+        // An empty range tells the caller that no further records were verified up to there.
         Some(VerifiedRecordRange::empty_at(scanned_to))
     }))
 }

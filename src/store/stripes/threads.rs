@@ -48,7 +48,7 @@ impl ScanThreadPool {
         let new_worker = || ScanWorker {
             file: Box::new(file.clone()),
             task: task.clone(),
-            walk: StripeScanState::new(task.clone()),
+            scan: StripeScanState::new(task.clone()),
         };
         let (job_sender, jobs) = channel();
         let mut pool = Self {
@@ -110,7 +110,7 @@ impl ScanThreadPool {
 struct ScanWorker {
     file: Box<dyn ReadAt + Send>,
     task: ScanTask,
-    walk: StripeScanState,
+    scan: StripeScanState,
 }
 
 impl ScanWorker {
@@ -124,14 +124,14 @@ impl ScanWorker {
 
     fn scan_stripe(&mut self, (stripe, sender): StripeJob) {
         let mut runs = Vec::new();
-        self.walk.begin(stripe.clone());
-        while let Some(from) = self.walk.wants() {
+        self.scan.begin(stripe.clone());
+        while let Some(from) = self.scan.wants() {
             let len = match from.checked_sub(stripe.end) {
                 None => u64_of(self.file.preferred_read_size()),
                 Some(beyond) => beyond.max(OVERRUN_BYTES),
             };
             let left = self.task.size().saturating_sub(from);
-            let buffer = self.walk.input_buffer(usize_of(len.min(left)));
+            let buffer = self.scan.input_buffer(usize_of(len.min(left)));
             // A read error only ends this part of the parallel scan. The caller's sequential scan
             // then reads the same range, and reports the error.
             let from = self.task.part.start.saturating_add(from);
@@ -140,9 +140,9 @@ impl ScanWorker {
             }
             // Clone the finished output from a reused buffer. Many small writes to newly allocated
             // memory would stall on cache lines that another core read last.
-            runs.extend(self.walk.scan_buffered_bytes().cloned());
+            runs.extend(self.scan.scan_buffered_bytes().cloned());
         }
-        runs.push(self.walk.end());
+        runs.push(self.scan.end());
         // Ignore a send error, which only means that the caller no longer needs the results.
         let _ = sender.send(runs);
     }

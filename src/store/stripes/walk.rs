@@ -13,12 +13,12 @@ use std::ops::Range;
 pub struct StripeScanState {
     task: ScanTask,
     stripe: Range<u64>,
-    next: NextAction,
+    next_action: NextAction,
     buffer: Vec<u8>,
     /// The range of `buffer` that has been received and not yet consumed.
     pending: Range<usize>,
     /// The file offset of the first unconsumed byte.
-    at: u64,
+    offset: u64,
     output: VerifiedRecordRange,
     /// How many more times the scan of this stripe may search for a record after an invalid one.
     resumptions_left: u8,
@@ -33,9 +33,9 @@ const MAX_GAP_BYTES: u64 = 512 << 10;
 
 #[derive(Clone, Copy, PartialEq)]
 enum NextAction {
-    Guess { until: u64 },
-    Record { needs: usize },
-    Nothing,
+    FindRecord { until: u64 },
+    ScanRecords { min_bytes: usize },
+    Stop,
 }
 
 impl StripeScanState {
@@ -44,10 +44,10 @@ impl StripeScanState {
         Self {
             task,
             stripe: 0..0,
-            next: NextAction::Nothing,
+            next_action: NextAction::Stop,
             buffer: Vec::new(),
             pending: 0..0,
-            at: 0,
+            offset: 0,
             output: VerifiedRecordRange::default(),
             resumptions_left: 0,
         }
@@ -55,9 +55,9 @@ impl StripeScanState {
 
     /// Resets the state to scan the byte range `stripe` of the file.
     pub fn begin(&mut self, stripe: Range<u64>) {
-        self.next = match stripe.start {
-            0 => NextAction::Record { needs: 1 },
-            start => NextAction::Guess {
+        self.next_action = match stripe.start {
+            0 => NextAction::ScanRecords { min_bytes: 1 },
+            start => NextAction::FindRecord {
                 until: start.saturating_add(u64_of(MAX_RECORD_BYTES)),
             },
         };
@@ -66,19 +66,19 @@ impl StripeScanState {
         } else {
             0
         };
-        (self.at, self.pending, self.stripe) = (stripe.start, 0..0, stripe);
+        (self.offset, self.pending, self.stripe) = (stripe.start, 0..0, stripe);
     }
 
     /// Returns the offset from which more bytes are needed, or `None` if this part of the file is
     /// finished.
     pub fn wants(&self) -> Option<u64> {
-        let from = self.at.saturating_add(u64_of(self.pending.len()));
-        let end = match self.next {
-            NextAction::Guess { until } => until,
-            NextAction::Record { .. } => self.stripe.end,
-            NextAction::Nothing => return None,
+        let from = self.offset.saturating_add(u64_of(self.pending.len()));
+        let end = match self.next_action {
+            NextAction::FindRecord { until } => until,
+            NextAction::ScanRecords { .. } => self.stripe.end,
+            NextAction::Stop => return None,
         };
-        (self.at < end.min(self.stripe.end) && from < self.task.size()).then_some(from)
+        (self.offset < end.min(self.stripe.end) && from < self.task.size()).then_some(from)
     }
 
     /// Returns the buffer for the next `len` bytes, which the caller fills before
@@ -104,31 +104,33 @@ impl StripeScanState {
 
     /// Scans the bytes received so far, and returns the newly completed records, if any.
     pub fn scan_buffered_bytes(&mut self) -> Option<&VerifiedRecordRange> {
-        if let NextAction::Guess { .. } = self.next {
+        if let NextAction::FindRecord { .. } = self.next_action {
             self.guess_first_record();
         }
-        let NextAction::Record { needs } = self.next else {
+        let NextAction::ScanRecords { min_bytes } = self.next_action else {
             return None;
         };
         let buffered_len = self.pending.len();
-        if buffered_len < needs {
+        if buffered_len < min_bytes {
             return None;
         }
 
         let buffer = ScanBuffer {
             bytes: self.buffer.get(self.pending.clone())?,
-            left: self.task.size().saturating_sub(self.at),
-            until: usize_of(self.stripe.end.saturating_sub(self.at)),
+            left: self.task.size().saturating_sub(self.offset),
+            until: usize_of(self.stripe.end.saturating_sub(self.offset)),
         };
         self.output.notes.clear();
         let progress = self.task.look.scan_records(buffer, &mut self.output.notes);
-        self.output.start = self.at;
-        self.consume(progress.good);
-        self.output.stop = self.at;
-        self.next = match progress.needs {
-            Some(needs) if needs <= MAX_RECORD_BYTES && progress.good <= buffered_len => {
-                NextAction::Record { needs }
+        self.output.start = self.offset;
+        let valid_bytes = progress.good;
+        self.consume(valid_bytes);
+        self.output.stop = self.offset;
+        self.next_action = match progress.needs {
+            Some(min_bytes) if min_bytes <= MAX_RECORD_BYTES && valid_bytes <= buffered_len => {
+                NextAction::ScanRecords { min_bytes }
             }
+            // The scanner stopped, asks for an oversized record, or ran past the buffered bytes.
             _ => self.skip_invalid_record(),
         };
         (!self.output.is_empty()).then_some(&self.output)
@@ -141,26 +143,26 @@ impl StripeScanState {
 
     fn skip_invalid_record(&mut self) -> NextAction {
         if self.resumptions_left == 0 || self.pending.is_empty() {
-            return NextAction::Nothing;
+            return NextAction::Stop;
         }
         self.resumptions_left = self.resumptions_left.saturating_sub(1);
         self.consume(1);
-        NextAction::Guess {
-            until: self.at.saturating_add(MAX_GAP_BYTES),
+        NextAction::FindRecord {
+            until: self.offset.saturating_add(MAX_GAP_BYTES),
         }
     }
 
     fn guess_first_record(&mut self) {
         let bytes = self.buffer.get(self.pending.clone()).unwrap_or_default();
-        let first = self.task.look.find_first_record(bytes, self.at);
+        let first = self.task.look.find_first_record(bytes, self.offset);
         self.consume(first.unwrap_or(bytes.len().saturating_sub(HEADER_BYTES)));
         if first.is_some() {
-            self.next = NextAction::Record { needs: 1 };
+            self.next_action = NextAction::ScanRecords { min_bytes: 1 };
         }
     }
 
     fn consume(&mut self, bytes: usize) {
-        self.at = self.at.saturating_add(u64_of(bytes));
+        self.offset = self.offset.saturating_add(u64_of(bytes));
         self.pending.start = self
             .pending
             .start
