@@ -289,14 +289,13 @@ impl<'b> BrokerList<'b> {
             (None, None) => StorePath::new(""),
         };
         let mut store_folders = vec![main.clone()];
-        let mut other_folders: Vec<_> = folders
-            .iter()
-            .filter(|folder| **folder != main)
-            .cloned()
-            .collect();
+        let mut other_folders = Vec::new();
+        let remaining_folders = folders.iter().filter(|folder| **folder != main).cloned();
         let is_split_store = options.store.is_none() && split_main.is_some();
         if is_split_store {
-            store_folders.append(&mut other_folders);
+            store_folders.extend(remaining_folders);
+        } else {
+            other_folders.extend(remaining_folders);
         }
         // Without a store to detect the broker from, any broker's file is accepted.
         let brokers = match folders {

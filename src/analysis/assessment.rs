@@ -40,11 +40,15 @@ impl Assessment {
         let mut collector = LossRunCollector::new(&recovery.outcome);
         let store = analysis.store();
         let options = analysis.options();
-        let mut candidates = Vec::new();
+
         let other_versions =
             what_if::simulate_other_versions(store, options, &recovery.outcome, progress);
+        let candidates = match &other_versions {
+            Ok(other_versions) => other_versions.candidates.clone(),
+            // The error is kept in `plans`.
+            Err(_) => Vec::new(),
+        };
         let plans = other_versions.and_then(|other_versions| {
-            candidates.clone_from(&other_versions.candidates);
             if recovery.outcome.end.kind == EndKind::Unreadable {
                 return Ok(Vec::new());
             }

@@ -36,11 +36,12 @@ impl Analysis {
         report
             .findings
             .splice(0..0, self.opened.findings.iter().cloned());
-        for ground in grounds_of_advice(&outcome, plans) {
-            let is_known =
-                |known: &Finding| known.id == ground.id && known.severity <= ground.severity;
-            if !report.findings.iter().any(is_known) {
-                report.findings.push(ground);
+        for reason in reasons_for_advice(&outcome, plans) {
+            // A higher severity sorts first, so this finds one that is at least as severe.
+            let covers_reason =
+                |known: &Finding| known.id == reason.id && known.severity <= reason.severity;
+            if !report.findings.iter().any(covers_reason) {
+                report.findings.push(reason);
             }
         }
         if report.problem_count() == 0 {
@@ -61,27 +62,27 @@ impl Analysis {
 }
 
 /// Returns the findings that limit the advice, stop the startup or call for a step before it, and
-/// one for each decisive premise.
-fn grounds_of_advice(outcome: &Outcome, plans: &[Plan]) -> Vec<Finding> {
-    let is_decisive = |finding: &&Finding| {
-        let limits_advice = finding.limits && finding.severity < Severity::Info;
+/// a warning each if the advice depends on the assumed role or version of the broker.
+fn reasons_for_advice(outcome: &Outcome, plans: &[Plan]) -> Vec<Finding> {
+    let affects_advice = |finding: &&Finding| {
+        let limits_advice = finding.limits && finding.severity != Severity::Info;
         limits_advice || finding.blocks_startup()
     };
-    let mut grounds: Vec<Finding> = outcome
+    let mut reasons: Vec<Finding> = outcome
         .findings
         .iter()
-        .filter(is_decisive)
+        .filter(affects_advice)
         .cloned()
         .collect();
     let unrepaired = plans.iter().filter(|plan| plan.is_unrepaired());
-    let relevant_plans = plans.first().into_iter().chain(unrepaired);
-    for prerequisite in relevant_plans.filter_map(|plan| plan.prerequisite.as_ref()) {
+    let best_and_unrepaired = plans.first().into_iter().chain(unrepaired);
+    for prerequisite in best_and_unrepaired.filter_map(|plan| plan.prerequisite.as_ref()) {
         let mut finding = prerequisite.finding.clone();
         // A precaution, such as one against retention, is no fault of the store.
         if prerequisite.action == AdvisedAction::Start {
             finding.severity = Severity::Info;
         }
-        grounds.push(finding);
+        reasons.push(finding);
     }
     let Basis { role, version, .. } = Basis::of(outcome, Some(plans));
     for (id, premise) in [
@@ -89,16 +90,16 @@ fn grounds_of_advice(outcome: &Outcome, plans: &[Plan]) -> Vec<Finding> {
         (ids::DEPENDS_ON_VERSION, version),
     ] {
         if premise.is_decisive {
-            grounds.push(Finding::new(id, Severity::Warning, None, premise.facts));
+            reasons.push(Finding::new(id, Severity::Warning, None, premise.facts));
         }
     }
-    grounds
+    reasons
 }
 
 /// Says why the store should not be started as it is, for a store in which no file fails a check.
 fn consequence_of_startup(outcome: &Outcome, plans: &[Plan]) -> Option<Finding> {
-    // Without advice, a limiting finding is already there, unless an earlier version of storescope
-    // saved the plans.
+    // `Unknown` needs no finding here. Either a finding already says what limits the advice, or an
+    // earlier version of storescope saved the plans.
     if let AdvisedAction::Start | AdvisedAction::Unknown = AdvisedAction::of(outcome, Some(plans)) {
         return None;
     }

@@ -6,15 +6,15 @@ use crate::broker::RecoveryOptions;
 use crate::brokers::OpenedStore;
 use crate::evidence::{Evidence, inputs};
 use crate::recovery::result::check_report::CheckReport;
-use crate::recovery::result::outcome::{EndKind, LARGE_LOG_BYTES};
+use crate::recovery::result::outcome::EndKind;
 use crate::recovery::{Finding, Outcome, Progress};
 use crate::store::Store;
 use crate::what_if::SimulationError;
 use crate::what_if::assessment::AssessmentScope;
 
 impl Analysis {
-    /// Returns all answers. For a large log, the search for damage and the checksums of the files
-    /// are left out.
+    /// Collects all answers for a report or a capsule, and sets the scope that those need. For a
+    /// large log, damage and file checksums are left out unless the scope is the entire log.
     pub fn evidence(
         &mut self,
         progress: &mut dyn FnMut(Progress),
@@ -30,21 +30,20 @@ impl Analysis {
         // its findings name every such read.
         let is_assessed = assessment.plans.is_ok();
         let has_verdict = recovery.outcome.end.kind != EndKind::Unreadable;
-        let is_small =
-            self.scope.whole_log || recovery.outcome.ledger.total.bytes <= LARGE_LOG_BYTES;
+        let reads_entire_log = self.scope.whole_log || !recovery.outcome.has_large_log();
         let mut damage = None;
         let mut inputs = None;
-        if is_assessed && is_small {
+        if is_assessed && reads_entire_log {
             damage = Some(self.damage(progress)?.clone());
             inputs = inputs::checksum_files(self.store(), progress).ok();
         }
-        let mut positions = None;
+        let mut consumer_offsets = None;
         let mut plans = None;
         if has_verdict {
-            positions = self.consumer_offsets(progress).ok().cloned();
+            consumer_offsets = self.consumer_offsets(progress).ok().cloned();
             plans = assessment.plans.clone().ok();
         }
-        let first_hour = self.retention_hazards();
+        let retention_hazards = self.retention_hazards();
         let outcome = self.outcome_to_store(&recovery.outcome, progress)?;
         let mut evidence = Evidence {
             asked: self.options_to_store(),
@@ -54,21 +53,31 @@ impl Analysis {
                 losses: outcome.losses,
                 ..damage
             }),
-            positions,
+            positions: consumer_offsets,
             inputs,
-            first_hour,
+            first_hour: retention_hazards,
             lost_topics: is_assessed.then(|| assessment.lost_topics.clone()),
             losses: is_assessed.then(|| assessment.losses.clone()),
             outcome,
         };
-        // For an edited store, the losses are counted against the files before the edits.
         if self.unedited.is_some() {
-            let mut collector = LossRunCollector::new(&recovery.outcome);
-            evidence.outcome.losses = self.losses(&mut |loss| collector.add(loss), progress)?;
-            evidence.lost_topics = Some(collector.topics());
-            evidence.losses = Some(collector.into_rows());
+            self.recount_losses_against_unedited_store(&mut evidence, &recovery.outcome, progress)?;
         }
         Ok(evidence)
+    }
+
+    /// Replaces the losses in `evidence` with those relative to the files before the user's edits.
+    fn recount_losses_against_unedited_store(
+        &self,
+        evidence: &mut Evidence,
+        outcome: &Outcome,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<(), SimulationError> {
+        let mut collector = LossRunCollector::new(outcome);
+        evidence.outcome.losses = self.losses(&mut |loss| collector.add(loss), progress)?;
+        evidence.lost_topics = Some(collector.topics());
+        evidence.losses = Some(collector.into_rows());
+        Ok(())
     }
 
     /// Returns the hazards of retention in the first hour, if the startup time is known.

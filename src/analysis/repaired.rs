@@ -23,19 +23,16 @@ fn is_live_log_file(file: &FileFate) -> bool {
     let is_obsolete = OBSOLETE_SUFFIXES
         .iter()
         .any(|suffix| file.path.name().ends_with(suffix));
-    ["commitLog", "segment"].contains(&file.role.as_str()) && !is_obsolete
+    file.is_log_file() && !is_obsolete
 }
 
 impl Analysis {
     /// Returns the options for a startup under `plan`. They name the version, because a repair can
     /// delete the files that showed it.
     pub fn options_with_plan(&self, plan: &Plan) -> Result<RecoveryOptions, BadRequest> {
-        let broker = &self.startup(&mut drop)?.outcome.broker;
+        let outcome = &self.startup(&mut drop)?.outcome;
         let steps: Vec<Edit> = plan.steps().cloned().collect();
-        Ok(RecoveryOptions {
-            release: Some(broker.release_option(&broker.release)),
-            ..options_with_setting_edits(&self.options, &steps)
-        })
+        Ok(options_with_setting_edits(&self.options, &steps).pinned_to_version_of(outcome))
     }
 
     /// Returns the analysis of the store that `plan` produces. It shares the scans of all unchanged

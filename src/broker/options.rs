@@ -1,6 +1,7 @@
 //! The options for one simulated recovery.
 
 use super::{BrokerConf, BrokerUnixUser};
+use crate::recovery::Outcome;
 use crate::recovery::edit::Edit;
 use crate::recovery::lab_action::SimulatedWriteOrFault;
 use serde::{Deserialize, Serialize};
@@ -119,5 +120,15 @@ impl RecoveryOptions {
         options.release = options.release.or_else(|| conf.release.clone());
         options.at = options.at.or(conf.at);
         options
+    }
+
+    /// Returns these options with the broker version of `outcome`. A startup on changed files needs
+    /// this, because another version could be inferred from them.
+    pub(crate) fn pinned_to_version_of(&self, outcome: &Outcome) -> Self {
+        let broker = &outcome.broker;
+        Self {
+            release: Some(broker.release_option(&broker.release)),
+            ..self.clone()
+        }
     }
 }

@@ -204,12 +204,7 @@ fn assemble_store(
 ) -> Option<Store> {
     // An archive beside a store that is already unpacked is more likely a backup of one of its
     // folders than a part of it.
-    let has_unpacked_store = || {
-        find_stores(loose)
-            .iter()
-            .any(|root| loose.dirs().filter(|dir| dir.parent() == *root).count() > 1)
-    };
-    if archives.is_empty() || has_unpacked_store() {
+    if archives.is_empty() || has_unpacked_store(loose, find_stores) {
         return None;
     }
     let mut assembled = loose.clone();
@@ -227,6 +222,15 @@ fn assemble_store(
         return None;
     };
     is_packed_in_parts(root, loose, archives).then_some(assembled)
+}
+
+/// Returns true if `files` contain a store with several subfolders.
+fn has_unpacked_store(files: &Store, find_stores: StoreFinder<'_>) -> bool {
+    let subfolder_count =
+        |root: &StorePath| files.dirs().filter(|dir| dir.parent() == *root).count();
+    find_stores(files)
+        .iter()
+        .any(|root| subfolder_count(root) > 1)
 }
 
 /// Returns true if the store at `root` comes from at least two sources, and no archive has more

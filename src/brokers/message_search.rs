@@ -22,10 +22,10 @@ const UNLIMITED_BUDGET: u64 = u64::MAX;
 /// before it.
 struct SearchCheckpoint {
     row: u64,
-    at: ScanPosition,
+    position: ScanPosition,
     /// The file that contains the row. Files are scanned in the order of their names.
     file: StorePath,
-    bytes: u64,
+    scanned_bytes: u64,
 }
 
 /// A resumable search for the messages that match a filter.
@@ -33,7 +33,7 @@ pub struct MessageSearch {
     filter: Filter,
     options: RecoveryOptions,
     checkpoints: Vec<SearchCheckpoint>,
-    rows: u64,
+    row_count: u64,
     progress: LogScanProgress,
 }
 
@@ -44,7 +44,7 @@ impl MessageSearch {
             filter,
             options: options.clone(),
             checkpoints: Vec::new(),
-            rows: 0,
+            row_count: 0,
             progress: LogScanProgress {
                 next: Some(ScanPosition::default()),
                 ..LogScanProgress::default()
@@ -59,7 +59,7 @@ impl MessageSearch {
 
     /// Returns the number of rows found so far.
     pub fn rows(&self) -> u64 {
-        self.rows
+        self.row_count
     }
 
     /// Returns how far the log has been scanned.
@@ -87,10 +87,10 @@ impl MessageSearch {
             &self.filter,
             from,
             budget,
-            &mut |position, bytes, hit| {
+            &mut |position, scanned_bytes, hit| {
                 let is_checkpoint_due = self.checkpoints.last().is_none_or(|last| {
-                    self.rows.saturating_sub(last.row) >= CHECKPOINT_ROWS
-                        || bytes.saturating_sub(last.bytes) >= CHECKPOINT_BYTES
+                    self.row_count.saturating_sub(last.row) >= CHECKPOINT_ROWS
+                        || scanned_bytes.saturating_sub(last.scanned_bytes) >= CHECKPOINT_BYTES
                 });
                 // The records of a batch share one position, so only the first of them can be a
                 // checkpoint.
@@ -98,13 +98,13 @@ impl MessageSearch {
                 previous_position = Some(position);
                 if starts_batch && is_checkpoint_due {
                     self.checkpoints.push(SearchCheckpoint {
-                        row: self.rows,
-                        at: position,
+                        row: self.row_count,
+                        position,
                         file: hit.place.file.clone(),
-                        bytes,
+                        scanned_bytes,
                     });
                 }
-                self.rows = self.rows.saturating_add(1);
+                self.row_count = self.row_count.saturating_add(1);
                 // Only the budget or the end of the log stops the search.
                 true
             },
@@ -121,9 +121,9 @@ impl MessageSearch {
         place: &Location,
     ) -> Result<Option<u64>, ReadError> {
         let target = (&place.file, place.offset);
-        let Some(checkpoint) = self
-            .last_checkpoint_where(|checkpoint| (&checkpoint.file, checkpoint.at.pos) <= target)
-        else {
+        let Some(checkpoint) = self.last_checkpoint_where(|checkpoint| {
+            (&checkpoint.file, checkpoint.position.pos) <= target
+        }) else {
             return Ok(None);
         };
         // Records that share their bytes differ only in the inner position.
@@ -137,23 +137,23 @@ impl MessageSearch {
         super::model_for(store, &self.options).search_messages(
             BrowseContext::of(store, &self.options, recovered_log),
             &self.filter,
-            checkpoint.at,
+            checkpoint.position,
             UNLIMITED_BUDGET,
             &mut |_, _, hit| {
                 // An empty row counts as one byte long, so that it can be found.
                 let end = hit.place.offset.saturating_add(hit.place.length.max(1));
-                if target < (&hit.place.file, end) {
-                    let is_past_target = target < (&hit.place.file, hit.begins());
-                    if is_past_target {
-                        return false;
-                    }
-                    if matches_inner(hit) {
-                        matching_row = Some(row);
-                        return false;
-                    }
+                let ends_after_target = target < (&hit.place.file, end);
+                let starts_after_target =
+                    ends_after_target && target < (&hit.place.file, hit.begins());
+                if starts_after_target {
+                    return false;
+                }
+                if ends_after_target && matches_inner(hit) {
+                    matching_row = Some(row);
+                    return false;
                 }
                 row = row.saturating_add(1);
-                row < self.rows
+                row < self.row_count
             },
         )?;
         Ok(matching_row)
@@ -167,7 +167,7 @@ impl MessageSearch {
         from: u64,
         count: u64,
     ) -> Result<Vec<MessageRow>, ReadError> {
-        let end = from.saturating_add(count).min(self.rows);
+        let end = from.saturating_add(count).min(self.row_count);
         if from >= end {
             return Ok(Vec::new());
         }
@@ -180,13 +180,14 @@ impl MessageSearch {
         super::model_for(store, &self.options).search_messages(
             BrowseContext::of(store, &self.options, recovered_log),
             &self.filter,
-            checkpoint.at,
+            checkpoint.position,
             UNLIMITED_BUDGET,
             &mut |_, _, hit| {
                 if row >= from {
                     messages.push(hit.clone());
                 }
                 row = row.saturating_add(1);
+                // The search continues for as long as the callback returns true.
                 row < end
             },
         )?;

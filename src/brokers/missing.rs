@@ -54,12 +54,7 @@ fn missing_marker_finding(
     }
     let mut with_marker = store.clone();
     with_marker.insert(marker.clone(), Rc::new(Vec::new()));
-    // Pin the broker version, because the added marker file could change the version that is
-    // inferred from the files.
-    let options = RecoveryOptions {
-        release: Some(outcome.broker.release_option(&outcome.broker.release)),
-        ..options.clone()
-    };
+    let options = options.pinned_to_version_of(outcome);
     let with_state = false;
     let rerun = broker
         .simulate_startup(&with_marker, &options, with_state, &mut |_| {})?

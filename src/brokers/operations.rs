@@ -293,6 +293,7 @@ pub fn check_store_with_outcome(
     if let Some(salvager) = broker.salvager()
         && report.unread.is_none()
     {
+        // If this search fails, `add_failed_read_findings` below reports the failed read.
         let mut findings = salvager
             .earlier_truncations(store, options)
             .unwrap_or_default();

@@ -32,8 +32,8 @@ pub(super) fn check_file_permissions(
     if options.user.is_some_and(|user| user.uid == ROOT) {
         return None;
     }
-    // The broker's user cannot be inferred from owners that were replaced or are all the same.
     let is_user_inferred = options.user.is_none();
+    // The broker's user cannot be inferred from owners that were replaced or are all the same.
     if is_user_inferred && accesses.may_be_replaced {
         return None;
     }

@@ -20,21 +20,9 @@ pub(super) fn read_server_log(
     name: &str,
     findings: &mut Vec<Finding>,
 ) -> Option<String> {
-    let mut files: Vec<_> = input
-        .files()
-        .filter_map(|(path, file)| Some((rotation_age(path.name(), name)?, path, file)))
-        .collect();
-    files.stable_sort_by_key(|(age, ..)| age.clone());
-    // Keep only one broker's logs, because the input may hold several. RocketMQ moves its rotated
-    // logs into the subdirectory `otherdays`.
-    let (_, newest_path, _) = files.first()?;
-    let folder = newest_path.parent();
-    files.retain(|(_, path, _)| {
-        path.parent() == folder || path.parent() == folder.join("otherdays")
-    });
     let mut texts = Vec::new();
     let mut remaining_bytes = MAX_BYTES;
-    for (_, path, file) in files {
+    for (path, file) in log_files_newest_first(input, name) {
         if remaining_bytes == 0 {
             break;
         }
@@ -47,6 +35,31 @@ pub(super) fn read_server_log(
     }
     texts.reverse();
     (!texts.is_empty()).then(|| texts.join("\n"))
+}
+
+/// Returns the log file `name` and its rotated files, from the folder that has the newest one.
+fn log_files_newest_first<'s>(
+    input: &'s Store,
+    name: &str,
+) -> Vec<(&'s StorePath, &'s Rc<dyn ReadAt>)> {
+    let mut files: Vec<_> = input
+        .files()
+        .filter_map(|(path, file)| Some((rotation_age(path.name(), name)?, path, file)))
+        .collect();
+    files.stable_sort_by_key(|(age, ..)| age.clone());
+    // Keep only one broker's logs, because the input may hold several. RocketMQ moves its rotated
+    // logs into the subdirectory `otherdays`.
+    let Some((_, newest_path, _)) = files.first() else {
+        return Vec::new();
+    };
+    let folder = newest_path.parent();
+    files.retain(|(_, path, _)| {
+        path.parent() == folder || path.parent() == folder.join("otherdays")
+    });
+    files
+        .into_iter()
+        .map(|(_, path, file)| (path, file))
+        .collect()
 }
 
 /// Returns true if `file` is the name of the log file `name`, or of one of its rotated

@@ -53,7 +53,7 @@ struct Candidate {
     conf: BrokerConf,
     /// The number of trailing path components in which a directory in the file agrees with the
     /// store's.
-    agreement: usize,
+    matching_components: usize,
     names_other_store: bool,
     evidence: SettingsEvidence,
     is_in_subfolder: bool,
@@ -61,11 +61,11 @@ struct Candidate {
 
 impl Candidate {
     /// Orders by the evidence in the files. The best candidate sorts first.
-    fn fit(&self) -> impl Ord + use<> {
+    fn rank(&self) -> impl Ord + use<> {
         (
             self.evidence.is_for_other_mode,
             self.evidence.names_other_node,
-            Reverse(self.agreement),
+            Reverse(self.matching_components),
         )
     }
 
@@ -76,7 +76,7 @@ impl Candidate {
     /// Returns true if the file is beside the input, or names a similar directory or none at all.
     fn is_plausible_in(&self, folder: &FolderAbove) -> bool {
         let is_beside_input = folder.is_parent && !self.is_in_subfolder;
-        is_beside_input || self.agreement > 0 || self.evidence.directories.is_empty()
+        is_beside_input || self.matching_components > 0 || self.evidence.directories.is_empty()
     }
 }
 
@@ -90,7 +90,7 @@ impl SettingsSearch<'_> {
         }
         // Among files that fit equally well, prefer a master's. A slave can fetch lost messages
         // again, so mistaking a master for a slave would understate the loss.
-        candidates.stable_sort_by_key(|file| (file.fit(), file.evidence.is_slave));
+        candidates.stable_sort_by_key(|file| (file.rank(), file.evidence.is_slave));
         let mut findings = Vec::new();
         let Some((best, rest)) = candidates.split_first() else {
             if !passed_over.is_empty() {
@@ -101,7 +101,7 @@ impl SettingsSearch<'_> {
         };
         let rivals: Vec<_> = rest
             .iter()
-            .filter(|file| file.fit() == best.fit())
+            .filter(|file| file.rank() == best.rank())
             .collect();
         if !rivals.is_empty() {
             let facts = facts! { path = &best.conf.file, others = join_paths(rivals) };
@@ -169,7 +169,7 @@ impl SettingsSearch<'_> {
         let store_paths: Vec<String> = self.store_folders.iter().map(host_path).collect();
         let depth = |path: &String| components(path).count();
         // A file names this store if one of its directories agrees with an entire store path.
-        let full_agreement = store_paths.iter().map(depth).min().unwrap_or(usize::MAX);
+        let store_path_depth = store_paths.iter().map(depth).min().unwrap_or(usize::MAX);
         // Every folder above a shared one counts as shared too.
         let mut is_shared = false;
         for folder in &surroundings.folders {
@@ -185,9 +185,10 @@ impl SettingsSearch<'_> {
                 self.record_unreadable_above(folder, &failed_reads);
             }
             let applies = |file: &Candidate| {
-                let names_this_store = file.agreement >= full_agreement;
+                let names_this_store = file.matching_components >= store_path_depth;
                 let is_convincing =
                     names_this_store || (!is_shared && file.is_plausible_in(folder));
+                // Anyone can have put a file into a public folder.
                 is_convincing && !folder.is_public && !file.contradicts_store()
             };
             let (applicable, unused): (Vec<_>, Vec<_>) = candidates.into_iter().partition(applies);
@@ -246,7 +247,8 @@ impl SettingsSearch<'_> {
     }
 
     /// Removes the preferred settings file from `files`, and compares the directories that it names
-    /// with the paths of this store and of the other stores.
+    /// with the paths of this store and of the other stores. Returns `None` if no readable settings
+    /// file is found.
     fn take_candidate(
         &self,
         files: &mut Store,
@@ -261,20 +263,20 @@ impl SettingsSearch<'_> {
         let settings = BrokerConf::read_properties(&**files.get(&conf.file)?)?;
         files.remove(&conf.file);
         let evidence = broker.compare_settings_with_store(&settings, self.input, &self.main);
-        let mut best_agreement = 0;
+        let mut matching_components = 0;
         let mut resembles_other_store = false;
         for directory in &evidence.directories {
-            let with_store = agreement(directory, store_paths);
-            let with_others = agreement(directory, other_paths);
+            let with_store = count_matching_components(directory, store_paths);
+            let with_others = count_matching_components(directory, other_paths);
             // A directory that is more like another store's is no evidence for this one.
             if with_store >= with_others {
-                best_agreement = best_agreement.max(with_store);
+                matching_components = matching_components.max(with_store);
             }
             resembles_other_store |= with_others > 0;
         }
         Some(Candidate {
-            agreement: best_agreement,
-            names_other_store: best_agreement == 0 && resembles_other_store,
+            matching_components,
+            names_other_store: matching_components == 0 && resembles_other_store,
             evidence,
             is_in_subfolder: conf.file.as_str().contains('/'),
             conf: BrokerConf {
@@ -307,7 +309,7 @@ fn neighbours(folder: &FolderAbove, own: &[String]) -> Vec<String> {
 }
 
 /// Returns the largest number of trailing components that `path` has in common with one of `paths`.
-fn agreement(path: &str, paths: &[String]) -> usize {
+fn count_matching_components(path: &str, paths: &[String]) -> usize {
     let in_common = |other: &String| {
         let pairs = components(path.trim()).rev().zip(components(other).rev());
         pairs.take_while(|(ours, theirs)| ours == theirs).count()

@@ -270,13 +270,15 @@ impl NodePairComparison {
             min_offset: queue.min_offset,
             max_offset: queue.max_offset,
         };
+        // A queue that a node lacks counts as empty.
         let left = left_queue.map(log_ends).unwrap_or_default();
         let right = right_queue.map(log_ends).unwrap_or_default();
         let left_time = left_queue.and_then(|queue| queue.last_update);
         let right_time = right_queue.and_then(|queue| queue.last_update);
         let times_differ = left_time.is_some() && right_time.is_some() && left_time != right_time;
         let has_same_end = left.max_offset == right.max_offset;
-        if has_same_end && !times_differ {
+        let is_forked = has_same_end && times_differ;
+        if has_same_end && !is_forked {
             return;
         }
         // Count only the extra messages that the node with the longer queue still has. Messages
@@ -292,7 +294,7 @@ impl NodePairComparison {
             queue_id,
             left,
             right,
-            is_forked: has_same_end && times_differ,
+            is_forked,
         });
     }
 

@@ -13,7 +13,7 @@ use crate::brokers;
 use crate::evidence::Evidence;
 use crate::facts;
 use crate::recovery::result::losses::{Loss, LossCount};
-use crate::recovery::result::outcome::{EndKind, LARGE_LOG_BYTES, Outcome};
+use crate::recovery::result::outcome::{EndKind, Outcome};
 use crate::recovery::result::plan::Plan;
 use crate::recovery::{Fact, Finding, Progress, Severity, history, ids};
 use crate::store::{ReadError, Store, StorePath};
@@ -57,7 +57,7 @@ impl AssessmentScope {
     /// the startup, unless the log is large and is not read in full.
     pub(crate) fn for_report_or_capsule(self, outcome: &Outcome) -> Self {
         Self {
-            faster_plans: self.whole_log || outcome.ledger.total.bytes <= LARGE_LOG_BYTES,
+            faster_plans: self.whole_log || !outcome.has_large_log(),
             ..self
         }
     }
@@ -82,9 +82,9 @@ pub(crate) fn visit_losses(
     visit: &mut dyn FnMut(Loss),
     progress: &mut dyn FnMut(Progress),
 ) -> Result<Option<LossCount>, ReadError> {
-    let skipped = files_skipped_in_loss_search(original, started, options)?;
+    let skipped_files = files_skipped_in_loss_search(original, started, options)?;
     let count = brokers::losses(
-        &without_files(original, &skipped),
+        &without_files(original, &skipped_files),
         started,
         options,
         visit,
@@ -93,7 +93,11 @@ pub(crate) fn visit_losses(
     // Files that were left out of the search look as if retention had deleted them, so the
     // retention count would be wrong.
     Ok(count.map(|count| LossCount {
-        cleaned: if skipped.is_empty() { count.cleaned } else { 0 },
+        cleaned: if skipped_files.is_empty() {
+            count.cleaned
+        } else {
+            0
+        },
         ..count
     }))
 }
@@ -118,7 +122,7 @@ fn files_skipped_in_loss_search(
     options: &RecoveryOptions,
 ) -> Result<BTreeSet<StorePath>, ReadError> {
     match brokers::model_for(store, options).impact_analyzer() {
-        Some(advisor) if started.outcome.ledger.total.bytes > LARGE_LOG_BYTES => {
+        Some(advisor) if started.outcome.has_large_log() => {
             advisor.unaffected_files(store, started)
         }
         _ => Ok(BTreeSet::new()),
@@ -203,12 +207,12 @@ fn prepare_search<'s>(
 ) -> Result<PlanSearch<'s>, ReadError> {
     let broker = brokers::model_for(store, options);
     let broker_used = &recovery.outcome.broker;
-    let skipped = if scope.whole_log {
+    let skipped_files = if scope.whole_log {
         BTreeSet::new()
     } else {
         files_skipped_in_loss_search(store, recovery, options)?
     };
-    let is_small = skipped.is_empty() && !recovery.outcome.has_many_files();
+    let is_small = skipped_files.is_empty() && !recovery.outcome.has_many_files();
     let is_thorough = scope.whole_log || is_small;
     let other_versions = if is_thorough {
         super::other_release_groups(store, options, broker_used)
@@ -219,27 +223,22 @@ fn prepare_search<'s>(
     } else {
         Vec::new()
     };
-    // Pin the broker version, because a repair could change the version that is inferred from the
-    // files.
-    let pinned_options = RecoveryOptions {
-        release: Some(broker_used.release_option(&broker_used.release)),
-        ..options.clone()
-    };
+
     Ok(PlanSearch {
         simulator: PlanSimulator {
             original: store,
-            options: pinned_options,
+            options: options.pinned_to_version_of(&recovery.outcome),
             broker,
             time_ms: options.at.or(scope.now_ms),
-            skipped,
+            skipped_files,
             progress,
-            startups: 0,
+            startup_count: 0,
         },
         other_versions,
         other_startups: StartupsByVersion::new(),
-        is_thorough,
-        faster_plans: scope.faster_plans,
-        all_losses: scope.all_losses,
+        always_tests_second_crash: is_thorough,
+        seeks_faster_plan: scope.faster_plans,
+        counts_all_losses: scope.all_losses,
         last_startup: None,
     })
 }

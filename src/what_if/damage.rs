@@ -21,6 +21,8 @@ const MAX_TRAILING_ZEROS: u64 = 8;
 /// The number of rejected records that are inspected, besides those in a partition that loses
 /// messages.
 const MAX_REJECTED: usize = 8;
+/// The most bytes that are read at once. No flipped bit is looked for in a longer record.
+const MAX_INSPECTED_BYTES: u64 = MAX_BYTES_FOR_BIT;
 
 /// Names the damage at the records that recovery rejects and at the unreadable messages among
 /// `losses`. A record is left out if its bytes do not show what happened.
@@ -30,6 +32,7 @@ pub(super) fn name_damage(
     outcome: &Outcome,
     losses: &[Loss],
 ) -> Result<Vec<NamedDamage>, ReadError> {
+    // After the first `MAX_REJECTED` records, only those in a partition with a loss are read.
     let steps = outcome.trace.steps.iter();
     let rejected = steps
         .filter_map(|step| rejected_record(outcome, step))
@@ -134,7 +137,7 @@ fn diagnose(
         return Ok(None);
     };
     let file = file.as_ref();
-    let bytes = read_at_most(file, start, MAX_BYTES_FOR_BIT)?;
+    let bytes = read_at_most(file, start, MAX_INSPECTED_BYTES)?;
     let record = salvager.inspect_damaged_record(&bytes);
     if record.kind.is_some() {
         return Ok(record.kind);
@@ -154,7 +157,7 @@ fn diagnose(
         && !has_later_data(store, path)?
         && (!truncates_messages || end_of_data(file, data_end)? == data_end);
     if is_last_record {
-        let is_fully_read = size <= MAX_BYTES_FOR_BIT;
+        let is_fully_read = size <= MAX_INSPECTED_BYTES;
         let ends_in_zeros = is_fully_read && end.saturating_sub(data_end) > MAX_TRAILING_ZEROS;
         let is_torn = data_end > start && (end > file.size() || ends_in_zeros);
         return Ok(is_torn.then_some(DamageKind::TornWrite));
@@ -214,7 +217,7 @@ fn first_zero_run(
 
 /// Extends a run of zeros back into the previous record, whose end no checksum may cover.
 fn start_of_zeros(file: &dyn ReadAt, at: u64) -> Result<u64, ReadError> {
-    let from = at.saturating_sub(MAX_BYTES_FOR_BIT);
+    let from = at.saturating_sub(MAX_INSPECTED_BYTES);
     let before = read_at_most(file, from, at.saturating_sub(from))?;
     let zeros = before.iter().rev().take_while(|byte| **byte == 0).count();
     Ok(at.saturating_sub(u64_of(zeros)))
@@ -222,7 +225,7 @@ fn start_of_zeros(file: &dyn ReadAt, at: u64) -> Result<u64, ReadError> {
 
 fn end_of_zeros(file: &dyn ReadAt, mut at: u64) -> Result<u64, ReadError> {
     while at < file.size() {
-        let bytes = read_at_most(file, at, MAX_BYTES_FOR_BIT)?;
+        let bytes = read_at_most(file, at, MAX_INSPECTED_BYTES)?;
         if !is_zeros(&bytes) {
             let zeros = bytes.iter().take_while(|byte| **byte == 0).count();
             return Ok(at.saturating_add(u64_of(zeros)));

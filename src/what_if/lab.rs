@@ -77,8 +77,8 @@ fn simulate_writes(
     Ok(left.unwrap_or_else(|| store.clone()))
 }
 
-/// Translates a simulated fault into byte-level edits. The list is empty if the fault's file or
-/// offset does not exist.
+/// Translates a simulated fault into byte-level edits. The list is empty if the fault changes bytes
+/// at a file or offset that does not exist.
 fn fault_to_edits(
     broker: &dyn BrokerModel,
     store: &Store,
@@ -90,12 +90,11 @@ fn fault_to_edits(
     let Some(path) = fault.file() else {
         return Ok(Vec::new());
     };
-    let Some(file) = store.get(path) else {
-        return Ok(match fault {
-            Fault::Create { .. } => vec![empty_file_edit(path)],
-            Fault::Delete { .. } => vec![Edit::delete(path.clone())],
-            _ => Vec::new(),
-        });
+    let file = match (fault, store.get(path)) {
+        (Fault::Create { .. }, _) => return Ok(vec![empty_file_edit(path)]),
+        (Fault::Delete { .. }, _) => return Ok(vec![Edit::delete(path.clone())]),
+        (_, None) => return Ok(Vec::new()),
+        (_, Some(file)) => file,
     };
     let target = TargetFile {
         path,
@@ -114,8 +113,6 @@ fn fault_to_edits(
             let bytes = garbage(*seed, usize_of(size.min(*length)));
             vec![target.overwrite(*at, bytes)]
         }
-        Fault::Delete { .. } => vec![Edit::delete(path.clone())],
-        Fault::Create { .. } => vec![empty_file_edit(path)],
         Fault::Swap { with, .. } if store.get(with).is_some() && with != path => {
             swap_edits(path, with)
         }
@@ -128,13 +125,16 @@ fn fault_to_edits(
             let unflushed = broker.unflushed_ranges(store, options, &location)?;
             power_loss_edits(store, &unflushed, kept)
         }
+        // The offset is past the end, or there is no other file to swap with.
         Fault::Cut { .. }
         | Fault::Flip { .. }
         | Fault::Zero { .. }
         | Fault::Garbage { .. }
-        | Fault::Swap { .. }
-        | Fault::Empty
-        | Fault::Live { .. } => Vec::new(),
+        | Fault::Swap { .. } => Vec::new(),
+        // These have returned above.
+        Fault::Create { .. } | Fault::Delete { .. } | Fault::Empty | Fault::Live { .. } => {
+            Vec::new()
+        }
     })
 }
 

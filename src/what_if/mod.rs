@@ -206,6 +206,44 @@ impl OtherVersions {
             ..Self::default()
         }
     }
+
+    /// Adds the result for a `group` of releases with identical recovery, compared with `outcome`.
+    ///
+    /// One startup normally covers the group. Its releases can differ in their earlier checks, such
+    /// as those of settings, so a release that fails such a check covers only itself.
+    fn simulate_group(
+        &mut self,
+        group: &[&str],
+        store: &Store,
+        options: &RecoveryOptions,
+        outcome: &Outcome,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<(), SimulationError> {
+        for (index, release) in group.iter().enumerate() {
+            let version = outcome.broker.release_option(release);
+            let scenario = WhatIf::with_release(&options.for_trial(), version.clone());
+            let mut recovery = scenario.recover(store, progress)?;
+            text::fill_sentences(&mut recovery.outcome);
+
+            let fails_early_check = recovery.outcome.end.beside && !outcome.end.beside;
+            let covered_count = if fails_early_check {
+                1
+            } else {
+                group.len().saturating_sub(index)
+            };
+            let covered = group.iter().skip(index).take(covered_count);
+            self.candidates.push(AlternativeReleases {
+                releases: covered.map(|&name| name.to_owned()).collect(),
+                differs: verdict_differences(outcome, &recovery.outcome),
+                end: recovery.outcome.end.clone(),
+            });
+            self.startups.insert(version, Rc::new(recovery));
+            if !fails_early_check {
+                break;
+            }
+        }
+        Ok(())
+    }
 }
 
 /// Simulates the startup under every other broker version that could have written the files.
@@ -234,41 +272,13 @@ pub(crate) fn simulate_other_versions(
         return Ok(OtherVersions::without_startups(&saved.outcome.candidates));
     }
     let mut others = OtherVersions::default();
-    let is_large = outcome.ledger.total.bytes > LARGE_LOG_BYTES || outcome.has_many_files();
+    let is_large = outcome.has_large_log() || outcome.has_many_files();
     if is_large || outcome.end.kind == EndKind::Unreadable {
         return Ok(others);
     }
 
     for group in other_release_groups(store, options, &outcome.broker) {
-        for (index, release) in group.iter().enumerate() {
-            let version = outcome.broker.release_option(release);
-            let scenario = WhatIf::with_release(&options.for_trial(), version.clone());
-            let mut recovery = scenario.recover(store, progress)?;
-            text::fill_sentences(&mut recovery.outcome);
-
-            // Versions with identical recovery can differ in their earlier checks, such as those
-            // of settings. If such a check stops this version from starting, the rest of its group
-            // is simulated separately.
-            let fails_early_check = recovery.outcome.end.beside && !outcome.end.beside;
-            let releases = if fails_early_check {
-                vec![(*release).to_owned()]
-            } else {
-                group
-                    .iter()
-                    .skip(index)
-                    .map(|&name| name.to_owned())
-                    .collect()
-            };
-            others.candidates.push(AlternativeReleases {
-                releases,
-                differs: verdict_differences(outcome, &recovery.outcome),
-                end: recovery.outcome.end.clone(),
-            });
-            others.startups.insert(version, Rc::new(recovery));
-            if !fails_early_check {
-                break;
-            }
-        }
+        others.simulate_group(&group, store, options, outcome, progress)?;
     }
     Ok(others)
 }

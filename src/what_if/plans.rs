@@ -142,6 +142,19 @@ pub(super) fn collect_if_damaged(damaged: &mut Vec<Loss>, loss: &Loss) {
     }
 }
 
+/// Counts the `damaged` messages that `plan` loses, and that neither a replica nor the `optional`
+/// repairs bring back.
+fn count_unavoidable_losses(plan: &Plan, damaged: &[Loss], optional: &[Repair]) -> u64 {
+    let lost = plan.expect.lost().unwrap_or(0);
+    let destroyed: u64 = damaged
+        .iter()
+        .filter(|loss| !loss.refetched)
+        .map(Loss::messages)
+        .sum();
+    let restorable = optional.iter().map(|repair| repair.restores).sum();
+    destroyed.min(lost).saturating_sub(restorable)
+}
+
 /// Returns true if the lost message was stored in one of these log files.
 fn is_loss_in_files(loss: &Loss, store: &Store, files: &BTreeSet<StorePath>) -> bool {
     // A destroyed message has only a log offset. The name of a log file is the offset at which it
@@ -158,6 +171,9 @@ fn is_loss_in_files(loss: &Loss, store: &Store, files: &BTreeSet<StorePath>) -> 
             .is_some_and(|offset| last_end().is_some_and(|end| offset < end))
 }
 
+/// Until the optional repairs are known, every lost message counts as one that a repair could save.
+const NO_UNAVOIDABLE_LOSSES: u64 = 0;
+
 /// The search for the best plans for one store.
 pub(super) struct PlanSearch<'s> {
     pub simulator: PlanSimulator<'s>,
@@ -168,11 +184,11 @@ pub(super) struct PlanSearch<'s> {
     pub other_startups: StartupsByVersion,
     /// Whether a startup that loses nothing is also tested against a second crash. That costs
     /// another recovery.
-    pub is_thorough: bool,
-    pub faster_plans: bool,
+    pub always_tests_second_crash: bool,
+    pub seeks_faster_plan: bool,
     /// Whether to count the unrepaired store's losses in all files of a large log; see
     /// [`super::assessment::AssessmentScope::all_losses`].
-    pub all_losses: bool,
+    pub counts_all_losses: bool,
     /// The repairs that were simulated last, with their startup. They are usually the best plan,
     /// whose verification needs that startup again.
     pub last_startup: Option<(Vec<Repair>, RecoveryResult)>,
@@ -194,21 +210,13 @@ impl PlanSearch<'_> {
         recovery: &RecoveryResult,
         visit: &mut dyn FnMut(Loss),
     ) -> Result<Vec<Plan>, SimulationError> {
-        let store = self.simulator.original;
-        let options = self.simulator.options.clone();
-        let broker = self.simulator.broker;
-
         let mut damaged = Vec::new();
         let base = self.evaluate_unrepaired(recovery, &mut |loss| {
             collect_if_damaged(&mut damaged, &loss);
             visit(loss);
         })?;
         let mut unrepaired = base.plan.clone();
-        if let Some(salvager) = broker.salvager() {
-            unrepaired.history = salvager.earlier_truncations(store, &options)?;
-            let losses = &unrepaired.first_losses;
-            unrepaired.damage = name_damage(salvager, store, &recovery.outcome, losses)?;
-        }
+        self.describe_existing_damage(&mut unrepaired, recovery)?;
 
         let mut candidates = Vec::new();
         let local = self.search_repairs(base, &mut damaged, &mut candidates)?;
@@ -222,19 +230,75 @@ impl PlanSearch<'_> {
 
         let mut plans = rank_plans(unrepaired, candidates);
         self.verify_best_plan(&mut plans, unavoidable)?;
-        if self.faster_plans
+        if self.seeks_faster_plan
             && let Some(best) = plans.first()
             && let Some(faster) = self.find_faster_plan(best)?
         {
+            // The faster plan is an alternative, so it follows the best one.
             plans.insert(1, faster);
         }
 
-        damaged.retain(|loss| !loss.refetched);
-        let files = broker.files_to_restore(store, &options, &damaged);
-        let replicas_help =
-            !is_only_in_sync_replica(&plans) && replicas_may_have_files(store, &files)?;
-        add_restore_plan(&mut plans, files, replicas_help, local.prefers_restore);
+        self.offer_restore(&mut plans, damaged, &local)?;
         Ok(plans)
+    }
+
+    /// Adds the store's earlier truncations and the kinds of its damage to the `unrepaired` plan.
+    fn describe_existing_damage(
+        &self,
+        unrepaired: &mut Plan,
+        recovery: &RecoveryResult,
+    ) -> Result<(), SimulationError> {
+        let Some(salvager) = self.simulator.broker.salvager() else {
+            return Ok(());
+        };
+        let store = self.simulator.original;
+        unrepaired.history = salvager.earlier_truncations(store, &self.simulator.options)?;
+        let losses = &unrepaired.first_losses;
+        unrepaired.damage = name_damage(salvager, store, &recovery.outcome, losses)?;
+        Ok(())
+    }
+
+    /// Adds the plan to restore the files of the `damaged` messages from a replica or a backup,
+    /// unless the best plan loses nothing. It comes first if it is recommended, and otherwise
+    /// second, as an alternative for operators who have such a copy.
+    fn offer_restore(
+        &self,
+        plans: &mut Vec<Plan>,
+        mut damaged: Vec<Loss>,
+        local_search: &SearchSummary,
+    ) -> Result<(), SimulationError> {
+        let store = self.simulator.original;
+        let broker = self.simulator.broker;
+        damaged.retain(|loss| !loss.refetched);
+        let files = broker.files_to_restore(store, &self.simulator.options, &damaged);
+        let replicas_help =
+            !is_only_in_sync_replica(plans) && replicas_may_have_files(store, &files)?;
+        let Some(best) = plans.first() else {
+            return Ok(());
+        };
+        let loses_nothing = best.is_served() && best.expect.permanently_lost() == Some(0);
+        if loses_nothing || files.is_empty() {
+            return Ok(());
+        }
+
+        // A plan that has copied a replica's data was simulated, and gets everything that restoring
+        // the replica's files would.
+        let replica_has_more =
+            local_search.prefers_restore && replicas_help && !best.copies_from_replica();
+        let already_advises_restore = best
+            .prerequisite
+            .as_ref()
+            .is_some_and(|prerequisite| prerequisite.action == AdvisedAction::Restore);
+        let is_recommended = !best.is_served() || (replica_has_more && !already_advises_restore);
+
+        let restore = if replicas_help {
+            restore_plan(files, "restore", ids::PLAN_REPLICA_MAY_LAG)
+        } else {
+            restore_plan(files, FROM_BACKUP, ids::PLAN_BACKUP_MAY_LAG)
+        };
+        let rank = if is_recommended { 0 } else { 1 };
+        plans.insert(rank, restore);
+        Ok(())
     }
 
     /// Builds the plan without repairs from its startup, `recovery`, and tests it against a second
@@ -248,8 +312,8 @@ impl PlanSearch<'_> {
         let store = simulator.original;
         let options = simulator.options.clone();
         // To count all losses, this startup searches even the files that later simulations skip.
-        let mut skipped_later = if self.all_losses {
-            take(&mut simulator.skipped)
+        let mut skipped_later = if self.counts_all_losses {
+            take(&mut simulator.skipped_files)
         } else {
             BTreeSet::new()
         };
@@ -263,13 +327,15 @@ impl PlanSearch<'_> {
                 }
                 visit(loss);
             })?;
-        simulator.skipped.append(&mut skipped_later);
+        simulator.skipped_files.append(&mut skipped_later);
 
         let plan = &mut unrepaired.plan;
-        if self.is_thorough || plan.expect.lost() != Some(0) {
-            plan.expect.lost_by_crash = simulator.simulate_second_crash(plan, recovery)?.lost;
+        if self.always_tests_second_crash || plan.expect.lost() != Some(0) {
+            plan.expect.lost_by_crash = simulator
+                .simulate_second_crash(plan, recovery)?
+                .lost_messages;
         }
-        self.try_other_versions(plan, recovery, 0)?;
+        self.try_other_versions(plan, recovery, NO_UNAVOIDABLE_LOSSES)?;
         Ok(unrepaired)
     }
 
@@ -286,7 +352,7 @@ impl PlanSearch<'_> {
             return Ok(None);
         };
         let mut damaged = Vec::new();
-        let base = self.simulate_plan(&[repair], 0, &mut |loss| {
+        let base = self.simulate_plan(&[repair], NO_UNAVOIDABLE_LOSSES, &mut |loss| {
             collect_if_damaged(&mut damaged, &loss)
         })?;
         self.search_repairs(base, &mut damaged, candidates)
@@ -303,17 +369,18 @@ impl PlanSearch<'_> {
         candidates: &mut Vec<Plan>,
     ) -> Result<SearchSummary, SimulationError> {
         let mut required = base.plan.remedies.clone();
-        while let Some(repair) = base.needs.take() {
+        while let Some(repair) = base.next_repair.take() {
             // If the broker asks for the same repair a second time, that repair has not helped.
             if required.len() >= MAX_REQUIRED_REPAIRS || required.contains(&repair) {
                 break;
             }
             required.push(repair);
             damaged.clear();
-            base =
-                self.simulate_plan(&required, 0, &mut |loss| collect_if_damaged(damaged, &loss))?;
+            base = self.simulate_plan(&required, NO_UNAVOIDABLE_LOSSES, &mut |loss| {
+                collect_if_damaged(damaged, &loss)
+            })?;
         }
-        let unavoidable = if base.is_optimal(0) {
+        let unavoidable = if base.is_optimal(NO_UNAVOIDABLE_LOSSES) {
             0
         } else {
             self.try_combinations(&base, damaged, candidates)?
@@ -337,19 +404,12 @@ impl PlanSearch<'_> {
     ) -> Result<u64, SimulationError> {
         let required = &base.plan.remedies;
         let (edited, options) = self.simulator.apply_repairs(required)?;
-        let examined = without_files(&edited, &self.simulator.skipped);
+        let examined = without_files(&edited, &self.simulator.skipped_files);
         let all_damage = [damaged, &base.unlisted_damage].concat();
         let broker = self.simulator.broker;
         let optional = propose_repairs(broker, &edited, &examined, &options, &all_damage)?;
 
-        let lost = base.plan.expect.lost().unwrap_or(0);
-        let destroyed: u64 = damaged
-            .iter()
-            .filter(|loss| !loss.refetched)
-            .map(Loss::messages)
-            .sum();
-        let restorable = optional.iter().map(|repair| repair.restores).sum();
-        let unavoidable = destroyed.min(lost).saturating_sub(restorable);
+        let unavoidable = count_unavoidable_losses(&base.plan, damaged, &optional);
         if base.is_optimal(unavoidable) {
             return Ok(unavoidable);
         }
@@ -379,7 +439,10 @@ impl PlanSearch<'_> {
         self.last_startup = None;
         let (mut attempt, started) = self.simulator.simulate_repairs(remedies, visit)?;
         let plan = &mut attempt.plan;
-        plan.expect.lost_by_crash = self.simulator.simulate_second_crash(plan, &started)?.lost;
+        plan.expect.lost_by_crash = self
+            .simulator
+            .simulate_second_crash(plan, &started)?
+            .lost_messages;
         self.try_other_versions(plan, &started, unavoidable)?;
         self.last_startup = Some((remedies.to_vec(), started));
         Ok(attempt)
@@ -407,10 +470,10 @@ impl PlanSearch<'_> {
                 Some(cached) if plan.is_unrepaired() => Rc::clone(cached),
                 _ => Rc::new(simulator.recover(&edited, &options)?),
             };
-            let of_previous = previous
+            let previous_startup = previous
                 .as_ref()
                 .map(|(recovery, losses)| (&**recovery, *losses));
-            let known = once((recovery, plan.expect.losses)).chain(of_previous);
+            let known = once((recovery, plan.expect.losses)).chain(previous_startup);
             let losses = simulator.count_losses(&other_recovery, &options, known)?;
             let lost = permanently_lost(losses);
             if lost.is_none_or(|lost| lost > unavoidable) {
@@ -443,7 +506,7 @@ impl PlanSearch<'_> {
             }
 
             let crash = self.simulator.simulate_second_crash(&plan, &recovery)?;
-            plan.expect.lost_by_crash = crash.lost;
+            plan.expect.lost_by_crash = crash.lost_messages;
             plan.expect.destroyed = best.expect.destroyed;
             self.try_other_versions(&mut plan, &recovery, unavoidable)?;
             if !has_no_avoidable_harm(&plan, unavoidable) || !dominates(&plan, best) {
@@ -453,7 +516,7 @@ impl PlanSearch<'_> {
             // A plan does not record how much a second crash truncates, so simulate `best` again.
             let best_recovery = self.simulator.recover(&edited, &options)?;
             let best_crash = self.simulator.simulate_second_crash(best, &best_recovery)?;
-            if crash.truncated <= best_crash.truncated {
+            if crash.truncated_bytes <= best_crash.truncated_bytes {
                 fastest = Some(plan);
             }
         }
@@ -490,41 +553,10 @@ fn replicas_may_have_files(store: &Store, files: &BTreeSet<StorePath>) -> Result
     Ok(true)
 }
 
-/// Adds the plan to get `files` from a replica or a backup, unless the best local plan loses
-/// nothing.
-///
-/// The restore plan comes first if it is the recommended one. Otherwise it comes second, as an
-/// alternative for operators who have such a copy. Unless `replicas_help`, it names only a backup.
-fn add_restore_plan(
-    plans: &mut Vec<Plan>,
-    files: BTreeSet<StorePath>,
-    replicas_help: bool,
-    prefers_restore: bool,
-) {
-    let Some(best) = plans.first() else {
-        return;
-    };
-    let loses_nothing = best.is_served() && best.expect.permanently_lost() == Some(0);
-    if loses_nothing || files.is_empty() {
-        return;
-    }
-
-    // A plan that has copied a replica's data was simulated, and gets everything that restoring the
-    // replica's files would.
-    let replica_has_more = prefers_restore && replicas_help && !best.copies_from_replica();
-    let already_advises_restore = best
-        .prerequisite
-        .as_ref()
-        .is_some_and(|prerequisite| prerequisite.action == AdvisedAction::Restore);
-    let is_recommended = !best.is_served() || (replica_has_more && !already_advises_restore);
-
-    let (repair_id, note_id) = if replicas_help {
-        ("restore", ids::PLAN_REPLICA_MAY_LAG)
-    } else {
-        (FROM_BACKUP, ids::PLAN_BACKUP_MAY_LAG)
-    };
+/// Returns a plan that restores `files`, with the warning `note_id`. The plan is not simulated.
+fn restore_plan(files: BTreeSet<StorePath>, repair_id: &str, note_id: &str) -> Plan {
     let edits = files.into_iter().map(|path| Edit::Restore { path });
-    let restore = Plan {
+    Plan {
         remedies: vec![Repair::new(repair_id, edits.collect())],
         expect: ExpectedPlanResult {
             starts: true,
@@ -532,9 +564,7 @@ fn add_restore_plan(
         },
         notes: vec![Finding::new(note_id, Severity::Warning, None, facts! {})],
         ..Plan::default()
-    };
-    let rank = if is_recommended { 0 } else { 1 };
-    plans.insert(rank, restore);
+    }
 }
 
 /// Returns true if `shortcut`, a repair that only speeds up the startup, edits the same file as

@@ -25,9 +25,9 @@ pub(super) struct PlanSimulator<'s> {
     /// Startup time in Unix milliseconds.
     pub time_ms: Option<i64>,
     /// Log files that are not searched for losses unless a repair affects them.
-    pub skipped: BTreeSet<StorePath>,
+    pub skipped_files: BTreeSet<StorePath>,
     pub progress: &'s mut dyn FnMut(Progress),
-    pub startups: u64,
+    pub startup_count: u64,
 }
 
 /// A plan that was simulated.
@@ -35,7 +35,7 @@ pub(super) struct PlanSimulator<'s> {
 pub(super) struct SimulatedPlan {
     pub plan: Plan,
     /// The next repair that the broker still needs before it can serve clients, if any.
-    pub needs: Option<Repair>,
+    pub next_repair: Option<Repair>,
     /// True if restoring files from another replica is the better advice; see
     /// [`StartupImpact::prefers_restore`].
     pub prefers_restore: bool,
@@ -56,10 +56,10 @@ impl SimulatedPlan {
 pub(super) struct CrashAfterStartupCost {
     /// The number of bytes that the second recovery truncates. Truncated zeros count too, because
     /// new messages would be stored after them and be lost.
-    pub truncated: u64,
+    pub truncated_bytes: u64,
     /// The number of messages that the second recovery loses in addition to those that the first
     /// one lost.
-    pub lost: u64,
+    pub lost_messages: u64,
 }
 
 /// The losses and side effects of one startup. All are empty if the broker does not start.
@@ -92,18 +92,21 @@ impl PlanSimulator<'_> {
         store: &Store,
         options: &RecoveryOptions,
     ) -> Result<RecoveryResult, SimulationError> {
-        let before = self.startups;
-        self.startups = before.saturating_add(1);
+        let before = self.startup_count;
+        self.startup_count = before.saturating_add(1);
         let progress = &mut *self.progress;
         Ok(brokers::recover(
             store,
             &options.for_trial(),
             false,
-            &mut |one| {
+            &mut |current| {
                 // The number of startups in the search is not known in advance, so the total
                 // assumes that one more follows this one.
-                let of = one.of.saturating_mul(before.saturating_add(2));
-                let bytes = one.of.saturating_mul(before).saturating_add(one.bytes);
+                let of = current.of.saturating_mul(before.saturating_add(2));
+                let bytes = current
+                    .of
+                    .saturating_mul(before)
+                    .saturating_add(current.bytes);
                 progress(Progress { bytes, of });
             },
         )?)
@@ -115,10 +118,10 @@ impl PlanSimulator<'_> {
         remedies: &[Repair],
         visit: &mut dyn FnMut(Loss),
     ) -> Result<(SimulatedPlan, RecoveryResult), SimulationError> {
-        let (edited, request) = self.apply_repairs(remedies)?;
-        let started = self.recover(&edited, &request)?;
-        let attempt = self.evaluate_startup(&edited, &started, &request, remedies, visit)?;
-        Ok((attempt, started))
+        let (edited, options) = self.apply_repairs(remedies)?;
+        let recovery = self.recover(&edited, &options)?;
+        let attempt = self.evaluate_startup(&edited, &recovery, &options, remedies, visit)?;
+        Ok((attempt, recovery))
     }
 
     /// Builds the plan, with its losses and side effects, from a startup that was simulated on the
@@ -163,7 +166,7 @@ impl PlanSimulator<'_> {
         };
         Ok(SimulatedPlan {
             plan,
-            needs: next_repair,
+            next_repair,
             prefers_restore: cost.impact.prefers_restore,
             unlisted_damage: cost.impact.unlisted_damage,
         })
@@ -184,10 +187,11 @@ impl PlanSimulator<'_> {
         let mut record_loss = |loss: Loss| {
             // If any file was skipped, do not count deletions by retention. Skipped files would
             // wrongly look as if retention had deleted them.
-            if !loss.fate.is_loss() && !self.skipped.is_empty() {
+            if !loss.fate.is_loss() && !self.skipped_files.is_empty() {
                 return;
             }
             count.add(&loss);
+            // Only the plan without repairs keeps examples of its losses.
             if startup.remedies.is_empty() {
                 loss.keep_if_best_example(&mut first_losses);
             }
@@ -240,22 +244,18 @@ impl PlanSimulator<'_> {
         expected
     }
 
-    /// Returns the input files to search for losses. A file is left out only if it is in `skipped`
-    /// and this startup does not affect it.
-    fn files_to_examine(&self, started: &RecoveryResult) -> Result<Store, ReadError> {
-        match self
-            .broker
-            .impact_analyzer()
-            .filter(|_| !self.skipped.is_empty())
-        {
-            Some(advisor) => {
-                let unaffected = advisor.unaffected_files(self.original, started)?;
+    /// Returns the input files to search for losses. A file is left out only if it is in
+    /// `skipped_files` and this startup does not affect it.
+    fn files_to_examine(&self, recovery: &RecoveryResult) -> Result<Store, ReadError> {
+        match self.broker.impact_analyzer() {
+            Some(advisor) if !self.skipped_files.is_empty() => {
+                let unaffected = advisor.unaffected_files(self.original, recovery)?;
                 Ok(without_files(
                     self.original,
-                    self.skipped.intersection(&unaffected),
+                    self.skipped_files.intersection(&unaffected),
                 ))
             }
-            None => Ok(self.original.clone()),
+            _ => Ok(self.original.clone()),
         }
     }
 
@@ -314,8 +314,8 @@ impl PlanSimulator<'_> {
         let ledger = second_recovery.outcome.ledger;
         let truncated = [ledger.cut_readable, ledger.cut_unreadable, ledger.unwritten];
         Ok(CrashAfterStartupCost {
-            truncated: truncated.iter().map(|part| part.bytes).sum(),
-            lost: lost_in_total.saturating_sub(lost_before),
+            truncated_bytes: truncated.iter().map(|part| part.bytes).sum(),
+            lost_messages: lost_in_total.saturating_sub(lost_before),
         })
     }
 }
@@ -352,10 +352,7 @@ pub(super) fn without_files<'p>(
 
 /// Sums the sizes of the log files that are present in `store`.
 fn total_log_bytes(outcome: &Outcome, store: &Store) -> u64 {
-    let logs = outcome
-        .files
-        .iter()
-        .filter(|file| ["commitLog", "segment"].contains(&file.role.as_str()));
+    let logs = outcome.files.iter().filter(|file| file.is_log_file());
     logs.filter_map(|file| Some(store.get(&file.path)?.size()))
         .sum()
 }

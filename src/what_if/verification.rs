@@ -8,9 +8,11 @@ use super::plans::{PlanSearch, collect_if_damaged};
 use super::ranking::rank_plans;
 use super::trial::PlanSimulator;
 use super::{SimulationError, StartupsByVersion};
+use crate::broker::RecoveryOptions;
 use crate::facts;
 use crate::recovery::result::plan::Plan;
 use crate::recovery::{Finding, Severity, ids};
+use crate::store::Store;
 
 /// How often a plan is extended by the repairs that its result still needs.
 const MAX_EXTENSIONS: usize = 3;
@@ -36,25 +38,34 @@ impl PlanSearch<'_> {
         if best.is_unrepaired() || !best.is_served() {
             return Ok(());
         }
-        for _ in 0..=MAX_EXTENSIONS {
-            let follow_up = self.best_plan_after(best)?;
-            if follow_up.is_unrepaired() {
-                if serves_no_fewer_messages(&follow_up, best) {
-                    return Ok(());
-                }
-                break;
-            }
-            let repairs = [best.remedies.as_slice(), &follow_up.remedies].concat();
-            let mut extended = self.simulate_plan(&repairs, unavoidable, &mut drop)?.plan;
-            if !serves_no_fewer_messages(&extended, best) {
-                break;
-            }
-            extended.expect.destroyed = best.expect.destroyed;
-            *best = extended;
+        if !self.extend_until_verified(best, unavoidable)? {
+            let note = Finding::new(ids::PLAN_UNVERIFIED, Severity::Warning, None, facts! {});
+            best.notes.push(note);
         }
-        let note = Finding::new(ids::PLAN_UNVERIFIED, Severity::Warning, None, facts! {});
-        best.notes.push(note);
         Ok(())
+    }
+
+    /// Adds to `plan` the repairs that its result still needs. Returns true if the final result
+    /// needs no repair, and serves as many messages as the plan promises.
+    fn extend_until_verified(
+        &mut self,
+        plan: &mut Plan,
+        unavoidable: u64,
+    ) -> Result<bool, SimulationError> {
+        for _ in 0..=MAX_EXTENSIONS {
+            let follow_up = self.best_plan_after(plan)?;
+            if follow_up.is_unrepaired() {
+                return Ok(serves_no_fewer_messages(&follow_up, plan));
+            }
+            let repairs = [plan.remedies.as_slice(), &follow_up.remedies].concat();
+            let mut extended = self.simulate_plan(&repairs, unavoidable, &mut drop)?.plan;
+            if !serves_no_fewer_messages(&extended, plan) {
+                return Ok(false);
+            }
+            extended.expect.destroyed = plan.expect.destroyed;
+            *plan = extended;
+        }
+        Ok(false)
     }
 
     /// Returns the best plan for the store that `plan` produces.
@@ -64,24 +75,7 @@ impl PlanSearch<'_> {
             Some((repairs, recovery)) if repairs == plan.remedies => recovery,
             _ => self.simulator.recover(&repaired, &options)?,
         };
-        // This search treats the repaired store as its input, and only looks for further repairs.
-        let mut search = PlanSearch {
-            simulator: PlanSimulator {
-                original: &repaired,
-                options: options.clone(),
-                broker: self.simulator.broker,
-                time_ms: self.simulator.time_ms,
-                skipped: self.simulator.skipped.clone(),
-                progress: self.simulator.progress,
-                startups: self.simulator.startups,
-            },
-            other_versions: Vec::new(),
-            other_startups: StartupsByVersion::new(),
-            is_thorough: self.is_thorough,
-            faster_plans: false,
-            all_losses: false,
-            last_startup: None,
-        };
+        let mut search = self.follow_up_search(&repaired, options.clone());
         let mut damaged = Vec::new();
         let mut candidates = Vec::new();
         let visit = &mut |loss| collect_if_damaged(&mut damaged, &loss);
@@ -91,6 +85,33 @@ impl PlanSearch<'_> {
         let unrepaired = base.plan.clone();
         search.search_repairs(base, &mut damaged, &mut candidates)?;
         let ranked = rank_plans(unrepaired, candidates);
+        // The ranking always includes the unrepaired plan, so it is never empty.
         Ok(ranked.into_iter().next().unwrap_or_default())
+    }
+
+    /// Returns a search that treats the `repaired` store as its input, and only looks for further
+    /// repairs.
+    fn follow_up_search<'r>(
+        &'r mut self,
+        repaired: &'r Store,
+        options: RecoveryOptions,
+    ) -> PlanSearch<'r> {
+        PlanSearch {
+            simulator: PlanSimulator {
+                original: repaired,
+                options,
+                broker: self.simulator.broker,
+                time_ms: self.simulator.time_ms,
+                skipped_files: self.simulator.skipped_files.clone(),
+                progress: self.simulator.progress,
+                startup_count: self.simulator.startup_count,
+            },
+            other_versions: Vec::new(),
+            other_startups: StartupsByVersion::new(),
+            always_tests_second_crash: self.always_tests_second_crash,
+            seeks_faster_plan: false,
+            counts_all_losses: false,
+            last_startup: None,
+        }
     }
 }

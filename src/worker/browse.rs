@@ -28,9 +28,8 @@ impl BrowseState {
             // Pin the version and settings that were inferred from the input files, so that
             // browsing the recovered files uses the same ones.
             options: RecoveryOptions {
-                release: Some(outcome.broker.release_option(&outcome.broker.release)),
                 settings: outcome.options.settings_as_strings(),
-                ..options.clone()
+                ..options.pinned_to_version_of(outcome)
             },
             search: None,
         }

@@ -26,7 +26,6 @@ use crate::protocol::{
 };
 use crate::recovery::edit;
 use crate::recovery::result::losses::LossCount;
-use crate::recovery::result::outcome::LARGE_LOG_BYTES;
 use crate::recovery::{Finding, Outcome, Progress, Severity, ids};
 use crate::store::Store;
 use crate::view_model::results::overview::Overview;
@@ -73,13 +72,13 @@ enum ForwardedResponse {
 /// Handles the page's requests for one store.
 pub struct RequestHandler<H: Host> {
     host: Rc<H>,
-    open: Option<StoreSession>,
+    session: Option<StoreSession>,
     /// The chunks of another worker's recovery result that have arrived so far. [`Request::Learn`]
     /// signals that they are complete.
     received_outcome: Option<Outcome>,
     /// The offset at which each file's trailing zeros start. Another worker found them, or this one
     /// did before the store was edited.
-    zero_tails: Option<Box<TrailingZeroOffsets>>,
+    trailing_zeros: Option<Box<TrailingZeroOffsets>>,
 }
 
 /// Why a store is opened.
@@ -100,9 +99,9 @@ impl<H: Host> RequestHandler<H> {
     pub fn new(host: Rc<H>) -> Self {
         Self {
             host,
-            open: None,
+            session: None,
             received_outcome: None,
-            zero_tails: None,
+            trailing_zeros: None,
         }
     }
 
@@ -126,7 +125,7 @@ impl<H: Host> RequestHandler<H> {
             } => self.adopt_received_outcome(&options, losses)?,
             Request::Ask { id, question } => self.answer_question(id, question)?,
             Request::ZeroTails(tails) => {
-                self.zero_tails = Some(tails);
+                self.trailing_zeros = Some(tails);
                 self.import_trailing_zero_offsets();
             }
         }
@@ -141,8 +140,8 @@ impl<H: Host> RequestHandler<H> {
                 build: BUILD.to_owned(),
             });
         }
-        self.open = None;
-        self.zero_tails = None;
+        self.session = None;
+        self.trailing_zeros = None;
     }
 
     /// Sends a preview of the startup, if the names and sizes of the files give one.
@@ -187,7 +186,7 @@ impl<H: Host> RequestHandler<H> {
             .set_assume_trailing_zeros(has_idle_time && is_large);
         let result = self.recover_and_send_results(options);
         // Even after an error, zeros may only be assumed while a verification is pending.
-        if let Some(session) = &self.open {
+        if let Some(session) = &self.session {
             session
                 .cache
                 .set_assume_trailing_zeros(session.verification.is_some());
@@ -196,10 +195,10 @@ impl<H: Host> RequestHandler<H> {
     }
 
     fn import_trailing_zero_offsets(&self) {
-        if let (Some(open), Some(tails)) = (&self.open, &self.zero_tails)
-            && brokers::options_select_same_files(open.analysis.options(), &tails.asked)
+        if let (Some(session), Some(tails)) = (&self.session, &self.trailing_zeros)
+            && brokers::options_select_same_files(session.analysis.options(), &tails.asked)
         {
-            open.cache.import_trailing_zero_offsets(&tails.starts);
+            session.cache.import_trailing_zero_offsets(&tails.starts);
         }
     }
 
@@ -234,7 +233,7 @@ impl<H: Host> RequestHandler<H> {
             throttled_progress(self.host.clone(), move |Progress { bytes, of }| {
                 Response::Answering { id, bytes, of }
             });
-        let mut file = None;
+        let mut download = None;
         // The comparisons of nodes open the input themselves. The rest concern the open store.
         let answer = match question {
             Question::OtherNode {
@@ -251,18 +250,18 @@ impl<H: Host> RequestHandler<H> {
                 let now = self.host.now();
                 let session = self.current_store()?;
                 session
-                    .answer(store_question, now, &mut file, &mut report_progress)?
+                    .answer(store_question, now, &mut download, &mut report_progress)?
                     .shortened()
             }
         };
-        self.host.post(&Response::Answered { id, answer }, file);
+        self.host.post(&Response::Answered { id, answer }, download);
         Ok(())
     }
 
     /// Compares all nodes in the input. Each has its own settings file, so only the broker release
     /// is taken from the open store's options.
     fn compare_replicas(&self, progress: &mut dyn FnMut(Progress)) -> Result<Answer, String> {
-        let session = self.open.as_ref();
+        let session = self.session.as_ref();
         let options = RecoveryOptions {
             release: session.and_then(|session| session.analysis.options().release.clone()),
             ..RecoveryOptions::default()
@@ -273,8 +272,8 @@ impl<H: Host> RequestHandler<H> {
 
     /// Returns the open store. If none is open, opens the best candidate among the input files.
     fn current_store(&mut self) -> Result<&mut StoreSession, String> {
-        let options = match &self.open {
-            Some(open) => open.analysis.options().clone(),
+        let options = match &self.session {
+            Some(session) => session.analysis.options().clone(),
             None => RecoveryOptions::default(),
         };
         self.open_with_options(&options, OpenPurpose::Query)
@@ -286,28 +285,30 @@ impl<H: Host> RequestHandler<H> {
         options: &RecoveryOptions,
         purpose: OpenPurpose,
     ) -> Result<&mut StoreSession, String> {
-        let is_open = self
-            .open
-            .as_ref()
-            .is_some_and(|open| brokers::options_open_same_store(open.analysis.options(), options));
+        let is_open = self.session.as_ref().is_some_and(|session| {
+            brokers::options_open_same_store(session.analysis.options(), options)
+        });
         if !is_open {
             let session = self.open_session(options, purpose)?;
-            // Remember where the trailing zeros start, so that they need not be read again.
-            if purpose == OpenPurpose::Recovery
-                && self.host.has_idle_time()
-                && let Some(previous) = &self.open
-            {
-                let include_assumed = false;
-                self.zero_tails = Some(Box::new(TrailingZeroOffsets {
-                    asked: previous.analysis.options().clone(),
-                    starts: previous.cache.trailing_zero_offsets(include_assumed),
-                    verified: true,
-                }));
+            if purpose == OpenPurpose::Recovery && self.host.has_idle_time() {
+                self.remember_trailing_zero_offsets();
             }
-            self.open = Some(session);
+            self.session = Some(session);
             self.import_trailing_zero_offsets();
         }
-        self.open.as_mut().ok_or_else(|| NOTHING_OPEN.to_owned())
+        self.session.as_mut().ok_or_else(|| NOTHING_OPEN.to_owned())
+    }
+
+    /// Saves where the verified trailing zeros of the open store start, so that the next session
+    /// need not read them again.
+    fn remember_trailing_zero_offsets(&mut self) {
+        let Some(session) = &self.session else { return };
+        let include_assumed = false;
+        self.trailing_zeros = Some(Box::new(TrailingZeroOffsets {
+            asked: session.analysis.options().clone(),
+            starts: session.cache.trailing_zero_offsets(include_assumed),
+            verified: true,
+        }));
     }
 
     /// Opens a store, applies the user's edits and simulated faults, and sends the page a summary.
@@ -349,7 +350,7 @@ impl<H: Host> RequestHandler<H> {
     /// Recovers the open store, and sends the page a preview, the result, the losses and the
     /// retention hazards, each as soon as it is known.
     fn recover_and_send_results(&mut self, requested: RecoveryOptions) -> Result<(), String> {
-        let session = self.open.as_mut().ok_or(NOTHING_OPEN)?;
+        let session = self.session.as_mut().ok_or(NOTHING_OPEN)?;
         session.analysis.restart(&requested);
         // The analysis adds the broker's settings file to the requested options.
         let options = session.analysis.options().clone();
@@ -369,8 +370,8 @@ impl<H: Host> RequestHandler<H> {
         // counted.
         self.send_outcome(&outcome);
 
-        let is_small = outcome.ledger.total.bytes <= LARGE_LOG_BYTES;
-        let session = self.open.as_mut().ok_or(NOTHING_OPEN)?;
+        let is_small = !outcome.has_large_log();
+        let session = self.session.as_mut().ok_or(NOTHING_OPEN)?;
         session.set_own_recovery(&recovery, outcome, &options);
         if is_small {
             self.count_losses();
@@ -396,7 +397,10 @@ impl<H: Host> RequestHandler<H> {
     }
 
     fn send_losses(&self, losses: Option<LossCount>, sentence: String) {
-        let lost = self.open.as_ref().and_then(|open| open.lost.as_ref().ok());
+        let lost = self
+            .session
+            .as_ref()
+            .and_then(|session| session.lost.as_ref().ok());
         if let Some(lost) = lost.filter(|lost| !lost.map.rows.is_empty()) {
             self.send(&Response::LossMap(Box::new(lost.map.clone())));
         }
@@ -405,9 +409,9 @@ impl<H: Host> RequestHandler<H> {
 
     fn send_retention_hazards(&mut self) {
         let now = self.host.now();
-        let Some(open) = &self.open else { return };
-        let at = open.analysis.options().at.unwrap_or(now);
-        let hazards = open.retention_hazards(at);
+        let Some(session) = &self.session else { return };
+        let at = session.analysis.options().at.unwrap_or(now);
+        let hazards = session.retention_hazards(at);
         if !hazards.is_empty() {
             self.send(&Response::FirstHour { hazards });
         }
@@ -418,9 +422,9 @@ impl<H: Host> RequestHandler<H> {
     fn count_losses(&mut self) {
         let mut report_progress = throttled_progress(self.host.clone(), progress_response);
         let counted = self
-            .open
+            .session
             .as_mut()
-            .and_then(|open| open.count_losses(&mut report_progress));
+            .and_then(|session| session.count_losses(&mut report_progress));
         if let Some((losses, sentence)) = counted {
             self.report_verification();
             self.send_losses(losses, sentence);

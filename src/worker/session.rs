@@ -233,12 +233,12 @@ impl StoreSession {
     }
 
     /// Answers a question. `now` is the default startup time. If the answer is a download, its
-    /// content is stored in `file`.
+    /// content is stored in `download`.
     pub fn answer<F: Write + Default>(
         &mut self,
         question: Question,
         now: i64,
-        file: &mut Option<F>,
+        download: &mut Option<F>,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<Answer, String> {
         Ok(match question {
@@ -280,7 +280,7 @@ impl StoreSession {
             Question::Plans => Answer::Plans(self.plans(None, progress)),
             Question::PlansNow => Answer::Plans(self.plans(Some(now), progress)),
             Question::Remedies => self.list_repairs(progress)?,
-            other => self.answer_export_or_browse(other, now, file, progress)?,
+            other => self.answer_export_or_browse(other, now, download, progress)?,
         })
     }
 
@@ -289,11 +289,11 @@ impl StoreSession {
         &mut self,
         question: Question,
         now: i64,
-        file: &mut Option<F>,
+        download: &mut Option<F>,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<Answer, String> {
         Ok(match question {
-            Question::LossLines { filter, lines } => Answer::LossLines(attach(file, |out| {
+            Question::LossLines { filter, lines } => Answer::LossLines(attach(download, |out| {
                 self.export_losses(&filter, lines, out, progress)?;
                 Ok(PENDING_URL)
             })),
@@ -301,17 +301,17 @@ impl StoreSession {
                 plan,
                 as_it_is: unrepaired,
                 language,
-            } => Answer::Script(attach(file, |zip| {
+            } => Answer::Script(attach(download, |zip| {
                 let script = self.export_script(&plan, &unrepaired, language, zip, progress)?;
                 Ok((script, PENDING_URL))
             })),
-            Question::Archive { steps } => Answer::Archive(attach(file, |tar| {
+            Question::Archive { steps } => Answer::Archive(attach(download, |tar| {
                 self.export_edited_store_as_tar(&steps, now, tar, progress)
             })),
-            Question::Capsule { with_names, page } => Answer::Capsule(attach(file, |zip| {
+            Question::Capsule { with_names, page } => Answer::Capsule(attach(download, |zip| {
                 self.export_capsule(with_names, page.as_deref(), now, zip, progress)
             })),
-            Question::Messages(selection) => Answer::Messages(attach(file, |out| {
+            Question::Messages(selection) => Answer::Messages(attach(download, |out| {
                 let summary = self.export_messages(&selection, out, progress)?;
                 Ok((PENDING_URL, summary))
             })),

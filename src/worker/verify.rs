@@ -9,13 +9,13 @@ use crate::protocol::{Response, TrailingZeroOffsets};
 /// later. A smaller store is read completely without a noticeable delay.
 pub(super) const MIN_STORE_BYTES: u64 = 128 << 20;
 /// The number of assumed zero bytes to verify between two requests. A request waits for at most one
-/// such slice. Shorter slices would spend too much time on opening the browser's read streams.
-const SLICE_BYTES: u64 = 128 << 20;
+/// such chunk. Shorter chunks would spend too much time on opening the browser's read streams.
+const CHUNK_BYTES: u64 = 128 << 20;
 
 /// The progress of verifying that the preallocated space in the store's files contains only zeros.
 #[derive(Default)]
 pub(super) struct TrailingZerosCheckProgress {
-    bytes: u64,
+    verified_bytes: u64,
     found_data: bool,
 }
 
@@ -23,22 +23,22 @@ impl<H: Host> RequestHandler<H> {
     /// Returns true while the result assumes zeros in file space that has not been read. The host
     /// then calls [`Self::verify_next_trailing_zeros_chunk`] whenever no request is waiting.
     pub fn is_provisional(&self) -> bool {
-        let open = self.open.as_ref();
-        open.is_some_and(|open| open.verification.is_some())
+        let session = self.session.as_ref();
+        session.is_some_and(|session| session.verification.is_some())
     }
 
     /// Reads the next part of the file space that was assumed to be zeros, and reports progress.
     /// After the last part the result is final.
     pub fn verify_next_trailing_zeros_chunk(&mut self) -> Result<(), String> {
-        let Some(session) = &mut self.open else {
+        let Some(session) = &mut self.session else {
             return Ok(());
         };
         let Some(mut verification) = session.verification.take() else {
             return Ok(());
         };
-        let chunk_bytes = session.cache.assumed_zero_byte_count().min(SLICE_BYTES);
+        let chunk_bytes = session.cache.assumed_zero_byte_count().min(CHUNK_BYTES);
         verification.found_data |= !session.cache.verify_zero_tails(chunk_bytes);
-        verification.bytes = verification.bytes.saturating_add(chunk_bytes);
+        verification.verified_bytes = verification.verified_bytes.saturating_add(chunk_bytes);
         if session.cache.assumed_zero_byte_count() > 0 {
             session.verification = Some(verification);
             self.report_verification();
@@ -68,10 +68,12 @@ impl<H: Host> RequestHandler<H> {
     /// If some file space is still only assumed to be zeros, tells the page that the result is
     /// provisional and how much has been verified.
     pub(super) fn report_verification(&mut self) {
-        let Some(open) = &mut self.open else { return };
-        let unverified = open.cache.assumed_zero_byte_count();
+        let Some(session) = &mut self.session else {
+            return;
+        };
+        let unverified = session.cache.assumed_zero_byte_count();
         if unverified > 0 {
-            let bytes = open.verification.get_or_insert_default().bytes;
+            let bytes = session.verification.get_or_insert_default().verified_bytes;
             let of = bytes.saturating_add(unverified);
             self.send(&Response::Verifying { bytes, of });
         }
@@ -80,13 +82,15 @@ impl<H: Host> RequestHandler<H> {
     /// Sends the offsets at which each file's trailing zeros start, so that the page's other
     /// workers need not read that space.
     pub(super) fn send_trailing_zero_offsets(&self) {
-        let Some(open) = self.open.as_ref().filter(|_| self.host.has_idle_time()) else {
+        let Some(session) = &self.session else { return };
+        if !self.host.has_idle_time() {
             return;
-        };
+        }
+        let include_assumed = true;
         self.send(&Response::ZeroTails(Box::new(TrailingZeroOffsets {
-            asked: open.analysis.options().clone(),
-            starts: open.cache.trailing_zero_offsets(true),
-            verified: open.verification.is_none(),
+            asked: session.analysis.options().clone(),
+            starts: session.cache.trailing_zero_offsets(include_assumed),
+            verified: session.verification.is_none(),
         })));
     }
 }

@@ -32,12 +32,12 @@ impl QueueOrIndexEntryList {
     /// Returns the list of up to `count` rows that starts at row `from`.
     pub fn part(&self, from: u64, count: u64) -> QueueOrIndexEntryList {
         let mut pieces = Vec::new();
-        let to = from.saturating_add(count);
+        let end = from.saturating_add(count);
         let mut piece_start = 0u64;
         for piece in &self.pieces {
             let piece_end = piece_start.saturating_add(piece.count);
             let overlap_start = from.max(piece_start);
-            let overlap_end = to.min(piece_end);
+            let overlap_end = end.min(piece_end);
             if overlap_start < overlap_end {
                 let skipped_rows = overlap_start.saturating_sub(piece_start);
                 let skipped_bytes = skipped_rows.saturating_mul(piece.step);

@@ -133,6 +133,11 @@ impl Outcome {
         self.files.len() > MANY_FILES
     }
 
+    /// Returns true if the log is too large to be read in full by default.
+    pub(crate) fn has_large_log(&self) -> bool {
+        self.ledger.total.bytes > LARGE_LOG_BYTES
+    }
+
     /// Yields the findings about things that are not simulated, of any severity.
     pub fn limits(&self) -> impl Iterator<Item = &Finding> {
         self.findings.iter().filter(|finding| finding.limits)
@@ -514,6 +519,13 @@ pub struct FileFate {
     /// Present if retention deletes the file soon after startup. It requires a startup time.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub goes: Option<ScheduledDeletion>,
+}
+
+impl FileFate {
+    /// Returns true for a RocketMQ commit log file or a Kafka segment.
+    pub(crate) fn is_log_file(&self) -> bool {
+        matches!(self.role.as_str(), "commitLog" | "segment")
+    }
 }
 
 /// The contents of the store at the end of one stage of the startup.

@@ -121,7 +121,7 @@ pub fn compare_server_log(
     let mut check = ServerLogCheck::default();
     // Report an unexpected line only if a matched line follows it. Otherwise it may have been
     // logged after the startup had finished.
-    let mut unexpected = Vec::new();
+    let mut pending_unexpected = Vec::new();
     for (index, (line, parsed)) in log.lines().zip(&parsed_lines).enumerate() {
         let line_match = match expected.get_mut(&template::template_key(&parsed.message)) {
             Some(candidates) if index >= startup_index => {
@@ -130,9 +130,10 @@ pub fn compare_server_log(
             _ => None,
         };
         match line_match {
-            Some(LineMatch::Alone) => unexpected.push((line, parsed)),
+            // The simulation prints lines of this kind, but none for this file or partition.
+            Some(LineMatch::Alone) => pending_unexpected.push((line, parsed)),
             Some(line_match) => {
-                for (unexpected_line, _) in unexpected.drain(..) {
+                for (unexpected_line, _) in pending_unexpected.drain(..) {
                     check.record_line(unexpected_line, LineMatch::Alone);
                 }
                 check.record_line(line, line_match);
@@ -140,7 +141,7 @@ pub fn compare_server_log(
             None => check.record_if_past_event(line, parsed, patterns),
         }
     }
-    for (line, parsed) in unexpected {
+    for (line, parsed) in pending_unexpected {
         check.record_if_past_event(line, parsed, patterns);
     }
     check.sort_differences_first();

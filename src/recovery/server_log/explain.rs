@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// Further lines of one kind are counted with the last event, although they name other files.
 const MAX_EVENTS_PER_KIND: usize = 5;
-const MAX_NEEDS: usize = 40;
+const MAX_PATHS_TO_EXAMINE: usize = 40;
 const MAX_QUOTED_CHARS: usize = 400;
 /// A shorter part of a template could occur in any program's log.
 const MIN_SIGNATURE_BYTES: usize = 20;
@@ -124,13 +124,16 @@ fn paths_to_examine(catalog: &LogCatalog, events: &[Event]) -> Vec<String> {
     if serious.peek().is_none() {
         return Vec::new();
     }
-    let mut paths: Vec<String> = serious.flat_map(|event| &event.needs).cloned().collect();
+    let mut paths: Vec<String> = serious
+        .flat_map(|event| &event.paths_to_examine)
+        .cloned()
+        .collect();
     if paths.is_empty() {
         paths.extend(catalog.essentials.iter().map(|path| (*path).to_owned()));
     }
     let mut listed = BTreeSet::new();
     paths.retain(|path| listed.insert(path.clone()));
-    paths.truncate(MAX_NEEDS);
+    paths.truncate(MAX_PATHS_TO_EXAMINE);
     paths
 }
 
@@ -139,7 +142,7 @@ struct Event {
     impact: Impact,
     /// The partition or directory that the line is about, or the wording of an unknown error.
     subject: String,
-    needs: Vec<String>,
+    paths_to_examine: Vec<String>,
     /// The number of startups that had begun when the line was logged.
     startup_number: u64,
 }
@@ -171,8 +174,9 @@ struct LogScan<'c> {
     unknown_warnings: u64,
     startup_number: u64,
     last_successful_startup: u64,
-    seen: BTreeSet<&'static str>,
-    previous: BTreeMap<String, &'static str>,
+    /// The ids of the catalog lines that have matched since the latest startup began.
+    seen_ids: BTreeSet<&'static str>,
+    last_id_by_subject: BTreeMap<String, &'static str>,
 }
 
 impl<'c> LogScan<'c> {
@@ -186,8 +190,8 @@ impl<'c> LogScan<'c> {
             unknown_warnings: 0,
             startup_number: 0,
             last_successful_startup: 0,
-            seen: BTreeSet::new(),
-            previous: BTreeMap::new(),
+            seen_ids: BTreeSet::new(),
+            last_id_by_subject: BTreeMap::new(),
         }
     }
 
@@ -197,8 +201,8 @@ impl<'c> LogScan<'c> {
             |markers: &[&str]| markers.iter().any(|marker| entry.text.contains(marker));
         if contains_any(self.catalog.begins) {
             self.startup_number = self.startup_number.saturating_add(1);
-            self.seen.clear();
-            self.previous.clear();
+            self.seen_ids.clear();
+            self.last_id_by_subject.clear();
         }
         match self.explain_entry(entry) {
             Some(known) => self.process_unrelated_trace(entry, known),
@@ -252,9 +256,9 @@ impl<'c> LogScan<'c> {
         } = self.match_catalog(entry)?;
         // The conditions of later lines depend on these. `OTHER` is no specific rule or finding, so
         // it does not replace the subject's previous line.
-        self.seen.insert(known.id);
+        self.seen_ids.insert(known.id);
         if known.id != OTHER {
-            self.previous.insert(subject.clone(), known.id);
+            self.last_id_by_subject.insert(subject.clone(), known.id);
         }
         if known.impact == Impact::Context {
             return Some(known);
@@ -266,10 +270,10 @@ impl<'c> LogScan<'c> {
         event.line.facts = facts;
         event.line.sample = known.sample.map(str::to_owned);
         if !subject.is_empty() {
-            event.needs.push(subject.clone());
+            event.paths_to_examine.push(subject.clone());
         }
         event
-            .needs
+            .paths_to_examine
             .extend(known.needs.iter().map(|path| (*path).to_owned()));
         // Harmless lines get no subject, so that all of one kind merge into one event.
         if known.impact != Impact::Harmless {
@@ -286,8 +290,8 @@ impl<'c> LogScan<'c> {
             let subject = self.locate(entry, &mut facts);
             let context = LineContext {
                 facts: &facts,
-                previous: self.previous.get(&subject).copied(),
-                seen: &self.seen,
+                previous: self.last_id_by_subject.get(&subject).copied(),
+                seen: &self.seen_ids,
             };
             (known.condition)(&context).then_some(CatalogMatch {
                 known,
@@ -357,7 +361,7 @@ impl<'c> LogScan<'c> {
             line,
             impact,
             subject: String::new(),
-            needs: Vec::new(),
+            paths_to_examine: Vec::new(),
             startup_number: self.startup_number,
         }
     }
@@ -386,10 +390,12 @@ impl<'c> LogScan<'c> {
         if let Some(index) = self.events.iter().position(is_same).or(overflow) {
             let mut earlier = self.events.remove(index);
             event.line.count = earlier.line.count.saturating_add(1);
-            event.needs.retain(|path| !earlier.needs.contains(path));
-            earlier.needs.append(&mut event.needs);
-            earlier.needs.truncate(MAX_NEEDS);
-            event.needs = earlier.needs;
+            event
+                .paths_to_examine
+                .retain(|path| !earlier.paths_to_examine.contains(path));
+            earlier.paths_to_examine.append(&mut event.paths_to_examine);
+            earlier.paths_to_examine.truncate(MAX_PATHS_TO_EXAMINE);
+            event.paths_to_examine = earlier.paths_to_examine;
         }
         self.events.push(event);
     }
