@@ -171,8 +171,10 @@ pub struct StepRenderContext<'s> {
     /// The state of the log and queues before the selected step. For a step in a collapsed group,
     /// it is the state before the whole group.
     pub before: &'s StoreStateAtStep,
-    pub now: &'s StoreStateAtStep,
-    pub selected: u32,
+    /// The state after the selected step, or after as much of it as has been played.
+    pub after: &'s StoreStateAtStep,
+    /// The number of the selected step.
+    pub step: u32,
     /// The width of the drawings in pixels.
     pub width: f64,
     pub language: Language,
@@ -187,8 +189,8 @@ impl StepRenderContext<'_> {
     /// Returns what recovery knows about the log at the selected step.
     pub fn scan_state(&self) -> ScanState<'_> {
         ScanState {
-            read: &self.now.log,
-            end: process_offset(self.now),
+            read: &self.after.log,
+            end: process_offset(self.after),
         }
     }
 

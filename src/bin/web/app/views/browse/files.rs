@@ -3,6 +3,7 @@
 
 use crate::app::query;
 use crate::app::views::widgets::form::input_value;
+use crate::app::views::widgets::list_notes::render_hidden_count;
 use crate::app::views::widgets::table_head::render_table_head;
 use crate::app::views::widgets::view_links::render_show_in_view_buttons;
 use crate::app::views::{ViewProps, sentence};
@@ -55,26 +56,16 @@ pub fn FilesView(props: &ViewProps) -> Html {
         |(loaded, filter, language)| matching_files(&loaded.outcome.files, filter, *language),
     );
     let (files, match_count) = &*matching;
-    // Start with enough rows to include the selected file.
-    let row_limit = use_state_eq(|| {
-        let selected_row = files
+    let (row_limit, onscroll) = use_growing_row_limit(|| {
+        files
             .iter()
-            .position(|file| selected_path == Some(&file.path));
-        ROWS_PER_BATCH.max(selected_row.map_or(0, |row| row + 1))
+            .position(|file| selected_path == Some(&file.path))
     });
-    let onscroll = {
-        let row_limit = row_limit.clone();
-        move |event: Event| {
-            if is_scrolled_near_end(&event.target_unchecked_into()) {
-                row_limit.set(MAX_ROWS.min(*row_limit + ROWS_PER_BATCH));
-            }
-        }
-    };
     let rows = files
         .iter()
-        .take(*row_limit)
+        .take(row_limit)
         .map(|file| render_file_row(file, props));
-    let hidden_count = match_count.saturating_sub(*row_limit);
+    let hidden_count = match_count.saturating_sub(row_limit);
     html! {
         <div class="view two-panes files-view" id="files-view">
             <section class="pane">
@@ -84,11 +75,7 @@ pub fn FilesView(props: &ViewProps) -> Html {
                         { render_table_head(&COLUMN_KEYS, language) }
                         <tbody>{ for rows }</tbody>
                     </table>
-                    if hidden_count > 0 {
-                        <p class="quiet say">
-                            { language.plain(keys::FILES_MORE, &facts! { n = hidden_count }) }
-                        </p>
-                    }
+                    { render_hidden_count(keys::FILES_MORE, hidden_count, language) }
                 </div>
             </section>
             <aside class="pane detail" aria-label={language.text(keys::FILES_DETAIL)}>
@@ -96,6 +83,24 @@ pub fn FilesView(props: &ViewProps) -> Html {
             </aside>
         </div>
     }
+}
+
+/// Returns the number of rows to render, and the scroll handler that raises it. The initial limit
+/// includes the selected row.
+#[hook]
+fn use_growing_row_limit<F>(find_selected_row: F) -> (usize, Callback<Event>)
+where
+    F: FnOnce() -> Option<usize>,
+{
+    let row_limit =
+        use_state_eq(|| ROWS_PER_BATCH.max(find_selected_row().map_or(0, |row| row + 1)));
+    let current_limit = *row_limit;
+    let onscroll = Callback::from(move |event: Event| {
+        if is_scrolled_near_end(&event.target_unchecked_into()) {
+            row_limit.set(MAX_ROWS.min(*row_limit + ROWS_PER_BATCH));
+        }
+    });
+    (current_limit, onscroll)
 }
 
 /// Returns true if at most one screenful of content is left below the visible part.
@@ -334,12 +339,8 @@ fn render_file_detail(detail: &FileDetail<'_>, location: &Location, props: &View
     let ViewProps {
         language, loaded, ..
     } = props;
-    let FileDetail {
-        fate: file,
-        tone,
-        delete: deletion_text_key,
-        without: deletable_sets,
-    } = detail;
+    let file = &detail.fate;
+    let tone_class = format!("tone-{}", detail.tone.id());
     let generic_key = format!("file.{}.about", file.role);
     let about_key =
         broker_terms::broker_specific_text_key(&loaded.outcome, &generic_key, *language);
@@ -349,7 +350,7 @@ fn render_file_detail(detail: &FileDetail<'_>, location: &Location, props: &View
             if let Some(about) = language.find(&about_key) { <p class="quiet">{ about }</p> }
             <dl class="facts">
                 <dt>{ language.text(keys::FILES_FATE) }</dt>
-                <dd class={format!("tone-{}", tone.id())}>{ fate_label(file.fate, *language) }</dd>
+                <dd class={tone_class}>{ fate_label(file.fate, *language) }</dd>
                 if let Some(change) = file_rows::length_change(file) {
                     <dt>{ language.text(keys::FILES_CHANGE) }</dt>
                     <dd class="mono">{ format!("{change:+}") }</dd>
@@ -360,19 +361,30 @@ fn render_file_detail(detail: &FileDetail<'_>, location: &Location, props: &View
             <FileRecoveryStepList key={location.file.as_str()} file={location.file.clone()}
                 view={props.clone()} />
             <h3>{ language.text(keys::FILES_DELETE) }</h3>
-            if let Some(key) = deletion_text_key {
+            { render_deletion_effect(detail, &location.file, props) }
+        </div>
+    }
+}
+
+/// Renders what deleting the file would do, and a button for each deletion that can be simulated.
+fn render_deletion_effect(detail: &FileDetail<'_>, path: &StorePath, props: &ViewProps) -> Html {
+    let language = props.language;
+    let effect_key = &detail.delete;
+    let deletable_sets = &detail.without;
+    html! {
+        <>
+            if let Some(key) = effect_key {
                 <p id="file-delete">
                     { sentence::render_sentence(&language.sentence(key, &facts! {})) }
                 </p>
-            }
-            { for deletable_sets.iter().map(|files| html! {
-                <SimulateDeletionButton key={format!("{}+{}", location.file, files.len())}
-                    files={files.clone()} view={props.clone()} />
-            }) }
-            if deletion_text_key.is_none() && deletable_sets.is_empty() {
+            } else if deletable_sets.is_empty() {
                 <p id="file-delete">{ language.text(keys::FILE_DELETE_UNKNOWN) }</p>
             }
-        </div>
+            { for deletable_sets.iter().map(|files| html! {
+                <SimulateDeletionButton key={format!("{path}+{}", files.len())}
+                    files={files.clone()} view={props.clone()} />
+            }) }
+        </>
     }
 }
 

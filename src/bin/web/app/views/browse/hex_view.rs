@@ -43,7 +43,7 @@ pub enum Msg {
     SelectField(Option<usize>),
     /// Shows the bytes from this offset, without changing the selection.
     ShowPage(u64),
-    Jump(String),
+    JumpToTypedOffset(String),
     SelectByte(u64),
     SelectSnapshot(StoreSnapshotPoint),
     SelectFile(String),
@@ -114,20 +114,18 @@ impl Component for HexView {
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         let props = ctx.props();
         match msg {
-            Msg::BytesLoaded(request_id, inspected) if request_id == self.request_id => {
-                self.inspected = Some(*inspected)
-            }
-            Msg::BytesLoaded(..) => return false,
+            Msg::BytesLoaded(request_id, _) if request_id != self.request_id => return false,
+            Msg::BytesLoaded(_, inspected) => self.inspected = Some(*inspected),
             Msg::SelectField(field) => self.selected_field = field,
             Msg::ShowPage(from) => self.request_bytes(ctx, Some(from)),
-            Msg::Jump(text) => {
+            Msg::JumpToTypedOffset(text) => {
                 if let Some(offset) = parse_offset(&text) {
                     ctx.link().send_message(Msg::SelectByte(offset));
                 }
                 return false;
             }
             Msg::SelectByte(offset) => {
-                select_bytes(ctx.props(), offset, 1);
+                select_bytes(props, offset, 1);
                 return false;
             }
             Msg::SelectSnapshot(snapshot) => {
@@ -301,7 +299,7 @@ impl HexView {
     fn render_toolbar(&self, location: &Location, ctx: &Context<Self>) -> Html {
         let link = ctx.link();
         let language = ctx.props().language;
-        let on_jump = link.callback(|event: Event| Msg::Jump(input_value(&event)));
+        let on_jump = link.callback(|event: Event| Msg::JumpToTypedOffset(input_value(&event)));
         let on_search_input =
             link.callback(|event: InputEvent| Msg::NeedleTyped(input_value(&event)));
         let search_label = language.text(if self.is_searching {

@@ -59,15 +59,23 @@ impl MessageTab {
     }
 }
 
+/// How a payload is displayed.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum PayloadFormat {
+    Text,
+    Json,
+    Hex,
+}
+
 /// Renders the content of a tab. The Bytes tab is empty here, because the caller mounts the hex
 /// view for it.
 pub fn render_message_tab(tab: MessageTab, message: &MessageDetails, props: &ViewProps) -> Html {
     match tab {
         MessageTab::Fields => render_fields(message, props.language),
         MessageTab::Properties => render_properties(message, props),
-        MessageTab::Text | MessageTab::Json | MessageTab::Hex => {
-            render_payloads(tab, message, props)
-        }
+        MessageTab::Text => render_payloads(PayloadFormat::Text, message, props),
+        MessageTab::Json => render_payloads(PayloadFormat::Json, message, props),
+        MessageTab::Hex => render_payloads(PayloadFormat::Hex, message, props),
         MessageTab::Bytes => html! {},
     }
 }
@@ -123,8 +131,8 @@ pub fn render_omitted_row_count(rows: u64, language: Language) -> Html {
     html! { <p class="quiet">{ language.plain(keys::MESSAGE_MORE_ROWS, &facts! { n = rows }) }</p> }
 }
 
-/// Renders every part of a message's payload in the format of `tab`.
-fn render_payloads(tab: MessageTab, message: &MessageDetails, props: &ViewProps) -> Html {
+/// Renders every part of a message's payload in the given format.
+fn render_payloads(format: PayloadFormat, message: &MessageDetails, props: &ViewProps) -> Html {
     let language = props.language;
     if message.parts.is_empty() {
         return html! { <p class="quiet say">{ language.text(keys::MESSAGE_NO_BODY) }</p> };
@@ -136,7 +144,7 @@ fn render_payloads(tab: MessageTab, message: &MessageDetails, props: &ViewProps)
         html! {
             <>
                 if shows_headings { <h3>{ heading.unwrap_or(&part.name) }</h3> }
-                { render_payload(tab, part, props) }
+                { render_payload(format, part, props) }
             </>
         }
     });
@@ -149,7 +157,7 @@ fn render_payloads(tab: MessageTab, message: &MessageDetails, props: &ViewProps)
 }
 
 /// Renders one part of a payload as hex, JSON or text, and says how many bytes were not fetched.
-fn render_payload(tab: MessageTab, part: &PayloadPart, props: &ViewProps) -> Html {
+fn render_payload(format: PayloadFormat, part: &PayloadPart, props: &ViewProps) -> Html {
     let language = props.language;
     let id = format!("message-{}", part.name);
     let Some(bytes) = &part.bytes else {
@@ -159,20 +167,20 @@ fn render_payload(tab: MessageTab, part: &PayloadPart, props: &ViewProps) -> Htm
         return render_notice(props.broker_specific_text(keys::MESSAGE_NO_BODY), id);
     }
     let omitted_bytes = part.size.saturating_sub(bytes.len() as u64);
-    let content = match tab {
-        MessageTab::Hex => render_hex_dump(part, bytes, &id),
+    let content = match format {
+        PayloadFormat::Hex => render_hex_dump(part, bytes, &id),
         // A payload that was only partly fetched cannot be parsed as JSON.
-        MessageTab::Json if omitted_bytes > 0 => {
+        PayloadFormat::Json if omitted_bytes > 0 => {
             render_notice(language.text(keys::MESSAGE_LONG_JSON), id)
         }
-        MessageTab::Json => render_json(bytes, id, props),
-        _ => html! {
+        PayloadFormat::Json => render_json(bytes, id, props),
+        PayloadFormat::Text => html! {
             <pre class="carried" {id}>{ String::from_utf8_lossy(bytes).into_owned() }</pre>
         },
     };
     html! {
         <>
-            if tab == MessageTab::Hex {
+            if format == PayloadFormat::Hex {
                 <p>{ clipboard::render_copy_buttons(bytes, &props.copy, language) }</p>
             }
             { content }

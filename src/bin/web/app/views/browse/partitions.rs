@@ -6,7 +6,7 @@ use crate::app::views::timeline::partition_summary;
 use crate::app::views::widgets::form::input_value;
 use crate::app::views::widgets::legend::fill_for_tone;
 use crate::app::views::widgets::virtual_table::{
-    self, RowMove as GridStep, ScrollState, VirtualTable, render_virtual_table,
+    self, RowMove, ScrollState, TableColumn, VirtualTable, render_virtual_table,
 };
 use crate::app::views::{ViewProps, sentence};
 use storescope::decode::num::long_of;
@@ -40,7 +40,7 @@ const COLUMNS: [(&str, &str); 7] = [
 /// A user action in the Partitions view.
 pub enum Msg {
     Scrolled(ScrollState),
-    MoveSelection(GridStep),
+    MoveSelection(RowMove),
     Select(String),
     ToggleVerdict(PartitionVerdict),
     FilterTyped(String),
@@ -131,7 +131,7 @@ impl PartitionsView {
     }
 
     /// Selects another row for a key press, and scrolls to it.
-    fn move_selection(&self, step: GridStep, props: &ViewProps) {
+    fn move_selection(&self, step: RowMove, props: &ViewProps) {
         let rows = filtered_partitions(props);
         let row_count = rows.len() as u64;
         let current = selected_partition(props).and_then(|selected| row_index(&rows, selected));
@@ -149,26 +149,25 @@ impl PartitionsView {
         let link = ctx.link();
         let language = props.language;
         let selected_name = selected_partition(props).map(|partition| &partition.name);
-        let slice = self.scroll.visible_rows(rows.len() as u64);
-        let first = usize::try_from(slice.first).unwrap_or(usize::MAX);
-        let count = usize::try_from(slice.count).unwrap_or(usize::MAX);
-        let visible_rows =
+        let visible = self.scroll.visible_rows(rows.len() as u64);
+        let first = usize::try_from(visible.first).unwrap_or(usize::MAX);
+        let count = usize::try_from(visible.count).unwrap_or(usize::MAX);
+        let rendered_rows =
             rows.iter().skip(first).take(count).map(|partition| {
                 render_row(partition, selected_name == Some(&partition.name), ctx)
             });
-        let columns = COLUMNS.map(|(class, key)| (class, language.text(key).to_owned()));
+        let columns = COLUMNS.map(|(class, key)| TableColumn::new(class, language.text(key)));
         let table = VirtualTable {
             id: "partitions",
             label: language.text(keys::PARTITIONS_HEAD),
             columns: columns.into(),
-            widths: Vec::new(),
-            total: rows.len() as u64,
-            slice,
+            row_count: rows.len() as u64,
+            visible,
             node: &self.node,
             on_scroll: link.callback(Msg::Scrolled),
             on_move: link.callback(Msg::MoveSelection),
         };
-        render_virtual_table(&table, visible_rows.collect())
+        render_virtual_table(&table, rendered_rows.collect())
     }
 }
 

@@ -21,10 +21,7 @@ const QUEUE_ENTRY_BYTES: i64 = 20;
 
 /// Renders a button that opens the message that an entry points to.
 pub fn render_message_link(target: &TargetMessage, props: &ViewProps) -> Html {
-    let location = Location {
-        image: StoreSnapshotPoint::Before,
-        ..target.place.clone()
-    };
+    let location = target.place.clone().in_snapshot(StoreSnapshotPoint::Before);
     let route = props.route.at(View::Messages, location);
     let is_truncated = target.fate == RowFate::Cut;
     // Kafka offsets are per partition, so show the batch's byte position instead of a log offset.

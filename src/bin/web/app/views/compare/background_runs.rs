@@ -22,20 +22,8 @@ const MAX_AUTOMATIC_BYTES: u64 = 256 << 20;
 
 /// A request to start or stop a background simulation, or an event from the worker that runs it.
 pub enum BackgroundRunMsg {
-    /// Simulates every broker release that is compatible with the files, and every later release.
-    AllReleases,
-    /// Simulates one broker release, given by its full name.
-    Release(String),
-    /// Searches for repair plans that lose fewer messages than an unrepaired startup.
-    Plans,
-    /// Generates the shell script that carries out the repair plan with this index.
-    Script(usize),
-    /// Builds an archive of the store as the repair plan with this index leaves it.
-    Archive(usize),
-    /// Lists the repairs that the user can apply to a copy.
-    Repairs,
-    /// Simulates the user's own edits.
-    WhatIf(Box<WhatIf>),
+    /// Queues a job, unless it is already running or queued.
+    Enqueue(BackgroundJob),
     Worker(ComparisonWorkerEvent<BackgroundJobResult>),
     Stop,
 }
@@ -70,13 +58,20 @@ pub struct BackgroundSimulationQueue {
 /// One job for a worker.
 #[derive(Clone, Debug, PartialEq)]
 pub enum BackgroundJob {
-    /// Finds the groups of releases that recover identically.
+    /// Finds the groups of releases that recover identically, among those that are compatible with
+    /// the files and all later ones. Its result queues one `Release` job for each other group.
     ReleaseGroups,
+    /// Simulates one broker release, given by its full name.
     Release(String),
+    /// Searches for repair plans that lose fewer messages than an unrepaired startup.
     Plans,
+    /// Generates the shell script that carries out the repair plan with this index.
     Script(usize),
+    /// Builds an archive of the store as the repair plan with this index leaves it.
     Archive(usize),
+    /// Lists the repairs that the user can apply to a copy.
     Repairs,
+    /// Simulates the user's own edits.
     WhatIf(Box<WhatIf>),
 }
 
@@ -116,13 +111,7 @@ impl BackgroundSimulationQueue {
         on_event: Callback<ComparisonWorkerEvent<BackgroundJobResult>>,
     ) -> bool {
         match msg {
-            BackgroundRunMsg::AllReleases => self.enqueue(BackgroundJob::ReleaseGroups),
-            BackgroundRunMsg::Release(release) => self.enqueue(BackgroundJob::Release(release)),
-            BackgroundRunMsg::Plans => self.enqueue(BackgroundJob::Plans),
-            BackgroundRunMsg::Script(plan) => self.enqueue(BackgroundJob::Script(plan)),
-            BackgroundRunMsg::Archive(plan) => self.enqueue(BackgroundJob::Archive(plan)),
-            BackgroundRunMsg::Repairs => self.enqueue(BackgroundJob::Repairs),
-            BackgroundRunMsg::WhatIf(what_if) => self.enqueue(BackgroundJob::WhatIf(what_if)),
+            BackgroundRunMsg::Enqueue(job) => self.enqueue(job),
             BackgroundRunMsg::Stop => {
                 // The queue is cleared when the `Stopped` event arrives.
                 props.compare.stop();
@@ -262,16 +251,17 @@ impl BackgroundSimulationQueue {
                 });
             }
             BackgroundJob::Plans => request_repair_plans(props, on_event.clone()),
-            BackgroundJob::Script(index) => {
-                let query = script_query(self.found_plans()?, index, props.language)?;
+            BackgroundJob::Script(plan_index) => {
+                let query = script_query(self.found_plans()?, plan_index, props.language)?;
                 worker.send(query, on_event, move |reply| {
-                    BackgroundJobResult::Script(index, reply.map(PtrEqRc::new))
+                    BackgroundJobResult::Script(plan_index, reply.map(PtrEqRc::new))
                 });
             }
-            BackgroundJob::Archive(index) => {
-                let steps = self.found_plans()?.get(index)?.steps().cloned().collect();
+            BackgroundJob::Archive(plan_index) => {
+                let plan = self.found_plans()?.get(plan_index)?;
+                let steps = plan.steps().cloned().collect();
                 worker.send(query::ExportArchive { steps }, on_event, move |reply| {
-                    BackgroundJobResult::Archive(index, reply)
+                    BackgroundJobResult::Archive(plan_index, reply)
                 });
             }
             BackgroundJob::Repairs => worker.send(query::Repairs, on_event, |reply| {
@@ -348,9 +338,13 @@ impl BackgroundSimulationQueue {
 
 /// Returns the query for the script of the plan at `index`, or `None` if that plan or the
 /// unrepaired startup is not among `plans`.
-fn script_query(plans: &[Plan], index: usize, language: Language) -> Option<query::ExportScript> {
+fn script_query(
+    plans: &[Plan],
+    plan_index: usize,
+    language: Language,
+) -> Option<query::ExportScript> {
     Some(query::ExportScript {
-        plan: Box::new(plans.get(index)?.clone()),
+        plan: Box::new(plans.get(plan_index)?.clone()),
         unrepaired: plans.iter().find(|plan| plan.is_unrepaired())?.expect,
         language,
     })

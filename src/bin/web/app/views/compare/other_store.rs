@@ -32,7 +32,8 @@ pub fn render_store_comparison(view: &ViewProps) -> Html {
         }
     };
     html! {
-        <SecondStoreComparison<query::CompareWhatIf> id="other-start" lead={keys::BESIDE_OTHER_STORE}
+        <SecondStoreComparison<query::CompareWhatIf> id="other-start"
+            instruction_key={keys::BESIDE_OTHER_STORE}
             language={view.language} shown={view.loaded.source.clone()}
             baseline={view.loaded.clone()} {query} {show} />
     }

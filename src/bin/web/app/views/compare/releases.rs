@@ -1,6 +1,8 @@
 //! Compares the shown recovery with the recovery of the same store by another release.
 
-use super::background_runs::{BackgroundRunMsg, BackgroundSimulationQueue, ComparisonResult};
+use super::background_runs::{
+    BackgroundJob, BackgroundRunMsg, BackgroundSimulationQueue, ComparisonResult,
+};
 use super::other_store::render_store_comparison;
 use super::run_progress::{BackgroundRunProps, render_run_progress};
 use super::side_by_side_table::{ComparedRecovery, render_side_by_side};
@@ -21,20 +23,7 @@ use yew::prelude::*;
 pub fn ReleaseComparison(props: &BackgroundRunProps) -> Html {
     let view = &props.view;
     let background = &view.background;
-    let requested = requested_release(view);
-    // A link may select a release that has not been simulated yet, so start that simulation here.
-    let needs_simulation = requested.as_ref().is_some_and(|release| {
-        !background.by_release.contains_key(release) && !background.is_stopped
-    });
-    let run = props.run.clone();
-    use_effect_with(
-        (requested.clone(), needs_simulation),
-        move |(requested, needs_simulation)| {
-            if *needs_simulation && let Some(release) = requested {
-                run.emit(BackgroundRunMsg::Release(release.clone()));
-            }
-        },
-    );
+    let requested = use_requested_release(props);
     let chosen = requested.or_else(|| default_release_to_compare(background, view));
     let lead = view.language.sentence(
         keys::BESIDE_LEAD,
@@ -50,12 +39,30 @@ pub fn ReleaseComparison(props: &BackgroundRunProps) -> Html {
                     { render_run_all_button(props) }
                 </div>
             }
-            { render_release_groups(chosen.as_deref(), props) }
+            { render_release_groups(chosen.as_deref(), view) }
             { chosen.as_deref().map(|release| render_comparison_with(release, view)) }
             { render_store_comparison(view) }
             <TestedReleasesTable ..view.clone() />
         </div>
     }
+}
+
+/// Returns the release that the route selects. A link may select one that has not been simulated
+/// yet, so this also queues its simulation, unless the user has cancelled the background jobs.
+#[hook]
+fn use_requested_release(props: &BackgroundRunProps) -> Option<String> {
+    let background = &props.view.background;
+    let requested = requested_release(&props.view);
+    let to_simulate = requested
+        .clone()
+        .filter(|release| !background.by_release.contains_key(release) && !background.is_stopped);
+    let run = props.run.clone();
+    use_effect_with(to_simulate, move |to_simulate| {
+        if let Some(release) = to_simulate.clone() {
+            run.emit(BackgroundRunMsg::Enqueue(BackgroundJob::Release(release)));
+        }
+    });
+    requested
 }
 
 /// Renders the comparison with another release, or nothing until its simulation has finished.
@@ -163,6 +170,8 @@ fn render_release_selector(chosen: Option<&str>, view: &ViewProps) -> Html {
     }
 }
 
+/// Renders the button that compares all releases, until they have all been compared, and a note if
+/// the user has cancelled. Renders nothing while a job is running.
 fn render_run_all_button(props: &BackgroundRunProps) -> Html {
     let ViewProps {
         loaded,
@@ -173,16 +182,14 @@ fn render_run_all_button(props: &BackgroundRunProps) -> Html {
     if background.running.is_some() {
         return html! {};
     }
-    let all = props
-        .run
-        .reform(|_: MouseEvent| BackgroundRunMsg::AllReleases);
+    let compare_all = props.enqueue_on_click(BackgroundJob::ReleaseGroups);
     html! {
         <>
             if background.is_stopped {
                 <span class="quiet" role="status">{ language.text(keys::BESIDE_STOPPED) }</span>
             }
             if background.all_release_differences(loaded).is_none() {
-                <button class="small" id="beside-all" onclick={all}>
+                <button class="small" id="beside-all" onclick={compare_all}>
                     { language.text(keys::BESIDE_ALL) }
                 </button>
             }
@@ -192,8 +199,7 @@ fn render_run_all_button(props: &BackgroundRunProps) -> Html {
 
 /// Renders one row for each other group of releases that recover identically, with its main
 /// difference from the shown recovery.
-fn render_release_groups(chosen: Option<&str>, props: &BackgroundRunProps) -> Html {
-    let view = &props.view;
+fn render_release_groups(chosen: Option<&str>, view: &ViewProps) -> Html {
     let results = view.background.release_group_results(&view.loaded);
     let rows: Vec<Html> = results
         .map(|(group, release, result)| {

@@ -16,6 +16,14 @@ pub struct BackgroundRunProps {
     pub run: Callback<BackgroundRunMsg>,
 }
 
+impl BackgroundRunProps {
+    /// Returns a click handler that queues a job.
+    pub fn enqueue_on_click(&self, job: BackgroundJob) -> Callback<MouseEvent> {
+        self.run
+            .reform(move |_| BackgroundRunMsg::Enqueue(job.clone()))
+    }
+}
+
 /// Renders the progress of the running background simulation, or nothing if none is running.
 pub fn render_run_progress(props: &BackgroundRunProps) -> Html {
     let Some(run) = &props.view.background.running else {

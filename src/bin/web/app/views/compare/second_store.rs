@@ -23,7 +23,7 @@ use yew::prelude::*;
 pub struct SecondStoreComparisonProps<Q: Query> {
     pub id: &'static str,
     /// The text key of the instruction above the drop zone.
-    pub lead: &'static str,
+    pub instruction_key: &'static str,
     pub language: Language,
     /// The source of the open store.
     pub shown: StoreSource,
@@ -39,7 +39,7 @@ pub struct SecondStoreComparisonProps<Q: Query> {
 /// A choice of the second store, or an event from its worker.
 pub enum Msg {
     /// Selects, by index, one of the other nodes that `storescope open` serves.
-    Chosen(usize),
+    ChooseNode(usize),
     Dropped(Result<InputFiles, String>),
     Worker(WorkerEvent),
 }
@@ -48,7 +48,7 @@ pub enum Msg {
 pub struct SecondStoreComparison<Q: Query> {
     /// The nodes that `storescope open` serves, except the open one.
     nodes: Vec<InputFiles>,
-    chosen: Option<usize>,
+    chosen_node: Option<usize>,
     worker: Option<WorkerConnection>,
     result: Option<Result<Rc<Q::Reply>, String>>,
 }
@@ -62,11 +62,11 @@ impl<Q: Query> Component for SecondStoreComparison<Q> {
         let nodes = input::stores_served_by_cli().filter(|node| node.names.name != shown);
         let nodes: Vec<InputFiles> = nodes.collect();
         if !nodes.is_empty() {
-            ctx.link().send_message(Msg::Chosen(0));
+            ctx.link().send_message(Msg::ChooseNode(0));
         }
         Self {
             nodes,
-            chosen: None,
+            chosen_node: None,
             worker: None,
             result: None,
         }
@@ -75,15 +75,15 @@ impl<Q: Query> Component for SecondStoreComparison<Q> {
     /// Applies a message, and returns true if the component must be rendered again.
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         match msg {
-            Msg::Chosen(index) => {
-                self.chosen = Some(index);
+            Msg::ChooseNode(index) => {
+                self.chosen_node = Some(index);
                 if let Some(files) = self.nodes.get(index).cloned() {
                     let started = self.start_worker(ctx, files);
                     self.await_reply(started);
                 }
             }
             Msg::Dropped(files) => {
-                self.chosen = None;
+                self.chosen_node = None;
                 let started = files.and_then(|files| self.start_worker(ctx, files));
                 self.await_reply(started);
             }
@@ -102,19 +102,23 @@ impl<Q: Query> Component for SecondStoreComparison<Q> {
     /// Renders the choice of the second store, and the reply or the error once there is one.
     fn view(&self, ctx: &Context<Self>) -> Html {
         let SecondStoreComparisonProps {
-            id, lead, language, ..
+            id,
+            instruction_key,
+            language,
+            ..
         } = ctx.props();
         let on_files = ctx.link().callback_future(|entries| async {
             let on_progress = Callback::noop();
             let on_listed = Callback::noop();
             Msg::Dropped(input::collect_files(entries, on_progress, on_listed).await)
         });
+        let instruction = language.sentence(instruction_key, &facts! {});
         let ondrop = drop_handler(on_files.clone());
         html! {
             <section id={*id} {ondrop}>
                 if self.nodes.is_empty() {
                     <p class="say">
-                        { sentence::render_sentence(&language.sentence(lead, &Default::default())) }
+                        { sentence::render_sentence(&instruction) }
                     </p>
                     { render_file_pickers(*language, &on_files) }
                 } else {
@@ -183,8 +187,8 @@ impl<Q: Query> SecondStoreComparison<Q> {
             &facts! { name = node_label(shown.name()) },
         );
         let render_node = |(index, node): (usize, &InputFiles)| {
-            let is_chosen = self.chosen == Some(index);
-            let choose = ctx.link().callback(move |_| Msg::Chosen(index));
+            let is_chosen = self.chosen_node == Some(index);
+            let choose = ctx.link().callback(move |_| Msg::ChooseNode(index));
             let fragment = Route::new(StoreSource::Own(node.names.name.clone())).fragment();
             html! {
                 <li>

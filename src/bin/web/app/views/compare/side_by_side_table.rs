@@ -22,14 +22,18 @@ pub struct ComparedRecovery<'b> {
     pub route: Option<Route>,
 }
 
-/// Renders the comparison. `left` is the label of the shown recovery.
-pub fn render_side_by_side(left: &str, other: &ComparedRecovery<'_>, view: &ViewProps) -> Html {
+/// Renders the verdicts, values and differing steps of the shown recovery next to those of `other`.
+pub fn render_side_by_side(
+    shown_name: &str,
+    other: &ComparedRecovery<'_>,
+    view: &ViewProps,
+) -> Html {
     let language = view.language;
-    let left_outcome = &view.loaded.outcome;
-    let right_outcome = &other.comparison.outcome;
-    let lines = side_by_side::comparison_rows(left_outcome, right_outcome, language);
-    let differs = |line: &&ComparisonRow| line.is_otherwise;
-    let difference_count = lines.iter().filter(differs).count();
+    let shown_outcome = &view.loaded.outcome;
+    let other_outcome = &other.comparison.outcome;
+    let rows = side_by_side::comparison_rows(shown_outcome, other_outcome, language);
+    let differs = |row: &&ComparisonRow| row.is_otherwise;
+    let difference_count = rows.iter().filter(differs).count();
     let summary = if difference_count == 0 {
         language.text(keys::BESIDE_SAME).to_owned()
     } else {
@@ -45,26 +49,26 @@ pub fn render_side_by_side(left: &str, other: &ComparedRecovery<'_>, view: &View
                 <thead>
                     <tr>
                         <th scope="col">{ language.text(keys::BESIDE_WHAT) }</th>
-                        <th scope="col">{ left }</th>
+                        <th scope="col">{ shown_name }</th>
                         <th scope="col">{ &other.name }</th>
                     </tr>
                 </thead>
                 <tbody>
                     <tr data-line="verdict">
                         <th scope="row">{ language.text(keys::BESIDE_VERDICT) }</th>
-                        <td>{ verdict(left_outcome) }</td>
-                        <td>{ verdict(right_outcome) }</td>
+                        <td>{ verdict(shown_outcome) }</td>
+                        <td>{ verdict(other_outcome) }</td>
                     </tr>
-                    { render_grouped_lines(&lines, language) }
+                    { render_grouped_rows(&rows, language) }
                 </tbody>
             </table>
-            { render_divergent_steps(left, other, view) }
+            { render_divergent_steps(shown_name, other, view) }
         </>
     }
 }
 
 /// Renders the compared values, with a heading row wherever a new group begins.
-fn render_grouped_lines(lines: &[ComparisonRow], language: Language) -> Html {
+fn render_grouped_rows(lines: &[ComparisonRow], language: Language) -> Html {
     let mut rows = Vec::new();
     let mut previous_group = "";
     for line in lines {
@@ -87,9 +91,12 @@ fn render_grouped_lines(lines: &[ComparisonRow], language: Language) -> Html {
     rows.into_iter().collect()
 }
 
-/// Renders the table of the steps at which the two recoveries differ. `left` is the label of the
-/// shown recovery.
-fn render_divergent_steps(left: &str, other: &ComparedRecovery<'_>, view: &ViewProps) -> Html {
+/// Renders the table of the steps at which the two recoveries differ.
+fn render_divergent_steps(
+    shown_name: &str,
+    other: &ComparedRecovery<'_>,
+    view: &ViewProps,
+) -> Html {
     let language = view.language;
     let listed_steps = &other.comparison.parted;
     let total_count = other.comparison.all_parted;
@@ -108,7 +115,7 @@ fn render_divergent_steps(left: &str, other: &ComparedRecovery<'_>, view: &ViewP
             <table class="list" id="beside-steps" data-steps={total_count.to_string()}>
                 <thead>
                     <tr>
-                        <th scope="col">{ left }</th>
+                        <th scope="col">{ shown_name }</th>
                         <th scope="col">{ &other.name }</th>
                         <th scope="col">{ language.text(keys::BESIDE_RULE) }</th>
                     </tr>

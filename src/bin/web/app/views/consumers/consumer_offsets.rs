@@ -102,7 +102,7 @@ fn render_offsets(
                 </label>
             </div>
             { render_group_tables(offsets, filter, language) }
-            { render_log_queue_index_ends(offsets, language) }
+            { render_dispatch_progress(offsets, language) }
             { render_queue_table(offsets, filter, language) }
             { render_offset_files(offsets, language) }
             if !has_several_nodes { { node_comparison() } }
@@ -123,6 +123,7 @@ fn user_groups(offsets: &Offsets) -> BTreeSet<&str> {
 /// one queue, the table would repeat the main table and is omitted.
 fn render_group_summary(offsets: &Offsets, language: Language) -> Html {
     let mut group_totals = consumer_offsets::totals_by_group(offsets);
+    // `offsets.groups` has one entry for each pair of a group and a queue.
     let has_one_queue_per_group = group_totals.len() == offsets.groups.len();
     if has_one_queue_per_group {
         return html! {};
@@ -363,8 +364,9 @@ fn render_queue_bar(ruler: ConsumerOffsetDrawing) -> Html {
 }
 
 /// Draws how far the log, the queues and the index extend, on one axis.
-fn render_log_queue_index_ends(offsets: &Offsets, language: Language) -> Html {
+fn render_dispatch_progress(offsets: &Offsets, language: Language) -> Html {
     let ends = consumer_offsets::dispatch_progress(offsets);
+    // A bar's width is in thousandths of the log's length, so the view box is 1000 units wide.
     let row = |(key, end, width): (&'static str, i64, i64)| {
         html! {
             <tr>

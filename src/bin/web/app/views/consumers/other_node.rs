@@ -17,6 +17,9 @@ use storescope::view_model::compare::nodes;
 use storescope::view_model::navigation::route::StoreSource;
 use yew::prelude::*;
 
+/// The text keys of the two nodes' names, the open node first.
+const NODE_NAME_KEYS: [&str; 2] = [keys::NODES_THIS, keys::NODES_OTHER];
+
 /// The maximum number of rows in a table. `storescope offsets` with both stores prints them all.
 const MAX_ROWS: usize = 200;
 
@@ -47,7 +50,8 @@ pub fn NodeComparison(props: &NodeComparisonProps) -> Html {
         Err(error) => Err(nodes::explain_why_not_comparable(error, language)),
     };
     html! {
-        <SecondStoreComparison<query::CompareNode> id="other-node" lead={keys::NODES_DROP} {language}
+        <SecondStoreComparison<query::CompareNode> id="other-node"
+            instruction_key={keys::NODES_DROP} {language}
             {shown} {query} {show} />
     }
 }
@@ -55,25 +59,10 @@ pub fn NodeComparison(props: &NodeComparisonProps) -> Html {
 /// Renders what each node has that the other lacks, with tables of the consumer offsets and queue
 /// ends on both nodes.
 fn render_node_pair(pair: &NodePairComparison, language: Language) -> Html {
-    let node_names = [keys::NODES_THIS, keys::NODES_OTHER].map(|key| language.text(key));
+    let node_names = NODE_NAME_KEYS.map(|key| language.text(key));
     let sentences = nodes::sentences(pair, node_names, language);
-    let table_head = |caption_key, leading_keys: &[&'static str]| {
-        html! {
-            <>
-                <caption class="say">{ language.text(caption_key) }</caption>
-                <thead>
-                    <tr>
-                        { for leading_keys.iter().map(|key| html! {
-                            <th scope="col">{ language.text(key) }</th>
-                        }) }
-                        { for node_names.map(|name| html! {
-                            <th scope="col" class="number">{ name }</th>
-                        }) }
-                    </tr>
-                </thead>
-            </>
-        }
-    };
+    let group_columns = [keys::POSITIONS_GROUP, keys::POSITIONS_QUEUE];
+    let queue_columns = [keys::POSITIONS_QUEUE];
     let group_rows = pair.groups.iter().take(MAX_ROWS).map(render_group_row);
     let queue_rows = pair.queues.iter().take(MAX_ROWS).map(render_queue_row);
     html! {
@@ -84,18 +73,33 @@ fn render_node_pair(pair: &NodePairComparison, language: Language) -> Html {
                 }) }
             </ul>
             if !pair.groups.is_empty() {
-                <table class="list">
-                    { table_head(keys::NODES_POSITIONS, &[keys::POSITIONS_GROUP, keys::POSITIONS_QUEUE]) }
-                    <tbody>{ for group_rows }</tbody>
-                </table>
+                { render_node_table(keys::NODES_POSITIONS, &group_columns, group_rows, language) }
             }
             if !pair.queues.is_empty() {
-                <table class="list">
-                    { table_head(keys::NODES_ENDS, &[keys::POSITIONS_QUEUE]) }
-                    <tbody>{ for queue_rows }</tbody>
-                </table>
+                { render_node_table(keys::NODES_ENDS, &queue_columns, queue_rows, language) }
             }
         </div>
+    }
+}
+
+/// Renders a table with the given leading columns, followed by one column for each node.
+fn render_node_table(
+    caption_key: &'static str,
+    column_keys: &[&'static str],
+    rows: impl Iterator<Item = Html>,
+    language: Language,
+) -> Html {
+    let leading_headings = column_keys
+        .iter()
+        .map(|key| html! { <th scope="col">{ language.text(key) }</th> });
+    let node_headings = NODE_NAME_KEYS
+        .map(|key| html! { <th scope="col" class="number">{ language.text(key) }</th> });
+    html! {
+        <table class="list">
+            <caption class="say">{ language.text(caption_key) }</caption>
+            <thead><tr>{ for leading_headings }{ for node_headings }</tr></thead>
+            <tbody>{ for rows }</tbody>
+        </table>
     }
 }
 

@@ -47,13 +47,13 @@ pub enum Msg {
     Select(Location),
     RecordsLoaded(RecordsRequest),
     Inspected(Location, Box<InspectedBytes>),
-    AtRisk(Location, PowerLossRisk),
-    Baseline(Box<RecoveryComparison>),
+    RiskLoaded(Location, PowerLossRisk),
+    BaselineLoaded(Box<RecoveryComparison>),
     BaselineFailed(String),
     ReadFailed(ReadError),
     SelectField(String),
     ValueTyped(String),
-    SwapWith(String),
+    SelectSwapPartner(String),
     Apply(SimulatedWriteOrFault),
 }
 
@@ -61,23 +61,23 @@ pub enum Msg {
 /// changes.
 pub struct DamageSimulatorView {
     width: f64,
-    drawing: NodeRef,
+    diagram_node: NodeRef,
     verdict_node: NodeRef,
-    measure: Option<WidthObserver>,
+    _width_observer: Option<WidthObserver>,
     /// The records around the selected location.
     records: Option<RecordsRequest>,
     inspected: Option<Box<InspectedBytes>>,
     /// The unflushed data that a power failure could lose from the selected location onwards. It is
     /// `None` outside the log.
-    at_risk: Option<PowerLossRisk>,
+    power_loss_risk: Option<PowerLossRisk>,
     /// The recovery of the undamaged store, for comparison.
     baseline: Option<Box<RecoveryComparison>>,
     baseline_error: Option<String>,
     /// The latest read that failed since the location was selected.
     read_error: Option<ReadError>,
-    field: Option<String>,
-    value: Option<String>,
-    swap_with: Option<String>,
+    selected_field: Option<String>,
+    typed_value: Option<String>,
+    swap_partner: Option<String>,
 }
 
 /// The number of bytes on each side of a location in which records are fetched.
@@ -90,35 +90,38 @@ impl Component for DamageSimulatorView {
     type Message = Msg;
     type Properties = ViewProps;
 
+    /// Requests the recovery of the undamaged store and the details of the selected location. After
+    /// a simulated write, or without a selection, it selects the log's last record instead.
     fn create(ctx: &Context<Self>) -> Self {
         let mut lab = Self {
             width: 0.0,
-            drawing: NodeRef::default(),
+            diagram_node: NodeRef::default(),
             verdict_node: NodeRef::default(),
-            measure: None,
+            _width_observer: None,
             records: None,
             inspected: None,
-            at_risk: None,
+            power_loss_risk: None,
             baseline: None,
             baseline_error: None,
             read_error: None,
-            field: None,
-            value: None,
-            swap_with: None,
+            selected_field: None,
+            typed_value: None,
+            swap_partner: None,
         };
         lab.load_undamaged_recovery(ctx);
-        let last = ctx.props().route.asked.actions.last();
-        let is_written = matches!(last, Some(SimulatedWriteOrFault::Live { .. }));
-        match selected_location(ctx.props()) {
-            Some(_) if !is_written => lab.request_selected_location_details(ctx),
-            _ => select_last_record(ctx),
+        let last_action = ctx.props().route.asked.actions.last();
+        let follows_write = matches!(last_action, Some(SimulatedWriteOrFault::Live { .. }));
+        if follows_write || selected_location(ctx.props()).is_none() {
+            select_last_record(ctx);
+        } else {
+            lab.request_selected_location_details(ctx);
         }
         lab
     }
 
     fn rendered(&mut self, ctx: &Context<Self>, first: bool) {
-        if first && let Some(element) = self.drawing.cast::<Element>() {
-            self.measure = WidthObserver::observe(element, ctx.link().callback(Msg::Width));
+        if first && let Some(element) = self.diagram_node.cast::<Element>() {
+            self._width_observer = WidthObserver::observe(element, ctx.link().callback(Msg::Width));
             let is_changed = !ctx.props().loaded.options.has_no_store_edits();
             if is_changed && let Some(now) = self.verdict_node.cast::<HtmlElement>() {
                 // Applying damage recreates this view and removes the button that had the focus, so
@@ -130,8 +133,8 @@ impl Component for DamageSimulatorView {
 
     fn changed(&mut self, ctx: &Context<Self>, old: &ViewProps) -> bool {
         if old.route.place != ctx.props().route.place {
-            self.field = None;
-            self.value = None;
+            self.selected_field = None;
+            self.typed_value = None;
             self.request_selected_location_details(ctx);
         }
         true
@@ -141,7 +144,6 @@ impl Component for DamageSimulatorView {
     /// location that is no longer selected are ignored.
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         let props = ctx.props();
-        let is_selected = |location: &Location| selected_location(props) == Some(location);
         match msg {
             Msg::Width(width) => self.width = width,
             Msg::DiagramClicked(event) => {
@@ -153,8 +155,8 @@ impl Component for DamageSimulatorView {
                 return false;
             }
             Msg::SelectRecordAt(offset, records) => {
-                let starts_before = |record: &&LogRecordSpan| record.log_offset <= offset;
-                if let Some(record) = records.iter().rfind(starts_before) {
+                let starts_at_or_before = |record: &&LogRecordSpan| record.log_offset <= offset;
+                if let Some(record) = records.iter().rfind(starts_at_or_before) {
                     props.select(record.place.clone());
                 }
                 return false;
@@ -164,22 +166,22 @@ impl Component for DamageSimulatorView {
                 return false;
             }
             Msg::RecordsLoaded(records) => self.records = Some(records),
-            Msg::Inspected(location, inspected) if is_selected(&location) => {
-                self.inspected = Some(inspected)
+            Msg::Inspected(location, _) | Msg::RiskLoaded(location, _)
+                if selected_location(props) != Some(&location) =>
+            {
+                return false;
             }
-            Msg::AtRisk(location, at_risk) if is_selected(&location) => {
-                self.at_risk = Some(at_risk)
-            }
-            Msg::Inspected(..) | Msg::AtRisk(..) => return false,
-            Msg::Baseline(comparison) => self.baseline = Some(comparison),
+            Msg::Inspected(_, inspected) => self.inspected = Some(inspected),
+            Msg::RiskLoaded(_, risk) => self.power_loss_risk = Some(risk),
+            Msg::BaselineLoaded(comparison) => self.baseline = Some(comparison),
             Msg::BaselineFailed(error) => self.baseline_error = Some(error),
             Msg::ReadFailed(error) => self.read_error = Some(error),
             Msg::SelectField(field) => {
-                self.field = Some(field);
-                self.value = None;
+                self.selected_field = Some(field);
+                self.typed_value = None;
             }
-            Msg::ValueTyped(value) => self.value = Some(value),
-            Msg::SwapWith(file) => self.swap_with = Some(file),
+            Msg::ValueTyped(value) => self.typed_value = Some(value),
+            Msg::SelectSwapPartner(file) => self.swap_partner = Some(file),
             Msg::Apply(action) => {
                 props.navigate_to(route_with_pinned_release(props).with_lab_action(action));
                 return false;
@@ -197,7 +199,7 @@ impl Component for DamageSimulatorView {
                     { self.render_errors(ctx.props().language) }
                     <section class="card lab-map"
                              aria-label={ctx.props().language.text(keys::TIMELINE_LABEL)}>
-                        <div ref={self.drawing.clone()}>{ self.render_log_diagram(ctx) }</div>
+                        <div ref={self.diagram_node.clone()}>{ self.render_log_diagram(ctx) }</div>
                     </section>
                     { self.render_damage_buttons(ctx) }
                     { self.render_location_form(ctx) }
@@ -247,8 +249,8 @@ fn request_power_loss_risk(ctx: &Context<DamageSimulatorView>, location: Locatio
     let query = query::AtRisk {
         location: location.clone(),
     };
-    send_query(ctx, query, move |at_risk| match at_risk {
-        Ok(at_risk) => Msg::AtRisk(location.clone(), at_risk),
+    send_query(ctx, query, move |risk| match risk {
+        Ok(risk) => Msg::RiskLoaded(location.clone(), risk),
         Err(error) => Msg::ReadFailed(error),
     });
 }
@@ -273,7 +275,7 @@ impl DamageSimulatorView {
     fn request_selected_location_details(&mut self, ctx: &Context<Self>) {
         let props = ctx.props();
         self.inspected = None;
-        self.at_risk = None;
+        self.power_loss_risk = None;
         self.read_error = None;
         let Some(selected) = selected_location(props).cloned() else {
             return;
@@ -310,7 +312,7 @@ impl DamageSimulatorView {
             edits: Vec::new(),
         };
         send_query(ctx, query::CompareWhatIf { what_if }, |before| {
-            before.map_or_else(Msg::BaselineFailed, Msg::Baseline)
+            before.map_or_else(Msg::BaselineFailed, Msg::BaselineLoaded)
         });
     }
 
@@ -324,7 +326,7 @@ impl DamageSimulatorView {
     }
 
     fn offset_at_pointer(&self, ctx: &Context<Self>, event: &MouseEvent) -> Option<i64> {
-        let element = self.drawing.cast::<Element>()?;
+        let element = self.diagram_node.cast::<Element>()?;
         let x = f64::from(event.client_x())
             - element.get_bounding_client_rect().left()
             - NAME_COLUMN_WIDTH;
@@ -362,8 +364,8 @@ impl DamageSimulatorView {
         let context = StepRenderContext {
             loaded,
             before: &loaded.replay.last,
-            now: &loaded.replay.last,
-            selected: loaded.step_count(),
+            after: &loaded.replay.last,
+            step: loaded.step_count(),
             width: self.width,
             language: props.language,
         };
@@ -441,11 +443,14 @@ impl DamageSimulatorView {
         let fields = lab::editable_fields(&inspected.fields);
         let chosen_field = fields
             .iter()
-            .find(|(name, _)| self.field.as_ref() == Some(name));
+            .find(|(name, _)| self.selected_field.as_ref() == Some(name));
         let Some((field, stored_value)) = chosen_field.or(fields.first()) else {
             return html! {};
         };
-        let value = self.value.clone().unwrap_or_else(|| stored_value.clone());
+        let value = self
+            .typed_value
+            .clone()
+            .unwrap_or_else(|| stored_value.clone());
         let action = SimulatedWriteOrFault::Set {
             file: location.file.clone(),
             at: location.offset,
@@ -483,7 +488,7 @@ impl DamageSimulatorView {
         };
         let siblings = sibling_paths(files, &file);
         let chosen = self
-            .swap_with
+            .swap_partner
             .as_deref()
             .filter(|path| siblings.contains(path));
         let Some(partner) = chosen.or(siblings.first().copied()) else {
@@ -493,7 +498,7 @@ impl DamageSimulatorView {
             file,
             with: StorePath::new(partner),
         };
-        let onchange = link.callback(|event: Event| Msg::SwapWith(select_value(&event)));
+        let onchange = link.callback(|event: Event| Msg::SelectSwapPartner(select_value(&event)));
         html! {
             <span class="row">
                 <button class="small" id="lab-swap"
@@ -532,8 +537,8 @@ impl DamageSimulatorView {
         let fields = self.inspected.as_ref().map(|inspected| &inspected.fields);
         let damage_actions = lab::lab_actions_at_location(&props.loaded.outcome, location, fields);
         let power_loss_actions = self
-            .at_risk
-            .map(|at_risk| lab::power_loss_actions(location, at_risk));
+            .power_loss_risk
+            .map(|risk| lab::power_loss_actions(location, risk));
         let records = self.nearby_records();
         let is_message = records
             .iter()
@@ -576,17 +581,6 @@ impl DamageSimulatorView {
                 <button class="small" {id} {disabled} {onclick}>{ language.text(key) }</button>
             }
         };
-        let earlier_edits = render_earlier_edits(props);
-        let actions = &route.asked.actions;
-        let entries = actions.iter().enumerate().map(|(index, action)| {
-            let description = lab::describe_lab_action(outcome, action, language);
-            render_history_entry(
-                index.to_string(),
-                &description,
-                route.without_lab_action(index),
-                props,
-            )
-        });
         let shutdown_toggle = lab::toggle_shutdown_marker_action(outcome);
         let timeline_route = Route {
             place: None,
@@ -595,10 +589,7 @@ impl DamageSimulatorView {
         html! {
             <aside class="lab-side" aria-labelledby="lab-happened">
                 <h2 id="lab-happened">{ language.text(keys::LAB_HAPPENED) }</h2>
-                if actions.is_empty() && earlier_edits.is_none() {
-                    <p class="quiet">{ language.text(keys::LAB_NOTHING_YET) }</p>
-                }
-                <ol id="lab-actions">{ for earlier_edits }{ for entries }</ol>
+                { render_applied_actions(props) }
                 <div class="row">
                     { route_button("lab-undo", keys::LAB_UNDO, route.undone()) }
                     { route_button("lab-redo", keys::LAB_REDO, route.redone()) }
@@ -645,6 +636,32 @@ fn render_baseline(baseline: &RecoveryComparison, language: Language) -> Html {
                     { for differences.iter().map(item) }
                 </ul>
             }
+        </>
+    }
+}
+
+/// Lists the edits and actions that have been applied to the store, or says that there are none.
+fn render_applied_actions(props: &ViewProps) -> Html {
+    let route = &props.route;
+    let language = props.language;
+    let outcome = &props.loaded.outcome;
+    let earlier_edits = render_earlier_edits(props);
+    let actions = &route.asked.actions;
+    let entries = actions.iter().enumerate().map(|(index, action)| {
+        let description = lab::describe_lab_action(outcome, action, language);
+        render_history_entry(
+            index.to_string(),
+            &description,
+            route.without_lab_action(index),
+            props,
+        )
+    });
+    html! {
+        <>
+            if actions.is_empty() && earlier_edits.is_none() {
+                <p class="quiet">{ language.text(keys::LAB_NOTHING_YET) }</p>
+            }
+            <ol id="lab-actions">{ for earlier_edits }{ for entries }</ol>
         </>
     }
 }

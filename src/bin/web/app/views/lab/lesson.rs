@@ -35,8 +35,8 @@ pub enum Msg {
 
 /// The component of the Lesson view.
 pub struct LessonView {
-    node: NodeRef,
-    explanation: NodeRef,
+    diagram_node: NodeRef,
+    explanation_node: NodeRef,
     width: f64,
     _width_observer: Option<WidthObserver>,
     /// The state of the log, queues and index before recovery, for the diagram.
@@ -47,7 +47,7 @@ pub struct LessonView {
     consumer_offsets: Value,
     query_error: Option<String>,
     /// True right after an answer, so that the explanation is scrolled into view on a small screen.
-    is_answered_now: bool,
+    should_reveal_explanation: bool,
 }
 
 /// Returns the index of the answer that the user chose in the quiz. The URL holds it, so that it
@@ -56,49 +56,58 @@ fn selected_answer(ctx: &Context<LessonView>) -> Option<usize> {
     ctx.props().route.filter(View::Lesson).parse().ok()
 }
 
+/// Requests the JSON in which the lesson looks up its correct answer: the outcome, and the consumer
+/// offsets if the lesson needs them.
+fn request_answer_data(ctx: &Context<LessonView>) {
+    send_query(ctx, query::ExportJson, |json| {
+        match serde_json::from_str(&json) {
+            Ok(outcome) => Msg::Outcome(outcome),
+            Err(error) => Msg::QueryFailed(error.to_string()),
+        }
+    });
+    if let Some(Ok(lesson)) = &ctx.props().loaded.summary.lesson
+        && lesson.needs_consumer_offsets()
+    {
+        send_query(ctx, query::Offsets, |reply| {
+            match reply.map(serde_json::to_value) {
+                Ok(Ok(offsets)) => Msg::ConsumerOffsets(offsets),
+                Ok(Err(json_error)) => Msg::QueryFailed(json_error.to_string()),
+                Err(query_error) => Msg::QueryFailed(query_error),
+            }
+        });
+    }
+}
+
 impl Component for LessonView {
     type Message = Msg;
     type Properties = ViewProps;
 
     fn create(ctx: &Context<Self>) -> Self {
         let loaded = &ctx.props().loaded;
-        send_query(ctx, query::ExportJson, |json| {
-            serde_json::from_str(&json)
-                .map_err(|error| error.to_string())
-                .map_or_else(Msg::QueryFailed, Msg::Outcome)
-        });
-        if matches!(&loaded.summary.lesson, Some(Ok(lesson)) if lesson.needs_consumer_offsets()) {
-            send_query(ctx, query::Offsets, |offsets| {
-                offsets
-                    .and_then(|offsets| {
-                        serde_json::to_value(offsets).map_err(|error| error.to_string())
-                    })
-                    .map_or_else(Msg::QueryFailed, Msg::ConsumerOffsets)
-            });
-        }
+        request_answer_data(ctx);
         Self {
-            node: NodeRef::default(),
-            explanation: NodeRef::default(),
+            diagram_node: NodeRef::default(),
+            explanation_node: NodeRef::default(),
             width: 0.0,
             _width_observer: None,
             initial_map: loaded.outcome.map.as_found(&loaded.outcome.trace),
             outcome: None,
             consumer_offsets: Value::Null,
             query_error: None,
-            is_answered_now: false,
+            should_reveal_explanation: false,
         }
     }
 
     fn rendered(&mut self, ctx: &Context<Self>, first: bool) {
-        if first && let Some(element) = self.node.cast::<Element>() {
+        if first && let Some(element) = self.diagram_node.cast::<Element>() {
             self._width_observer = WidthObserver::observe(element, ctx.link().callback(Msg::Width));
         }
-        let explanation = self.explanation.cast::<Element>();
-        if self.is_answered_now
+        let explanation = self.explanation_node.cast::<Element>();
+        if self.should_reveal_explanation
             && let Some(explanation) =
                 explanation.filter(|explanation| explanation.child_element_count() > 0)
         {
-            self.is_answered_now = false;
+            self.should_reveal_explanation = false;
             explanation.scroll_into_view_with_bool(false);
         }
     }
@@ -110,7 +119,7 @@ impl Component for LessonView {
             Msg::ConsumerOffsets(consumer_offsets) => self.consumer_offsets = consumer_offsets,
             Msg::QueryFailed(error) => self.query_error = Some(error),
             Msg::Answer(answered) => {
-                self.is_answered_now = answered.is_some();
+                self.should_reveal_explanation = answered.is_some();
                 if answered.is_some() {
                     preferences::write_setting(
                         &preferences::lesson_answered_storage_key(ctx.props().loaded.source.name()),
@@ -169,13 +178,13 @@ impl LessonView {
                     }
                     <h2>{ lesson.title.in_language(language).to_owned() }</h2>
                     <p>{ render_with_glossary_tooltips(&crash_description, &glossary) }</p>
-                    <div ref={self.node.clone()}>{ self.render_log_diagram(ctx) }</div>
+                    <div ref={self.diagram_node.clone()}>{ self.render_log_diagram(ctx) }</div>
                     { render_step_legend(language) }
                 </section>
                 <section class="card" aria-labelledby="lesson-ask">
                     <h2 id="lesson-ask">{ sentence::render_sentence(&question) }</h2>
                     <div class="choices">{ for choices }</div>
-                    <div role="status" ref={self.explanation.clone()}>{ explanation }</div>
+                    <div role="status" ref={self.explanation_node.clone()}>{ explanation }</div>
                 </section>
             </div>
         }
@@ -187,15 +196,15 @@ impl LessonView {
         let ViewProps {
             loaded, language, ..
         } = ctx.props();
-        let now = match selected_answer(ctx) {
+        let state = match selected_answer(ctx) {
             None => &self.initial_map,
             Some(_) => &loaded.replay.last,
         };
         let context = StepRenderContext {
             loaded,
-            before: now,
-            now,
-            selected: 0,
+            before: state,
+            after: state,
+            step: 0,
             width: self.width,
             language: *language,
         };

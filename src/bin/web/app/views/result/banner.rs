@@ -66,12 +66,12 @@ fn render_banner_details(summary: &Summary, view: &ViewProps) -> Html {
     };
     let basis = Basis::of(&view.loaded.outcome, view.repair_plans());
     // A condition that does not affect the advice is listed with the assumptions.
-    let background = unflushed_data_as_background(summary, &basis, view);
-    let (background_conditions, conditions): (Vec<_>, Vec<_>) = summary
+    let assumed_condition = unflushed_data_assumption(summary, &basis, view);
+    let (assumed_conditions, conditions): (Vec<_>, Vec<_>) = summary
         .conditions
         .iter()
-        .partition(|condition| Some(*condition) == background.as_ref());
-    let assumptions = std::iter::once(&summary.basis).chain(background_conditions);
+        .partition(|condition| Some(*condition) == assumed_condition.as_ref());
+    let assumptions = std::iter::once(&summary.basis).chain(assumed_conditions);
     html! {
         <>
             <div class="branches">
@@ -96,9 +96,9 @@ fn render_banner_details(summary: &Summary, view: &ViewProps) -> Html {
     }
 }
 
-/// Returns the condition about data that a crash may have kept from the disk, if it is only
-/// background. It qualifies the advice to start, and is background beside any other advice.
-fn unflushed_data_as_background(
+/// Returns the condition about data that a crash may have kept from the disk, if it is only an
+/// assumption. It qualifies the advice to start, and is an assumption beside any other advice.
+fn unflushed_data_assumption(
     summary: &Summary,
     basis: &Basis,
     view: &ViewProps,
@@ -207,12 +207,9 @@ fn render_replicas_prompt(view: &ViewProps, basis: &Basis) -> Html {
         return html! {};
     }
     // The buttons only distinguish one copy from several.
-    let answer = chosen.map(|copies| match copies {
-        ONLY_COPY => ONLY_COPY,
-        _ => SEVERAL_COPIES,
-    });
+    let is_only_copy = chosen.map(|copies| copies == ONLY_COPY);
     let button = |id: &'static str, label: &'static str, copies: u32| {
-        let is_chosen = answer == Some(copies);
+        let is_chosen = is_only_copy == Some(copies == ONLY_COPY);
         // A second click clears the answer.
         let options = RecoveryOptions {
             replicas: (!is_chosen).then_some(copies),

@@ -4,7 +4,7 @@
 use crate::app::views::{ViewProps, sentence};
 use storescope::decode::num::long_of;
 use storescope::facts;
-use storescope::language::{keys, numbers};
+use storescope::language::{Language, keys, numbers};
 use storescope::recovery::result::advice::AdvisedAction;
 use storescope::view_model::navigation::route::View;
 use storescope::view_model::results::consumer_offsets;
@@ -125,8 +125,7 @@ fn render_impact_card(view: &ViewProps, summary: &Summary) -> Html {
     }
 }
 
-/// Renders the first warnings with the others folded below them, and a link to the Consumers view
-/// if it shows serious incidents.
+/// Renders the warnings, and a link to the Consumers view if it shows serious incidents.
 fn render_warnings_card(view: &ViewProps, summary: &Summary) -> Html {
     let language = view.language;
     let has_consumer_incidents = view.loaded_consumer_offsets().is_some_and(|offsets| {
@@ -135,6 +134,22 @@ fn render_warnings_card(view: &ViewProps, summary: &Summary) -> Html {
     if summary.warnings.is_empty() && !has_consumer_incidents {
         return html! {};
     }
+    html! {
+        <section class="card" id="warnings">
+            <h2>{ language.text(keys::RESULT_WARNINGS) }</h2>
+            { render_warnings(&summary.warnings, language) }
+            if has_consumer_incidents {
+                <button id="to-positions" class="plain link"
+                        onclick={view.navigate_on_click(view.route.in_view(View::Positions))}>
+                    { language.text(keys::RESULT_CONSUMERS) }
+                </button>
+            }
+        </section>
+    }
+}
+
+/// Renders the first warnings as summaries that unfold, and the others folded together below them.
+fn render_warnings(warnings: &[Warning], language: Language) -> Html {
     let full_text = |warning: &Warning| {
         html! {
             <p data-finding={warning.finding.id.clone()}>
@@ -142,12 +157,9 @@ fn render_warnings_card(view: &ViewProps, summary: &Summary) -> Html {
             </p>
         }
     };
-    let (visible, folded) = summary
-        .warnings
-        .split_at(visible_warning_count(&summary.warnings));
+    let (visible, folded) = warnings.split_at(visible_warning_count(warnings));
     html! {
-        <section class="card" id="warnings">
-            <h2>{ language.text(keys::RESULT_WARNINGS) }</h2>
+        <>
             { for visible.iter().map(|warning| html! {
                 <details>
                     <summary>{ sentence::render_sentence(&warning.short) }</summary>
@@ -162,13 +174,7 @@ fn render_warnings_card(view: &ViewProps, summary: &Summary) -> Html {
                     { for folded.iter().map(full_text) }
                 </details>
             }
-            if has_consumer_incidents {
-                <button id="to-positions" class="plain link"
-                        onclick={view.navigate_on_click(view.route.in_view(View::Positions))}>
-                    { language.text(keys::RESULT_CONSUMERS) }
-                </button>
-            }
-        </section>
+        </>
     }
 }
 

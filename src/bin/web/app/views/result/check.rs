@@ -3,6 +3,7 @@
 
 use super::server_log::ServerLogComparison;
 use crate::app::query;
+use crate::app::views::widgets::list_notes::render_hidden_count;
 use crate::app::views::widgets::view_links::{render_show_in_view_buttons, render_step_button};
 use crate::app::views::{ViewProps, send_query, sentence};
 use storescope::facts;
@@ -66,11 +67,7 @@ impl Component for IntegrityCheckView {
                     <p class="say"><b>{ language.text(keys::CHECK_NOTHING) }</b></p>
                 }
                 <ul class="findings-list" tabindex="0" data-own-keys="true">{ for items }</ul>
-                if hidden_count > 0 {
-                    <p class="quiet say">
-                        { language.plain(keys::CHECK_MORE, &facts! { n = hidden_count }) }
-                    </p>
-                }
+                { render_hidden_count(keys::CHECK_MORE, hidden_count, language) }
                 <ServerLogComparison ..ctx.props().clone() />
             </div>
         }

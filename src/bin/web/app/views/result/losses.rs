@@ -5,10 +5,12 @@ use super::lost_topics::{render_filter_toggle, render_losses_by_topic};
 use crate::app::query;
 use crate::app::views::widgets::download;
 use crate::app::views::widgets::form::{input_value, render_unknown_filter_terms};
+use crate::app::views::widgets::list_notes::render_read_error;
 use crate::app::views::widgets::term_tooltips::render_with_glossary_tooltips;
 use crate::app::views::widgets::view_links::render_show_in_view_buttons;
 use crate::app::views::widgets::virtual_table::{
-    self, ScrollState, VirtualTable, aria_row_index, render_placeholder_row, render_virtual_table,
+    self, ScrollState, TableColumn, VirtualTable, aria_row_index, render_placeholder_row,
+    render_virtual_table,
 };
 use crate::app::views::{ViewProps, send_query, sentence};
 use crate::js;
@@ -16,7 +18,7 @@ use storescope::capsule::describe_read_error;
 use storescope::contents::loss_table::{LossFilter, LostRows, LostTopic};
 use storescope::facts;
 use storescope::language::{keys, numbers};
-use storescope::recovery::result::losses::{Loss, LossFate};
+use storescope::recovery::result::losses::{Loss, LossCount, LossFate};
 use storescope::recovery::result::outcome::LARGE_LOG_BYTES;
 use storescope::report::loss_export::ExportFormat;
 use storescope::store::ReadError;
@@ -55,7 +57,7 @@ pub enum DownloadState {
 
 /// The component of the Losses view.
 pub struct LossesView {
-    parsed: ParsedLossFilter,
+    parsed_filter: ParsedLossFilter,
     /// True if the log is scanned for lost messages, either automatically or on request.
     is_scan_enabled: bool,
     read_error: Option<ReadError>,
@@ -92,7 +94,7 @@ impl Component for LossesView {
     fn create(ctx: &Context<Self>) -> Self {
         let outcome = &ctx.props().loaded.outcome;
         let mut view = Self {
-            parsed: ParsedLossFilter::default(),
+            parsed_filter: ParsedLossFilter::default(),
             is_scan_enabled: outcome.ledger.total.bytes <= LARGE_LOG_BYTES
                 || ctx.props().loaded.summary.capsule.is_some() && outcome.losses.is_some(),
             read_error: None,
@@ -139,7 +141,7 @@ impl Component for LossesView {
                 self.request_losses(ctx);
             }
             Msg::TopicsLoaded(topics) => self.topics = topics,
-            Msg::RowsLoaded(search, ..) if search != self.search_id => return false,
+            Msg::RowsLoaded(search_id, ..) if search_id != self.search_id => return false,
             Msg::RowsLoaded(_, _, Err(read_error)) => {
                 self.read_error = Some(read_error);
                 // Forget the cached rows and pending requests, so that the next scroll repeats the
@@ -151,8 +153,8 @@ impl Component for LossesView {
                 self.scroll = scroll;
                 self.request_visible_rows(ctx);
             }
-            Msg::MoveSelection(step) => {
-                self.selected_row = step.target_row(self.selected_row, self.row_count);
+            Msg::MoveSelection(row_move) => {
+                self.selected_row = row_move.target_row(self.selected_row, self.row_count);
                 if let Some(row) = self.selected_row {
                     virtual_table::scroll_to_row(&self.node, row, self.row_count);
                 }
@@ -184,9 +186,9 @@ impl Component for LossesView {
         html! {
             <div class="view losses-view" id="losses-view" data-lost={count.lost().to_string()}>
                 <p class="say" id="losses-sum">{ sentence::render_sentence(&totals) }</p>
-                { render_unlisted_harm(ctx.props()) }
+                { render_unlisted_losses_and_side_effects(ctx.props()) }
                 { render_losses_by_topic(ctx.props(), &self.topics, self.lists_user_messages(ctx)) }
-                { self.render_toolbar(ctx) }
+                { self.render_toolbar(count, ctx) }
                 if let Some(error) = &self.read_error {
                     <p class="say problem-inline" role="alert">
                         { describe_read_error(error, *language) }
@@ -219,11 +221,7 @@ impl LossesView {
         } = ctx.props();
         let outcome = &loaded.outcome;
         if let Some(error) = &self.read_error {
-            return html! {
-                <span class="problem-inline" role="alert">
-                    { describe_read_error(error, *language) }
-                </span>
-            };
+            return render_read_error(error, *language);
         }
         if !outcome.end.is_loaded() {
             // The broker does not load the store, so there is no count.
@@ -256,7 +254,7 @@ impl LossesView {
     fn apply_filter(&mut self, ctx: &Context<Self>) {
         let ViewProps { loaded, route, .. } = ctx.props();
         let count = loaded.outcome.losses.unwrap_or_default();
-        self.parsed = loss_filter::parse_for_view(route.filter(View::Losses), &count);
+        self.parsed_filter = loss_filter::parse_for_view(route.filter(View::Losses), &count);
         self.search_id = self.search_id.wrapping_add(1);
         self.selected_row = None;
         self.cached_rows = RowCache::default();
@@ -269,11 +267,11 @@ impl LossesView {
     /// Returns false if the table lists only internal and aborted records.
     fn lists_user_messages(&self, ctx: &Context<Self>) -> bool {
         let count = ctx.props().loaded.outcome.losses.unwrap_or_default();
-        self.parsed.filter.user != Some(false) && count.lost_user_messages() > 0
+        self.parsed_filter.filter.user != Some(false) && count.lost_user_messages() > 0
     }
 
     fn filter(&self) -> Box<LossFilter> {
-        Box::new(self.parsed.filter.clone())
+        Box::new(self.parsed_filter.filter.clone())
     }
 
     fn request_visible_rows(&mut self, ctx: &Context<Self>) {
@@ -308,14 +306,13 @@ impl LossesView {
     }
 
     /// Renders the filter field and its toggles, the number of matches, and the download button.
-    fn render_toolbar(&self, ctx: &Context<Self>) -> Html {
+    fn render_toolbar(&self, count: &LossCount, ctx: &Context<Self>) -> Html {
         let link = ctx.link();
         let language = ctx.props().language;
         let filter = ctx.props().route.filter(View::Losses).to_owned();
         let onchange = link.callback(|event: Event| Msg::Filter(input_value(&event)));
         let toggle =
             |term: String, label: &str| render_filter_toggle(&[term], html! { label }, ctx.props());
-        let count = ctx.props().loaded.outcome.losses.unwrap_or_default();
         let fate_toggles = LossFate::ALL
             .into_iter()
             .filter(|fate| count.count_for_fate(*fate) > 0)
@@ -336,7 +333,7 @@ impl LossesView {
                       data-rows={self.row_count.to_string()}>
                     { language.plain(keys::MESSAGES_FOUND, &facts! { n = self.row_count }) }
                 </span>
-                { render_unknown_filter_terms(&self.parsed.unknown, language) }
+                { render_unknown_filter_terms(&self.parsed_filter.unknown, language) }
                 { self.render_download_button(ctx) }
             </div>
         }
@@ -371,20 +368,19 @@ impl LossesView {
     fn render_table(&self, ctx: &Context<Self>) -> Html {
         let link = ctx.link();
         let language = ctx.props().language;
-        let slice = self.scroll.visible_rows(self.row_count);
-        let rows =
-            (slice.first..slice.first + slice.count).map(|number| self.render_row(number, ctx));
+        let visible = self.scroll.visible_rows(self.row_count);
+        let rows = (visible.first..visible.first + visible.count)
+            .map(|number| self.render_row(number, ctx));
         let columns = COLUMNS
             .iter()
-            .map(|(class, key)| (*class, language.text(key).to_owned()));
+            .map(|(class, key)| TableColumn::new(class, language.text(key)));
         render_virtual_table(
             &VirtualTable {
                 id: "losses",
                 label: language.text(keys::NAV_LOSSES),
                 columns: columns.collect(),
-                widths: Vec::new(),
-                total: self.row_count,
-                slice,
+                row_count: self.row_count,
+                visible,
                 node: &self.node,
                 on_scroll: link.callback(Msg::Scrolled),
                 on_move: link.callback(Msg::MoveSelection),
@@ -401,7 +397,7 @@ impl LossesView {
             return render_placeholder_row(self.cached_rows.key(number), number, COLUMNS.len());
         };
         let is_selected = self.selected_row == Some(number);
-        let keys = joined_keys(loss);
+        let message_keys = joined_keys(loss);
         let time = loss.store_timestamp.map(numbers::time).unwrap_or_default();
         let readable_key = if loss.readable {
             keys::LOSSES_YES
@@ -429,7 +425,7 @@ impl LossesView {
                 <td class="c-tag" title={loss.tag.clone()}>
                     { loss.tag.as_deref().unwrap_or("") }
                 </td>
-                <td class="c-keys" title={keys.clone()}>{ keys }</td>
+                <td class="c-keys" title={message_keys.clone()}>{ message_keys }</td>
             </tr>
         }
     }
@@ -490,7 +486,7 @@ fn render_download_confirmation(ctx: &Context<LossesView>) -> Html {
 
 /// Renders the harm that the table does not show: a note on the losses that it cannot list, and the
 /// side effects of startup that the broker does not report.
-fn render_unlisted_harm(view: &ViewProps) -> Html {
+fn render_unlisted_losses_and_side_effects(view: &ViewProps) -> Html {
     let language = view.language;
     let glossary = view.broker_glossary();
     let hazards = view.loaded.outcome.hazards();

@@ -65,7 +65,9 @@ impl Component for ManualEditsForm {
                 let what_if = self.build_simulation_request(&ctx.props().view);
                 ctx.props()
                     .run
-                    .emit(BackgroundRunMsg::WhatIf(Box::new(what_if)));
+                    .emit(BackgroundRunMsg::Enqueue(BackgroundJob::WhatIf(Box::new(
+                        what_if,
+                    ))));
                 return false;
             }
         }
@@ -87,7 +89,7 @@ impl Component for ManualEditsForm {
                 html! { <div class="toolbar">{ render_run_progress(props) }</div> }
             }
             None => {
-                let list_repairs = props.run.reform(|_: MouseEvent| BackgroundRunMsg::Repairs);
+                let list_repairs = props.enqueue_on_click(BackgroundJob::Repairs);
                 html! {
                     <p>
                         <button class="small" id="by-hand-open" onclick={list_repairs}>

@@ -38,7 +38,7 @@ fn use_open_script(props: &BackgroundRunProps) -> UseStateHandle<Option<usize>> 
         if opens_script {
             open_script_setter.set(Some(BEST_PLAN));
             if !is_script_generated {
-                run.emit(BackgroundRunMsg::Script(BEST_PLAN));
+                run.emit(BackgroundRunMsg::Enqueue(BackgroundJob::Script(BEST_PLAN)));
             }
         }
     });
@@ -63,7 +63,7 @@ pub fn PlansView(props: &BackgroundRunProps) -> Html {
             html! { <div class="toolbar">{ render_run_progress(props) }</div> }
         }
         None => {
-            let search = props.run.reform(|_: MouseEvent| BackgroundRunMsg::Plans);
+            let search = props.enqueue_on_click(BackgroundJob::Plans);
             html! {
                 <p>
                     <button class="primary" id="plans-search" onclick={search}>
@@ -105,6 +105,7 @@ fn render_plan_list(
 ) -> Html {
     let view = &props.view;
     let unrepaired = plans.iter().find(|plan| plan.is_unrepaired());
+    // The summary is needed only for the plans' titles.
     let retention_findings = &[];
     let summary = summary(
         &view.loaded.outcome,
@@ -159,6 +160,7 @@ fn render_startup_time(disk_speed: &UseStateHandle<u64>, view: &ViewProps) -> Ht
         .map(|text| html! { <>{ sentence::render_sentence(text) }{ " " }</> });
     let speed_setter = disk_speed.setter();
     let oninput = move |event: InputEvent| {
+        // While the field is empty or invalid, the previous speed applies.
         if let Ok(speed) = input_value(&event).parse() {
             speed_setter.set(speed);
         }
@@ -332,9 +334,7 @@ impl PlanCard<'_> {
             ..
         } = &props.view;
         let index = self.index;
-        let build_archive = props
-            .run
-            .reform(move |_: MouseEvent| BackgroundRunMsg::Archive(index));
+        let build_archive = props.enqueue_on_click(BackgroundJob::Archive(index));
         match background.archives.get(&index) {
             Some(Ok(url)) => html! {
                 <>
@@ -376,7 +376,7 @@ impl PlanCard<'_> {
         let onclick = move |_: MouseEvent| {
             open_script.set((!is_open).then_some(index));
             if !is_open && !is_generated {
-                run.emit(BackgroundRunMsg::Script(index));
+                run.emit(BackgroundRunMsg::Enqueue(BackgroundJob::Script(index)));
             }
         };
         html! {

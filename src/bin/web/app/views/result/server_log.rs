@@ -18,18 +18,9 @@ const MAX_LINES: usize = 300;
 /// The field for pasting a server log, and the comparison below it.
 #[component]
 pub fn ServerLogComparison(props: &ViewProps) -> Html {
-    let pasted = use_state(|| None::<String>);
-    let log_check = use_state(|| None::<Rc<ServerLogCheck>>);
-    let queries = props.queries.clone();
-    let check_setter = log_check.setter();
-    use_effect_with((*pasted).clone(), move |pasted| {
-        let pasted = pasted.clone();
-        queries.send(query::CheckServerLog { pasted }, move |check| {
-            check_setter.set(check.map(Rc::from))
-        });
-    });
     let language = props.language;
-    // Without pasted text, the worker checks the log among the input files, if there is one.
+    let pasted = use_state(|| None::<String>);
+    let log_check = use_log_check((*pasted).clone(), props);
     let is_from_input = pasted.is_none() && log_check.is_some();
     let oninput = move |event: InputEvent| {
         let text = event.target_unchecked_into::<HtmlTextAreaElement>().value();
@@ -46,6 +37,22 @@ pub fn ServerLogComparison(props: &ViewProps) -> Html {
             if let Some(check) = log_check.as_deref() { { render_check(check, props) } }
         </section>
     }
+}
+
+/// Returns the worker's latest check of a server log. Without pasted text, the worker checks the
+/// log among the input files, if there is one.
+#[hook]
+fn use_log_check(pasted: Option<String>, props: &ViewProps) -> Option<Rc<ServerLogCheck>> {
+    let log_check = use_state(|| None);
+    let queries = props.queries.clone();
+    let setter = log_check.setter();
+    use_effect_with(pasted, move |pasted| {
+        let pasted = pasted.clone();
+        queries.send(query::CheckServerLog { pasted }, move |check| {
+            setter.set(check.map(Rc::from))
+        });
+    });
+    (*log_check).clone()
 }
 
 /// Renders how many log lines match the simulation, and the first lines.

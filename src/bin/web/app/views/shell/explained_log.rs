@@ -27,7 +27,10 @@ pub fn render_log_screen(
         return None;
     }
     let on_files = link.callback(AppMsg::FilesPicked);
-    let needed_paths = log.map(|log| log.needs.join(", ")).unwrap_or_default();
+    let needed_paths = log.filter(|log| !log.needs.is_empty()).map(|log| {
+        let paths = log.needs.join(", ");
+        language.sentence(keys::EXPLAIN_NEEDS, &facts! { paths = paths })
+    });
     Some(html! {
         <main id="explained" class="explained">
             <section class="card work" role="status">
@@ -40,12 +43,8 @@ pub fn render_log_screen(
             <section id="log-next" class="drop">
                 <b>{ language.text(keys::DROP_HERE) }</b>
                 if log.is_some() { <p>{ language.text(keys::EXPLAIN_NEXT_PAGE) }</p> }
-                if !needed_paths.is_empty() {
-                    <p id="log-needs">
-                        { render_sentence(
-                            &language.sentence(keys::EXPLAIN_NEEDS, &facts! { paths = needed_paths }),
-                        ) }
-                    </p>
+                if let Some(needed_paths) = &needed_paths {
+                    <p id="log-needs">{ render_sentence(needed_paths) }</p>
                 }
                 { render_file_pickers(language, &on_files) }
                 { render_paste_box(language, &on_files) }

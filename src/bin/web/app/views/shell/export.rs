@@ -40,7 +40,7 @@ const ALIAS_TABLE_FILE: &str = "storescope-capsule.names.json";
 /// The status of the latest export.
 #[derive(Clone, PartialEq)]
 enum ExportStatus {
-    Nothing,
+    Idle,
     Waiting,
     Saved,
     Copied,
@@ -65,7 +65,7 @@ enum CopyButton {
 /// The Export dialog. It stays mounted while closed, so that it keeps the author's notes.
 #[component]
 pub fn ExportDialog(props: &ExportProps) -> Html {
-    let status = use_state(|| ExportStatus::Nothing);
+    let status = use_state(|| ExportStatus::Idle);
     let notes = use_state(AuthorNotes::default);
     let with_names = use_state(|| false);
     if !props.is_open {
@@ -112,7 +112,7 @@ fn render_names_checkbox(with_names: UseStateHandle<bool>, exporter: &Exporter) 
     let onchange = move |_: Event| {
         // Discard any text that is still waiting to be copied, because it was generated with
         // the previous redaction setting.
-        status.set(ExportStatus::Nothing);
+        status.set(ExportStatus::Idle);
         with_names.set(!checked);
     };
     html! {
@@ -344,7 +344,7 @@ fn render_save_name_mapping_button(status: &ExportStatus, language: Language) ->
 fn status_text(status: &ExportStatus, language: Language) -> String {
     let text = |key| language.text(key).to_owned();
     match status {
-        ExportStatus::Nothing => String::new(),
+        ExportStatus::Idle => String::new(),
         ExportStatus::Waiting => text(keys::EXPORT_WORKING),
         ExportStatus::Saved => text(keys::REPORT_SAVED),
         ExportStatus::Copied => text(keys::REPORT_COPIED),

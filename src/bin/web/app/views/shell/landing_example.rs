@@ -45,9 +45,9 @@ pub struct LandingPageRecoveryDemo {
     /// The shown recovery step. `None` shows the final state, with the caption of the step that
     /// decides the verdict.
     step: Option<u32>,
-    now: StoreStateAtStep,
+    store_state: StoreStateAtStep,
     rows: Vec<StepRow>,
-    playing: Option<Timeout>,
+    playback_timer: Option<Timeout>,
     _input_listeners: Vec<EventListener>,
 }
 
@@ -74,9 +74,9 @@ impl Component for LandingPageRecoveryDemo {
             width: 0.0,
             _width_observer: None,
             step: None,
-            now: loaded.replay.last.clone(),
+            store_state: loaded.replay.last.clone(),
             rows: steps::rows(&loaded.outcome.trace, &loaded.step_groups, &BTreeSet::new()),
-            playing: None,
+            playback_timer: None,
             _input_listeners: input_listeners,
         };
         if plays_automatically {
@@ -95,15 +95,15 @@ impl Component for LandingPageRecoveryDemo {
         match msg {
             Msg::Width(width) => self.width = width,
             Msg::Step(step) => {
-                self.playing = None;
+                self.playback_timer = None;
                 self.show_step(ctx, step);
             }
             Msg::Tick => return self.play_next_step(ctx),
             Msg::UserInput => {
                 self._input_listeners.clear();
-                return self.playing.take().is_some();
+                return self.playback_timer.take().is_some();
             }
-            Msg::Play if self.playing.is_some() => self.playing = None,
+            Msg::Play if self.playback_timer.is_some() => self.playback_timer = None,
             Msg::Play => self.schedule_tick(ctx, 0),
         }
         true
@@ -125,9 +125,9 @@ impl Component for LandingPageRecoveryDemo {
             .unwrap_or_default();
         let context = StepRenderContext {
             loaded,
-            before: &self.now,
-            now: &self.now,
-            selected: step,
+            before: &self.store_state,
+            after: &self.store_state,
+            step,
             width: self.width,
             language,
         };
@@ -135,7 +135,8 @@ impl Component for LandingPageRecoveryDemo {
         let diagram = render_log_diagram(&context, highlighted, &LogDiagramOptions::compact("map"));
         html! {
             <section class="card picture" aria-labelledby="picture-head"
-                     data-step={step.to_string()} data-playing={self.playing.is_some().to_string()}>
+                     data-step={step.to_string()}
+                     data-playing={self.playback_timer.is_some().to_string()}>
                 <h2 id="picture-head">{ language.text(keys::FIRST_PICTURE) }</h2>
                 { self.render_player(step, ctx) }
                 <div ref={self.node.clone()}>{ diagram }</div>
@@ -176,7 +177,7 @@ impl LandingPageRecoveryDemo {
             <div class="picture-player">
                 { render_play_button(
                     "picture-play",
-                    self.playing.is_some(),
+                    self.playback_timer.is_some(),
                     toggle_playback,
                     language,
                 ) }
@@ -190,12 +191,12 @@ impl LandingPageRecoveryDemo {
     fn show_step(&mut self, ctx: &Context<Self>, step: u32) {
         let outcome = &ctx.props().loaded.outcome;
         self.step = Some(step);
-        self.now = outcome.map.at(&outcome.trace, step);
+        self.store_state = outcome.map.at(&outcome.trace, step);
     }
 
     fn schedule_tick(&mut self, ctx: &Context<Self>, after_ms: u32) {
         let link = ctx.link().clone();
-        self.playing = Some(Timeout::new(after_ms, move || link.send_message(Msg::Tick)));
+        self.playback_timer = Some(Timeout::new(after_ms, move || link.send_message(Msg::Tick)));
     }
 }
 

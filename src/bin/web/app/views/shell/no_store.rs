@@ -32,6 +32,7 @@ pub fn render_no_store_screen(
     findings.sort_by_key(|finding| finding.severity);
     let inventory = Inventory::without_log(&input.summary.findings);
     if inventory.is_some() {
+        // The inventory table takes the place of these findings.
         findings.retain(|finding| !INVENTORY_FINDING_IDS.contains(&finding.id.as_str()));
     }
     findings.truncate(MAX_FINDINGS);

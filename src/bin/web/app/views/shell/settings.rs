@@ -10,7 +10,6 @@ use storescope::facts;
 use storescope::language::{Language, keys};
 use storescope::recovery::Fact;
 use storescope::recovery::result::outcome::SettingSource;
-use storescope::view_model::navigation::route::Navigation;
 use yew::prelude::*;
 
 /// The properties of the Settings dialog.
@@ -22,12 +21,12 @@ pub struct SettingsProps {
 
 /// An edit in the dialog, or its submission.
 pub enum Msg {
-    Release(Option<String>),
+    SetRelease(Option<String>),
     /// Sets a value. An empty value removes the override, so that the value from the files or the
     /// broker's default applies again.
-    Set(String, String),
+    SetValue(String, String),
     Reset,
-    Run,
+    Submit,
 }
 
 /// The component of the dialog, which holds the user's edits until they are submitted.
@@ -35,7 +34,7 @@ pub struct SettingsDialog {
     release: Option<String>,
     settings: BTreeMap<String, String>,
     /// The keys of `settings` that still have their value from the file of `open --conf`.
-    file_settings: Option<BTreeSet<String>>,
+    keys_from_file: Option<BTreeSet<String>>,
 }
 
 impl Component for SettingsDialog {
@@ -47,43 +46,22 @@ impl Component for SettingsDialog {
         Self {
             release: options.release.clone(),
             settings: options.settings.clone(),
-            file_settings: options.file_settings.clone(),
+            keys_from_file: options.file_settings.clone(),
         }
     }
 
     /// Applies an edit, or closes the dialog and recovers again if the options have changed.
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         match msg {
-            Msg::Release(release) => self.release = release,
-            Msg::Set(key, value) => {
-                if let Some(keys) = &mut self.file_settings {
-                    keys.remove(&key);
-                }
-                if value.trim().is_empty() {
-                    self.settings.remove(&key);
-                } else {
-                    self.settings.insert(key, value);
-                }
-            }
+            Msg::SetRelease(release) => self.release = release,
+            Msg::SetValue(key, value) => self.set_value(key, value),
             Msg::Reset => {
                 self.release = None;
                 self.settings.clear();
-                self.file_settings = None;
+                self.keys_from_file = None;
             }
-            Msg::Run => {
-                let ViewProps {
-                    route, on_navigate, ..
-                } = &ctx.props().view;
-                let options = RecoveryOptions {
-                    release: self.release.clone(),
-                    settings: self.settings.clone(),
-                    file_settings: self.file_settings.clone(),
-                    ..route.asked.clone()
-                };
-                ctx.props().close.emit(());
-                if options != route.asked {
-                    on_navigate.emit(Navigation::To(Box::new(route.with_options(options))));
-                }
+            Msg::Submit => {
+                self.submit(ctx.props());
                 return false;
             }
         }
@@ -98,7 +76,7 @@ impl Component for SettingsDialog {
         let text = |key| language.text(key);
         let onsubmit = link.callback(|event: SubmitEvent| {
             event.prevent_default();
-            Msg::Run
+            Msg::Submit
         });
         let setting_keys = view.loaded.outcome.options.settings.keys();
         let has_changes = self.release != view.loaded.options.release
@@ -134,6 +112,33 @@ impl Component for SettingsDialog {
 }
 
 impl SettingsDialog {
+    /// Overrides a setting, or removes its override if `value` is blank.
+    fn set_value(&mut self, key: String, value: String) {
+        if let Some(keys_from_file) = &mut self.keys_from_file {
+            keys_from_file.remove(&key);
+        }
+        if value.trim().is_empty() {
+            self.settings.remove(&key);
+        } else {
+            self.settings.insert(key, value);
+        }
+    }
+
+    /// Closes the dialog, and recovers again if the options have changed.
+    fn submit(&self, props: &SettingsProps) {
+        let route = &props.view.route;
+        let options = RecoveryOptions {
+            release: self.release.clone(),
+            settings: self.settings.clone(),
+            file_settings: self.keys_from_file.clone(),
+            ..route.asked.clone()
+        };
+        props.close.emit(());
+        if options != route.asked {
+            props.view.navigate_to(route.with_options(options));
+        }
+    }
+
     fn render_release_row(&self, ctx: &Context<Self>) -> Html {
         let view = &ctx.props().view;
         let language = view.language;
@@ -145,7 +150,7 @@ impl SettingsDialog {
                 <td>
                     <ReleasePicker id="release" loaded={view.loaded.clone()}
                         chosen={self.release.clone()} {language}
-                        choose={ctx.link().callback(Msg::Release)} />
+                        choose={ctx.link().callback(Msg::SetRelease)} />
                 </td>
                 <td class="quiet">{ release_source_label(view, self.release.as_deref()) }</td>
             </tr>
@@ -221,7 +226,7 @@ impl Setting<'_> {
         let key = self.key.to_owned();
         let onchange = ctx
             .link()
-            .callback(move |event: Event| Msg::Set(key.clone(), select_value(&event)));
+            .callback(move |event: Event| Msg::SetValue(key.clone(), select_value(&event)));
         let default_label = if self.is_in_conf {
             self.simulated.to_owned()
         } else {
@@ -249,7 +254,7 @@ impl Setting<'_> {
         let key = self.key.to_owned();
         let oninput = ctx
             .link()
-            .callback(move |event: InputEvent| Msg::Set(key.clone(), input_value(&event)));
+            .callback(move |event: InputEvent| Msg::SetValue(key.clone(), input_value(&event)));
         html! {
             <input id={self.control_id()} type="text"
                    value={self.overridden.unwrap_or("").to_owned()}

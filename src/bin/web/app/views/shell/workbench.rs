@@ -19,7 +19,7 @@ use crate::app::views::browse::lists::QueueOrIndexView;
 use crate::app::views::browse::messages::MessagesView;
 use crate::app::views::browse::partitions::PartitionsView;
 use crate::app::views::compare::background_runs::{
-    self, BackgroundRunMsg, BackgroundSimulationQueue,
+    self, BackgroundJob, BackgroundRunMsg, BackgroundSimulationQueue,
 };
 use crate::app::views::compare::releases::ReleaseComparison;
 use crate::app::views::compare::run_progress::BackgroundRunProps;
@@ -65,9 +65,9 @@ pub struct OpenStoreScreenProps {
 
 /// A user action or a worker reply that concerns all the views.
 pub enum Msg {
-    Show(View),
-    Toggle(Dialog),
-    Close,
+    ShowView(View),
+    ToggleDialog(Dialog),
+    CloseDialog,
     RunAction(PaletteAction),
     Copy(String),
     NothingToCopy,
@@ -187,16 +187,16 @@ impl Component for OpenStoreScreen {
         let props = &ctx.props().view;
         let language = props.language;
         match msg {
-            Msg::Show(view) => {
+            Msg::ShowView(view) => {
                 props.navigate_to(props.route.in_view(view));
                 false
             }
-            Msg::Toggle(dialog) => {
+            Msg::ToggleDialog(dialog) => {
                 let is_open = ctx.props().dialog == Some(dialog);
                 ctx.props().set_dialog.emit((!is_open).then_some(dialog));
                 false
             }
-            Msg::Close => {
+            Msg::CloseDialog => {
                 ctx.props().set_dialog.emit(None);
                 false
             }
@@ -213,13 +213,18 @@ impl Component for OpenStoreScreen {
                 ctx.link().send_future(copy_and_report(text));
                 false
             }
-            Msg::NothingToCopy => self.show_toast(ctx, language.text(keys::COPIED_NONE).to_owned()),
+            Msg::NothingToCopy => {
+                self.show_toast(ctx, language.text(keys::COPIED_NONE).to_owned());
+                true
+            }
             Msg::CopyRefused => {
-                self.show_toast(ctx, language.text(keys::COPIED_REFUSED).to_owned())
+                self.show_toast(ctx, language.text(keys::COPIED_REFUSED).to_owned());
+                true
             }
             Msg::Copied(text) => {
                 let facts = facts! { text = shorten_for_toast(&text) };
-                self.show_toast(ctx, language.plain(keys::COPIED_WHAT, &facts))
+                self.show_toast(ctx, language.plain(keys::COPIED_WHAT, &facts));
+                true
             }
             Msg::HideToast => self.toast.take().is_some(),
             Msg::Background(msg) => self.update_background_jobs(ctx, msg),
@@ -263,7 +268,7 @@ impl Component for OpenStoreScreen {
                 </main>
                 { render_dialog(ctx, &props) }
                 <ExportDialog view={props} is_open={is_export_open}
-                    close={ctx.link().callback(|()| Msg::Close)} />
+                    close={ctx.link().callback(|()| Msg::CloseDialog)} />
                 <TermTooltip language={ctx.props().view.language} />
                 <div id="said" class={classes!("said", self.toast.is_some().then_some("on"))}
                      role="status">
@@ -301,10 +306,14 @@ fn schedule_background_jobs(ctx: &Context<OpenStoreScreen>) -> Option<Timeout> {
         // The recommended action depends on the repair plans, so they are simulated for a store of
         // any size.
         if is_unmodified {
-            link.send_message(Msg::Background(BackgroundRunMsg::Plans));
+            link.send_message(Msg::Background(BackgroundRunMsg::Enqueue(
+                BackgroundJob::Plans,
+            )));
         }
         if is_small && has_files {
-            link.send_message(Msg::Background(BackgroundRunMsg::AllReleases));
+            link.send_message(Msg::Background(BackgroundRunMsg::Enqueue(
+                BackgroundJob::ReleaseGroups,
+            )));
         }
     }))
 }
@@ -377,6 +386,7 @@ impl OpenStoreScreen {
             View::Files => html! { <FilesView ..props /> },
             View::Losses => html! { <LossesView ..props /> },
             View::Messages => html! { <MessagesView ..props /> },
+            // These two views share a component. The keys keep them from sharing its state.
             View::Queues => html! { <QueueOrIndexView key="queues" ..props /> },
             View::Index => html! { <QueueOrIndexView key="index" ..props /> },
             View::Bytes => html! { <HexView ..props /> },
@@ -393,29 +403,30 @@ impl OpenStoreScreen {
         }
     }
 
-    fn show_toast(&mut self, ctx: &Context<Self>, text: String) -> bool {
+    fn show_toast(&mut self, ctx: &Context<Self>, text: String) {
         let link = ctx.link().clone();
         let hide_timer = Timeout::new(TOAST_MS, move || link.send_message(Msg::HideToast));
         self.toast = Some((text, hide_timer));
-        true
     }
 }
 
 fn render_dialog(ctx: &Context<OpenStoreScreen>, props: &ViewProps) -> Html {
     let link = ctx.link();
     match ctx.props().dialog {
-        Some(Dialog::Files) => {
-            inventory::render_files_dialog(props, &ctx.props().files, link.callback(|_| Msg::Close))
-        }
+        Some(Dialog::Files) => inventory::render_files_dialog(
+            props,
+            &ctx.props().files,
+            link.callback(|_| Msg::CloseDialog),
+        ),
         Some(Dialog::Help) => {
-            render_shortcuts_dialog(props.language, link.callback(|_| Msg::Close))
+            render_shortcuts_dialog(props.language, link.callback(|_| Msg::CloseDialog))
         }
         Some(Dialog::Settings) => html! {
-            <SettingsDialog view={props.clone()} close={link.callback(|()| Msg::Close)} />
+            <SettingsDialog view={props.clone()} close={link.callback(|()| Msg::CloseDialog)} />
         },
         Some(Dialog::Palette) => html! {
             <CommandPalette view={props.clone()} views={all_views(props)}
-                act={link.callback(Msg::RunAction)} close={link.callback(|()| Msg::Close)} />
+                act={link.callback(Msg::RunAction)} close={link.callback(|()| Msg::CloseDialog)} />
         },
         // The Export dialog stays mounted, so that it keeps what the user has typed.
         Some(Dialog::Export | Dialog::ExportLostMessages) | None => html! {},
@@ -427,23 +438,23 @@ fn render_dialog(ctx: &Context<OpenStoreScreen>, props: &ViewProps) -> Html {
 fn action_for_key(event: &KeyboardEvent, props: &OpenStoreScreenProps) -> Option<Msg> {
     let key = event.key();
     if key == "Escape" && props.dialog.is_some() {
-        return Some(Msg::Close);
+        return Some(Msg::CloseDialog);
     }
     if is_palette_key(event) {
-        return Some(Msg::Toggle(Dialog::Palette));
+        return Some(Msg::ToggleDialog(Dialog::Palette));
     }
     if !is_shortcut_key(event) {
         return None;
     }
     match key.as_str() {
         "?" if props.dialog.is_none_or(|dialog| dialog == Dialog::Help) => {
-            Some(Msg::Toggle(Dialog::Help))
+            Some(Msg::ToggleDialog(Dialog::Help))
         }
         _ if props.dialog.is_some() => None,
         "c" => Some(clipboard::value_to_copy().map_or(Msg::NothingToCopy, Msg::Copy)),
         "C" => Some(clipboard::row_to_copy().map_or(Msg::NothingToCopy, Msg::Copy)),
-        "s" if props.view.loaded.has_file_contents() => Some(Msg::Toggle(Dialog::Settings)),
-        other => view_for_digit(other, &props.view).map(Msg::Show),
+        "s" if props.view.loaded.has_file_contents() => Some(Msg::ToggleDialog(Dialog::Settings)),
+        other => view_for_digit(other, &props.view).map(Msg::ShowView),
     }
 }
 

@@ -32,6 +32,7 @@ pub fn render_byte_panel(
 ) -> Html {
     let language = props.language;
     let notice = |text: &str| html! { <p class="quiet say">{ text }</p> };
+    // The latest request may still be for the previous selection.
     let reply = request
         .filter(|request| Some(&request.location) == location)
         .and_then(|request| request.inspected.as_ref());

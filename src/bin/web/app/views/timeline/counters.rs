@@ -11,7 +11,7 @@ use yew::prelude::*;
 /// Renders the counters that apply to this broker.
 pub fn render_recovery_io_counters(context: &StepRenderContext<'_>) -> Html {
     let outcome = &context.loaded.outcome;
-    let counters = step_changes::counters(context.before, context.now);
+    let counters = step_changes::counters(context.before, context.after);
     let counters = counters
         .iter()
         .filter(|counter| !counter.is_of_entries || outcome.broker.rebuilds_entries);

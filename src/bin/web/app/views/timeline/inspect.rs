@@ -96,7 +96,7 @@ impl TimelineView {
 
     /// Stores the fetched records. Returns false if other records have been requested since.
     pub(super) fn on_records_loaded(&mut self, reply: RecordsRequest) -> bool {
-        match &mut self.records {
+        match &mut self.records_request {
             Some(pending) if pending.around == reply.around => {
                 *pending = reply;
                 true
@@ -121,11 +121,19 @@ impl TimelineView {
     /// Fetches the records around a log offset for the enlarged strip below the log diagram, unless
     /// they have already been requested.
     pub(super) fn request_records(&mut self, ctx: &Context<Self>, around: i64) {
-        if self.records.as_ref().map(|requested| requested.around) == Some(around) {
+        if self
+            .records_request
+            .as_ref()
+            .map(|requested| requested.around)
+            == Some(around)
+        {
             return;
         }
-        let records = self.records.take().and_then(|requested| requested.records);
-        self.records = Some(RecordsRequest { around, records });
+        let records = self
+            .records_request
+            .take()
+            .and_then(|requested| requested.records);
+        self.records_request = Some(RecordsRequest { around, records });
         let bytes = MAGNIFIER_BYTES;
         send_query(ctx, query::Records { around, bytes }, move |records| {
             let records = Some(records);

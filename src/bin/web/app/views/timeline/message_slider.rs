@@ -22,25 +22,24 @@ pub fn render_message_slider(
     let (messages_read, is_exact) = playback.messages_read(&run);
     let step_end = run.stretch.to;
     let offset = playback.offset_in_step.unwrap_or(step_end);
-    let facts = facts! { number = messages_read, of = run.messages, offset = offset };
     let key = if is_exact {
         keys::INSIDE_MESSAGE
     } else {
         keys::INSIDE_ABOUT
     };
+    let facts = facts! { number = messages_read, of = run.messages, offset = offset };
+    let position = language.plain(key, &facts);
     let oninput = sender.batch_callback(|event: InputEvent| {
         input_value(&event)
             .parse()
             .ok()
             .map(TimelineMsg::SelectMessage)
     });
-    let label = language.text(keys::INSIDE_LABEL);
-    let position = language.plain(key, &facts);
     html! {
         <div class="inside" id="inside" data-message={messages_read.to_string()}
              data-of={run.messages.to_string()} data-offset={offset.to_string()}
              data-known={is_exact.to_string()}>
-            <label for="inside-slider">{ label }</label>
+            <label for="inside-slider">{ language.text(keys::INSIDE_LABEL) }</label>
             <input id="inside-slider" type="range" min="0" max={run.messages.to_string()}
                    value={messages_read.to_string()} aria-valuetext={position.clone()}
                    title={language.text(keys::INSIDE_TITLE)} {oninput} />

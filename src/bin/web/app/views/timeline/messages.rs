@@ -59,7 +59,7 @@ pub enum TimelineMsg {
     RevealSelectedStep,
     TogglePlayback,
     Tick,
-    Speed(usize),
+    SetSpeed(usize),
     Faster,
     Slower,
     /// Goes to the message with this number inside the selected step.
@@ -82,7 +82,7 @@ pub enum TimelineMsg {
     SkippedCheck(skipped_check::SkippedValidationMsg),
     /// Shows or hides the offsets at which consumer groups resume.
     ToggleConsumers,
-    Show(SidePanel),
+    ShowPanel(SidePanel),
     SelectRecord(Location),
     ShowBytes {
         from: u64,

@@ -51,27 +51,27 @@ pub struct TimelineView {
     verdict: Verdict,
     /// The expanded groups of steps, each identified by its first step.
     expanded_groups: BTreeSet<u32>,
-    rows: Vec<StepRow>,
+    step_rows: Vec<StepRow>,
     rendered_rows: Range<usize>,
     /// The timer that moves the step list to the selected step after a jump.
     scroll_timer: Option<Timeout>,
     bytes_request: Option<BytesRequest>,
-    records: Option<RecordsRequest>,
+    records_request: Option<RecordsRequest>,
     close_up: ZoomedRecordsAndBytes,
     queue_filter: QueueRowFilter,
     /// The queues that pass the user's filter and may be drawn in the diagram.
     queues: Vec<(usize, String)>,
     /// The pointer's x position and the visible log range at the start of a drag.
-    drag: Option<(f64, (i64, i64))>,
+    drag_start: Option<(f64, (i64, i64))>,
     selected_field: Option<usize>,
-    folds: ExpandedRowGroups,
-    partition_folds: ExpandedRowGroups,
+    expanded_log_rows: ExpandedRowGroups,
+    expanded_partition_rows: ExpandedRowGroups,
     /// The name of the partition that the selected step concerns, and the range of its segments.
     /// The log diagram shows this range until the user zooms.
     partition: Option<(String, (i64, i64))>,
     /// True if the diagram shows where the consumer groups resume.
     shows_consumers: bool,
-    consumers: Option<ResumePoints>,
+    resume_points: Option<ResumePoints>,
     shows_table: bool,
     skipped_check: SkippedValidationCard,
     /// The recovery of the unmodified store, if an edited copy is open. It is drawn below the
@@ -80,12 +80,12 @@ pub struct TimelineView {
     panel: SidePanel,
     /// The element to scroll to after the next render.
     scroll_target: Option<ScrollTarget>,
-    drawings: NodeRef,
+    drawings_node: NodeRef,
     map_area: NodeRef,
     width: f64,
     _width_observer: Option<WidthObserver>,
-    _keys: Option<EventListener>,
-    _wheel: Option<EventListener>,
+    _key_listener: Option<EventListener>,
+    _wheel_listener: Option<EventListener>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -109,22 +109,22 @@ impl Component for TimelineView {
         let mut view = Self {
             playback: Playback::new(),
             verdict: loaded.verdict_data.verdict(&loaded.outcome, *language),
-            rows: steps::rows(&loaded.outcome.trace, &loaded.step_groups, &expanded_groups),
+            step_rows: steps::rows(&loaded.outcome.trace, &loaded.step_groups, &expanded_groups),
             expanded_groups,
             rendered_rows: 0..0,
             scroll_timer: None,
             bytes_request: None,
-            records: None,
+            records_request: None,
             close_up: ZoomedRecordsAndBytes::default(),
             queue_filter: QueueRowFilter::default(),
             queues: Vec::new(),
-            drag: None,
+            drag_start: None,
             selected_field: None,
-            folds: ExpandedRowGroups::default(),
-            partition_folds: ExpandedRowGroups::default(),
+            expanded_log_rows: ExpandedRowGroups::default(),
+            expanded_partition_rows: ExpandedRowGroups::default(),
             partition: None,
             shows_consumers: false,
-            consumers: None,
+            resume_points: None,
             shows_table: false,
             skipped_check: SkippedValidationCard::new(
                 ctx.props(),
@@ -137,12 +137,12 @@ impl Component for TimelineView {
                 SidePanel::Rule
             },
             scroll_target: None,
-            drawings: NodeRef::default(),
+            drawings_node: NodeRef::default(),
             map_area: NodeRef::default(),
             width: 0.0,
             _width_observer: None,
-            _keys: listen_to_keys(ctx.link().callback(TimelineMsg::Key)),
-            _wheel: None,
+            _key_listener: listen_to_keys(ctx.link().callback(TimelineMsg::Key)),
+            _wheel_listener: None,
         };
         view.update_queue_rows(ctx);
         view.sync_with_route(ctx);
@@ -179,8 +179,9 @@ impl Component for TimelineView {
     }
 
     fn rendered(&mut self, ctx: &Context<Self>, first: bool) {
-        if first && let Some(element) = self.drawings.cast::<Element>() {
-            self._wheel = zoom::listen_to_wheel(&element, ctx.link().callback(TimelineMsg::Wheel));
+        if first && let Some(element) = self.drawings_node.cast::<Element>() {
+            self._wheel_listener =
+                zoom::listen_to_wheel(&element, ctx.link().callback(TimelineMsg::Wheel));
             self._width_observer =
                 WidthObserver::observe(element, ctx.link().callback(TimelineMsg::Width));
         }
@@ -217,8 +218,8 @@ impl TimelineView {
         StepRenderContext {
             loaded,
             before: &self.playback.before,
-            now: &self.playback.now,
-            selected: self.playback.selected,
+            after: &self.playback.now,
+            step: self.playback.selected,
             width: self.width,
             language: *language,
         }
@@ -259,7 +260,7 @@ impl TimelineView {
         };
         let requester = SubStepRequester(&request_sub_steps);
         self.playback
-            .seek(loaded, &self.rows, step, route.inside, &requester);
+            .seek(loaded, &self.step_rows, step, route.inside, &requester);
         if let Some(unmodified) = &mut self.unmodified {
             unmodified.seek(step);
         }
@@ -275,8 +276,11 @@ impl TimelineView {
 
     fn update_consumer_resume_offsets(&mut self, ctx: &Context<Self>) {
         let offsets = ctx.props().loaded_consumer_offsets();
-        let offsets = offsets.filter(|_| self.shows_consumers);
-        self.consumers = offsets.map(consumer_offsets::resume_points);
+        self.resume_points = if self.shows_consumers {
+            offsets.map(consumer_offsets::resume_points)
+        } else {
+            None
+        };
         self.update_queue_rows(ctx);
     }
 
@@ -288,7 +292,7 @@ impl TimelineView {
             .apply(&loaded.layout.queues, &loaded.replay.last);
         // The diagram has rows for only the first few queues, so move the queues that have a
         // consumer group to the front.
-        if let Some(readers) = &self.consumers {
+        if let Some(readers) = &self.resume_points {
             self.queues
                 .sort_by_key(|(_, name)| !readers.contains_key(name));
         }
@@ -296,7 +300,7 @@ impl TimelineView {
 
     fn rebuild_step_rows(&mut self, ctx: &Context<Self>) {
         let loaded = &ctx.props().loaded;
-        self.rows = steps::rows(
+        self.step_rows = steps::rows(
             &loaded.outcome.trace,
             &loaded.step_groups,
             &self.expanded_groups,
@@ -307,7 +311,7 @@ impl TimelineView {
     /// Scrolls the step list to the selected step. After a long jump, scrolling is delayed by one
     /// frame, because it replaces every row and would double the render time.
     fn scroll_list_to_selected_step(&mut self, ctx: &Context<Self>) {
-        let at = steps::row_index_of(&self.rows, self.playback.selected).unwrap_or(0);
+        let at = steps::row_index_of(&self.step_rows, self.playback.selected).unwrap_or(0);
         if self.rendered_rows.is_empty() || self.rendered_rows.contains(&at) {
             return self.reveal_selected_step();
         }
@@ -321,8 +325,8 @@ impl TimelineView {
 
     fn reveal_selected_step(&mut self) {
         self.scroll_timer = None;
-        let at = steps::row_index_of(&self.rows, self.playback.selected).unwrap_or(0);
-        self.rendered_rows = steps::window_around(&self.rendered_rows, at, self.rows.len());
+        let at = steps::row_index_of(&self.step_rows, self.playback.selected).unwrap_or(0);
+        self.rendered_rows = steps::window_around(&self.rendered_rows, at, self.step_rows.len());
         self.scroll_target = Some(ScrollTarget::Step);
     }
 }

@@ -13,7 +13,8 @@ use yew::prelude::*;
 /// The number of partitions listed. The Partitions view has them all.
 const MAX_PARTITIONS: usize = 5;
 
-/// Renders the summary, or nothing if there are fewer than two partitions.
+/// Renders the number of partitions with each verdict and links to the worst ones, or nothing if
+/// there are fewer than two partitions.
 pub fn render_partition_summary(props: &ViewProps) -> Html {
     let language = props.language;
     let all_partitions = &props.loaded.outcome.partitions;

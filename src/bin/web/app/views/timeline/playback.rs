@@ -24,7 +24,7 @@ pub struct Playback {
     pub before: StoreStateAtStep,
     pub now: StoreStateAtStep,
     sub_steps: SubStepRequestState,
-    pub speed: usize,
+    pub speed_index: usize,
     playing: Option<Timeout>,
     /// The frame that is shown, and those that remain of its row in the list of steps.
     frames: VecDeque<Frame>,
@@ -67,7 +67,7 @@ impl Playback {
             before: StoreStateAtStep::default(),
             now: StoreStateAtStep::default(),
             sub_steps: SubStepRequestState::Nothing,
-            speed: 1,
+            speed_index: 1,
             playing: None,
             frames: VecDeque::new(),
         }
@@ -295,7 +295,9 @@ impl Playback {
                 .front()
                 .map_or(GROWTH_MS, |frame| frame.duration_ms),
         );
-        let speed = SPEEDS.get(self.speed).map_or(1.0, |(speed, _)| *speed);
+        let speed = SPEEDS
+            .get(self.speed_index)
+            .map_or(1.0, |(speed, _)| *speed);
         self.playing = Some(Timeout::new((pause / speed) as u32, tick));
     }
 

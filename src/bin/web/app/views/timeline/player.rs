@@ -4,6 +4,7 @@
 use super::messages::{TimelineMsg, TimelineSender};
 use super::playback::{Playback, SPEEDS};
 use crate::app::views::widgets::form::select_value;
+use crate::app::views::widgets::icon_button::render_icon_button;
 use crate::app::views::widgets::play_button::render_play_button;
 use crate::app::views::{StepRenderContext, icons};
 use storescope::facts;
@@ -18,16 +19,16 @@ pub fn render_player_controls(
     sender: &TimelineSender,
 ) -> Html {
     let language = context.language;
-    let on_speed_change = sender
-        .batch_callback(|event: Event| select_value(&event).parse().ok().map(TimelineMsg::Speed));
+    let on_speed_change = sender.batch_callback(|event: Event| {
+        select_value(&event).parse().ok().map(TimelineMsg::SetSpeed)
+    });
     let speed_options = SPEEDS.iter().enumerate().map(|(index, (_, label))| {
-        html! {
-            <option value={index.to_string()} selected={index == playback.speed}>{ *label }</option>
-        }
+        let selected = index == playback.speed_index;
+        html! { <option value={index.to_string()} {selected}>{ *label }</option> }
     });
     let position = language.plain(
         keys::PLAYER_POSITION,
-        &facts! { step = context.selected, of = context.step_count() },
+        &facts! { step = context.step, of = context.step_count() },
     );
     html! {
         <div class="player">
@@ -36,7 +37,7 @@ pub fn render_player_controls(
                     title={language.text(keys::PLAYER_SPEED)} onchange={on_speed_change}>
                 { for speed_options }
             </select>
-            <span id="position" class="position" data-step={context.selected.to_string()}
+            <span id="position" class="position" data-step={context.step.to_string()}
                   data-of={context.step_count().to_string()}>
                 { position }
             </span>
@@ -51,18 +52,13 @@ fn render_buttons(
     sender: &TimelineSender,
 ) -> Html {
     let language = context.language;
-    let move_button = |id: &'static str, label_key, icon: Html, step_move: StepMove| {
-        let label = language.text(label_key);
+    let move_button = |id, label_key, icon, step_move: StepMove| {
         let onclick = sender.callback(move |_| TimelineMsg::Move(step_move));
-        html! {
-            <button {id} class="icon-button" title={label} aria-label={label} {onclick}>
-                { icon }
-            </button>
-        }
+        render_icon_button(id, language.text(label_key), icon, Some(onclick))
     };
     let toggle_playback = sender.callback(|_| TimelineMsg::TogglePlayback);
     let deciding_label = language.text(keys::PLAYER_DECIDE);
-    let is_at_deciding_step = context.selected == context.loaded.verdict_data.deciding;
+    let is_at_deciding_step = context.step == context.loaded.verdict_data.deciding;
     html! {
         <div class="buttons">
             { move_button("first-step", keys::PALETTE_FIRST, icons::skip_to_start(), StepMove::First) }

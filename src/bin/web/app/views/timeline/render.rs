@@ -38,22 +38,11 @@ impl TimelineView {
         let language = props.language;
         let sender = &TimelineSender(ctx.link().callback(|message| message));
         let context = self.step_context(ctx);
-        let toolbar = DiagramToolbar {
-            window: props.route.zoom,
-            partition: self.partition.as_ref().map(|(name, _)| name.as_str()),
-            queue_filter: &self.queue_filter,
-            shows_table: self.shows_table,
-            shows_consumers: self.shows_consumers,
-        };
         let on_skipped_check = sender.callback(TimelineMsg::SkippedCheck);
         html! {
             <div class="recovery">
                 { banner::render_compact_banner(props) }
-                <div id="timeline-tools" class="timeline-tools" role="toolbar"
-                     aria-label={language.text(keys::TIMELINE_LABEL)}>
-                    { render_player_controls(&context, &self.playback, sender) }
-                    { toolbar.render(&context, sender) }
-                </div>
+                { self.render_toolbar(ctx, sender) }
                 <div class="center">
                     <section class="timeline" aria-label={language.text(keys::TIMELINE_LABEL)}>
                         { self.render_drawings(ctx, sender) }
@@ -77,12 +66,32 @@ impl TimelineView {
                     { render_step_list(
                         &context,
                         &props.loaded,
-                        &self.rows,
+                        &self.step_rows,
                         &self.rendered_rows,
                         sender,
                     ) }
                     { self.render_side_panel(ctx, sender) }
                 </aside>
+            </div>
+        }
+    }
+
+    /// Renders the controls of the player and of the diagram.
+    fn render_toolbar(&self, ctx: &Context<Self>, sender: &TimelineSender) -> Html {
+        let props = ctx.props();
+        let context = self.step_context(ctx);
+        let diagram_toolbar = DiagramToolbar {
+            window: props.route.zoom,
+            partition: self.partition.as_ref().map(|(name, _)| name.as_str()),
+            queue_filter: &self.queue_filter,
+            shows_table: self.shows_table,
+            shows_consumers: self.shows_consumers,
+        };
+        html! {
+            <div id="timeline-tools" class="timeline-tools" role="toolbar"
+                 aria-label={props.language.text(keys::TIMELINE_LABEL)}>
+                { render_player_controls(&context, &self.playback, sender) }
+                { diagram_toolbar.render(&context, sender) }
             </div>
         }
     }
@@ -108,7 +117,7 @@ impl TimelineView {
         let selected = props.route.place.as_ref();
         let on_record = sender.callback(TimelineMsg::SelectRecord);
         html! {
-            <div ref={self.drawings.clone()}>
+            <div ref={self.drawings_node.clone()}>
                 if self.is_laid_out() && !self.shows_table {
                     { self.render_partition_diagram(&context, sender) }
                 }
@@ -124,7 +133,7 @@ impl TimelineView {
                     if props.loaded.has_any_bytes() {
                         { render_nearby_records_strip(
                             &context,
-                            self.records.as_ref(),
+                            self.records_request.as_ref(),
                             selected,
                             &on_record,
                         ) }
@@ -140,7 +149,7 @@ impl TimelineView {
         let props = ctx.props();
         let input = props.loaded.diagram_input(props.language);
         let scale = diagram::steps::step_diagram_scale(&input, self.zoom_range(ctx), self.width);
-        let class = classes!("map-area", self.drag.is_some().then_some("dragging"));
+        let class = classes!("map-area", self.drag_start.is_some().then_some("dragging"));
         let onpointermove = sender.batch_callback(|event: PointerEvent| {
             is_primary_button_held(&event).then_some(TimelineMsg::Drag(event))
         });
@@ -176,8 +185,8 @@ impl TimelineView {
             controls: Some(InteractiveDiagramSettings {
                 queues: self.queues_to_draw(ctx),
                 queue_filter: &self.queue_filter,
-                expanded_groups: self.folds,
-                resume_points: self.consumers.as_ref(),
+                expanded_groups: self.expanded_log_rows,
+                resume_points: self.resume_points.as_ref(),
                 on_command: sender.callback(TimelineMsg::LogClicked),
             }),
             overlay: &overlay,
@@ -210,8 +219,9 @@ impl TimelineView {
             return html! {};
         }
         let input = context.loaded.diagram_input(context.language);
-        let step = Some(context.selected);
-        let drawing = diagram::partitions::draw(&input, self.partition_folds, step, context.width);
+        let step = Some(context.step);
+        let drawing =
+            diagram::partitions::draw(&input, self.expanded_partition_rows, step, context.width);
         let interaction = DiagramInteraction {
             on_command: Some(&sender.callback(TimelineMsg::PartitionClicked)),
             terms: None,
@@ -228,7 +238,7 @@ impl TimelineView {
             html! {
                 <button role="tab" {id} aria-selected={is_selected.to_string()}
                         aria-controls="side-panel"
-                        onclick={sender.callback(move |_| TimelineMsg::Show(panel))}>
+                        onclick={sender.callback(move |_| TimelineMsg::ShowPanel(panel))}>
                     { props.language.text(label_key) }
                 </button>
             }

@@ -14,7 +14,7 @@ use yew::prelude::*;
 pub fn render_rule_panel(context: &StepRenderContext<'_>) -> Html {
     let language = context.language;
     let outcome = &context.loaded.outcome;
-    let Some(step) = steps::step(&outcome.trace, context.selected) else {
+    let Some(step) = steps::step(&outcome.trace, context.step) else {
         return html! {};
     };
     let Some(rule) = outcome.rules.get(&step.rule) else {

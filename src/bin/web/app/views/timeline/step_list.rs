@@ -17,12 +17,12 @@ use yew::prelude::*;
 /// The number of rows by which the "earlier" and "later" buttons shift the list.
 const ROWS_PER_SHIFT: isize = 80;
 
-/// Renders the rows in `window`, with buttons for those before and after it.
+/// Renders the rows in `rendered_rows`, with buttons for those before and after it.
 pub fn render_step_list(
     context: &StepRenderContext<'_>,
     loaded: &PtrEqRc<LoadedStore>,
     rows: &[StepRow],
-    window: &Range<usize>,
+    rendered_rows: &Range<usize>,
     sender: &TimelineSender,
 ) -> Html {
     let language = context.language;
@@ -31,30 +31,29 @@ pub fn render_step_list(
             StepRow::Step { number } => (number.to_string(), number),
             StepRow::Group { first, last, .. } => (format!("{first}-{last}"), first),
         };
-        let current = row
-            .contains_step(context.selected)
-            .then_some(context.selected);
+        let selected_step = row.contains_step(context.step).then_some(context.step);
         html! {
-            <StepRowView {key} row={row.clone()} {current} later={first > context.selected}
-                loaded={loaded.clone()} {language} sender={sender.clone()} />
+            <StepRowView {key} row={row.clone()} {selected_step} is_upcoming={first > context.step}
+                         loaded={loaded.clone()} {language} sender={sender.clone()} />
         }
     };
     let shift_button = |key, hidden_count: usize, shift| {
         let label = language.plain(key, &facts! { n = hidden_count });
         (hidden_count > 0).then(|| render_shift_button(label, shift, sender))
     };
-    let later_count = rows.len().saturating_sub(window.end);
+    let shown_rows = rows.get(rendered_rows.clone()).unwrap_or_default();
+    let later_count = rows.len().saturating_sub(rendered_rows.end);
     html! {
         <section class="steps">
             <h2 id="steps-head">
                 { language.text(keys::STEPS_HEAD) }
                 <span class="quiet">
-                    { format!("{} / {}", context.selected, context.step_count()) }
+                    { format!("{} / {}", context.step, context.step_count()) }
                 </span>
             </h2>
             <ol id="steps" aria-labelledby="steps-head">
-                { shift_button(keys::STEPS_EARLIER, window.start, -ROWS_PER_SHIFT) }
-                <>{ for rows.get(window.clone()).unwrap_or(&[]).iter().map(render_row) }</>
+                { shift_button(keys::STEPS_EARLIER, rendered_rows.start, -ROWS_PER_SHIFT) }
+                <>{ for shown_rows.iter().map(render_row) }</>
                 { shift_button(keys::STEPS_LATER, later_count, ROWS_PER_SHIFT) }
             </ol>
         </section>
@@ -71,8 +70,9 @@ fn render_shift_button(label: String, shift: isize, sender: &TimelineSender) -> 
 struct StepRowProps {
     row: StepRow,
     /// The selected step, if this row represents it.
-    current: Option<u32>,
-    later: bool,
+    selected_step: Option<u32>,
+    /// True if the row starts after the selected step.
+    is_upcoming: bool,
     loaded: PtrEqRc<LoadedStore>,
     language: Language,
     sender: TimelineSender,
@@ -81,7 +81,14 @@ struct StepRowProps {
 /// Compares the properties except `sender`, which always sends to the same timeline component.
 impl PartialEq for StepRowProps {
     fn eq(&self, other: &Self) -> bool {
-        let appearance = |line: &Self| (line.current, line.later, line.language, line.loaded.token);
+        let appearance = |line: &Self| {
+            (
+                line.selected_step,
+                line.is_upcoming,
+                line.language,
+                line.loaded.token,
+            )
+        };
         self.row == other.row && appearance(self) == appearance(other)
     }
 }
@@ -109,7 +116,8 @@ impl StepRowProps {
         Some(html! {
             <li {class}>
                 <button data-step={number.to_string()} data-rule={step.rule.to_string()}
-                        aria-current={self.current.map(|_| "step")} tabindex={self.tabindex()}
+                        aria-current={self.selected_step.map(|_| "step")}
+                        tabindex={self.tabindex()}
                         onclick={self.sender.callback(move |_| TimelineMsg::Select(number))}>
                     { self.render_label(number.to_string(), &steps::sentence(step, self.language)) }
                 </button>
@@ -140,7 +148,8 @@ impl StepRowProps {
         Some(html! {
             <li class={classes!(self.row_classes(), "group", is_open.then_some("open"))}>
                 <button data-first={first.to_string()} data-last={last.to_string()}
-                        aria-current={self.current.map(|_| "step")} tabindex={self.tabindex()}
+                        aria-current={self.selected_step.map(|_| "step")}
+                        tabindex={self.tabindex()}
                         {onclick}>
                     { self.render_label(format!("{first}–{last}"), &description) }
                     { self.render_step_selected_before(last) }
@@ -156,7 +165,7 @@ impl StepRowProps {
     /// Renders the selected step if it is in this group but is not its `last` step. A link or the
     /// strip can select any step of a closed group, and the panel below the list then explains it.
     fn render_step_selected_before(&self, last: u32) -> Option<Html> {
-        let number = self.current.filter(|number| *number != last)?;
+        let number = self.selected_step.filter(|number| *number != last)?;
         let step = steps::step(&self.loaded.outcome.trace, number)?;
         let sentence = steps::sentence(step, self.language);
         Some(self.render_label(step.number.to_string(), &sentence))
@@ -165,13 +174,17 @@ impl StepRowProps {
     fn row_classes(&self) -> Classes {
         classes!(
             "step",
-            self.current.map(|_| "current"),
-            self.later.then_some("later")
+            self.selected_step.map(|_| "current"),
+            self.is_upcoming.then_some("later")
         )
     }
 
     fn tabindex(&self) -> &'static str {
-        if self.current.is_some() { "0" } else { "-1" }
+        if self.selected_step.is_some() {
+            "0"
+        } else {
+            "-1"
+        }
     }
 
     fn render_label(&self, number: String, sentence: &Sentence) -> Html {

@@ -29,7 +29,7 @@ pub fn render_sample_description_panel(
     };
     let step = stories::step_to_watch(id, &context.loaded.outcome.trace);
     // Hide the button if its step is already selected, as it is when the sample opens.
-    let step = step.filter(|step| *step != context.selected);
+    let step = step.filter(|step| *step != context.step);
     let show_step_button = step.map(|step| {
         html! {
             <button id="story-step" class="small primary"

@@ -16,7 +16,7 @@ pub struct UnmodifiedRecovery {
     loaded: PtrEqRc<LoadedStore>,
     difference: OutcomeDifference,
     step: u32,
-    now: StoreStateAtStep,
+    store_state: StoreStateAtStep,
 }
 
 impl UnmodifiedRecovery {
@@ -27,7 +27,7 @@ impl UnmodifiedRecovery {
         Some(Self {
             difference: difference(&loaded.outcome, &props.loaded.outcome),
             step: 0,
-            now: StoreStateAtStep::default(),
+            store_state: StoreStateAtStep::default(),
             loaded,
         })
     }
@@ -36,7 +36,7 @@ impl UnmodifiedRecovery {
     pub fn seek(&mut self, step: u32) {
         let outcome = &self.loaded.outcome;
         self.step = self.difference.left_at(step);
-        self.now = self.loaded.replay.at(&outcome.trace, self.step);
+        self.store_state = self.loaded.replay.at(&outcome.trace, self.step);
     }
 
     /// Renders the diagram of the unmodified store, with the same range of the log as the main
@@ -46,9 +46,9 @@ impl UnmodifiedRecovery {
         let language = context.language;
         let unmodified_context = StepRenderContext {
             loaded,
-            before: &self.now,
-            now: &self.now,
-            selected: self.step,
+            before: &self.store_state,
+            after: &self.store_state,
+            step: self.step,
             ..*context
         };
         let options = LogDiagramOptions {

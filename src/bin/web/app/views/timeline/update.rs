@@ -39,16 +39,16 @@ impl TimelineView {
             TimelineMsg::ToggleSelectedGroup => return self.toggle_selected_group(ctx),
             TimelineMsg::ShiftSteps(rows) => {
                 self.rendered_rows =
-                    steps::extend_rendered_rows(&self.rendered_rows, rows, self.rows.len());
+                    steps::extend_rendered_rows(&self.rendered_rows, rows, self.step_rows.len());
             }
             TimelineMsg::RevealSelectedStep => self.reveal_selected_step(),
 
             // Playback.
             TimelineMsg::TogglePlayback => self.toggle_playback(ctx),
             TimelineMsg::Tick => return self.play_next_frame(ctx),
-            TimelineMsg::Speed(speed) => self.set_speed(speed),
-            TimelineMsg::Faster => self.set_speed(self.playback.speed + 1),
-            TimelineMsg::Slower => self.set_speed(self.playback.speed.saturating_sub(1)),
+            TimelineMsg::SetSpeed(index) => self.set_speed(index),
+            TimelineMsg::Faster => self.set_speed(self.playback.speed_index + 1),
+            TimelineMsg::Slower => self.set_speed(self.playback.speed_index.saturating_sub(1)),
             TimelineMsg::SubSteps(range, sub_steps) => {
                 if self.playback.on_sub_steps(range, sub_steps) {
                     self.sync_with_route(ctx);
@@ -64,7 +64,7 @@ impl TimelineView {
                 return handle_event(ctx, &event, zoom);
             }
             TimelineMsg::Drag(event) => return self.on_drag(ctx, &event),
-            TimelineMsg::EndDrag => self.drag = None,
+            TimelineMsg::EndDrag => self.drag_start = None,
             TimelineMsg::FilterQueues(filter) => return filter_queues(ctx, filter.to_string()),
             TimelineMsg::LogClicked(action) => return self.on_log_diagram_click(ctx, action),
             TimelineMsg::PartitionClicked(action) => {
@@ -88,8 +88,8 @@ impl TimelineView {
                 let on_message = ctx.link().callback(TimelineMsg::SkippedCheck);
                 self.skipped_check.update(msg, ctx.props(), &on_message);
             }
-            TimelineMsg::Show(SidePanel::Bytes) if !loaded.has_any_bytes() => return false,
-            TimelineMsg::Show(panel) => self.show_panel(ctx, panel),
+            TimelineMsg::ShowPanel(SidePanel::Bytes) if !loaded.has_any_bytes() => return false,
+            TimelineMsg::ShowPanel(panel) => self.show_panel(ctx, panel),
             TimelineMsg::SelectRecord(location) => self.select_record(ctx, location),
             TimelineMsg::ShowBytes { from } => self.turn_byte_page(ctx, from),
             TimelineMsg::BytesLoaded(reply) => return self.on_bytes_loaded(reply),
@@ -120,7 +120,8 @@ impl TimelineView {
     /// Selects another step. Returns false if there is none in that direction.
     fn move_selection(&self, ctx: &Context<Self>, step_move: StepMove) -> bool {
         let trace = &ctx.props().loaded.outcome.trace;
-        let step = selection::step_after_move(trace, &self.rows, self.playback.selected, step_move);
+        let step =
+            selection::step_after_move(trace, &self.step_rows, self.playback.selected, step_move);
         if let Some(step) = step {
             navigate(ctx, Navigation::Step(step));
         }
@@ -186,7 +187,7 @@ impl TimelineView {
     /// the view must be rendered again.
     fn play_next_frame(&mut self, ctx: &Context<Self>) -> bool {
         let loaded = &ctx.props().loaded;
-        let Some(navigation) = self.playback.advance(loaded, &self.rows) else {
+        let Some(navigation) = self.playback.advance(loaded, &self.step_rows) else {
             self.playback.stop(loaded);
             return true;
         };
@@ -210,13 +211,13 @@ impl TimelineView {
 
     /// Selects a speed by its index in [`SPEEDS`], or the fastest one if there is no such index.
     fn set_speed(&mut self, index: usize) {
-        self.playback.speed = index.min(SPEEDS.len() - 1);
+        self.playback.speed_index = index.min(SPEEDS.len() - 1);
     }
 
     fn on_log_diagram_click(&mut self, ctx: &Context<Self>, action: DiagramClickAction) -> bool {
         match action {
             DiagramClickAction::Toggle(group) => {
-                self.folds = self.folds.toggled(group);
+                self.expanded_log_rows = self.expanded_log_rows.toggled(group);
                 true
             }
             DiagramClickAction::Pin(name) => {
@@ -236,7 +237,7 @@ impl TimelineView {
     ) -> bool {
         match action {
             DiagramClickAction::Toggle(group) => {
-                self.partition_folds = self.partition_folds.toggled(group);
+                self.expanded_partition_rows = self.expanded_partition_rows.toggled(group);
                 true
             }
             DiagramClickAction::Open(name) | DiagramClickAction::Pin(name) => {

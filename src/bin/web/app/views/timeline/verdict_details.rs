@@ -28,6 +28,7 @@ pub fn render_verdict_details(
 ) -> Html {
     let language = context.language;
     let outcome = &context.loaded.outcome;
+    let glossary = view.broker_glossary();
     let reasons = verdict_reasons(verdict, context);
     let heading = what_happened(outcome, language)
         .unwrap_or_else(|| Sentence::plain(language.text(keys::RESULT_DIAGRAM)));
@@ -35,21 +36,21 @@ pub fn render_verdict_details(
     html! {
         <section class="card verdict" id="grounds" aria-labelledby="happened">
             <h2 id="happened">
-                { render_with_glossary_tooltips(&heading, &view.broker_glossary()) }
+                { render_with_glossary_tooltips(&heading, &glossary) }
             </h2>
             <div class="tiles">
                 { for verdict.tiles.iter().chain(&unlisted_losses).map(render_statistic_tile) }
             </div>
             <p>
                 <b>{ language.text(keys::VERDICT_WHY) }</b>{ " " }
-                { render_with_glossary_tooltips(&reasons, &view.broker_glossary()) }
+                { render_with_glossary_tooltips(&reasons, &glossary) }
             </p>
             <div class="chips">
                 { for verdict.chips.iter().map(|chip| render_verdict_reason_chip(chip, sender)) }
                 { render_process_offset_chip(context) }
                 { render_release_chips(view) }
             </div>
-            { render_findings(&context.loaded.outcome.findings, language) }
+            { render_findings(&outcome.findings, language) }
         </section>
     }
 }

@@ -49,22 +49,16 @@ impl TimelineView {
         let loaded = &ctx.props().loaded;
         let (full_range, window) = self.full_and_visible_range(ctx);
         let (from, to) = window;
-        let focus = self.focused_log_offset(ctx);
         // Zooming keeps the selected step's offset in place if it is visible.
-        let centre = focus
+        let centre = self
+            .focused_log_offset(ctx)
             .filter(|offset| (from..=to).contains(offset))
             .unwrap_or(from.midpoint(to));
         match command {
             ZoomCommand::In => scale::zoom_window(full_range, window, 1.0 / ZOOM_FACTOR, centre),
             ZoomCommand::Out => scale::zoom_window(full_range, window, ZOOM_FACTOR, centre),
             ZoomCommand::Fit => None,
-            ZoomCommand::Step => {
-                let location = self.selected_location(ctx);
-                let start = selection::log_offset_of(&loaded.replay, location).or(focus)?;
-                let length =
-                    location.map_or(0, |location| i64::try_from(location.length).unwrap_or(0));
-                scale::window_around(full_range, (start, start.saturating_add(length)))
-            }
+            ZoomCommand::Step => scale::window_around(full_range, self.selected_log_range(ctx)?),
             // The diagram can be panned only after the user has zoomed.
             ZoomCommand::Pan(_) if ctx.props().route.zoom.is_none() => None,
             ZoomCommand::Pan(share) => {
@@ -79,6 +73,16 @@ impl TimelineView {
                 scale::zoom_window(full_range, window, factor, axis.offset(x))
             }
         }
+    }
+
+    /// Returns the range of log offsets to show for the selected location. If that location has no
+    /// log offset, the range starts at the focused offset.
+    fn selected_log_range(&self, ctx: &Context<Self>) -> Option<(i64, i64)> {
+        let location = self.selected_location(ctx);
+        let start = selection::log_offset_of(&ctx.props().loaded.replay, location)
+            .or_else(|| self.focused_log_offset(ctx))?;
+        let length = location.map_or(0, |location| i64::try_from(location.length).unwrap_or(0));
+        Some((start, start.saturating_add(length)))
     }
 
     /// Returns the width of the log diagram in pixels, without the column of row names at its left.
@@ -118,7 +122,7 @@ impl TimelineView {
         if event.type_() == "pointerdown" {
             return self.start_drag(ctx, event);
         }
-        if let Some((start_x, (from, to))) = self.drag {
+        if let Some((start_x, (from, to))) = self.drag_start {
             let (full_range, _) = self.full_and_visible_range(ctx);
             let x = f64::from(event.client_x());
             let distance = (start_x - x) / self.log_diagram_width() * (to - from) as f64;
@@ -140,7 +144,7 @@ impl TimelineView {
             capture_pointer(&area, event);
         }
         let (_, window) = self.full_and_visible_range(ctx);
-        self.drag = Some((f64::from(event.client_x()), window));
+        self.drag_start = Some((f64::from(event.client_x()), window));
         true
     }
 

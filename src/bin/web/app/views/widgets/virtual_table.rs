@@ -93,16 +93,32 @@ impl RowMove {
     }
 }
 
+/// A column of a virtualized table.
+pub struct TableColumn {
+    pub class: &'static str,
+    pub heading: String,
+    /// The width in pixels, or `None` if the style sheet sets it by `class`.
+    pub width: Option<u16>,
+}
+
+impl TableColumn {
+    /// Creates a column whose width the style sheet sets.
+    pub fn new(class: &'static str, heading: &str) -> Self {
+        Self {
+            class,
+            heading: heading.to_owned(),
+            width: None,
+        }
+    }
+}
+
 /// The columns, size and callbacks of a virtualized table.
 pub struct VirtualTable<'g> {
     pub id: &'static str,
     pub label: &'g str,
-    /// The CSS class and the heading of each column.
-    pub columns: Vec<(&'static str, String)>,
-    /// The column widths in pixels. If it is empty, the style sheet sets them by class.
-    pub widths: Vec<u16>,
-    pub total: u64,
-    pub slice: VisibleRows,
+    pub columns: Vec<TableColumn>,
+    pub row_count: u64,
+    pub visible: VisibleRows,
     pub node: &'g NodeRef,
     pub on_scroll: Callback<ScrollState>,
     pub on_move: Callback<RowMove>,
@@ -114,7 +130,7 @@ pub fn render_virtual_table(table: &VirtualTable<'_>, rows: Html) -> Html {
         .on_scroll
         .reform(|event: Event| ScrollState::from_element(&event.target_unchecked_into()));
     let onkeydown = move_selection_on_key(table.on_move.clone());
-    let onwheel = scaled_wheel_handler(table.node.clone(), table.total);
+    let onwheel = scaled_wheel_handler(table.node.clone(), table.row_count);
     let spacer = |height: f64| {
         let column_count = table.columns.len().to_string();
         html! {
@@ -123,22 +139,20 @@ pub fn render_virtual_table(table: &VirtualTable<'_>, rows: Html) -> Html {
             </tr>
         }
     };
-    let headings = table.columns.iter().map(|(class, heading)| {
-        html! { <th scope="col" class={*class} title={heading.clone()}>{ heading }</th> }
+    let headings = table.columns.iter().map(|column| {
+        let heading = &column.heading;
+        html! { <th scope="col" class={column.class} title={heading.clone()}>{ heading }</th> }
     });
-    let columns = table
-        .columns
-        .iter()
-        .enumerate()
-        .map(|(index, (class, _))| render_column(class, table.widths.get(index).copied()));
     html! {
         <div class="grid-area" ref={table.node.clone()} onscroll={on_scroll} {onwheel} {onkeydown}
              tabindex="0" data-own-keys="true" role="region" aria-label={table.label.to_owned()}>
-            <table class="grid" id={table.id} aria-rowcount={table.total.to_string()}
-                   data-rows={table.total.to_string()}>
-                <colgroup>{ for columns }</colgroup>
+            <table class="grid" id={table.id} aria-rowcount={table.row_count.to_string()}
+                   data-rows={table.row_count.to_string()}>
+                <colgroup>{ for table.columns.iter().map(render_column) }</colgroup>
                 <thead><tr>{ for headings }</tr></thead>
-                <tbody>{ spacer(table.slice.above) }{ rows }{ spacer(table.slice.below) }</tbody>
+                <tbody>
+                    { spacer(table.visible.above) }{ rows }{ spacer(table.visible.below) }
+                </tbody>
             </table>
         </div>
     }
@@ -159,10 +173,10 @@ pub fn render_placeholder_row(key: impl Into<Key>, row: u64, column_count: usize
 }
 
 /// Renders a column of a fixed width, or else one that the style sheet sizes by its class.
-fn render_column(class: &'static str, width: Option<u16>) -> Html {
-    match width {
+fn render_column(column: &TableColumn) -> Html {
+    match column.width {
         Some(width) => html! { <col width={width.to_string()} /> },
-        None => html! { <col {class} /> },
+        None => html! { <col class={column.class} /> },
     }
 }
 

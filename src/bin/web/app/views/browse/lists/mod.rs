@@ -44,29 +44,17 @@ pub enum Msg {
     Scrolled(ScrollState),
     MoveSelection(virtual_table::RowMove),
     SelectRow(u64, Location),
-    FindNextInvalid,
+    ToggleInvalidEntrySearch,
     ChunkChecked(u32, u64, Result<Option<u64>, ReadError>),
-    Topic(String),
-    Key(String),
-    Time(String),
-    Offset(String),
-    Tags(String),
-    Read,
+    TopicTyped(String),
+    KeyTyped(String),
+    TimeTyped(String),
+    OffsetTyped(String),
+    TagsTyped(String),
+    SubmitReadForm,
     LookedUp(Result<Box<KeyQueryResult>, ReadError>),
     Pulled(Result<Box<PullResponse>, ReadError>),
     Fetched(Result<Box<FetchResponse>, ReadError>),
-}
-
-impl Msg {
-    /// Returns the generation of the list that a reply belongs to, or `None` for other messages.
-    fn generation(&self) -> Option<u32> {
-        match self {
-            Self::ListLoaded(generation, _)
-            | Self::RowsLoaded(generation, ..)
-            | Self::ChunkChecked(generation, ..) => Some(*generation),
-            _ => None,
-        }
-    }
 }
 
 /// The component of both the Queues and the Index view.
@@ -128,10 +116,10 @@ impl Component for QueueOrIndexView {
         let settings = ListRoute::parse(filter);
         // Keep text that is typed but not yet submitted, unless this view's own filter changed.
         if filter != old.route.filter(route.view) && settings != self.settings {
-            let list =
+            let is_other_list =
                 (&settings.list, settings.image()) != (&self.settings.list, self.settings.image());
             self.settings = settings;
-            if list {
+            if is_other_list {
                 self.reload_list(ctx);
             }
         }
@@ -152,10 +140,7 @@ impl Component for QueueOrIndexView {
 
     /// Applies a message, and returns true if the view must be rendered again.
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
-        if msg
-            .generation()
-            .is_some_and(|generation| generation != self.generation)
-        {
+        if self.is_stale(&msg) {
             return false;
         }
         match msg {
@@ -188,8 +173,8 @@ impl Component for QueueOrIndexView {
                 self.scroll = scroll;
                 self.request_visible_rows(ctx);
             }
-            Msg::MoveSelection(step) => {
-                let Some(row) = step.target_row(self.selected_row, self.row_count()) else {
+            Msg::MoveSelection(row_move) => {
+                let Some(row) = row_move.target_row(self.selected_row, self.row_count()) else {
                     return false;
                 };
                 self.go_to_row(ctx, row);
@@ -199,9 +184,7 @@ impl Component for QueueOrIndexView {
                 ctx.props().select(location);
                 return false;
             }
-            Msg::FindNextInvalid => self.toggle_invalid_entry_search(ctx),
-            // The user has stopped the search for invalid entries, so ignore its reply.
-            Msg::ChunkChecked(..) if self.search_position.is_none() => return false,
+            Msg::ToggleInvalidEntrySearch => self.toggle_invalid_entry_search(ctx),
             Msg::ChunkChecked(_, next_row, Ok(invalid_row)) => {
                 self.on_chunk_checked(ctx, next_row, invalid_row)
             }
@@ -209,12 +192,12 @@ impl Component for QueueOrIndexView {
                 self.search_position = None;
                 self.error = Some(error);
             }
-            Msg::Topic(text) => self.settings.topic = text,
-            Msg::Key(text) => self.settings.key = text,
-            Msg::Time(text) => self.settings.time = text,
-            Msg::Offset(text) => self.settings.offset = text.trim().parse().ok(),
-            Msg::Tags(text) => self.settings.tags = text,
-            Msg::Read => {
+            Msg::TopicTyped(text) => self.settings.topic = text,
+            Msg::KeyTyped(text) => self.settings.key = text,
+            Msg::TimeTyped(text) => self.settings.time = text,
+            Msg::OffsetTyped(text) => self.settings.offset = text.trim().parse().ok(),
+            Msg::TagsTyped(text) => self.settings.tags = text,
+            Msg::SubmitReadForm => {
                 self.update_route(ctx);
                 self.run_key_lookup_or_read(ctx);
             }
@@ -270,6 +253,19 @@ fn available_queues_or_indexes(props: &ViewProps) -> Vec<QueueOrIndexSummary<'_>
 impl QueueOrIndexView {
     fn row_count(&self) -> u64 {
         self.list.as_ref().map_or(0, QueueOrIndexEntryList::rows)
+    }
+
+    /// Returns true for a reply about an earlier list, or to a search that the user has stopped.
+    fn is_stale(&self, msg: &Msg) -> bool {
+        match *msg {
+            Msg::ListLoaded(generation, _) | Msg::RowsLoaded(generation, ..) => {
+                generation != self.generation
+            }
+            Msg::ChunkChecked(generation, ..) => {
+                generation != self.generation || self.search_position.is_none()
+            }
+            _ => false,
+        }
     }
 
     /// Writes the current settings to the route.

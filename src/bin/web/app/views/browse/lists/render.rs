@@ -5,11 +5,11 @@ use super::{Msg, QueueOrIndexView, available_queues_or_indexes, queue_or_index_k
 use crate::app::views::ViewProps;
 use crate::app::views::browse::read_results;
 use crate::app::views::widgets::form::input_value;
+use crate::app::views::widgets::list_notes::{render_hidden_count, render_read_error};
 use crate::app::views::widgets::view_links::render_show_in_view_buttons;
 use crate::app::views::widgets::virtual_table::{
-    VirtualTable, aria_row_index, render_placeholder_row, render_virtual_table,
+    TableColumn, VirtualTable, aria_row_index, render_placeholder_row, render_virtual_table,
 };
-use storescope::capsule::describe_read_error;
 use storescope::contents::rows::EntryRow;
 use storescope::decode::Value;
 use storescope::facts;
@@ -40,25 +40,25 @@ const FETCH_TIME: TextField = TextField {
     id: "fetch-time",
     label_key: keys::FETCH_TIME,
     value: |settings| settings.time.clone(),
-    to_message: Msg::Time,
+    to_message: Msg::TimeTyped,
 };
 const FETCH_OFFSET: TextField = TextField {
     id: "fetch-offset",
     label_key: keys::FETCH_OFFSET,
     value: offset_text,
-    to_message: Msg::Offset,
+    to_message: Msg::OffsetTyped,
 };
 const LOOKUP_TOPIC: TextField = TextField {
     id: "look-topic",
     label_key: keys::LOOK_TOPIC,
     value: |settings| settings.topic.clone(),
-    to_message: Msg::Topic,
+    to_message: Msg::TopicTyped,
 };
 const LOOKUP_KEY: TextField = TextField {
     id: "look-key",
     label_key: keys::LOOK_KEY,
     value: |settings| settings.key.clone(),
-    to_message: Msg::Key,
+    to_message: Msg::KeyTyped,
 };
 const LOOKUP_TIME: TextField = TextField {
     id: "look-time",
@@ -74,7 +74,7 @@ const PULL_TAGS: TextField = TextField {
     id: "pull-tags",
     label_key: keys::PULL_TAGS,
     value: |settings| settings.tags.clone(),
-    to_message: Msg::Tags,
+    to_message: Msg::TagsTyped,
 };
 
 impl QueueOrIndexView {
@@ -109,11 +109,7 @@ impl QueueOrIndexView {
                            aria-label={language.text(keys::LISTS_NAMED)} />
                 </div>
                 <ul tabindex="0" data-own-keys="true">{ for buttons }</ul>
-                if hidden_count > 0 {
-                    <p class="quiet say">
-                        { language.plain(keys::LISTS_NOT_SHOWN, &facts! { n = hidden_count }) }
-                    </p>
-                }
+                { render_hidden_count(keys::LISTS_NOT_SHOWN, hidden_count, language) }
             </section>
         }
     }
@@ -175,7 +171,7 @@ impl QueueOrIndexView {
                     { language.plain(keys::LISTS_ENTRIES, &facts! { n = self.row_count() }) }
                 </span>
                 <button class="small" id="next-wrong"
-                        onclick={link.callback(|_| Msg::FindNextInvalid)}
+                        onclick={link.callback(|_| Msg::ToggleInvalidEntrySearch)}
                         disabled={self.row_count() == 0}>
                     { search_label }
                 </button>
@@ -185,9 +181,7 @@ impl QueueOrIndexView {
                     </span>
                 }
                 if let Some(error) = &self.error {
-                    <span class="problem-inline" role="alert">
-                        { describe_read_error(error, language) }
-                    </span>
+                    { render_read_error(error, language) }
                 }
                 <span class="images" role="group" aria-label={language.text(keys::IMAGE_LABEL)}>
                     { for snapshot_buttons }
@@ -214,17 +208,17 @@ impl QueueOrIndexView {
         }
     }
 
-    /// Returns the CSS class and the heading of each column.
-    fn columns(&self, props: &ViewProps) -> Vec<(&'static str, String)> {
+    /// Returns the table's columns, which include one for each field of the list's entries.
+    fn columns(&self, props: &ViewProps) -> Vec<TableColumn> {
         // The note comes before the fields, because the last columns may be off the screen.
         let mut columns = vec![
-            ("c-number", "#".to_owned()),
-            ("c-note", props.language.text(keys::LISTS_NOTE).to_owned()),
+            TableColumn::new("c-number", "#"),
+            TableColumn::new("c-note", props.language.text(keys::LISTS_NOTE)),
         ];
         let fields = self.list.iter().flat_map(|list| &list.columns);
-        columns.extend(fields.map(|name| (column_class(name), name.clone())));
+        columns.extend(fields.map(|name| TableColumn::new(column_class(name), name)));
         let message_heading = props.broker_specific_text(keys::LISTS_MESSAGE);
-        columns.push(("c-message", message_heading.to_owned()));
+        columns.push(TableColumn::new("c-message", message_heading));
         columns
     }
 
@@ -232,9 +226,9 @@ impl QueueOrIndexView {
     pub(super) fn render_table(&self, ctx: &Context<Self>) -> Html {
         let link = ctx.link();
         let language = ctx.props().language;
-        let slice = self.scroll.visible_rows(self.row_count());
+        let visible = self.scroll.visible_rows(self.row_count());
         let columns = self.columns(ctx.props());
-        let rows: Html = (slice.first..slice.first + slice.count)
+        let rows: Html = (visible.first..visible.first + visible.count)
             .map(|number| self.render_row(number, columns.len(), ctx))
             .collect();
         render_virtual_table(
@@ -242,9 +236,8 @@ impl QueueOrIndexView {
                 id: "entries",
                 label: language.text(keys::LISTS_LABEL),
                 columns,
-                widths: Vec::new(),
-                total: self.row_count(),
-                slice,
+                row_count: self.row_count(),
+                visible,
                 node: &self.node,
                 on_scroll: link.callback(Msg::Scrolled),
                 on_move: link.callback(Msg::MoveSelection),
@@ -254,17 +247,17 @@ impl QueueOrIndexView {
     }
 
     /// Renders one entry, or a placeholder until it has been fetched.
-    pub(super) fn render_row(&self, number: u64, column_count: usize, ctx: &Context<Self>) -> Html {
+    pub(super) fn render_row(&self, index: u64, column_count: usize, ctx: &Context<Self>) -> Html {
         let language = ctx.props().language;
-        let aria_index = aria_row_index(number);
-        let Some(row) = self.cached_rows.row(number) else {
-            return render_placeholder_row(self.cached_rows.key(number), number, column_count);
+        let aria_index = aria_row_index(index);
+        let Some(row) = self.cached_rows.row(index) else {
+            return render_placeholder_row(self.cached_rows.key(index), index, column_count);
         };
-        let is_selected = self.selected_row == Some(number);
+        let is_selected = self.selected_row == Some(index);
         let location = row.place.clone();
         let onclick = ctx
             .link()
-            .callback(move |_: MouseEvent| Msg::SelectRow(number, location.clone()));
+            .callback(move |_: MouseEvent| Msg::SelectRow(index, location.clone()));
         let class = classes!(
             is_selected.then_some("on"),
             row.wrong.is_some().then_some("wrong"),
@@ -272,7 +265,7 @@ impl QueueOrIndexView {
         );
         let (note, title) = entry_badge(row, language);
         html! {
-            <tr key={self.cached_rows.key(number)} {class} aria-rowindex={aria_index}
+            <tr key={self.cached_rows.key(index)} {class} aria-rowindex={aria_index}
                 aria-selected={is_selected.to_string()} {onclick}
                 data-number={row.number.to_string()}
                 data-wrong={row.wrong.as_ref().map(|reason| reason.id.clone())}>
@@ -344,19 +337,21 @@ impl QueueOrIndexView {
     fn render_fetch_form(&self, ctx: &Context<Self>) -> Html {
         let props = ctx.props();
         let language = props.language;
-        let (id, heading_key, about_key, field) = match queue_or_index_kind(props) {
-            LaneKind::Index => (
+        let is_by_time = queue_or_index_kind(props) == LaneKind::Index;
+        let (id, heading_key, about_key, field) = if is_by_time {
+            (
                 "by-time",
                 keys::FETCH_HEAD_TIME,
                 keys::FETCH_ABOUT_TIME,
                 FETCH_TIME,
-            ),
-            _ => (
+            )
+        } else {
+            (
                 "consumer",
                 keys::FETCH_HEAD_OFFSET,
                 keys::FETCH_ABOUT_OFFSET,
                 FETCH_OFFSET,
-            ),
+            )
         };
         html! {
             <section class="reader" {id}>
@@ -485,7 +480,7 @@ fn format_entry_value(value: &Value) -> String {
 fn read_on_submit(ctx: &Context<QueueOrIndexView>) -> Callback<SubmitEvent> {
     ctx.link().callback(|event: SubmitEvent| {
         event.prevent_default();
-        Msg::Read
+        Msg::SubmitReadForm
     })
 }
 

@@ -10,6 +10,7 @@ use super::hex_view::HexView;
 use super::message_panel::{self, MessageTab};
 use crate::app::query;
 use crate::app::views::widgets::form::{input_value, render_unknown_filter_terms};
+use crate::app::views::widgets::list_notes::render_read_error;
 use crate::app::views::widgets::view_links::render_show_in_view_buttons;
 use crate::app::views::widgets::virtual_table::{self, ScrollState};
 use crate::app::views::{ViewProps, send_query, sentence};
@@ -127,6 +128,9 @@ impl Component for MessagesView {
 
     /// Applies a message, and returns true if the view must be rendered again.
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
+        if self.is_stale(ctx, &msg) {
+            return false;
+        }
         match msg {
             Msg::FilterTyped(text) => self.debounce_filter(ctx, text),
             Msg::ApplyFilter(text) => {
@@ -134,13 +138,6 @@ impl Component for MessagesView {
                 ctx.props()
                     .on_navigate
                     .emit(Navigation::Filter(View::Messages, text));
-                return false;
-            }
-            Msg::ChunkSearched(search, _)
-            | Msg::RowsLoaded(search, ..)
-            | Msg::SelectionFound(search, _)
-                if search != self.search_id =>
-            {
                 return false;
             }
             Msg::ChunkSearched(_, Ok((row_count, progress))) => {
@@ -173,10 +170,6 @@ impl Component for MessagesView {
                 return false;
             }
             Msg::DetailsLoaded(location, details) => {
-                let is_still_selected = ctx.props().route.place.as_ref() == Some(&location);
-                if !is_still_selected {
-                    return false;
-                }
                 self.details = Some((location, details.map(Rc::from)));
             }
             Msg::SelectTab(tab) => self.tab = tab,
@@ -215,6 +208,18 @@ impl MessagesView {
         self.debounce = Some(Timeout::new(FILTER_DEBOUNCE_MS, move || {
             link.send_message(Msg::ApplyFilter(text));
         }));
+    }
+
+    /// Returns true for a reply to an earlier search, or about a message that is no longer
+    /// selected.
+    fn is_stale(&self, ctx: &Context<Self>, msg: &Msg) -> bool {
+        match msg {
+            Msg::ChunkSearched(search_id, _)
+            | Msg::RowsLoaded(search_id, ..)
+            | Msg::SelectionFound(search_id, _) => *search_id != self.search_id,
+            Msg::DetailsLoaded(location, _) => ctx.props().route.place.as_ref() != Some(location),
+            _ => false,
+        }
     }
 
     /// Records the matches so far, and continues the search unless it is stopped or complete.
@@ -446,9 +451,7 @@ impl MessagesView {
                 }
                 { render_unknown_filter_terms(&self.parsed.unknown, language) }
                 if let Some(error) = &self.error {
-                    <span class="problem-inline" role="alert">
-                        { describe_read_error(error, language) }
-                    </span>
+                    { render_read_error(error, language) }
                 }
             </div>
         }

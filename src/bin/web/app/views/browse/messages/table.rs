@@ -3,7 +3,7 @@
 use super::{MessagesView, Msg};
 use crate::app::views::ViewProps;
 use crate::app::views::widgets::virtual_table::{
-    VirtualTable, aria_row_index, render_placeholder_row, render_virtual_table,
+    TableColumn, VirtualTable, aria_row_index, render_placeholder_row, render_virtual_table,
 };
 use storescope::contents::rows::{
     Batch, BatchRecord, Message, MessageRow, RowContent, RowFate, TextPrefix,
@@ -18,7 +18,7 @@ use yew::prelude::*;
 /// Defines one column. To show a new field, add a column and the text of its heading.
 struct Column<R: 'static> {
     class: &'static str,
-    head: &'static str,
+    heading_key: &'static str,
     /// The width in pixels.
     width: u16,
     cell: fn(&R, &MessageRow, Language) -> Cell,
@@ -40,9 +40,9 @@ impl From<String> for Cell {
 }
 
 impl From<Html> for Cell {
-    fn from(says: Html) -> Self {
+    fn from(content: Html) -> Self {
         Self {
-            content: says,
+            content,
             title: None,
         }
     }
@@ -54,13 +54,13 @@ const OFFSET_COLUMN: (&str, u16) = ("c-offset", 112);
 const MESSAGE_COLUMNS: &[Column<Message>] = &[
     Column {
         class: "c-topic",
-        head: keys::MESSAGES_TOPIC,
+        heading_key: keys::MESSAGES_TOPIC,
         width: 112,
         cell: |message, _, _| message.topic.clone().into(),
     },
     Column {
         class: "c-queue",
-        head: keys::MESSAGES_QUEUE,
+        heading_key: keys::MESSAGES_QUEUE,
         width: 116,
         cell: |message, _, _| {
             let offset = numbers::offset(message.queue_offset);
@@ -69,25 +69,25 @@ const MESSAGE_COLUMNS: &[Column<Message>] = &[
     },
     Column {
         class: "c-fate",
-        head: keys::MESSAGES_FATE,
+        heading_key: keys::MESSAGES_FATE,
         width: 122,
         cell: |_, row, language| render_truncated_and_invalid_badges(row, language).into(),
     },
     Column {
         class: "c-time",
-        head: keys::MESSAGES_TIME,
+        heading_key: keys::MESSAGES_TIME,
         width: 176,
         cell: |message, _, language| time_cell(Some(message.store_ms), language),
     },
     Column {
         class: "c-tag",
-        head: keys::MESSAGES_TAG,
+        heading_key: keys::MESSAGES_TAG,
         width: 68,
         cell: |message, _, _| message.tag.clone().unwrap_or_default().into(),
     },
     Column {
         class: "c-keys",
-        head: keys::MESSAGES_KEYS,
+        heading_key: keys::MESSAGES_KEYS,
         width: 110,
         cell: |message, _, _| {
             let keys = [&message.keys, &message.unique_key];
@@ -97,7 +97,7 @@ const MESSAGE_COLUMNS: &[Column<Message>] = &[
     },
     Column {
         class: "c-size",
-        head: keys::MESSAGES_SIZE,
+        heading_key: keys::MESSAGES_SIZE,
         width: 68,
         cell: |_, row, _| numbers::grouped(long_of(row.place.length)).into(),
     },
@@ -106,104 +106,101 @@ const MESSAGE_COLUMNS: &[Column<Message>] = &[
 const RECORD_COLUMNS: &[Column<BatchRecord>] = &[
     Column {
         class: "c-partition",
-        head: keys::RECORDS_PARTITION,
+        heading_key: keys::RECORDS_PARTITION,
         width: 96,
         cell: |_, row, _| row.place.file.parent().as_str().to_owned().into(),
     },
     Column {
         class: "c-time",
-        head: keys::RECORDS_TIME,
+        heading_key: keys::RECORDS_TIME,
         width: 176,
         cell: |record, _, language| time_cell(record.time_ms, language),
     },
     Column {
         class: "c-key",
-        head: keys::RECORDS_KEY,
+        heading_key: keys::RECORDS_KEY,
         width: 108,
         cell: |record, _, _| key_and_value_text(record).0.into(),
     },
     Column {
         class: "c-value",
-        head: keys::RECORDS_VALUE,
+        heading_key: keys::RECORDS_VALUE,
         width: 170,
         cell: |record, _, _| key_and_value_text(record).1.into(),
     },
     Column {
         class: "c-fate",
-        head: keys::MESSAGES_FATE,
+        heading_key: keys::MESSAGES_FATE,
         width: 92,
         cell: |_, row, language| render_truncated_and_invalid_badges(row, language).into(),
     },
     Column {
         class: "c-batch",
-        head: keys::RECORDS_BATCH,
+        heading_key: keys::RECORDS_BATCH,
         width: 150,
         cell: |record, _, language| batch_cell(&record.batch, language),
     },
     Column {
         class: "c-headers",
-        head: keys::RECORDS_HEADERS,
+        heading_key: keys::RECORDS_HEADERS,
         width: 120,
         cell: |record, _, _| headers_cell(record),
     },
     Column {
         class: "c-producer",
-        head: keys::RECORDS_PRODUCER,
+        heading_key: keys::RECORDS_PRODUCER,
         width: 128,
         cell: |record, _, language| producer_cell(&record.batch, language),
     },
 ];
 
-/// Returns the class, heading key and width of each column.
-fn column_headers<R>(columns: &[Column<R>]) -> Vec<(&'static str, &'static str, u16)> {
-    let heads = columns.iter();
-    heads
-        .map(|column| (column.class, column.head, column.width))
-        .collect()
+/// Returns the offset column with the given heading, followed by `columns`.
+fn table_columns<R>(
+    offset_heading_key: &'static str,
+    columns: &[Column<R>],
+    language: Language,
+) -> Vec<TableColumn> {
+    let sized = |class, heading_key, width| TableColumn {
+        width: Some(width),
+        ..TableColumn::new(class, language.text(heading_key))
+    };
+    let (offset_class, offset_width) = OFFSET_COLUMN;
+    let offset_column = sized(offset_class, offset_heading_key, offset_width);
+    let others = columns
+        .iter()
+        .map(|column| sized(column.class, column.heading_key, column.width));
+    std::iter::once(offset_column).chain(others).collect()
 }
 
 fn render_cells<R>(columns: &[Column<R>], of: &R, row: &MessageRow, language: Language) -> Html {
     let cell = |column: &Column<R>| {
-        let Cell {
-            content: says,
-            title,
-        } = (column.cell)(of, row, language);
-        html! { <td class={column.class} {title}>{ says }</td> }
+        let Cell { content, title } = (column.cell)(of, row, language);
+        html! { <td class={column.class} {title}>{ content }</td> }
     };
     columns.iter().map(cell).collect()
 }
 
 impl MessagesView {
-    fn header_columns(ctx: &Context<Self>) -> Vec<(&'static str, &'static str, u16)> {
-        let (class, width) = OFFSET_COLUMN;
-        let (offset, heads) = if ctx.props().loaded.outcome.broker.has_records() {
-            (keys::RECORDS_OFFSET, column_headers(RECORD_COLUMNS))
-        } else {
-            (keys::MESSAGES_OFFSET, column_headers(MESSAGE_COLUMNS))
-        };
-        [vec![(class, offset, width)], heads].concat()
-    }
-
     /// Renders the visible rows.
     pub(super) fn render_table(&self, ctx: &Context<Self>) -> Html {
         let link = ctx.link();
         let language = ctx.props().language;
-        let slice = self.scroll.visible_rows(self.row_count);
-        let rows: Html = (slice.first..slice.first + slice.count)
-            .map(|number| self.render_row(number, ctx))
+        let visible = self.scroll.visible_rows(self.row_count);
+        let columns = if ctx.props().loaded.outcome.broker.has_records() {
+            table_columns(keys::RECORDS_OFFSET, RECORD_COLUMNS, language)
+        } else {
+            table_columns(keys::MESSAGES_OFFSET, MESSAGE_COLUMNS, language)
+        };
+        let rows: Html = (visible.first..visible.first + visible.count)
+            .map(|number| self.render_row(number, columns.len(), ctx))
             .collect();
-        let headers = Self::header_columns(ctx);
         render_virtual_table(
             &VirtualTable {
                 id: "messages",
                 label: ctx.props().broker_specific_text(keys::MESSAGES_LABEL),
-                columns: headers
-                    .iter()
-                    .map(|(class, key, _)| (*class, language.text(key).to_owned()))
-                    .collect(),
-                widths: headers.iter().map(|(_, _, width)| *width).collect(),
-                total: self.row_count,
-                slice,
+                columns,
+                row_count: self.row_count,
+                visible,
                 node: &self.node,
                 on_scroll: link.callback(Msg::Scrolled),
                 on_move: link.callback(Msg::MoveSelection),
@@ -213,10 +210,9 @@ impl MessagesView {
     }
 
     /// Renders one message, record or end-of-log row, or a placeholder until it has been fetched.
-    fn render_row(&self, number: u64, ctx: &Context<Self>) -> Html {
+    fn render_row(&self, number: u64, column_count: usize, ctx: &Context<Self>) -> Html {
         let language = ctx.props().language;
         let aria_index = aria_row_index(number);
-        let column_count = Self::header_columns(ctx).len();
         let Some(row) = self.cached_rows.row(number) else {
             return render_placeholder_row(self.cached_rows.key(number), number, column_count);
         };
@@ -231,6 +227,7 @@ impl MessagesView {
             (!row.wrong.is_empty()).then_some("wrong"),
             matches!(row.what, RowContent::End(_)).then_some("end"),
         );
+        // A Kafka record is identified by its offset in the partition.
         let data_offset = match &row.what {
             RowContent::Record(record) => Some(record.offset),
             _ => row.log_offset,
@@ -296,7 +293,7 @@ fn batch_cell(batch: &Batch, language: Language) -> Cell {
     };
     let base = batch.base_offset;
     let position = long_of(batch.position);
-    let says = html! {
+    let content = html! {
         <>
             { numbers::offset(base) }
             <span class="quiet">{ " @ " }</span>
@@ -305,7 +302,7 @@ fn batch_cell(batch: &Batch, language: Language) -> Cell {
         </>
     };
     Cell {
-        content: says,
+        content,
         title: Some(language.plain(keys::RECORDS_OF_BATCH, &facts)),
     }
 }
@@ -326,7 +323,7 @@ fn headers_cell(record: &BatchRecord) -> Cell {
 fn producer_cell(batch: &Batch, language: Language) -> Cell {
     let producer =
         (batch.producer_id >= 0).then(|| format!("{}/{}", batch.producer_id, batch.producer_epoch));
-    let says = html! {
+    let content = html! {
         <>
             { producer.unwrap_or_default() }
             if batch.transactional {
@@ -337,7 +334,7 @@ fn producer_cell(batch: &Batch, language: Language) -> Cell {
             }
         </>
     };
-    says.into()
+    content.into()
 }
 
 /// Returns a record's key and value as text. The broker's internal records are decoded.

@@ -7,6 +7,7 @@
 mod sample_recovery;
 
 use crate::app::input::InputFiles;
+use crate::app::views::widgets::icon_button::render_icon_button;
 use crate::app::views::widgets::keyboard::{is_shortcut_key, listen_to_keys};
 use crate::app::views::widgets::play_button::render_play_button;
 use crate::app::views::widgets::{failure, legend};
@@ -44,15 +45,15 @@ pub enum Msg {
     Fetched(usize, Result<InputFiles, String>),
     Worker(usize, WorkerEvent),
     Key(KeyboardEvent),
-    Step(u32),
-    Play,
+    SelectQuestion(u32),
+    TogglePlayback,
     Tick,
 }
 
 /// The screen that shows side by side how RocketMQ and Kafka recover from the same crash.
 pub struct BrokerDesignComparisonView {
     recoveries: [SampleRecovery; 2],
-    playing: Option<Timeout>,
+    playback_timer: Option<Timeout>,
     _keys: Option<EventListener>,
 }
 
@@ -81,7 +82,7 @@ impl Component for BrokerDesignComparisonView {
         }
         Self {
             recoveries: RELEASES.map(SampleRecovery::with_release),
-            playing: None,
+            playback_timer: None,
             _keys: listen_to_keys(ctx.link().callback(Msg::Key)),
         }
     }
@@ -108,20 +109,20 @@ impl Component for BrokerDesignComparisonView {
                     && let Some(step) = question_for_key(&event, ctx.props().step)
                 {
                     event.prevent_default();
-                    link.send_message(Msg::Step(step));
+                    link.send_message(Msg::SelectQuestion(step));
                 }
                 false
             }
-            Msg::Step(step) => {
-                self.playing = None;
+            Msg::SelectQuestion(step) => {
+                self.playback_timer = None;
                 ctx.props().on_navigate.emit(Navigation::Step(step));
                 true
             }
-            Msg::Play if self.playing.is_some() => {
-                self.playing = None;
+            Msg::TogglePlayback if self.playback_timer.is_some() => {
+                self.playback_timer = None;
                 true
             }
-            Msg::Play | Msg::Tick => {
+            Msg::TogglePlayback | Msg::Tick => {
                 self.play_next_question(ctx);
                 true
             }
@@ -179,7 +180,7 @@ impl BrokerDesignComparisonView {
         let next = next_question(ctx.props().step).unwrap_or(1);
         ctx.props().on_navigate.emit(Navigation::Step(next));
         let link = ctx.link().clone();
-        self.playing = (next < LAST_QUESTION)
+        self.playback_timer = (next < LAST_QUESTION)
             .then(|| Timeout::new(ANSWER_MS, move || link.send_message(Msg::Tick)));
     }
 
@@ -207,16 +208,11 @@ impl BrokerDesignComparisonView {
     /// Renders the back, play and forward buttons, and the number of the current question.
     fn render_question_playback_controls(&self, ctx: &Context<Self>) -> Html {
         let DesignComparisonProps { step, language, .. } = *ctx.props();
-        let toggle_playback = ctx.link().callback(|_| Msg::Play);
+        let toggle_playback = ctx.link().callback(|_| Msg::TogglePlayback);
         let step_button = |id: &'static str, key, icon: Html, target: Option<u32>| {
-            let label = language.text(key);
-            html! {
-                <button {id} class="icon-button" title={label} aria-label={label}
-                        disabled={target.is_none()}
-                        onclick={ctx.link().batch_callback(move |_| target.map(Msg::Step))}>
-                    { icon }
-                </button>
-            }
+            let onclick =
+                target.map(|number| ctx.link().callback(move |_| Msg::SelectQuestion(number)));
+            render_icon_button(id, language.text(key), icon, onclick)
         };
         let position = step.map(|step| {
             language.plain(
@@ -230,7 +226,12 @@ impl BrokerDesignComparisonView {
             icons::step_back_icon(),
             previous_question(step),
         );
-        let play = render_play_button("play", self.playing.is_some(), toggle_playback, language);
+        let play = render_play_button(
+            "play",
+            self.playback_timer.is_some(),
+            toggle_playback,
+            language,
+        );
         let forward = step_button(
             "next-step",
             keys::PLAYER_FORWARD,
@@ -322,6 +323,7 @@ fn render_order_bar(column: &DesignComparisonColumn, last_revealed: DesignQuesti
 }
 
 /// Renders a question with both brokers' answers. Answers after `last_revealed` are left blank.
+/// `columns` is in the order of `RELEASES`.
 fn render_question_row(
     question: DesignQuestion,
     last_revealed: DesignQuestion,

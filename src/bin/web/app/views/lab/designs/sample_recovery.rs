@@ -87,25 +87,35 @@ impl SampleRecovery {
         match event {
             WorkerEvent::Part(chunk, _) => {
                 chunk.merge_into(&mut self.outcome);
-                return false;
+                false
             }
-            WorkerEvent::Crashed(reason) => self.fail(FailureCause::WorkerCrash(reason)),
-            WorkerEvent::Response(response) => match *response {
-                Response::Answered { answer, .. } => match query::Losses::reply_from(answer) {
-                    Some(Ok(losses)) => {
-                        self.result = self.outcome.take().map(|outcome| {
-                            Ok(Rc::new(DesignComparisonColumn::new(outcome, &losses.rows)))
-                        });
-                        self.worker = None;
-                    }
-                    Some(Err(error)) => self.fail(FailureCause::RequestFailed(error.to_string())),
-                    None => return false,
-                },
-                Response::Failed { why } | Response::Died { why } => {
-                    self.fail(FailureCause::RequestFailed(why));
-                }
-                _ => return false,
-            },
+            WorkerEvent::Crashed(reason) => {
+                self.fail(FailureCause::WorkerCrash(reason));
+                true
+            }
+            WorkerEvent::Response(response) => self.on_response(*response),
+        }
+    }
+
+    /// Ends the recovery if the response is a failure or the list of losses, and then returns true.
+    fn on_response(&mut self, response: Response) -> bool {
+        let reply = match response {
+            Response::Answered { answer, .. } => query::Losses::reply_from(answer)
+                .map(|reply| reply.map_err(|error| error.to_string())),
+            Response::Failed { why } | Response::Died { why } => Some(Err(why)),
+            _ => None,
+        };
+        match reply {
+            None => return false,
+            Some(Err(error)) => self.fail(FailureCause::RequestFailed(error)),
+            Some(Ok(losses)) => {
+                // The losses are requested after the recovery, so its outcome has arrived.
+                self.result = self
+                    .outcome
+                    .take()
+                    .map(|outcome| Ok(Rc::new(DesignComparisonColumn::new(outcome, &losses.rows))));
+                self.worker = None;
+            }
         }
         true
     }

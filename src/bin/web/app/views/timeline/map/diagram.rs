@@ -63,8 +63,8 @@ pub fn render_log_diagram(
     let controls = options.controls.as_ref();
     let step_options = StepDiagramOptions {
         before: context.before,
-        now: context.now,
-        step: context.selected,
+        now: context.after,
+        step: context.step,
         chosen: MapSelection::new(&context.loaded.replay, location),
         window: options.window,
         queues: controls.map_or(&context.loaded.layout.queues, |controls| controls.queues),

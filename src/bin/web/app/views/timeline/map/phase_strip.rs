@@ -69,12 +69,12 @@ pub fn render_startup_phase_slider(
 ) -> Html {
     let language = context.language;
     let sections = layout_phases(context);
-    let x = NAME_COLUMN_WIDTH + phase_strip::step_x(&sections, context.selected);
-    let step = steps::step(&context.loaded.outcome.trace, context.selected);
+    let knob_x = NAME_COLUMN_WIDTH + phase_strip::step_x(&sections, context.step);
+    let step = steps::step(&context.loaded.outcome.trace, context.step);
     let phase = step.map(|step| language.text(steps::phase_key("phase", step.phase)));
     let position = language.plain(
         keys::PLAYER_POSITION,
-        &facts! { step = context.selected, of = context.step_count() },
+        &facts! { step = context.step, of = context.step_count() },
     );
     let onpointerdown = sender.callback(|event: PointerEvent| {
         if let Some(element) = closest_target_ancestor(&event, "#strip") {
@@ -90,7 +90,7 @@ pub fn render_startup_phase_slider(
         <div class="strip" id="strip" role="slider" tabindex="0"
              aria-label={language.text(keys::STRIP_LABEL)} aria-valuemin="1"
              aria-valuemax={context.step_count().to_string()}
-             aria-valuenow={context.selected.to_string()} aria-valuetext={position}
+             aria-valuenow={context.step.to_string()} aria-valuetext={position}
              data-own-keys="true" {onpointerdown} {onpointermove} {onkeydown}>
             <svg width={context.width.to_string()} height="34" aria-hidden="true">
                 <text class="name" x="0" y="14">{ language.text(keys::STRIP_STEPS) }</text>
@@ -98,8 +98,8 @@ pub fn render_startup_phase_slider(
                 // one bar covers all phases of Kafka's partitions.
                 <text id="phase" x="0" y="28">{ phase }</text>
                 <PhaseBars {sections} {language} terms={context.broker_glossary()} />
-                <path class="position-line" d={format!("M{x:.1} 3V30")} />
-                <circle class="position-knob" cx={format!("{x:.1}")} cy="5" r="4" />
+                <path class="position-line" d={format!("M{knob_x:.1} 3V30")} />
+                <circle class="position-knob" cx={format!("{knob_x:.1}")} cy="5" r="4" />
             </svg>
         </div>
     }

@@ -46,7 +46,7 @@ pub struct Probe {
     /// from their top.
     crosshair: Option<(f64, f64)>,
     /// The position at which a selection began, while the user is extending it.
-    anchor: Option<f64>,
+    drag_start_x: Option<f64>,
     /// The latest reply, with the offset that it is for.
     row: Option<(i64, Result<Option<MessageRow>, ReadError>)>,
     counts: Option<RangeCounts>,
@@ -110,7 +110,7 @@ impl Component for Probe {
             Msg::Key(event) => self.on_key(ctx, &event),
             Msg::Hide => {
                 self.crosshair = None;
-                self.anchor = None;
+                self.drag_start_x = None;
             }
             Msg::Row(offset, row) => {
                 self.row = Some((offset, row));
@@ -136,7 +136,10 @@ impl Component for Probe {
         let shade = shaded_range
             .filter(|(from, to)| scale.overlaps(*from, *to))
             .map(|(from, to)| scale.pixel_extent(from, to, MIN_SHADE_WIDTH));
-        let counts = (self.counts.as_ref()).filter(|counts| Some(counts.range) == view.route.range);
+        let counts = self
+            .counts
+            .as_ref()
+            .filter(|counts| Some(counts.range) == view.route.range);
         html! {
             <>
                 <div id="probe" class="probe" role="slider" tabindex="0" data-own-keys="true"
@@ -210,24 +213,25 @@ impl Probe {
         let x = f64::from(event.client_x()) - bounds.left() - NAME_COLUMN_WIDTH;
         let y = f64::from(event.client_y()) - bounds.top();
         let is_on_tracks = x >= 0.0;
-        let is_dragging = self.anchor.is_some();
+        let is_dragging = self.drag_start_x.is_some();
         self.crosshair = (is_on_tracks || is_dragging)
             .then(|| (x.clamp(0.0, scale.width), y.clamp(0.0, bounds.height())));
         // A drag with Shift pans the timeline instead.
         let can_select = is_on_tracks && event.button() == PRIMARY_BUTTON && !event.shift_key();
         match event.type_().as_str() {
-            "pointerdown" if can_select && is_on_diagram_control(event) => self.anchor = None,
+            // A press on a control of the diagram is left to that control.
+            "pointerdown" if can_select && is_on_diagram_control(event) => self.drag_start_x = None,
             "pointerdown" if can_select => {
-                self.anchor = Some(x);
+                self.drag_start_x = Some(x);
                 capture_pointer(&area, event);
             }
             "pointerup" if is_dragging => {
                 select_range(&ctx.props().view, self.dragged_range(scale));
-                self.anchor = None;
+                self.drag_start_x = None;
             }
             "pointerleave" | "pointercancel" => {
                 self.crosshair = None;
-                self.anchor = None;
+                self.drag_start_x = None;
             }
             _ => {}
         }
@@ -246,14 +250,14 @@ impl Probe {
         };
         event.prevent_default();
         self.crosshair = Some((to.clamp(0.0, scale.width), KEYBOARD_Y));
-        self.anchor = event.shift_key().then(|| self.anchor.unwrap_or(from));
-        if self.anchor.is_some() {
+        self.drag_start_x = event.shift_key().then(|| self.drag_start_x.unwrap_or(from));
+        if self.drag_start_x.is_some() {
             select_range(view, self.dragged_range(scale));
         }
     }
 
     fn dragged_range(&self, scale: &Scale) -> Option<(i64, i64)> {
-        let (anchor, (x, _)) = self.anchor.zip(self.crosshair)?;
+        let (anchor, (x, _)) = self.drag_start_x.zip(self.crosshair)?;
         let range = (scale.offset(anchor.min(x)), scale.offset(anchor.max(x)));
         ((anchor - x).abs() >= MIN_DRAG_PIXELS && range.0 < range.1).then_some(range)
     }

@@ -33,22 +33,16 @@ const QUEUE_COLUMNS: [&str; 5] = [
 ];
 
 /// Renders the offsets, files and queues at the selected step. A hidden table stays in the document
-/// for screen readers, but a long one is then shortened, so that changing steps stays fast.
+/// for screen readers.
 pub fn render_log_diagram_as_table(context: &StepRenderContext<'_>, is_visible: bool) -> Html {
     let StepRenderContext {
         loaded, language, ..
     } = *context;
-    let final_state = &loaded.replay.last;
-    let is_small = final_state.files.len().max(final_state.lanes.len()) <= MAX_HIDDEN_ROWS;
-    let max_rows = if is_visible || is_small {
-        map_table::MAX_TABLE_ROWS
-    } else {
-        SHORTENED_ROWS
-    };
-    let table = map_table::table(&loaded.layout, context.before, context.now, max_rows);
+    let max_rows = row_limit(context, is_visible);
+    let table = map_table::table(&loaded.layout, context.before, context.after, max_rows);
     let caption = language.plain(
         keys::TABLE_TITLE,
-        &facts! { step = context.selected, of = context.step_count() },
+        &facts! { step = context.step, of = context.step_count() },
     );
     let offset_row = |line| render_offset_row(line, language);
     let file_row = |line| html! { <FileRow {line} {language} /> };
@@ -58,7 +52,7 @@ pub fn render_log_diagram_as_table(context: &StepRenderContext<'_>, is_visible: 
     html! {
         <div class={classes!("table-area", (!is_visible).then_some("visually-hidden"))}
              tabindex={is_visible.then_some("0")} data-own-keys={is_visible.then_some("true")}>
-            <table id="map-table" data-step={context.selected.to_string()}
+            <table id="map-table" data-step={context.step.to_string()}
                    data-files={table.all_files.to_string()}
                    data-lanes={table.all_lanes.to_string()}>
                 <caption>{ caption }</caption>
@@ -78,6 +72,18 @@ pub fn render_log_diagram_as_table(context: &StepRenderContext<'_>, is_visible: 
                 </tbody>
             </table>
         </div>
+    }
+}
+
+/// Returns the most files, and the most queues, to list. A long table is shortened while it is
+/// hidden, so that changing steps stays fast.
+fn row_limit(context: &StepRenderContext<'_>, is_visible: bool) -> usize {
+    let final_state = &context.loaded.replay.last;
+    let is_small = final_state.files.len().max(final_state.lanes.len()) <= MAX_HIDDEN_ROWS;
+    if is_visible || is_small {
+        map_table::MAX_TABLE_ROWS
+    } else {
+        SHORTENED_ROWS
     }
 }
 

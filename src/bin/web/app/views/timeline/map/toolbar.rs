@@ -2,6 +2,7 @@
 
 use crate::app::views::timeline::messages::{TimelineMsg, TimelineSender, ZoomCommand};
 use crate::app::views::widgets::form::{input_value, select_value};
+use crate::app::views::widgets::icon_button::render_icon_button;
 use crate::app::views::{StepRenderContext, icons};
 use storescope::decode::num::long_len;
 use storescope::facts;
@@ -60,16 +61,10 @@ impl DiagramToolbar<'_> {
     /// Renders the zoom buttons and the visible range.
     fn render_zoom_controls(&self, language: Language, sender: &TimelineSender) -> Html {
         let button = |id: &'static str, label_key, icon: Html, command: ZoomCommand| {
-            let label = language.text(label_key);
-            let disabled =
-                self.window.is_none() && matches!(command, ZoomCommand::Out | ZoomCommand::Fit);
-            let onclick = sender.callback(move |_| TimelineMsg::Zoom(command));
-            html! {
-                <button {id} class="icon-button" title={label} aria-label={label} {disabled}
-                        {onclick}>
-                    { icon }
-                </button>
-            }
+            let needs_zoomed_range = matches!(command, ZoomCommand::Out | ZoomCommand::Fit);
+            let is_enabled = self.window.is_some() || !needs_zoomed_range;
+            let onclick = is_enabled.then(|| sender.callback(move |_| TimelineMsg::Zoom(command)));
+            render_icon_button(id, language.text(label_key), icon, onclick)
         };
         let range_label = match self.window {
             None => self
