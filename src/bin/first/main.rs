@@ -51,10 +51,10 @@ struct LandingPage {
     language: Language,
     theme: Theme,
     samples: Vec<Sample>,
-    dragging: bool,
+    is_dragging: bool,
     /// True if the user has chosen a store or sample, and the full application that will open it is
     /// still loading.
-    opening: bool,
+    is_opening_store: bool,
     _listeners: Vec<EventListener>,
 }
 
@@ -83,8 +83,8 @@ impl Component for LandingPage {
             language: ctx.props().language,
             theme: Theme::current(),
             samples: Vec::new(),
-            dragging: false,
-            opening: web_sys::window()
+            is_dragging: false,
+            is_opening_store: web_sys::window()
                 .is_some_and(|window| handoff::queued_files_for_main_app(&window).length() > 0),
             _listeners: drag_drop::listen_for_drops(
                 &ctx.props().root,
@@ -103,15 +103,15 @@ impl Component for LandingPage {
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         match msg {
             Msg::Samples(samples) => self.samples = samples,
-            Msg::Dragged(DropEvent::Over) if self.dragging => return false,
-            Msg::Dragged(DropEvent::Over) => self.dragging = true,
-            Msg::Dragged(DropEvent::Left) => self.dragging = false,
+            Msg::Dragged(DropEvent::Over) if self.is_dragging => return false,
+            Msg::Dragged(DropEvent::Over) => self.is_dragging = true,
+            Msg::Dragged(DropEvent::Left) => self.is_dragging = false,
             Msg::Dragged(DropEvent::Dropped(entries)) | Msg::FilesPicked(entries) => {
-                self.dragging = false;
-                self.opening = true;
+                self.is_dragging = false;
+                self.is_opening_store = true;
                 queue_files_for_main_app(&entries);
             }
-            Msg::OpenSample(id) => self.opening = self.put_sample_in_url(&id),
+            Msg::OpenSample(id) => self.is_opening_store = self.put_sample_in_url(&id),
             Msg::SetLanguage(language) => {
                 ctx.link().send_future(async move {
                     Msg::LanguageLoaded(load_language_or_english(language).await)
@@ -149,13 +149,13 @@ impl Component for LandingPage {
             awaited_store: None,
         };
         html! {
-            <div class="app" aria-busy={self.opening.to_string()}>
+            <div class="app" aria-busy={self.is_opening_store.to_string()}>
                 <header class="bar">
                     <span class="logo">{ icons::logo() }{ "storescope" }</span>
                     <div class="grow"></div>
                     { preference_buttons }
                 </header>
-                if self.opening {
+                if self.is_opening_store {
                     <main class="alone">
                         <section class="card work">
                             <progress />
@@ -165,7 +165,7 @@ impl Component for LandingPage {
                 } else {
                     { page.render(language, &on_files, &on_sample) }
                 }
-                if self.dragging { { landing::render_drop_overlay(language) } }
+                if self.is_dragging { { landing::render_drop_overlay(language) } }
             </div>
         }
     }

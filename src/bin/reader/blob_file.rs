@@ -147,8 +147,9 @@ const MAX_PRELOADED_BYTES: u64 = 96 << 20;
 const BATCH_BYTES: u64 = 4 << 20;
 const BATCH_FILES: usize = 500;
 
-/// Preloads the small files in batches. If a batch fails, its files are read one by one on demand,
-/// so that the error names the right file.
+/// Preloads the small files in batches, up to `MAX_PRELOADED_BYTES` including those that are
+/// already preloaded. If a batch fails, its files are read one by one on demand, so that the error
+/// names the right file.
 pub fn preload_small_files(files: &[Rc<BlobFile>]) {
     let is_preloaded = |file: &BlobFile| file.preloaded.get().is_some();
     let preloaded = files.iter().filter(|file| is_preloaded(file));

@@ -110,10 +110,11 @@ impl WorkerPool {
         let blob = file
             .slice_with_f64_and_f64(task.part.start as f64, task.part.end as f64)
             .ok()?;
+        // Dropping the results closes their pipes, so an early return stops the started lanes.
         let mut results = ParallelScanResults {
             workers: self.clone(),
             pipes: Vec::new(),
-            end: Some(task.size()),
+            scan_end: Some(task.size()),
         };
         for lane in (0..config.lanes).take(stripe_count) {
             let pool_worker = self.next_pool_worker()?;
@@ -172,21 +173,21 @@ struct ParallelScanResults {
     pipes: Vec<(SharedMemoryPipe, Rc<PoolWorker>)>,
     /// The end offset of the last part of the file to scan, or `None` once the results for that
     /// part have arrived.
-    end: Option<u64>,
+    scan_end: Option<u64>,
 }
 
 impl Iterator for ParallelScanResults {
     type Item = VerifiedRecordRange;
 
     fn next(&mut self) -> Option<VerifiedRecordRange> {
-        if self.end.is_none() || !self.workers.is_healthy() {
+        if self.scan_end.is_none() || !self.workers.is_healthy() {
             return None;
         }
         let scanned = self.pipes.first_mut()?.0.receive();
         match &scanned {
             None => self.workers.failed.set(true),
             Some(end) if end.is_empty() => {
-                self.end.take_if(|last| *last == end.stop);
+                self.scan_end.take_if(|last| *last == end.stop);
                 self.pipes.rotate_left(1);
             }
             Some(_) => {}

@@ -62,16 +62,16 @@ impl App {
         self.query_error = None;
         self.before_drop = None;
         self.latest_drop = None;
-        self.verifying = None;
-        self.is_revised = false;
+        self.verification_progress = None;
+        self.awaits_revised_outcome = false;
         self.dialog = None;
         self.is_cancelled = false;
     }
 
     /// Returns a token that no recent load has used.
     fn next_load_token(&mut self) -> u32 {
-        self.last_token = self.last_token.wrapping_add(1);
-        self.last_token
+        self.last_load_token = self.last_load_token.wrapping_add(1);
+        self.last_load_token
     }
 
     /// Loads the files and folders that the user dropped or picked. Without an `action`, their
@@ -190,7 +190,7 @@ impl App {
         // or the back button can reopen it.
         if let StoreSource::Own(name) = &mut load.source {
             name.clone_from(&files.names.name);
-            self.inputs.insert(name.clone(), files.clone());
+            self.inputs_by_name.insert(name.clone(), files.clone());
         }
         // If the URL names this store, its options apply.
         if let Some(options) = self.route.recovery_options_for_store(&load.source) {
@@ -264,27 +264,30 @@ impl App {
         {
             return self.reopen_current_store(ctx, current, options);
         }
-        match &source {
-            StoreSource::Sample(id) => {
-                let files = fetch_sample(id.clone());
-                let token = self.begin_load(ctx, source, options);
-                self.await_input_files(ctx, token, files);
-            }
+        match source.clone() {
+            StoreSource::Sample(id) => self.load_files(ctx, source, options, fetch_sample(id)),
             StoreSource::Capsule(address) => {
-                let files = fetch_capsule(address.clone());
-                let token = self.begin_load(ctx, source, options);
-                self.await_input_files(ctx, token, files);
+                self.load_files(ctx, source, options, fetch_capsule(address))
             }
-            StoreSource::Own(name) => match self.inputs.get(name).cloned() {
-                Some(files) => {
-                    let token = self.begin_load(ctx, source, options);
-                    self.await_input_files(ctx, token, async { Ok(files) });
-                }
+            StoreSource::Own(name) => match self.inputs_by_name.get(&name).cloned() {
+                Some(files) => self.load_files(ctx, source, options, async { Ok(files) }),
                 // The page does not have the files of this local store, so the landing page asks
                 // the user to drop them again.
                 None => self.screen = Screen::Landing,
             },
         }
+    }
+
+    /// Starts a load that continues when `files` arrive.
+    fn load_files<F: Into<Rc<InputFiles>> + 'static>(
+        &mut self,
+        ctx: &Context<Self>,
+        source: StoreSource,
+        options: RecoveryOptions,
+        files: impl Future<Output = Result<F, FailureCause>> + 'static,
+    ) {
+        let token = self.begin_load(ctx, source, options);
+        self.await_input_files(ctx, token, files);
     }
 
     /// Shows the store that the workers have open, and recovers it again if the options differ.

@@ -125,17 +125,17 @@ struct App {
     current: Option<PtrEqRc<LoadedStore>>,
     /// The progress of checking that the files' unused space holds only zeros, as (checked, total)
     /// bytes. Until that check ends, the result is provisional.
-    verifying: Option<(u64, u64)>,
+    verification_progress: Option<(u64, u64)>,
     /// True if file space that was assumed to hold only zeros turned out to hold data. The worker's
     /// next outcome then replaces the shown one.
-    is_revised: bool,
+    awaits_revised_outcome: bool,
     /// The recovery of the unmodified store, while an edited copy is open.
     unmodified: Option<PtrEqRc<LoadedStore>>,
     /// Earlier inputs and the stores that `storescope open` serves, by name, so that links and the
     /// back button can return to them.
-    inputs: BTreeMap<String, Rc<InputFiles>>,
+    inputs_by_name: BTreeMap<String, Rc<InputFiles>>,
     /// The unanswered queries, by id.
-    pending: BTreeMap<u32, worker_events::PendingQuery>,
+    pending_queries: BTreeMap<u32, worker_events::PendingQuery>,
     /// The error of a failed query, until the user dismisses it.
     query_error: Option<FailureCause>,
     /// A counter that is part of the views' Yew key. Incrementing it recreates the views, so that
@@ -147,8 +147,8 @@ struct App {
     /// The worker that computes a preview from a large folder's listing, while the browser is still
     /// opening the files.
     preview_worker: Option<WorkerConnection>,
-    dragging: bool,
-    last_token: u32,
+    is_dragging: bool,
+    last_load_token: u32,
     route: Route,
     /// The timer that delays the update of the address bar. Browsers rate-limit history changes,
     /// and dragging a slider causes many.
@@ -158,7 +158,7 @@ struct App {
     render_timer: Option<Timeout>,
     partial_outcome: Rc<RefCell<PartialOutcome>>,
     /// Sends queries that do not come from a view.
-    on_query: QuerySender,
+    queries: QuerySender,
     /// True if the user cancelled a slow query and thereby terminated the worker that recovered the
     /// open store.
     is_cancelled: bool,
@@ -189,8 +189,8 @@ impl Component for App {
             // The page works without samples, so a failed fetch leaves the list empty.
             AppMsg::Samples(samples::fetch_sample_list().await.unwrap_or_default())
         });
-        let inputs: Vec<InputFiles> = input::stores_served_by_cli().collect();
-        let first_served = inputs
+        let served_stores: Vec<InputFiles> = input::stores_served_by_cli().collect();
+        let first_served = served_stores
             .first()
             .map(|files| StoreSource::Own(files.names.name.clone()));
         if let Some(source) = route.source.clone().or(first_served) {
@@ -208,27 +208,27 @@ impl Component for App {
             samples: None,
             example: None,
             current: None,
-            verifying: None,
-            is_revised: false,
+            verification_progress: None,
+            awaits_revised_outcome: false,
             unmodified: None,
-            inputs: inputs
+            inputs_by_name: served_stores
                 .into_iter()
                 .map(|files| (files.names.name.clone(), files.into()))
                 .collect(),
-            pending: BTreeMap::new(),
+            pending_queries: BTreeMap::new(),
             query_error: None,
             view_generation: 0,
             on_comparison_reply: None,
             workers,
             preview_worker: None,
-            dragging: false,
-            last_token: 0,
+            is_dragging: false,
+            last_load_token: 0,
             route,
             address_bar_timer: None,
             _listeners: Self::listen_to_window(ctx),
             render_timer: None,
             partial_outcome,
-            on_query: QuerySender(link.callback(AppMsg::SendQuery)),
+            queries: QuerySender(link.callback(AppMsg::SendQuery)),
             is_cancelled: false,
             dialog: None,
         }
@@ -237,11 +237,11 @@ impl Component for App {
     /// Applies a message, and returns true if the page must be rendered again.
     fn update(&mut self, ctx: &Context<Self>, msg: AppMsg) -> bool {
         match msg {
-            AppMsg::Dragged(DropEvent::Over) if self.dragging => return false,
-            AppMsg::Dragged(DropEvent::Over) => self.dragging = true,
-            AppMsg::Dragged(DropEvent::Left) => self.dragging = false,
+            AppMsg::Dragged(DropEvent::Over) if self.is_dragging => return false,
+            AppMsg::Dragged(DropEvent::Over) => self.is_dragging = true,
+            AppMsg::Dragged(DropEvent::Left) => self.is_dragging = false,
             AppMsg::Dragged(DropEvent::Dropped(entries)) | AppMsg::FilesPicked(entries) => {
-                self.dragging = false;
+                self.is_dragging = false;
                 self.load_dropped_files(ctx, entries, None);
             }
             AppMsg::AddFiles(entries) => {
@@ -294,6 +294,7 @@ impl Component for App {
                 self.load_landing_example(ctx);
             }
             AppMsg::Worker(role, event) => return self.on_worker_event(ctx, role, event),
+            // The state has already changed, and only the render was deferred.
             AppMsg::Render => {}
             AppMsg::SendQuery(query) => {
                 self.send_query(ctx, query);
@@ -334,7 +335,7 @@ impl Component for App {
                 } else if let Some(slow_query) = self.visible_slow_query() {
                     { progress::render_query_progress(slow_query.progress, language, link) }
                 }
-                if self.dragging { { landing::render_drop_overlay(language) } }
+                if self.is_dragging { { landing::render_drop_overlay(language) } }
             </div>
         }
     }
@@ -512,7 +513,7 @@ impl App {
         });
         html! {
             <OpenStoreScreen key={format!("{}.{}", loaded.token, self.view_generation)} {view}
-                files={self.file_actions(ctx)} verifying={self.verifying}
+                files={self.file_actions(ctx)} verifying={self.verification_progress}
                 is_cancelled={self.is_cancelled} dialog={self.dialog}
                 set_dialog={link.callback(AppMsg::SetDialog)} />
         }

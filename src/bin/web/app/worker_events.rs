@@ -97,16 +97,16 @@ impl App {
             // their JSON.
             Response::Part(_) => false,
             Response::Verifying { bytes, of } => {
-                self.verifying = Some((bytes, of));
+                self.verification_progress = Some((bytes, of));
                 // This progress is shown with the result, so not during a load.
                 self.load.is_none()
             }
             Response::Revised => {
-                self.is_revised = true;
+                self.awaits_revised_outcome = true;
                 false
             }
             Response::Verified => {
-                self.verifying = None;
+                self.verification_progress = None;
                 self.workers.mark_idle();
                 true
             }
@@ -114,7 +114,7 @@ impl App {
                 self.workers.set_unused_space_offsets(*tails);
                 false
             }
-            Response::Recovered { overview, .. } if self.is_revised => {
+            Response::Recovered { overview, .. } if self.awaits_revised_outcome => {
                 self.on_outcome_revised(*overview)
             }
             Response::Recovered { overview, memory } => {
@@ -135,8 +135,9 @@ impl App {
             }),
             Response::Answered { id, answer } => self.on_query_answered(id, answer),
             Response::Failed { why } | Response::Died { why } => {
+                // The failed query will get no answer.
                 if let Some(id) = self.running_query_id(role) {
-                    self.pending.remove(&id);
+                    self.pending_queries.remove(&id);
                 }
                 self.on_worker_failure(role, FailureCause::RequestFailed(why))
             }
@@ -169,7 +170,7 @@ impl App {
     /// is its oldest query.
     fn running_query_id(&self, role: WorkerRole) -> Option<u32> {
         let (id, _) = self
-            .pending
+            .pending_queries
             .iter()
             .find(|(_, pending)| pending.role == role)?;
         Some(*id)
@@ -178,7 +179,7 @@ impl App {
     /// Records the progress of a worker's query. Returns true if a slow query is shown.
     fn on_query_progress(&mut self, role: WorkerRole, progress: Progress) -> bool {
         if let Some(id) = self.running_query_id(role)
-            && let Some(pending) = self.pending.get_mut(&id)
+            && let Some(pending) = self.pending_queries.get_mut(&id)
         {
             pending.progress = Some(progress);
         }
@@ -188,7 +189,7 @@ impl App {
     /// Passes an answer to the view that asked. Returns true if the query was slow, because its
     /// progress must then disappear.
     fn on_query_answered(&mut self, id: u32, answer: Answer) -> bool {
-        let Some(pending) = self.pending.remove(&id) else {
+        let Some(pending) = self.pending_queries.remove(&id) else {
             return false;
         };
         pending.reply.emit(answer);
@@ -246,14 +247,14 @@ impl App {
             self.example = Some(loaded);
         } else {
             self.show_recovered_store(loaded, load);
-            expose_outcome_to_js(self.on_query.clone(), worker_memory);
+            expose_outcome_to_js(self.queries.clone(), worker_memory);
         }
         true
     }
 
     /// Makes `loaded` the open store, and adds it to the history unless the route already names it.
     fn show_recovered_store(&mut self, loaded: PtrEqRc<LoadedStore>, load: LoadJob) {
-        self.pending.clear();
+        self.pending_queries.clear();
         self.current = Some(loaded.clone());
         self.unmodified
             .take_if(|unmodified| !loaded.is_edited_copy_of(unmodified));
@@ -272,7 +273,7 @@ impl App {
     /// space turned out to hold data. The views and the other workers are restarted, because they
     /// hold the old outcome.
     fn on_outcome_revised(&mut self, overview: Overview) -> bool {
-        self.is_revised = false;
+        self.awaits_revised_outcome = false;
         let partial = self.partial_outcome.take();
         self.send_comparison_worker_command(ComparisonWorkerCommand::Stop);
         self.workers.terminate(WorkerRole::Inspect);
@@ -288,7 +289,7 @@ impl App {
         // Leave the worker marked as busy while it still checks that the files' unused space holds
         // only zeros. A new load terminates a busy worker, which prevents a late correction of the
         // old outcome.
-        if self.verifying.is_none() {
+        if self.verification_progress.is_none() {
             self.workers.mark_idle();
         }
         self.update_loaded_store(|loaded| {
@@ -336,7 +337,7 @@ impl App {
                     slow_timer: Some(Timeout::new(SLOW_QUERY_MS, takes_long)),
                     progress: None,
                 };
-                self.pending.insert(id, pending);
+                self.pending_queries.insert(id, pending);
             }
             Err(error) => {
                 self.query_error = Some(FailureCause::WorkerCrash(CrashReason::Error(error)))
@@ -346,14 +347,14 @@ impl App {
 
     /// Marks a query as slow. Returns true if its progress should be shown.
     pub(super) fn mark_query_slow(&mut self, id: u32) -> bool {
-        self.pending
+        self.pending_queries
             .entry(id)
             .and_modify(|pending| pending.slow_timer = None);
         self.visible_slow_query().is_some()
     }
 
     fn first_slow_query(&self) -> Option<&PendingQuery> {
-        self.pending
+        self.pending_queries
             .values()
             .find(|pending| pending.slow_timer.is_none())
     }
@@ -386,7 +387,7 @@ impl App {
     }
 
     fn drop_orphaned_queries(&mut self) {
-        self.pending
+        self.pending_queries
             .retain(|_, pending| self.workers.is_running(pending.role));
     }
 
@@ -447,6 +448,7 @@ impl App {
             Response::Failed { why } | Response::Died { why } => {
                 self.finish_comparison(ComparisonWorkerEvent::Failed(why));
             }
+            // The waiting view needs none of the responses about opening and recovering the store.
             Response::Ready { .. }
             | Response::Listing { .. }
             | Response::Opened(_)

@@ -26,6 +26,13 @@ pub async fn open_files(handles: &JsValue, on_progress: Callback<usize>) -> Opti
     }
     let worker = Worker::new(&fetch::asset_url("folder.js")).ok()?;
     worker.post_message(&folders).ok()?;
+    let files = receive_files(&worker, on_progress).await?;
+    worker.terminate();
+    Some(files)
+}
+
+/// Collects the batches of files that the worker sends, until it finishes or fails.
+async fn receive_files(worker: &Worker, on_progress: Callback<usize>) -> Option<Map> {
     let files = Map::new();
     // The listener is kept here so that it stays registered until the worker has finished.
     let mut listener = None;
@@ -33,7 +40,7 @@ pub async fn open_files(handles: &JsValue, on_progress: Callback<usize>) -> Opti
         worker.set_onerror(Some(&resolve));
         let files = files.clone();
         let on_progress = on_progress.clone();
-        listener = Some(EventListener::new(&worker, "message", move |event| {
+        listener = Some(EventListener::new(worker, "message", move |event| {
             let Some(batch) = js::get_property(event, "data").filter(Array::is_array) else {
                 // Any message other than a batch means that the worker has finished. Resolving a
                 // promise never throws.
@@ -45,7 +52,6 @@ pub async fn open_files(handles: &JsValue, on_progress: Callback<usize>) -> Opti
         }));
     });
     JsFuture::from(finished).await.ok()?;
-    worker.terminate();
     Some(files)
 }
 

@@ -165,13 +165,13 @@ async fn list_recursively(
     names: &mut InputPaths,
     slicer: &mut TimeSlicer,
 ) -> Result<Vec<FileSystemEntry>, String> {
-    let mut files = Vec::new();
+    let mut file_entries = Vec::new();
     let mut readers = Vec::new();
     loop {
         for entry in unvisited.drain(..) {
             if entry.is_file() {
                 names.files.push(entry_path(&entry));
-                files.push(entry);
+                file_entries.push(entry);
             } else {
                 names.dirs.push(entry_path(&entry));
                 let folder: FileSystemDirectoryEntry = entry.unchecked_into();
@@ -179,7 +179,7 @@ async fn list_recursively(
             }
         }
         if readers.is_empty() {
-            return Ok(files);
+            return Ok(file_entries);
         }
         let chunk = readers.split_off(readers.len().saturating_sub(CONCURRENT_REQUESTS));
         let batches = await_all(chunk.iter().map(read_entries)).await?;
@@ -192,7 +192,7 @@ async fn list_recursively(
             }
             unvisited.extend(batch.iter().map(JsCast::unchecked_into));
         }
-        let listed = files.len();
+        let listed = file_entries.len();
         slicer
             .yield_if_due(FolderWalkProgress { listed, opened: 0 })
             .await;
