@@ -42,22 +42,23 @@ pub struct Args {
     pub csv: bool,
     pub excel: bool,
     /// `losses`: list only the user messages that count as lost.
-    pub user_messages: bool,
+    pub only_user_messages: bool,
     /// `export`: select only the lost messages.
     pub only_lost: bool,
     /// `export`: the filter as it was typed.
     pub filter: String,
     /// With `plan`: print a repair script.
-    pub sh: bool,
+    pub as_script: bool,
     /// With `plan --sh` or `repair`: the number of the plan, counted from 1.
-    pub plan: Option<usize>,
+    pub plan_number: Option<usize>,
     /// What `repair` writes.
-    pub repair: Mode,
+    pub repair_mode: Mode,
     /// With `--full`: search the entire log for lost messages, even if the log is very large.
-    pub full: bool,
+    pub scans_entire_log: bool,
     /// With `plan`: the speed of the broker's disk in MB/s.
-    pub speed: u64,
-    pub state: bool,
+    pub disk_speed: u64,
+    /// With `recover --json`: include the broker's in-memory state.
+    pub includes_state: bool,
     /// The file that `-o` names.
     pub output: Option<PathBuf>,
     /// The file that receives the result instead of standard output.
@@ -89,11 +90,11 @@ impl Args {
     /// them, so they give the same advice.
     pub fn assessment_scope(&self) -> AssessmentScope {
         AssessmentScope {
-            whole_log: self.full,
+            whole_log: self.scans_entire_log,
             all_losses: self.command == Command::Check,
             // `--plan` counts the plans as `plan` lists them.
             faster_plans: self.command == Command::Plan
-                || self.command == Command::Repair && self.plan.is_some(),
+                || self.command == Command::Repair && self.plan_number.is_some(),
             now_ms: now_ms(),
         }
     }
@@ -119,7 +120,7 @@ impl Args {
         let is_data = self.json
             || self.csv
             || self.excel
-            || self.sh
+            || self.as_script
             || matches!(
                 self.command,
                 Command::Dump | Command::Export | Command::Report
@@ -154,8 +155,6 @@ impl Args {
 /// The arguments that only the `open` command uses.
 #[derive(Default)]
 pub struct OpenArgs {
-    /// The paths that are not part of the first store.
-    pub others: Vec<PathBuf>,
     /// True if no PATH was given, so the web page opens with its built-in sample stores.
     pub is_without_store: bool,
     /// The port to listen on, or 0 for any free port.
@@ -304,12 +303,11 @@ fn build_args(spec: &CommandSpec, matches: &ArgMatches) -> Result<Args, String> 
     let mut stores = group_into_stores(spec.command, given.has("with"), &all_paths)?.into_iter();
     let paths = stores.next().unwrap_or_default();
     let other_stores: Vec<_> = stores.collect();
-    let other_paths = other_stores.concat();
     let right = ComparisonTarget {
         // `open` serves its further paths instead of comparing them.
         path: match spec.command {
             Command::Open => None,
-            _ => other_paths.first().cloned(),
+            _ => other_stores.iter().flatten().next().cloned(),
         },
         options: right_options,
     };
@@ -320,20 +318,20 @@ fn build_args(spec: &CommandSpec, matches: &ArgMatches) -> Result<Args, String> 
         store_options: store_option_arguments(&given.0),
         verbose: given.has("verbose"),
         json: given.has("json"),
-        // `--excel` implies `--csv`.
+        // `--excel` implies `--csv`, unless the command ignores it.
         csv: given.has("csv") || given.value_for(spec, "excel").is_some(),
         excel: given.has("excel"),
-        user_messages: given.has("user-messages"),
+        only_user_messages: given.has("user-messages"),
         only_lost: given.has("lost"),
         filter: given.value("filter").unwrap_or_default().to_owned(),
-        sh: given.has("sh"),
-        plan: given.parse("plan", parse_plan_number)?,
-        repair: Mode::parse(|name| given.value_for(spec, name))?,
-        full: given.has("full"),
-        speed: given
+        as_script: given.has("sh"),
+        plan_number: given.parse("plan", parse_plan_number)?,
+        repair_mode: Mode::parse(|name| given.value_for(spec, name))?,
+        scans_entire_log: given.has("full"),
+        disk_speed: given
             .parse("speed", parse_speed)?
             .unwrap_or(startup_time::DEFAULT_DISK_SPEED),
-        state: given.has("state"),
+        includes_state: given.has("state"),
         output,
         output_file,
         language: given
@@ -344,12 +342,7 @@ fn build_args(spec: &CommandSpec, matches: &ArgMatches) -> Result<Args, String> 
             .parse("words", values::read_author_notes)?
             .unwrap_or_default(),
         right,
-        open: OpenArgs {
-            others: other_paths,
-            is_without_store: first_path(matches).is_none(),
-            port: given.parse("port", parse_port)?.unwrap_or(0),
-            is_worker: given.has("reader"),
-        },
+        open: parse_open_args(&given, matches)?,
         path: first_path(matches).cloned().unwrap_or_default(),
         paths,
         other_stores,
@@ -385,6 +378,15 @@ fn parse_output(
             Ok((Some(path.into()), Some(file)))
         }
     }
+}
+
+fn parse_open_args(options: &GivenOptions<'_>, matches: &ArgMatches) -> Result<OpenArgs, String> {
+    const ANY_FREE_PORT: u16 = 0;
+    Ok(OpenArgs {
+        is_without_store: first_path(matches).is_none(),
+        port: options.parse("port", parse_port)?.unwrap_or(ANY_FREE_PORT),
+        is_worker: options.has("reader"),
+    })
 }
 
 fn parse_port(text: &str) -> Result<u16, String> {

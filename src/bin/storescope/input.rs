@@ -31,7 +31,7 @@ pub fn open_for_command(args: &mut Args) -> Result<Analysis, String> {
     let analysis = open_with_replicas(args, &args.paths, &args.options)?;
     args.options.clone_from(analysis.options());
     let analysis = analysis.with_options(&args.startup_options());
-    Ok(analysis.with_state(args.command == Command::Recover && args.state))
+    Ok(analysis.with_state(args.command == Command::Recover && args.includes_state))
 }
 
 /// Like [`open`], in the command's scope. If the command can repair from other nodes, it attaches

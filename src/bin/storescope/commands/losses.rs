@@ -29,15 +29,12 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
     write_header(&mut output, args, outcome, format);
     let text_line = losses::line_formatter(args.language);
     let mut write_loss = |loss: Loss| {
-        if args.user_messages && !loss.is_lost_user_message() {
+        if !is_listed(&loss, args, format) {
             return;
         }
         match format {
             Some(ExportFormat::Csv) if args.excel => output.write_line(&spreadsheet_row(&loss)),
             Some(format) => output.write_line(&format.row(&loss)),
-            // Messages that retention deleted are not losses, so the text output omits them. JSON
-            // and CSV list them with that reason.
-            None if !loss.fate.is_loss() => {}
             None => output.write_line(&text_line(&loss)),
         }
     };
@@ -56,6 +53,16 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
         write_text_footer(&mut output, outcome, count.as_ref(), args.language);
     }
     output.finish(exit_status(outcome, count.as_ref(), args.language))
+}
+
+/// Returns true if a message gets a line in the output. `format` is `None` for text.
+fn is_listed(loss: &Loss, args: &Args, format: Option<ExportFormat>) -> bool {
+    if args.only_user_messages && !loss.is_lost_user_message() {
+        return false;
+    }
+    // Messages that retention deleted are not losses, so the text output omits them. JSON and CSV
+    // list them with that reason.
+    format.is_some() || loss.fate.is_loss()
 }
 
 /// Writes what comes before the first loss. `format` is `None` for text.

@@ -30,24 +30,24 @@ use storescope::view_model::summary::{edited_notice, plan_conditions, summary};
 
 /// Prints the repair plans as text or JSON, or one plan as a shell script.
 pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
-    if args.json && args.sh {
+    if args.json && args.as_script {
         return usage_error("give either --json or --sh");
     }
     let plans = match with_read_progress(|progress| analysis.plans(progress)) {
         Ok(plans) => plans,
         Err(error) => return simulation_failed(&error),
     };
-    let Some(unrepaired_plan) = plans.iter().find(|plan| plan.is_unrepaired()) else {
-        return fail("recovery of the unmodified store could not be simulated");
+    let unrepaired = match unrepaired_result(plans) {
+        Ok(unrepaired) => unrepaired,
+        Err(error) => return fail(&error),
     };
-    let unrepaired = &unrepaired_plan.expect;
     let advice = advice::advice_for_json(outcome, Some(plans));
     let status = exit_status(outcome, unrepaired, &advice);
     if args.json {
         let json = plans_json(outcome, plans, unrepaired, &advice);
         return args.print_result_lines([json.to_string()], status);
     }
-    if args.sh {
+    if args.as_script {
         return match choose_script_plan(args, outcome, plans, unrepaired, &advice) {
             Ok(plan) => print_repair_script(args, analysis, outcome, plan, unrepaired),
             Err(exit_code) => exit_code,
@@ -60,6 +60,23 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
     let plan_lines = plan_lines(args, plans, unrepaired, copy_size);
     let lines = with_summary(plan_lines, outcome, plans, &advice, args.language);
     args.print_wrapped_text(lines, status)
+}
+
+/// Returns the expected result of starting the store unchanged.
+pub(super) fn unrepaired_result(plans: &[Plan]) -> Result<&ExpectedPlanResult, String> {
+    plans
+        .iter()
+        .find(|plan| plan.is_unrepaired())
+        .map(|plan| &plan.expect)
+        .ok_or_else(|| "recovery of the unmodified store could not be simulated".to_owned())
+}
+
+/// Returns the plan that the output of `plan` lists under `number`, counting from 1.
+pub(super) fn plan_by_number(plans: &[Plan], number: usize) -> Result<&Plan, String> {
+    number
+        .checked_sub(1)
+        .and_then(|index| plans.get(index))
+        .ok_or_else(|| format!("--plan takes a number from 1 to {}", plans.len()))
 }
 
 /// Returns the status for starting the store unchanged. Losses that are unknown need attention.
@@ -219,7 +236,7 @@ fn plan_lines(
             remarks.push(startup_time::describe_startup_work_and_time(
                 plan.expect.bytes_read,
                 plan.expect.rebuilt,
-                args.speed,
+                args.disk_speed,
                 language,
             ));
         }
@@ -243,19 +260,15 @@ fn choose_script_plan<'p>(
     unrepaired: &ExpectedPlanResult,
     advice: &Advice,
 ) -> Result<&'p Plan, ExitCode> {
-    let plan = match args.plan {
-        Some(number) => plans.get(number - 1),
+    let plan = match args.plan_number {
+        Some(number) => Some(plan_by_number(plans, number).map_err(|error| usage_error(&error))?),
         None => plans.iter().find(|plan| !plan.needs_a_backup()),
     };
-    let Some(plan) = plan else {
-        let message = format!("--plan takes a number from 1 to {}", plans.len());
-        return Err(usage_error(&message));
-    };
-    if plan.needs_a_backup() {
+    let Some(plan) = plan.filter(|plan| !plan.needs_a_backup()) else {
         return Err(fail(
             "this plan needs a backup or a replica, so there is no script",
         ));
-    }
+    };
     // The user asked for a script although no repair is advised, so say what the advice is.
     if advice.action != AdvisedAction::Repair && !outcome.end.fails() {
         queue_note(&advice.sentence);
@@ -282,7 +295,7 @@ fn print_repair_script(
 ) -> ExitCode {
     let layout = match script_layout(args, analysis, plan) {
         Ok(layout) => layout,
-        Err(NoScript::Unread(error)) => return fail(&error.to_string()),
+        Err(NoScript::ReadFailed(error)) => return fail(&error.to_string()),
         Err(NoScript::Unavailable(why)) => return fail(&why),
     };
     let location = store_location(args, analysis.opened());
@@ -299,7 +312,7 @@ fn print_repair_script(
 
 /// The reason why no repair script can be written.
 enum NoScript {
-    Unread(ReadError),
+    ReadFailed(ReadError),
     Unavailable(String),
 }
 
@@ -312,15 +325,10 @@ fn script_layout<'s>(
 ) -> Result<CopyLayout<'s>, NoScript> {
     let location = store_location(args, analysis.opened());
     let path = location.as_deref().and_then(Path::to_str);
-    let layout = analysis.copy_layout(plan, path).map_err(NoScript::Unread)?;
-    let missing_file = location.and_then(|location| {
-        layout.copied().find_map(|(_, directory)| {
-            let folder = location.join(directory.folder.as_str());
-            let mut files = directory.files.files().map(|(path, _)| path.as_str());
-            files.find(|path| !folder.join(path).exists())
-        })
-    });
-    match missing_file {
+    let layout = analysis
+        .copy_layout(plan, path)
+        .map_err(NoScript::ReadFailed)?;
+    match location.and_then(|location| find_missing_file(&layout, &location)) {
         None => Ok(layout),
         // Store paths escape bytes that are not UTF-8 as `\xNN`.
         Some(name) if name.contains("\\x") => Err(NoScript::Unavailable(format!(
@@ -330,6 +338,19 @@ fn script_layout<'s>(
             "this is only a part of a store, but a script needs the complete store".to_owned(),
         )),
     }
+}
+
+/// Returns the first file that the script would copy, but that is not on disk below `location`.
+fn find_missing_file(layout: &CopyLayout<'_>, location: &Path) -> Option<String> {
+    for (_, directory) in layout.copied() {
+        let folder = location.join(directory.folder.as_str());
+        for (path, _) in directory.files.files() {
+            if !folder.join(path.as_str()).exists() {
+                return Some(path.as_str().to_owned());
+            }
+        }
+    }
+    None
 }
 
 /// Returns the store's folder on this host, or the folder above its directories. Returns `None` if

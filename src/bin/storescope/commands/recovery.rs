@@ -35,7 +35,7 @@ pub fn run_after_startup(
     note_ignored_input(args, outcome);
     // The text output of `plan` has a summary, which already reports a failed startup or an
     // incomplete result.
-    let prints_summary = args.command == Command::Plan && !args.json && !args.sh;
+    let prints_summary = args.command == Command::Plan && !args.json && !args.as_script;
     if !prints_summary {
         note_failure_and_limits(outcome, args.language);
     }

@@ -41,10 +41,11 @@ pub fn run(args: &Args) -> ExitCode {
 /// Opens each path as the store of one node. If only one path is given, it is searched for the
 /// stores of several nodes.
 fn open_nodes(args: &Args) -> Result<Vec<(String, Analysis)>, String> {
-    if args.open.others.is_empty() {
+    let other_paths = args.other_stores.concat();
+    if other_paths.is_empty() {
         return find_nodes(args);
     }
-    let paths = std::iter::once(&args.path).chain(&args.open.others);
+    let paths = std::iter::once(&args.path).chain(&other_paths);
     paths
         .map(|path| {
             let analysis = input::open(slice::from_ref(path), &args.options)?;

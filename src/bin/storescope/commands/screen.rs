@@ -74,6 +74,26 @@ fn join_sections(mut sections: Vec<Vec<String>>) -> Vec<String> {
     }
 }
 
+/// Formats rows of one name and two counts. Names are aligned left, and counts right.
+fn align_columns(rows: &[[String; 3]]) -> Vec<String> {
+    const COLUMN_GAP: usize = 3;
+    let widths: [usize; 3] = std::array::from_fn(|column| {
+        let cell_widths = rows.iter().map(|row| display_width(&row[column]));
+        cell_widths.max().unwrap_or(0)
+    });
+    let [name_width, count_widths @ ..] = widths;
+    let mut lines = Vec::new();
+    for [name, counts @ ..] in rows {
+        let mut line = wrap::pad_to_width(name, name_width);
+        for (count, width) in counts.iter().zip(count_widths) {
+            line.push_str(&" ".repeat(COLUMN_GAP + width - display_width(count)));
+            line.push_str(count);
+        }
+        lines.push(line);
+    }
+    lines
+}
+
 /// The command that the summary suggests.
 struct NextCommand {
     /// The key of the text that introduces the command.
@@ -83,6 +103,34 @@ struct NextCommand {
 }
 
 impl NextCommand {
+    const CHECK: Self = Self::new(keys::SCREEN_NEXT_CHECK, "check", &[]);
+    const EXPORT: Self = Self::new(
+        keys::SCREEN_NEXT_EXPORT,
+        "export",
+        &["--lost", "-o lost.jsonl"],
+    );
+    const LOSSES: Self = Self::new(
+        keys::SCREEN_NEXT_LOSSES,
+        "losses",
+        &["--user-messages", "--csv", "> lost.csv"],
+    );
+    const OFFSETS: Self = Self::new(keys::SCREEN_NEXT_OFFSETS, "offsets", &[]);
+    const PLAN: Self = Self::new(keys::SCREEN_NEXT_PLAN, "plan", &[]);
+    const RECOVER: Self = Self::new(keys::SCREEN_NEXT_AGAIN, "recover", &[]);
+    const REPAIR: Self = Self::new(keys::SCREEN_NEXT_REPAIR, "repair", &[]);
+
+    const fn new(
+        text_key: &'static str,
+        name: &'static str,
+        arguments: &'static [&'static str],
+    ) -> Self {
+        Self {
+            text_key,
+            name,
+            arguments,
+        }
+    }
+
     /// Returns the shell command for the same store, in the parts between which a line may break.
     fn words(&self, args: &Args) -> Vec<String> {
         let mut words = vec![format!("storescope {}", self.name)];
@@ -97,7 +145,7 @@ impl NextCommand {
         }
         let options = args.store_options.chunks(2);
         words.extend(options.map(|pair| format!("{} {}", pair[0], shell_quote(&pair[1]))));
-        if args.full && ["plan", "repair", "check", "recover"].contains(&self.name) {
+        if args.scans_entire_log && ["plan", "repair", "check", "recover"].contains(&self.name) {
             words.push("--full".to_owned());
         }
         words.extend(self.arguments.iter().map(ToString::to_string));
@@ -154,7 +202,6 @@ impl SummaryScreen {
     /// empty if there are no plans to compare.
     fn plan_comparison_table(&self) -> Vec<String> {
         const MAX_OPTIONS: usize = 4;
-        const COLUMN_GAP: usize = 3;
         if self.summary.options.is_empty() {
             return Vec::new();
         }
@@ -172,22 +219,11 @@ impl SummaryScreen {
                 count_cell(option.redelivered),
             ]);
         }
-        let [name_width, lost_width, redelivered_width] = [0, 1, 2].map(|column| {
-            let cell_widths = rows.iter().map(|row| display_width(&row[column]));
-            cell_widths.max().unwrap_or(0)
-        });
-        let align_right =
-            |cell: &str, width: usize| " ".repeat(width + COLUMN_GAP - display_width(cell)) + cell;
-        let heading = text(keys::SCREEN_OPTIONS);
+        let heading = self.language.text(keys::SCREEN_OPTIONS);
         let mut lines = Vec::new();
-        for (index, [name, lost, redelivered]) in rows.iter().enumerate() {
-            let label = if index == 0 { &heading } else { "" };
-            lines.push(
-                wrap::pad_to_width(label, LABEL_COLUMNS)
-                    + &wrap::pad_to_width(name, name_width)
-                    + &align_right(lost, lost_width)
-                    + &align_right(redelivered, redelivered_width),
-            );
+        for (index, row) in align_columns(&rows).iter().enumerate() {
+            let label = if index == 0 { heading } else { "" };
+            lines.push(wrap::pad_to_width(label, LABEL_COLUMNS) + row);
         }
         lines
     }
@@ -242,34 +278,20 @@ impl SummaryScreen {
 
     /// Chooses the most useful command to run next. A capsule can be neither exported nor repaired.
     fn choose_next_command(&self, outcome: &Outcome, is_capsule: bool) -> NextCommand {
-        let command = |text_key, name, arguments| NextCommand {
-            text_key,
-            name,
-            arguments,
-        };
         if outcome.has_exportable_truncated_messages() && !is_capsule {
-            return command(
-                keys::SCREEN_NEXT_EXPORT,
-                "export",
-                &["--lost", "-o lost.jsonl"],
-            );
+            return NextCommand::EXPORT;
         }
-        let has_losses = outcome
+        let has_permanent_losses = outcome
             .losses
             .is_some_and(|losses| losses.lost() > losses.refetched);
+        let has_several_plans = !self.summary.options.is_empty();
         match self.summary.action {
-            AdvisedAction::Repair if !is_capsule => {
-                command(keys::SCREEN_NEXT_REPAIR, "repair", &[])
-            }
-            AdvisedAction::Start if has_losses => command(
-                keys::SCREEN_NEXT_LOSSES,
-                "losses",
-                &["--user-messages", "--csv", "> lost.csv"],
-            ),
-            AdvisedAction::Start => command(keys::SCREEN_NEXT_OFFSETS, "offsets", &[]),
-            AdvisedAction::Unknown => command(keys::SCREEN_NEXT_CHECK, "check", &[]),
-            _ if !self.summary.options.is_empty() => command(keys::SCREEN_NEXT_PLAN, "plan", &[]),
-            _ => command(keys::SCREEN_NEXT_AGAIN, "recover", &[]),
+            AdvisedAction::Repair if !is_capsule => NextCommand::REPAIR,
+            AdvisedAction::Start if has_permanent_losses => NextCommand::LOSSES,
+            AdvisedAction::Start => NextCommand::OFFSETS,
+            AdvisedAction::Unknown => NextCommand::CHECK,
+            _ if has_several_plans => NextCommand::PLAN,
+            _ => NextCommand::RECOVER,
         }
     }
 

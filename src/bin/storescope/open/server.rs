@@ -40,7 +40,8 @@ struct ServerState {
     host_settings: String,
 }
 
-/// Serves the page and its WebSockets until the process ends.
+/// Serves the page and its WebSockets below `/{token}/` until the process ends. `nodes` holds the
+/// paths of each store.
 pub fn serve(
     listener: TcpListener,
     token: &str,
@@ -54,20 +55,7 @@ pub fn serve(
         nodes,
         host_settings,
     });
-    let redirect_to_page = Redirect::permanent(&format!("/{token}/"));
-    let app = Router::new()
-        .route(&format!("/{token}"), get(async || redirect_to_page))
-        .route(
-            &format!("/{token}/"),
-            get(|state| serve_file(state, UrlPath(String::new()))),
-        )
-        .route(
-            &format!("/{token}/reader/{{node}}"),
-            get(upgrade_worker_socket),
-        )
-        .route(&format!("/{token}/{{*name}}"), get(serve_file))
-        .with_state(state)
-        .layer(middleware::from_fn(check_origin));
+    let app = router(token, state);
     listener.set_nonblocking(true)?;
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
@@ -81,9 +69,27 @@ pub fn serve(
     })
 }
 
+/// Returns the routes. Each starts with `token`, so only a client that knows it is served.
+fn router(token: &str, state: Arc<ServerState>) -> Router {
+    let redirect_to_page = Redirect::permanent(&format!("/{token}/"));
+    Router::new()
+        .route(&format!("/{token}"), get(async || redirect_to_page))
+        .route(
+            &format!("/{token}/"),
+            get(|state| serve_file(state, UrlPath(String::new()))),
+        )
+        .route(
+            &format!("/{token}/reader/{{node}}"),
+            get(upgrade_worker_socket),
+        )
+        .route(&format!("/{token}/{{*name}}"), get(serve_file))
+        .with_state(state)
+        .layer(middleware::from_fn(enforce_same_origin))
+}
+
 /// Rejects a foreign `Host` or `Origin` header to prevent DNS rebinding and cross-site requests,
 /// and adds security headers.
-async fn check_origin(request: Request, next: Next) -> Response {
+async fn enforce_same_origin(request: Request, next: Next) -> Response {
     let headers = request.headers();
     let Some(host) = header_text(headers, header::HOST).filter(|host| is_loopback(host)) else {
         return StatusCode::FORBIDDEN.into_response();
@@ -96,11 +102,13 @@ async fn check_origin(request: Request, next: Next) -> Response {
         "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; worker-src 'self'; style-src 'self'; img-src 'self' data:; \
          connect-src 'self' ws://{host}; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
     );
+    // Nothing is served without its policy.
+    let Ok(policy) = HeaderValue::from_str(&policy) else {
+        return StatusCode::FORBIDDEN.into_response();
+    };
     let mut response = next.run(request).await;
     let headers = response.headers_mut();
-    if let Ok(policy) = HeaderValue::from_str(&policy) {
-        headers.insert(header::CONTENT_SECURITY_POLICY, policy);
-    }
+    headers.insert(header::CONTENT_SECURITY_POLICY, policy);
     for (name, value) in [
         // These two headers allow the page's workers to share memory.
         ("cross-origin-embedder-policy", "require-corp"),
@@ -228,6 +236,7 @@ async fn relay_to_worker_process(
     // and a closed page is noticed.
     let (sender, mut queue) = mpsc::unbounded_channel();
     let read_socket = async {
+        // A socket error means that the page is gone, so it ends the relay like a normal close.
         while let Some(Ok(message)) = from_page.next().await {
             if let Message::Binary(bytes) = message {
                 // Sending fails only if the child has ended, which is handled below.

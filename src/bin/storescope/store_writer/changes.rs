@@ -153,6 +153,11 @@ impl FileChange {
         let tail = std::iter::once(self.shared_length..length);
         merged(self.patches.iter().cloned().chain(tail))
     }
+
+    /// Returns true if a file of this length has any byte that the two states do not share.
+    pub fn changes_content(&self, length: u64) -> bool {
+        !without(&(0..length), &self.shared_ranges()).is_empty()
+    }
 }
 
 impl FileState {

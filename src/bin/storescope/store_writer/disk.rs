@@ -51,7 +51,7 @@ pub trait Disk {
 pub struct HostDisk {
     /// The file that is being written. It is synced through the same handle, which reports any
     /// delayed write error.
-    open: Option<(PathBuf, File)>,
+    open_file: Option<(PathBuf, File)>,
     /// The paths whose owner, mode or time this user was not allowed to set. Their contents are
     /// right, so that is no failure.
     pub unset_attributes: Vec<PathBuf>,
@@ -73,7 +73,7 @@ impl Disk for HostDisk {
             Operation::SetLength(length) => self.writable(path)?.set_len(length),
             Operation::PunchHole(range) => punch_hole(self.writable(path)?, range),
             Operation::SetAttributes(attributes) => self.set_attributes(path, attributes),
-            Operation::Sync => match self.open.take_if(|(open_path, _)| open_path == path) {
+            Operation::Sync => match self.open_file.take_if(|(open_path, _)| open_path == path) {
                 Some((_, file)) => file.sync_all(),
                 None => sync(path),
             },
@@ -97,16 +97,16 @@ impl Disk for HostDisk {
 
 impl HostDisk {
     fn writable(&mut self, path: &Path) -> io::Result<&File> {
-        let open = match self.open.take() {
+        let open = match self.open_file.take() {
             Some(open) if open.0 == path => open,
             _ => (path.to_owned(), open_for_writing(path)?),
         };
-        Ok(&self.open.insert(open).1)
+        Ok(&self.open_file.insert(open).1)
     }
 
     /// Closes the open file, because its path is about to name another file or none.
     fn close_file(&mut self) {
-        self.open = None;
+        self.open_file = None;
     }
 
     /// Sets each attribute that differs from `wanted`. If this user or file system cannot set one,
@@ -132,14 +132,7 @@ impl HostDisk {
             && wanted.modified != current.modified
         {
             let time = FileTime::from_unix_time(seconds, nanoseconds);
-            // Windows may set the time again when it closes a handle that has written, unless the
-            // time was set through that handle.
-            results.push(match &self.open {
-                Some((open_path, file)) if cfg!(windows) && open_path == path => {
-                    filetime::set_file_handle_times(file, None, Some(time))
-                }
-                _ => filetime::set_file_mtime(path, time),
-            });
+            results.push(self.set_modified_time(path, time));
         }
         for error in results.into_iter().filter_map(io::Result::err) {
             // A user namespace reports an owner that it does not map as invalid.
@@ -150,6 +143,17 @@ impl HostDisk {
             self.unset_attributes.push(path.to_owned());
         }
         Ok(())
+    }
+
+    fn set_modified_time(&self, path: &Path, time: FileTime) -> io::Result<()> {
+        // Windows may set the time again when it closes a handle that has written, unless the time
+        // was set through that handle.
+        match &self.open_file {
+            Some((open_path, file)) if cfg!(windows) && open_path == path => {
+                filetime::set_file_handle_times(file, None, Some(time))
+            }
+            _ => filetime::set_file_mtime(path, time),
+        }
     }
 }
 

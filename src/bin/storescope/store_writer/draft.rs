@@ -41,9 +41,9 @@ impl SavedBytes for Draft {
 }
 
 impl Draft {
-    /// Works out what `steps` do to the files below `root`. The attributes of `also_folders` are
+    /// Works out what `steps` do to the files below `root`. The attributes of `extra_folders` are
     /// recorded too.
-    pub fn new(root: &Path, steps: &[Step], also_folders: &[RelativePath]) -> Result<Self> {
+    pub fn new(root: &Path, steps: &[Step], extra_folders: &[RelativePath]) -> Result<Self> {
         let mut tree = EditedTree {
             root,
             files: BTreeMap::new(),
@@ -60,7 +60,7 @@ impl Draft {
         for (original, repaired) in tree.pairs() {
             files.push(recorder.record(original, repaired)?);
         }
-        let folders = tree.folder_changes(&files, also_folders)?;
+        let folders = tree.folder_changes(&files, extra_folders)?;
         Ok(Self {
             changes: Changes { files, folders },
             repaired_bytes: recorder.repaired_bytes,
@@ -117,7 +117,7 @@ impl EditedFile {
 /// What the steps have done to one path.
 struct EditedPath {
     was_file: bool,
-    now: Option<EditedFile>,
+    content: Option<EditedFile>,
 }
 
 /// The files on disk with the steps so far applied in memory.
@@ -138,30 +138,31 @@ impl EditedTree<'_> {
     fn apply(&mut self, step: &Step) -> Result<()> {
         match step {
             Step::Delete(path) => {
-                self.mark_deleted(path, None)?;
-                // Files that earlier steps created below the path are not on disk.
+                self.mark_deleted(path, &[])?;
+                // Files that earlier steps created below the path are not on disk, so
+                // `mark_deleted` has not seen them.
                 let following = self.files.range_mut(path..);
                 for (_, edited) in following.take_while(|(file, _)| file.is_within(path)) {
-                    edited.now = None;
+                    edited.content = None;
                 }
             }
             Step::Create(path, bytes) => {
-                let file = self.file(path)?.insert(EditedFile::default());
+                let file = self.content_mut(path)?.insert(EditedFile::default());
                 file.write(0, bytes);
             }
             Step::Truncate(path, length) => {
-                if let Some(file) = self.file(path)? {
+                if let Some(file) = self.content_mut(path)? {
                     file.set_length(*length);
                 }
             }
             Step::Write(path, offset, bytes) => {
-                if let Some(file) = self.file(path)? {
+                if let Some(file) = self.content_mut(path)? {
                     file.write(*offset, bytes);
                 }
             }
             Step::Rename(path, to) => {
-                if let Some(file) = self.file(path)?.take() {
-                    *self.file(to)? = Some(file);
+                if let Some(file) = self.content_mut(path)?.take() {
+                    *self.content_mut(to)? = Some(file);
                 }
             }
         }
@@ -169,10 +170,10 @@ impl EditedTree<'_> {
     }
 
     /// Returns the current content at a path, which is `None` if there is no file.
-    fn file(&mut self, path: &RelativePath) -> Result<&mut Option<EditedFile>> {
+    fn content_mut(&mut self, path: &RelativePath) -> Result<&mut Option<EditedFile>> {
         use std::collections::btree_map::Entry;
         let unknown = match self.files.entry(path.clone()) {
-            Entry::Occupied(known) => return Ok(&mut known.into_mut().now),
+            Entry::Occupied(known) => return Ok(&mut known.into_mut().content),
             Entry::Vacant(unknown) => unknown,
         };
         let host = path.under(self.root);
@@ -183,27 +184,24 @@ impl EditedTree<'_> {
         {
             return Err("this is not a regular file; move it out of the store").at(&host);
         }
-        let now = meta.filter(Metadata::is_file).map(|meta| EditedFile {
+        let content = meta.filter(Metadata::is_file).map(|meta| EditedFile {
             source: Some(path.clone()),
             kept_length: meta.len(),
             length: meta.len(),
             writes: Vec::new(),
         });
-        let was_file = now.is_some() || host.is_symlink() && !host.is_dir();
-        Ok(&mut unknown.insert(EditedPath { was_file, now }).now)
+        let was_file = content.is_some() || host.is_symlink() && !host.is_dir();
+        Ok(&mut unknown.insert(EditedPath { was_file, content }).content)
     }
 
     /// Marks what is on disk at and below a path as deleted. Returns true if nothing stays there. A
     /// folder that is a mount point or a symbolic link is only emptied, so that the broker keeps
-    /// using the disk that the operator chose. `ancestors` are the real paths above it.
-    fn mark_deleted(
-        &mut self,
-        path: &RelativePath,
-        ancestors: Option<&Visited<'_>>,
-    ) -> Result<bool> {
+    /// using the disk that the operator chose. `entered_folders` are the real paths of the folders
+    /// that the recursion is in.
+    fn mark_deleted(&mut self, path: &RelativePath, entered_folders: &[&Path]) -> Result<bool> {
         let host_path = path.under(self.root);
         if !host_path.is_dir() {
-            *self.file(path)? = None;
+            *self.content_mut(path)? = None;
             return Ok(true);
         }
         let real_path = host_path.canonicalize().at(&host_path)?;
@@ -213,20 +211,19 @@ impl EditedTree<'_> {
             .canonicalize()
             .at(&host_path)?;
         let is_cycle = real_parent.starts_with(&real_path)
-            || ancestors.is_some_and(|above| above.is_within(&real_path));
+            || entered_folders
+                .iter()
+                .any(|folder| folder.starts_with(&real_path));
         if is_cycle {
             return Err("this link leads to a folder above it; remove the link").at(&host_path);
         }
-        let visited = Visited {
-            real: &real_path,
-            above: ancestors,
-        };
+        let child_ancestors = [entered_folders, &[real_path.as_path()]].concat();
         let mut is_removed = !host_path.is_symlink() && is_same_device(&real_path, &real_parent)?;
         for entry in fs::read_dir(&host_path).at(&host_path)? {
             let child = path.join(entry.at(&host_path)?.file_name())?;
             // `lost+found` belongs to the file system, so it stays, and so does its folder.
             let is_child_removed =
-                !child.is_lost_and_found() && self.mark_deleted(&child, Some(&visited))?;
+                !child.is_lost_and_found() && self.mark_deleted(&child, &child_ancestors)?;
             is_removed &= is_child_removed;
         }
         if is_removed {
@@ -238,10 +235,10 @@ impl EditedTree<'_> {
     /// Pairs the states of each file. A rename stays one only if neither of its paths is used
     /// again; otherwise the content is rewritten.
     fn pairs(&self) -> Vec<Pair<'_>> {
-        let is_vacated = |path: &&RelativePath| self.files[*path].now.is_none();
+        let is_vacated = |path: &&RelativePath| self.files[*path].content.is_none();
         let mut pairs = Vec::new();
         for (path, edited) in &self.files {
-            if let Some(file) = &edited.now {
+            if let Some(file) = &edited.content {
                 let original = if edited.was_file {
                     Some(path)
                 } else {
@@ -290,18 +287,6 @@ impl EditedTree<'_> {
             Ok(FolderChange { path, states })
         };
         affected_folders.into_iter().map(folder_change).collect()
-    }
-}
-
-/// The real paths of the folders that a deletion has entered.
-struct Visited<'p> {
-    real: &'p Path,
-    above: Option<&'p Visited<'p>>,
-}
-
-impl Visited<'_> {
-    fn is_within(&self, folder: &Path) -> bool {
-        self.real.starts_with(folder) || self.above.is_some_and(|above| above.is_within(folder))
     }
 }
 

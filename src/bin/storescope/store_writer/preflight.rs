@@ -2,11 +2,9 @@
 //! does not begin.
 
 use super::changes::{Changes, FileState, Side};
-use super::content::without;
 use super::disk::open_for_writing;
 use super::error::{AtPath, Result, size};
 use std::collections::BTreeMap;
-use std::ops::Range;
 use std::path::{Path, PathBuf};
 
 /// The space that files will take on each file system, less the space that is released first.
@@ -81,9 +79,7 @@ pub fn ensure_writable(root: &Path, changes: &Changes) -> Result<()> {
         let [Some(original), Some(repaired)] = Side::BOTH.map(|side| file.states.get(side)) else {
             continue;
         };
-        let every_byte: Range<u64> = 0..original.length.max(repaired.length);
-        let is_only_renamed = without(&every_byte, &file.shared_ranges()).is_empty();
-        if is_only_renamed {
+        if !file.changes_content(original.length.max(repaired.length)) {
             continue;
         }
         // After an interrupted rename, the file may be at either path.

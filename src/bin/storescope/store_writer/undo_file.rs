@@ -211,30 +211,17 @@ impl UndoFile {
     /// Reads all of the file once, and fails if it is damaged or has another format or version.
     pub fn open(path: &Path) -> Result<Self> {
         let input = Input::open(path)?;
-        let invalid = |why: &dyn std::fmt::Display| {
-            format!("{} is not an intact undo file ({why})", path.display())
-        };
-        let entries = verified_entries(path).map_err(|error| invalid(&error))?;
+        let entries = verified_entries(path).map_err(|error| not_intact(path, error))?;
         let entry_range = |name: &str| {
             let range = entries.get(name).cloned();
-            range.ok_or_else(|| invalid(&format!("it has no {name}")))
+            range.ok_or_else(|| not_intact(path, format!("it has no {name}")))
         };
-        let json = input.read(entry_range(MANIFEST)?)?;
-        // The header is parsed first, because the rest may differ in another version.
-        let header: Header = serde_json::from_slice(&json).map_err(|error| invalid(&error))?;
-        if header.format != FORMAT || header.version != VERSION {
-            let Header { format, version } = header;
-            let why = format!(
-                "this release cannot read the format {format} {version}; use the release that wrote the file"
-            );
-            return Err(why).at(path);
-        }
-        let manifest: Manifest = serde_json::from_slice(&json).map_err(|error| invalid(&error))?;
+        let manifest = Self::parse_manifest(path, &input.read(entry_range(MANIFEST)?)?)?;
         for side in Side::BOTH {
             let range = entry_range(entry_of(side))?;
             let saved_length = range.end - range.start;
             if !manifest.changes.is_consistent(side, saved_length) {
-                return Err(invalid(&"its ranges contradict each other").into());
+                return Err(not_intact(path, "its ranges contradict each other").into());
             }
         }
         let discarded = entries
@@ -248,6 +235,21 @@ impl UndoFile {
             input,
             entries,
         })
+    }
+
+    /// Parses the manifest of the undo file at `path`. It fails for another format or version.
+    fn parse_manifest(path: &Path, json: &[u8]) -> Result<Manifest> {
+        // The header is parsed first, because the rest may differ in another version.
+        let header: Header =
+            serde_json::from_slice(json).map_err(|error| not_intact(path, error))?;
+        if header.format != FORMAT || header.version != VERSION {
+            let Header { format, version } = header;
+            let why = format!(
+                "this release cannot read the format {format} {version}; use the release that wrote the file"
+            );
+            return Err(why).at(path);
+        }
+        Ok(serde_json::from_slice(json).map_err(|error| not_intact(path, error))?)
     }
 }
 
@@ -279,4 +281,9 @@ fn verified_entries(
         entries.insert(name, start..end);
     }
     Ok(entries)
+}
+
+/// Returns the error message for a damaged undo file.
+fn not_intact(path: &Path, why: impl std::fmt::Display) -> String {
+    format!("{} is not an intact undo file ({why})", path.display())
 }

@@ -2,6 +2,7 @@
 
 use super::Result;
 use crate::args::Args;
+use crate::commands::plan::{plan_by_number, unrepaired_result};
 use crate::progress::with_read_progress;
 use storescope::Analysis;
 use storescope::language::{Language, keys};
@@ -14,6 +15,7 @@ use storescope::view_model::advice;
 /// The findings about a held lock. The files of a running broker show nothing about its next
 /// startup.
 const LOCK_FINDINGS: [&str; 2] = [ids::LOCK_HELD, ids::K_LOCK_HELD];
+const BEST_PLAN_NUMBER: usize = 1;
 
 /// The plan that `--plan` names, or else the advised one.
 pub struct Choice<'a> {
@@ -27,31 +29,26 @@ pub struct Choice<'a> {
     /// The advice for the store, in the user's language.
     pub advice: String,
     /// The premises that could change the advice. There are none if the user chose the plan.
-    pub unsettled: Vec<Subject>,
+    pub unsettled_premises: Vec<Subject>,
 }
 
 impl<'a> Choice<'a> {
     /// Assesses the store and selects the plan. It fails if the store is locked, if the plan cannot
     /// be applied, or if no repair is advised and the user named no plan.
-    pub fn make(args: &Args, analysis: &'a Analysis) -> Result<Self> {
+    pub fn select(args: &Args, analysis: &'a Analysis) -> Result<Self> {
         let outcome = with_read_progress(|progress| analysis.outcome(progress))
             .map_err(|error| error.to_string())?;
         ensure_not_locked(&outcome)?;
         let plans = analysis
             .plans(&mut drop)
             .map_err(|error| error.to_string())?;
-        let unrepaired_plan = plans
-            .iter()
-            .find(|plan| plan.is_unrepaired())
-            .ok_or("recovery of the unmodified store could not be simulated".to_owned())?;
-        // The plans are numbered from 1, best first. The argument parser rejects 0.
-        let number = args.plan.unwrap_or(1);
-        let plan = plans
-            .get(number - 1)
-            .ok_or_else(|| format!("--plan takes a number from 1 to {}", plans.len()))?;
+        let unrepaired = *unrepaired_result(plans)?;
+        let number = args.plan_number.unwrap_or(BEST_PLAN_NUMBER);
+        let plan = plan_by_number(plans, number)?;
         let action = AdvisedAction::of(&outcome, Some(plans));
         let advice_in = |language| advice::sentence(&outcome, Some(plans), language).to_string();
-        if args.plan.is_none() && !is_advised(plan, action, &outcome) {
+        if args.plan_number.is_none() && !is_advised(plan, action, &outcome) {
+            // The advice is in English here, like the error message around it.
             return Err(format!(
                 "no repair is advised. {} To apply a plan anyway, list them with `storescope plan`, and choose one with --plan N",
                 advice_in(Language::English)
@@ -63,10 +60,10 @@ impl<'a> Choice<'a> {
         Ok(Self {
             plan,
             number,
-            unrepaired: unrepaired_plan.expect,
+            unrepaired,
             action,
             advice: advice_in(args.language),
-            unsettled: match args.plan {
+            unsettled_premises: match args.plan_number {
                 Some(_) => Vec::new(),
                 None => basis.depends_on(),
             },
@@ -84,7 +81,7 @@ impl<'a> Choice<'a> {
 
     /// Says what the advice depends on, and which options settle that.
     pub fn unsettled_text(&self, language: Language) -> Option<String> {
-        let sentences = self.unsettled.iter().map(|subject| match subject {
+        let sentences = self.unsettled_premises.iter().map(|subject| match subject {
             Subject::Role => keys::REPAIR_UNSETTLED_ROLE,
             Subject::Version => keys::REPAIR_UNSETTLED_VERSION,
             Subject::Settings | Subject::Files | Subject::Space | Subject::Owners => {
@@ -95,7 +92,7 @@ impl<'a> Choice<'a> {
         let text: Vec<_> = keys
             .map(|key| language.plain(key, &storescope::facts! {}))
             .collect();
-        (!self.unsettled.is_empty()).then(|| text.join(" "))
+        (!self.unsettled_premises.is_empty()).then(|| text.join(" "))
     }
 }
 

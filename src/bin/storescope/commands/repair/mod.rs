@@ -59,7 +59,7 @@ fn failure(error: &store_writer::Error) -> ExitCode {
 
 /// Runs the selected mode.
 fn dispatch(args: Args, disk: &mut HostDisk) -> Result<ExitCode> {
-    match args.repair.clone() {
+    match args.repair_mode.clone() {
         Mode::Print => Ok(with_plan(args, |chosen| Ok(chosen.print()))),
         Mode::Copy(folder) => repair_copy(args, disk, &folder),
         Mode::InPlace(undo_path) => repair_in_place(args, disk, &undo_path),
@@ -165,7 +165,10 @@ fn open_earlier_undo_file(path: &Path) -> Result<Option<UndoFile>> {
 /// Completes the repair that an undo file describes, and verifies it.
 fn complete(args: &Args, disk: &mut HostDisk, root: &Path, undo: &UndoFile) -> Result<ExitCode> {
     let promise = Promise::read(undo)?;
-    if args.plan.is_some_and(|number| number != promise.number) {
+    if args
+        .plan_number
+        .is_some_and(|number| number != promise.number)
+    {
         return Err(format!(
             "{} belongs to a repair with plan {}; undo that with --revert before you choose another plan",
             undo.path().display(),
@@ -185,7 +188,7 @@ fn with_plan(mut args: Args, action: impl FnOnce(&Chosen<'_>) -> Result<ExitCode
     };
     run_after_startup(&args, &analysis, |args, analysis, _| {
         let run = || {
-            let choice = Choice::make(args, analysis)?;
+            let choice = Choice::select(args, analysis)?;
             let promise = Promise::of(analysis, &choice)?;
             if choice.plan.steps().all(|step| step.path().is_none()) {
                 return Ok(Report::new(args, &promise).print_unchanged(&choice));

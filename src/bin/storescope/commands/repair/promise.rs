@@ -95,22 +95,15 @@ impl Promise {
 
     /// Opens the repaired store at `paths` again, and compares its assessment with the promise.
     pub fn verify(&self, args: &Args, paths: &[PathBuf]) -> Verdict {
-        let reason = self.find_breach(args, paths).unwrap_or_else(|error| {
-            Some(
-                args.language
-                    .plain(keys::REPAIR_BROKEN_UNREAD, &facts! { why = error }),
-            )
-        });
-        reason.map_or(Verdict::Holds, Verdict::Broken)
+        self.assess(args, paths).unwrap_or_else(|error| {
+            let facts = facts! { why = error };
+            Verdict::Broken(args.language.plain(keys::REPAIR_BROKEN_UNREAD, &facts))
+        })
     }
 
-    /// Returns why the store at `paths` does not keep the promise, or `None` if it does. The error
-    /// says why the store could not be assessed.
-    fn find_breach(
-        &self,
-        args: &Args,
-        paths: &[PathBuf],
-    ) -> std::result::Result<Option<String>, String> {
+    /// Decides whether the store at `paths` keeps the promise. The error says why the store could
+    /// not be assessed.
+    fn assess(&self, args: &Args, paths: &[PathBuf]) -> std::result::Result<Verdict, String> {
         let mut options = args.startup_options();
         options.release.clone_from(&self.release);
         let analysis = open_with_replicas(args, paths, &options)?.with_settings_of(&self.steps);
@@ -126,15 +119,20 @@ impl Promise {
             .and_then(|plan| plan.expect.user_lost());
         let current_advice = || advice::sentence(&outcome, Some(plans), args.language).to_string();
         let (Some(lost), Some(promised)) = (lost, self.user_lost) else {
-            return Ok(Some(current_advice()));
+            // Without both counts, nothing shows that the repaired store will serve its messages.
+            return Ok(Verdict::Broken(current_advice()));
         };
         if lost > promised {
             let facts = facts! { lost = lost, promised = promised };
-            return Ok(Some(args.language.plain(keys::REPAIR_BROKEN_LOSES, &facts)));
+            let why = args.language.plain(keys::REPAIR_BROKEN_LOSES, &facts);
+            return Ok(Verdict::Broken(why));
         }
         let is_startup_blocked = outcome.end.beside;
         let is_incomplete = self.is_contradicted_by(AdvisedAction::of(&outcome, Some(plans)));
-        Ok((is_startup_blocked || is_incomplete).then(current_advice))
+        if is_startup_blocked || is_incomplete {
+            return Ok(Verdict::Broken(current_advice()));
+        }
+        Ok(Verdict::Holds)
     }
 
     /// Returns true if the action that is advised for the repaired store shows that the repair is

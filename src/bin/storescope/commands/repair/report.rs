@@ -53,7 +53,7 @@ impl<'a> Report<'a> {
         if has_settings {
             self.add_settings(keys::REPAIR_SETTINGS, &[]);
         }
-        let is_done = choice.action == AdvisedAction::Start && choice.unsettled.is_empty();
+        let is_done = choice.action == AdvisedAction::Start && choice.unsettled_premises.is_empty();
         self.finish(None, attention_status(has_settings || !is_done))
     }
 
@@ -168,8 +168,9 @@ impl<'a> Report<'a> {
 
     /// Adds a line for each step. Consecutive writes to one file share a line.
     fn add_steps(&mut self, steps: &[Step]) {
-        for group in steps.chunk_by(write_to_same_file) {
-            let (path, key, facts) = match &group[0] {
+        let mut steps = steps.iter().peekable();
+        while let Some(step) = steps.next() {
+            let (path, key, facts) = match step {
                 Step::Delete(path) => (path, keys::REPAIR_STEP_DELETE, facts! {}),
                 Step::Create(path, bytes) => (
                     path,
@@ -184,14 +185,17 @@ impl<'a> Report<'a> {
                     keys::REPAIR_STEP_RENAME,
                     facts! { to = Fact::path(to.to_string()) },
                 ),
-                Step::Write(path, offset, _) => {
-                    let lengths = group.iter().map(|step| match step {
-                        Step::Write(.., bytes) => bytes.len(),
-                        _ => 0,
-                    });
+                Step::Write(path, offset, bytes) => {
+                    let mut lengths = vec![bytes.len()];
+                    while let Some(Step::Write(next_path, _, next_bytes)) = steps.peek()
+                        && next_path == path
+                    {
+                        lengths.push(next_bytes.len());
+                        steps.next();
+                    }
                     let facts = facts! {
-                        bytes = lengths.sum::<usize>(),
-                        places = group.len(),
+                        bytes = lengths.iter().sum::<usize>(),
+                        places = lengths.len(),
                         offset = Fact::word(offset.to_string()),
                     };
                     (path, keys::REPAIR_STEP_WRITE, facts)
@@ -276,12 +280,5 @@ impl<'a> Report<'a> {
             "verified": verified.unwrap_or(false),
         });
         self.args.print_result_lines([answer.to_string()], status)
-    }
-}
-
-fn write_to_same_file(first: &Step, second: &Step) -> bool {
-    match (first, second) {
-        (Step::Write(first_path, ..), Step::Write(second_path, ..)) => first_path == second_path,
-        _ => false,
     }
 }

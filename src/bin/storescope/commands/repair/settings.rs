@@ -88,28 +88,31 @@ pub fn for_copy(
                 entries,
                 is_inferred,
             } => {
-                settings
-                    .values
-                    .push((name, path_list(target, entries, copy)?));
+                let paths = path_list(target, entries, copy)?;
+                settings.values.push((name, paths));
                 settings.is_inferred |= is_inferred;
             }
             PathSetting::ReplaceEntry { name, directory } => {
                 let folder = &target.directories[directory].path;
-                let old = match target.location_on_disk() {
-                    Ok(location) => folder.under(&location.root).display().to_string(),
-                    // A store in an archive has no path on this host, so its name is shown.
-                    Err(_) => format!("{}/{folder}", analysis.store().name()),
-                };
-                let new = folder.under(copy).display().to_string();
                 settings.replacements.push(Replacement {
                     setting: name,
-                    old,
-                    new,
+                    old: original_path(analysis, target, directory),
+                    new: folder.under(copy).display().to_string(),
                 });
             }
         }
     }
     Ok(settings)
+}
+
+/// Returns the path of one of the original directories. A store in an archive has no path on this
+/// host, so the store's name takes the place of its root.
+fn original_path(analysis: &Analysis, target: &Target<'_>, directory: usize) -> String {
+    let folder = &target.directories[directory].path;
+    match target.location_on_disk() {
+        Ok(location) => folder.under(&location.root).display().to_string(),
+        Err(_not_on_disk) => format!("{}/{folder}", analysis.store().name()),
+    }
 }
 
 /// Returns the comma-separated value of a path setting that points at the copy.

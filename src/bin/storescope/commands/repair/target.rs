@@ -233,10 +233,7 @@ impl<'a> Directory<'a> {
             };
             match edit {
                 Edit::Delete { .. } => {
-                    // A folder's files that are on another disk must be deleted one by one.
-                    let displaced = self.displaced.iter();
-                    let inside = displaced.filter(|(file, _)| file.below(path).is_some());
-                    steps.extend(inside.map(|(_, real)| Step::Delete(real.clone())));
+                    steps.extend(self.displaced_file_deletions(path));
                     steps.push(Step::Delete(real_path));
                 }
                 Edit::Create { bytes, .. } => steps.push(Step::Create(real_path, bytes.0.clone())),
@@ -261,5 +258,15 @@ impl<'a> Directory<'a> {
             }
         }
         Ok(steps)
+    }
+
+    /// Returns the steps that delete those files below `folder` that are on another disk. Deleting
+    /// the folder itself does not reach them.
+    fn displaced_file_deletions(&self, folder: &StorePath) -> Vec<Step> {
+        self.displaced
+            .iter()
+            .filter(|(file, _)| file.below(folder).is_some())
+            .map(|(_, real_path)| Step::Delete(real_path.clone()))
+            .collect()
     }
 }
