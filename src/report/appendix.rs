@@ -2,7 +2,8 @@
 //! source references, files and settings.
 
 use super::document::{
-    Block, Document, MAX_ROWS, count_cell, join_sentences, monospace, optional_count_cell,
+    Block, ColumnKey, Document, MAX_ROWS, count_cell, join_sentences, monospace,
+    optional_count_cell,
 };
 use super::{ReportContext, consequences};
 use crate::evidence::inputs;
@@ -21,6 +22,8 @@ use crate::view_model::layout::selection;
 use crate::view_model::{Tone, text};
 use std::collections::BTreeMap;
 
+const MAX_VERSION_ROWS: usize = 10;
+
 const MAX_INPUT_ROWS: usize = 1000;
 /// The maximum number of steps listed for one recovery rule. A rule can apply to thousands of
 /// queues, and a few examples are enough.
@@ -37,7 +40,12 @@ pub(super) fn write_appendix(report: &ReportContext<'_>, document: &mut Document
     write_offsets_before_and_after(report, document);
     let others = side_by_side::describe_other_releases(report.outcome, report.language);
     let others = others.into_iter().map(|other| [other]);
-    document.titled_table(keys::REPORT_VERSIONS, [keys::REPORT_DIFFERENCE], others, 10);
+    document.titled_table(
+        keys::REPORT_VERSIONS,
+        [ColumnKey::Text(keys::REPORT_DIFFERENCE)],
+        others,
+        MAX_VERSION_ROWS,
+    );
     write_changed_files(report, document);
     write_settings(report, document);
     if report.options.with_names {
@@ -67,10 +75,10 @@ fn finding_rows(
     })
 }
 
-const FINDING_COLUMNS: [&str; 3] = [
-    keys::REPORT_SEVERITY,
-    keys::REPORT_FINDING,
-    keys::REPORT_PLACE,
+const FINDING_COLUMNS: [ColumnKey; 3] = [
+    ColumnKey::Text(keys::REPORT_SEVERITY),
+    ColumnKey::Text(keys::REPORT_FINDING),
+    ColumnKey::Text(keys::REPORT_PLACE),
 ];
 
 fn write_findings(report: &ReportContext<'_>, document: &mut Document) {
@@ -88,7 +96,8 @@ fn write_findings(report: &ReportContext<'_>, document: &mut Document) {
 fn write_check_results(report: &ReportContext<'_>, document: &mut Document) {
     document.heading(keys::REPORT_CHECK);
     let Some(check) = &report.evidence.checked else {
-        return document.add_translated_paragraph(keys::REPORT_CHECK_NOT_RUN, &facts! {});
+        document.add_translated_paragraph(keys::REPORT_CHECK_NOT_RUN, &facts! {});
+        return;
     };
     let is_already_reported = |finding: &Finding| {
         report
@@ -143,10 +152,10 @@ fn write_decisive_steps(report: &ReportContext<'_>, document: &mut Document) {
         decisive_step_row(report, step, ordinal, total)
     });
     let columns = [
-        "#report.step",
-        keys::REPORT_STEP_DOES,
-        keys::REPORT_SOURCE,
-        keys::REPORT_RULE,
+        ColumnKey::Number(keys::REPORT_STEP),
+        ColumnKey::Text(keys::REPORT_STEP_DOES),
+        ColumnKey::Text(keys::REPORT_SOURCE),
+        ColumnKey::Text(keys::REPORT_RULE),
     ];
     document.titled_table(keys::REPORT_STEPS, columns, rows, usize::MAX);
 }
@@ -214,7 +223,10 @@ fn write_byte_totals(report: &ReportContext<'_>, document: &mut Document) {
     });
     document.titled_table(
         keys::REPORT_LEDGER,
-        [keys::REPORT_PART, "#report.bytes"],
+        [
+            ColumnKey::Text(keys::REPORT_PART),
+            ColumnKey::Number(keys::REPORT_BYTES),
+        ],
         rows,
         MAX_ROWS,
     );
@@ -240,7 +252,11 @@ fn write_offsets_before_and_after(report: &ReportContext<'_>, document: &mut Doc
             ]);
         }
     }
-    let columns = [keys::REPORT_NAME, "#report.before", "#report.after"];
+    let columns = [
+        ColumnKey::Text(keys::REPORT_NAME),
+        ColumnKey::Number(keys::REPORT_BEFORE),
+        ColumnKey::Number(keys::REPORT_AFTER),
+    ];
     document.titled_table(keys::REPORT_MARKS, columns, rows, MAX_ROWS);
 }
 
@@ -262,10 +278,10 @@ fn write_changed_files(report: &ReportContext<'_>, document: &mut Document) {
         .into_iter()
         .map(|file| changed_file_row(file, report.language));
     let columns = [
-        keys::REPORT_FILE,
-        "#report.bytes-before",
-        "#report.bytes-after",
-        keys::REPORT_FATE,
+        ColumnKey::Text(keys::REPORT_FILE),
+        ColumnKey::Number(keys::REPORT_BYTES_BEFORE),
+        ColumnKey::Number(keys::REPORT_BYTES_AFTER),
+        ColumnKey::Text(keys::REPORT_FATE),
     ];
     document.titled_table(keys::REPORT_FILES, columns, rows, MAX_ROWS);
 }
@@ -298,7 +314,11 @@ fn write_settings(report: &ReportContext<'_>, document: &mut Document) {
             Sentence::plain(report.translate(from)),
         ]
     });
-    let columns = [keys::REPORT_SETTING, keys::REPORT_VALUE, keys::REPORT_FROM];
+    let columns = [
+        ColumnKey::Text(keys::REPORT_SETTING),
+        ColumnKey::Text(keys::REPORT_VALUE),
+        ColumnKey::Text(keys::REPORT_FROM),
+    ];
     document.titled_table(keys::REPORT_SETTINGS, columns, rows, usize::MAX);
 }
 
@@ -320,7 +340,11 @@ fn write_input_files(report: &ReportContext<'_>, document: &mut Document) {
         ]
     });
     document.table(
-        [keys::REPORT_FILE, "#report.bytes", keys::REPORT_SHA256],
+        [
+            ColumnKey::Text(keys::REPORT_FILE),
+            ColumnKey::Number(keys::REPORT_BYTES),
+            ColumnKey::Text(keys::REPORT_SHA256),
+        ],
         rows,
         MAX_INPUT_ROWS,
     );

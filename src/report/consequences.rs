@@ -2,7 +2,7 @@
 //! the notes of the report's author.
 
 use super::ReportContext;
-use super::document::{Document, MAX_ROWS, count_cell, join_sentences, monospace};
+use super::document::{ColumnKey, Document, MAX_ROWS, count_cell, join_sentences, monospace};
 use crate::contents::consumer_offsets::GroupProgress;
 use crate::contents::loss_table::LostTopic;
 use crate::facts;
@@ -41,11 +41,11 @@ pub(super) fn write_consequences(report: &ReportContext<'_>, document: &mut Docu
     let rows = report.lost_topics.iter();
     let rows = rows.map(|topic| lost_topic_row(topic, report.language));
     let columns = [
-        keys::REPORT_TOPIC,
-        "#report.lost",
-        "#report.whole",
-        keys::REPORT_OFFSETS,
-        keys::REPORT_STORED,
+        ColumnKey::Text(keys::REPORT_TOPIC),
+        ColumnKey::Number(keys::REPORT_LOST),
+        ColumnKey::Number(keys::REPORT_WHOLE),
+        ColumnKey::Text(keys::REPORT_OFFSETS),
+        ColumnKey::Text(keys::REPORT_STORED),
     ];
     document.titled_table(keys::REPORT_TOPICS, columns, rows, usize::MAX);
     write_affected_consumers(report, document);
@@ -104,7 +104,11 @@ fn write_affected_consumers(report: &ReportContext<'_>, document: &mut Document)
         document.add_translated_paragraph(key, &facts! {});
     }
     document.list(incident_sentences);
-    let columns = [keys::REPORT_GROUP, keys::REPORT_QUEUE, keys::REPORT_EFFECT];
+    let columns = [
+        ColumnKey::Text(keys::REPORT_GROUP),
+        ColumnKey::Text(keys::REPORT_QUEUE),
+        ColumnKey::Text(keys::REPORT_EFFECT),
+    ];
     document.table(columns, rows, MAX_ROWS);
 }
 
@@ -134,7 +138,10 @@ fn write_plans(report: &ReportContext<'_>, document: &mut Document) {
     });
     document.titled_table(
         keys::REPORT_TRIED,
-        [keys::REPORT_PLAN, keys::REPORT_FATE],
+        [
+            ColumnKey::Text(keys::REPORT_PLAN),
+            ColumnKey::Text(keys::REPORT_FATE),
+        ],
         rows,
         MAX_ROWS,
     );

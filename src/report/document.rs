@@ -39,6 +39,13 @@ pub(super) struct Column {
     pub is_number: bool,
 }
 
+/// The text key of a column's heading, and what kind of cells the column has.
+#[derive(Clone, Copy)]
+pub(super) enum ColumnKey {
+    Text(&'static str),
+    Number(&'static str),
+}
+
 /// A report under construction. Its methods add blocks, and skip those that would be empty.
 pub(super) struct Document {
     pub language: Language,
@@ -87,11 +94,10 @@ impl Document {
         }
     }
 
-    /// Adds a table with at most `max_rows` rows, and says how many were left out. `keys` are the
-    /// text keys of the column headings, and a leading `#` marks a column of numbers.
+    /// Adds a table with at most `max_rows` rows, and says how many were left out.
     pub fn table<const N: usize>(
         &mut self,
-        keys: [&'static str; N],
+        columns: [ColumnKey; N],
         rows: impl IntoIterator<Item = [Sentence; N]>,
         max_rows: usize,
     ) {
@@ -100,9 +106,12 @@ impl Document {
         if shown.is_empty() {
             return;
         }
-        let columns = keys.map(|key| Column {
-            title: self.language.text(key.trim_start_matches('#')),
-            is_number: key.starts_with('#'),
+        let columns = columns.map(|column| {
+            let (ColumnKey::Text(key) | ColumnKey::Number(key)) = column;
+            Column {
+                title: self.language.text(key),
+                is_number: matches!(column, ColumnKey::Number(_)),
+            }
         });
         self.push(Block::Table(columns.into(), shown));
         let more = rows.count();
@@ -115,14 +124,14 @@ impl Document {
     pub fn titled_table<const N: usize>(
         &mut self,
         heading: &'static str,
-        keys: [&'static str; N],
+        columns: [ColumnKey; N],
         rows: impl IntoIterator<Item = [Sentence; N]>,
         max_rows: usize,
     ) {
         let mut rows = rows.into_iter().peekable();
         if rows.peek().is_some() {
             self.heading(heading);
-            self.table(keys, rows, max_rows);
+            self.table(columns, rows, max_rows);
         }
     }
 }

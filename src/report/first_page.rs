@@ -2,7 +2,7 @@
 //! action to take.
 
 use super::ReportContext;
-use super::document::{Block, Document, count_cell, optional_count_cell};
+use super::document::{Block, ColumnKey, Document, count_cell, optional_count_cell};
 use crate::contents::loss_table::LostTopic;
 use crate::facts;
 use crate::language::{Sentence, keys, numbers};
@@ -252,7 +252,11 @@ fn write_options(summary: &Summary, document: &mut Document) {
         ]
     });
     document.table(
-        [keys::REPORT_OPTION, "#screen.lost", "#screen.redelivered"],
+        [
+            ColumnKey::Text(keys::REPORT_OPTION),
+            ColumnKey::Number(keys::SCREEN_LOST),
+            ColumnKey::Number(keys::SCREEN_REDELIVERED),
+        ],
         rows,
         usize::MAX,
     );
@@ -263,7 +267,14 @@ fn write_counts_and_basis(summary: &Summary, document: &mut Document) {
         .numbers
         .iter()
         .map(|(label, count)| [label.clone(), count_cell(*count)]);
-    document.table([keys::REPORT_AS_IT_IS, "#report.count"], rows, usize::MAX);
+    document.table(
+        [
+            ColumnKey::Text(keys::REPORT_AS_IT_IS),
+            ColumnKey::Number(keys::REPORT_COUNT),
+        ],
+        rows,
+        usize::MAX,
+    );
     let label = document.language.sentence(keys::REPORT_BASIS, &facts! {});
     document.paragraph([label, summary.basis.clone()]);
 }

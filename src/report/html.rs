@@ -94,36 +94,35 @@ fn render_picture(report: &ReportContext<'_>) -> String {
 
 /// Renders a table. Cells of numeric columns get the class `number`.
 fn render_table(columns: &[Column], rows: &[Vec<Sentence>]) -> String {
-    let class_attribute = |column: &Column| {
-        if column.is_number {
-            " class=\"number\""
-        } else {
-            ""
-        }
-    };
-    let render_heading = |column: &Column| {
-        format!(
-            "<th scope=\"col\"{}>{}</th>",
-            class_attribute(column),
-            escape_html(column.title)
-        )
-    };
-    let render_cell = |(column, cell): (&Column, &Sentence)| {
-        format!(
-            "<td{}>{}</td>",
-            class_attribute(column),
-            render_sentence(cell)
-        )
-    };
-    let render_row = |cells: &Vec<Sentence>| {
-        let body: String = columns.iter().zip(cells).map(render_cell).collect();
-        format!("<tr>{body}</tr>\n")
-    };
+    let headings: String = columns.iter().map(render_column_heading).collect();
+    let body: String = rows.iter().map(|row| render_row(columns, row)).collect();
+    format!("<table><thead><tr>{headings}</tr></thead>\n<tbody>{body}</tbody></table>")
+}
+
+fn render_column_heading(column: &Column) -> String {
+    let class = class_attribute(column);
     format!(
-        "<table><thead><tr>{}</tr></thead>\n<tbody>{}</tbody></table>",
-        columns.iter().map(render_heading).collect::<String>(),
-        rows.iter().map(render_row).collect::<String>()
+        "<th scope=\"col\"{class}>{}</th>",
+        escape_html(column.title)
     )
+}
+
+fn render_row(columns: &[Column], cells: &[Sentence]) -> String {
+    let mut html = String::from("<tr>");
+    for (column, cell) in columns.iter().zip(cells) {
+        let class = class_attribute(column);
+        html.push_str(&format!("<td{class}>{}</td>", render_sentence(cell)));
+    }
+    html.push_str("</tr>\n");
+    html
+}
+
+fn class_attribute(column: &Column) -> &'static str {
+    if column.is_number {
+        " class=\"number\""
+    } else {
+        ""
+    }
 }
 
 fn render_sentence(sentence: &Sentence) -> String {

@@ -103,7 +103,8 @@ pub fn script_for_layout(
 /// The files of a directory, each with its length without trailing zeros.
 type FileListing = Vec<(InputFile, u64)>;
 
-/// Renders the script of a plan. `listings` has one element for each copied directory.
+/// Renders the script of a plan. `listings` has one element for each copied directory, in the
+/// layout's order. `check`, `unchanged` and `ready` are functions in `prelude.sh`.
 fn render(
     plan: &Plan,
     unrepaired: &ExpectedPlanResult,
@@ -120,7 +121,7 @@ fn render(
         .iter()
         .partition(|directory| directory.is_copied);
     append_calls(&mut text, "check", &copied);
-    for ((_, directory), listing) in layout.copied().zip(listings) {
+    for (directory, listing) in copied.iter().zip(listings) {
         append_copy_commands(&mut text, directory, listing);
         for edit in &directory.steps {
             append_edit_commands(&mut text, edit);
@@ -148,7 +149,7 @@ fn append_description(
         plans::describe_caveats_and_side_effects(plan, language),
     ];
     for sentence in sections.iter().flatten() {
-        let _ = writeln!(text, "# {}", terminal_text(sentence));
+        append_line(text, &format!("# {}", terminal_text(sentence)));
     }
 }
 
@@ -156,7 +157,7 @@ fn append_description(
 fn append_calls(text: &mut String, function: &str, directories: &[&PlannedDirectory<'_>]) {
     for directory in directories {
         let folder = shell_quote(directory.folder.as_str());
-        let _ = writeln!(text, "{function} {folder}");
+        append_line(text, &format!("{function} {folder}"));
     }
 }
 
@@ -225,9 +226,9 @@ fn append_copy_commands(
         .fold(u64_of(folders.len()), u64::saturating_add);
     let needed_mib = needed_blocks.div_ceil(BLOCKS_PER_MIB);
     let name = shell_quote(directory.folder.as_str());
-    let _ = writeln!(text, "\nbegin {name} {needed_mib}");
+    append_line(text, &format!("\nbegin {name} {needed_mib}"));
     for folder in &folders {
-        let _ = writeln!(text, "folder {}", shell_quote(folder.as_str()));
+        append_line(text, &format!("folder {}", shell_quote(folder.as_str())));
     }
     for (input, data_length) in &files {
         append_file_copy_command(text, input, *data_length);
@@ -235,7 +236,7 @@ fn append_copy_commands(
     let data_files = files
         .iter()
         .filter(|(input, _)| !is_configuration(input.path.name()));
-    let _ = writeln!(text, "no_more_than {}\n", data_files.count());
+    append_line(text, &format!("no_more_than {}\n", data_files.count()));
 }
 
 /// Returns the folders of a directory and all ancestors of its files, without `lost+found`.
@@ -331,7 +332,7 @@ fn append_path_settings(text: &mut String, layout: &CopyLayout<'_>, language: La
                     .map(|entry| quoted_path_entry(layout, entry))
                     .collect();
                 let name = shell_quote(&escape_control(name));
-                let _ = writeln!(text, "say {name}={}", paths.join(","));
+                append_line(text, &format!("say {name}={}", paths.join(",")));
                 if *is_inferred {
                     append_say(text, &language.sentence(keys::SCRIPT_LOG_DIRS, &facts! {}));
                 }
@@ -343,7 +344,10 @@ fn append_path_settings(text: &mut String, layout: &CopyLayout<'_>, language: La
                     append_say(text, &language.sentence(keys::SCRIPT_REPLACE_ENTRY, &facts));
                     last_explained = Some(name);
                 }
-                let _ = writeln!(text, "replacement {}", quoted_folder(layout, *directory));
+                append_line(
+                    text,
+                    &format!("replacement {}", quoted_folder(layout, *directory)),
+                );
             }
         }
     }
@@ -371,16 +375,24 @@ fn quoted_folder(layout: &CopyLayout<'_>, directory_index: usize) -> String {
 
 /// Adds a command that prints a sentence.
 fn append_say(text: &mut String, sentence: &Sentence) {
-    let _ = writeln!(text, "say {}", shell_quote(&terminal_text(sentence)));
+    append_line(
+        text,
+        &format!("say {}", shell_quote(&terminal_text(sentence))),
+    );
 }
 
-/// Appends the shell commands that apply one edit. Writing to a `String` cannot fail, so those
-/// results are ignored.
+fn append_line(text: &mut String, line: &str) {
+    text.push_str(line);
+    text.push('\n');
+}
+
+/// Appends the shell commands that apply one edit. `folder` and `create` are functions in
+/// `prelude.sh`.
 fn append_edit_commands(text: &mut String, edit: &Edit) {
     let quote = |path: &StorePath| shell_quote(&format!("./{path}"));
     match edit {
         Edit::Delete { path } => {
-            let _ = writeln!(text, "rm -rf {}", quote(path));
+            append_line(text, &format!("rm -rf {}", quote(path)));
         }
         Edit::Create { path, bytes } => {
             let name = path.as_str();
@@ -388,13 +400,13 @@ fn append_edit_commands(text: &mut String, edit: &Edit) {
                 .match_indices('/')
                 .filter_map(|(end, _)| name.get(..end));
             for folder in ancestors {
-                let _ = writeln!(text, "folder {}", shell_quote(folder));
+                append_line(text, &format!("folder {}", shell_quote(folder)));
             }
-            let _ = writeln!(text, "create {}", shell_quote(name));
+            append_line(text, &format!("create {}", shell_quote(name)));
             append_byte_write_commands(text, path, 0, &bytes.0);
         }
         Edit::Truncate { path, length } => {
-            let _ = writeln!(text, "truncate -s {length} {}", quote(path));
+            append_line(text, &format!("truncate -s {length} {}", quote(path)));
         }
         Edit::Write {
             path,
@@ -402,7 +414,7 @@ fn append_edit_commands(text: &mut String, edit: &Edit) {
             bytes,
         } => append_byte_write_commands(text, path, *offset, &bytes.0),
         Edit::Rename { path, to } => {
-            let _ = writeln!(text, "mv {} {}", quote(path), quote(to));
+            append_line(text, &format!("mv {} {}", quote(path), quote(to)));
         }
         // The user must change settings and restore files manually. The script only prints
         // instructions for them.
@@ -418,7 +430,7 @@ fn append_byte_write_commands(text: &mut String, path: &StorePath, offset: u64, 
     for part in bytes.chunks(BYTES_PER_LINE) {
         let bytes = octal_escapes(part);
         let file = shell_quote(path.as_str());
-        let _ = writeln!(text, "printf '{bytes}' | put {file} {at}");
+        append_line(text, &format!("printf '{bytes}' | put {file} {at}"));
         at = at.saturating_add(u64_of(part.len()));
     }
 }
