@@ -90,7 +90,7 @@ fn set_field(filter: &mut Filter, name: &str, value: &str) -> Option<()> {
         "at" => filter.stands_at = Some(parse_range(value, parse_number)?),
         "time" => filter.store_ms = Some(parse_time_range(value)?),
         "prop" | "header" => filter.properties.push(match value.split_once('=') {
-            Some((name, value)) => (name.to_owned(), Some(TextPattern::new(value))),
+            Some((property, wanted)) => (property.to_owned(), Some(TextPattern::new(wanted))),
             None => (value.to_owned(), None),
         }),
         "is" => filter.only = Some(parse_category(value)?),

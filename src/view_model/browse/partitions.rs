@@ -48,6 +48,7 @@ pub fn counts_by_verdict(partitions: &[PartitionFate]) -> Vec<(PartitionVerdict,
 
 /// Describes what recovery does to a partition.
 pub fn sentence(partition: &PartitionFate, language: Language) -> Sentence {
+    const UNKNOWN_OFFSET: i64 = -1;
     let log_end_decreases = partition.log_end.before > partition.log_end.after;
     let key = match partition.verdict {
         PartitionVerdict::Cut if log_end_decreases => keys::PARTITION_CUT_BACK,
@@ -61,16 +62,16 @@ pub fn sentence(partition: &PartitionFate, language: Language) -> Sentence {
         PartitionVerdict::NotRead => keys::PARTITION_NOT_READ_WHAT,
         PartitionVerdict::ToDelete => keys::PARTITION_TO_DELETE_WHAT,
     };
-    // All of these texts share one set of values. An offset that is not known is given as -1.
+    // All of these texts share one set of values.
     let facts = facts! {
         cut = partition.cut_bytes(),
         records = partition.cut_readable.messages.unwrap_or(0),
         indexes = partition.indexes_rebuilt,
         bytes = partition.bytes,
         walked = partition.walked_bytes,
-        start = partition.log_start.after.unwrap_or(-1),
-        before = partition.log_end.before.unwrap_or(-1),
-        end = partition.log_end.after.unwrap_or(-1),
+        start = partition.log_start.after.unwrap_or(UNKNOWN_OFFSET),
+        before = partition.log_end.before.unwrap_or(UNKNOWN_OFFSET),
+        end = partition.log_end.after.unwrap_or(UNKNOWN_OFFSET),
         step = partition.steps.map_or(0, |(_, last)| i64::from(last)),
     };
     language.sentence(key, &facts)
@@ -150,20 +151,13 @@ pub fn drawing(outcome: &Outcome, partition: &PartitionFate, width: f64) -> Part
         .iter()
         .flat_map(|(_, offsets)| [offsets.before, offsets.after])
         .flatten()
-        .chain(base_offsets.clone())
+        .chain(base_offsets)
         .fold(axis_start, i64::max);
     let scale = Scale::new(axis_start, axis_end, width);
 
-    // Each segment ends where the next one begins.
     let log_end = partition.log_end;
-    let segment_ends = base_offsets
-        .skip(1)
-        .chain([log_end.before.unwrap_or(axis_end)]);
-    let mut bars = Vec::new();
-    for ((base, path), end) in segments.iter().zip(segment_ends) {
-        let tone = segment_tone(partition, end);
-        bars.push(segment_bar(&scale, (*base, end), tone, path.name()));
-    }
+    let stored_end = log_end.before.unwrap_or(axis_end);
+    let mut bars = segment_bars(partition, &segments, stored_end, &scale);
     // The truncated offsets are drawn over their segments, as a bar without a file name.
     if let (Some(before), Some(after)) = (log_end.before, log_end.after)
         && after < before
@@ -180,6 +174,23 @@ pub fn drawing(outcome: &Outcome, partition: &PartitionFate, width: f64) -> Part
         bars,
         ticks: ticks.into(),
     }
+}
+
+/// Returns a bar for each segment, given by base offset and path. Each segment ends where the next
+/// one begins, and the last one at `log_end`.
+fn segment_bars(
+    partition: &PartitionFate,
+    segments: &[(i64, &StorePath)],
+    log_end: i64,
+    scale: &Scale,
+) -> Vec<Bar> {
+    let next_bases = segments.iter().skip(1).map(|(base, _)| *base);
+    let mut bars = Vec::new();
+    for ((base, path), end) in segments.iter().zip(next_bases.chain([log_end])) {
+        let tone = segment_tone(partition, end);
+        bars.push(segment_bar(scale, (*base, end), tone, path.name()));
+    }
+    bars
 }
 
 fn segments_with_base_offsets<'o>(

@@ -117,10 +117,10 @@ pub struct DesignComparisonColumn {
     pub outcome: Outcome,
     /// The offset of the first message that recovery read. Each message in the sample store is one
     /// purchase order.
-    read_from: i64,
+    first_scanned_offset: i64,
     /// The offset that the next message will get after recovery.
-    next: i64,
-    lost: BTreeMap<i64, LossFate>,
+    next_offset: i64,
+    loss_by_offset: BTreeMap<i64, LossFate>,
     /// The number of lost messages that are still intact on disk.
     lost_but_intact: usize,
 }
@@ -138,9 +138,9 @@ impl DesignComparisonColumn {
             _ => sum,
         });
         Self {
-            read_from: next.saturating_sub(read),
-            next,
-            lost: lost
+            first_scanned_offset: next.saturating_sub(read),
+            next_offset: next,
+            loss_by_offset: lost
                 .iter()
                 .map(|loss| (loss.slot.offset(), loss.fate))
                 .collect(),
@@ -151,15 +151,17 @@ impl DesignComparisonColumn {
 
     /// Returns the number of messages (the sample's purchase orders) that were sent to the broker.
     pub fn sent(&self) -> i64 {
-        let last = self.lost.keys().next_back();
-        last.map_or(self.next, |last| self.next.max(last.saturating_add(1)))
+        let last = self.loss_by_offset.keys().next_back();
+        last.map_or(self.next_offset, |last| {
+            self.next_offset.max(last.saturating_add(1))
+        })
     }
 
     /// Returns how many messages the page shows as surviving at the question `by`. The page reveals
     /// the losses one question at a time.
     pub fn surviving_order_count(&self, by: DesignQuestion) -> i64 {
         let lost = self
-            .lost
+            .loss_by_offset
             .values()
             .filter(|fate| question_that_reveals_loss(**fate) <= by);
         let lost = i64::try_from(lost.count()).unwrap_or(i64::MAX);
@@ -182,11 +184,11 @@ impl DesignComparisonColumn {
 
     fn purchase_order_colour(&self, order: i64, by: DesignQuestion) -> Tone {
         let is_lost = |fate: &LossFate| question_that_reveals_loss(*fate) <= by;
-        if self.lost.get(&order).is_some_and(is_lost) {
+        if self.loss_by_offset.get(&order).is_some_and(is_lost) {
             Tone::Lost
-        } else if order < self.read_from && by >= DesignQuestion::Start {
+        } else if order < self.first_scanned_offset && by >= DesignQuestion::Start {
             Tone::Trusted
-        } else if order < self.next && by >= DesignQuestion::Check {
+        } else if order < self.next_offset && by >= DesignQuestion::Check {
             Tone::Verified
         } else {
             Tone::Unread
@@ -215,7 +217,8 @@ impl DesignComparisonColumn {
     }
 
     /// Returns the values for the placeholders in an answer's text: the values recorded by all
-    /// steps up to `step`, and the totals of the recovery.
+    /// steps up to `step`, and the totals of the recovery. Of two values with the same name, the
+    /// later one is used.
     fn template_values_up_to_step(&self, step: &Step) -> Facts {
         let steps = &self.outcome.trace.steps;
         let mut facts = Facts::new();
@@ -226,19 +229,19 @@ impl DesignComparisonColumn {
             facts.extend(earlier.facts.clone());
         }
         let truncated = self
-            .lost
+            .loss_by_offset
             .values()
             .filter(|fate| **fate == LossFate::Cut)
             .count();
         let counts = &self.outcome.counts;
         facts.extend(facts! {
             fired = steps.iter().filter(|other| other.rule == step.rule).count(),
-            before = self.read_from,
-            read = self.next.saturating_sub(self.read_from),
-            next = self.next,
+            before = self.first_scanned_offset,
+            read = self.next_offset.saturating_sub(self.first_scanned_offset),
+            next = self.next_offset,
             cut = truncated,
-            damaged = self.lost.len().saturating_sub(truncated),
-            lost = self.lost.len(),
+            damaged = self.loss_by_offset.len().saturating_sub(truncated),
+            lost = self.loss_by_offset.len(),
             whole = self.lost_but_intact,
             queued = counts.queue_entries_rebuilt,
             unqueued = counts.queue_entries_cut,

@@ -163,9 +163,11 @@ fn advise_takeover(
     }
     // Otherwise choose a node that has all messages, preferably one that can get all consumer
     // offsets from the other node.
-    let chosen = stores
-        .filter(|candidate| candidate.node.lost == 0)
-        .min_by_key(|candidate| candidate.other.loses_offsets())?;
+    let mut lossless = stores.filter(|candidate| candidate.node.lost == 0);
+    let chosen = lossless
+        .clone()
+        .find(|candidate| !candidate.other.loses_offsets())
+        .or_else(|| lossless.next())?;
     Some(advise_on_lagging_offsets(chosen, language))
 }
 

@@ -42,7 +42,8 @@ pub struct ReleaseOption {
 
 /// Returns the releases that the user can choose from, or none if the user already gave a release
 /// or the result does not depend on the release. No release newer than the assumed one is offered,
-/// because the assumed release is the newest that fits the files.
+/// because the assumed release is the newest that fits the files. `release_groups` must be ordered
+/// from oldest to newest.
 pub fn release_options(
     outcome: &Outcome,
     release_groups: &[Vec<String>],
@@ -117,12 +118,13 @@ pub fn chips<'o>(
     let all_releases: Vec<&String> = release_groups.iter().flatten().collect();
     let mut verdicts = group_by_differences(others);
     // The releases that agree get a chip only if no release disagrees.
-    if verdicts.len() > 1 {
+    if others.iter().any(|other| !other.differs.is_empty()) {
         verdicts.retain(|(differences, _)| !differences.is_empty());
     }
     let mut chips = Vec::new();
     for (differences, mut groups) in verdicts {
         let is_same = differences.is_empty();
+        // All of these releases reach the same verdict, so the first one represents them.
         let Some(release) = groups.first().and_then(|group| group.first()).cloned() else {
             continue;
         };
@@ -178,7 +180,7 @@ fn release_difference_label(
 }
 
 /// Formats the chosen versions as ranges: `4.9–5.1, 5.5`. The patch number is left out if every
-/// patch of that minor version is chosen.
+/// patch of that minor version is chosen. `releases` must be in ascending order.
 fn format_version_ranges(releases: &[&String], is_chosen: impl Fn(&String) -> bool) -> String {
     let shorten = |release: &str| {
         let minor = minor_version(release);

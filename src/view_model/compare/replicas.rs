@@ -54,9 +54,10 @@ pub fn replica_advice(comparison: &ReplicaComparison, language: Language) -> Rep
         None
     };
     let action = advised_action(comparison);
-    // Only the headlines for a single leader name it, so the fallback node is never shown.
-    let facts =
-        facts! { leader = writer.node_name(leader.unwrap_or(0)), nodes = comparison.nodes.len() };
+    let mut facts = facts! { nodes = comparison.nodes.len() };
+    if let Some(leader) = leader {
+        facts.extend(facts! { leader = writer.node_name(leader) });
+    }
     ReplicaAdvice {
         action,
         tone: advice_tone(comparison, action),
@@ -261,19 +262,32 @@ impl AdviceWriter<'_> {
             keys::REPLICAS_REPLACE,
             ReplicaFix::Replace,
         ));
+        steps.extend(self.failed_startup_advice());
+        steps.extend(self.leader_appointment());
+        steps.extend(instructions_for(keys::REPLICAS_FETCH, ReplicaFix::Fetch));
+        steps
+    }
+
+    /// Returns an instruction for each node that fails to start.
+    fn failed_startup_advice(&self) -> Vec<Sentence> {
+        let mut sentences = Vec::new();
         for (index, node) in self.comparison.nodes.iter().enumerate() {
             if !node.starts {
                 let facts = facts! { node = self.node_name(index), path = self.quoted_path(index) };
-                steps.push(self.broker_sentence(keys::REPLICAS_FAILS, &facts));
+                sentences.push(self.broker_sentence(keys::REPLICAS_FAILS, &facts));
             }
         }
+        sentences
+    }
+
+    /// Says which node to make the leader, if a copy that needs a fix depends on that. Only the
+    /// first such leader is named.
+    fn leader_appointment(&self) -> Option<Sentence> {
         let appointments = self
             .sentences_by_node_and_leader(keys::REPLICAS_APPOINT, |log, copy| {
                 copy.fix != ReplicaFix::None && needs_appointed_leader(log)
             });
-        steps.extend(appointments.into_iter().next());
-        steps.extend(instructions_for(keys::REPLICAS_FETCH, ReplicaFix::Fetch));
-        steps
+        appointments.into_iter().next()
     }
 
     /// Returns one instruction for each node that would lose messages by following the leader:

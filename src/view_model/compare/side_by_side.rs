@@ -365,6 +365,7 @@ pub fn terminal_lines(
     right: &Outcome,
     language: Language,
 ) -> Vec<String> {
+    const COLUMN_WIDTH: usize = 28;
     let mut lines = Vec::new();
     for (side, outcome) in [("left", left), ("right", right)] {
         let broker = &outcome.broker;
@@ -380,7 +381,7 @@ pub fn terminal_lines(
     for field in &difference.verdict {
         let row = compared_value(field, language);
         lines.push(format!(
-            "{:<28} {:>28} {:>28}",
+            "{:<COLUMN_WIDTH$} {:>COLUMN_WIDTH$} {:>COLUMN_WIDTH$}",
             row.label, row.left, row.right
         ));
     }

@@ -38,11 +38,11 @@ pub(super) const QUEUES_HEADING: VerticalExtent = VerticalExtent {
 /// Draws the commit log, the topics and the index after recovery.
 pub(super) fn draw_commit_log_result(
     input: &DiagramInput<'_>,
-    folds: ExpandedRowGroups,
+    expanded: ExpandedRowGroups,
     width: f64,
 ) -> Diagram {
     let layout = input.ground;
-    let rows = DiagramRow::visible_rows(input.data, folds, USER_ROWS);
+    let rows = DiagramRow::visible_rows(input.data, expanded, USER_ROWS);
     let left = names_width(input, &rows, width);
     let has_lost_messages = input.data.losses.log.user > 0;
     let counts_width = if has_lost_messages { COUNTS_WIDTH } else { 0.0 };
@@ -66,7 +66,7 @@ pub(super) fn draw_commit_log_result(
     let mut y = QUEUES_HEADING.bottom() + SECTION_GAP;
     for row in &rows {
         let track = log.with_vertical_position(y, BAR_HEIGHT);
-        elements.push(topic_row(input, row, folds, &track, width));
+        elements.push(topic_row(input, row, expanded, &track, width));
         y += ROW_PITCH;
     }
     y = push_index_and_markers(&mut elements, input, &timeline, &log, y);
@@ -174,11 +174,11 @@ fn log_with_axes(
 fn topic_row(
     input: &DiagramInput<'_>,
     row: &DiagramRow<'_>,
-    folds: ExpandedRowGroups,
+    expanded: ExpandedRowGroups,
     track: &RowGeometry,
     width: f64,
 ) -> Element {
-    let label = row.draw_label(input, folds, track.left, track.band);
+    let label = row.draw_label(input, expanded, track.left, track.band);
     group("queue", [label])
         .with_attribute("data-row", row.name(input))
         .with_children(row.entry_bars(input, input.last, track))

@@ -94,6 +94,7 @@ fn topics_or_partitions(
         }
     } else {
         for (lane, name) in &layout.queues {
+            // A queue is named `TOPIC/ID`.
             let topic = name
                 .rsplit_once('/')
                 .map_or(name.as_str(), |(topic, _)| topic);

@@ -321,12 +321,13 @@ impl CloseUp {
     fn draw_annotations(&self, track: &RowGeometry) -> Vec<Element> {
         const BASELINE_OFFSET: f64 = 13.0;
         const TICK_GAP: f64 = 3.0;
+        const TICK_LENGTH: u32 = 5;
         let (from, to) = self.range;
         let left = track.x(from);
         let right = track.x(to);
         let bottom = track.band.bottom();
         let baseline = bottom + BASELINE_OFFSET;
-        let tick = |x: f64| path("line", format_args!("M{x:.1} {bottom:.1}v5"));
+        let tick = |x: f64| path("line", format_args!("M{x:.1} {bottom:.1}v{TICK_LENGTH}"));
         let mut elements = vec![
             tick(left),
             tick(right),

@@ -108,25 +108,17 @@ impl Paint {
     /// Returns the SVG fill pattern of this paint. Hatching keeps the paints distinguishable
     /// without colour.
     fn pattern(self) -> Element {
+        // The paths in `hatching` are drawn for a tile of this size.
         const TILE_SIZE: f64 = 6.0;
-        // The SVG path of the hatching within one tile, and the tile's rotation in degrees.
-        let (lines, angle) = match self {
-            Self::Verified | Self::Entries | Self::Unused => ("", 0),
-            Self::Skipped => ("M3 0V6", 45),
-            Self::NotReached => ("M2 3h2", 0),
-            Self::Rebuilt => ("M0 3H6", 0),
-            Self::Loss(LossClass::Truncated) => ("M3 0V6", -45),
-            Self::Loss(LossClass::Destroyed) => ("M3 0V6M0 3H6", 45),
-            Self::Loss(LossClass::Unreachable) => ("M3 0V6", 0),
-            Self::Loss(LossClass::Undelivered) => ("M0 3H6", 0),
-        };
+        let (lines, angle) = self.hatching().unzip();
+        let angle = angle.unwrap_or(0);
         let id = self.id();
         let tile = VerticalExtent {
             y: 0.0,
             height: TILE_SIZE,
         };
         let background = rect(&format!("ground-{id}"), (0.0, TILE_SIZE), tile);
-        let hatching = (!lines.is_empty()).then(|| path(&format!("hatch-{id}"), lines));
+        let hatching = lines.map(|lines| path(&format!("hatch-{id}"), lines));
         Element::new("pattern", "")
             .with_attribute("id", format_args!("fill-{id}"))
             .with_attribute("width", TILE_SIZE)
@@ -135,6 +127,24 @@ impl Paint {
             .with_attribute("patternTransform", format_args!("rotate({angle})"))
             .with_children([background])
             .with_children(hatching)
+    }
+
+    /// Returns the SVG path of the hatching within one tile, and the tile's rotation in degrees.
+    /// A solid paint has none.
+    fn hatching(self) -> Option<(&'static str, i32)> {
+        const VERTICAL: &str = "M3 0V6";
+        const HORIZONTAL: &str = "M0 3H6";
+        const CROSS: &str = "M3 0V6M0 3H6";
+        const DASH: &str = "M2 3h2";
+        match self {
+            Self::Verified | Self::Entries | Self::Unused => None,
+            Self::Skipped => Some((VERTICAL, 45)),
+            Self::NotReached => Some((DASH, 0)),
+            Self::Rebuilt | Self::Loss(LossClass::Undelivered) => Some((HORIZONTAL, 0)),
+            Self::Loss(LossClass::Truncated) => Some((VERTICAL, -45)),
+            Self::Loss(LossClass::Destroyed) => Some((CROSS, 45)),
+            Self::Loss(LossClass::Unreachable) => Some((VERTICAL, 0)),
+        }
     }
 }
 

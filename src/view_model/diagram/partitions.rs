@@ -125,12 +125,12 @@ impl<'p> PartitionWithLosses<'p> {
         };
         let start = self.log_start_offset().unwrap_or(0);
         // Recovery scans nothing, the entire log, or the part from the recovery point on.
-        let verified_from = match fate.walked_bytes {
-            0 => end,
-            bytes if bytes >= fate.bytes => start,
-            _ => stored_or_recovered(fate.recovery_point)
-                .unwrap_or(start)
-                .max(start),
+        let verified_from = if fate.walked_bytes == 0 {
+            end
+        } else if fate.walked_bytes >= fate.bytes {
+            start
+        } else {
+            stored_or_recovered(fate.recovery_point).map_or(start, |offset| offset.max(start))
         };
         let unread_paint = if fate.verdict == PartitionVerdict::NotLoaded {
             Paint::NotReached
@@ -278,14 +278,14 @@ impl CheckpointOffset {
 /// it instead marks the partition that is loaded at that step and greys out the later ones.
 pub fn draw(
     input: &DiagramInput<'_>,
-    folds: ExpandedRowGroups,
+    expanded: ExpandedRowGroups,
     step: Option<u32>,
     width: f64,
 ) -> Diagram {
     const HEADING_GAP: f64 = 10.0;
     /// The part of the last row's pitch that stays empty.
     const TRAILING_SPACE: f64 = 4.0;
-    let rows = shown_rows(input, folds, step);
+    let rows = shown_rows(input, expanded, step);
     let partitions: Vec<PartitionWithLosses<'_>> = rows
         .iter()
         .filter_map(DiagramRow::single_member)
@@ -301,15 +301,17 @@ pub fn draw(
     let mut y = HEADING.bottom() + HEADING_GAP;
     for row in &rows {
         let track = area.with_vertical_position(y, BAR_HEIGHT);
+        // A partition's label is a button only while the user steps through recovery.
         let label = match step {
-            Some(_) => row.draw_button(input, folds, label_width, track.band),
-            None => row.draw_label(input, folds, label_width, track.band),
+            Some(_) => row.draw_button(input, expanded, label_width, track.band),
+            None => row.draw_label(input, expanded, label_width, track.band),
         };
         let element = row_with_bars(input, row, label, step, &track);
         elements.push(element.with_children(row.lost_count_label(width, track.band)));
         y += PARTITION_ROW_PITCH;
     }
     y -= TRAILING_SPACE;
+    // `DiagramData` ranks the partitions, so the first one is the most affected.
     if step.is_none()
         && let Some(worst) = partitions.first()
         && let Some(close_up) = draw_close_up(input, worst, &area, y)
@@ -355,13 +357,13 @@ fn bar_area(
 /// Returns the rows to draw. The partition that is loaded at `step` always gets a row of its own.
 fn shown_rows<'d>(
     input: &DiagramInput<'d>,
-    folds: ExpandedRowGroups,
+    expanded: ExpandedRowGroups,
     step: Option<u32>,
 ) -> Vec<DiagramRow<'d>> {
     let Some(step) = step else {
-        return DiagramRow::visible_rows(input.data, folds, MAX_ROWS_IN_RESULT);
+        return DiagramRow::visible_rows(input.data, expanded, MAX_ROWS_IN_RESULT);
     };
-    let mut rows = DiagramRow::visible_rows(input.data, folds, MAX_ROWS_AT_STEP);
+    let mut rows = DiagramRow::visible_rows(input.data, expanded, MAX_ROWS_AT_STEP);
     let is_loading =
         |member: &TopicOrPartition| PartitionWithLosses::new(input, member).is_loading_at(step);
     let is_shown = rows
@@ -372,7 +374,7 @@ fn shown_rows<'d>(
     if !is_shown && let Some(member) = members.find(|member| is_loading(member)) {
         rows.push(DiagramRow {
             members: std::slice::from_ref(member),
-            fold: None,
+            group: None,
         });
     }
     rows
@@ -408,11 +410,11 @@ fn row_with_bars(
 }
 
 /// Draws the column headings, and between them the legend for the markers of the recovery point and
-/// the high watermark.
+/// the high watermark. `counts_right_edge` is `None` if there is no column of lost messages.
 fn column_headings(
     input: &DiagramInput<'_>,
     area: &RowGeometry,
-    counts_end: Option<f64>,
+    counts_right_edge: Option<f64>,
 ) -> Element {
     const START_OUTDENT: f64 = 12.0;
     const LEGEND_GAP: f64 = 40.0;
@@ -426,7 +428,7 @@ fn column_headings(
         text("count", area.left - START_OUTDENT, y, start),
         text("count", area.right() + LABEL_GAP, y, end),
     ];
-    if let Some(x) = counts_end {
+    if let Some(x) = counts_right_edge {
         elements.push(text_ending_at(
             "count",
             x,
@@ -456,6 +458,7 @@ fn marker_legend(input: &DiagramInput<'_>, mut x: f64, right: f64) -> Vec<Elemen
 }
 
 /// Draws one partition on its own scale: its bars, checkpoint markers, and start and end offsets.
+/// With `step`, the parts that recovery has not reached at that step are greyed out.
 fn partition_row(
     input: &DiagramInput<'_>,
     partition: &PartitionWithLosses<'_>,

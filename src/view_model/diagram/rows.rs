@@ -43,11 +43,10 @@ impl EntryRange {
     }
 }
 
-/// One row of a diagram. It shows one topic or partition, or the sum of a collapsed group of them
-/// (a fold).
+/// One row of a diagram. It shows one topic or partition, or the sum of a collapsed group of them.
 pub(super) struct DiagramRow<'d> {
     pub members: &'d [TopicOrPartition],
-    pub fold: Option<CollapsibleRowGroup>,
+    pub group: Option<CollapsibleRowGroup>,
 }
 
 impl<'d> DiagramRow<'d> {
@@ -55,12 +54,12 @@ impl<'d> DiagramRow<'d> {
     /// others are collapsed into groups.
     pub fn visible_rows(
         data: &'d DiagramData,
-        folds: ExpandedRowGroups,
+        expanded: ExpandedRowGroups,
         capacity: usize,
     ) -> Vec<Self> {
         let row_for_member = |member| Self {
             members: std::slice::from_ref(member),
-            fold: None,
+            group: None,
         };
         // If the rows do not all fit, the last row is used for the collapsed group. The group
         // therefore always has at least two members.
@@ -71,17 +70,17 @@ impl<'d> DiagramRow<'d> {
         };
         let (shown, overflow) = data.user.split_at(shown_count);
         let mut rows: Vec<Self> = shown.iter().map(row_for_member).collect();
-        for (fold, members) in [
+        for (row_group, members) in [
             (CollapsibleRowGroup::More, overflow),
             (CollapsibleRowGroup::Internal, &data.internal),
         ] {
             if !members.is_empty() {
                 rows.push(Self {
                     members,
-                    fold: Some(fold),
+                    group: Some(row_group),
                 });
             }
-            if folds.is_open(fold) {
+            if expanded.is_open(row_group) {
                 rows.extend(members.iter().take(MAX_EXPANDED_ROWS).map(row_for_member));
             }
         }
@@ -90,12 +89,15 @@ impl<'d> DiagramRow<'d> {
 
     /// Returns the row's topic or partition, or `None` if the row is a collapsed group.
     pub fn single_member(&self) -> Option<&'d TopicOrPartition> {
-        self.members.first().filter(|_| self.fold.is_none())
+        match self.group {
+            Some(_) => None,
+            None => self.members.first(),
+        }
     }
 
     /// Returns the name of the topic or partition, or the label of the collapsed group.
     pub fn name(&self, input: &DiagramInput<'_>) -> String {
-        let key = match (self.single_member(), self.fold) {
+        let key = match (self.single_member(), self.group) {
             (Some(member), _) => return member.name.clone(),
             (None, Some(CollapsibleRowGroup::Internal)) => keys::DIAGRAM_INTERNAL,
             (None, _) => keys::DIAGRAM_MORE,
@@ -111,31 +113,31 @@ impl<'d> DiagramRow<'d> {
     pub fn draw_label(
         &self,
         input: &DiagramInput<'_>,
-        folds: ExpandedRowGroups,
+        expanded: ExpandedRowGroups,
         column_width: f64,
         band: VerticalExtent,
     ) -> Element {
         let name = self.name(input);
-        let Some(fold) = self.fold else {
+        let Some(row_group) = self.group else {
             return label_text("lane", &name, column_width, band).with_tooltip(name);
         };
-        let is_open = folds.is_open(fold);
+        let is_open = expanded.is_open(row_group);
         let label = label_text("", &name, column_width, band);
         group("link fold", [fold_arrow(is_open, band), label])
             .with_attribute("aria-expanded", is_open)
-            .on_activate(DiagramClickAction::Toggle(fold))
+            .on_activate(DiagramClickAction::Toggle(row_group))
     }
 
     /// Like [`Self::draw_label`], but the label of a topic or partition is a button that opens it.
     pub fn draw_button(
         &self,
         input: &DiagramInput<'_>,
-        folds: ExpandedRowGroups,
+        expanded: ExpandedRowGroups,
         column_width: f64,
         band: VerticalExtent,
     ) -> Element {
-        if self.fold.is_some() {
-            return self.draw_label(input, folds, column_width, band);
+        if self.group.is_some() {
+            return self.draw_label(input, expanded, column_width, band);
         }
         let name = self.name(input);
         group("pin", [label_text("lane", &name, column_width, band)])
@@ -169,12 +171,14 @@ impl<'d> DiagramRow<'d> {
         let mut elements = vec![path("lane-line", centre_line)];
         let name = self.name(input);
         let truncated = Paint::Loss(LossClass::Truncated);
-        for (change, paint, key) in [
+        // Each layer is drawn over the ones before it.
+        let layers = [
             (LaneMove::Read, Paint::Entries, keys::MAP_LANE_READ),
             (LaneMove::Destroyed, truncated, keys::MAP_LANE_CUT),
             (LaneMove::Cut, truncated, keys::MAP_LANE_CUT),
             (LaneMove::Rebuilt, Paint::Rebuilt, keys::MAP_LANE_REBUILT),
-        ] {
+        ];
+        for (change, paint, key) in layers {
             if let Some(EntryRange { from, to, entries }) = self.entry_range(state, change)
                 && track.scale.overlaps(from, to)
             {

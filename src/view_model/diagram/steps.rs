@@ -127,6 +127,7 @@ pub fn draw(input: &DiagramInput<'_>, view: &StepDiagramOptions<'_>, width: f64)
     if input.outcome.broker.rebuilds_entries {
         y += CHECKPOINT_LABEL_HEIGHT;
     }
+    // Steps are numbered from 1, so the last number is their count.
     let steps = &input.outcome.trace.steps;
     let step_count = steps.last().map_or(0, |step| step.number);
     Diagram {
@@ -171,7 +172,8 @@ fn step_timeline(
     if !view.previews_process_offset {
         timeline.coming = None;
     }
-    if input.outcome.broker.has_records() {
+    let is_kafka = input.outcome.broker.has_records();
+    if is_kafka {
         timeline.ticks = kafka_byte_axis_ticks(input, &scale);
     }
     if is_grouped {

@@ -43,6 +43,7 @@ pub fn frames_after(outcome: &Outcome, rows: &[StepRow], selected: u32) -> Vec<F
         .filter(|step| grows(outcome, step))
         .map(|step| step.number)
         .collect();
+    // All rows share one budget, so each row of a long recovery gets fewer frames.
     let frame_count = FRAME_BUDGET
         .checked_div(rows.len())
         .unwrap_or(0)
@@ -123,7 +124,7 @@ pub fn state_during(
 }
 
 /// Returns the first `share` of a change, or `None` if the change shows only when its step is
-/// complete. New rows and files appear at once.
+/// complete. `share` is between 0 and 1. New rows and files appear at once.
 fn partial_change(outcome: &Outcome, change: &Change, share: f64) -> Option<Change> {
     let interpolate =
         |from: i64, to: i64| from.saturating_add(to_int(to_float(to.saturating_sub(from)) * share));
@@ -138,24 +139,24 @@ fn partial_change(outcome: &Outcome, change: &Change, share: f64) -> Option<Chan
             from,
             to,
             how,
-        } if how != LaneMove::Read => {
-            let to = LaneEnd {
+        } if how != LaneMove::Read => Some(Change::Lane {
+            lane,
+            from,
+            to: LaneEnd {
                 entries: interpolate(from.entries, to.entries),
                 log_offset: interpolate(from.log_offset, to.log_offset),
-            };
-            Some(Change::Lane {
-                lane,
-                from,
-                to,
-                how,
-            })
-        }
+            },
+            how,
+        }),
         Change::Wrote { file, from, to } => {
             // A truncation starts at the end of the data, because removing unused space shows
             // nothing.
             let data_end = truncated_data_end(outcome, file, from, to)?;
-            let to = pos_of(interpolate(long_of(data_end), long_of(to)));
-            Some(Change::Wrote { file, from, to })
+            Some(Change::Wrote {
+                file,
+                from,
+                to: pos_of(interpolate(long_of(data_end), long_of(to))),
+            })
         }
         // The other changes may refer to the rows and files that these add.
         Change::NewLane { .. } | Change::Created { .. } => Some(change.clone()),

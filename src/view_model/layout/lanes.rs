@@ -115,14 +115,14 @@ pub fn index_bars(
 const MIN_BAR_WIDTH: f64 = 3.0;
 
 /// Lays out the read, truncated and rebuilt entries of a queue or an index. Bars of one colour that
-/// touch are merged.
+/// touch are merged, and keep the first one's tooltip. `title` returns the tooltip for a number of
+/// entries.
 fn queue_or_index_bars(
     lane: &LaneState,
     log_end: i64,
     scale: &Scale,
     title: &impl Fn(&LaneState, Tone, i64) -> String,
 ) -> Vec<Bar> {
-    const MAX_MERGED_GAP: f64 = 0.5;
     const MIN_READ_WIDTH: f64 = 1.0;
     let mut bars: Vec<Bar> = Vec::new();
     for range in &lane.stretches {
@@ -147,12 +147,11 @@ fn queue_or_index_bars(
         }
         let min_width = match range.how {
             LaneMove::Read => MIN_READ_WIDTH,
-            _ => MIN_BAR_WIDTH,
+            LaneMove::Destroyed | LaneMove::Cut | LaneMove::Rebuilt => MIN_BAR_WIDTH,
         };
         let (x, width) = scale.pixel_extent(from, range.to, min_width);
-        let touches = |bar: &Bar| (bar.x..=bar.x + bar.width + MAX_MERGED_GAP).contains(&x);
         match bars.last_mut() {
-            Some(last) if last.tone == tone && touches(last) => {
+            Some(last) if continues_bar(last, tone, x) => {
                 last.width = last.width.max(x + width - last.x);
             }
             _ => bars.push(Bar {
@@ -164,6 +163,12 @@ fn queue_or_index_bars(
         }
     }
     bars
+}
+
+/// Returns true if a bar of `tone` that starts at `x` can be merged into `bar`.
+fn continues_bar(bar: &Bar, tone: Tone, x: f64) -> bool {
+    const MAX_GAP: f64 = 0.5;
+    bar.tone == tone && (bar.x..=bar.x + bar.width + MAX_GAP).contains(&x)
 }
 
 #[doc(hidden)]

@@ -149,30 +149,48 @@ fn count_scans(steps: &[Step]) -> usize {
 
 /// Describes a group from [`step_groups`].
 pub fn group_sentence(outcome: &Outcome, group: &StepGroup, language: Language) -> Sentence {
+    describe_partitions(outcome, group, language)
+        .or_else(|| describe_segments(outcome, group, language))
+        .unwrap_or_else(|| steps::group_sentence(&outcome.trace, group, language))
+}
+
+/// Describes the partitions whose steps are all in `group`. Returns `None` if there are none, or if
+/// their verdict has no text.
+fn describe_partitions(
+    outcome: &Outcome,
+    group: &StepGroup,
+    language: Language,
+) -> Option<Sentence> {
     let is_member = |partition: &&PartitionFate| {
-        (partition.steps).is_some_and(|(first, last)| group.first <= first && last <= group.last)
+        partition
+            .steps
+            .is_some_and(|(first, last)| group.first <= first && last <= group.last)
     };
     let members: Vec<&PartitionFate> = outcome.partitions.iter().filter(is_member).collect();
-    if let Some(worst) = members.first() {
-        let what = match (members.len(), is_internal_topic(&worst.name)) {
-            (1, _) => worst.name.clone(),
-            (n, true) => language.plain(keys::RUN_PARTITIONS_INTERNAL, &facts! { n = n }),
-            (n, false) => language.plain(keys::RUN_PARTITIONS_USER, &facts! { n = n }),
-        };
-        let key = format!("run.partitions.{}", worst.verdict.as_str());
-        if language.find(&key).is_some() {
-            return language.sentence(&key, &facts! { what = Fact::word(what) });
-        }
+    // The outcome lists the most affected partition first.
+    let worst = members.first()?;
+    let subject = if members.len() == 1 {
+        worst.name.clone()
+    } else if is_internal_topic(&worst.name) {
+        language.plain(keys::RUN_PARTITIONS_INTERNAL, &facts! { n = members.len() })
+    } else {
+        language.plain(keys::RUN_PARTITIONS_USER, &facts! { n = members.len() })
+    };
+    let key = format!("run.partitions.{}", worst.verdict.as_str());
+    let has_text = language.find(&key).is_some();
+    has_text.then(|| language.sentence(&key, &facts! { what = Fact::word(subject) }))
+}
+
+/// Describes a group that only verifies many intact segments. Returns `None` for any other group.
+fn describe_segments(outcome: &Outcome, group: &StepGroup, language: Language) -> Option<Sentence> {
+    let previous_step = group.first.saturating_sub(1);
+    let group_steps = outcome.trace.between(previous_step, group.last);
+    if !group_steps.iter().all(is_segment_routine) {
+        return None;
     }
-    let own = outcome
-        .trace
-        .between(group.first.saturating_sub(1), group.last);
-    match own.iter().all(is_segment_routine).then(|| count_scans(own)) {
-        Some(n @ MIN_SEGMENTS_TO_FOLD..) => {
-            language.sentence(keys::RUN_SEGMENTS, &facts! { n = n })
-        }
-        _ => steps::group_sentence(&outcome.trace, group, language),
-    }
+    let segment_count = count_scans(group_steps);
+    (segment_count >= MIN_SEGMENTS_TO_FOLD)
+        .then(|| language.sentence(keys::RUN_SEGMENTS, &facts! { n = segment_count }))
 }
 
 /// Returns the phases of the startup as a whole. All partitions together are one phase, which only

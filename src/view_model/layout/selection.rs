@@ -26,6 +26,7 @@ pub fn deciding_step(outcome: &Outcome) -> u32 {
     if let Some(step) = rejection_that_stops_scan(steps) {
         return step.number;
     }
+    // The outcome lists the most affected partition first.
     if let Some(worst) = outcome.partitions.first()
         && worst.verdict == PartitionVerdict::Cut
         && let Some(number) = partitions::deciding_step(outcome, worst)

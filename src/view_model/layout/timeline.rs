@@ -49,7 +49,8 @@ pub struct TimelineLayout {
     index_files: Vec<usize>,
     /// The known pairs of log offset and store time, in order. Pairs at which the time goes
     /// backwards are left out, so that the list can be binary-searched by time.
-    rising: Vec<(i64, i64)>,
+    #[serde(rename = "rising")]
+    monotonic_clock: Vec<(i64, i64)>,
 }
 
 impl TimelineLayout {
@@ -57,9 +58,6 @@ impl TimelineLayout {
     pub fn new(outcome: &Outcome, final_state: &StoreStateAtStep) -> Self {
         let log = LogLayout::new(final_state, &outcome.map.dirty);
         let (from, to) = axis_range(&log, final_state);
-        let mut rising = outcome.map.clock.clone();
-        // Remove the points at which the store time goes backwards.
-        rising.dedup_by(|(_, next), (_, latest)| next < latest);
         let index_lanes =
             indices_where(&final_state.lanes, |lane| lane.lane.kind == LaneKind::Index);
         Self {
@@ -76,7 +74,7 @@ impl TimelineLayout {
                 index_lanes.binary_search(&state.file.lane).is_ok()
             }),
             index_lanes,
-            rising,
+            monotonic_clock: without_backward_times(&outcome.map.clock),
         }
     }
 }
@@ -268,9 +266,7 @@ pub(crate) fn lay_out_store_map(
         language,
         ..
     } = *options;
-    let extension = last_message.filter(|point| comes_after_clock(&layout.rising, *point));
-    let clock: Vec<_> = outcome.map.clock.iter().copied().chain(extension).collect();
-    let monotonic_clock: Vec<_> = layout.rising.iter().copied().chain(extension).collect();
+    let (clock, monotonic_clock) = extended_clocks(outcome, layout, last_message);
     let file_title = |file: &FileState, region| region_tooltip(outcome, language, file, region);
     let lane_title =
         |lane: &LaneState, tone, entries| queue_or_index_tooltip(language, lane, tone, entries);
@@ -311,11 +307,43 @@ fn pending_process_offset(
     Some((process_offset_marker(scale, offset)?, step))
 }
 
+/// Pairs of log offset and store time, ordered by offset.
+type Clock = Vec<(i64, i64)>;
+
+/// Returns the complete clock and the monotonic one. Both end with `last_message` if it comes after
+/// the points that recovery has read.
+fn extended_clocks(
+    outcome: &Outcome,
+    layout: &TimelineLayout,
+    last_message: Option<(i64, i64)>,
+) -> (Clock, Clock) {
+    let mut clock = outcome.map.clock.clone();
+    let mut monotonic_clock = layout.monotonic_clock.clone();
+    if let Some(point) = last_message
+        && comes_after_clock(&monotonic_clock, point)
+    {
+        clock.push(point);
+        monotonic_clock.push(point);
+    }
+    (clock, monotonic_clock)
+}
+
 /// Returns true if a log offset and its store time can be appended to `clock` and keep it sorted.
 fn comes_after_clock(clock: &[(i64, i64)], (offset, time): (i64, i64)) -> bool {
     clock
         .last()
         .is_none_or(|&(last_offset, last_time)| last_offset < offset && last_time <= time)
+}
+
+/// Returns the pairs of log offset and store time, except those that are older than an earlier one.
+fn without_backward_times(clock: &[(i64, i64)]) -> Vec<(i64, i64)> {
+    let mut kept: Vec<(i64, i64)> = Vec::new();
+    for &(offset, time) in clock {
+        if kept.last().is_none_or(|&(_, latest)| latest <= time) {
+            kept.push((offset, time));
+        }
+    }
+    kept
 }
 
 /// Returns an even sample of the start offsets of the visible files, and the end of the log.

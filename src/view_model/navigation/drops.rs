@@ -90,19 +90,12 @@ pub struct Combination {
 
 /// Combines a drop with the open input. `store` is the path of the open store within that input.
 pub fn combine(open: Listing<'_>, store: &str, dropped: Listing<'_>) -> Combination {
+    // Parts of a store go into the folder of the open store. Anything else goes beside it.
     let keeps_folder = open.folder.is_some() && open.is_store() && !dropped.is_store();
     let (open_prefix, drop_prefix) = if keeps_folder {
-        // Parts of a store go into the folder of the open store.
-        let drop_prefix = match store {
-            "" | "." => dropped.prefix(),
-            _ => format!("{store}/{}", dropped.prefix()),
-        };
-        (String::new(), drop_prefix)
-    } else if dropped.is_store() && open.folder == dropped.folder {
-        // The stores of two nodes usually have the same name, so the second becomes `name (2)/`.
-        (open.prefix(), dropped.prefix().replace('/', " (2)/"))
+        (String::new(), prefix_inside_store(store, &dropped))
     } else {
-        (open.prefix(), dropped.prefix())
+        (open.prefix(), prefix_beside(&open, &dropped))
     };
     let with_prefix = |prefix: &str, files: &[String]| -> Vec<String> {
         files.iter().map(|path| format!("{prefix}{path}")).collect()
@@ -117,6 +110,24 @@ pub fn combine(open: Listing<'_>, store: &str, dropped: Listing<'_>) -> Combinat
         prefixes: (open_prefix, drop_prefix),
         open: open_paths.into_iter().map(unless_replaced).collect(),
         dropped: dropped_paths,
+    }
+}
+
+/// Returns the prefix that puts the dropped files into the folder `store`.
+fn prefix_inside_store(store: &str, dropped: &Listing<'_>) -> String {
+    match store {
+        "" | "." => dropped.prefix(),
+        _ => format!("{store}/{}", dropped.prefix()),
+    }
+}
+
+/// Returns the prefix that puts the dropped files beside the open input. The stores of two nodes
+/// usually have the same name, so the second becomes `name (2)/`.
+fn prefix_beside(open: &Listing<'_>, dropped: &Listing<'_>) -> String {
+    if dropped.is_store() && open.folder == dropped.folder {
+        dropped.prefix().replace('/', " (2)/")
+    } else {
+        dropped.prefix()
     }
 }
 

@@ -10,8 +10,11 @@ use serde::{Deserialize, Serialize};
 /// The exact totals that a verdict reports. They are in bytes unless the name says messages.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Amounts {
+    /// The log bytes that recovery scans and accepts.
     pub verified: i64,
+    /// The log bytes that recovery does not scan.
     pub unread: i64,
+    /// The truncated bytes, whether or not they contain intact messages.
     pub dropped: i64,
     /// The number of truncated messages.
     pub cut_messages: i64,
@@ -36,6 +39,7 @@ pub fn amounts(outcome: &Outcome, final_state: &StoreStateAtStep) -> Amounts {
         .collect();
     let readable = outcome.ledger.cut_readable;
     let unreadable = outcome.ledger.cut_unreadable;
+    // Bytes whose messages could not be counted add only to the byte totals.
     let readable_messages = readable.messages.unwrap_or(0);
     let cut_messages = readable_messages.saturating_add(unreadable.messages.unwrap_or(0));
     let zeros = outcome

@@ -2,7 +2,7 @@
 //! misses, and where each queue ends.
 
 use crate::contents::consumer_offsets::{ConsumerOffsets, GroupProgress, MessageSpan, QueueEnds};
-use crate::decode::num::{long_of, u64_of};
+use crate::decode::num::{long_len, long_of};
 use crate::facts;
 use crate::language::{Language, Sentence, keys, numbers};
 use crate::recovery::{Fact, Finding, Severity, ids};
@@ -78,30 +78,39 @@ impl ConsumerFindingGroup<'_> {
     /// Returns the title with the affected groups and messages:
     /// `Deleted before it was read (slow, 205 messages)`.
     pub fn short_label(&self, language: Language) -> String {
-        let number = |finding: &&Finding, name| finding.facts.get(name).and_then(Fact::as_number);
-        let sum = |name| {
-            let items = self.findings.iter();
-            let items = items.filter_map(|finding| number(finding, name));
-            items.reduce(i64::saturating_add).filter(|sum| *sum > 0)
-        };
-        let groups = sum("groups").unwrap_or(long_of(u64_of(self.findings.len())));
-        let first = self.findings.first();
-        let who = first.and_then(|finding| match (finding.facts.get("group"), groups) {
-            (Some(group), 1) => Some(group.to_string()),
-            (Some(_), _) => {
-                Some(language.plain(keys::POSITIONS_GROUPS, &facts! { groups = groups }))
-            }
-            (None, _) => None,
-        });
-        let how_many = sum("messages").map(|messages| {
-            language.plain(keys::POSITIONS_MESSAGES, &facts! { messages = messages })
-        });
-        let items: Vec<String> = [who, how_many].into_iter().flatten().collect();
-        if items.is_empty() {
+        let mut details: Vec<String> = self.describe_groups(language).into_iter().collect();
+        if let Some(messages) = self.positive_total("messages") {
+            details.push(language.plain(keys::POSITIONS_MESSAGES, &facts! { messages = messages }));
+        }
+        if details.is_empty() {
             self.title.to_owned()
         } else {
-            format!("{} ({})", self.title, items.join(", "))
+            format!("{} ({})", self.title, details.join(", "))
         }
+    }
+
+    /// Names the affected group, or counts the groups if there are several. Returns `None` if the
+    /// incident is not about a group.
+    fn describe_groups(&self, language: Language) -> Option<String> {
+        let first_group = self.findings.first()?.facts.get("group")?;
+        // If the findings do not count their groups, each is about one group.
+        let count = self
+            .positive_total("groups")
+            .unwrap_or(long_len(self.findings.len()));
+        if count == 1 {
+            return Some(first_group.to_string());
+        }
+        Some(language.plain(keys::POSITIONS_GROUPS, &facts! { groups = count }))
+    }
+
+    /// Sums the fact `name` over all findings. Returns `None` unless the sum is positive.
+    fn positive_total(&self, name: &str) -> Option<i64> {
+        let total = self
+            .findings
+            .iter()
+            .filter_map(|finding| finding.facts.get(name).and_then(Fact::as_number))
+            .fold(0, i64::saturating_add);
+        (total > 0).then_some(total)
     }
 }
 
@@ -318,7 +327,8 @@ pub struct ConsumerOffsetDrawing {
     pub skipped: Option<(i64, i64)>,
 }
 
-/// Lays out a group's offsets on its queue. Returns `None` if the store does not contain the queue.
+/// Lays out a group's offsets on its queue, in thousandths of the range that includes them all.
+/// Returns `None` if the store does not contain the queue.
 pub fn ruler(group: &GroupProgress, ends: Option<&QueueEnds>) -> Option<ConsumerOffsetDrawing> {
     let ends = ends?;
     let offset_range = |span: &MessageSpan| {
@@ -333,8 +343,8 @@ pub fn ruler(group: &GroupProgress, ends: Option<&QueueEnds>) -> Option<Consumer
     for (from, to) in again.into_iter().chain(skipped) {
         offsets.extend([from, to]);
     }
-    let first = *offsets.iter().min()?;
-    let last = *offsets.iter().max()?;
+    let first = offsets.iter().copied().fold(ends.min_offset, i64::min);
+    let last = offsets.iter().copied().fold(ends.max_offset, i64::max);
     let scale = |offset| thousandths(offset, first, last);
     let scale_range = |(from, to)| (scale(from), scale(to));
     Some(ConsumerOffsetDrawing {

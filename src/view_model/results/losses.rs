@@ -188,7 +188,7 @@ pub fn describe_counts_by_loss_kind(count: &LossCount, language: Language) -> St
 }
 
 /// Describes the number of lost user messages. Internal and aborted records are mentioned
-/// separately.
+/// separately. `count` must include at least one loss.
 fn describe_user_losses(count: &LossCount, broker: &BrokerUsed, language: Language) -> Sentence {
     let user_lost = count.lost_user_messages();
     let refetched = count.refetched_user_messages();
@@ -208,25 +208,35 @@ fn describe_user_losses(count: &LossCount, broker: &BrokerUsed, language: Langua
     if user_lost > 0 && refetched == user_lost {
         return describe(keys::LOSSES_ALL_REFETCHED);
     }
-    let intact_key = match intact {
-        0 => keys::LOSSES_READABLE_NONE,
-        _ if intact == user_lost => keys::LOSSES_READABLE_ALL,
-        _ => keys::LOSSES_READABLE,
+    let opening_key = if others_lost == 0 {
+        keys::LOSSES_LOST
+    } else if user_lost > 0 {
+        keys::LOSSES_USER
+    } else {
+        keys::LOSSES_NO_USER
     };
-    let parts = [
-        (keys::LOSSES_LOST, others_lost == 0),
-        (keys::LOSSES_USER, others_lost > 0 && user_lost > 0),
-        (keys::LOSSES_NO_USER, user_lost == 0),
-        (intact_key, user_lost > 0),
+    let details = [
+        (intact_text_key(intact, user_lost), user_lost > 0),
         (keys::LOSSES_SOME_REFETCHED, refetched > 0),
         (keys::LOSSES_CONSUMED, count.consumed > 0),
         (keys::LOSSES_OTHERS, others_lost > 0),
     ];
-    parts
+    details
         .into_iter()
         .filter(|(_, applies)| *applies)
         .map(|(key, _)| describe(key))
-        .fold(Sentence::default(), Sentence::then)
+        .fold(describe(opening_key), Sentence::then)
+}
+
+/// Returns the key of the text that says how many of the lost messages are still intact.
+fn intact_text_key(intact: u64, lost: u64) -> &'static str {
+    if intact == 0 {
+        keys::LOSSES_READABLE_NONE
+    } else if intact == lost {
+        keys::LOSSES_READABLE_ALL
+    } else {
+        keys::LOSSES_READABLE
+    }
 }
 
 #[doc(hidden)]

@@ -220,21 +220,27 @@ fn describe_side_effects(plan: &Plan, language: Language) -> Vec<Sentence> {
         (keys::EFFECT_METADATA_LOST, effects.metadata_lost),
     ];
     let mut sentences = describe_counts(&counts, language);
-    if effects.deleted_by_retention > 0 {
-        let settings: Vec<String> = plan
-            .retention
-            .iter()
-            .map(|(name, value)| format!("{name}={value}"))
-            .collect();
-        let facts = facts! { n = effects.deleted_by_retention, settings = settings.join(", ") };
-        let key = if settings.is_empty() {
-            keys::EFFECT_DELETED_AS_USUAL
-        } else {
-            keys::EFFECT_DELETED_BY_RETENTION
-        };
-        sentences.push(language.sentence(key, &facts));
+    let deleted_count = effects.deleted_by_retention;
+    if deleted_count > 0 {
+        sentences.push(describe_retention_effect(plan, deleted_count, language));
     }
     sentences
+}
+
+/// Says how many messages retention deletes, with the settings that prevent it if there are any.
+fn describe_retention_effect(plan: &Plan, deleted_count: u64, language: Language) -> Sentence {
+    let settings: Vec<String> = plan
+        .retention
+        .iter()
+        .map(|(name, value)| format!("{name}={value}"))
+        .collect();
+    let facts = facts! { n = deleted_count, settings = settings.join(", ") };
+    let key = if settings.is_empty() {
+        keys::EFFECT_DELETED_AS_USUAL
+    } else {
+        keys::EFFECT_DELETED_BY_RETENTION
+    };
+    language.sentence(key, &facts)
 }
 
 /// Says that the broker starts faster with `plan`. Returns `None` unless `plan` reads fewer bytes

@@ -229,7 +229,8 @@ fn truncation_text_key(amounts: &Amounts) -> &'static str {
         return keys::VERDICT_NO_LOG;
     }
     let truncates_data = amounts.dropped != 0;
-    let (all_read, partly_read) = if truncates_data && amounts.cut_messages != 0 {
+    let truncates_messages = truncates_data && amounts.cut_messages != 0;
+    let (all_read_key, partly_read_key) = if truncates_messages {
         (keys::VERDICT_CUT_ALL_READ, keys::VERDICT_CUT_UNREAD)
     } else if truncates_data {
         (
@@ -248,9 +249,9 @@ fn truncation_text_key(amounts: &Amounts) -> &'static str {
         )
     };
     if amounts.unread == 0 {
-        all_read
+        all_read_key
     } else {
-        partly_read
+        partly_read_key
     }
 }
 
@@ -530,17 +531,16 @@ fn stat_tiles(outcome: &Outcome, amounts: &Amounts, language: Language) -> Vec<S
     if outcome.end.kind == EndKind::Unreadable && outcome.end.rule.is_some() {
         return Vec::new();
     }
-    let tile = |(id, key, tone): TileKind, value: i64, shown: String| StatTile {
+    let tile = |(id, key, tone): TileKind, value: i64, format: fn(i64) -> String| StatTile {
         id,
         label: broker_text(outcome, key, language),
         value,
-        shown,
+        shown: format(value),
         exact: numbers::grouped(value),
         tone: if value == 0 { Tone::Plain } else { tone },
     };
-    let byte_tile = |kind, bytes: i64| tile(kind, bytes, numbers::bytes(bytes));
-    let count_tile =
-        |kind, count: u64| tile(kind, long_of(count), numbers::grouped(long_of(count)));
+    let byte_tile = |kind, bytes| tile(kind, bytes, numbers::bytes);
+    let count_tile = |kind, count| tile(kind, long_of(count), numbers::grouped);
     let mut tiles = Vec::new();
     if let Some(losses) = outcome.losses {
         tiles.push(count_tile(LOST, losses.permanently_lost_user_messages()));

@@ -349,17 +349,21 @@ fn explain_incomplete_segment(
         .partitions
         .iter()
         .find(|partition| partition.name == folder)
-        .and_then(|partition| partition.high_watermark.before)
-        .unwrap_or(0);
+        .and_then(|partition| partition.high_watermark.before);
+    let mut facts = facts! { path = &segment.path, offset = ungrouped_offset_text(offset) };
     let is_segment_empty = segment.before == Some(0);
-    let key = match loss.evidence {
-        _ if is_segment_empty => keys::CAUSE_SEGMENT_EMPTY,
-        LossEvidence::Offset if watermark > offset => keys::CAUSE_SEGMENT_BELOW_WATERMARK,
-        LossEvidence::Offset => keys::CAUSE_SEGMENT_SHORT,
-        _ => keys::CAUSE_SEGMENT_GAP,
+    let key = if is_segment_empty {
+        keys::CAUSE_SEGMENT_EMPTY
+    } else if loss.evidence != LossEvidence::Offset {
+        keys::CAUSE_SEGMENT_GAP
+    } else if let Some(watermark) = watermark
+        && offset < watermark
+    {
+        facts.extend(facts! { watermark = watermark });
+        keys::CAUSE_SEGMENT_BELOW_WATERMARK
+    } else {
+        keys::CAUSE_SEGMENT_SHORT
     };
-    let offset = ungrouped_offset_text(offset);
-    let facts = facts! { path = &segment.path, offset = offset, watermark = watermark };
     Some(context.sentence(key, &facts).into())
 }
 
@@ -374,7 +378,8 @@ fn segment_for_offset<'o>(outcome: &'o Outcome, folder: &str, offset: i64) -> Op
         .max_by_key(|file| base_offset(file))
 }
 
-/// Explains a lost message whose commit log file does not exist.
+/// Explains a lost message whose commit log file does not exist. Returns `None` for a Kafka record,
+/// and unless the message's offset or a hole in the log shows that a file is missing.
 fn explain_missing_file(context: &SummaryContext<'_>, loss: &Loss) -> Option<ProblemExplanation> {
     let outcome = context.outcome;
     let is_kafka_record = partition_folder(loss).is_some();

@@ -49,6 +49,8 @@ fn can_start_headline(context: &SummaryContext<'_>, plan: &Plan) -> (Tone, Sente
     let losses = context.losses;
     let expect = &plan.expect;
     let effects = expect.effects.unwrap_or_default();
+    // The most serious consequence comes first. The last count includes user messages, but it is
+    // only reached if none of them is lost.
     let consequences = [
         (keys::SUMMARY_START_LOSES, context.lost_user_message_count()),
         (keys::SUMMARY_START_STUCK, count_consumer_blockers(expect)),

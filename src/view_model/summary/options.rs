@@ -15,20 +15,12 @@ pub(super) fn plan_comparison_rows(context: &SummaryContext<'_>) -> Vec<PlanComp
     if context.plans.len() < 2 {
         return Vec::new();
     }
-    let mut label_keys = Vec::new();
+    let labels = plan_labels(context);
     let mut rows = Vec::new();
-    for (index, plan) in context.plans.iter().enumerate() {
-        let key = label_key(context, plan);
-        label_keys.push(key);
-        // Plans of the same kind are numbered from the second one on.
-        let ordinal = label_keys.iter().filter(|other| **other == key).count();
-        let mut label = context.text(key);
-        if ordinal > 1 {
-            label = label.then(context.sentence(keys::OPTION_NUMBER, &facts! { n = ordinal }));
-        }
-        // The first plan is the best one. If it is to start the store unchanged, mark it as advised
-        // only if the advice really is to start. The advice may instead be to restore a file or
-        // change a setting first.
+    for (index, (plan, label)) in context.plans.iter().zip(labels).enumerate() {
+        let is_best = index == 0;
+        // Even if the best plan is to start the store unchanged, the advice may be to restore a
+        // file or change a setting first.
         let matches_action = !plan.is_unrepaired() || context.action == AdvisedAction::Start;
         let (lost, redelivered) = if plan.is_served() {
             (plan.expect.user_lost(), plan.expect.delivered_twice)
@@ -40,19 +32,39 @@ pub(super) fn plan_comparison_rows(context: &SummaryContext<'_>) -> Vec<PlanComp
             label,
             lost,
             redelivered,
-            is_advised: index == 0 && context.advised_plan().is_some() && matches_action,
+            is_advised: is_best && context.advised_plan().is_some() && matches_action,
             drawback: drawback(context, plan),
         });
     }
     rows
 }
 
-/// Returns the text key of the short label that says what kind of plan this is.
+/// Returns the label of each plan. Plans of the same kind are numbered from the second one on.
+fn plan_labels(context: &SummaryContext<'_>) -> Vec<Sentence> {
+    let mut used_keys = Vec::new();
+    let mut labels = Vec::new();
+    for plan in context.plans {
+        let key = label_key(context, plan);
+        used_keys.push(key);
+        let ordinal = used_keys.iter().filter(|used| **used == key).count();
+        let mut label = context.text(key);
+        if ordinal > 1 {
+            label = label.then(context.sentence(keys::OPTION_NUMBER, &facts! { n = ordinal }));
+        }
+        labels.push(label);
+    }
+    labels
+}
+
+/// Returns the text key of the short label that says what kind of plan this is. A plan may be of
+/// several kinds, and the first match wins.
 fn label_key(context: &SummaryContext<'_>, plan: &Plan) -> &'static str {
+    // This matches RocketMQ's remedy `refetch` and Kafka's `refetch-partitions`.
+    const REFETCH_ID_PREFIX: &str = "refetch";
     let refetches = plan
         .remedies
         .iter()
-        .any(|remedy| remedy.id.starts_with("refetch"));
+        .any(|remedy| remedy.id.starts_with(REFETCH_ID_PREFIX));
     let is_only_faster = || {
         context.plans.first().is_some_and(Plan::is_unrepaired)
             && describe_faster_startup(plan, context.plans, context.language).is_some()
@@ -79,40 +91,36 @@ pub(super) fn impact_counts(context: &SummaryContext<'_>) -> Vec<(Sentence, u64)
     let losses = context.losses;
     let effects = context.unrepaired.and_then(|plan| plan.expect.effects);
     let effects = effects.unwrap_or_default();
-    let loses_user_messages = losses.lost_user_messages() > losses.refetched_user_messages();
-    // The breakdown of the losses is left out if all lost user messages are fetched again.
-    let (unconsumed, consumed, intact) = if loses_user_messages {
-        (
-            losses.unconsumed().unwrap_or(0),
-            losses.consumed,
-            losses.intact_lost_user_messages(),
-        )
-    } else {
-        (0, 0, 0)
-    };
+    let mut counts = Vec::new();
     // The listed losses need a row only if the headline's total also includes unlisted ones.
-    let listed = match effects.unlisted_losses() {
-        0 => 0,
-        _ => losses.permanently_lost_user_messages(),
-    };
+    if effects.unlisted_losses() > 0 {
+        counts.push((keys::NUMBER_LISTED, losses.permanently_lost_user_messages()));
+    }
+    counts.extend([
+        (keys::NUMBER_HIDDEN, effects.committed_hidden),
+        (keys::NUMBER_UNCOUNTED, effects.uncounted_losses),
+    ]);
+    // The breakdown of the losses is left out if all lost user messages are fetched again.
+    if losses.lost_user_messages() > losses.refetched_user_messages() {
+        if let Some(unconsumed) = losses.unconsumed() {
+            counts.push((keys::NUMBER_UNCONSUMED, unconsumed));
+        }
+        counts.push((keys::NUMBER_CONSUMED, losses.consumed));
+        counts.push((keys::NUMBER_INTACT, losses.intact_lost_user_messages()));
+    }
     let internal = losses
         .lost()
         .saturating_sub(losses.lost_user_messages())
         .saturating_sub(losses.refetched_other);
-    let counts = [
-        (keys::NUMBER_LISTED, listed),
-        (keys::NUMBER_HIDDEN, effects.committed_hidden),
-        (keys::NUMBER_UNCOUNTED, effects.uncounted_losses),
-        (keys::NUMBER_UNCONSUMED, unconsumed),
-        (keys::NUMBER_CONSUMED, consumed),
-        (keys::NUMBER_INTACT, intact),
+    counts.extend([
         (keys::NUMBER_REFETCHED, losses.refetched_user_messages()),
         (keys::NUMBER_INTERNAL, internal),
         (keys::NUMBER_REDELIVERED, effects.redelivered),
         (keys::NUMBER_TRANSACTIONS, effects.transactions_affected()),
-    ];
-    let positive = counts.into_iter().filter(|(_, count)| *count > 0);
-    positive
+    ]);
+    counts
+        .into_iter()
+        .filter(|(_, count)| *count > 0)
         .map(|(key, count)| (context.text(key), count))
         .collect()
 }
