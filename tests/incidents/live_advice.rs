@@ -245,3 +245,78 @@ fn the_only_controller_serves_no_partition_after_it_truncates_all_its_metadata()
     assert!(records > 0);
     assert!(as_it_is["expect"]["userLost"].as_u64().unwrap() >= records);
 }
+
+/// A follower marked the partition as failed when it fetched a filler with the leader epoch -1.
+#[test]
+fn fillers_and_markers_have_the_leader_epoch_of_their_neighbours() {
+    const SEGMENT: &str = "payments-0/00000000000000000000.log";
+    let epochs = |directory: &Path| {
+        let segment = directory.join(SEGMENT);
+        let (mut position, mut epochs) = (0, Vec::new());
+        while position < fs::metadata(&segment).unwrap().len() {
+            epochs.push(i32::from_be_bytes(read(&segment, position + 12)));
+            position += 12 + u64::from(u32::from_be_bytes(read(&segment, position + 8)));
+        }
+        epochs.dedup();
+        epochs
+    };
+    let mut store = without_metadata_tail();
+    store.store.push("data");
+    let original = epochs(&store.store);
+    assert!(original[0] > 0);
+    overwrite(&store.store.join(SEGMENT), 4096, &[0; 4096]);
+    assert_eq!(epochs(&repair(&store).0), original);
+}
+
+/// The zeroed end of the metadata log had created both internal topics.
+fn without_metadata_tail() -> Scratch {
+    let store = Scratch::unpack("live/kafka-4.4.0-metadata-tail-zeroed");
+    fs::remove_file(store.store.join("data/recovery-point-offset-checkpoint")).unwrap();
+    store.with("--broker kafka-4.4.0 --at 2026-12-27T06:50Z")
+}
+
+/// The internal topics became stray. A transaction hung in two partitions, and the groups lost
+/// their offsets.
+#[test]
+fn topics_that_the_end_of_the_metadata_log_had_are_rebuilt() {
+    let mut store = without_metadata_tail();
+    store.store.push("data");
+    let findings = json(&store, "recover")["findings"].take();
+    let hangs = |it: &Value| it["id"] == "k-marker-lost" && it.to_string().contains("payments-1");
+    assert!(findings.as_array().unwrap().iter().any(hangs));
+
+    let plans = local_plans(&store);
+    assert_eq!(plans.len(), 2);
+    let expect = &plans[0]["expect"];
+    assert_eq!(expect["lost"], 0);
+    assert_eq!(expect["transactionsAffected"], 0);
+    assert!(expect["metadataLost"].as_u64().unwrap() > 0);
+    assert_eq!(
+        plan_for(&repair(&store).0, &store)["advice"]["action"],
+        "start"
+    );
+}
+
+/// Two of the three destroyed messages had been delivered, which the saved offsets did not show.
+#[test]
+fn destroyed_delayed_messages_may_have_been_delivered() {
+    let store = Scratch::unpack("live/rocketmq-5.3.3-delayed-zeroed")
+        .with("--broker rocketmq-5.3.3 --replicas 1 --at 2026-12-27T06:50Z");
+    let price = local_plans(&store)[0]["price"].to_string();
+    assert!(price.contains("may already have been delivered"), "{price}");
+}
+
+/// After a power failure, the slave had 8 messages of which the master's files had no trace.
+#[test]
+fn a_crashed_master_is_compared_with_its_slave() {
+    for (copies, compares) in [(1, false), (2, true)] {
+        let options = format!("--broker rocketmq-4.9.7 --replicas {copies}");
+        let advice = advice(&incident("rocketmq-4.9.7-killed").with(&options));
+        let sentence = advice["sentence"].to_string();
+        assert_eq!(
+            sentence.contains("storescope replicas"),
+            compares,
+            "{sentence}"
+        );
+    }
+}

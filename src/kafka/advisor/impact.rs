@@ -190,7 +190,12 @@ impl<'t> AffectedPartitions<'t> {
         let truncated = self
             .metadata_truncation()
             .and_then(|finding| finding.facts.get("offsets")?.as_number());
-        Ok(pos_of(truncated.unwrap_or(0)).saturating_add(replaced))
+        let mut lost = pos_of(truncated.unwrap_or(0));
+        if self.logs.values().any(|log| log.is_stray_only_copy()) {
+            let (store, read_mode) = (self.trial.edited, self.loaded.policy.read_mode);
+            lost = lost.max(repairs::count_records_in_lost_tail(store, read_mode)?);
+        }
+        Ok(lost.saturating_add(replaced))
     }
 
     /// Counts the partitions whose log will differ from that of their other replicas.

@@ -113,6 +113,22 @@ pub(super) fn repair_metadata_log(
     Ok(Some(Repair::new(id, edits)))
 }
 
+/// Returns a lower bound on the records in a destroyed end of the only controller's metadata log.
+/// No later offset shows their number, but the partition folders need them.
+pub(crate) fn count_records_in_lost_tail(
+    store: &Store,
+    read_mode: SegmentReadMode,
+) -> Result<u64, ReadError> {
+    let repaired =
+        segments::repair_segments(store, read_mode, &StorePath::new(layout::METADATA_DIR))?;
+    match ClusterImage::read_past_damage(store)? {
+        Some(image) if repaired.truncated_tail().is_some() => Ok(u64_of(
+            rebuild_lost_records(store, read_mode, &image)?.len(),
+        )),
+        _ => Ok(0),
+    }
+}
+
 /// Returns the edit that appends `records` as one batch at `tail`, the end of the log in `store`.
 /// Returns `None` if there is no record, or if the controller would not replay the batch.
 fn append_records(

@@ -12,6 +12,7 @@ mod partition;
 mod refetch;
 mod segments;
 
+pub(super) use metadata::count_records_in_lost_tail;
 pub(super) use refetch::partition_dir_of;
 
 use super::analysis::coordinator_log::TransactionCoordinatorLog;

@@ -77,6 +77,9 @@ struct LossTotals {
     count: LossCount,
     /// The number of lost half messages, whose transactions will never be decided.
     undecided_transactions: u64,
+    /// The number of lost delayed and timer messages whose delivered copy could not be recognised,
+    /// because their identity is destroyed.
+    possibly_delivered: u64,
     /// True if the commit log loses a message that no replica sends again.
     log_lacks_messages: bool,
 }
@@ -96,6 +99,18 @@ impl LossTotals {
         if loss.topic == topics::HALF && loss.is_user_message() && loss.fate.is_loss() {
             self.undecided_transactions = self.undecided_transactions.saturating_add(1);
         }
+        let is_timed = [topics::SCHEDULE, topics::TIMER].contains(&loss.topic.as_str());
+        let is_unidentified = loss.fate == LossFate::Damaged && loss.uniq_key.is_none();
+        if is_timed && is_unidentified && loss.is_user_message() {
+            self.possibly_delivered = self.possibly_delivered.saturating_add(1);
+        }
+    }
+
+    /// Returns a note if the count of lost messages may be too high.
+    fn possibly_delivered_note(&self) -> Option<Finding> {
+        let facts = facts! { n = self.possibly_delivered };
+        (self.possibly_delivered > 0)
+            .then(|| Finding::new(ids::PLAN_POSSIBLY_DELIVERED, Severity::Info, None, facts))
     }
 }
 
@@ -197,6 +212,7 @@ impl<'s> ImpactAnalysis<'s> {
             notes: replication_note
                 .into_iter()
                 .chain(self.resets.note)
+                .chain(self.losses.possibly_delivered_note())
                 .collect(),
             unlisted_damage: Vec::new(),
         })

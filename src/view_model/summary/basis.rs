@@ -61,3 +61,14 @@ pub(super) fn unflushed_caveat(context: &SummaryContext<'_>) -> Option<Sentence>
     let time = context.basis.unflushed_after?;
     Some(context.sentence(keys::BASIS_UNFLUSHED, &facts! { time = time }))
 }
+
+/// Says that a replica can have the messages that never reached this node's disk. The files look
+/// healthy without them, so no other part of the advice to start mentions a replica.
+pub(super) fn replica_ahead_caveat(context: &SummaryContext<'_>) -> Option<Sentence> {
+    const POSSIBLE_MASTERS: [&str; 3] = ["role.unknown", "role.sync-master", "role.copies"];
+    let basis = &context.basis;
+    let may_lag =
+        basis.unflushed_after.is_some() && POSSIBLE_MASTERS.contains(&basis.role.id.as_str());
+    (may_lag && context.action == AdvisedAction::Start)
+        .then(|| context.text(keys::BASIS_REPLICA_AHEAD))
+}

@@ -12,9 +12,10 @@ use crate::view_model::results::verdict::{
     advice_to_copy_older_files, advice_without_plans, describe_unchecked_parts,
 };
 
-/// The IDs of notes that say when to choose a plan, such as "if this node is a slave". Such a note
-/// is shown only next to its plan, because the headline already has both branches.
-const OTHER_PLAN_NOTES: [&str; 3] = [
+/// The IDs of notes that are shown only next to their plan. They qualify a count, or say when to
+/// choose the plan ("if this node is a slave"), for which the headline already has both branches.
+const OTHER_PLAN_NOTES: [&str; 4] = [
+    ids::PLAN_POSSIBLY_DELIVERED,
     ids::PLAN_IF_SLAVE,
     ids::PLAN_IF_FOLLOWER,
     ONLY_WITHOUT_REPLICAS,
@@ -135,6 +136,7 @@ pub(super) fn advice_conditions(context: &SummaryContext<'_>) -> Vec<Sentence> {
     conditions.extend(untested_version_caveat(context));
     conditions.extend(basis::version_caveat(context));
     conditions.extend(basis::unflushed_caveat(context));
+    conditions.extend(basis::replica_ahead_caveat(context));
     conditions.retain(|condition| !condition.is_empty());
     conditions
 }
