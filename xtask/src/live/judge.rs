@@ -9,6 +9,8 @@ use super::{
 };
 
 const DIVERGED: &str = "diverged logs";
+/// The client `Drain` gives this reason for a group whose idle queue has restarted at offset 0.
+const SKIPS_NEW_MESSAGES: &str = "it skips new messages";
 
 /// The intact user messages that starting as it is would lose, and how many of them a plan saves.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
@@ -207,11 +209,8 @@ impl Judge<'_> {
         let mut found = sentences(effects.into_iter().filter(|(name, _)| !plan.names(name)));
         // Starting as it is appears among the plans for comparison, even where it does this harm.
         if advised || !plan.is_as_it_is() {
-            found.extend(sentences([
-                ("blocked clients", &seen.blocked),
-                ("rewound consumers", &outcome.rewound),
-                ("dead transaction checks", &seen.transactions_dead),
-            ]));
+            let may_skip = !advised && plan.names("offsetsShifted");
+            found.extend(harm_to_clients(outcome, may_skip));
         }
         found
     }
@@ -262,6 +261,20 @@ impl Judge<'_> {
         });
         format!("{id} ({})", places.collect::<Vec<_>>().join(", "))
     }
+}
+
+/// Finds the clients that cannot continue as before. `may_skip` excuses a group that skips new
+/// messages, which is the effect that `offsetsShifted` announces.
+pub fn harm_to_clients(outcome: &Outcome, may_skip: bool) -> Vec<String> {
+    let mut blocked = outcome.seen.blocked.clone();
+    if may_skip {
+        blocked.retain(|client| !client.ends_with(SKIPS_NEW_MESSAGES));
+    }
+    sentences([
+        ("blocked clients", &blocked),
+        ("rewound consumers", &outcome.rewound),
+        ("dead transaction checks", &outcome.seen.transactions_dead),
+    ])
 }
 
 fn sentences<'a>(findings: impl IntoIterator<Item = (&'a str, &'a Items)>) -> Vec<String> {

@@ -103,7 +103,9 @@ impl<'a> Operator<'a> {
                 files::remove(&directory.join(METADATA_LOG))?;
                 done.push(format!("removed {METADATA_LOG}"));
             } else if let Some((source, path)) = self.source_of(&path, traffic) {
-                files::copy_store(&source, &directory.join(&path))?;
+                let target = directory.join(&path);
+                fs::create_dir_all(target.parent().unwrap_or(&directory))?;
+                files::copy_store(&source, &target)?;
                 done.push(format!("copied {}", source.display()));
             }
         }
@@ -123,7 +125,11 @@ impl<'a> Operator<'a> {
             }
         }
         let top = path.iter().next().filter(|_| path.is_relative())?;
-        let directory = directories.into_iter().find(|it| it.join(top).exists())?;
+        // The damage may have deleted the folder that would show the directory.
+        let is_only_directory = directories.len() == 1;
+        let directory = directories
+            .into_iter()
+            .find(|it| is_only_directory || it.join(top).exists())?;
         Some((directory, path.into()))
     }
 
@@ -183,6 +189,10 @@ mod tests {
         assert_eq!(operator.restore(&store, &paths, "", &traffic)?.len(), 1);
         assert_eq!(fs::read_to_string(store.join("data/orders-0/0.log"))?, "2");
         assert_eq!(fs::read_to_string(store.join("data/checkpoint"))?, "0");
+
+        files::remove(&store.join("data/orders-0"))?;
+        operator.restore(&store, &["orders-0/0.log".into()], "", &traffic)?;
+        assert_eq!(fs::read_to_string(store.join("data/orders-0/0.log"))?, "2");
         files::remove(&folder)
     }
 }

@@ -166,6 +166,11 @@ impl<'a> Trial<'a> {
             outcomes.push((label, outcome));
         }
         let (label, advised) = outcomes.remove(advised.ok_or("no plan can be carried out")?);
+        if follows_restore {
+            let may_skip = false;
+            let all_unnamed = verdict.unnamed_effects.get_or_insert_default();
+            all_unnamed.extend(judge::harm_to_clients(&advised, may_skip));
+        }
         verdict.followed = Some(label);
         verdict.lost_as_advised = Some(advised.unavailable().len());
         verdict.harm = Some(judge.harm(&advised));

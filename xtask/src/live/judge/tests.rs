@@ -213,3 +213,19 @@ fn keeping_an_offset_that_would_be_lost_is_no_redelivery() -> Result<()> {
     assert_eq!(effects("committed T-0 3; position g T-0 3 3")?.len(), 1);
     Ok(())
 }
+
+#[test]
+fn a_group_may_skip_only_under_a_plan_that_says_so_and_is_not_the_advice() -> Result<()> {
+    let scenario = Scenario::new(TRUNCATED)?;
+    let mut outcome = scenario.outcome(REPAIRED)?;
+    outcome
+        .seen
+        .blocked
+        .insert(format!("g: {SKIPS_NEW_MESSAGES}"));
+    for (shifted, advised, failures) in [(30, false, 0), (30, true, 1), (0, false, 1)] {
+        let plan = repair(json!({"starts": true, "userLost": 1, "offsetsShifted": shifted}));
+        let found = scenario.judge().unnamed_effects(&plan, &outcome, advised);
+        assert_eq!(found.len(), failures, "{found:?}");
+    }
+    Ok(())
+}
