@@ -61,7 +61,7 @@ impl RecordError {
     pub fn from_decompression(why: &'static str) -> Self {
         match why {
             TOO_LARGE => Self::TooLarge,
-            _ => Self::Throws("the compressed bytes are broken"),
+            _ => Self::Throws("the compressed data is corrupt"),
         }
     }
 }
