@@ -270,7 +270,7 @@ fn write_changed_files(report: &ReportContext<'_>, document: &mut Document) {
         .filter(|file| !matches!(file.fate, Fate::Kept | Fate::Ignored))
         .collect();
     files.stable_sort_by_key(|file| {
-        let is_log = ["commitLog", "segment"].contains(&file.role.as_str());
+        let is_log = file.is_log_file();
         // `false` sorts first.
         (file.fate != Fate::Refused, !is_log, file.fate != Fate::Cut)
     });

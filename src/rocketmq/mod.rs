@@ -313,7 +313,7 @@ impl broker::StartupSimulator for RocketMq {
         matrix::parse_release_test_table(include_str!("../../docs/releases/rocketmq.tsv"))
     }
 
-    fn compatible_releases(&self, store: &Store) -> ReleaseGroups {
+    fn releases_that_can_start(&self, store: &Store) -> ReleaseGroups {
         detect_version(store).map_or_else(
             |_| ReleaseGroups::default(),
             |narrowed| narrowed.release_groups(),
@@ -548,7 +548,7 @@ impl broker::StoreBrowser for RocketMq {
         contents::inspect::records(store, outcome, around, bytes)
     }
 
-    fn queue_or_index_layout(
+    fn queue_or_index_entry_list(
         &self,
         contents: BrowseContext<'_>,
         kind: LaneKind,

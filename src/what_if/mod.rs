@@ -178,7 +178,7 @@ fn other_release_groups(
     let mut groups = match options.release {
         None => {
             brokers::model_for(store, options)
-                .compatible_releases(store)
+                .releases_that_can_start(store)
                 .allowed
         }
         Some(_) => Vec::new(),

@@ -61,7 +61,7 @@ impl BrowseState {
                 Answer::Open(broker.message_details(store, options, &place).map(Box::new))
             }
             Question::List { kind, name, image } => {
-                Answer::List(broker.queue_or_index_layout(context, kind, &name, image))
+                Answer::List(broker.queue_or_index_entry_list(context, kind, &name, image))
             }
             Question::ListOf { kind, place } => {
                 Answer::ListOf(broker.queue_or_index_of_file(store, kind, &place.file))

@@ -219,7 +219,7 @@ impl<H: Host> RequestHandler<H> {
             | Question::Script { .. }
             | Question::Archive { .. } => self.host.expect_reading(),
             Question::Losses { .. } | Question::LostTopics | Question::LossLines { .. } => {
-                self.count_losses();
+                self.count_and_send_losses();
             }
             _ => {}
         }
@@ -374,7 +374,7 @@ impl<H: Host> RequestHandler<H> {
         let session = self.session.as_mut().ok_or(NOTHING_OPEN)?;
         session.set_own_recovery(&recovery, outcome, &options);
         if is_small {
-            self.count_losses();
+            self.count_and_send_losses();
         } else {
             // A large log is read in full only when the user opens the list of losses.
             let (losses, sentence) =
@@ -419,7 +419,7 @@ impl<H: Host> RequestHandler<H> {
 
     /// Reads the entire log to count the lost messages, and sends the counts to the page. Does
     /// nothing if they are already counted.
-    fn count_losses(&mut self) {
+    fn count_and_send_losses(&mut self) {
         let mut report_progress = throttled_progress(self.host.clone(), progress_response);
         let counted = self
             .session

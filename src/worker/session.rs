@@ -442,7 +442,7 @@ impl StoreSession {
     }
 
     fn release_groups(&self) -> Vec<Vec<String>> {
-        let releases = self.broker().compatible_releases(self.analysis.store());
+        let releases = self.broker().releases_that_can_start(self.analysis.store());
         let to_owned = |group: Vec<&str>| group.into_iter().map(str::to_owned).collect();
         releases.onward.into_iter().map(to_owned).collect()
     }

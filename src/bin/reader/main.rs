@@ -1,6 +1,5 @@
 //! The program that runs in the page's web workers. The library answers the requests; this crate
-//! adapts browser files and messages. It reads gigabytes, so it is compiled for speed, whereas the
-//! page is compiled for size.
+//! adapts browser files and messages.
 //!
 //! Every worker can answer every request. The page decides which worker simulates the recovery and
 //! which one answers queries about the input files.

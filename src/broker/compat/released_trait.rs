@@ -474,7 +474,7 @@ forward_methods! {
             progress: &mut dyn FnMut(Progress)
         ) -> Result<SubSteps, BadRequest> = record_playback_steps;
         fn matrix() -> Vec<matrix::TestedRelease> = all_releases_with_test_status;
-        fn courses(store: &Store) -> ReleaseGroups = compatible_releases;
+        fn courses(store: &Store) -> ReleaseGroups = releases_that_can_start;
     }
     StoreAnalyzer {
         fn check(
@@ -588,7 +588,7 @@ forward_methods! {
             kind: LaneKind,
             name: &str,
             image: StoreSnapshotPoint
-        ) -> Result<QueueOrIndexEntryList, ReadError> = queue_or_index_layout;
+        ) -> Result<QueueOrIndexEntryList, ReadError> = queue_or_index_entry_list;
         fn list_of(
             store: &Store,
             kind: LaneKind,

@@ -89,7 +89,7 @@ pub trait StoreBrowser: StoreDetector {
     }
 
     /// Describes a consume queue, an index file or the indexes of a partition as a list of entries.
-    fn queue_or_index_layout(
+    fn queue_or_index_entry_list(
         &self,
         _contents: BrowseContext<'_>,
         kind: LaneKind,

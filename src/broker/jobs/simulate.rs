@@ -60,7 +60,7 @@ pub trait StartupSimulator: StoreDetector {
 
     /// Returns the releases that can start this store, grouped by recovery behaviour. The result is
     /// empty if the files cannot be read.
-    fn compatible_releases(&self, _store: &Store) -> ReleaseGroups {
+    fn releases_that_can_start(&self, _store: &Store) -> ReleaseGroups {
         ReleaseGroups::default()
     }
 }

@@ -10,7 +10,7 @@
 
 use crate::decode::num::u64_of;
 use crate::kafka::contents::next_batch::IntactBatchFinder;
-use crate::kafka::format::batch::{MARKER_BYTES, NO_TIMESTAMP};
+use crate::kafka::format::batch::MARKER_BYTES;
 use crate::kafka::format::{legacy, record};
 use crate::kafka::release::SegmentReadMode;
 use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader, max_records_in};
@@ -376,7 +376,7 @@ impl OffsetScanner {
     }
 
     fn add_intact_batch(&mut self, path: &StorePath, intact: IntactBatch) {
-        self.follows_repair = replaces_destroyed_batches(&intact.batch);
+        self.follows_repair = intact.batch.is_written_by_repair();
         self.is_compacted |= intact.batch.is_compacted() && !self.follows_repair;
         self.unexplained_bytes = None;
         self.expected_offset = self
@@ -524,15 +524,4 @@ fn offsets_in_header(batch: &LocatedBatchHeader, next: i64) -> Option<(i64, i64)
     let is_full = delta >= 0 && delta.checked_add(1) == Some(count);
     let last = batch.offset.checked_add(i64::from(delta))?;
     (is_full && batch.offset == next).then_some((next, last))
-}
-
-/// Returns true for a batch that a repair wrote. The cleaner's empty batches keep their timestamp,
-/// and a broker pads no transaction marker.
-fn replaces_destroyed_batches(batch: &LocatedBatchHeader) -> bool {
-    let header = &batch.header;
-    let is_filler =
-        batch.is_v2() && header.count() == Ok(0) && header.max_timestamp() == Ok(NO_TIMESTAMP);
-    let is_padded_marker =
-        batch.is_control() && batch.is_transactional() && batch.size > MARKER_BYTES;
-    is_filler || is_padded_marker || batch.is_written_by_repair()
 }

@@ -572,10 +572,18 @@ impl LocatedBatchHeader {
     }
 
     /// Returns true for an empty batch or a transaction marker that a repair wrote over destroyed
-    /// batches. A broker gives each of its own a leader epoch.
+    /// batches. The cleaner's empty batches keep their timestamp, and a broker's markers have a
+    /// leader epoch and no padding.
     pub(crate) fn is_written_by_repair(&self) -> bool {
-        let is_empty = self.header.count() == Ok(0) && self.header.max_timestamp() == Ok(-1);
-        self.is_v2() && self.header.leader_epoch() == Ok(-1) && (is_empty || self.is_control())
+        let is_filler = self.is_v2()
+            && self.header.count() == Ok(0)
+            && self.header.max_timestamp() == Ok(batch::NO_TIMESTAMP);
+        let is_padded = self.is_transactional() && self.size > batch::MARKER_BYTES;
+        is_filler || self.is_control() && (is_padded || self.lacks_leader_epoch())
+    }
+
+    fn lacks_leader_epoch(&self) -> bool {
+        self.header.leader_epoch() == Ok(batch::NO_LEADER_EPOCH)
     }
 
     /// Returns true for a filler that has no offset of its own, and repeats the one before `next`.
@@ -590,7 +598,8 @@ impl LocatedBatchHeader {
         let key = key.map(|length| u64::from(u32::from_be_bytes(*length)));
         let is_placeholder =
             self.magic == 0 && key.is_some_and(|key| key.saturating_add(FIXED_BYTES) == self.size);
-        self.offset.checked_add(1) == Some(next) && (is_placeholder || self.is_written_by_repair())
+        self.offset.checked_add(1) == Some(next)
+            && (is_placeholder || self.is_written_by_repair() && self.lacks_leader_epoch())
     }
 
     /// Returns true for a control batch, such as a transaction marker. Applications never see

@@ -82,7 +82,7 @@ struct IndexFile<'s> {
 
 impl<'s> IndexFile<'s> {
     /// Opens an index file and checks its header. Returns `None` if the file has no entries.
-    fn open(
+    fn load(
         path: &StorePath,
         data: &'s dyn ReadAt,
         settings: &Settings,
@@ -221,7 +221,7 @@ fn open_files<'s>(
             && java::parse_long(path.name()).is_some()
             && let Some(data) = context.store.get(path)
         {
-            opened.extend(IndexFile::open(path, &**data, &context.settings, findings)?);
+            opened.extend(IndexFile::load(path, &**data, &context.settings, findings)?);
         }
     }
     Ok(opened)

@@ -128,7 +128,12 @@ fn push_index_and_markers(
     }
     elements.extend(frame::process_offset_line(input, timeline, log, y));
     let final_state = input.last;
-    elements.extend(entry_counts(input, final_state, timeline, &index_track));
+    elements.extend(entry_count_labels(
+        input,
+        final_state,
+        timeline,
+        &index_track,
+    ));
     if let Some(checkpoint) = frame::checkpoint_lines(timeline, log, y, input.language) {
         elements.push(checkpoint);
         y += CHECKPOINT_LABEL_HEIGHT;
@@ -215,7 +220,7 @@ pub(super) fn index_row(timeline: &Timeline, track: &RowGeometry) -> Option<Elem
 
 /// Writes how many entries recovery has rebuilt and truncated in `state`: beside the heading of the
 /// queues, and on the index row.
-pub(super) fn entry_counts(
+pub(super) fn entry_count_labels(
     input: &DiagramInput<'_>,
     state: &StoreStateAtStep,
     timeline: &Timeline,

@@ -116,7 +116,7 @@ pub fn draw(input: &DiagramInput<'_>, view: &StepDiagramOptions<'_>, width: f64)
     elements.extend(frame::checkpoint_lines(&timeline, &log, y, language));
     elements.extend(draw_step_highlights(&timeline));
     elements.extend(frame::process_offset_line(input, &timeline, &log, y));
-    elements.extend(commit_log::entry_counts(
+    elements.extend(commit_log::entry_count_labels(
         input,
         view.now,
         &timeline,
