@@ -297,6 +297,18 @@ fn topics_that_the_end_of_the_metadata_log_had_are_rebuilt() {
     );
 }
 
+/// After such a repair, Kafka 4.4.0 exited with "Unknown metadata version", although the snapshot
+/// at offset 0 had one.
+#[test]
+fn a_metadata_log_that_has_lost_its_version_is_not_repaired() {
+    let store = Scratch::unpack("live/kafka-4.4.0-metadata-head-zeroed")
+        .with("--broker kafka-4.4.0 --at 2026-12-27T08:30Z");
+    assert_eq!(json(&store, "recover")["advice"]["action"], "restore");
+    for plan in local_plans(&store) {
+        assert!(steps(&plan).all(|step| !step.to_string().contains("__cluster_metadata")));
+    }
+}
+
 /// Two of the three destroyed messages had been delivered, which the saved offsets did not show.
 #[test]
 fn destroyed_delayed_messages_may_have_been_delivered() {

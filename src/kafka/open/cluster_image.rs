@@ -42,6 +42,9 @@ pub struct ClusterImage {
     pub(crate) snapshot_lacks_version: bool,
     /// The level of the feature `metadata.version`.
     pub(crate) version_level: Option<i64>,
+    /// True if a record that the node loads sets `metadata.version`. The snapshot at offset 0 does
+    /// not count: a controller only copies its records to a new log.
+    pub(crate) loads_version: bool,
     /// The ids of the controllers.
     pub(crate) voters: Vec<i64>,
     /// The epoch of each registered broker, by its id.
@@ -143,6 +146,7 @@ impl ClusterImage {
             .collect();
         if let Some((snapshot, name)) = newest_snapshot {
             replay.replay_snapshot(store, &dir.join(name), snapshot.end_offset)?;
+            replay.image.loads_version &= snapshot.end_offset > 0;
         } else if segments.keys().next() != Some(&0) {
             return Ok(None);
         }
@@ -212,6 +216,7 @@ impl ClusterImage {
             }
             "FeatureLevelRecord" if schema::text(fields, "name") == Some("metadata.version") => {
                 self.version_level = Some(number("featureLevel"));
+                self.loads_version = true;
             }
             "RegisterBrokerRecord" => {
                 self.registered

@@ -179,7 +179,7 @@ fn last_intact_batch(
 fn replays_without_errors(store: &Store) -> Result<bool, ReadError> {
     let image = ClusterImage::read_past_damage(store)?;
     Ok(image.is_some_and(|image| {
-        image.first_hole.is_none() && !image.has_dangling_record && image.version_level.is_some()
+        image.first_hole.is_none() && !image.has_dangling_record && image.loads_version
     }))
 }
 
