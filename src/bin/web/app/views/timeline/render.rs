@@ -98,6 +98,10 @@ impl TimelineView {
 
     /// Returns why the zoomed-in records or bytes, or else the messages of a step, are not drawn.
     fn query_error(&self, ctx: &Context<Self>) -> Option<String> {
+        // A capsule leaves bytes out on purpose, and its notice says so.
+        if !ctx.props().loaded.has_file_contents() {
+            return None;
+        }
         let is_visible = self.close_up.window == self.zoom_range(ctx);
         match (&self.close_up.records, &self.close_up.bytes) {
             (Some(Err(error)), _) | (_, Some(Err(error))) if is_visible => {
