@@ -452,13 +452,13 @@ fn the_note_on_aliases_comes_first_and_no_alias_poses_as_a_checksum() {
         let text = report(evidence.clone(), &options);
         let note = text.find("This report is redacted").unwrap();
         assert!(!text[..note].contains("topic-") && !text.contains("number-"));
-        assert!(text.contains("stored CRC is (hidden), but the computed CRC is (hidden)"));
+        assert!(text.contains("stored (hidden), computed (hidden)"));
         let with_names = ReportOptions {
             with_names: true,
             ..options
         };
         let text = report(evidence.clone(), &with_names).replace('`', "");
-        let (_, checksum) = text.split_once("CRC mismatch: the stored CRC is ").unwrap();
+        let (_, checksum) = text.split_once("CRC mismatch: stored ").unwrap();
         assert!(
             checksum
                 .bytes()
