@@ -109,7 +109,7 @@ fn a_picture_is_no_consume_queue() {
 fn a_time_of_zero_is_none_and_not_1970() {
     let outcome = recover_modified("crash-checkpoint-zeroed", |_| {});
     for (language, none) in [
-        (Language::English, "commit log: none"),
+        (Language::English, "none for the commit log"),
         (Language::Chinese, "无"),
     ] {
         let whole = text::outcome_lines(&outcome, language).join("\n");
