@@ -7,6 +7,7 @@ use crate::app::query;
 use crate::app::state::PtrEqRc;
 use crate::app::views::compare::second_store::SecondStoreComparison;
 use crate::app::views::sentence;
+use crate::app::views::widgets::list_notes::render_hidden_count;
 use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
 use storescope::contents::consumer_offsets::ConsumerOffsets;
@@ -63,8 +64,8 @@ fn render_node_pair(pair: &NodePairComparison, language: Language) -> Html {
     let sentences = nodes::sentences(pair, node_names, language);
     let group_columns = [keys::POSITIONS_GROUP, keys::POSITIONS_QUEUE];
     let queue_columns = [keys::POSITIONS_QUEUE];
-    let group_rows = pair.groups.iter().take(MAX_ROWS).map(render_group_row);
-    let queue_rows = pair.queues.iter().take(MAX_ROWS).map(render_queue_row);
+    let group_rows = pair.groups.iter().map(render_group_row);
+    let queue_rows = pair.queues.iter().map(render_queue_row);
     html! {
         <div id="two-nodes" data-lost={format!("{} {}", pair.left.lost, pair.right.lost)}>
             <ul class="say">
@@ -82,11 +83,12 @@ fn render_node_pair(pair: &NodePairComparison, language: Language) -> Html {
     }
 }
 
-/// Renders a table with the given leading columns, followed by one column for each node.
+/// Renders a table with the given leading columns, followed by one column for each node. A note
+/// counts the rows after the first [`MAX_ROWS`].
 fn render_node_table(
     caption_key: &'static str,
     column_keys: &[&'static str],
-    rows: impl Iterator<Item = Html>,
+    rows: impl ExactSizeIterator<Item = Html>,
     language: Language,
 ) -> Html {
     let leading_headings = column_keys
@@ -94,12 +96,16 @@ fn render_node_table(
         .map(|key| html! { <th scope="col">{ language.text(key) }</th> });
     let node_headings = NODE_NAME_KEYS
         .map(|key| html! { <th scope="col" class="number">{ language.text(key) }</th> });
+    let hidden_count = rows.len().saturating_sub(MAX_ROWS);
     html! {
-        <table class="list">
-            <caption class="say">{ language.text(caption_key) }</caption>
-            <thead><tr>{ for leading_headings }{ for node_headings }</tr></thead>
-            <tbody>{ for rows }</tbody>
-        </table>
+        <>
+            <table class="list">
+                <caption class="say">{ language.text(caption_key) }</caption>
+                <thead><tr>{ for leading_headings }{ for node_headings }</tr></thead>
+                <tbody>{ for rows.take(MAX_ROWS) }</tbody>
+            </table>
+            { render_hidden_count(keys::POSITIONS_MORE, hidden_count, language) }
+        </>
     }
 }
 
