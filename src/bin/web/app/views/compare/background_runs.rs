@@ -51,8 +51,10 @@ pub struct BackgroundSimulationQueue {
     pub latest_what_if: Option<(WhatIf, ComparisonResult)>,
     pub running: Option<BackgroundJob>,
     waiting: VecDeque<BackgroundJob>,
-    /// True if the user has cancelled the background simulations.
+    /// True if the user has cancelled the background simulations, or if `stop_error` is set.
     pub is_stopped: bool,
+    /// The error that prevented the comparison of releases from starting.
+    pub stop_error: Option<String>,
 }
 
 /// One job for a worker.
@@ -135,6 +137,7 @@ impl BackgroundSimulationQueue {
                 // The download URLs became invalid when the worker ended.
                 self.archives.clear();
                 self.is_stopped = true;
+                self.stop_error = None;
             }
         }
         self.start_next_job(props, on_event);
@@ -143,6 +146,7 @@ impl BackgroundSimulationQueue {
 
     fn enqueue(&mut self, job: BackgroundJob) {
         self.is_stopped = false;
+        self.stop_error = None;
         if !self.is_pending(&job) {
             self.waiting.push_back(job);
         }
@@ -209,7 +213,10 @@ impl BackgroundSimulationQueue {
             Some(BackgroundJob::Script(plan)) => {
                 self.scripts.insert(plan, Err(error));
             }
-            Some(BackgroundJob::ReleaseGroups) | None => self.is_stopped = true,
+            Some(BackgroundJob::ReleaseGroups) | None => {
+                self.is_stopped = true;
+                self.stop_error = Some(error);
+            }
         }
     }
 

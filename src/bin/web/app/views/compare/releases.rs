@@ -171,7 +171,7 @@ fn render_release_selector(chosen: Option<&str>, view: &ViewProps) -> Html {
 }
 
 /// Renders the button that compares all releases, until they have all been compared, and a note if
-/// the user has cancelled. Renders nothing while a job is running.
+/// the comparison failed or was cancelled. Renders nothing while a job is running.
 fn render_run_all_button(props: &BackgroundRunProps) -> Html {
     let ViewProps {
         loaded,
@@ -185,7 +185,9 @@ fn render_run_all_button(props: &BackgroundRunProps) -> Html {
     let compare_all = props.enqueue_on_click(BackgroundJob::ReleaseGroups);
     html! {
         <>
-            if background.is_stopped {
+            if let Some(error) = &background.stop_error {
+                <span class="problem-inline" role="alert">{ error }</span>
+            } else if background.is_stopped {
                 <span class="quiet" role="status">{ language.text(keys::BESIDE_STOPPED) }</span>
             }
             if background.all_release_differences(loaded).is_none() {
