@@ -51,6 +51,7 @@ impl BrowseState {
                 count,
             } => Answer::Rows(match self.search_for(&filter) {
                 Some(search) => search.get(store, &self.recovered_log, from, count),
+                // A newer search has replaced this one. An empty reply makes the page restart it.
                 None => Ok(Vec::new()),
             }),
             Question::RowOf { filter, place } => Answer::RowOf(match self.search_for(&filter) {

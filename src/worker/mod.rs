@@ -16,7 +16,7 @@ mod compat;
 mod session;
 mod verify;
 
-use crate::broker::RecoveryOptions;
+use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::brokers::OpenedStore;
 
 use crate::decode::num::u64_of;
@@ -109,6 +109,11 @@ impl<H: Host> RequestHandler<H> {
         self.host.post(response, None);
     }
 
+    /// Returns the session of the open store, or an error if no store is open.
+    fn session_mut(&mut self) -> Result<&mut StoreSession, String> {
+        self.session.as_mut().ok_or_else(|| NOTHING_OPEN.to_owned())
+    }
+
     /// Handles one request, and posts the responses to the host. `text` is the string that was
     /// attached to the request.
     pub fn answer(&mut self, request: Request, text: &str) -> Result<(), String> {
@@ -184,7 +189,7 @@ impl<H: Host> RequestHandler<H> {
         session
             .cache
             .set_assume_trailing_zeros(has_idle_time && is_large);
-        let result = self.recover_and_send_results(options);
+        let result = self.recover_and_send_results(&options);
         // Even after an error, zeros may only be assumed while a verification is pending.
         if let Some(session) = &self.session {
             session
@@ -296,7 +301,7 @@ impl<H: Host> RequestHandler<H> {
             self.session = Some(session);
             self.import_trailing_zero_offsets();
         }
-        self.session.as_mut().ok_or_else(|| NOTHING_OPEN.to_owned())
+        self.session_mut()
     }
 
     /// Saves where the verified trailing zeros of the open store start, so that the next session
@@ -327,21 +332,12 @@ impl<H: Host> RequestHandler<H> {
         let (mut opened, cache) = brokers::SUPPORTED
             .open_with_read_cache(self.host.dropped()?, options, &mut *progress)
             .map_err(|error| error.to_string())?;
-        let edited =
-            edit::apply(&opened.store, &options.edits).map_err(|error| error.to_string())?;
-        let after_actions = lab::apply_actions(&edited, options, &options.actions)
-            .map_err(|error| error.to_string())?;
-        let input = std::mem::replace(&mut opened.store, after_actions.store);
+        let (edited, loss_baseline) = apply_edits(&opened.store, options)?;
+        let input = std::mem::replace(&mut opened.store, edited);
         opened.findings.extend(edit_findings(options));
         self.send(&Response::Opened(Box::new(store_summary(&opened))));
         let mut analysis = Analysis::new(opened, options, AssessmentScope::default());
-        if !options.has_no_store_edits() {
-            // Losses are counted against this store, so it must include any simulated writes.
-            let baseline = if options.actions.is_empty() {
-                input.clone()
-            } else {
-                after_actions.held
-            };
+        if let Some(baseline) = loss_baseline {
             analysis = analysis.with_unedited_store(baseline);
         }
         Ok(StoreSession::new(input, analysis, cache))
@@ -349,41 +345,45 @@ impl<H: Host> RequestHandler<H> {
 
     /// Recovers the open store, and sends the page a preview, the result, the losses and the
     /// retention hazards, each as soon as it is known.
-    fn recover_and_send_results(&mut self, requested: RecoveryOptions) -> Result<(), String> {
-        let session = self.session.as_mut().ok_or(NOTHING_OPEN)?;
-        session.analysis.restart(&requested);
-        // The analysis adds the broker's settings file to the requested options.
-        let options = session.analysis.options().clone();
-        if let Some(preview) = brokers::preview_startup(session.analysis.store(), &options) {
-            let response = Response::Foreseen(Box::new(preview));
-            self.host.post(&response, None);
-        }
+    fn recover_and_send_results(&mut self, options: &RecoveryOptions) -> Result<(), String> {
         let mut report_progress = throttled_progress(self.host.clone(), progress_response);
-        let recovery = session
-            .analysis
-            .startup(&mut report_progress)
-            .map_err(|error| error.to_string())?
-            .clone();
-        let mut outcome = recovery.outcome.clone();
-        text::fill_sentences(&mut outcome);
-        // Send the recovery result first, so that the page can show it while the lost messages are
-        // counted.
-        self.send_outcome(&outcome);
-
-        let is_small = !outcome.has_large_log();
-        let session = self.session.as_mut().ok_or(NOTHING_OPEN)?;
-        session.set_own_recovery(&recovery, outcome, &options);
-        if is_small {
-            self.count_and_send_losses();
-        } else {
+        self.session_mut()?.analysis.restart(options);
+        self.send_startup_preview()?;
+        let recovery = self.recover_and_send_outcome(&mut report_progress)?;
+        if recovery.outcome.has_large_log() {
             // A large log is read in full only when the user opens the list of losses.
-            let (losses, sentence) =
-                session.count_losses_skipping_unaffected_files(&mut report_progress);
-            self.report_verification();
+            let (losses, sentence) = self
+                .session_mut()?
+                .count_losses_skipping_unaffected_files(&mut report_progress);
             self.send_losses(losses, sentence);
+        } else {
+            self.count_and_send_losses();
         }
         self.send_retention_hazards();
         Ok(())
+    }
+
+    /// Sends a preview of the open store's startup, if its broker gives one.
+    fn send_startup_preview(&self) -> Result<(), String> {
+        let analysis = &self.session.as_ref().ok_or(NOTHING_OPEN)?.analysis;
+        if let Some(preview) = brokers::preview_startup(analysis.store(), analysis.options()) {
+            self.send(&Response::Foreseen(Box::new(preview)));
+        }
+        Ok(())
+    }
+
+    /// Recovers the open store and sends the outcome. Later questions are answered from it.
+    fn recover_and_send_outcome(
+        &mut self,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<Rc<RecoveryResult>, String> {
+        let startup = self.session_mut()?.analysis.startup(progress);
+        let recovery = Rc::clone(startup.map_err(|error| error.to_string())?);
+        let mut outcome = recovery.outcome.clone();
+        text::fill_sentences(&mut outcome);
+        self.send_outcome(&outcome);
+        self.session_mut()?.set_own_recovery(&recovery, outcome);
+        Ok(recovery)
     }
 
     /// Sends a recovery result in chunks, and then tells the page that it is complete.
@@ -396,7 +396,9 @@ impl<H: Host> RequestHandler<H> {
         self.send(&Response::Recovered { overview, memory });
     }
 
-    fn send_losses(&self, losses: Option<LossCount>, sentence: String) {
+    /// Sends the progress of any pending verification, and then the map and the count of losses.
+    fn send_losses(&mut self, losses: Option<LossCount>, sentence: String) {
+        self.report_verification();
         let lost = self
             .session
             .as_ref()
@@ -426,10 +428,26 @@ impl<H: Host> RequestHandler<H> {
             .as_mut()
             .and_then(|session| session.count_losses(&mut report_progress));
         if let Some((losses, sentence)) = counted {
-            self.report_verification();
             self.send_losses(losses, sentence);
         }
     }
+}
+
+/// Applies the user's edits, and then the simulated writes and faults. Returns the resulting store
+/// and, if anything was applied, the store that its losses are counted against.
+fn apply_edits(input: &Store, options: &RecoveryOptions) -> Result<(Store, Option<Store>), String> {
+    let edited = edit::apply(input, &options.edits).map_err(|error| error.to_string())?;
+    let after_actions = lab::apply_actions(&edited, options, &options.actions)
+        .map_err(|error| error.to_string())?;
+    let loss_baseline = if options.has_no_store_edits() {
+        None
+    } else if options.actions.is_empty() {
+        Some(input.clone())
+    } else {
+        // Simulated writes can be lost too, so the baseline includes them.
+        Some(after_actions.held)
+    };
+    Ok((after_actions.store, loss_baseline))
 }
 
 /// Returns the findings that mark a store as edited, so that an exported report mentions the edits.

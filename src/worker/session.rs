@@ -81,12 +81,7 @@ impl StoreSession {
     }
 
     /// Stores the result of this worker's recovery, with the files after each stage.
-    pub fn set_own_recovery(
-        &mut self,
-        recovery: &RecoveryResult,
-        outcome: Outcome,
-        options: &RecoveryOptions,
-    ) {
+    pub fn set_own_recovery(&mut self, recovery: &RecoveryResult, outcome: Outcome) {
         for stage in &recovery.stages {
             let snapshot = Some(stage.after.to_store());
             match stage.name {
@@ -95,7 +90,7 @@ impl StoreSession {
                 StageName::Shutdown => {}
             }
         }
-        self.browse_state = BrowseState::new(&outcome, options);
+        self.browse_state = BrowseState::new(&outcome, self.analysis.options());
         self.outcome = Some(outcome);
         self.is_counted = false;
     }
@@ -197,11 +192,11 @@ impl StoreSession {
     /// include an edit's.
     fn outcome_json(
         &mut self,
-        now: i64,
+        now_ms: i64,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<String, String> {
         let losses = self.outcome()?.losses;
-        self.analysis.set_scope(AssessmentScope::at(now));
+        self.analysis.set_scope(AssessmentScope::at(now_ms));
         let outcome = self
             .analysis
             .outcome_without_retention(progress)
@@ -232,12 +227,12 @@ impl StoreSession {
         }
     }
 
-    /// Answers a question. `now` is the default startup time. If the answer is a download, its
+    /// Answers a question. `now_ms` is the default startup time. If the answer is a download, its
     /// content is stored in `download`.
     pub fn answer<F: Write + Default>(
         &mut self,
         question: Question,
-        now: i64,
+        now_ms: i64,
         download: &mut Option<F>,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<Answer, String> {
@@ -250,13 +245,13 @@ impl StoreSession {
             Question::Records { around, bytes } => self.records_around(around, bytes)?,
             Question::AtRisk { place } => Answer::AtRisk(self.power_loss_risk(&place)),
             Question::Check => self.check_store(progress)?,
-            Question::Positions => self.resume_offsets(now, progress),
+            Question::Positions => self.resume_offsets(now_ms, progress),
             Question::OwnLog { pasted } => self.check_server_log(pasted.as_ref())?,
             Question::WhatIf(what_if) => self.summarize_what_if(*what_if, progress)?,
             Question::Beside(what_if) => self.compare_what_if(*what_if, progress)?,
-            Question::Json => Answer::Json(self.outcome_json(now, progress)?),
+            Question::Json => Answer::Json(self.outcome_json(now_ms, progress)?),
             Question::Report(options) => {
-                Answer::Report(self.render_report(&options, now, progress)?)
+                Answer::Report(self.render_report(&options, now_ms, progress)?)
             }
             Question::Moments { stretch } => self.playback_steps(stretch),
             Question::Courses => Answer::Courses(self.release_groups()),
@@ -278,9 +273,9 @@ impl StoreSession {
                 Answer::StepsOf(file_rows::steps_affecting(self.outcome()?, &file))
             }
             Question::Plans => Answer::Plans(self.plans(None, progress)),
-            Question::PlansNow => Answer::Plans(self.plans(Some(now), progress)),
+            Question::PlansNow => Answer::Plans(self.plans(Some(now_ms), progress)),
             Question::Remedies => self.list_repairs(progress)?,
-            other => self.answer_export_or_browse(other, now, download, progress)?,
+            other => self.answer_export_or_browse(other, now_ms, download, progress)?,
         })
     }
 
@@ -288,13 +283,16 @@ impl StoreSession {
     fn answer_export_or_browse<F: Write + Default>(
         &mut self,
         question: Question,
-        now: i64,
+        now_ms: i64,
         download: &mut Option<F>,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<Answer, String> {
         Ok(match question {
-            Question::LossLines { filter, lines } => Answer::LossLines(attach(download, |out| {
-                self.export_losses(&filter, lines, out, progress)?;
+            Question::LossLines {
+                filter,
+                lines: format,
+            } => Answer::LossLines(attach(download, |out| {
+                self.export_losses(&filter, format, out, progress)?;
                 Ok(PENDING_URL)
             })),
             Question::Script {
@@ -306,21 +304,16 @@ impl StoreSession {
                 Ok((script, PENDING_URL))
             })),
             Question::Archive { steps } => Answer::Archive(attach(download, |tar| {
-                self.export_edited_store_as_tar(&steps, now, tar, progress)
+                self.export_edited_store_as_tar(&steps, now_ms, tar, progress)
             })),
             Question::Capsule { with_names, page } => Answer::Capsule(attach(download, |zip| {
-                self.export_capsule(with_names, page.as_deref(), now, zip, progress)
+                self.export_capsule(with_names, page.as_deref(), now_ms, zip, progress)
             })),
             Question::Messages(selection) => Answer::Messages(attach(download, |out| {
                 let summary = self.export_messages(&selection, out, progress)?;
                 Ok((PENDING_URL, summary))
             })),
-            Question::Link => {
-                let with_names = false;
-                let mut zip = Vec::new();
-                let packed = self.export_capsule(with_names, None, now, &mut zip, progress);
-                Answer::Link(packed.map(|_| BASE64_URL_SAFE_NO_PAD.encode(zip)))
-            }
+            Question::Link => Answer::Link(self.export_capsule_for_link(now_ms, progress)),
             other => self.browse(other)?,
         })
     }
@@ -367,8 +360,8 @@ impl StoreSession {
         Ok(Answer::Check(Box::new(damage.clone())))
     }
 
-    fn resume_offsets(&mut self, now: i64, progress: &mut dyn FnMut(Progress)) -> Answer {
-        self.analysis.set_scope(AssessmentScope::at(now));
+    fn resume_offsets(&mut self, now_ms: i64, progress: &mut dyn FnMut(Progress)) -> Answer {
+        self.analysis.set_scope(AssessmentScope::at(now_ms));
         let offsets = self.analysis.consumer_offsets(progress).cloned();
         Answer::Positions(offsets.map(Box::new).map_err(|error| error.to_string()))
     }
@@ -419,10 +412,10 @@ impl StoreSession {
     fn render_report(
         &mut self,
         options: &ReportOptions,
-        now: i64,
+        now_ms: i64,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<String, String> {
-        self.analysis.set_scope(AssessmentScope::at(now));
+        self.analysis.set_scope(AssessmentScope::at(now_ms));
         let evidence = self
             .analysis
             .evidence(progress)
@@ -551,14 +544,14 @@ impl StoreSession {
     fn export_edited_store_as_tar(
         &self,
         steps: &[Edit],
-        now: i64,
+        now_ms: i64,
         tar: &mut impl Write,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<String, String> {
         let store = edit::apply(self.analysis.store(), steps).map_err(|error| error.to_string())?;
         let of = store.bytes();
         let mut report_progress = |bytes| progress(Progress { bytes, of });
-        let now_s = now.unsigned_abs() / 1000;
+        let now_s = now_ms.unsigned_abs() / 1000;
         write_tar(&store, now_s, tar, &mut report_progress).map_err(|error| error.to_string())?;
         Ok(PENDING_URL)
     }
@@ -573,14 +566,14 @@ impl StoreSession {
         &mut self,
         with_names: bool,
         page: Option<&str>,
-        now: i64,
+        now_ms: i64,
         capsule: &mut impl Write,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<(String, Option<String>), String> {
-        self.analysis.set_scope(AssessmentScope::at(now));
+        self.analysis.set_scope(AssessmentScope::at(now_ms));
         let answers = self.analysis.starting_now().evidence(progress);
         let answers = answers.map_err(|error| error.to_string())?;
-        let packed = pack(self.analysis.store(), answers, now, with_names);
+        let packed = pack(self.analysis.store(), answers, now_ms, with_names);
         let packed = packed.map_err(|error| error.to_string())?;
         match page {
             Some(page) => packed.write_page(page, capsule)?,
@@ -588,6 +581,19 @@ impl StoreSession {
         }
         let names = (!packed.table.is_empty()).then(|| packed.table_as_json());
         Ok((PENDING_URL, names))
+    }
+
+    /// Returns a capsule with redacted names, encoded for use in a URL.
+    fn export_capsule_for_link(
+        &mut self,
+        now_ms: i64,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<String, String> {
+        let with_names = false;
+        let page = None;
+        let mut zip = Vec::new();
+        self.export_capsule(with_names, page, now_ms, &mut zip, progress)?;
+        Ok(BASE64_URL_SAFE_NO_PAD.encode(zip))
     }
 
     /// Returns the fields of the record at `location`, and `length` bytes from `from` or else from

@@ -28,7 +28,7 @@ impl<H: Host> RequestHandler<H> {
     }
 
     /// Reads the next part of the file space that was assumed to be zeros, and reports progress.
-    /// After the last part the result is final.
+    /// After the last part the result is final. Recovery is repeated first if any part held data.
     pub fn verify_next_trailing_zeros_chunk(&mut self) -> Result<(), String> {
         let Some(session) = &mut self.session else {
             return Ok(());
@@ -37,7 +37,8 @@ impl<H: Host> RequestHandler<H> {
             return Ok(());
         };
         let chunk_bytes = session.cache.assumed_zero_byte_count().min(CHUNK_BYTES);
-        verification.found_data |= !session.cache.verify_zero_tails(chunk_bytes);
+        let is_all_zeros = session.cache.verify_zero_tails(chunk_bytes);
+        verification.found_data |= !is_all_zeros;
         verification.verified_bytes = verification.verified_bytes.saturating_add(chunk_bytes);
         if session.cache.assumed_zero_byte_count() > 0 {
             session.verification = Some(verification);
@@ -49,7 +50,7 @@ impl<H: Host> RequestHandler<H> {
             // The assumption was wrong, so the provisional result may be wrong too.
             let options = session.analysis.options().clone();
             self.send(&Response::Revised);
-            self.recover_and_send_results(options)?;
+            self.recover_and_send_results(&options)?;
         }
         self.send_trailing_zero_offsets();
         self.send(&Response::Verified);
