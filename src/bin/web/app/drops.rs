@@ -55,7 +55,7 @@ impl App {
     /// earlier ones.
     pub(super) fn apply_drop(&mut self, token: u32, dropped: Rc<InputFiles>) -> Rc<InputFiles> {
         let is_current = self.load.as_ref().is_some_and(|load| load.token == token);
-        let earlier = self.before_drop.take_if(|_| is_current);
+        let earlier = self.input_before_drop.take_if(|_| is_current);
         let Some(earlier) = earlier.filter(|_| !dropped.is_empty()) else {
             return dropped;
         };

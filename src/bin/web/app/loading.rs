@@ -60,7 +60,7 @@ impl App {
             self.unmodified = Some(current);
         }
         self.query_error = None;
-        self.before_drop = None;
+        self.input_before_drop = None;
         self.latest_drop = None;
         self.verification_progress = None;
         self.awaits_revised_outcome = false;
@@ -88,7 +88,7 @@ impl App {
             StoreSource::Own(String::new()),
             RecoveryOptions::default(),
         );
-        self.before_drop = earlier;
+        self.input_before_drop = earlier;
         let link = ctx.link().clone();
         self.await_input_files(ctx, token, async move {
             let counted = link.callback(move |walked| AppMsg::WalkProgress(token, walked));
@@ -107,7 +107,7 @@ impl App {
         files: &Rc<InputFiles>,
     ) {
         // A preview of files that are added to the open store would describe only a part of it.
-        let adds_to_open_store = self.before_drop.is_some() && !files.listing().is_store();
+        let adds_to_open_store = self.input_before_drop.is_some() && !files.listing().is_store();
         let is_stale = self.load.as_ref().is_none_or(|load| load.token != token);
         if adds_to_open_store || is_stale {
             return;
@@ -197,16 +197,23 @@ impl App {
             load.options.clone_from(options);
         }
         load.stage = LoadStage::Starting;
+        let options = load.options.clone();
+        if let Err(error) = self.recover_new_input(files, &options) {
+            self.fail_load(FailureCause::WorkerCrash(CrashReason::Error(error)));
+        }
+    }
+
+    /// Replaces the input that the workers have, and starts its recovery.
+    fn recover_new_input(
+        &mut self,
+        files: Rc<InputFiles>,
+        options: &RecoveryOptions,
+    ) -> Result<(), String> {
         self.preview_worker = None;
         self.files = files;
         self.summary = None;
-        let started = self
-            .workers
-            .open_store(&self.files)
-            .and_then(|()| self.workers.recover(&load.options));
-        if let Err(why) = started {
-            self.fail_load(FailureCause::WorkerCrash(CrashReason::Error(why)));
-        }
+        self.workers.open_store(&self.files)?;
+        self.workers.recover(options)
     }
 
     /// Ends the current load and shows the failure screen.

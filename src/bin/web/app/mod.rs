@@ -114,7 +114,7 @@ struct App {
     /// The input files that the workers have.
     files: Rc<InputFiles>,
     /// The input that was open before the drop that is being read.
-    before_drop: Option<drops::EarlierInput>,
+    input_before_drop: Option<drops::EarlierInput>,
     latest_drop: Option<drops::LatestDrop>,
     summary: Option<StoreSummary>,
     /// `None` until the list of samples has been fetched.
@@ -175,8 +175,7 @@ impl Component for App {
     type Message = AppMsg;
     type Properties = RootProps;
 
-    /// Starts fetching the samples, and opens the store that the URL names or else the first store
-    /// that `storescope open` serves.
+    /// Starts fetching the samples, and opens the initial store if there is one.
     fn create(ctx: &Context<Self>) -> Self {
         let link = ctx.link();
         let partial_outcome = Rc::default();
@@ -190,10 +189,7 @@ impl Component for App {
             AppMsg::Samples(samples::fetch_sample_list().await.unwrap_or_default())
         });
         let served_stores: Vec<InputFiles> = input::stores_served_by_cli().collect();
-        let first_served = served_stores
-            .first()
-            .map(|files| StoreSource::Own(files.names.name.clone()));
-        if let Some(source) = route.source.clone().or(first_served) {
+        if let Some(source) = initial_store(&route, &served_stores) {
             link.send_message(AppMsg::Open(source, route.asked.clone()));
         }
         Self {
@@ -202,7 +198,7 @@ impl Component for App {
             screen: Screen::Landing,
             load: None,
             files: Rc::default(),
-            before_drop: None,
+            input_before_drop: None,
             latest_drop: None,
             summary: None,
             samples: None,
@@ -507,13 +503,13 @@ impl App {
             language: self.language,
             route: self.route.clone(),
             queries: QuerySender(link.callback(AppMsg::SendQuery)),
-            compare: ComparisonWorkerHandle(link.callback(AppMsg::Compare)),
+            comparison_worker: ComparisonWorkerHandle(link.callback(AppMsg::Compare)),
             on_navigate: link.callback(AppMsg::Navigate),
             course: self.course_place(&loaded.source),
         });
         html! {
             <OpenStoreScreen key={format!("{}.{}", loaded.token, self.view_generation)} {view}
-                files={self.file_actions(ctx)} verifying={self.verification_progress}
+                files={self.file_actions(ctx)} verification_progress={self.verification_progress}
                 is_cancelled={self.is_cancelled} dialog={self.dialog}
                 set_dialog={link.callback(AppMsg::SetDialog)} />
         }
@@ -528,8 +524,8 @@ impl App {
         let number = lessons.iter().position(|lesson| lesson.id == *id)? + 1;
         Some(views::CoursePlace {
             number,
-            of: lessons.len(),
-            next: lessons.get(number).map(|next| next.url_fragment()),
+            lesson_count: lessons.len(),
+            next_fragment: lessons.get(number).map(|next| next.url_fragment()),
         })
     }
 
@@ -537,7 +533,7 @@ impl App {
         let can_add = self.earlier_input(None).is_some();
         FileActions {
             add: can_add.then(|| ctx.link().callback(AppMsg::AddFiles)),
-            latest: self.latest_drop.as_ref().map(|latest| latest.action),
+            latest_drop: self.latest_drop.as_ref().map(|latest| latest.action),
             reverse: ctx.link().callback(|()| AppMsg::ReverseDrop),
         }
     }
@@ -622,4 +618,10 @@ fn expose_outcome_to_js(queries: QuerySender, memory: f64) {
         // The application does not depend on this property, so a failure is ignored.
         let _ = js_sys::Reflect::set(&js_sys::global(), &"storescope".into(), &object);
     }
+}
+
+/// Returns the store that the URL names, or else the first one that `storescope open` serves.
+fn initial_store(route: &Route, served_stores: &[InputFiles]) -> Option<StoreSource> {
+    let first_served = || Some(StoreSource::Own(served_stores.first()?.names.name.clone()));
+    route.source.clone().or_else(first_served)
 }

@@ -160,7 +160,13 @@ impl PartialOutcome {
         overview: Overview,
     ) -> Option<LoadedStore> {
         let outcome = self.outcome?;
-        let layout = overview.ground;
+        let Overview {
+            ground: layout,
+            basis: verdict_data,
+            runs: step_groups,
+            phases,
+            ..
+        } = overview;
         let final_state = &self.replay.last;
         // The worker sends the loss map and the retention findings after the outcome.
         let diagram = DiagramData::new(&outcome, &layout, final_state, LossMap::default());
@@ -174,9 +180,9 @@ impl PartialOutcome {
             outcome,
             replay: self.replay.into(),
             layout: layout.into(),
-            verdict_data: overview.basis,
-            step_groups: overview.runs,
-            phases: overview.phases,
+            verdict_data,
+            step_groups,
+            phases,
             retention_findings: Vec::new(),
             glossary_cache: RefCell::default(),
         })

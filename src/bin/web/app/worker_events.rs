@@ -17,7 +17,7 @@ use storescope::protocol::{Answer, OutcomeDetail, Response, StoreSummary};
 use storescope::recovery::result::losses::LossCount;
 use storescope::recovery::result::outcome::LARGE_LOG_BYTES;
 use storescope::recovery::result::preview::StartupPreview;
-use storescope::recovery::{Progress, Severity};
+use storescope::recovery::{Finding, Progress, Severity};
 use storescope::view_model::navigation::route::{Route, View};
 use storescope::view_model::results::overview::Overview;
 use yew::{Callback, Context};
@@ -118,7 +118,8 @@ impl App {
                 self.on_outcome_revised(*overview)
             }
             Response::Recovered { overview, memory } => {
-                if self.on_recovered(*overview, memory) {
+                let needs_render = self.on_recovered(*overview, memory);
+                if needs_render {
                     self.render_in_next_task(ctx);
                 }
                 false
@@ -127,21 +128,30 @@ impl App {
             Response::LossMap(losses) => {
                 self.update_loaded_store(|loaded| Some(loaded.with_loss_map(*losses)))
             }
-            Response::FirstHour { hazards } => self.update_loaded_store(|loaded| {
-                loaded.is_users_live_store().then(|| LoadedStore {
-                    retention_findings: hazards,
-                    ..loaded.clone()
-                })
-            }),
+            Response::FirstHour { hazards } => self.on_retention_findings(hazards),
             Response::Answered { id, answer } => self.on_query_answered(id, answer),
-            Response::Failed { why } | Response::Died { why } => {
-                // The failed query will get no answer.
-                if let Some(id) = self.running_query_id(role) {
-                    self.pending_queries.remove(&id);
-                }
-                self.on_worker_failure(role, FailureCause::RequestFailed(why))
-            }
+            Response::Failed { why } | Response::Died { why } => self.on_request_failed(role, why),
         }
+    }
+
+    /// Keeps the findings about retention if the store is the user's live one. Returns true if the
+    /// page must be rendered again.
+    fn on_retention_findings(&mut self, retention_findings: Vec<Finding>) -> bool {
+        self.update_loaded_store(|loaded| {
+            loaded.is_users_live_store().then(|| LoadedStore {
+                retention_findings,
+                ..loaded.clone()
+            })
+        })
+    }
+
+    /// Reports a failure, and forgets the worker's running query, which will get no answer. Returns
+    /// true if the page must be rendered again.
+    fn on_request_failed(&mut self, role: WorkerRole, error: String) -> bool {
+        if let Some(id) = self.running_query_id(role) {
+            self.pending_queries.remove(&id);
+        }
+        self.on_worker_failure(role, FailureCause::RequestFailed(error))
     }
 
     /// Stores the preview of the running load's result. Returns true if it is visible.

@@ -23,7 +23,8 @@ use shell::workbench::Dialog;
 use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
 use storescope::contents::consumer_offsets::ConsumerOffsets;
-use storescope::language::Language;
+use storescope::facts;
+use storescope::language::{Language, keys};
 use storescope::recovery::Location;
 use storescope::recovery::replay::map::StoreStateAtStep;
 use storescope::recovery::result::plan::Plan;
@@ -51,7 +52,7 @@ pub struct ViewProps {
     /// Navigates to another route.
     pub on_navigate: Callback<Navigation>,
     /// Controls the comparison worker.
-    pub compare: ComparisonWorkerHandle,
+    pub comparison_worker: ComparisonWorkerHandle,
     #[prop_or_default]
     pub background: BackgroundSimulationQueue,
     /// The consumer offsets, once a view has requested them and the worker has replied.
@@ -74,9 +75,9 @@ pub struct ViewProps {
 pub struct CoursePlace {
     /// The lesson's number, from 1.
     pub number: usize,
-    pub of: usize,
+    pub lesson_count: usize,
     /// The URL fragment of the next lesson.
-    pub next: Option<String>,
+    pub next_fragment: Option<String>,
 }
 
 impl ViewProps {
@@ -197,5 +198,11 @@ impl StepRenderContext<'_> {
     /// Returns the total number of steps.
     pub fn step_count(&self) -> u32 {
         self.loaded.step_count()
+    }
+
+    /// Names the selected step and the total number of steps.
+    pub fn describe_step_position(&self) -> String {
+        let facts = facts! { step = self.step, of = self.step_count() };
+        self.language.plain(keys::PLAYER_POSITION, &facts)
     }
 }

@@ -152,9 +152,15 @@ fn render_file_row(file: &FileFate, props: &ViewProps) -> Html {
         is_selected.then_some("on"),
         format!("fate-{}", file_rows::tone(file.fate).id())
     );
-    let retention_reason = file
-        .goes
-        .map(|deletion| file_rows::retention_reason(deletion, language));
+    let FileFate {
+        before: size_before,
+        after: size_after,
+        written: written_bytes,
+        goes: retention_deletion,
+        ..
+    } = *file;
+    let retention_reason =
+        retention_deletion.map(|deletion| file_rows::retention_reason(deletion, language));
     html! {
         <tr {class} data-file={file.path.as_str().to_owned()} {onclick}>
             <th scope="row">
@@ -163,9 +169,9 @@ fn render_file_row(file: &FileFate, props: &ViewProps) -> Html {
                 </button>
             </th>
             <td>{ role_label(file, language) }</td>
-            <td class="number">{ format_size(file.before) }</td>
-            <td class="number">{ format_size(file.after) }</td>
-            <td class="number">{ format_size(file.written) }</td>
+            <td class="number">{ format_size(size_before) }</td>
+            <td class="number">{ format_size(size_after) }</td>
+            <td class="number">{ format_size(written_bytes) }</td>
             <td class="fate">
                 { fate_label(file.fate, language) }
                 if let Some(reason) = retention_reason { <small class="goes">{ reason }</small> }

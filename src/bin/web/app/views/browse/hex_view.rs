@@ -7,7 +7,7 @@ use super::message_panel;
 use crate::app::query;
 use crate::app::views::widgets::byte_fields::{
     AdjacentPages, byte_location, bytes_to_copy, decoded_fields, field_colour_class, field_name,
-    format_field_value, page_range, run_classes,
+    format_field_value, invalid_value_class, page_range, render_decode_error, run_classes,
 };
 use crate::app::views::widgets::clipboard;
 use crate::app::views::widgets::form::{input_value, select_value};
@@ -23,7 +23,6 @@ use storescope::recovery::Location;
 use storescope::recovery::replay::trace::StoreSnapshotPoint;
 use storescope::store::find::{self, SearchResult};
 use storescope::store::{ReadError, StorePath};
-use storescope::view_model::Tone;
 use storescope::view_model::browse::{byte_rows, field_gaps, file_rows};
 use storescope::view_model::navigation::route::View;
 use yew::prelude::*;
@@ -138,13 +137,7 @@ impl Component for HexView {
                 props.select(byte_location(&StorePath::new(&path), 0));
                 return false;
             }
-            Msg::NeedleTyped(text) => {
-                self.needle = text;
-                self.search_error = None;
-                // A new id makes the reply to a running search stale.
-                self.search_id = self.search_id.wrapping_add(1);
-                self.is_searching = false;
-            }
+            Msg::NeedleTyped(text) => self.set_needle(text),
             Msg::Search => return self.start_search(ctx),
             Msg::SearchResult(search_id, _) if search_id != self.search_id => return false,
             Msg::SearchResult(_, result) => self.on_search_result(ctx, result),
@@ -209,6 +202,15 @@ impl HexView {
         self.is_searching = true;
         self.search_from(ctx, location.offset.saturating_add(1));
         true
+    }
+
+    /// Changes the text to search for, and abandons any running search.
+    fn set_needle(&mut self, needle: String) {
+        self.needle = needle;
+        self.search_error = None;
+        // A new id makes the reply to a running search stale.
+        self.search_id = self.search_id.wrapping_add(1);
+        self.is_searching = false;
     }
 
     /// Selects the match, continues with the next chunk, or ends the search without a match.
@@ -423,7 +425,8 @@ impl HexView {
         if inspected.fields.rows.is_empty() {
             return html! { <p class="quiet say">{ language.text(keys::BYTES_NO_RECORD) }</p> };
         }
-        let row = |entry| match entry {
+        let entries = field_gaps::fields_and_gaps(&inspected.fields);
+        let render_row = |entry| match entry {
             field_gaps::FieldOrGap::Gap { start, len } => html! {
                 <tr class="gap">
                     <th scope="row">{ language.text(keys::BYTES_GAP) }</th>
@@ -437,14 +440,10 @@ impl HexView {
                 <p class="quiet">{ record_title(inspected, language) }</p>
                 <table class="fields wide" id="byte-fields"
                        aria-label={language.text(keys::BYTES_FIELDS)}>
-                    { for field_gaps::fields_and_gaps(&inspected.fields).into_iter().map(row) }
+                    { for entries.into_iter().map(render_row) }
                 </table>
                 { message_panel::render_omitted_row_count(inspected.fields.more, language) }
-                if let Some(reason) = &inspected.fields.stopped {
-                    <p class="stopped">
-                        { language.plain(keys::BYTES_STOPPED, &facts! { why = reason }) }
-                    </p>
-                }
+                { render_decode_error(&inspected.fields, language) }
             </>
         }
     }
@@ -471,8 +470,10 @@ impl HexView {
                 vec![Msg::SelectField(Some(index)), Msg::ShowPage(start)]
             }
         });
-        let is_wrong = byte_rows::tone(&field.value) == Tone::Lost;
-        let class = classes!(is_selected.then_some("on"), is_wrong.then_some("wrong"));
+        let class = classes!(
+            is_selected.then_some("on"),
+            invalid_value_class(&field.value)
+        );
         html! {
             <tr {class} data-field={field.name.clone()}>
                 <th scope="row">

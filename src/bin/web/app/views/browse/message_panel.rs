@@ -168,7 +168,12 @@ fn render_payload(format: PayloadFormat, part: &PayloadPart, props: &ViewProps) 
     }
     let omitted_bytes = part.size.saturating_sub(bytes.len() as u64);
     let content = match format {
-        PayloadFormat::Hex => render_hex_dump(part, bytes, &id),
+        PayloadFormat::Hex => html! {
+            <>
+                <p>{ clipboard::render_copy_buttons(bytes, &props.copy, language) }</p>
+                { render_hex_dump(part, bytes, &id) }
+            </>
+        },
         // A payload that was only partly fetched cannot be parsed as JSON.
         PayloadFormat::Json if omitted_bytes > 0 => {
             render_notice(language.text(keys::MESSAGE_LONG_JSON), id)
@@ -180,9 +185,6 @@ fn render_payload(format: PayloadFormat, part: &PayloadPart, props: &ViewProps) 
     };
     html! {
         <>
-            if format == PayloadFormat::Hex {
-                <p>{ clipboard::render_copy_buttons(bytes, &props.copy, language) }</p>
-            }
             { content }
             if omitted_bytes > 0 {
                 <p class="quiet">

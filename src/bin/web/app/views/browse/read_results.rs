@@ -4,11 +4,11 @@
 use crate::app::views::widgets::table_head::render_table_head;
 use crate::app::views::{ViewProps, sentence};
 use storescope::contents::rows::{
-    Explanation, FetchResponse, IndexFileSearch, KeyQueryResult, PullResponse, RowFate,
-    TargetMessage,
+    Explanation, FetchResponse, HashChainEntry, IndexFileSearch, KeyMatch, KeyQueryResult,
+    PullResponse, RowFate, TargetMessage,
 };
-use storescope::decode::Value;
 use storescope::decode::num::long_of;
+use storescope::decode::{FieldTree, Value};
 use storescope::facts;
 use storescope::language::{Language, keys, numbers};
 use storescope::recovery::Location;
@@ -52,6 +52,7 @@ pub fn render_reason(group: &str, reason: &Explanation, language: Language) -> H
 /// Renders a RocketMQ key lookup: the matching messages, and the hash chain in each index file.
 pub fn render_key_lookup(lookup: &KeyQueryResult, props: &ViewProps) -> Html {
     let language = props.language;
+    // The client discards a message whose key only has the same hash.
     let match_count = lookup.found.iter().filter(|hit| hit.has_key).count();
     let hashing = language.sentence(
         keys::LOOK_HASHED,
@@ -62,61 +63,76 @@ pub fn render_key_lookup(lookup: &KeyQueryResult, props: &ViewProps) -> Html {
             <p>{ sentence::render_sentence(&hashing) }</p>
             <p><b>{ language.plain(keys::LOOK_RESULT, &facts! { n = match_count }) }</b></p>
             <ol class="found-list">
-                { for lookup.found.iter().map(|hit| html! {
-                    <li data-has-key={hit.has_key.to_string()}>
-                        if let Some(target) = &hit.target {
-                            { render_message_link(target, props) }
-                        } else {
-                            <code>{ numbers::offset(hit.log_offset) }</code>
-                        }
-                        <span class={classes!((!hit.has_key).then_some("quiet"))}>
-                            { render_reason("found", &hit.why, language) }
-                        </span>
-                    </li>
-                }) }
+                { for lookup.found.iter().map(|hit| render_key_match(hit, props)) }
             </ol>
             { for lookup.files.iter().map(|file| render_hash_chain(file, language)) }
         </div>
     }
 }
 
+/// Renders one result of a key lookup, with the reason why the client keeps or discards it.
+fn render_key_match(hit: &KeyMatch, props: &ViewProps) -> Html {
+    html! {
+        <li data-has-key={hit.has_key.to_string()}>
+            if let Some(message) = &hit.target {
+                { render_message_link(message, props) }
+            } else {
+                <code>{ numbers::offset(hit.log_offset) }</code>
+            }
+            <span class={classes!((!hit.has_key).then_some("quiet"))}>
+                { render_reason("found", &hit.why, props.language) }
+            </span>
+        </li>
+    }
+}
+
 /// Renders the search in one index file: its time range, the hash slot, and the entries of the
 /// slot's chain.
-fn render_hash_chain(file: &IndexFileSearch, language: Language) -> Html {
-    let header_time = |name: &str| {
-        let field = file.head.rows.iter().find(|row| row.name == name);
-        match field.map(|row| &row.value) {
-            Some(Value::Time(ms)) => language.time(*ms),
-            _ => "–".to_owned(),
-        }
-    };
-    let slot_description = file.slot.as_ref().map(|slot| {
+fn render_hash_chain(search: &IndexFileSearch, language: Language) -> Html {
+    let IndexFileSearch {
+        file,
+        head: header,
+        why: search_or_skip_reason,
+        slot,
+        chain,
+        ended: chain_end_reason,
+    } = search;
+    let begin = header_time(header, "beginTimestamp", language);
+    let end = header_time(header, "endTimestamp", language);
+    let slot_description = slot.as_ref().map(|slot| {
         language.sentence(
             keys::LOOK_SLOT,
             &facts! { slot = slot.number, entry = slot.value },
         )
     });
     html! {
-        <section class="chain" data-file={file.file.as_str().to_owned()}>
-            <h4 class="mono">{ file.file.name() }</h4>
-            <p class="quiet">
-                { format!("{} – {}", header_time("beginTimestamp"), header_time("endTimestamp")) }
-            </p>
-            <p>{ render_reason("look", &file.why, language) }</p>
+        <section class="chain" data-file={file.as_str().to_owned()}>
+            <h4 class="mono">{ file.name() }</h4>
+            <p class="quiet">{ format!("{begin} – {end}") }</p>
+            <p>{ render_reason("look", search_or_skip_reason, language) }</p>
             if let Some(description) = &slot_description {
                 <p>{ sentence::render_sentence(description) }</p>
             }
-            if !file.chain.is_empty() { { render_chain_entries(file, language) } }
-            if let Some(ended) = &file.ended {
-                <p class="quiet">{ render_reason("chain.end", ended, language) }</p>
+            if !chain.is_empty() { { render_chain_entries(chain, language) } }
+            if let Some(reason) = chain_end_reason {
+                <p class="quiet">{ render_reason("chain.end", reason, language) }</p>
             }
         </section>
     }
 }
 
+/// Formats a timestamp in an index file's header, or returns a dash if it was not decoded.
+fn header_time(header: &FieldTree, field_name: &str, language: Language) -> String {
+    let field = header.rows.iter().find(|field| field.name == field_name);
+    match field.map(|field| &field.value) {
+        Some(Value::Time(ms)) => language.time(*ms),
+        _ => "–".to_owned(),
+    }
+}
+
 /// Renders the entries of a hash chain, each with the reason why the lookup takes or skips it.
-fn render_chain_entries(file: &IndexFileSearch, language: Language) -> Html {
-    let rows = file.chain.iter().map(|link| {
+fn render_chain_entries(chain: &[HashChainEntry], language: Language) -> Html {
+    let rows = chain.iter().map(|link| {
         let message = link
             .entry
             .target

@@ -88,6 +88,9 @@ pub enum BackgroundJobResult {
     WhatIf(Box<WhatIf>, ComparisonResult),
 }
 
+/// The error for a job that needs a repair plan which has not been found.
+struct MissingPlan;
+
 impl BackgroundSimulationQueue {
     /// Creates the state with no jobs and no results.
     pub fn idle(is_stopped: bool) -> Self {
@@ -116,7 +119,7 @@ impl BackgroundSimulationQueue {
             BackgroundRunMsg::Enqueue(job) => self.enqueue(job),
             BackgroundRunMsg::Stop => {
                 // The queue is cleared when the `Stopped` event arrives.
-                props.compare.stop();
+                props.comparison_worker.stop();
                 return false;
             }
             // The screen that owns this queue records the progress.
@@ -220,6 +223,7 @@ impl BackgroundSimulationQueue {
         }
     }
 
+    /// Starts the first waiting job, unless one is running. Jobs for missing plans are discarded.
     fn start_next_job(
         &mut self,
         props: &ViewProps,
@@ -228,7 +232,9 @@ impl BackgroundSimulationQueue {
         while self.running.is_none()
             && let Some(job) = self.waiting.pop_front()
         {
-            self.running = self.send_job(job.clone(), props, &on_event).map(|()| job);
+            if self.send_job(job.clone(), props, &on_event).is_ok() {
+                self.running = Some(job);
+            }
         }
     }
 
@@ -237,14 +243,15 @@ impl BackgroundSimulationQueue {
         Some(self.plans.as_ref()?.as_ref().ok()?.as_slice())
     }
 
-    /// Sends the query for a job. Returns `None` if the job refers to a plan that does not exist.
+    /// Sends the query for a job. `on_event` receives its progress and its result.
     fn send_job(
         &self,
         job: BackgroundJob,
         props: &ViewProps,
         on_event: &Callback<ComparisonWorkerEvent<BackgroundJobResult>>,
-    ) -> Option<()> {
-        let worker = &props.compare;
+    ) -> Result<(), MissingPlan> {
+        let plans = self.found_plans().ok_or(MissingPlan);
+        let worker = &props.comparison_worker;
         match job {
             BackgroundJob::ReleaseGroups => worker.send(
                 query::ReleaseGroups,
@@ -259,13 +266,13 @@ impl BackgroundSimulationQueue {
             }
             BackgroundJob::Plans => request_repair_plans(props, on_event.clone()),
             BackgroundJob::Script(plan_index) => {
-                let query = script_query(self.found_plans()?, plan_index, props.language)?;
+                let query = script_query(plans?, plan_index, props.language).ok_or(MissingPlan)?;
                 worker.send(query, on_event, move |reply| {
                     BackgroundJobResult::Script(plan_index, reply.map(PtrEqRc::new))
                 });
             }
             BackgroundJob::Archive(plan_index) => {
-                let plan = self.found_plans()?.get(plan_index)?;
+                let plan = plans?.get(plan_index).ok_or(MissingPlan)?;
                 let steps = plan.steps().cloned().collect();
                 worker.send(query::ExportArchive { steps }, on_event, move |reply| {
                     BackgroundJobResult::Archive(plan_index, reply)
@@ -283,7 +290,7 @@ impl BackgroundSimulationQueue {
                 });
             }
         }
-        Some(())
+        Ok(())
     }
 
     /// Returns the groups of releases that recover identically, except the group of the shown
@@ -343,7 +350,7 @@ impl BackgroundSimulationQueue {
     }
 }
 
-/// Returns the query for the script of the plan at `index`, or `None` if that plan or the
+/// Returns the query for the script of the plan at `plan_index`, or `None` if that plan or the
 /// unrepaired startup is not among `plans`.
 fn script_query(
     plans: &[Plan],

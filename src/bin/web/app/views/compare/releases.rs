@@ -56,10 +56,10 @@ fn use_requested_release(props: &BackgroundRunProps) -> Option<String> {
     let to_simulate = requested
         .clone()
         .filter(|release| !background.by_release.contains_key(release) && !background.is_stopped);
-    let run = props.run.clone();
+    let job_queue = props.job_queue.clone();
     use_effect_with(to_simulate, move |to_simulate| {
         if let Some(release) = to_simulate.clone() {
-            run.emit(BackgroundRunMsg::Enqueue(BackgroundJob::Release(release)));
+            job_queue.emit(BackgroundRunMsg::Enqueue(BackgroundJob::Release(release)));
         }
     });
     requested
@@ -204,25 +204,7 @@ fn render_run_all_button(props: &BackgroundRunProps) -> Html {
 fn render_release_groups(chosen: Option<&str>, view: &ViewProps) -> Html {
     let results = view.background.release_group_results(&view.loaded);
     let rows: Vec<Html> = results
-        .map(|(group, release, result)| {
-            let is_selected = chosen == Some(&release);
-            let difference_count = match result {
-                Some(Ok(comparison)) => Some(comparison.differs.len().to_string()),
-                _ => None,
-            };
-            html! {
-                <tr class={is_selected.then_some("on")} data-release={release.clone()}
-                    data-differs={difference_count}>
-                    <th scope="row">
-                        <button class="plain" aria-pressed={is_selected.to_string()}
-                                onclick={compare_click_handler(&release, view)}>
-                            { group.join(", ") }
-                        </button>
-                    </th>
-                    <td>{ describe_result(result, view.language) }</td>
-                </tr>
-            }
-        })
+        .map(|(group, release, result)| render_release_group(group, &release, result, chosen, view))
         .collect();
     if rows.is_empty() {
         return html! {};
@@ -232,6 +214,33 @@ fn render_release_groups(chosen: Option<&str>, view: &ViewProps) -> Html {
             { render_table_head(&[keys::BESIDE_OTHERS, keys::BESIDE_VERDICT], view.language) }
             <tbody>{ for rows }</tbody>
         </table>
+    }
+}
+
+/// Renders the row of a group of releases, for which `release` is simulated.
+fn render_release_group(
+    group: &[String],
+    release: &str,
+    result: Option<&ComparisonResult>,
+    chosen: Option<&str>,
+    view: &ViewProps,
+) -> Html {
+    let is_selected = chosen == Some(release);
+    let difference_count = match result {
+        Some(Ok(comparison)) => Some(comparison.differs.len().to_string()),
+        Some(Err(_)) | None => None,
+    };
+    html! {
+        <tr class={is_selected.then_some("on")} data-release={release.to_owned()}
+            data-differs={difference_count}>
+            <th scope="row">
+                <button class="plain" aria-pressed={is_selected.to_string()}
+                        onclick={compare_click_handler(release, view)}>
+                    { group.join(", ") }
+                </button>
+            </th>
+            <td>{ describe_result(result, view.language) }</td>
+        </tr>
     }
 }
 

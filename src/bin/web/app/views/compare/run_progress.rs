@@ -13,32 +13,35 @@ pub struct BackgroundRunProps {
     pub view: ViewProps,
     /// The bytes that the running background simulation has read so far, and the total to read.
     pub progress: Option<(u64, u64)>,
-    pub run: Callback<BackgroundRunMsg>,
+    /// Starts and stops background jobs.
+    pub job_queue: Callback<BackgroundRunMsg>,
 }
 
 impl BackgroundRunProps {
     /// Returns a click handler that queues a job.
     pub fn enqueue_on_click(&self, job: BackgroundJob) -> Callback<MouseEvent> {
-        self.run
+        self.job_queue
             .reform(move |_| BackgroundRunMsg::Enqueue(job.clone()))
     }
 }
 
 /// Renders the progress of the running background simulation, or nothing if none is running.
 pub fn render_run_progress(props: &BackgroundRunProps) -> Html {
-    let Some(run) = &props.view.background.running else {
+    let Some(job) = &props.view.background.running else {
         return html! {};
     };
-    let (done, of) = props.progress.unzip();
-    let stop = props.run.reform(|_: MouseEvent| BackgroundRunMsg::Stop);
+    let (bytes_read, total_bytes) = props.progress.unzip();
+    let stop = props
+        .job_queue
+        .reform(|_: MouseEvent| BackgroundRunMsg::Stop);
     html! {
         <>
-            <progress max={of.map(|of| of.max(1).to_string())}
-                      value={done.map(|done| done.to_string())} />
-            <span class="quiet" role="status">{ progress_text(run, props) }</span>
+            <progress max={total_bytes.map(|bytes| bytes.max(1).to_string())}
+                      value={bytes_read.map(|bytes| bytes.to_string())} />
+            <span class="quiet" role="status">{ progress_text(job, props) }</span>
             // The search for repair plans needs no stop button here. It is an ordinary query, so it
             // gets the cancel button for slow queries.
-            if *run != BackgroundJob::Plans {
+            if *job != BackgroundJob::Plans {
                 <button class="small" id="beside-stop" onclick={stop}>
                     { props.view.language.text(keys::BESIDE_STOP) }
                 </button>

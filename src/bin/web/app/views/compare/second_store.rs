@@ -79,13 +79,13 @@ impl<Q: Query> Component for SecondStoreComparison<Q> {
                 self.chosen_node = Some(index);
                 if let Some(files) = self.nodes.get(index).cloned() {
                     let started = self.start_worker(ctx, files);
-                    self.await_reply(started);
+                    self.reset_result_or_fail(started);
                 }
             }
             Msg::Dropped(files) => {
                 self.chosen_node = None;
                 let started = files.and_then(|files| self.start_worker(ctx, files));
-                self.await_reply(started);
+                self.reset_result_or_fail(started);
             }
             Msg::Worker(WorkerEvent::Response(response)) => {
                 return self.on_response(ctx, *response);
@@ -140,7 +140,7 @@ impl<Q: Query> SecondStoreComparison<Q> {
             // With a baseline, the query needs the summary of the second store.
             Response::Opened(summary) if ctx.props().baseline.is_some() => {
                 let sent = self.send_query(ctx, Some(summary));
-                self.await_reply(sent);
+                self.reset_result_or_fail(sent);
             }
             Response::Answered { answer, .. } => match Q::reply_from(answer) {
                 Some(reply) => self.finish(Ok(Rc::new(reply))),
@@ -153,7 +153,7 @@ impl<Q: Query> SecondStoreComparison<Q> {
     }
 
     /// Clears the previous result if a request was sent, and otherwise shows why it was not.
-    fn await_reply(&mut self, sent: Result<(), String>) {
+    fn reset_result_or_fail(&mut self, sent: Result<(), String>) {
         match sent {
             Ok(()) => self.result = None,
             Err(error) => self.finish(Err(error)),

@@ -6,6 +6,7 @@ use crate::app::input;
 use crate::app::state::PtrEqRc;
 use crate::app::views::result::check::{self, render_untitled_finding};
 use crate::app::views::widgets::form::input_value;
+use crate::app::views::widgets::list_notes::render_hidden_count;
 use crate::app::views::{ViewProps, sentence};
 use std::collections::{BTreeMap, BTreeSet};
 use storescope::contents::consumer_offsets::{
@@ -143,7 +144,7 @@ fn render_group_summary(offsets: &Offsets, language: Language) -> Html {
                 { render_headings(&SUMMARY_COLUMNS, language) }
                 <tbody>{ for group_totals.iter().take(MAX_ROWS).map(render_totals_row) }</tbody>
             </table>
-            { render_omitted_row_count(hidden_count, language) }
+            { render_hidden_count(keys::POSITIONS_MORE, hidden_count, language) }
         </details>
     }
 }
@@ -213,14 +214,6 @@ fn render_incident(incident: &ConsumerFindingGroup<'_>, props: &ViewProps) -> Op
     })
 }
 
-fn render_omitted_row_count(hidden: usize, language: Language) -> Html {
-    html! {
-        if hidden > 0 {
-            <p class="quiet say">{ language.plain(keys::POSITIONS_MORE, &facts! { n = hidden }) }</p>
-        }
-    }
-}
-
 /// Renders the offsets in the user's topics, and folds those in retry and internal topics below
 /// them.
 fn render_group_tables(offsets: &Offsets, filter: &str, language: Language) -> Html {
@@ -271,6 +264,7 @@ fn render_group_table(
             let ends = ends_by_queue.get(&(group.topic.as_str(), group.queue_id));
             render_group_row(group, ends.copied(), language)
         });
+    let hidden_count = groups.len().saturating_sub(MAX_ROWS);
     html! {
         <>
             <div class="wide-table" tabindex="0" role="region"
@@ -280,7 +274,7 @@ fn render_group_table(
                     <tbody>{ for rows }</tbody>
                 </table>
             </div>
-            { render_omitted_row_count(groups.len().saturating_sub(MAX_ROWS), language) }
+            { render_hidden_count(keys::POSITIONS_MORE, hidden_count, language) }
         </>
     }
 }
@@ -420,7 +414,7 @@ fn render_queue_table(offsets: &Offsets, filter: &str, language: Language) -> Ht
                 </thead>
                 <tbody>{ for rows }</tbody>
             </table>
-            { render_omitted_row_count(hidden_count, language) }
+            { render_hidden_count(keys::POSITIONS_MORE, hidden_count, language) }
         </details>
     }
 }

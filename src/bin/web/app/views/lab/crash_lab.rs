@@ -59,6 +59,7 @@ pub enum Msg {
 
 /// The crash lab: a view in which the user damages a copy of the store and sees how the recovery
 /// changes.
+#[derive(Default)]
 pub struct DamageSimulatorView {
     width: f64,
     diagram_node: NodeRef,
@@ -93,21 +94,7 @@ impl Component for DamageSimulatorView {
     /// Requests the recovery of the undamaged store and the details of the selected location. After
     /// a simulated write, or without a selection, it selects the log's last record instead.
     fn create(ctx: &Context<Self>) -> Self {
-        let mut lab = Self {
-            width: 0.0,
-            diagram_node: NodeRef::default(),
-            verdict_node: NodeRef::default(),
-            _width_observer: None,
-            records: None,
-            inspected: None,
-            power_loss_risk: None,
-            baseline: None,
-            baseline_error: None,
-            read_error: None,
-            selected_field: None,
-            typed_value: None,
-            swap_partner: None,
-        };
+        let mut lab = Self::default();
         lab.load_undamaged_recovery(ctx);
         let last_action = ctx.props().route.asked.actions.last();
         let follows_write = matches!(last_action, Some(SimulatedWriteOrFault::Live { .. }));
@@ -140,8 +127,8 @@ impl Component for DamageSimulatorView {
         true
     }
 
-    /// Applies a message, and returns true if the view must be rendered again. Replies about a
-    /// location that is no longer selected are ignored.
+    /// Applies a message, and returns true if the view must be rendered again. The bytes and the
+    /// power loss risk of a location that is no longer selected are ignored.
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         let props = ctx.props();
         match msg {
@@ -536,34 +523,35 @@ impl DamageSimulatorView {
         };
         let fields = self.inspected.as_ref().map(|inspected| &inspected.fields);
         let damage_actions = lab::lab_actions_at_location(&props.loaded.outcome, location, fields);
-        let power_loss_actions = self
-            .power_loss_risk
-            .map(|risk| lab::power_loss_actions(location, risk));
-        let records = self.nearby_records();
-        let is_message = records
-            .iter()
-            .any(|record| record.place == *location && record.kind == RecordKind::Message);
-        let heading = lab::describe_location(location, records, language);
-        let button_row = |actions: Vec<SuggestedLabAction>| {
-            let buttons = actions
-                .into_iter()
-                .map(|action| render_damage_button(action, ctx));
-            html! { <div class="lab-offers">{ for buttons }</div> }
-        };
+        let heading = lab::describe_location(location, self.nearby_records(), language);
         html! {
             <section class="lab-do">
                 <h2 id="lab-at">{ sentence::render_sentence(&heading) }</h2>
-                { button_row(damage_actions) }
-                if let Some(actions) = power_loss_actions {
-                    if !actions.is_empty() {
-                        <h2>{ language.text(keys::LAB_POWER) }</h2>
-                        { button_row(actions) }
-                    } else if is_message {
-                        // A power failure cannot lose this message, so say that instead.
-                        <p class="quiet" id="lab-forced">{ language.text(keys::LAB_FORCED) }</p>
-                    }
-                }
+                { render_damage_button_row(damage_actions, ctx) }
+                { self.render_power_loss_buttons(location, ctx) }
             </section>
+        }
+    }
+
+    /// Renders the power failures that can be simulated at a location in the log. For a message
+    /// that no power failure can lose, it says so instead.
+    fn render_power_loss_buttons(&self, location: &Location, ctx: &Context<Self>) -> Html {
+        let Some(risk) = self.power_loss_risk else {
+            return html! {};
+        };
+        let language = ctx.props().language;
+        let actions = lab::power_loss_actions(location, risk);
+        let is_message = self
+            .nearby_records()
+            .iter()
+            .any(|record| record.place == *location && record.kind == RecordKind::Message);
+        html! {
+            if !actions.is_empty() {
+                <h2>{ language.text(keys::LAB_POWER) }</h2>
+                { render_damage_button_row(actions, ctx) }
+            } else if is_message {
+                <p class="quiet" id="lab-forced">{ language.text(keys::LAB_FORCED) }</p>
+            }
         }
     }
 
@@ -747,4 +735,14 @@ fn render_damage_button(offer: SuggestedLabAction, ctx: &Context<DamageSimulator
             if let Some(why) = why { <span>{ why }</span> }
         </button>
     }
+}
+
+fn render_damage_button_row(
+    actions: Vec<SuggestedLabAction>,
+    ctx: &Context<DamageSimulatorView>,
+) -> Html {
+    let buttons = actions
+        .into_iter()
+        .map(|action| render_damage_button(action, ctx));
+    html! { <div class="lab-offers">{ for buttons }</div> }
 }

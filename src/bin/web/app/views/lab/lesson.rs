@@ -158,7 +158,7 @@ impl LessonView {
         let course_position = ctx.props().course.as_ref().map(|course| {
             language.plain(
                 keys::LESSON_NUMBER,
-                &facts! { number = course.number, of = course.of },
+                &facts! { number = course.number, of = course.lesson_count },
             )
         });
         let crash_description = lesson_sentence(&lesson.happened, ctx);
@@ -238,10 +238,6 @@ impl LessonView {
             );
             return html! { <p class="problem-inline">{ sentence::render_sentence(&error) }</p> };
         };
-        let experiments = lesson
-            .tries
-            .iter()
-            .map(|edits| render_experiment_button(edits, ctx));
         let with_tooltips =
             |text| render_with_glossary_tooltips(&lesson_sentence(text, ctx), &glossary);
         html! {
@@ -257,10 +253,7 @@ impl LessonView {
                     </p>
                 }
                 { render_follow_up_buttons(lesson, ctx) }
-                if !lesson.tries.is_empty() {
-                    <h3>{ language.text(keys::LESSON_TRY) }</h3>
-                    <div class="row">{ for experiments }</div>
-                }
+                { render_experiments(&lesson.tries, ctx) }
             </>
         }
     }
@@ -294,6 +287,7 @@ fn render_verdict(
         .is_some_and(matches_outcome);
     let answer_text = match lesson.choices.iter().find(|choice| matches_outcome(choice)) {
         Some(choice) => choice.says.in_language(language).to_owned(),
+        // If no choice is correct, the simulated value itself is shown.
         None => correct_answer.to_string(),
     };
     let key = if is_correct {
@@ -332,7 +326,7 @@ fn render_follow_up_buttons(lesson: &LessonContent, ctx: &Context<LessonView>) -
     let next_fragment = props
         .course
         .as_ref()
-        .and_then(|course| course.next.as_deref());
+        .and_then(|course| course.next_fragment.as_deref());
     let open_next = next_fragment.map(|fragment| props.navigate_on_click(Route::parse(fragment)));
     html! {
         <p class="row">
@@ -350,6 +344,19 @@ fn render_follow_up_buttons(lesson: &LessonContent, ctx: &Context<LessonView>) -
                 </button>
             }
         </p>
+    }
+}
+
+/// Renders a button for each set of edits that the lesson suggests, if there are any.
+fn render_experiments(experiments: &[SuggestedStoreEdits], ctx: &Context<LessonView>) -> Html {
+    let buttons = experiments
+        .iter()
+        .map(|edits| render_experiment_button(edits, ctx));
+    html! {
+        if !experiments.is_empty() {
+            <h3>{ ctx.props().language.text(keys::LESSON_TRY) }</h3>
+            <div class="row">{ for buttons }</div>
+        }
     }
 }
 

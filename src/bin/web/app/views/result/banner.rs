@@ -12,7 +12,7 @@ use storescope::recovery::result::advice::AdvisedAction;
 use storescope::recovery::result::basis::Basis;
 use storescope::view_model::Tone;
 use storescope::view_model::common::broker_terms::broker_specific_text_key;
-use storescope::view_model::compare::release_chips;
+use storescope::view_model::compare::release_chips::{self, ReleaseOption};
 use storescope::view_model::navigation::route::View;
 use storescope::view_model::summary::{self, Summary};
 use yew::prelude::*;
@@ -60,10 +60,6 @@ pub fn render_full_banner(view: &ViewProps, summary: Option<&Summary>) -> Html {
 /// the user, and the folded assumptions.
 fn render_banner_details(summary: &Summary, view: &ViewProps) -> Html {
     let language = view.language;
-    let labelled = |id: &'static str, label_key: &'static str, text: Option<&Sentence>| {
-        let text = sentence::render_sentence(text?);
-        Some(html! { <p {id}><b>{ language.text(label_key) }</b>{ " " }{ text }</p> })
-    };
     let basis = Basis::of(&view.loaded.outcome, view.repair_plans());
     // A condition that does not affect the advice is listed with the assumptions.
     let assumed_condition = unflushed_data_assumption(summary, &basis, view);
@@ -80,8 +76,8 @@ fn render_banner_details(summary: &Summary, view: &ViewProps) -> Html {
                 }
                 { render_replicas_prompt(view, &basis) }
             </div>
-            { labelled("cause", keys::BANNER_CAUSE, summary.cause.as_ref()) }
-            { labelled("fix", keys::BANNER_FIX, summary.fix.as_ref()) }
+            { render_labelled("cause", language.text(keys::BANNER_CAUSE), summary.cause.as_ref()) }
+            { render_labelled("fix", language.text(keys::BANNER_FIX), summary.fix.as_ref()) }
             { for conditions.into_iter().map(|condition| html! {
                 <p class="condition">{ sentence::render_sentence(condition) }</p>
             }) }
@@ -94,6 +90,12 @@ fn render_banner_details(summary: &Summary, view: &ViewProps) -> Html {
             </details>
         </>
     }
+}
+
+/// Renders a sentence after its label, or nothing if there is no sentence.
+fn render_labelled(id: &'static str, label: &str, text: Option<&Sentence>) -> Option<Html> {
+    let text = sentence::render_sentence(text?);
+    Some(html! { <p {id}><b>{ label }</b>{ " " }{ text }</p> })
 }
 
 /// Returns the condition about data that a crash may have kept from the disk, if it is only an
@@ -207,9 +209,12 @@ fn render_replicas_prompt(view: &ViewProps, basis: &Basis) -> Html {
         return html! {};
     }
     // The buttons only distinguish one copy from several.
-    let is_only_copy = chosen.map(|copies| copies == ONLY_COPY);
+    let pressed_copies = chosen.map(|copies| match copies {
+        ONLY_COPY => ONLY_COPY,
+        _ => SEVERAL_COPIES,
+    });
     let button = |id: &'static str, label: &'static str, copies: u32| {
-        let is_chosen = is_only_copy == Some(copies == ONLY_COPY);
+        let is_chosen = pressed_copies == Some(copies);
         // A second click clears the answer.
         let options = RecoveryOptions {
             replicas: (!is_chosen).then_some(copies),
@@ -254,23 +259,24 @@ fn render_release_prompt(view: &ViewProps) -> Html {
     let broker = &loaded.outcome.broker;
     let guessed_release = format!("{} {}", broker.family, broker.release);
     let question = language.sentence(keys::ASK_RELEASE, &facts! { release = guessed_release });
-    let choose_on_click = |release: &str| {
-        view.navigate_on_click(view.route_with_release(&broker.release_option(release)))
-    };
     html! {
         <div id="which-release" class="words">
             <p>{ sentence::render_sentence(&question) }</p>
-            <ul>
-                { for choices.iter().map(|choice| html! {
-                    <li>
-                        <button class="small" data-choose={choice.release.clone()}
-                                onclick={choose_on_click(&choice.release)}>
-                            { &choice.names }
-                        </button>
-                        { " " }{ &choice.what }
-                    </li>
-                }) }
-            </ul>
+            <ul>{ for choices.iter().map(|choice| render_release_choice(choice, view)) }</ul>
         </div>
+    }
+}
+
+/// Renders the button that reopens the store with a release, and the result with that release.
+fn render_release_choice(choice: &ReleaseOption, view: &ViewProps) -> Html {
+    let full_name = view.loaded.outcome.broker.release_option(&choice.release);
+    let onclick = view.navigate_on_click(view.route_with_release(&full_name));
+    html! {
+        <li>
+            <button class="small" data-choose={choice.release.clone()} {onclick}>
+                { &choice.names }
+            </button>
+            { " " }{ &choice.what }
+        </li>
     }
 }

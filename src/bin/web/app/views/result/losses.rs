@@ -17,7 +17,7 @@ use crate::js;
 use storescope::capsule::describe_read_error;
 use storescope::contents::loss_table::{LossFilter, LostRows, LostTopic};
 use storescope::facts;
-use storescope::language::{keys, numbers};
+use storescope::language::{Language, keys, numbers};
 use storescope::recovery::result::losses::{Loss, LossCount, LossFate};
 use storescope::recovery::result::outcome::LARGE_LOG_BYTES;
 use storescope::report::loss_export::ExportFormat;
@@ -186,7 +186,8 @@ impl Component for LossesView {
         html! {
             <div class="view losses-view" id="losses-view" data-lost={count.lost().to_string()}>
                 <p class="say" id="losses-sum">{ sentence::render_sentence(&totals) }</p>
-                { render_unlisted_losses_and_side_effects(ctx.props()) }
+                { render_unlisted_losses(ctx.props()) }
+                { render_side_effects(ctx.props()) }
                 { render_losses_by_topic(ctx.props(), &self.topics, self.lists_user_messages(ctx)) }
                 { self.render_toolbar(count, ctx) }
                 if let Some(error) = &self.read_error {
@@ -397,35 +398,12 @@ impl LossesView {
             return render_placeholder_row(self.cached_rows.key(number), number, COLUMNS.len());
         };
         let is_selected = self.selected_row == Some(number);
-        let message_keys = joined_keys(loss);
-        let time = loss.store_timestamp.map(numbers::time).unwrap_or_default();
-        let readable_key = if loss.readable {
-            keys::LOSSES_YES
-        } else {
-            keys::LOSSES_NO
-        };
         html! {
             <tr key={self.cached_rows.key(number)} class={classes!(is_selected.then_some("on"))}
                 aria-rowindex={aria_index} aria-selected={is_selected.to_string()}
                 data-fate={loss.fate.as_str()} data-loss={losses::message_label(loss)}
                 onclick={ctx.link().callback(move |_| Msg::SelectRow(number))}>
-                <td class="c-topic" title={loss.topic.clone()}>{ &loss.topic }</td>
-                <td class="c-queue">
-                    { loss.slot.queue_number() }
-                    <span class="quiet">{ " # " }</span>
-                    { numbers::offset(loss.slot.offset()) }
-                </td>
-                <td class="c-fate">
-                    <span class={classes!("badge", format!("loss-{}", loss.fate.as_str()))}>
-                        { losses::loss_kind_label(loss.fate, language) }
-                    </span>
-                </td>
-                <td class="c-readable">{ language.text(readable_key) }</td>
-                <td class="c-time">{ time.trim_end_matches(" UTC") }</td>
-                <td class="c-tag" title={loss.tag.clone()}>
-                    { loss.tag.as_deref().unwrap_or("") }
-                </td>
-                <td class="c-keys" title={message_keys.clone()}>{ message_keys }</td>
+                { render_loss_cells(loss, language) }
             </tr>
         }
     }
@@ -464,6 +442,38 @@ fn joined_keys(loss: &Loss) -> String {
     keys.join(" ")
 }
 
+/// Renders the cells of a lost message, in the order of [`COLUMNS`].
+fn render_loss_cells(loss: &Loss, language: Language) -> Html {
+    let message_keys = joined_keys(loss);
+    let time = loss.store_timestamp.map(numbers::time).unwrap_or_default();
+    let readable_key = if loss.readable {
+        keys::LOSSES_YES
+    } else {
+        keys::LOSSES_NO
+    };
+    html! {
+        <>
+            <td class="c-topic" title={loss.topic.clone()}>{ &loss.topic }</td>
+            <td class="c-queue">
+                { loss.slot.queue_number() }
+                <span class="quiet">{ " # " }</span>
+                { numbers::offset(loss.slot.offset()) }
+            </td>
+            <td class="c-fate">
+                <span class={classes!("badge", format!("loss-{}", loss.fate.as_str()))}>
+                    { losses::loss_kind_label(loss.fate, language) }
+                </span>
+            </td>
+            <td class="c-readable">{ language.text(readable_key) }</td>
+            <td class="c-time">{ time.trim_end_matches(" UTC") }</td>
+            <td class="c-tag" title={loss.tag.clone()}>
+                { loss.tag.as_deref().unwrap_or("") }
+            </td>
+            <td class="c-keys" title={message_keys.clone()}>{ message_keys }</td>
+        </>
+    }
+}
+
 /// Warns that the download contains real names, and offers its formats.
 fn render_download_confirmation(ctx: &Context<LossesView>) -> Html {
     let link = ctx.link();
@@ -484,9 +494,14 @@ fn render_download_confirmation(ctx: &Context<LossesView>) -> Html {
     }
 }
 
-/// Renders the harm that the table does not show: a note on the losses that it cannot list, and the
-/// side effects of startup that the broker does not report.
-fn render_unlisted_losses_and_side_effects(view: &ViewProps) -> Html {
+/// Renders a note on the losses that the table cannot list, if there are any.
+fn render_unlisted_losses(view: &ViewProps) -> Option<Html> {
+    let note = describe_unlisted_losses(view.repair_plans().unwrap_or_default(), view.language)?;
+    Some(html! { <p class="say">{ sentence::render_sentence(&note) }</p> })
+}
+
+/// Renders the side effects of startup that the broker does not report.
+fn render_side_effects(view: &ViewProps) -> Html {
     let language = view.language;
     let glossary = view.broker_glossary();
     let hazards = view.loaded.outcome.hazards();
@@ -497,21 +512,15 @@ fn render_unlisted_losses_and_side_effects(view: &ViewProps) -> Html {
             html! { <li data-finding={hazard.id.clone()}>{ text }</li> }
         })
         .collect();
-    let unlisted = describe_unlisted_losses(view.repair_plans().unwrap_or_default(), language);
     html! {
-        <>
-            { for unlisted.map(|note| html! {
-                <p class="say">{ sentence::render_sentence(&note) }</p>
-            }) }
-            if !items.is_empty() {
-                <details id="besides" class="say">
-                    <summary>
-                        { language.plain(keys::LOSSES_SIDE_EFFECTS, &facts! { n = items.len() }) }
-                    </summary>
-                    <ul>{ for items }</ul>
-                </details>
-            }
-        </>
+        if !items.is_empty() {
+            <details id="besides" class="say">
+                <summary>
+                    { language.plain(keys::LOSSES_SIDE_EFFECTS, &facts! { n = items.len() }) }
+                </summary>
+                <ul>{ for items }</ul>
+            </details>
+        }
     }
 }
 

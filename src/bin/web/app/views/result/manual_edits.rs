@@ -64,7 +64,7 @@ impl Component for ManualEditsForm {
             Msg::Run => {
                 let what_if = self.build_simulation_request(&ctx.props().view);
                 ctx.props()
-                    .run
+                    .job_queue
                     .emit(BackgroundRunMsg::Enqueue(BackgroundJob::WhatIf(Box::new(
                         what_if,
                     ))));

@@ -31,14 +31,14 @@ const BEST_PLAN: usize = 0;
 #[hook]
 fn use_open_script(props: &BackgroundRunProps) -> UseStateHandle<Option<usize>> {
     let open_script = use_state(|| None::<usize>);
-    let run = props.run.clone();
+    let job_queue = props.job_queue.clone();
     let open_script_setter = open_script.setter();
     let is_script_generated = props.view.background.scripts.contains_key(&BEST_PLAN);
     use_effect_with(route_opens_best_script(&props.view), move |&opens_script| {
         if opens_script {
             open_script_setter.set(Some(BEST_PLAN));
             if !is_script_generated {
-                run.emit(BackgroundRunMsg::Enqueue(BackgroundJob::Script(BEST_PLAN)));
+                job_queue.emit(BackgroundRunMsg::Enqueue(BackgroundJob::Script(BEST_PLAN)));
             }
         }
     });
@@ -104,7 +104,10 @@ fn render_plan_list(
     props: &BackgroundRunProps,
 ) -> Html {
     let view = &props.view;
-    let unrepaired = plans.iter().find(|plan| plan.is_unrepaired());
+    let plan_count = plans.len().to_string();
+    let Some(unrepaired) = plans.iter().find(|plan| plan.is_unrepaired()) else {
+        return html! { <ol id="plans" data-plans={plan_count}></ol> };
+    };
     // The summary is needed only for the plans' titles.
     let retention_findings = &[];
     let summary = summary(
@@ -113,25 +116,19 @@ fn render_plan_list(
         retention_findings,
         view.language,
     );
-    let title_of = |index| {
-        let option = summary.options.iter().find(|option| option.plan == index)?;
-        Some(&option.label)
-    };
-    let mut cards = Vec::new();
-    if let Some(unrepaired) = unrepaired {
-        for (index, plan) in plans.iter().enumerate() {
-            let card = PlanCard {
-                index,
-                plan,
-                title: title_of(index),
-                unrepaired: &unrepaired.expect,
-                plans,
-                disk_speed,
-            };
-            cards.push(card.render(open_script, props));
-        }
-    }
-    html! { <ol id="plans" data-plans={plans.len().to_string()}>{ for cards }</ol> }
+    let cards = plans.iter().enumerate().map(|(index, plan)| {
+        let option = summary.options.iter().find(|option| option.plan == index);
+        let card = PlanCard {
+            index,
+            plan,
+            title: option.map(|option| &option.label),
+            unrepaired: &unrepaired.expect,
+            plans,
+            disk_speed,
+        };
+        card.render(open_script, props)
+    });
+    html! { <ol id="plans" data-plans={plan_count}>{ for cards }</ol> }
 }
 
 /// The data for rendering one plan.
@@ -371,12 +368,12 @@ impl PlanCard<'_> {
         let index = self.index;
         let is_open = **open_script == Some(index);
         let is_generated = matches!(props.view.background.scripts.get(&index), Some(Ok(_)));
-        let run = props.run.clone();
+        let job_queue = props.job_queue.clone();
         let open_script = open_script.clone();
         let onclick = move |_: MouseEvent| {
             open_script.set((!is_open).then_some(index));
             if !is_open && !is_generated {
-                run.emit(BackgroundRunMsg::Enqueue(BackgroundJob::Script(index)));
+                job_queue.emit(BackgroundRunMsg::Enqueue(BackgroundJob::Script(index)));
             }
         };
         html! {

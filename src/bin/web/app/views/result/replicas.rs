@@ -19,22 +19,9 @@ const MAX_ROWS: usize = 60;
 #[component]
 pub fn ReplicaComparisonCard(view: &ViewProps) -> Html {
     let language = view.language;
-    let comparison = use_state(|| None::<Result<Rc<ReplicaComparison>, Explanation>>);
-    let queries = view.queries.clone();
-    let setter = comparison.setter();
-    // The comparison is repeated only for another input, not for another store of the same one.
-    let input = (
-        view.route.source.clone(),
-        view.loaded.summary.stores.clone(),
-    );
-    use_effect_with(input, move |_| {
-        setter.set(None);
-        queries.send(query::CompareReplicas, move |reply| {
-            setter.set(Some(reply.map(Rc::from)));
-        });
-    });
+    let comparison = use_replica_comparison(view);
     let store_buttons = render_store_buttons(view);
-    match &*comparison {
+    match &comparison {
         Some(Ok(comparison)) => render_comparison_card(comparison, store_buttons, view),
         Some(Err(error)) => html! {
             <section class="card replicas">
@@ -49,6 +36,26 @@ pub fn ReplicaComparisonCard(view: &ViewProps) -> Html {
             </section>
         },
     }
+}
+
+/// Requests the comparison of the replicas. Returns `None` until the worker has replied.
+#[hook]
+fn use_replica_comparison(view: &ViewProps) -> Option<Result<Rc<ReplicaComparison>, Explanation>> {
+    let comparison = use_state(|| None);
+    let queries = view.queries.clone();
+    let setter = comparison.setter();
+    // The comparison is repeated only for another input, not for another store of the same one.
+    let input = (
+        view.route.source.clone(),
+        view.loaded.summary.stores.clone(),
+    );
+    use_effect_with(input, move |_| {
+        setter.set(None);
+        queries.send(query::CompareReplicas, move |reply| {
+            setter.set(Some(reply.map(Rc::from)));
+        });
+    });
+    (*comparison).clone()
 }
 
 /// Renders a button for each store of the input, which opens that store.

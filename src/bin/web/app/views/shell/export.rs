@@ -166,6 +166,7 @@ fn render_capsule_section(exporter: &Exporter) -> Html {
                 <button id="capsule-page" {disabled} onclick={save_as(CAPSULE_HTML_FILE)}>
                     { language.text(keys::CAPSULE_PAGE) }
                 </button>
+                // A link always holds a capsule with redacted names.
                 if is_page_shareable() && !exporter.with_names {
                     <button id="capsule-link" {disabled} onclick={copy_link}>
                         { language.text(keys::CAPSULE_LINK) }

@@ -22,7 +22,7 @@ pub struct FileActions {
     /// Adds picked files. It is `None` for a store that is not made of dropped files.
     pub add: Option<Callback<DroppedOrPickedFiles>>,
     /// What the latest drop did to the store that was open before it.
-    pub latest: Option<DropAction>,
+    pub latest_drop: Option<DropAction>,
     /// Takes the other action for the latest drop.
     pub reverse: Callback<()>,
 }
@@ -36,11 +36,11 @@ pub fn render_inventory_notice(
     let outcome = &view.loaded.outcome;
     let language = view.language;
     let can_be_completed = actions.add.is_some() && Inventory::is_partial(outcome);
-    if !can_be_completed && actions.latest.is_none() {
+    if !can_be_completed && actions.latest_drop.is_none() {
         return html! {};
     }
     // After files were added, the kinds are shown even if the input is now complete.
-    let shows_kinds = can_be_completed || actions.latest == Some(DropAction::Add);
+    let shows_kinds = can_be_completed || actions.latest_drop == Some(DropAction::Add);
     let inventory = shows_kinds.then(|| Inventory::of(outcome));
     let open_dialog = set_dialog.reform(|_: MouseEvent| Some(Dialog::Files));
     html! {
@@ -77,12 +77,12 @@ fn render_file_kind(kind: &FileKind, view: &ViewProps) -> Html {
 
 /// Renders the button that takes the other action for the latest drop.
 pub fn render_latest_drop(actions: &FileActions, language: Language) -> Html {
-    let (done, other) = match actions.latest {
+    let (done, other) = match actions.latest_drop {
         Some(DropAction::Add) => (keys::INVENTORY_ADDED, keys::INVENTORY_REPLACE_INSTEAD),
         Some(DropAction::Replace) => (keys::INVENTORY_REPLACED, keys::INVENTORY_ADD_INSTEAD),
         None => return html! {},
     };
-    let is_evident = actions.latest == Some(DropAction::Add);
+    let is_evident = actions.latest_drop == Some(DropAction::Add);
     html! {
         <>
             <p role="status" class={is_evident.then_some("visually-hidden")}>

@@ -27,15 +27,8 @@ pub fn render_no_store_screen(
     language: Language,
     link: &Scope<App>,
 ) -> Html {
-    // Show the most severe findings first, because there may be thousands about unknown files.
-    let mut findings: Vec<_> = input.summary.findings.iter().collect();
-    findings.sort_by_key(|finding| finding.severity);
     let inventory = Inventory::without_log(&input.summary.findings);
-    if inventory.is_some() {
-        // The inventory table takes the place of these findings.
-        findings.retain(|finding| !INVENTORY_FINDING_IDS.contains(&finding.id.as_str()));
-    }
-    findings.truncate(MAX_FINDINGS);
+    let findings = findings_to_show(&input.summary.findings, inventory.as_ref());
     html! {
         <main class="alone">
             <section id="problem" class="card work" role="alert">
@@ -58,6 +51,18 @@ pub fn render_no_store_screen(
             </section>
         </main>
     }
+}
+
+/// Returns the most severe findings that the inventory does not repeat. There may be thousands of
+/// others, about unknown files.
+fn findings_to_show<'f>(all: &'f [Finding], inventory: Option<&Inventory>) -> Vec<&'f Finding> {
+    let mut findings: Vec<_> = all.iter().collect();
+    if inventory.is_some() {
+        findings.retain(|finding| !INVENTORY_FINDING_IDS.contains(&finding.id.as_str()));
+    }
+    findings.sort_by_key(|finding| finding.severity);
+    findings.truncate(MAX_FINDINGS);
+    findings
 }
 
 fn render_finding(finding: &Finding, language: Language) -> Html {

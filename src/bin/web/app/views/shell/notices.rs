@@ -12,12 +12,12 @@ use yew::prelude::*;
 
 /// Renders the notices. The result is provisional while a worker checks that the files' unused
 /// space holds only zeros, and `verifying` then holds the checked and total bytes.
-pub fn render_notices(view: &ViewProps, verifying: Option<(u64, u64)>) -> Html {
+pub fn render_notices(view: &ViewProps, verification_progress: Option<(u64, u64)>) -> Html {
     html! {
         <>
             { render_edited_notice(view) }
             { render_exported_analysis_notice(view) }
-            if let Some((bytes, of)) = verifying {
+            if let Some((bytes, of)) = verification_progress {
                 <div class="notice" id="provisional">
                     <p id="provisional-text" role="status">
                         { sentence::render_sentence(

@@ -14,7 +14,7 @@ use yew::prelude::*;
 pub struct PaletteProps {
     pub view: ViewProps,
     pub views: Vec<View>,
-    pub act: Callback<PaletteAction>,
+    pub on_action: Callback<PaletteAction>,
     pub close: Callback<()>,
 }
 
@@ -63,14 +63,14 @@ impl Component for CommandPalette {
                 self.search
                     .search_next_batch(&view.loaded.outcome, view.language);
                 self.schedule_search_slice(ctx);
-                let is_finished = self.search_timer.is_none();
-                return is_finished || self.search.entries.len() > count_before;
+                let found_more = self.search.entries.len() > count_before;
+                return found_more || !self.is_searching();
             }
             Msg::Key(event) => return self.on_key(ctx, &event),
             Msg::Choose(index) => {
                 if let Some(entry) = self.search.entries.get(index) {
                     ctx.props().close.emit(());
-                    ctx.props().act.emit(entry.act.clone());
+                    ctx.props().on_action.emit(entry.act.clone());
                 }
                 return false;
             }
@@ -117,7 +117,7 @@ impl Component for CommandPalette {
                            onkeydown={link.callback(Msg::Key)} />
                     <ul id="palette-list" role="listbox" aria-label={label}>
                         { for options }
-                        if self.search_timer.is_some() {
+                        if self.is_searching() {
                             <li class="quiet">{ language.text(keys::PALETTE_SEARCHING) }</li>
                         } else if entries.is_empty() {
                             <li class="quiet">{ language.text(keys::PALETTE_NONE) }</li>
@@ -152,6 +152,11 @@ impl CommandPalette {
         let is_over = self.search.is_finished(&ctx.props().view.loaded.outcome);
         self.search_timer =
             (!is_over).then(|| Timeout::new(0, move || link.send_message(Msg::ContinueSearch)));
+    }
+
+    /// Returns true while another slice of the search is scheduled.
+    fn is_searching(&self) -> bool {
+        self.search_timer.is_some()
     }
 }
 

@@ -163,8 +163,8 @@ impl SettingsDialog {
         let conf = view.loaded.summary.conf.as_ref();
         Setting {
             key,
-            simulated: simulated.and_then(Fact::as_text).unwrap_or(""),
-            overridden: self.settings.get(key).map(String::as_str),
+            simulated_value: simulated.and_then(Fact::as_text).unwrap_or(""),
+            entered_value: self.settings.get(key).map(String::as_str),
             is_in_conf: conf.is_some_and(|conf| conf.settings.contains_key(key)),
         }
     }
@@ -173,7 +173,7 @@ impl SettingsDialog {
     fn render_setting_row(&self, key: &str, ctx: &Context<Self>) -> Html {
         let view = &ctx.props().view;
         let setting = self.setting(key, view);
-        let control = match setting.simulated {
+        let control = match setting.simulated_value {
             "true" | "false" => setting.render_flag_selector(ctx),
             _ => setting.render_text_input(ctx),
         };
@@ -193,9 +193,9 @@ impl SettingsDialog {
 struct Setting<'s> {
     key: &'s str,
     /// The value that the shown recovery used.
-    simulated: &'s str,
+    simulated_value: &'s str,
     /// The value that the user has entered instead.
-    overridden: Option<&'s str>,
+    entered_value: Option<&'s str>,
     /// True if the broker's configuration file sets the value.
     is_in_conf: bool,
 }
@@ -208,7 +208,7 @@ impl Setting<'_> {
     /// Says where the value comes from.
     fn source_label(&self, view: &ViewProps) -> String {
         let language = view.language;
-        if self.overridden.is_some() {
+        if self.entered_value.is_some() {
             return language.text(keys::SETTINGS_FROM_ASKED).to_owned();
         }
         if self.is_in_conf
@@ -227,21 +227,23 @@ impl Setting<'_> {
         let onchange = ctx
             .link()
             .callback(move |event: Event| Msg::SetValue(key.clone(), select_value(&event)));
-        let default_label = if self.is_in_conf {
-            self.simulated.to_owned()
+        // A value from the configuration file is not labelled as a default.
+        let unchanged_label = if self.is_in_conf {
+            self.simulated_value.to_owned()
         } else {
             language.plain(
                 keys::SETTINGS_VALUE_NONE,
-                &facts! { value = self.simulated.to_owned() },
+                &facts! { value = self.simulated_value.to_owned() },
             )
         };
         let flags = ["true", "false"].map(|value| {
-            html! { <option {value} selected={self.overridden == Some(value)}>{ value }</option> }
+            let selected = self.entered_value == Some(value);
+            html! { <option {value} {selected}>{ value }</option> }
         });
         html! {
             <select id={self.control_id()} {onchange}>
-                if self.overridden.is_none() {
-                    <option value="" selected=true>{ default_label }</option>
+                if self.entered_value.is_none() {
+                    <option value="" selected=true>{ unchanged_label }</option>
                 } else {
                     <option value="">{ language.text(keys::SETTINGS_UNSET) }</option>
                 }
@@ -257,8 +259,8 @@ impl Setting<'_> {
             .callback(move |event: InputEvent| Msg::SetValue(key.clone(), input_value(&event)));
         html! {
             <input id={self.control_id()} type="text"
-                   value={self.overridden.unwrap_or("").to_owned()}
-                   placeholder={self.simulated.to_owned()} spellcheck="false" {oninput} />
+                   value={self.entered_value.unwrap_or("").to_owned()}
+                   placeholder={self.simulated_value.to_owned()} spellcheck="false" {oninput} />
         }
     }
 }

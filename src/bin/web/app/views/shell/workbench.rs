@@ -55,7 +55,7 @@ pub struct OpenStoreScreenProps {
     pub files: FileActions,
     /// The checked and total bytes, while a worker checks that the files' unused space holds only
     /// zeros. The result is provisional until then.
-    pub verifying: Option<(u64, u64)>,
+    pub verification_progress: Option<(u64, u64)>,
     /// True if the user has cancelled the recovery worker. Background jobs, such as the search for
     /// repair plans, then start only on request.
     pub is_cancelled: bool,
@@ -172,14 +172,14 @@ impl Component for OpenStoreScreen {
             focus_by_id(dialog.initial_focus_id());
         }
         if ctx.props().dialog.is_none()
-            && let Some(act) = self.action_after_dialog.take()
+            && let Some(action) = self.action_after_dialog.take()
         {
-            run_palette_action(&self.view_props(ctx), act);
+            run_palette_action(&self.view_props(ctx), action);
         }
     }
 
     fn destroy(&mut self, ctx: &Context<Self>) {
-        ctx.props().view.compare.stop();
+        ctx.props().view.comparison_worker.stop();
     }
 
     /// Applies a message, and returns true if the screen must be rendered again.
@@ -252,7 +252,7 @@ impl Component for OpenStoreScreen {
         let current_view = props.loaded.requested_view_or_fallback(props.route.view);
         let OpenStoreScreenProps {
             files,
-            verifying,
+            verification_progress,
             dialog,
             set_dialog,
             ..
@@ -261,7 +261,7 @@ impl Component for OpenStoreScreen {
         html! {
             <>
                 <main class="workbench" data-shown={current_view.id()}>
-                    { render_notices(&props, *verifying) }
+                    { render_notices(&props, *verification_progress) }
                     { inventory::render_inventory_notice(&props, files, set_dialog) }
                     { render_view_tabs(&props, current_view) }
                     { self.render_current_view(ctx, props.clone(), current_view) }
@@ -300,20 +300,17 @@ fn schedule_background_jobs(ctx: &Context<OpenStoreScreen>) -> Option<Timeout> {
     let has_files = loaded.has_file_contents();
     let is_small = BackgroundSimulationQueue::should_auto_compare_releases(loaded);
     Some(Timeout::new(BACKGROUND_DELAY_MS, move || {
+        let enqueue = |job| link.send_message(Msg::Background(BackgroundRunMsg::Enqueue(job)));
         if is_small {
             link.send_message(Msg::RequestOffsets);
         }
         // The recommended action depends on the repair plans, so they are simulated for a store of
         // any size.
         if is_unmodified {
-            link.send_message(Msg::Background(BackgroundRunMsg::Enqueue(
-                BackgroundJob::Plans,
-            )));
+            enqueue(BackgroundJob::Plans);
         }
         if is_small && has_files {
-            link.send_message(Msg::Background(BackgroundRunMsg::Enqueue(
-                BackgroundJob::ReleaseGroups,
-            )));
+            enqueue(BackgroundJob::ReleaseGroups);
         }
     }))
 }
@@ -371,7 +368,7 @@ impl OpenStoreScreen {
         let run_props = || BackgroundRunProps {
             view: props.clone(),
             progress: self.progress,
-            run: ctx.link().callback(Msg::Background),
+            job_queue: ctx.link().callback(Msg::Background),
         };
         // Add a heading for screen readers, except in the Timeline and Result views, whose banner
         // serves as the heading.
@@ -426,7 +423,8 @@ fn render_dialog(ctx: &Context<OpenStoreScreen>, props: &ViewProps) -> Html {
         },
         Some(Dialog::Palette) => html! {
             <CommandPalette view={props.clone()} views={all_views(props)}
-                act={link.callback(Msg::RunAction)} close={link.callback(|()| Msg::CloseDialog)} />
+                on_action={link.callback(Msg::RunAction)}
+                close={link.callback(|()| Msg::CloseDialog)} />
         },
         // The Export dialog stays mounted, so that it keeps what the user has typed.
         Some(Dialog::Export | Dialog::ExportLostMessages) | None => html! {},
@@ -474,7 +472,7 @@ fn is_palette_key(event: &KeyboardEvent) -> bool {
 
 /// Carries out the command that the user chose in the palette.
 fn run_palette_action(props: &ViewProps, action: PaletteAction) {
-    let ViewProps { loaded, route, .. } = props;
+    let route = &props.route;
     match action {
         PaletteAction::View(view) => props.navigate_to(route.in_view(view)),
         PaletteAction::Key(key) => dispatch_synthetic_key_press(key),
@@ -487,16 +485,20 @@ fn run_palette_action(props: &ViewProps, action: PaletteAction) {
             }
         }
         PaletteAction::Step(step) => props.navigate_to(route.at_step(step)),
-        PaletteAction::Offset(offset) => {
-            let full_range = (loaded.layout.from, loaded.layout.to);
-            let range = (offset, offset.saturating_add(JUMP_WINDOW_BYTES));
-            props.navigate_to(Route {
-                zoom: scale::window_around(full_range, range),
-                place: timeline::location_at(&loaded.outcome, offset),
-                ..route.in_view(View::Recovery)
-            });
-        }
+        PaletteAction::Offset(offset) => props.navigate_to(route_to_log_offset(props, offset)),
         PaletteAction::Filter(view, text) => props.navigate_to(route.in_filtered(view, text)),
+    }
+}
+
+/// Returns the route to the timeline, zoomed in on a log offset that is also selected.
+fn route_to_log_offset(props: &ViewProps, offset: i64) -> Route {
+    let ViewProps { loaded, route, .. } = props;
+    let full_range = (loaded.layout.from, loaded.layout.to);
+    let range = (offset, offset.saturating_add(JUMP_WINDOW_BYTES));
+    Route {
+        zoom: scale::window_around(full_range, range),
+        place: timeline::location_at(&loaded.outcome, offset),
+        ..route.in_view(View::Recovery)
     }
 }
 

@@ -4,7 +4,7 @@
 use super::messages::{BytesRequest, PAGE_BYTES, TimelineMsg, TimelineSender};
 use crate::app::views::widgets::byte_fields::{
     AdjacentPages, bytes_to_copy, decoded_fields, field_colour_class, field_name,
-    format_field_value, page_range, run_classes,
+    format_field_value, invalid_value_class, page_range, render_decode_error, run_classes,
 };
 use crate::app::views::widgets::clipboard;
 use crate::app::views::widgets::scroll::scroll_within_container;
@@ -17,7 +17,6 @@ use storescope::facts;
 use storescope::language::{Language, keys, numbers};
 use storescope::recovery::Location;
 use storescope::recovery::replay::trace::StoreSnapshotPoint;
-use storescope::view_model::Tone;
 use storescope::view_model::browse::byte_rows;
 use storescope::view_model::layout::log_bars;
 use yew::prelude::*;
@@ -95,11 +94,7 @@ fn render_bytes(
                 if fields.is_some() {
                     { render_fields(inspected, selected_field, language, sender) }
                 }
-                if let Some(reason) = &inspected.fields.stopped {
-                    <p class="stopped">
-                        { language.plain(keys::BYTES_STOPPED, &facts! { why = reason }) }
-                    </p>
-                }
+                { render_decode_error(&inspected.fields, language) }
             </div>
         </>
     }
@@ -199,8 +194,10 @@ fn render_fields(
             } else {
                 select_field_on_click(index, field.start, inspected, sender)
             };
-            let is_wrong = byte_rows::tone(&field.value) == Tone::Lost;
-            let class = classes!(is_selected.then_some("on"), is_wrong.then_some("wrong"));
+            let class = classes!(
+                is_selected.then_some("on"),
+                invalid_value_class(&field.value)
+            );
             let start = numbers::offset(long_of(field.start));
             html! {
                 <tr {class} data-field={field.name.clone()}>

@@ -35,6 +35,14 @@ pub(super) fn action_for_key(event: &KeyboardEvent) -> Option<TimelineMsg> {
         "b" => TimelineMsg::ShowPanel(SidePanel::Bytes),
         "w" => TimelineMsg::ShowPanel(SidePanel::Rule),
         _ if target_handles_navigation => return None,
+        _ => return action_for_navigation_key(event),
+    };
+    Some(msg)
+}
+
+/// Returns the timeline action for an arrow key, a paging key, Home or End.
+fn action_for_navigation_key(event: &KeyboardEvent) -> Option<TimelineMsg> {
+    Some(match event.key().as_str() {
         "ArrowRight" if event.shift_key() => TimelineMsg::Zoom(ZoomCommand::Pan(PAN_SHARE)),
         "ArrowLeft" if event.shift_key() => TimelineMsg::Zoom(ZoomCommand::Pan(-PAN_SHARE)),
         "PageDown" => TimelineMsg::Move(StepMove::NextDecision),
@@ -44,6 +52,5 @@ pub(super) fn action_for_key(event: &KeyboardEvent) -> Option<TimelineMsg> {
         "Home" => TimelineMsg::Move(StepMove::First),
         "End" => TimelineMsg::Move(StepMove::Last),
         _ => return None,
-    };
-    Some(msg)
+    })
 }

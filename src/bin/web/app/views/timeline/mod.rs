@@ -170,7 +170,9 @@ impl Component for TimelineView {
         if old.route.zoom != new.route.zoom {
             self.request_zoomed_records_and_bytes(ctx);
         }
-        if new.selected_step() != self.playback.selected || old.route.inside != new.route.inside {
+        let has_step_changed = new.selected_step() != self.playback.selected;
+        let has_moved_within_step = old.route.inside != new.route.inside;
+        if has_step_changed || has_moved_within_step {
             self.sync_with_route(ctx);
         } else if old.route.place != new.route.place {
             self.request_selected_location_bytes(ctx);

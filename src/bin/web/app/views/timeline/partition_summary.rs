@@ -2,6 +2,7 @@
 //! the worst partitions.
 
 use crate::app::views::{ViewProps, sentence};
+use storescope::facts;
 use storescope::language::{keys, numbers};
 use storescope::recovery::result::partition::{PartitionFate, PartitionVerdict};
 use storescope::view_model::browse::partitions::{self, PartitionFilter};
@@ -21,13 +22,6 @@ pub fn render_partition_summary(props: &ViewProps) -> Html {
     if all_partitions.len() < 2 {
         return html! {};
     }
-    let open_filtered = |filter: PartitionFilter| {
-        props.navigate_on_click(
-            props
-                .route
-                .in_filtered(View::Partitions, filter.to_string()),
-        )
-    };
     let counts = partitions::counts_by_verdict(all_partitions);
     let chips = counts.into_iter().map(|(verdict, count)| {
         let filter = PartitionFilter {
@@ -36,22 +30,25 @@ pub fn render_partition_summary(props: &ViewProps) -> Html {
         };
         // These chips are links, not toggles.
         let is_pressed = None;
-        render_verdict_chip(props, verdict, count, is_pressed, open_filtered(filter))
+        render_verdict_chip(
+            props,
+            verdict,
+            count,
+            is_pressed,
+            open_list_on_click(&filter, props),
+        )
     });
     // The partitions and the verdicts are both ordered worst first.
     let worst = all_partitions
         .iter()
         .filter(|partition| partition.verdict <= PartitionVerdict::Rebuilt)
         .take(MAX_PARTITIONS);
-    let total = language.plain(
-        keys::PARTITIONS_COUNT,
-        &storescope::facts! { n = all_partitions.len() },
-    );
+    let total = language.plain(keys::PARTITIONS_COUNT, &facts! { n = all_partitions.len() });
     html! {
         <section class="card roll-up" id="roll-up" aria-label={language.text(keys::PARTITIONS_HEAD)}>
             <div class="chips">
                 <button class="plain" id="all-partitions"
-                        onclick={open_filtered(PartitionFilter::default())}>
+                        onclick={open_list_on_click(&PartitionFilter::default(), props)}>
                     <b>{ total }</b>
                 </button>
                 { for chips }
@@ -61,6 +58,14 @@ pub fn render_partition_summary(props: &ViewProps) -> Html {
             </ol>
         </section>
     }
+}
+
+/// Returns a click handler that opens the Partitions view with a filter.
+fn open_list_on_click(filter: &PartitionFilter, props: &ViewProps) -> Callback<MouseEvent> {
+    let route = props
+        .route
+        .in_filtered(View::Partitions, filter.to_string());
+    props.navigate_on_click(route)
 }
 
 /// Renders a partition's verdict as a button that opens its deciding step.

@@ -7,7 +7,6 @@ use crate::app::views::widgets::form::select_value;
 use crate::app::views::widgets::icon_button::render_icon_button;
 use crate::app::views::widgets::play_button::render_play_button;
 use crate::app::views::{StepRenderContext, icons};
-use storescope::facts;
 use storescope::language::keys;
 use storescope::view_model::layout::selection::StepMove;
 use yew::prelude::*;
@@ -26,10 +25,7 @@ pub fn render_player_controls(
         let selected = index == playback.speed_index;
         html! { <option value={index.to_string()} {selected}>{ *label }</option> }
     });
-    let position = language.plain(
-        keys::PLAYER_POSITION,
-        &facts! { step = context.step, of = context.step_count() },
-    );
+    let position = context.describe_step_position();
     html! {
         <div class="player">
             { render_buttons(context, playback, sender) }

@@ -20,25 +20,17 @@ pub fn render_rule_panel(context: &StepRenderContext<'_>) -> Html {
     let Some(rule) = outcome.rules.get(&step.rule) else {
         return html! {};
     };
-    let glossary = context.broker_glossary();
-    let rule_text = |name: &str| {
-        let key = format!("rule.{}.{name}", step.rule);
-        // Not every rule has both texts.
-        language.find(&key)?;
-        let text = language.sentence(&key, &step.facts);
-        Some(render_with_glossary_tooltips(&text, &glossary))
-    };
     let family = outcome.broker.family.as_str();
     let releases = side_by_side::describe_rule_releases(rule, family, language);
     let known_bug = steps::describe_known_bug(outcome, &step.rule, language);
     html! {
         <div class="why" id="why" data-rule={step.rule.to_string()}>
             <dl>
-                if let Some(condition) = rule_text("when") {
+                if let Some(condition) = render_rule_text(step, "when", context) {
                     <dt>{ language.text(keys::WHY_WHEN) }</dt>
                     <dd>{ condition }</dd>
                 }
-                if let Some(effect) = rule_text("then") {
+                if let Some(effect) = render_rule_text(step, "then", context) {
                     <dt>{ language.text(keys::WHY_THEN) }</dt>
                     <dd>{ effect }</dd>
                 }
@@ -53,6 +45,16 @@ pub fn render_rule_panel(context: &StepRenderContext<'_>) -> Html {
             if !step.tally.is_empty() { { render_tally(step, language) } }
         </div>
     }
+}
+
+/// Renders the text `rule.<id>.<part>` with the step's facts, if the step's rule has that text.
+fn render_rule_text(step: &Step, part: &str, context: &StepRenderContext<'_>) -> Option<Html> {
+    let key = format!("rule.{}.{part}", step.rule);
+    let has_text = context.language.find(&key).is_some();
+    has_text.then(|| {
+        let text = context.language.sentence(&key, &step.facts);
+        render_with_glossary_tooltips(&text, &context.broker_glossary())
+    })
 }
 
 /// Renders how often each rule applied inside a step.

@@ -37,8 +37,8 @@ pub fn render_step_list(
                          loaded={loaded.clone()} {language} sender={sender.clone()} />
         }
     };
-    let shift_button = |key, hidden_count: usize, shift| {
-        let label = language.plain(key, &facts! { n = hidden_count });
+    let shift_button = |label_key, hidden_count: usize, shift| {
+        let label = language.plain(label_key, &facts! { n = hidden_count });
         (hidden_count > 0).then(|| render_shift_button(label, shift, sender))
     };
     let shown_rows = rows.get(rendered_rows.clone()).unwrap_or_default();
@@ -127,7 +127,7 @@ impl StepRowProps {
 
     /// Renders the row of the group that starts at the step `first`. A click selects the last step
     /// of a collapsed group, and collapses an expanded one.
-    fn render_group(&self, first: u32, is_open: bool) -> Option<Html> {
+    fn render_group(&self, first: u32, is_expanded: bool) -> Option<Html> {
         let group = steps::group_containing(&self.loaded.step_groups, first)?;
         let description =
             partition_steps::group_sentence(&self.loaded.outcome, group, self.language);
@@ -135,18 +135,18 @@ impl StepRowProps {
         let toggle = self
             .sender
             .callback(move |_: MouseEvent| TimelineMsg::ToggleGroup { first });
-        let onclick = if is_open {
+        let onclick = if is_expanded {
             toggle.clone()
         } else {
             self.sender.callback(move |_| TimelineMsg::Select(last))
         };
-        let toggle_label = self.language.text(if is_open {
+        let toggle_label = self.language.text(if is_expanded {
             keys::STEPS_CLOSE
         } else {
             keys::STEPS_OPEN
         });
         Some(html! {
-            <li class={classes!(self.row_classes(), "group", is_open.then_some("open"))}>
+            <li class={classes!(self.row_classes(), "group", is_expanded.then_some("open"))}>
                 <button data-first={first.to_string()} data-last={last.to_string()}
                         aria-current={self.selected_step.map(|_| "step")}
                         tabindex={self.tabindex()}
@@ -154,7 +154,7 @@ impl StepRowProps {
                     { self.render_label(format!("{first}–{last}"), &description) }
                     { self.render_step_selected_before(last) }
                 </button>
-                <button class="fold plain" aria-expanded={is_open.to_string()}
+                <button class="fold plain" aria-expanded={is_expanded.to_string()}
                         aria-label={toggle_label} title={toggle_label} onclick={toggle}>
                     { icons::chevron() }
                 </button>

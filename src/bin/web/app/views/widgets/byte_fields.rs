@@ -8,8 +8,9 @@ use storescope::facts;
 use storescope::language::{Language, keys};
 use storescope::recovery::Location;
 use storescope::store::StorePath;
+use storescope::view_model::Tone;
 use storescope::view_model::browse::byte_rows::{self, ByteRun};
-use yew::{Classes, classes};
+use yew::{Classes, Html, classes, html};
 
 /// The number of field colours in the style sheet.
 const FIELD_COLOURS: usize = 6;
@@ -30,6 +31,20 @@ pub fn run_classes(run: &ByteRun, selected_field: Option<usize>) -> Classes {
         is_unused.then_some("zero"),
         is_selected.then_some("on")
     )
+}
+
+/// Returns the CSS class that marks the row of a field with an invalid value.
+pub fn invalid_value_class(value: &Value) -> Option<&'static str> {
+    (byte_rows::tone(value) == Tone::Lost).then_some("wrong")
+}
+
+/// Says why decoding stopped before the end of the record, if it did.
+pub fn render_decode_error(fields: &FieldTree, language: Language) -> Html {
+    html! {
+        if let Some(reason) = &fields.stopped {
+            <p class="stopped">{ language.plain(keys::BYTES_STOPPED, &facts! { why = reason }) }</p>
+        }
+    }
 }
 
 /// Returns the name of the field that the bytes belong to, if there is one.

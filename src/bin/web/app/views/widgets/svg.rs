@@ -27,8 +27,8 @@ pub fn render_diagram(
 ) -> Html {
     html! {
         <div class="map">
-            <svg {id} width={format!("{:.1}", diagram.width)}
-                 height={format!("{:.1}", diagram.height)} role="group"
+            <svg {id} width={pixels(diagram.width)}
+                 height={pixels(diagram.height)} role="group"
                  aria-label={diagram.label.clone()}>
                 { for diagram.elements.iter().map(|element| render_element(element, interaction)) }
                 { overlay }
@@ -89,4 +89,9 @@ fn svg_button(on_activate: &Callback<()>) -> VTag {
         Html::VTag(tag) => std::rc::Rc::unwrap_or_clone(tag),
         _ => VTag::new("g"),
     }
+}
+
+/// Formats a coordinate or length for an SVG attribute.
+pub fn pixels(length: f64) -> String {
+    format!("{length:.1}")
 }

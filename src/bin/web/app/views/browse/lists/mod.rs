@@ -73,7 +73,7 @@ pub struct QueueOrIndexView {
     row_to_reveal: Option<u64>,
     /// The row that the search for the next invalid entry has reached, or `None` if no search is
     /// running.
-    search_position: Option<u64>,
+    invalid_entry_search_row: Option<u64>,
     has_no_invalid_entry: bool,
     lookup_result: Option<KeyQueryResult>,
     pull_response: Option<PullResponse>,
@@ -97,7 +97,7 @@ impl Component for QueueOrIndexView {
             selected_row: None,
             pending_row: None,
             row_to_reveal: None,
-            search_position: None,
+            invalid_entry_search_row: None,
             has_no_invalid_entry: false,
             lookup_result: None,
             pull_response: None,
@@ -189,7 +189,7 @@ impl Component for QueueOrIndexView {
                 self.on_chunk_checked(ctx, next_row, invalid_row)
             }
             Msg::ChunkChecked(_, _, Err(error)) => {
-                self.search_position = None;
+                self.invalid_entry_search_row = None;
                 self.error = Some(error);
             }
             Msg::TopicTyped(text) => self.settings.topic = text,
@@ -262,7 +262,7 @@ impl QueueOrIndexView {
                 generation != self.generation
             }
             Msg::ChunkChecked(generation, ..) => {
-                generation != self.generation || self.search_position.is_none()
+                generation != self.generation || self.invalid_entry_search_row.is_none()
             }
             _ => false,
         }
@@ -295,7 +295,7 @@ impl QueueOrIndexView {
         self.cached_rows = RowCache::default();
         self.selected_row = None;
         self.error = None;
-        self.search_position = None;
+        self.invalid_entry_search_row = None;
         self.has_no_invalid_entry = false;
         self.scroll.top = 0.0;
     }
@@ -368,8 +368,8 @@ impl QueueOrIndexView {
 
     /// Starts searching for an invalid entry after the selected row, or stops the running search.
     fn toggle_invalid_entry_search(&mut self, ctx: &Context<Self>) {
-        if self.search_position.is_some() {
-            self.search_position = None;
+        if self.invalid_entry_search_row.is_some() {
+            self.invalid_entry_search_row = None;
             return;
         }
         self.has_no_invalid_entry = false;
@@ -379,12 +379,12 @@ impl QueueOrIndexView {
     /// Selects the invalid entry of a chunk. If it has none, the search continues at `next_row`.
     fn on_chunk_checked(&mut self, ctx: &Context<Self>, next_row: u64, invalid_row: Option<u64>) {
         if let Some(row) = invalid_row {
-            self.search_position = None;
+            self.invalid_entry_search_row = None;
             self.go_to_row(ctx, row);
         } else if next_row < self.row_count() {
             self.search_invalid_entry(ctx, next_row);
         } else {
-            self.search_position = None;
+            self.invalid_entry_search_row = None;
             self.has_no_invalid_entry = true;
         }
     }
@@ -395,7 +395,7 @@ impl QueueOrIndexView {
         };
         let part = list.part(from, ENTRIES_PER_QUERY);
         let generation = self.generation;
-        self.search_position = Some(from);
+        self.invalid_entry_search_row = Some(from);
         send_query(ctx, query::FirstInvalidEntry { list: part }, move |row| {
             let row = row.map(|found| found.map(|row| from + row));
             Msg::ChunkChecked(generation, from + ENTRIES_PER_QUERY, row)

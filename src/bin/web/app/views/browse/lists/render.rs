@@ -77,6 +77,27 @@ const PULL_TAGS: TextField = TextField {
     to_message: Msg::TagsTyped,
 };
 
+/// The parts in which the two forms for a Kafka fetch differ.
+struct FetchForm {
+    id: &'static str,
+    heading_key: &'static str,
+    about_key: &'static str,
+    field: TextField,
+}
+
+const FETCH_BY_TIME: FetchForm = FetchForm {
+    id: "by-time",
+    heading_key: keys::FETCH_HEAD_TIME,
+    about_key: keys::FETCH_ABOUT_TIME,
+    field: FETCH_TIME,
+};
+const FETCH_BY_OFFSET: FetchForm = FetchForm {
+    id: "consumer",
+    heading_key: keys::FETCH_HEAD_OFFSET,
+    about_key: keys::FETCH_ABOUT_OFFSET,
+    field: FETCH_OFFSET,
+};
+
 impl QueueOrIndexView {
     /// Renders the selector of queues or index files, with the numbers of truncated and rebuilt
     /// entries.
@@ -157,7 +178,7 @@ impl QueueOrIndexView {
         let snapshots = available_snapshots(ctx.props());
         let snapshot_buttons =
             snapshots.map(|(id, snapshot)| self.render_snapshot_button(id, snapshot, ctx));
-        let search_label = match self.search_position {
+        let search_label = match self.invalid_entry_search_row {
             Some(row) => language.plain(
                 keys::LISTS_SEEKING,
                 &facts! { n = row, of = self.row_count() },
@@ -249,34 +270,26 @@ impl QueueOrIndexView {
     /// Renders one entry, or a placeholder until it has been fetched.
     pub(super) fn render_row(&self, index: u64, column_count: usize, ctx: &Context<Self>) -> Html {
         let language = ctx.props().language;
-        let aria_index = aria_row_index(index);
+        let key = self.cached_rows.key(index);
         let Some(row) = self.cached_rows.row(index) else {
-            return render_placeholder_row(self.cached_rows.key(index), index, column_count);
+            return render_placeholder_row(key, index, column_count);
         };
         let is_selected = self.selected_row == Some(index);
         let location = row.place.clone();
         let onclick = ctx
             .link()
             .callback(move |_: MouseEvent| Msg::SelectRow(index, location.clone()));
+        let problem_id = row.wrong.as_ref().map(|problem| problem.id.clone());
         let class = classes!(
             is_selected.then_some("on"),
-            row.wrong.is_some().then_some("wrong"),
+            problem_id.is_some().then_some("wrong"),
             row.note.is_some().then_some("noted"),
         );
-        let (note, title) = entry_badge(row, language);
         html! {
-            <tr key={self.cached_rows.key(index)} {class} aria-rowindex={aria_index}
+            <tr {key} {class} aria-rowindex={aria_row_index(index)}
                 aria-selected={is_selected.to_string()} {onclick}
-                data-number={row.number.to_string()}
-                data-wrong={row.wrong.as_ref().map(|reason| reason.id.clone())}>
-                <td class="c-number">{ numbers::offset(row.number) }</td>
-                <td class="c-note" title={title}>{ note }</td>
-                { for row.fields.rows.iter().map(|field| html! {
-                    <td class={column_class(&field.name)}>{ format_entry_value(&field.value) }</td>
-                }) }
-                <td class="c-message">
-                    { row.target.as_ref().map(|target| target.label.clone()).unwrap_or_default() }
-                </td>
+                data-number={row.number.to_string()} data-wrong={problem_id}>
+                { render_entry_cells(row, language) }
             </tr>
         }
     }
@@ -305,13 +318,13 @@ impl QueueOrIndexView {
                         </tr>
                     }) }
                 </table>
-                if let Some(reason) = &row.wrong {
+                if let Some(problem) = &row.wrong {
                     <p class="marks-line">
                         <span class="badge wrong">{ language.text(keys::ROW_WRONG) }</span>
-                        { explain(reason) }
+                        { explain(problem) }
                     </p>
                 }
-                if let Some(reason) = &row.note { <p class="quiet">{ explain(reason) }</p> }
+                if let Some(note) = &row.note { <p class="quiet">{ explain(note) }</p> }
                 if let Some(target) = &row.target {
                     { read_results::render_message_link(target, props) }
                 }
@@ -337,27 +350,16 @@ impl QueueOrIndexView {
     fn render_fetch_form(&self, ctx: &Context<Self>) -> Html {
         let props = ctx.props();
         let language = props.language;
-        let is_by_time = queue_or_index_kind(props) == LaneKind::Index;
-        let (id, heading_key, about_key, field) = if is_by_time {
-            (
-                "by-time",
-                keys::FETCH_HEAD_TIME,
-                keys::FETCH_ABOUT_TIME,
-                FETCH_TIME,
-            )
+        let form = if queue_or_index_kind(props) == LaneKind::Index {
+            FETCH_BY_TIME
         } else {
-            (
-                "consumer",
-                keys::FETCH_HEAD_OFFSET,
-                keys::FETCH_ABOUT_OFFSET,
-                FETCH_OFFSET,
-            )
+            FETCH_BY_OFFSET
         };
         html! {
-            <section class="reader" {id}>
-                <h3>{ language.text(heading_key) }</h3>
+            <section class="reader" id={form.id}>
+                <h3>{ language.text(form.heading_key) }</h3>
                 <form onsubmit={read_on_submit(ctx)}>
-                    { self.render_text_field(&field, ctx) }
+                    { self.render_text_field(&form.field, ctx) }
                     <button class="small" id="fetch-go">{ language.text(keys::FETCH_GO) }</button>
                 </form>
                 if self.has_invalid_time() {
@@ -366,7 +368,7 @@ impl QueueOrIndexView {
                 if let Some(response) = &self.fetch_response {
                     { read_results::render_fetch_result(response, props) }
                 } else {
-                    <p class="quiet">{ language.text(about_key) }</p>
+                    <p class="quiet">{ language.text(form.about_key) }</p>
                 }
             </section>
         }
@@ -490,6 +492,22 @@ fn column_class(field: &str) -> &'static str {
         "c-stamp"
     } else {
         "c-field"
+    }
+}
+
+/// Renders the cells of an entry: its number, its badge, its fields and its message.
+fn render_entry_cells(entry: &EntryRow, language: Language) -> Html {
+    let (badge, tooltip) = entry_badge(entry, language);
+    let message_label = entry.target.as_ref().map_or("", |message| &message.label);
+    html! {
+        <>
+            <td class="c-number">{ numbers::offset(entry.number) }</td>
+            <td class="c-note" title={tooltip}>{ badge }</td>
+            { for entry.fields.rows.iter().map(|field| html! {
+                <td class={column_class(&field.name)}>{ format_entry_value(&field.value) }</td>
+            }) }
+            <td class="c-message">{ message_label }</td>
+        </>
     }
 }
 

@@ -56,7 +56,7 @@ pub struct MessagesView {
     filter_text: String,
     /// The timer that applies the filter once the user stops typing.
     debounce: Option<Timeout>,
-    parsed: ParsedMessageFilter,
+    parsed_filter: ParsedMessageFilter,
     /// A counter that is incremented for each new search. Replies that carry an earlier value are
     /// stale and ignored.
     search_id: u32,
@@ -85,7 +85,7 @@ impl Component for MessagesView {
         let mut view = Self {
             filter_text: ctx.props().route.filter(View::Messages).to_owned(),
             debounce: None,
-            parsed: ParsedMessageFilter::default(),
+            parsed_filter: ParsedMessageFilter::default(),
             search_id: 0,
             row_count: 0,
             progress: LogScanProgress::default(),
@@ -265,7 +265,7 @@ impl MessagesView {
 
     fn restart_search(&mut self, ctx: &Context<Self>) {
         let names = ctx.props().message_filter_fields();
-        self.parsed = message_filter::parse(ctx.props().route.filter(View::Messages), names);
+        self.parsed_filter = message_filter::parse(ctx.props().route.filter(View::Messages), names);
         self.search_id = self.search_id.wrapping_add(1);
         self.row_count = 0;
         // Treat the search as unfinished until the first reply.
@@ -285,7 +285,7 @@ impl MessagesView {
     }
 
     fn filter(&self) -> Box<Filter> {
-        Box::new(self.parsed.filter.clone())
+        Box::new(self.parsed_filter.filter.clone())
     }
 
     fn search_next_chunk(&self, ctx: &Context<Self>) {
@@ -419,17 +419,15 @@ impl MessagesView {
 
     /// Renders the number of matches, the progress of the search, and any errors.
     fn render_search_status(&self, ctx: &Context<Self>) -> Html {
-        let link = ctx.link();
         let language = ctx.props().language;
         let LogScanProgress {
             bytes,
             of: total_bytes,
-            next,
-            ..
+            next: resume_at,
         } = self.progress;
         let percent = 100 * bytes / total_bytes.max(1);
         let progress = facts! { bytes = bytes, of = total_bytes };
-        let is_unfinished = next.is_some() && self.error.is_none();
+        let is_unfinished = resume_at.is_some() && self.error.is_none();
         html! {
             <div class="found" aria-live="polite">
                 <span id="messages-count" data-rows={self.row_count.to_string()}
@@ -439,22 +437,24 @@ impl MessagesView {
                 if is_unfinished {
                     <progress max="100" value={percent.to_string()}></progress>
                     <span class="quiet">{ language.plain(keys::MESSAGES_READING, &progress) }</span>
-                    if self.is_stopped {
-                        <button class="small" onclick={link.callback(|_| Msg::Resume)}>
-                            { language.text(keys::MESSAGES_GO_ON) }
-                        </button>
-                    } else {
-                        <button class="small" onclick={link.callback(|_| Msg::Stop)}>
-                            { language.text(keys::ACTION_CANCEL) }
-                        </button>
-                    }
+                    { self.render_stop_or_resume_button(ctx) }
                 }
-                { render_unknown_filter_terms(&self.parsed.unknown, language) }
+                { render_unknown_filter_terms(&self.parsed_filter.unknown, language) }
                 if let Some(error) = &self.error {
                     { render_read_error(error, language) }
                 }
             </div>
         }
+    }
+
+    fn render_stop_or_resume_button(&self, ctx: &Context<Self>) -> Html {
+        let link = ctx.link();
+        let (label_key, onclick) = if self.is_stopped {
+            (keys::MESSAGES_GO_ON, link.callback(|_| Msg::Resume))
+        } else {
+            (keys::ACTION_CANCEL, link.callback(|_| Msg::Stop))
+        };
+        html! { <button class="small" {onclick}>{ ctx.props().language.text(label_key) }</button> }
     }
 
     /// Renders the detail pane: the selected message with its tabs, or why it cannot be shown.

@@ -212,35 +212,44 @@ impl MessagesView {
     /// Renders one message, record or end-of-log row, or a placeholder until it has been fetched.
     fn render_row(&self, number: u64, column_count: usize, ctx: &Context<Self>) -> Html {
         let language = ctx.props().language;
-        let aria_index = aria_row_index(number);
+        let key = self.cached_rows.key(number);
         let Some(row) = self.cached_rows.row(number) else {
-            return render_placeholder_row(self.cached_rows.key(number), number, column_count);
+            return render_placeholder_row(key, number, column_count);
         };
         let is_selected = self.selected_row == Some(number);
         let location = row.place.clone();
         let onclick = ctx
             .link()
             .callback(move |_: MouseEvent| Msg::SelectRow(number, location.clone()));
-        let class = classes!(
-            is_selected.then_some("on"),
-            format!("row-{}", kept_or_truncated_id(row.fate)),
-            (!row.wrong.is_empty()).then_some("wrong"),
-            matches!(row.what, RowContent::End(_)).then_some("end"),
-        );
-        // A Kafka record is identified by its offset in the partition.
-        let data_offset = match &row.what {
-            RowContent::Record(record) => Some(record.offset),
-            _ => row.log_offset,
-        };
+        let class = classes!(is_selected.then_some("on"), row_classes(row));
         html! {
-            <tr key={self.cached_rows.key(number)} {class} aria-rowindex={aria_index}
+            <tr {key} {class} aria-rowindex={aria_row_index(number)}
                 aria-selected={is_selected.to_string()} {onclick}
-                data-offset={data_offset.map(|offset| offset.to_string())}
+                data-offset={row_offset(row).map(|offset| offset.to_string())}
                 data-fate={kept_or_truncated_id(row.fate)}>
                 { render_offset_cell(row, ctx.props()) }
                 { render_content_cells(row, column_count, language) }
             </tr>
         }
+    }
+}
+
+/// Returns the CSS classes that say whether a row is kept, has problems, or ends the log.
+fn row_classes(row: &MessageRow) -> Classes {
+    let has_problems = !row.wrong.is_empty();
+    let is_end_of_log = matches!(row.what, RowContent::End(_));
+    classes!(
+        format!("row-{}", kept_or_truncated_id(row.fate)),
+        has_problems.then_some("wrong"),
+        is_end_of_log.then_some("end")
+    )
+}
+
+/// Returns the offset of a Kafka record in its partition, or of any other row in the log.
+fn row_offset(row: &MessageRow) -> Option<i64> {
+    match &row.what {
+        RowContent::Record(record) => Some(record.offset),
+        RowContent::Message(_) | RowContent::End(_) => row.log_offset,
     }
 }
 
@@ -269,11 +278,10 @@ fn render_content_cells(row: &MessageRow, column_count: usize, language: Languag
 /// Returns the offset to show in a row's first column, if it has a meaningful one.
 fn displayed_offset(row: &MessageRow, has_records: bool) -> Option<i64> {
     match &row.what {
-        RowContent::Record(record) => Some(record.offset),
         // Show the offset of an end-of-log row only for RocketMQ. For Kafka the value is a position
         // in the diagram, not a partition offset.
         RowContent::End(_) if has_records => None,
-        RowContent::Message(_) | RowContent::End(_) => row.log_offset,
+        _ => row_offset(row),
     }
 }
 

@@ -139,17 +139,17 @@ impl Component for BrokerDesignComparisonView {
             ..
         } = *props;
         let results = self.recoveries.each_ref().map(|recovery| &recovery.result);
-        let [Some(Ok(left)), Some(Ok(right))] = results else {
+        let [Some(Ok(first_broker)), Some(Ok(second_broker))] = results else {
             return self.render_progress_or_failure(language);
         };
-        let columns = [&**left, &**right];
+        let columns = [&**first_broker, &**second_broker];
         // Without a selected question, all answers up to the last one are shown.
         let last_revealed = DesignQuestion::from_number(step).unwrap_or(DesignQuestion::After);
         let scenario_links = FaultScenario::ALL
             .map(|target| render_crash_scenario_link(target, target == scene, language));
         let story = language.sentence(
             &format!("designs.{}.happened", scene.id()),
-            &facts! { n = left.sent() },
+            &facts! { n = first_broker.sent() },
         );
         let headers = columns.map(|column| render_broker_header(column, last_revealed, language));
         let rows = DesignQuestion::ALL

@@ -6,6 +6,7 @@ use crate::app::views::StepRenderContext;
 use crate::app::views::timeline::messages::{TimelineMsg, TimelineSender, ZoomedRecordsAndBytes};
 use crate::app::views::widgets::byte_fields::field_colour_class;
 use crate::app::views::widgets::legend::fill_for_tone;
+use crate::app::views::widgets::svg::pixels;
 use storescope::broker::RecordKind;
 use storescope::language::Language;
 use storescope::view_model::common::scale::Scale;
@@ -63,13 +64,13 @@ fn render_records(
             <g class={classes!("record", format!("record-{}", record_box.tone.id()))}
                data-offset={record.log_offset.to_string()} {onclick}>
                 <title>{ magnifier::record_tooltip(record, context.language) }</title>
-                <rect fill={fill_for_tone(record_box.tone)} x={format_svg_coordinate(x)}
-                      y={format_svg_coordinate(y)}
-                      width={format_svg_coordinate(record_box.width - BOX_GAP)}
-                      height={format_svg_coordinate(height)} />
+                <rect fill={fill_for_tone(record_box.tone)} x={pixels(x)}
+                      y={pixels(y)}
+                      width={pixels(record_box.width - BOX_GAP)}
+                      height={pixels(height)} />
                 if let Some(label) = box_label(record_box, record.kind, context.language) {
-                    <text x={format_svg_coordinate(x + LABEL_INDENT)}
-                          y={format_svg_coordinate(y + LABEL_BASELINE)}>
+                    <text x={pixels(x + LABEL_INDENT)}
+                          y={pixels(y + LABEL_BASELINE)}>
                         { label }
                     </text>
                 }
@@ -100,8 +101,8 @@ fn render_bytes(zoomed: &ZoomedRecordsAndBytes, scale: &Scale, y: f64) -> Html {
             <g class={classes!("near-byte", byte.field.map(field_colour_class))}>
                 <title>{ &byte.name }</title>
                 if byte.width >= MIN_HEX_WIDTH {
-                    <text class="mono" x={format_svg_coordinate(x + byte.width / 2.0)}
-                          y={format_svg_coordinate(y + HEX_BASELINE)} text-anchor="middle">
+                    <text class="mono" x={pixels(x + byte.width / 2.0)}
+                          y={pixels(y + HEX_BASELINE)} text-anchor="middle">
                         { &byte.hex }
                     </text>
                 }
@@ -111,8 +112,4 @@ fn render_bytes(zoomed: &ZoomedRecordsAndBytes, scale: &Scale, y: f64) -> Html {
         previous_field = byte.field;
     }
     groups.into_iter().collect()
-}
-
-fn format_svg_coordinate(number: f64) -> String {
-    format!("{number:.1}")
 }

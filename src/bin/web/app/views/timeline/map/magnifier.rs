@@ -6,6 +6,7 @@ use crate::app::views::StepRenderContext;
 use crate::app::views::timeline::messages::RecordsRequest;
 use crate::app::views::widgets::keyboard::activate_on_key;
 use crate::app::views::widgets::legend::fill_for_tone;
+use crate::app::views::widgets::svg::pixels;
 use storescope::broker::{LogRecordSpan, RecordKind};
 use storescope::capsule::describe_read_error;
 use storescope::facts;
@@ -114,7 +115,8 @@ fn render_record_box(
     language: Language,
     on_select: &Callback<Location>,
 ) -> Html {
-    let is_highlighted = selected.map_or(record_box.chosen, |location| *location == record.place);
+    let is_centred = record_box.chosen;
+    let is_highlighted = selected.map_or(is_centred, |location| *location == record.place);
     let title = magnifier::record_tooltip(record, language);
     let location = record.place.clone();
     let on_activate = on_select.reform(move |()| location.clone());
@@ -134,10 +136,10 @@ fn render_record_box(
            data-offset={record.log_offset.to_string()} data-kind={record_kind_id(record.kind)}
            {onclick} {onkeydown}>
             <title>{ title }</title>
-            <rect fill={fill_for_tone(record_box.tone)} x={format!("{x:.1}")} y="8"
-                  width={format!("{:.1}", record_box.width)} height="41" rx="2" />
+            <rect fill={fill_for_tone(record_box.tone)} x={pixels(x)} y="8"
+                  width={pixels(record_box.width)} height="41" rx="2" />
             if let Some(label) = label {
-                <text x={format!("{:.1}", x + LABEL_INDENT)} y="33">{ label }</text>
+                <text x={pixels(x + LABEL_INDENT)} y="33">{ label }</text>
             }
         </g>
     }

@@ -54,8 +54,8 @@ pub fn Overview(props: &OverviewProps) -> Html {
                  aria-hidden="true">
                 { (*bars).clone() }
                 if let Some((x, width)) = frame {
-                    <rect id="overview-window" x={format!("{:.1}", NAME_COLUMN_WIDTH + x)}
-                          y={FRAME_MARGIN.to_string()} width={format!("{width:.1}")}
+                    <rect id="overview-window" x={svg::pixels(NAME_COLUMN_WIDTH + x)}
+                          y={FRAME_MARGIN.to_string()} width={svg::pixels(width)}
                           height={(overview::HEIGHT - 2.0 * FRAME_MARGIN).to_string()} rx="2" />
                 }
             </svg>

@@ -4,7 +4,6 @@
 use crate::app::views::StepRenderContext;
 use crate::app::views::timeline::messages::{TimelineMsg, TimelineSender};
 use std::rc::Rc;
-use storescope::facts;
 use storescope::language::{Language, keys};
 use storescope::recovery::replay::rule::Phase;
 use storescope::view_model::common::glossary::Glossary;
@@ -72,11 +71,9 @@ pub fn render_startup_phase_slider(
     let knob_x = NAME_COLUMN_WIDTH + phase_strip::step_x(&sections, context.step);
     let step = steps::step(&context.loaded.outcome.trace, context.step);
     let phase = step.map(|step| language.text(steps::phase_key("phase", step.phase)));
-    let position = language.plain(
-        keys::PLAYER_POSITION,
-        &facts! { step = context.step, of = context.step_count() },
-    );
+    let position = context.describe_step_position();
     let onpointerdown = sender.callback(|event: PointerEvent| {
+        // Capturing the pointer lets the drag continue outside the slider.
         if let Some(element) = closest_target_ancestor(&event, "#strip") {
             capture_pointer(&element, &event);
         }

@@ -7,6 +7,7 @@ use super::phase_strip::{NAME_COLUMN_WIDTH, capture_pointer, is_on_diagram_contr
 use super::range_bar::{RangeCounts, render_range_bar};
 use crate::app::query;
 use crate::app::views::ViewProps;
+use crate::app::views::widgets::svg::pixels;
 use gloo::events::EventListener;
 use storescope::capsule::describe_read_error;
 use storescope::contents::filter::RowCategory;
@@ -108,10 +109,7 @@ impl Component for Probe {
         match msg {
             Msg::Pointer(event) => self.on_pointer(ctx, &event),
             Msg::Key(event) => self.on_key(ctx, &event),
-            Msg::Hide => {
-                self.crosshair = None;
-                self.drag_start_x = None;
-            }
+            Msg::Hide => self.hide(),
             Msg::Row(offset, row) => {
                 self.row = Some((offset, row));
                 self.is_waiting = false;
@@ -131,11 +129,6 @@ impl Component for Probe {
         let ProbeProps { view, scale, .. } = ctx.props();
         let offset = self.crosshair.map(|(x, _)| scale.offset(x));
         let lines = offset.map(|offset| self.readout_lines(view, offset));
-        // A drag in progress takes the place of the selected range until it ends.
-        let shaded_range = self.dragged_range(scale).or(view.route.range);
-        let shade = shaded_range
-            .filter(|(from, to)| scale.overlaps(*from, *to))
-            .map(|(from, to)| scale.pixel_extent(from, to, MIN_SHADE_WIDTH));
         let counts = self
             .counts
             .as_ref()
@@ -152,10 +145,7 @@ impl Component for Probe {
                     // The page's security policy forbids inline styles, so the parts are
                     // positioned by SVG attributes.
                     <svg aria-hidden="true">
-                        if let Some((x, width)) = shade {
-                            <rect class="shade" x={pixels(x)} y={pixels(AXIS_HEIGHT)}
-                                  width={pixels(width)} />
-                        }
+                        { self.render_shade(view.route.range, scale) }
                         if let (Some((x, y)), Some(lines)) = (self.crosshair, lines) {
                             { self.render_crosshair(x, y, lines, scale) }
                         }
@@ -165,10 +155,6 @@ impl Component for Probe {
             </>
         }
     }
-}
-
-fn pixels(length: f64) -> String {
-    format!("{length:.1}")
 }
 
 /// Places the readout to the right of the crosshair if it fits there, and otherwise to its left.
@@ -203,6 +189,24 @@ impl Probe {
         }
     }
 
+    /// Shades the range that is being dragged, or else the selected one, if it is visible.
+    fn render_shade(&self, selected: Option<(i64, i64)>, scale: &Scale) -> Option<Html> {
+        let (from, to) = self.dragged_range(scale).or(selected)?;
+        if !scale.overlaps(from, to) {
+            return None;
+        }
+        let (x, width) = scale.pixel_extent(from, to, MIN_SHADE_WIDTH);
+        Some(html! {
+            <rect class="shade" x={pixels(x)} y={pixels(AXIS_HEIGHT)} width={pixels(width)} />
+        })
+    }
+
+    /// Hides the crosshair, and abandons any drag.
+    fn hide(&mut self) {
+        self.crosshair = None;
+        self.drag_start_x = None;
+    }
+
     /// Moves the crosshair with the pointer, and selects a range when the user drags.
     fn on_pointer(&mut self, ctx: &Context<Self>, event: &PointerEvent) {
         let ProbeProps { area, scale, .. } = ctx.props();
@@ -229,10 +233,7 @@ impl Probe {
                 select_range(&ctx.props().view, self.dragged_range(scale));
                 self.drag_start_x = None;
             }
-            "pointerleave" | "pointercancel" => {
-                self.crosshair = None;
-                self.drag_start_x = None;
-            }
+            "pointerleave" | "pointercancel" => self.hide(),
             _ => {}
         }
     }
