@@ -80,13 +80,10 @@ pub fn propose_repairs(
         return Ok(dledger::optional_repairs(store, &folder));
     }
     let log_repair = commit_log_repair(store, options, &release, settings, lost)?;
+    let log_edits = log_repair.as_ref().map_or(&[][..], |repair| &repair.edits);
     let queue_repair =
-        queues::queue_rebuild_repair(store, options, &release, settings, &log_repair.edits, lost)?;
-
-    let mut repairs = Vec::new();
-    if !log_repair.edits.is_empty() {
-        repairs.push(log_repair);
-    }
+        queues::queue_rebuild_repair(store, options, &release, settings, log_edits, lost)?;
+    let mut repairs = Vec::from_iter(log_repair);
     repairs.push(toggle_abort_file(store));
     let checkpoint = layout::checkpoint_file();
     if store.get(&checkpoint).is_some() {
@@ -107,15 +104,21 @@ pub fn propose_repairs(
     Ok(repairs)
 }
 
-/// Returns the repair of the commit log that suits the node's replication role. It has no edits if
-/// there is nothing to repair, or if no repair is safe.
+/// Returns the repair of the commit log that suits the node's replication role, or `None` if there
+/// is nothing to repair or no repair is safe.
 fn commit_log_repair(
     store: &Store,
     options: &RecoveryOptions,
     release: &Release,
     settings: &Settings,
     lost: &[Loss],
-) -> Result<Repair, ReadError> {
+) -> Result<Option<Repair>, ReadError> {
+    let role = replication::replication_role(store, options, settings);
+    if role == ReplicationRole::Follower {
+        // A follower fetches the truncated messages again from its master.
+        let repair = refetch::truncate_at_first_damage(store, lost);
+        return Ok((!repair.edits.is_empty()).then_some(repair));
+    }
     // Since 5.1.0, one transaction op record can list several half messages.
     let offsets_per_op = if release.is_since("5.1.0") {
         usize::MAX
@@ -123,21 +126,16 @@ fn commit_log_repair(
         1
     };
     let with_property_crc = settings.force_verify_prop_crc;
-    let local_repair =
+    let repair =
         bridge::restore_or_fill_damaged_ranges(store, lost, with_property_crc, offsets_per_op)?;
-    let writes_fillers = local_repair.id == BRIDGE;
-    let role = replication::replication_role(store, options, settings);
-    Ok(match role {
-        // A follower fetches the truncated messages again from its master.
-        ReplicationRole::Follower => refetch::truncate_at_first_damage(store, lost),
-        // Write no filler records on a master. Its slave still has the destroyed messages, and
-        // fillers would hide them permanently. If the slave's store was provided, a plan has
-        // already copied what it has.
-        ReplicationRole::Source if writes_fillers && store.replicas.is_empty() => {
-            Repair::new(BRIDGE, Vec::new())
-        }
-        _ => local_repair,
-    })
+    // Write no filler records on a master. Its slave still has the destroyed messages, and fillers
+    // would hide them permanently. If the slave's store was provided, a plan has already copied
+    // what it has.
+    let writes_fillers = repair.id == BRIDGE;
+    if writes_fillers && role == ReplicationRole::Source && store.replicas.is_empty() {
+        return Ok(None);
+    }
+    Ok((!repair.edits.is_empty()).then_some(repair))
 }
 
 /// Returns the repair that deletes the `abort` file if it exists, and creates it otherwise. The
