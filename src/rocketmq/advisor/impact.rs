@@ -226,9 +226,10 @@ impl<'s> ImpactAnalysis<'s> {
             defects,
             ..
         } = self;
-        let (original, recovery) = (startup.found, startup.started);
+        let unrepaired_store = startup.found;
+        let recovery = startup.started;
         let redelivered = if self.offsets_affect_delivery() {
-            consumer_offsets::count_redelivered(original, &self.offsets, recovery, release)?
+            consumer_offsets::count_redelivered(unrepaired_store, &self.offsets, recovery, release)?
         } else {
             0
         };

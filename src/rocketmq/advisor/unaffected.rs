@@ -32,6 +32,7 @@ pub(super) fn unaffected_log_files(
     let recovered = last_stage.after.to_store();
     let log_files = records::commit_log_files(original);
     let queued_bytes = queued_bytes_by_log_file(&recovered, &recovery.outcome, &log_files)?;
+    // Startup loses the messages after the end of the log, and those that the timer never delivers.
     let log_end = state.log.max_offset();
     let first_lost_offset = state
         .undelivered
@@ -43,6 +44,7 @@ pub(super) fn unaffected_log_files(
             break;
         };
         let is_contiguous = start.saturating_add(long_of(file.size())) == *next_start;
+        // The recovered store shares each file that startup has not written to with the input.
         let is_unmodified = Rc::ptr_eq(file, recovered_file);
         if !is_contiguous || !is_unmodified || *next_start >= first_lost_offset {
             break;

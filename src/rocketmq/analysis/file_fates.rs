@@ -127,6 +127,7 @@ impl StartupContext<'_> {
         let is_load_refused = is_refused && !end.after_load;
         let is_loaded = write_position.is_some();
         let blamed_path = end.facts.get("path").and_then(|fact| fact.as_text());
+        // An unsupported store also ends startup as unreadable, but unlike a read error has a rule.
         let is_unsimulated_startup = end.kind == EndKind::Unreadable && end.rule.is_some();
         let is_truncated =
             |write: WritePosition| write.discards_data && write.position < self.disk.size(file);

@@ -6,7 +6,7 @@
 
 use super::losses::{self, records};
 use crate::decode::Cursor;
-use crate::decode::num::long_of;
+use crate::decode::num::{java_div, long_of};
 use crate::rocketmq::format::consume_queue::{self, UNIT, UNIT_U64, Unit};
 use crate::rocketmq::format::layout::QueueKey;
 use crate::store::{ReadAt, ReadError, Store};
@@ -25,9 +25,9 @@ pub(crate) fn find_idle_queues(
         return Ok(end_offsets);
     }
     // The files are visited from the newest, so the first one with entries has its queue's end.
-    let mut examined = BTreeSet::new();
+    let mut queues_with_known_end = BTreeSet::new();
     for (path, queue, file_start) in losses::queue_files(store).into_iter().rev() {
-        if !is_wanted(&queue) || examined.contains(&queue) {
+        if !is_wanted(&queue) || queues_with_known_end.contains(&queue) {
             continue;
         }
         let Some(file) = store.get(&path) else {
@@ -39,11 +39,11 @@ pub(crate) fn find_idle_queues(
             continue;
         };
         if entry.offset < log_start {
-            let first_queue_offset = file_start.checked_div(UNIT.into()).unwrap_or(0);
+            let first_queue_offset = java_div(file_start, UNIT.into());
             let end_offset = first_queue_offset.saturating_add(long_of(entry_count));
             end_offsets.insert(queue.clone(), end_offset);
         }
-        examined.insert(queue);
+        queues_with_known_end.insert(queue);
     }
     Ok(end_offsets)
 }

@@ -23,14 +23,14 @@ const SECOND_MS: i64 = 1000;
 pub(crate) struct LostIndexEntries {
     pub entries: u64,
     /// The store times of the first and the last message, in milliseconds.
-    pub stored: Option<(i64, i64)>,
+    pub store_time_range: Option<(i64, i64)>,
 }
 
 impl LostIndexEntries {
     fn add(&mut self, count: u64, store_time: i64) {
         self.entries = self.entries.saturating_add(count);
-        let (first, last) = self.stored.unwrap_or((store_time, store_time));
-        self.stored = Some((first.min(store_time), last.max(store_time)));
+        let (first, last) = self.store_time_range.unwrap_or((store_time, store_time));
+        self.store_time_range = Some((first.min(store_time), last.max(store_time)));
     }
 }
 
@@ -43,25 +43,26 @@ pub(crate) fn count_lost_entries(
     if deleted_files.is_empty() {
         return Ok(lost);
     }
+    let slots = broker.index.slots();
     let remaining_files: Vec<RemainingIndexFile> = broker
         .index
         .files
         .iter()
         .enumerate()
-        .map(|(number, file)| RemainingIndexFile::new(broker, number, file))
+        .map(|(index, file)| RemainingIndexFile::new(broker, index, file))
         .collect::<Result<_, _>>()?;
     let mut batch = DeletedIndexEntryBatch::default();
     for file in deleted_files {
         let reader = broker.disk.reader(file.file);
-        let entry_count = written_entry_count(reader, broker.index.slots(), file.entries)?;
-        for_each_index_entry(reader, broker.index.slots(), entry_count, &mut |entry| {
+        let entry_count = written_entry_count(reader, slots, file.entries)?;
+        for_each_index_entry(reader, slots, entry_count, &mut |entry| {
             // An entry is a loss only if its message is still in the log.
             if broker.log.is_written_at(entry.phy_offset) {
                 let seconds = i64::from(entry.time_diff);
                 let store_time = file
                     .begin_timestamp
                     .saturating_add(seconds.saturating_mul(SECOND_MS));
-                batch.add((entry.key_hash, entry.phy_offset), store_time);
+                batch.add(entry.key_hash, entry.phy_offset, store_time);
             }
             if batch.entries.len() >= BATCH_SIZE {
                 batch.drain_missing_into(&remaining_files, &mut lost)?;
@@ -119,25 +120,52 @@ impl RemainingIndexFile {
         })
     }
 
-    fn for_each_original_entry(&self, visit: &mut dyn FnMut(i32, i64)) -> Result<(), ReadError> {
-        for_each_index_entry(&*self.opened, self.slots, self.entries, &mut |entry| {
-            visit(entry.key_hash, entry.phy_offset);
-            Ok(())
-        })
+    /// Visits the key hash and the log offset of every entry that points into `log_offsets`,
+    /// including those that recovery added. It may visit other entries too.
+    fn for_each_candidate_entry(
+        &self,
+        log_offsets: &RangeInclusive<i64>,
+        visit: &mut dyn FnMut(i32, i64),
+    ) -> Result<(), ReadError> {
+        if self.offsets.start() <= log_offsets.end() && log_offsets.start() <= self.offsets.end() {
+            for_each_index_entry(&*self.opened, self.slots, self.entries, &mut |entry| {
+                visit(entry.key_hash, entry.phy_offset);
+                Ok(())
+            })?;
+        }
+        if let Some(rebuilt) = &self.rebuilt {
+            rebuilt.for_each_added_entry(log_offsets, &mut |key_hash, log_offset, _| {
+                visit(key_hash, log_offset);
+                Ok(())
+            })?;
+        }
+        Ok(())
     }
 }
 
-/// A batch of entries from deleted index files, to be looked up in the remaining files. The map's
-/// key is (key hash, log offset), and its value is (number of occurrences, store time).
+/// A batch of entries from deleted index files, to be looked up in the remaining files.
 #[derive(Default)]
 struct DeletedIndexEntryBatch {
-    entries: HashMap<(i32, i64), (u64, i64)>,
+    /// The entries by key hash and log offset.
+    entries: HashMap<(i32, i64), EqualEntries>,
+}
+
+/// The index entries of one message that have the same key hash.
+struct EqualEntries {
+    count: u64,
+    store_time: i64,
 }
 
 impl DeletedIndexEntryBatch {
-    fn add(&mut self, entry: (i32, i64), time: i64) {
-        let (count, _) = self.entries.entry(entry).or_insert((0, time));
-        *count = count.saturating_add(1);
+    fn add(&mut self, key_hash: i32, log_offset: i64, store_time: i64) {
+        let equal = self
+            .entries
+            .entry((key_hash, log_offset))
+            .or_insert(EqualEntries {
+                count: 0,
+                store_time,
+            });
+        equal.count = equal.count.saturating_add(1);
     }
 
     /// Adds the entries that no remaining file has to `lost`, and empties the batch.
@@ -151,24 +179,14 @@ impl DeletedIndexEntryBatch {
             return Ok(());
         };
         for file in remaining_files {
-            let overlaps_batch =
-                *file.offsets.start() <= max_offset && min_offset <= *file.offsets.end();
-            if overlaps_batch {
-                file.for_each_original_entry(&mut |hash, offset| {
-                    self.entries.remove(&(hash, offset));
-                })?;
-            }
-            if let Some(rebuilt) = &file.rebuilt {
-                rebuilt.for_each_added_entry(
-                    &(min_offset..=max_offset),
-                    &mut |hash, offset, _| {
-                        self.entries.remove(&(hash, offset));
-                        Ok(())
-                    },
-                )?;
-            }
+            file.for_each_candidate_entry(
+                &(min_offset..=max_offset),
+                &mut |key_hash, log_offset| {
+                    self.entries.remove(&(key_hash, log_offset));
+                },
+            )?;
         }
-        for (_, (count, store_time)) in self.entries.drain() {
+        for (_, EqualEntries { count, store_time }) in self.entries.drain() {
             lost.add(count, store_time);
         }
         Ok(())

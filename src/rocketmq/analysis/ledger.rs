@@ -37,14 +37,14 @@ pub(crate) struct SkippedMessages {
     pub place: Location,
 }
 
-/// Classifies every byte of the commit log. If `load_failed` is set, all bytes count as unread.
+/// Classifies every byte of the commit log. All bytes count as unread unless the store `is_loaded`.
 pub(crate) fn classify_log(
     broker: &StartupContext<'_>,
-    load_failed: bool,
+    is_loaded: bool,
 ) -> Result<ClassifiedLog, ReadError> {
     let mut log = ClassifiedLog::default();
     log.ledger.kept = Amount::NONE;
-    let mut truncated = TruncatedTailTotals::default();
+    let mut tails = TailTotals::default();
     let log_end = broker.scan.end();
     let dir = layout::log_dir(broker.store);
     for entry in broker.store.list(&dir).unwrap_or_default() {
@@ -53,10 +53,15 @@ pub(crate) fn classify_log(
             continue;
         };
         log.ledger.total.bytes = log.ledger.total.bytes.saturating_add(file.size());
+        // A file whose name is no offset counts as if it began the log.
         let file_start = java::parse_long(&entry.name).unwrap_or(0);
-        let scanned = broker.scan.files.iter().find(|file| file.path == path);
+        let scanned = broker
+            .scan
+            .files
+            .iter()
+            .find(|scanned| scanned.path == path);
         let is_after_end = log_end.is_some_and(|end| file_start >= end);
-        if load_failed || (scanned.is_none() && !is_after_end) {
+        if !is_loaded || (scanned.is_none() && !is_after_end) {
             log.ledger.unread.bytes = log.ledger.unread.bytes.saturating_add(file.size());
             continue;
         }
@@ -66,9 +71,9 @@ pub(crate) fn classify_log(
             None => classify_tail(&**file, &path, file_start, 0)?,
         };
         log.truncated_ranges.extend(tail.data_range);
-        truncated.add(&tail);
+        tails.add(&tail);
     }
-    truncated.complete_ledger(&mut log.ledger);
+    tails.complete_ledger(&mut log.ledger);
     Ok(log)
 }
 
@@ -80,7 +85,7 @@ impl ClassifiedLog {
         scanned: &ScannedFile,
         file_start: i64,
         log_end: Option<i64>,
-    ) -> Result<TruncatedTailTotals, ReadError> {
+    ) -> Result<TailTotals, ReadError> {
         let kept_bytes = scanned.kept_bytes(log_end);
         let is_truncated_again = kept_bytes < scanned.valid_len;
         let kept_messages = if is_truncated_again {
@@ -92,40 +97,44 @@ impl ClassifiedLog {
         };
         self.keep(kept_bytes, kept_messages);
         if scanned.blank && !is_truncated_again {
-            self.add_padding(file, &scanned.path, file_start, kept_bytes)
+            let skipped_bytes =
+                self.add_messages_after_blank(file, &scanned.path, file_start, kept_bytes)?;
+            Ok(TailTotals {
+                padding_bytes: file
+                    .size()
+                    .saturating_sub(kept_bytes)
+                    .saturating_sub(skipped_bytes),
+                ..TailTotals::default()
+            })
         } else {
             classify_tail(file, &scanned.path, file_start, kept_bytes)
         }
     }
 
-    /// Returns the totals of the padding that begins with the blank record at `blank_position`.
-    /// Intact messages in it count as kept, because recovery skips them but does not erase them.
-    fn add_padding(
+    /// Adds the intact messages after the blank record at `blank_position`, and returns their size.
+    /// They count as kept, because recovery skips them but does not erase them.
+    fn add_messages_after_blank(
         &mut self,
         file: &dyn ReadAt,
         path: &StorePath,
         file_start: i64,
         blank_position: u64,
-    ) -> Result<TruncatedTailTotals, ReadError> {
+    ) -> Result<u64, ReadError> {
         let after_blank = scan_position_after_blank(file, file_start, blank_position)?;
         let skipped = classify_tail(file, path, file_start, after_blank)?;
-        self.keep(skipped.readable, skipped.messages);
+        self.keep(skipped.readable_bytes, skipped.messages);
         if let Some((from, to)) = skipped.data_range
             && skipped.messages > 0
         {
-            let location = Location::before(path, blank_position, pos_of(to.saturating_sub(from)));
+            let place = Location::before(path, blank_position, pos_of(to.saturating_sub(from)));
             self.skipped.push(SkippedMessages {
                 messages: skipped.messages,
                 from,
                 to,
-                place: location,
+                place,
             });
         }
-        let bytes_from_blank = file.size().saturating_sub(blank_position);
-        Ok(TruncatedTailTotals {
-            blank: bytes_from_blank.saturating_sub(skipped.readable),
-            ..TruncatedTailTotals::default()
-        })
+        Ok(skipped.readable_bytes)
     }
 
     fn keep(&mut self, bytes: u64, messages: u64) {
@@ -173,56 +182,56 @@ fn scan_position_after_blank(file: &dyn ReadAt, start: i64, at: u64) -> Result<u
 
 /// Byte and record counts for the part of the log that recovery does not keep.
 #[derive(Default)]
-struct TruncatedTailTotals {
-    readable: u64,
+struct TailTotals {
+    readable_bytes: u64,
     messages: u64,
-    unreadable: u64,
+    unreadable_bytes: u64,
     /// The number of records that begin like a message but are invalid.
-    broken: u64,
+    broken_records: u64,
     /// The number of unreadable ranges that held an unknown number of messages.
-    unknown: u64,
-    blank: u64,
-    unwritten: u64,
+    unrecognised_ranges: u64,
+    padding_bytes: u64,
+    unwritten_bytes: u64,
     /// The log range that holds the readable and unreadable bytes.
     data_range: Option<(i64, i64)>,
 }
 
-impl TruncatedTailTotals {
+impl TailTotals {
     /// Enters these totals in a ledger that already has the kept, unread and total bytes.
     fn complete_ledger(&self, ledger: &mut Ledger) {
-        ledger.cut_readable = Amount::new(self.readable, self.messages);
+        ledger.cut_readable = Amount::new(self.readable_bytes, self.messages);
         ledger.cut_unreadable = Amount {
-            bytes: self.unreadable,
-            messages: (self.unknown == 0).then_some(self.broken),
+            bytes: self.unreadable_bytes,
+            messages: (self.unrecognised_ranges == 0).then_some(self.broken_records),
         };
-        ledger.blank = Amount::new(self.blank, 0);
-        ledger.unwritten = Amount::new(self.unwritten, 0);
+        ledger.blank = Amount::new(self.padding_bytes, 0);
+        ledger.unwritten = Amount::new(self.unwritten_bytes, 0);
         ledger.unread.messages = (ledger.unread.bytes == 0).then_some(0);
         ledger.update_total_message_count();
     }
 
     fn add_message(&mut self, len: u64) {
-        self.readable = self.readable.saturating_add(len);
+        self.readable_bytes = self.readable_bytes.saturating_add(len);
         self.messages = self.messages.saturating_add(1);
     }
 
     /// Counts an unreadable range that begins with a record of the given class.
     fn count_unreadable_range(&mut self, class: &RecordClass) {
         match class {
-            RecordClass::Broken => self.broken = self.broken.saturating_add(1),
-            _ => self.unknown = self.unknown.saturating_add(1),
+            RecordClass::Broken => self.broken_records = self.broken_records.saturating_add(1),
+            _ => self.unrecognised_ranges = self.unrecognised_ranges.saturating_add(1),
         }
     }
 
-    fn add(&mut self, more: &TruncatedTailTotals) {
+    fn add(&mut self, more: &TailTotals) {
         for (sum, more) in [
-            (&mut self.readable, more.readable),
+            (&mut self.readable_bytes, more.readable_bytes),
             (&mut self.messages, more.messages),
-            (&mut self.unreadable, more.unreadable),
-            (&mut self.broken, more.broken),
-            (&mut self.unknown, more.unknown),
-            (&mut self.blank, more.blank),
-            (&mut self.unwritten, more.unwritten),
+            (&mut self.unreadable_bytes, more.unreadable_bytes),
+            (&mut self.broken_records, more.broken_records),
+            (&mut self.unrecognised_ranges, more.unrecognised_ranges),
+            (&mut self.padding_bytes, more.padding_bytes),
+            (&mut self.unwritten_bytes, more.unwritten_bytes),
         ] {
             *sum = sum.saturating_add(more);
         }
@@ -236,11 +245,11 @@ fn classify_tail(
     path: &StorePath,
     file_start: i64,
     from: u64,
-) -> Result<TruncatedTailTotals, ReadError> {
+) -> Result<TailTotals, ReadError> {
     let size = file.size();
     let log_offset = |position| file_start.wrapping_add(long_of(position));
     let written_end = end_of_data(file, from)?;
-    let mut totals = TruncatedTailTotals::default();
+    let mut totals = TailTotals::default();
     let mut window = ReadWindow::scan(file);
     let mut summaries = RecordSummaries::of(file, from..written_end);
     let mut position = from;
@@ -261,7 +270,7 @@ fn classify_tail(
                 in_unreadable_range = false;
             }
             RecordClass::Blank if !in_unreadable_range => {
-                totals.blank = distance(position, size);
+                totals.padding_bytes = distance(position, size);
                 break;
             }
             // Only an intact message ends an unreadable range, so each range is counted once.
@@ -273,17 +282,22 @@ fn classify_tail(
                 let search_from = position.saturating_add(1);
                 let next =
                     message::find_next_record(&mut window, search_from, written_end, file_start)?;
-                totals.unreadable = totals.unreadable.saturating_add(distance(position, next));
+                totals.unreadable_bytes = totals
+                    .unreadable_bytes
+                    .saturating_add(distance(position, next));
                 position = next;
             }
         }
     }
-    if totals.blank == 0 {
+    let ends_in_padding = totals.padding_bytes > 0;
+    if !ends_in_padding {
         // The last message may end after the last non-zero byte, if it has no properties.
-        totals.unwritten = size.saturating_sub(position.max(written_end));
+        totals.unwritten_bytes = size.saturating_sub(position.max(written_end));
     }
     debug_assert_eq!(
-        totals.readable.saturating_add(totals.unreadable),
+        totals
+            .readable_bytes
+            .saturating_add(totals.unreadable_bytes),
         distance(from, position),
         "every byte of data is either readable or unreadable"
     );
@@ -353,13 +367,12 @@ fn classify_record(
         }
         RecordCheckResult::Message(_) => RecordClass::Broken,
         RecordCheckResult::Blank => RecordClass::Blank,
-        RecordCheckResult::Bad(_) => {
-            match message::parse_size_and_magic(&mut Cursor::whole(bytes), &mut ()) {
-                Ok(frame) if message::MessageVersion::is_message(frame.magic) => {
-                    RecordClass::Broken
-                }
-                _ => RecordClass::NotARecord,
-            }
-        }
+        RecordCheckResult::Bad(_) if has_message_magic(bytes) => RecordClass::Broken,
+        RecordCheckResult::Bad(_) => RecordClass::NotARecord,
     })
+}
+
+fn has_message_magic(record: &[u8]) -> bool {
+    message::parse_size_and_magic(&mut Cursor::whole(record), &mut ())
+        .is_ok_and(|frame| message::MessageVersion::is_message(frame.magic))
 }

@@ -240,8 +240,7 @@ impl StartupContext<'_> {
         } else {
             StartupEnd::started()
         };
-        let load_failed = !is_loaded;
-        let log = match ledger::classify_log(self, load_failed) {
+        let log = match ledger::classify_log(self, is_loaded) {
             Ok(log) => log,
             Err(error) => {
                 // The losses cannot be counted, so the read error replaces the simulated result.
@@ -262,7 +261,8 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Adds the findings about the startup to `findings`, which has those about the input.
+    /// Adds the findings about the startup to `findings`, which has those about the input. It also
+    /// revises those: it marks the ones about silent harm, and removes one that no longer applies.
     fn add_startup_findings(
         &mut self,
         run: &StartupRun,
@@ -280,12 +280,10 @@ impl StartupContext<'_> {
                 run.lost_index_entries,
                 findings,
             );
-            for result in [hazards, membership::epoch_and_identity_findings(self)] {
-                match result {
-                    Ok(found) => findings.extend(found),
-                    Err(error) => findings.push(failed_read_finding(error)),
-                }
-            }
+            let or_read_failure = |error| vec![failed_read_finding(error)];
+            findings.extend(hazards.unwrap_or_else(or_read_failure));
+            let membership = membership::epoch_and_identity_findings(self);
+            findings.extend(membership.unwrap_or_else(or_read_failure));
         }
         findings.extend(partial::missing_older_file_findings(self));
     }
@@ -302,7 +300,7 @@ impl StartupContext<'_> {
         let state = self
             .observations
             .with_state
-            .then(|| self.state_tree(&run.end));
+            .then(|| self.take_state_tree(&run.end));
         let map = StoreMap {
             dirty: run.log.truncated_ranges,
             ..self.take_store_map()
@@ -315,6 +313,7 @@ impl StartupContext<'_> {
             dispatched_bytes,
             reput_from: self.observations.reput_from,
             timer_queue: self.observations.timer_queue,
+            // The recovery of the timer is simulated later, and fills this set.
             undelivered: BTreeSet::new(),
             waited_from: self.observations.waited_from,
             log: self.log,

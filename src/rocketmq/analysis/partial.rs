@@ -31,6 +31,15 @@ pub(crate) fn missing_older_file_findings(broker: &StartupContext<'_>) -> Vec<Fi
     findings
 }
 
+/// How many missing older files the recovery scan would read if they were present.
+enum MissingFilesScanned {
+    Exactly(i64),
+    /// The scan searches backwards for its first file, through at most this many.
+    AtMost(i64),
+    /// The scan may reach any of them.
+    Unbounded,
+}
+
 /// The commit log files of the input.
 struct ProvidedLogFiles<'b, 's> {
     broker: &'b StartupContext<'s>,
@@ -66,8 +75,13 @@ impl<'b, 's> ProvidedLogFiles<'b, 's> {
         if missing_count == 0 {
             return Vec::new();
         }
+        let scanned = match self.missing_files_in_scan() {
+            MissingFilesScanned::Exactly(count) => (ids::PARTIAL_SCANNED, count),
+            MissingFilesScanned::AtMost(count) => (ids::PARTIAL_SEARCHED, count),
+            MissingFilesScanned::Unbounded => (ids::PARTIAL_SEARCHED, missing_count),
+        };
         let files_read = [
-            self.missing_files_in_scan(),
+            scanned,
             (ids::PARTIAL_DISPATCHED, self.missing_files_in_dispatch()),
         ];
         let mut findings: Vec<_> = files_read
@@ -100,36 +114,38 @@ impl<'b, 's> ProvidedLogFiles<'b, 's> {
         Some(limiting_finding)
     }
 
-    /// Returns a finding id, and the number of missing older files that the recovery scan would
-    /// read if they were present. If the scan has to search for its first file, the number is an
-    /// upper bound.
-    fn missing_files_in_scan(&self) -> (&'static str, i64) {
-        const ALL_FILES: i64 = i64::MAX;
+    /// Returns how far the recovery scan would reach into the missing older files.
+    fn missing_files_in_scan(&self) -> MissingFilesScanned {
+        use MissingFilesScanned::{AtMost, Exactly, Unbounded};
         let StartupContext { scan, settings, .. } = self.broker;
-        let exactly = |files| (ids::PARTIAL_SCANNED, files);
-        let at_most = |files| (ids::PARTIAL_SEARCHED, files);
         let starts_in_provided_files = scan.start > 0 || scan.start_matched;
         if starts_in_provided_files {
-            return exactly(0);
+            return Exactly(0);
         }
         // Older DLedger entries can prevent startup, wherever the scan would begin.
         if self.broker.dledger.is_some() {
-            return at_most(ALL_FILES);
+            return Unbounded;
         }
         let is_clean_shutdown = scan.mode == Some(RecoveryMode::Normal);
         match settings.release.policy().normal_start {
             CleanShutdownScanStart::ThirdLastFile if is_clean_shutdown => {
-                exactly(FILES_IN_CLEAN_SCAN.saturating_sub(self.file_count))
+                Exactly(FILES_IN_CLEAN_SCAN.saturating_sub(self.file_count))
             }
             CleanShutdownScanStart::FileAtQueues if is_clean_shutdown => {
-                exactly(self.missing_files_after_queue_end())
+                Exactly(self.missing_files_after_queue_end())
             }
             // After a crash, these releases search backwards without a limit.
             CleanShutdownScanStart::ThirdLastFile | CleanShutdownScanStart::FileAtQueues => {
-                at_most(ALL_FILES)
+                Unbounded
             }
-            _ if is_clean_shutdown && self.would_start_at_first_file() => exactly(0),
-            _ => at_most(i64::from(settings.max_recovery_files()).saturating_sub(self.file_count)),
+            CleanShutdownScanStart::MessageAtQueues
+                if is_clean_shutdown && self.would_start_at_first_file() =>
+            {
+                Exactly(0)
+            }
+            CleanShutdownScanStart::MessageAtQueues => {
+                AtMost(i64::from(settings.max_recovery_files()).saturating_sub(self.file_count))
+            }
         }
     }
 

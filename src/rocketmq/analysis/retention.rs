@@ -179,9 +179,9 @@ fn simulate_retention(
         forecast: RetentionForecast::default(),
     };
     let counts = simulation.count_deletions(original.disk())?;
-    simulation.delete_log_files(counts);
-    simulation.delete_queue_files(counts)?;
-    simulation.delete_index_files(counts)?;
+    simulation.schedule_log_deletions(counts);
+    simulation.schedule_queue_deletions(counts)?;
+    simulation.schedule_index_deletions(counts)?;
 
     let newest_store_time = recovery.outcome.map.clock.last().map(|(_, time)| *time);
     let is_log_expired = simulation.ages.is_expired(newest_store_time, startup_time);
@@ -336,7 +336,7 @@ impl RetentionSimulation<'_> {
         deleted
     }
 
-    fn delete_log_files(&mut self, counts: DeletionCounts) {
+    fn schedule_log_deletions(&mut self, counts: DeletionCounts) {
         let files = self.running.memory.log.files.iter().enumerate();
         for (number, file) in files.take(counts.total) {
             let because = match number < counts.expired {
@@ -372,7 +372,7 @@ impl RetentionSimulation<'_> {
 
     /// Forecasts the deletion of queue files whose last entry points to a deleted log file. A
     /// queue's last file is always kept.
-    fn delete_queue_files(&mut self, counts: DeletionCounts) -> Result<(), ReadError> {
+    fn schedule_queue_deletions(&mut self, counts: DeletionCounts) -> Result<(), ReadError> {
         for queue in self.running.memory.queues.iter() {
             let last_entry_position = queue.files.file_size.saturating_sub(UNIT);
             let Some((_, older_files)) = queue.files.files.split_last() else {
@@ -397,7 +397,7 @@ impl RetentionSimulation<'_> {
         Ok(())
     }
 
-    fn delete_index_files(&mut self, counts: DeletionCounts) -> Result<(), ReadError> {
+    fn schedule_index_deletions(&mut self, counts: DeletionCounts) -> Result<(), ReadError> {
         let (disk, dir) = (self.running.disk, layout::index_dir());
         let names = disk.names_in(&dir);
         let Some((_, names)) = names.split_last() else {

@@ -113,7 +113,7 @@ impl StartupContext<'_> {
 
     /// Builds the complete dump. It must be called once, after startup has ended, because it takes
     /// the recorded states and log lines.
-    pub(crate) fn state_tree(&mut self, end: &StartupEnd) -> StateTree {
+    pub(crate) fn take_state_tree(&mut self, end: &StartupEnd) -> StateTree {
         let load_failed = !end.is_loaded() && self.observations.after_load.is_none();
         let mut tree = Map::new();
         let mut insert = |name: &str, value: Value| tree.insert(name.into(), value);

@@ -423,7 +423,7 @@ impl HazardCollector<'_, '_> {
     }
 
     fn report_lost_index_entries(&mut self, lost: LostIndexEntries) {
-        let Some((first, last)) = lost.stored else {
+        let Some((first, last)) = lost.store_time_range else {
             return;
         };
         let destroyed = self.steps_with_rule(&rules::INDEX_DESTROYED);

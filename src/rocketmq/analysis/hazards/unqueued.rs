@@ -308,36 +308,39 @@ fn for_each_message_in_file(
     let kept_bytes = file.kept_bytes(broker.scan.end());
     let mut scanner = LogScanner::new(&**data, 0..kept_bytes);
     let mut position = 0u64;
-    // The end of the current DLedger entry, which need not hold a message.
-    let mut dledger_entry_end = 0;
+    let mut dledger_entry_end = None;
     while position < kept_bytes {
         if broker.settings.dledger_commit_log {
             let header = scanner.window.bytes_at(position, dledger::HEADER)?;
             if let Some(entry) = dledger::parse_valid_entry_header(header) {
-                dledger_entry_end = position.saturating_add(pos_of(entry.size.into()));
+                dledger_entry_end = Some(position.saturating_add(pos_of(entry.size.into())));
                 position = position.saturating_add(dledger::BODY_AT);
                 continue;
             }
         }
-        match scanner.check_at(position, &options)? {
-            (RecordCheckResult::Message(request), bytes) => {
-                let length = pos_of(i64::from(request.msg_size));
-                let topic = request.topic(bytes);
-                if belongs_to_a_queue(&request) && !broker.special_queues.is_unsimulated(&topic) {
-                    visit(ScannedMessage {
-                        offset: file.from.wrapping_add(long_of(position)),
-                        place: Location::before(&file.path, position, length),
-                        topic: &topic,
-                        request: &request,
-                    })?;
+        let (RecordCheckResult::Message(request), bytes) = scanner.check_at(position, &options)?
+        else {
+            // A DLedger entry need not hold a message. Any other bytes can fail here only if the
+            // recovery scan was simulated with one of its checks disabled.
+            match dledger_entry_end {
+                Some(entry_end) if entry_end > position => {
+                    position = entry_end;
+                    continue;
                 }
-                position = position.saturating_add(length.max(1));
+                _ => break,
             }
-            _ if dledger_entry_end > position => position = dledger_entry_end,
-            // The recovery scan accepted these bytes. They can fail here only if that scan was
-            // simulated with one of its checks disabled.
-            _ => break,
+        };
+        let length = pos_of(i64::from(request.msg_size));
+        let topic = request.topic(bytes);
+        if belongs_to_a_queue(&request) && !broker.special_queues.is_unsimulated(&topic) {
+            visit(ScannedMessage {
+                offset: file.from.wrapping_add(long_of(position)),
+                place: Location::before(&file.path, position, length),
+                topic: &topic,
+                request: &request,
+            })?;
         }
+        position = position.saturating_add(length.max(1));
     }
     Ok(())
 }
@@ -348,10 +351,19 @@ enum EntryMatch {
     Nowhere,
 }
 
-/// Returns the number of the first entry that begins at or after a byte offset of a queue.
-fn first_entry_at_or_after(place: i64) -> i64 {
-    let unit = i64::from(UNIT);
-    java_div(place.saturating_add(unit).saturating_sub(1), unit)
+/// Returns false for an entry without a size, and for the blanks that pad the front of a queue.
+#[inline]
+fn points_to_a_message(entry: Unit) -> bool {
+    entry.size > 0 && entry != Unit::BLANK
+}
+
+/// Returns the queue offset of the first entry that begins at or after a byte offset of a queue.
+fn first_entry_at_or_after(byte_offset: i64) -> i64 {
+    let entry_size = i64::from(UNIT);
+    java_div(
+        byte_offset.saturating_add(entry_size).saturating_sub(1),
+        entry_size,
+    )
 }
 
 /// Returns the file of `queue` whose written part contains `byte_offset`, with its index.
@@ -381,7 +393,7 @@ fn file_with_written_byte(queue: &ConsumeQueue, byte_offset: i64) -> Option<(usi
 /// Reads single entries of the recovered queues.
 pub struct RecoveredQueueReader<'b, 's> {
     broker: &'b StartupContext<'s>,
-    /// For each queue, the file that was read last.
+    /// For each queue, the index of the file that was read last, and a window on that file.
     windows: HashMap<usize, (usize, ReadWindow<'b>)>,
     /// For each queue, the last observed difference between an entry's position in the queue and
     /// the queue offset stored in its message.
@@ -410,17 +422,17 @@ impl<'b, 's> RecoveredQueueReader<'b, 's> {
             let Some(queue) = broker.queues.get(queue_index) else {
                 continue;
             };
-            let (begin, end) = self.entry_range(queue_index);
+            let offsets = self.entry_range(queue_index);
             // No search is needed if the cached summaries show that no entry points before the
             // range.
             let cached_entries =
                 queue.count_cached_entries_from_offset(log_range.start, &broker.disk);
-            let first = if begin.saturating_add(cached_entries) == end {
-                begin
+            let first = if offsets.start.saturating_add(cached_entries) == offsets.end {
+                offsets.start
             } else {
-                self.first_entry_from_log_offset(queue_index, log_range.start, begin..end)?
+                self.first_entry_from_log_offset(queue_index, log_range.start, &offsets)?
             };
-            self.add_entries_to_digest(&mut digest, queue, first..end, log_range.end)?;
+            self.add_entries_to_digest(&mut digest, queue, first..offsets.end, log_range.end)?;
         }
         Ok(digest)
     }
@@ -465,7 +477,7 @@ impl<'b, 's> RecoveredQueueReader<'b, 's> {
                 if entry.offset >= log_end {
                     return Ok(());
                 }
-                if entry.size > 0 && entry != Unit::BLANK {
+                if points_to_a_message(entry) {
                     digest.add(queue_hash, queue_offset, entry.offset);
                 }
                 queue_offset = queue_offset.saturating_add(1);
@@ -487,11 +499,11 @@ impl<'b, 's> RecoveredQueueReader<'b, 's> {
         self.read_queue_entry(queue_index, java_div(last.from, i64::from(UNIT)))
     }
 
-    /// Returns the queue offsets that a queue holds, as the first one and the exclusive end.
-    fn entry_range(&self, queue_index: usize) -> (i64, i64) {
-        self.broker.queues.get(queue_index).map_or((0, 0), |queue| {
+    /// Returns the queue offsets that a queue holds.
+    fn entry_range(&self, queue_index: usize) -> Range<i64> {
+        self.broker.queues.get(queue_index).map_or(0..0, |queue| {
             let first = java_div(queue.files.min_offset().max(0), i64::from(UNIT));
-            (first, queue.max_offset_in_queue())
+            first..queue.max_offset_in_queue()
         })
     }
 
@@ -502,29 +514,40 @@ impl<'b, 's> RecoveredQueueReader<'b, 's> {
         let Some(queue_index) = self.broker.queues.find(topic.as_bytes(), request.queue_id) else {
             return Ok(EntryMatch::Nowhere);
         };
-        let log_offset = request.commit_log_offset;
-        let points_to_message = |entry: Option<Unit>| {
-            entry.is_some_and(|entry| entry.offset == log_offset && entry.size == request.msg_size)
-        };
-        if points_to_message(self.read_queue_entry(queue_index, request.queue_offset)?) {
+        if self.entry_points_to(queue_index, request.queue_offset, request)? {
             return Ok(EntryMatch::AtQueueOffset);
         }
-        let shift = self.shifts.get(&queue_index).copied().unwrap_or(0);
-        let shifted_offset = request.queue_offset.wrapping_add(shift);
-        if shift != 0 && points_to_message(self.read_queue_entry(queue_index, shifted_offset)?) {
-            return Ok(EntryMatch::Elsewhere);
+        if let Some(shift) = self.shifts.get(&queue_index) {
+            let shifted_offset = request.queue_offset.wrapping_add(*shift);
+            if self.entry_points_to(queue_index, shifted_offset, request)? {
+                return Ok(EntryMatch::Elsewhere);
+            }
         }
-        let (begin, end) = self.entry_range(queue_index);
-        let actual_offset =
-            self.first_entry_from_log_offset(queue_index, log_offset, begin..end)?;
-        if actual_offset < end
-            && points_to_message(self.read_queue_entry(queue_index, actual_offset)?)
-        {
-            let shift = actual_offset.wrapping_sub(request.queue_offset);
+        let queue_offsets = self.entry_range(queue_index);
+        let candidate = self.first_entry_from_log_offset(
+            queue_index,
+            request.commit_log_offset,
+            &queue_offsets,
+        )?;
+        if candidate < queue_offsets.end && self.entry_points_to(queue_index, candidate, request)? {
+            let shift = candidate.wrapping_sub(request.queue_offset);
             self.shifts.insert(queue_index, shift);
             return Ok(EntryMatch::Elsewhere);
         }
         Ok(EntryMatch::Nowhere)
+    }
+
+    /// Returns true if the entry at `queue_offset` has the log offset and the size of `message`.
+    fn entry_points_to(
+        &mut self,
+        queue_index: usize,
+        queue_offset: i64,
+        message: &DispatchRequest,
+    ) -> Result<bool, ReadError> {
+        let entry = self.read_queue_entry(queue_index, queue_offset)?;
+        Ok(entry.is_some_and(|entry| {
+            entry.offset == message.commit_log_offset && entry.size == message.msg_size
+        }))
     }
 
     /// Finds by binary search the first entry that points at or after `log_offset`. Entries are in
@@ -533,15 +556,14 @@ impl<'b, 's> RecoveredQueueReader<'b, 's> {
         &mut self,
         queue_index: usize,
         log_offset: i64,
-        numbers: Range<i64>,
+        queue_offsets: &Range<i64>,
     ) -> Result<i64, ReadError> {
-        let (mut low, mut high) = (numbers.start, numbers.end.max(numbers.start));
+        let (mut low, mut high) = (queue_offsets.start, queue_offsets.end);
         while low < high {
             let middle = low.midpoint(high);
-            let unit = self.read_queue_entry(queue_index, middle)?;
-            let is_before = unit.is_none_or(|unit| {
-                unit.offset < log_offset || unit == Unit::BLANK || unit.size <= 0
-            });
+            let entry = self.read_queue_entry(queue_index, middle)?;
+            let is_before =
+                entry.is_none_or(|entry| entry.offset < log_offset || !points_to_a_message(entry));
             if is_before {
                 low = middle.saturating_add(1);
             } else {
@@ -578,6 +600,7 @@ impl<'b, 's> RecoveredQueueReader<'b, 's> {
         }
         let position = pos_of(byte_offset.wrapping_sub(file.from));
         let bytes = window.bytes_at(position, usize_of(UNIT_U64))?;
+        // Parsing fails only if the file ends inside the entry.
         Ok(consume_queue::parse_queue_entry(&mut Cursor::whole(bytes), &mut ()).ok())
     }
 }

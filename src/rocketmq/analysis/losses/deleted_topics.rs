@@ -38,8 +38,8 @@ impl<'s> DeletedTopics<'s> {
     }
 
     /// Returns true if `record` belongs to a deleted topic with the name of `queue`. Records must
-    /// be passed in log order.
-    pub fn contains(
+    /// be passed in log order. `is_truncated` is true if recovery truncates the record.
+    pub fn is_of_deleted_topic(
         &mut self,
         queue: &mut QueueBeforeAndAfterRecovery<'_>,
         record: &Record<'_>,
@@ -63,9 +63,12 @@ impl<'s> DeletedTopics<'s> {
                 .recreated
                 .get(topic)
                 .is_some_and(|recreated_at| record.offset < *recreated_at);
+            // A message that recovery puts back into a queue is served, and so is not deleted.
             return Ok((is_unconfigured || precedes_recreation)
-                && queue.ready.number_of(record.offset)?.is_none());
+                && queue.recovered.number_of(record.offset)?.is_none());
         }
+        // The queue has entries. If its first one points to a later message that begins a new
+        // queue, the topic was created again after this record.
         match queue.original.entry(0)? {
             Some(first_entry) if first_entry.offset > record.offset => {
                 self.has_restarted_at(&queue.key, first_entry.offset)

@@ -12,7 +12,8 @@ use crate::store::find::end_of_data_before;
 use crate::store::{ReadAt, ReadError, ReadWindow, StorePath};
 use std::ops::Range;
 
-const ENTRY_BYTES: usize = 20;
+#[expect(clippy::as_conversions, reason = "`TryFrom` is not const")]
+const ENTRY_BYTES: usize = UNIT as usize;
 
 /// The entries of one queue, searchable by number and by log offset. An entry's number is its byte
 /// offset divided by 20.

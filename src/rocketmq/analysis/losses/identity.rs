@@ -28,7 +28,7 @@ pub(crate) struct MessageForm {
     /// the broker's own topics first.
     destination: Option<u64>,
     /// The hash of the delay level and the due time.
-    due: u64,
+    schedule: u64,
     /// The hash of the staging topic that holds the record.
     staging_topic: Option<u64>,
     is_compressed: bool,
@@ -81,6 +81,7 @@ impl MessageForm {
     /// Returns what `record` shows about its message, or `None` if it has no `UNIQ_KEY`.
     pub fn of(record: &Record<'_>) -> Option<Self> {
         let properties = IdentityProperties::parse(record.properties);
+        let uniq_key = properties.uniq_key?;
         let topic = message::decode_text(record.topic.unwrap_or_default());
         let is_staged = topics::is_deferred_delivery_topic(&topic);
         let destination = match properties.real_topic {
@@ -92,10 +93,10 @@ impl MessageForm {
         let was_staged =
             properties.real_topic.is_some() || properties.due_time.is_some() || is_committed;
         Some(Self {
-            uniq_key: hash(properties.uniq_key?),
+            uniq_key: hash(uniq_key),
             content: hash((record.body_crc, properties.keys, properties.tag)),
             destination: (!topics::is_internal(&destination)).then(|| hash(&destination)),
-            due: hash((properties.delay_level, properties.due_time)),
+            schedule: hash((properties.delay_level, properties.due_time)),
             staging_topic: is_staged.then(|| hash(&topic)),
             is_compressed: message::is_compressed(sys_flag),
             is_broker_copy: if is_staged {
@@ -179,7 +180,7 @@ impl<T> WaitingMessages<T> {
         let best = equal
             .take(MAX_CANDIDATES)
             .filter(|(_, (staged, _))| later.can_follow(staged))
-            .min_by_key(|(_, (staged, _))| staged.due != later.due);
+            .min_by_key(|(_, (staged, _))| staged.schedule != later.schedule);
         // The transaction check of some versions stores a compressed half message again with its
         // body decompressed.
         let decompressed = || {
@@ -203,7 +204,7 @@ impl<T> WaitingMessages<T> {
         let [level, due] =
             ["DELAY", "TIMER_OUT_MS"].map(|name| message::property_value(recall.properties, name));
         let recalled = self.with_uniq_key(hash(uniq_key));
-        let recalled = recalled.filter(|(_, (staged, _))| staged.due == hash((level, due)));
+        let recalled = recalled.filter(|(_, (staged, _))| staged.schedule == hash((level, due)));
         let keys: Vec<StagedKey> = recalled.map(|(key, _)| *key).collect();
         Some(keys.iter().filter_map(|key| self.remove(key)).collect())
     }

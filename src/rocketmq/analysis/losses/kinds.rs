@@ -50,7 +50,7 @@ pub(super) struct LossClassifier<'v> {
     /// Lost delayed, timer and half messages that are not classified yet.
     staged: WaitingMessages<UserLoss>,
     /// The lost half messages, by queue offset.
-    halves: BTreeMap<i64, StagedKey>,
+    half_messages: BTreeMap<i64, StagedKey>,
     /// The queue offsets of the half messages that op records mark as committed or rolled back. Op
     /// records before the first damage are not read.
     decided: BTreeSet<i64>,
@@ -67,7 +67,7 @@ impl<'v> LossClassifier<'v> {
     pub fn new(delivered: BTreeMap<i32, i64>, visit: &'v mut dyn FnMut(Loss)) -> Self {
         Self {
             staged: WaitingMessages::default(),
-            halves: BTreeMap::new(),
+            half_messages: BTreeMap::new(),
             decided: BTreeSet::new(),
             listed: HashSet::default(),
             delivered,
@@ -78,7 +78,7 @@ impl<'v> LossClassifier<'v> {
     /// Returns true if a lost half message is still waiting for the op record that commits it or
     /// rolls it back.
     pub fn has_undecided_half_messages(&self) -> bool {
-        !self.halves.is_empty()
+        !self.half_messages.is_empty()
     }
 
     /// If `record` is a later copy of a lost delayed, timer or half message, reports the lost
@@ -103,7 +103,7 @@ impl<'v> LossClassifier<'v> {
     pub fn apply_transaction_op_record(&mut self, body: &[u8]) {
         for offset in topics::parse_resolved_half_offsets(body) {
             self.decided.insert(offset);
-            let key = self.halves.remove(&offset);
+            let key = self.half_messages.remove(&offset);
             if let Some(half) = key.and_then(|key| self.staged.remove(&key)) {
                 self.emit(half.loss, LossKind::Aborted);
             }
@@ -153,7 +153,7 @@ impl<'v> LossClassifier<'v> {
         let pending = UserLoss::new(loss, Some(&form), &real_topic, properties);
         let key = self.staged.insert(form, record.offset, pending);
         if is_half {
-            self.halves.insert(queue_offset, key);
+            self.half_messages.insert(queue_offset, key);
         }
     }
 

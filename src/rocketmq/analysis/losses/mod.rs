@@ -86,6 +86,19 @@ pub(crate) struct QueueDefects {
     pub internal_shifted: u64,
 }
 
+impl QueueDefects {
+    /// Adds the numbers of undecodable entries and of entries for fillers in a queue of `topic`.
+    fn add_entries(&mut self, topic: &str, blocking: u64, fillers: u64) {
+        self.blocking = self.blocking.saturating_add(blocking);
+        if [topics::HALF, topics::OP].contains(&topic) {
+            self.blocking_transactions = self.blocking_transactions.saturating_add(blocking);
+        }
+        if !topics::is_internal(topic) {
+            self.fillers = self.fillers.saturating_add(fillers);
+        }
+    }
+}
+
 /// Passes each lost message to `visit`, like [`losses`], and returns all defects of the queues.
 pub(crate) fn scan_losses(
     input: &Store,
@@ -121,26 +134,42 @@ pub(crate) fn scan_losses(
     let mut report_loss = |loss| visit(with_input_location(loss, input, &renames));
 
     let mut finder = LossFinder {
+        original: normalized,
         log_start: log_range.start,
         skips_old_files: log_range.skips_old_files,
         log_end: log_range.end,
         corrupt: CorruptRanges::default(),
-        served: RecoveredLog::new(normalized, &recovered),
+        recovered_log: RecoveredLog::new(normalized, &recovered),
         special_queues: RocksDbAndBatchQueues::detect(&Layout::of(normalized), settings),
         max_overshoot: i64::from(settings.mapped_file_size_commit_log),
         undelivered: memory.map(|memory| &memory.undelivered),
         deleted_topics: DeletedTopics::new(normalized, settings.release)?,
         unidentified_tail: Vec::new(),
         defects: QueueDefects::default(),
-        kinds: LossClassifier::new(
+        classifier: LossClassifier::new(
             config::read_delay_queue_offsets(normalized, settings.release)?,
             &mut report_loss,
         ),
     };
-    let log_bytes = recovery.outcome.ledger.total.bytes;
-    let data_end = finder.scan_records(normalized, &mut queues, log_bytes, progress)?;
+    let on_bytes_read = progress_reporter(recovery.outcome.ledger.total.bytes, progress);
+    let data_end = finder.scan_records(&mut queues, on_bytes_read)?;
     finder.scan_queues(&mut queues, data_end, memory)?;
     Ok(finder.defects)
+}
+
+/// Returns a callback that adds up the bytes read from the log, and reports progress at intervals.
+fn progress_reporter(log_bytes: u64, progress: &mut dyn FnMut(Progress)) -> impl FnMut(u64) {
+    let mut bytes_read = 0u64;
+    move |length| {
+        bytes_read = bytes_read.saturating_add(length);
+        let crossed_interval = bytes_read % PROGRESS_INTERVAL_BYTES < length;
+        if crossed_interval {
+            progress(Progress {
+                bytes: bytes_read.min(log_bytes),
+                of: log_bytes,
+            });
+        }
+    }
 }
 
 /// Returns the input in the form that the scan reads: misnamed log files are renamed, and queues in
@@ -186,19 +215,19 @@ struct ComparedLogRange {
 fn compared_log_range(
     input: &Store,
     original: &Store,
-    ready: &Store,
+    recovered: &Store,
     written: &BTreeMap<&StorePath, u64>,
 ) -> ComparedLogRange {
     let start = records::log_start(original);
-    let ready_files = records::commit_log_files(ready);
+    let recovered_files = records::commit_log_files(recovered);
     // A file that the broker has not loaded has no write position, and does not extend the log.
-    let file_ends = ready_files
+    let file_ends = recovered_files
         .iter()
         .filter_map(|(from, path)| Some(from.saturating_add(long_of(*written.get(path)?))));
     ComparedLogRange {
         start,
         end: file_ends.fold(0, i64::max),
-        skips_old_files: ready_files
+        skips_old_files: recovered_files
             .iter()
             .any(|(from, path)| *from < start && input.get(path).is_none()),
     }
@@ -218,30 +247,33 @@ pub struct MisplacedRecord {
 /// neighbour in the queue looks wrong too, because then the records are right and the queue's
 /// entries have shifted.
 pub fn misplaced(original: &Store) -> Result<Vec<MisplacedRecord>, ReadError> {
-    // Only the input is examined, so the recovered side of each queue stays empty.
-    let empty_store = Store::new(original.name());
-    let mut queues = open_queues_before_and_after(original, &empty_store, &BTreeMap::new(), 0)?;
+    let recovered_file_count = 0;
+    let mut queues = open_input_queues(original, recovered_file_count)?;
     let log_start = records::log_start(original);
     let mut corrupt = CorruptRanges::default();
     let mut suspects = Vec::new();
     records::scan_log(original, RecordDetail::Fields, &mut |item| {
-        match item {
-            ScanItem::Corrupt(range) => corrupt.add(range),
-            ScanItem::Record(record) => {
-                if record.belongs_in_queue()
-                    && let Some((queue, queue_offset)) =
-                        queues.identify_queue_of_record(&record, &corrupt, log_start)?
-                    && queue.add_message(queue_offset, &record)
-                    && names_other_slot(&record, &queue.key, queue_offset)
-                {
-                    suspects.push(MisplacedRecord {
-                        place: record.place.clone(),
-                        offset: record.offset,
-                        queue: queue.key.clone(),
-                        queue_offset,
-                    });
-                }
+        let record = match item {
+            ScanItem::Record(record) if record.belongs_in_queue() => record,
+            ScanItem::Record(_) => return Ok(()),
+            ScanItem::Corrupt(range) => {
+                corrupt.add(range);
+                return Ok(());
             }
+        };
+        let Some((queue, queue_offset)) =
+            queues.identify_queue_of_record(&record, &corrupt, log_start)?
+        else {
+            return Ok(());
+        };
+        let is_duplicate = !queue.add_message(queue_offset, &record);
+        if !is_duplicate && names_other_slot(&record, &queue.key, queue_offset) {
+            suspects.push(MisplacedRecord {
+                place: record.place,
+                offset: record.offset,
+                queue: queue.key.clone(),
+                queue_offset,
+            });
         }
         Ok(())
     })?;
@@ -277,6 +309,26 @@ pub(crate) fn write_position_by_file(outcome: &Outcome) -> BTreeMap<&StorePath, 
     written.collect_btree()
 }
 
+/// Indexes all entries in the queue files of the input. These files share their read buffers'
+/// memory with the `recovered_file_count` files that the caller will add.
+fn open_input_queues(
+    input: &Store,
+    recovered_file_count: usize,
+) -> Result<RecordQueueResolver<'_>, ReadError> {
+    const ANY_LOG_END: i64 = i64::MAX;
+    let files = queue_files(input);
+    let mut queues =
+        RecordQueueResolver::with_files(files.len().saturating_add(recovered_file_count));
+    for (path, key, start) in files {
+        if let (Some(data), Some(queue)) = (input.get(&path), queues.get_or_create(&key)) {
+            let entries = &mut queue.original;
+            entries.add_file(&path, start, &**data, data.size(), ANY_LOG_END)?;
+        }
+    }
+    queues.mark_existing_queues_as_input();
+    Ok(queues)
+}
+
 /// Indexes the queue files of the input and of the recovered store. A recovered entry counts
 /// only if it is before its file's write position and points before `log_end`.
 fn open_queues_before_and_after<'s>(
@@ -285,21 +337,12 @@ fn open_queues_before_and_after<'s>(
     write_positions: &BTreeMap<&StorePath, u64>,
     log_end: i64,
 ) -> Result<RecordQueueResolver<'s>, ReadError> {
-    let input_files = queue_files(input);
     let recovered_files = queue_files(recovered);
-    let mut queues =
-        RecordQueueResolver::with_files(input_files.len().saturating_add(recovered_files.len()));
-    for (path, key, start) in input_files {
-        if let (Some(data), Some(queue)) = (input.get(&path), queues.get_or_create(&key)) {
-            let entries = &mut queue.original;
-            entries.add_file(&path, start, &**data, data.size(), i64::MAX)?;
-        }
-    }
-    queues.mark_existing_queues_as_input();
+    let mut queues = open_input_queues(input, recovered_files.len())?;
     for (path, key, start) in recovered_files {
         if let (Some(data), Some(queue)) = (recovered.get(&path), queues.get_or_create(&key)) {
             let write_position = write_positions.get(&path).copied().unwrap_or(0);
-            let entries = &mut queue.ready;
+            let entries = &mut queue.recovered;
             entries.add_file(&path, start, &**data, write_position, log_end)?;
         }
     }
@@ -322,6 +365,8 @@ pub(crate) fn queue_files(store: &Store) -> Vec<(StorePath, QueueKey, i64)> {
 
 /// The state of one search for lost messages.
 struct LossFinder<'a, 's> {
+    /// The store before recovery, as [`normalized_input`] returns it.
+    original: &'s Store,
     /// The offset of the first input log file. Retention has deleted everything before it.
     log_start: i64,
     /// The caller has left old log files out of the input, because startup does not affect them.
@@ -330,7 +375,7 @@ struct LossFinder<'a, 's> {
     /// The end of the log when the broker is ready.
     log_end: i64,
     corrupt: CorruptRanges,
-    served: RecoveredLog<'s>,
+    recovered_log: RecoveredLog<'s>,
     special_queues: RocksDbAndBatchQueues,
     /// How far a queue entry may point past the known end of the log. This is the size of one log
     /// file, because the last file may be lost. An entry that points further is itself corrupt.
@@ -342,7 +387,7 @@ struct LossFinder<'a, 's> {
     /// gap in its queue can show it.
     unidentified_tail: Vec<Loss>,
     defects: QueueDefects,
-    kinds: LossClassifier<'a>,
+    classifier: LossClassifier<'a>,
 }
 
 /// The last message of a queue that a record or a queue entry is evidence of.
@@ -350,14 +395,14 @@ struct LossFinder<'a, 's> {
 struct KnownMessage {
     queue_offset: i64,
     /// The log offset at which the message ends.
-    end: i64,
+    end_log_offset: i64,
 }
 
 impl KnownMessage {
     /// Stands in for the predecessor of a queue's first message, in a log that begins at 0.
     const BEFORE_FIRST: Self = Self {
         queue_offset: -1,
-        end: 0,
+        end_log_offset: 0,
     };
 }
 
@@ -366,31 +411,20 @@ impl<'s> LossFinder<'_, 's> {
     /// which the last corrupt or unwritten range begins.
     fn scan_records(
         &mut self,
-        original: &Store,
         queues: &mut RecordQueueResolver<'s>,
-        log_bytes: u64,
-        progress: &mut dyn FnMut(Progress),
+        mut on_bytes_read: impl FnMut(u64),
     ) -> Result<i64, ReadError> {
         let mut data_end = 0;
-        let mut bytes_read = 0u64;
-        records::scan_log(original, RecordDetail::Fields, &mut |item| {
+        records::scan_log(self.original, RecordDetail::Fields, &mut |item| {
             match item {
                 ScanItem::Corrupt(range) => {
                     data_end = range.start;
                     self.corrupt.add(range);
                 }
                 ScanItem::Record(record) => {
-                    self.read_transaction_decisions(original, &record)?;
-                    self.report_record_if_lost(original, queues, &record)?;
-                    bytes_read = bytes_read.saturating_add(record.place.length);
-                    let crossed_interval =
-                        bytes_read % PROGRESS_INTERVAL_BYTES < record.place.length;
-                    if crossed_interval {
-                        progress(Progress {
-                            bytes: bytes_read.min(log_bytes),
-                            of: log_bytes,
-                        });
-                    }
+                    self.read_transaction_decisions(&record)?;
+                    self.report_record_if_lost(queues, &record)?;
+                    on_bytes_read(record.place.length);
                 }
             }
             Ok(())
@@ -398,7 +432,7 @@ impl<'s> LossFinder<'_, 's> {
         for loss in std::mem::take(&mut self.unidentified_tail) {
             self.report_loss_without_record(loss);
         }
-        self.kinds.report_remaining_pending_losses();
+        self.classifier.report_remaining_pending_losses();
         Ok(data_end)
     }
 
@@ -426,19 +460,17 @@ impl<'s> LossFinder<'_, 's> {
     /// unchanged.
     fn report_record_if_lost(
         &mut self,
-        original: &Store,
         queues: &mut RecordQueueResolver<'s>,
         record: &Record<'_>,
     ) -> Result<(), ReadError> {
-        let is_intact = record.has_valid_lengths && record.has_intact_body;
-        if is_intact && !record.belongs_in_queue() {
+        if record.is_readable() && !record.belongs_in_queue() {
             // A filler takes the place of destroyed messages, so its range may explain a queue gap.
             if message::is_repair_filler(record.stored.sys_flag) {
                 self.corrupt.add(record.offset..record.end());
             }
             return Ok(());
         }
-        self.kinds.supersede_pending_by_record(record);
+        self.classifier.supersede_pending_by_record(record);
         let Some((queue, queue_offset)) =
             queues.identify_queue_of_record(record, &self.corrupt, self.log_start)?
         else {
@@ -448,58 +480,74 @@ impl<'s> LossFinder<'_, 's> {
         };
         self.unidentified_tail.clear();
         let is_truncated = record.end() > self.log_end;
-        if self.deleted_topics.contains(queue, record, is_truncated)? {
+        if self
+            .deleted_topics
+            .is_of_deleted_topic(queue, record, is_truncated)?
+        {
             return Ok(());
         }
         // The message that a filler replaces was lost before this startup, which therefore cannot
         // lose it.
         let is_filler = record.stored.sys_flag == message::FILLER_FLAG;
-        if !queue.add_message(queue_offset, record) || is_filler {
+        let is_duplicate = !queue.add_message(queue_offset, record);
+        if is_duplicate || is_filler {
             return Ok(());
         }
-        self.report_unless_served(original, queue, record, queue_offset)
+        self.report_unless_served(queue, record, queue_offset)
     }
 
     /// Reports the message at `queue_offset` as lost, unless the recovered broker serves it with
     /// its original body and key properties.
     fn report_unless_served(
         &mut self,
-        original: &Store,
         queue: &mut QueueBeforeAndAfterRecovery<'s>,
         record: &Record<'_>,
         queue_offset: i64,
     ) -> Result<(), ReadError> {
-        let entry_number = queue.ready.number_of(record.offset)?;
+        let entry_number = queue.recovered.number_of(record.offset)?;
+        // A queue whose recovery is not simulated is assumed to serve all of its messages.
         let is_reachable =
             self.special_queues.is_unsimulated(&queue.key.topic) || entry_number.is_some();
         let is_undelivered = self
             .undelivered
             .is_some_and(|offsets| offsets.contains(&record.offset));
-        let has_identity =
-            !record.has_zeroed_key_properties() || self.served.has_restored_properties(record)?;
+        let has_key_properties = !record.has_zeroed_key_properties()
+            || self.recovered_log.has_restored_properties(record)?;
         let fate = if record.end() > self.log_end {
             LossFate::Cut
         } else if !is_reachable {
             LossFate::Unreachable
         } else if is_undelivered {
             LossFate::Undelivered
-        } else {
-            let has_usable_properties = has_identity || is_followed_by_filler(original, record)?;
-            if has_usable_properties && self.served.has_original_body(record)? {
-                if let Some(entry_number) = entry_number {
-                    self.note_served_record(queue, record, queue_offset, entry_number)?;
-                }
-                return Ok(());
-            }
+        } else if self.is_damaged_after_recovery(record, has_key_properties)? {
             LossFate::Damaged
+        } else {
+            if let Some(entry_number) = entry_number {
+                self.note_served_record(queue, record, queue_offset, entry_number)?;
+            }
+            return Ok(());
         };
         let loss = Loss {
             fate,
-            readable: record.has_valid_lengths && record.has_intact_body && has_identity,
+            readable: record.is_readable() && has_key_properties,
             ..loss_of_record(&queue.key, queue_offset, record)
         };
-        self.kinds.add(loss, Some(record));
+        self.classifier.add(loss, Some(record));
         Ok(())
+    }
+
+    /// Returns true if the recovered log lacks the body of a record, or lacks its key properties
+    /// for a reason other than damage that an earlier repair bridged.
+    #[inline]
+    fn is_damaged_after_recovery(
+        &mut self,
+        record: &Record<'_>,
+        has_key_properties: bool,
+    ) -> Result<bool, ReadError> {
+        if !has_key_properties && !is_followed_by_filler(self.original, record)? {
+            return Ok(true);
+        }
+        Ok(!self.recovered_log.has_original_body(record)?)
     }
 
     /// Notes that the recovered queue serves the message with the queue offset `offset` as its
@@ -542,9 +590,10 @@ impl<'s> LossFinder<'_, 's> {
             id: stored.queue_id,
         };
         is_torn.then(|| Loss {
-            fate: match record.end() <= self.log_end {
-                true => LossFate::Damaged,
-                false => LossFate::Cut,
+            fate: if record.end() > self.log_end {
+                LossFate::Cut
+            } else {
+                LossFate::Damaged
             },
             evidence: LossEvidence::Record,
             physical_offset: Some(record.offset),
@@ -557,27 +606,16 @@ impl<'s> LossFinder<'_, 's> {
 
     /// Reads the body of an op record if it may commit or roll back a lost half message. The log
     /// scan does not provide bodies, so this needs a separate read.
-    fn read_transaction_decisions(
-        &mut self,
-        original: &Store,
-        record: &Record<'_>,
-    ) -> Result<(), ReadError> {
+    fn read_transaction_decisions(&mut self, record: &Record<'_>) -> Result<(), ReadError> {
         if !record.is_in_topic(topics::OP) || !record.has_intact_body {
             return Ok(());
         }
-        let may_decide_lost_message = self.kinds.has_undecided_half_messages()
+        let may_decide_lost_message = self.classifier.has_undecided_half_messages()
             || self.corrupt.bytes_between(self.log_start, record.offset) > 0;
-        let location = &record.place;
-        if may_decide_lost_message && let Some(file) = original.get(&location.file) {
-            // Reading a record includes the size and magic code of the next one.
-            let read_limit = location.length.saturating_add(message::FRAME_LEN);
-            let mut window = ReadWindow::for_point_reads(&**file).at_most(read_limit);
-            let file_start = record.offset.saturating_sub(long_of(location.offset));
-            if let Some(op_record) =
-                records::read_record_at(&mut window, &location.file, file_start, record.offset)?
-            {
-                self.kinds.apply_transaction_op_record(op_record.body());
-            }
+        if may_decide_lost_message {
+            records::reread_body(self.original, record, |body| {
+                self.classifier.apply_transaction_op_record(body);
+            })?;
         }
         Ok(())
     }
@@ -596,10 +634,15 @@ impl<'s> LossFinder<'_, 's> {
         for next in runs.iter().map(Some).chain([None]) {
             self.report_orphaned_entries(queue, before, next, known_log_end, &mut last_known)?;
             if let Some(next) = next {
-                self.report_offset_gap(queue, last_known, next.offsets.start, next.first)?;
+                self.report_offset_gap(
+                    queue,
+                    last_known,
+                    next.queue_offsets.start,
+                    next.first_log_offset,
+                )?;
                 last_known = Some(KnownMessage {
-                    queue_offset: next.offsets.end.saturating_sub(1),
-                    end: next.end,
+                    queue_offset: next.queue_offsets.end.saturating_sub(1),
+                    end_log_offset: next.end_log_offset,
                 });
             }
             before = next;
@@ -609,7 +652,8 @@ impl<'s> LossFinder<'_, 's> {
 
     /// Reports a lost message for each entry of the input queue that points to a corrupt or deleted
     /// part of the log. Only the entries between the surviving messages `before` and `next` are
-    /// examined.
+    /// examined. Without `next`, an entry must point near or before `known_log_end`. `last_known`
+    /// advances to each orphaned entry, and the gap in queue offsets before it is reported too.
     fn report_orphaned_entries(
         &mut self,
         queue: &mut QueueBeforeAndAfterRecovery<'s>,
@@ -619,7 +663,7 @@ impl<'s> LossFinder<'_, 's> {
         last_known: &mut Option<KnownMessage>,
     ) -> Result<(), ReadError> {
         let (numbers, shift) = queue.numbers_between(before, next)?;
-        let mut previous_offset = before.map_or(-1, |before| before.last);
+        let mut lowest_offset = before.map_or(0, |before| before.last_log_offset.saturating_add(1));
         // A damaged file name can imply a huge range of entry numbers, so visit only the entries
         // that exist.
         let existing_numbers: Vec<Range<i64>> = queue
@@ -632,19 +676,14 @@ impl<'s> LossFinder<'_, 's> {
                 continue;
             };
             let offset_limit = match next {
-                Some(next) => next.first,
+                Some(next) => next.first_log_offset,
                 None => known_log_end.saturating_add(self.max_overshoot),
             };
-            let is_plausible = |offset: i64| previous_offset < offset && offset < offset_limit;
-            // An entry is corrupt if its log offset is not lower than that of the next entry.
             let next_entry = queue.original.entry(number.saturating_add(1))?;
-            let is_out_of_order = next_entry.is_some_and(|next_entry| {
-                is_plausible(next_entry.offset) && next_entry.offset <= entry.offset
-            });
-            if !is_plausible(entry.offset) || is_out_of_order {
+            if !is_in_log_order(entry, next_entry, lowest_offset..offset_limit) {
                 continue;
             }
-            previous_offset = entry.offset;
+            lowest_offset = entry.offset.saturating_add(1);
             known_log_end = known_log_end.max(entry.end());
 
             if entry.offset < self.log_start || self.corrupt.contains(entry.offset) {
@@ -652,7 +691,7 @@ impl<'s> LossFinder<'_, 's> {
                 self.report_offset_gap(queue, *last_known, queue_offset, entry.offset)?;
                 *last_known = Some(KnownMessage {
                     queue_offset,
-                    end: entry.end(),
+                    end_log_offset: entry.end(),
                 });
                 self.report_orphaned_entry(queue, entry, number, queue_offset)?;
             }
@@ -674,15 +713,15 @@ impl<'s> LossFinder<'_, 's> {
             return Ok(());
         }
         let is_restored =
-            self.served
+            self.recovered_log
                 .has_restored_message(&queue.key, queue_offset, entry.offset)?;
-        if is_restored && queue.ready.number_of(entry.offset)?.is_some() {
+        if is_restored && queue.recovered.number_of(entry.offset)?.is_some() {
             return Ok(());
         }
         let fate = if is_deleted {
             LossFate::Cleaned
-        } else if self.served.contains_offset(entry.offset)
-            && queue.ready.number_of(entry.offset)?.is_some()
+        } else if self.recovered_log.contains_offset(entry.offset)
+            && queue.recovered.number_of(entry.offset)?.is_some()
         {
             LossFate::Damaged
         } else {
@@ -709,7 +748,7 @@ impl<'s> LossFinder<'_, 's> {
         let mut blocking = 0u64;
         let mut fillers = 0u64;
         for number in queue.unverified_entries().into_iter().flatten() {
-            let Some(entry) = queue.ready.entry(number)? else {
+            let Some(entry) = queue.recovered.entry(number)? else {
                 continue;
             };
             // The broker answers a read at log offset 0 even if retention has deleted that file.
@@ -720,21 +759,14 @@ impl<'s> LossFinder<'_, 's> {
             if !is_served {
                 continue;
             }
-            if !self.served.is_decodable(entry)? {
+            if !self.recovered_log.is_decodable(entry)? {
                 blocking = blocking.saturating_add(1);
-            } else if self.served.is_filler(entry)? {
+            } else if self.recovered_log.is_filler(entry)? {
                 fillers = fillers.saturating_add(1);
             }
         }
-        let topic = queue.key.topic.as_str();
-        let defects = &mut self.defects;
-        defects.blocking = defects.blocking.saturating_add(blocking);
-        if [topics::HALF, topics::OP].contains(&topic) {
-            defects.blocking_transactions = defects.blocking_transactions.saturating_add(blocking);
-        }
-        if !topics::is_internal(topic) {
-            defects.fillers = defects.fillers.saturating_add(fillers);
-        }
+        self.defects
+            .add_entries(&queue.key.topic, blocking, fillers);
         Ok(())
     }
 
@@ -755,27 +787,34 @@ impl<'s> LossFinder<'_, 's> {
         let gap_len = gap.end.saturating_sub(gap.start);
         // If the corrupt ranges are too small to hold the skipped queue offsets, no message is
         // missing: the stored queue offset is corrupt.
-        let corrupt_bytes = self
-            .corrupt
-            .bytes_between(last_known.end.max(self.log_start), next_log_offset);
+        let corrupt_bytes = self.corrupt.bytes_between(
+            last_known.end_log_offset.max(self.log_start),
+            next_log_offset,
+        );
         if gap.is_empty() || gap_len > corrupt_bytes / records::MIN_RECORD_SIZE {
             return Ok(());
         }
 
-        // Find the recovered entries by log offset, because a recovery that skips a message shifts
-        // all later entries down by one.
-        let end_number = queue.ready.number_of(next_log_offset)?.unwrap_or(gap.end);
+        // A repair may have restored some of the messages, so match them with the recovered entries
+        // before that of the next known message. That entry is found by log offset, because a
+        // recovery that skips a message shifts all later entries down by one.
+        let end_number = queue
+            .recovered
+            .number_of(next_log_offset)?
+            .unwrap_or(gap.end);
         let mut number = end_number.saturating_sub(gap_len);
-        let precedes_gap = |entry: Unit| entry.offset < last_known.end;
+        let precedes_gap = |entry: Unit| entry.offset < last_known.end_log_offset;
         for queue_offset in gap {
-            while number < end_number && queue.ready.entry(number)?.is_none_or(precedes_gap) {
+            while number < end_number && queue.recovered.entry(number)?.is_none_or(precedes_gap) {
                 number = number.saturating_add(1);
             }
-            if let Some(entry) = queue.ready.entry(number)?
+            if let Some(entry) = queue.recovered.entry(number)?
                 && number < end_number
-                && self
-                    .served
-                    .has_restored_message(&queue.key, queue_offset, entry.offset)?
+                && self.recovered_log.has_restored_message(
+                    &queue.key,
+                    queue_offset,
+                    entry.offset,
+                )?
             {
                 number = number.saturating_add(1);
             } else {
@@ -786,8 +825,17 @@ impl<'s> LossFinder<'_, 's> {
     }
 
     fn report_loss_without_record(&mut self, loss: Loss) {
-        self.kinds.add(loss, None);
+        self.classifier.add(loss, None);
     }
+}
+
+/// Returns true if `entry` points into `plausible_offsets`, and before the queue's `next_entry`
+/// unless that one is implausible. An entry that fails this test is corrupt.
+fn is_in_log_order(entry: Unit, next_entry: Option<Unit>, plausible_offsets: Range<i64>) -> bool {
+    plausible_offsets.contains(&entry.offset)
+        && next_entry.is_none_or(|next| {
+            entry.offset < next.offset || !plausible_offsets.contains(&next.offset)
+        })
 }
 
 /// Returns true if a filler begins where `record` ends. Zeros in the record's last properties then

@@ -21,9 +21,9 @@ pub struct RecordQueueResolver<'s> {
     queues: Vec<QueueBeforeAndAfterRecovery<'s>>,
     by_topic: HashMap<Vec<u8>, Vec<(i32, usize)>, FixedState>,
     /// The total number of queue files.
-    files: usize,
+    file_count: usize,
     /// The number of queues that have files in the input store. They come first in `queues`.
-    input_queues: usize,
+    input_queue_count: usize,
 }
 
 /// One queue before and after recovery, with the messages that the log has for it.
@@ -32,7 +32,7 @@ pub struct QueueBeforeAndAfterRecovery<'s> {
     /// The entries in the input store.
     pub original: QueueEntryLookup<'s>,
     /// The entries when the broker is ready.
-    pub ready: QueueEntryLookup<'s>,
+    pub recovered: QueueEntryLookup<'s>,
     /// The messages that have a record in the log, sorted by queue offset.
     pub runs: Vec<ConsecutiveMessages>,
     /// The numbers of the recovered entries that point to a valid message of the right size.
@@ -42,13 +42,13 @@ pub struct QueueBeforeAndAfterRecovery<'s> {
 /// A sequence of messages of one queue that have consecutive queue offsets.
 #[derive(Clone, Debug)]
 pub struct ConsecutiveMessages {
-    pub offsets: Range<i64>,
+    pub queue_offsets: Range<i64>,
     /// The log offset of the first message.
-    pub first: i64,
+    pub first_log_offset: i64,
     /// The log offset of the last message.
-    pub last: i64,
+    pub last_log_offset: i64,
     /// The log offset at which the last message ends.
-    pub end: i64,
+    pub end_log_offset: i64,
 }
 
 /// An entry of an input queue that points to a record.
@@ -91,8 +91,9 @@ impl QueueExpectation {
         // otherwise.
         let first_offset = (log_start == 0).then_some(0);
         Self {
-            next_offset: last_run.map(|run| run.offsets.end).or(first_offset),
-            corrupt_bytes: corrupt.bytes_between(last_run.map_or(0, |run| run.end), record.offset),
+            next_offset: last_run.map(|run| run.queue_offsets.end).or(first_offset),
+            corrupt_bytes: corrupt
+                .bytes_between(last_run.map_or(0, |run| run.end_log_offset), record.offset),
         }
     }
 
@@ -122,9 +123,9 @@ pub struct TwoHighestLogOffsets {
 }
 
 impl TwoHighestLogOffsets {
-    /// Returns the furthest log offset that any queue other than `no` reaches.
-    pub fn excluding(&self, no: usize) -> i64 {
-        if self.queue == Some(no) {
+    /// Returns the furthest log offset that any queue other than `index` reaches.
+    pub fn excluding(&self, index: usize) -> i64 {
+        if self.queue == Some(index) {
             self.end_of_others
         } else {
             self.end
@@ -133,21 +134,21 @@ impl TwoHighestLogOffsets {
 }
 
 impl<'s> RecordQueueResolver<'s> {
-    /// Creates an empty set. `files` is the total number of queue files, which determines the size
-    /// of the read buffers.
-    pub fn with_files(files: usize) -> Self {
+    /// Creates an empty set. `file_count` is the total number of queue files, which determines the
+    /// size of the read buffers.
+    pub fn with_files(file_count: usize) -> Self {
         Self {
             queues: Vec::new(),
             by_topic: HashMap::default(),
-            files,
-            input_queues: 0,
+            file_count,
+            input_queue_count: 0,
         }
     }
 
     /// Marks the queues added so far as those of the input store. Must be called before any other
     /// queue is added.
     pub fn mark_existing_queues_as_input(&mut self) {
-        self.input_queues = self.queues.len();
+        self.input_queue_count = self.queues.len();
     }
 
     /// Drops the entries that point before the log offset `offset` from every queue; see
@@ -155,7 +156,7 @@ impl<'s> RecordQueueResolver<'s> {
     pub fn forget_entries_before(&mut self, offset: i64) -> Result<(), ReadError> {
         self.queues.iter_mut().try_for_each(|queue| {
             queue.original.forget_before(offset)?;
-            queue.ready.forget_before(offset)
+            queue.recovered.forget_before(offset)
         })
     }
 
@@ -165,8 +166,8 @@ impl<'s> RecordQueueResolver<'s> {
     }
 
     /// Returns the queue at an index.
-    pub fn get(&mut self, no: usize) -> Option<&mut QueueBeforeAndAfterRecovery<'s>> {
-        self.queues.get_mut(no)
+    pub fn get(&mut self, index: usize) -> Option<&mut QueueBeforeAndAfterRecovery<'s>> {
+        self.queues.get_mut(index)
     }
 
     /// Computes how far into the log the input queues point.
@@ -176,11 +177,11 @@ impl<'s> RecordQueueResolver<'s> {
             end: 0,
             end_of_others: 0,
         };
-        for (no, queue) in self.queues.iter().enumerate() {
+        for (index, queue) in self.queues.iter().enumerate() {
             let end = queue.original.furthest;
             if end > found.end {
                 found.end_of_others = found.end;
-                (found.queue, found.end) = (Some(no), end);
+                (found.queue, found.end) = (Some(index), end);
             } else {
                 found.end_of_others = found.end_of_others.max(end);
             }
@@ -191,7 +192,7 @@ impl<'s> RecordQueueResolver<'s> {
     fn find_queue_index(&self, topic: &[u8], id: i32) -> Option<usize> {
         let queues = self.by_topic.get(topic)?;
         let found = queues.iter().find(|(found, _)| *found == id);
-        found.map(|(_, no)| *no)
+        found.map(|(_, index)| *index)
     }
 
     /// Returns the queue with this key, and creates it if it is new.
@@ -199,29 +200,29 @@ impl<'s> RecordQueueResolver<'s> {
         &mut self,
         key: &QueueKey,
     ) -> Option<&mut QueueBeforeAndAfterRecovery<'s>> {
-        let no = self.index_or_create(&key.topic, key.id);
-        self.queues.get_mut(no)
+        let index = self.index_or_create(&key.topic, key.id);
+        self.queues.get_mut(index)
     }
 
     /// Returns the index of a queue, and creates the queue if it is new.
     fn index_or_create(&mut self, topic: &str, id: i32) -> usize {
-        if let Some(no) = self.find_queue_index(topic.as_bytes(), id) {
-            return no;
+        if let Some(index) = self.find_queue_index(topic.as_bytes(), id) {
+            return index;
         }
-        let no = self.queues.len();
+        let index = self.queues.len();
         self.queues.push(QueueBeforeAndAfterRecovery {
             key: QueueKey {
                 topic: topic.to_owned(),
                 id,
             },
-            original: QueueEntryLookup::with_queue_count(self.files),
-            ready: QueueEntryLookup::with_queue_count(self.files),
+            original: QueueEntryLookup::with_queue_count(self.file_count),
+            recovered: QueueEntryLookup::with_queue_count(self.file_count),
             runs: Vec::new(),
             verified: Vec::new(),
         });
         let queues = self.by_topic.entry(topic.into()).or_default();
-        queues.push((id, no));
-        no
+        queues.push((id, index));
+        index
     }
 
     /// Returns the queue that a record belongs to and its queue offset. Returns `None` if the
@@ -246,9 +247,9 @@ impl<'s> RecordQueueResolver<'s> {
     fn queue_continued_by(&self, record: &Record<'_>, corrupt: &CorruptRanges) -> Option<usize> {
         let index = self.find_queue_index(record.topic?, record.stored.queue_id)?;
         let last_run = self.queues.get(index)?.runs.last()?;
-        let continues = last_run.offsets.end == record.stored.queue_offset
+        let continues = last_run.queue_offsets.end == record.stored.queue_offset
             && record.belongs_in_queue()
-            && corrupt.bytes_between(last_run.end, record.offset) == 0;
+            && corrupt.bytes_between(last_run.end_log_offset, record.offset) == 0;
         continues.then_some(index)
     }
 
@@ -263,23 +264,20 @@ impl<'s> RecordQueueResolver<'s> {
         let stored = record.stored;
         let topic = record.topic.map(message::decode_text).unwrap_or_default();
         let claimed_queue = self.find_queue_index(topic.as_bytes(), stored.queue_id);
+        let entry = self.entry_pointing_to(record, &topic, claimed_queue)?;
+        let matching_entry = entry.filter(|entry| entry.mostly_matches());
         if record.has_valid_lengths && !record.belongs_in_queue() {
             // A prepared or rolled-back message is in no queue. If a queue entry points to this
             // record anyway, its `sysFlag` is damaged.
-            let entry = self.entry_pointing_to(record, &topic, claimed_queue)?;
-            return Ok(entry
-                .filter(|entry| entry.mostly_matches())
-                .map(PointingEntry::slot));
+            return Ok(matching_entry.map(PointingEntry::slot));
         }
         let last_run = claimed_queue.and_then(|index| self.queues.get(index)?.runs.last());
         let expectation = QueueExpectation::after(last_run, record, corrupt, log_start);
         let is_next =
             claimed_queue.is_some() && expectation.next_offset == Some(stored.queue_offset);
-        let entry = self.entry_pointing_to(record, &topic, claimed_queue)?;
         // A corrupt entry of another queue can point to this record by accident. Ignore such an
         // entry if the record has the next offset of the queue that its header names.
-        if let Some(entry) = entry
-            && entry.mostly_matches()
+        if let Some(entry) = matching_entry
             && (!is_next || claimed_queue == Some(entry.queue_index))
         {
             return Ok(Some(entry.slot()));
@@ -293,21 +291,36 @@ impl<'s> RecordQueueResolver<'s> {
             let index = self.index_or_create(&topic, stored.queue_id);
             return Ok(Some((index, stored.queue_offset)));
         }
+        if let Some(slot) = self.slot_despite_damaged_header(record, &topic, entry, corrupt) {
+            return Ok(Some(slot));
+        }
+        // Nothing contradicts the queue in the header, so the queue offset is the damaged field.
+        if names_valid_queue && let Some(next_offset) = expectation.next_offset {
+            let index = self.index_or_create(&topic, stored.queue_id);
+            return Ok(Some((index, next_offset)));
+        }
+        Ok(None)
+    }
+
+    /// Returns the queue index and the queue offset of a record whose header is implausible. An
+    /// `entry` that points to the record and shares one field with it is better evidence than a
+    /// queue that expects the record. Any other entry is worse evidence.
+    fn slot_despite_damaged_header(
+        &self,
+        record: &Record<'_>,
+        topic: &str,
+        entry: Option<PointingEntry>,
+        corrupt: &CorruptRanges,
+    ) -> Option<(usize, i64)> {
         if let Some(entry) = entry
             && entry.matching_fields == 1
         {
-            return Ok(Some(entry.slot()));
+            return Some(entry.slot());
         }
-        if let Some(index) = self.queue_expecting_record(record, &topic, corrupt) {
-            return Ok(Some((index, stored.queue_offset)));
+        match self.queue_expecting_record(record, topic, corrupt) {
+            Some(index) => Some((index, record.stored.queue_offset)),
+            None => entry.map(PointingEntry::slot),
         }
-        Ok(match (entry, expectation.next_offset) {
-            (Some(entry), _) => Some(entry.slot()),
-            (None, Some(next_offset)) if names_valid_queue => {
-                Some((self.index_or_create(&topic, stored.queue_id), next_offset))
-            }
-            (None, _) => None,
-        })
     }
 
     /// Finds the entry of the input queues that points to a record. If several do, the entry that
@@ -329,7 +342,8 @@ impl<'s> RecordQueueResolver<'s> {
             return Ok(Some(entry));
         }
         let mut best: Option<PointingEntry> = None;
-        for (index, queue) in self.queues.iter_mut().enumerate().take(self.input_queues) {
+        let input_queues = self.queues.iter_mut().take(self.input_queue_count);
+        for (index, queue) in input_queues.enumerate() {
             if let Some(entry) = queue.entry_pointing_to(record, topic, index)?
                 && best.is_none_or(|best| entry.matching_fields > best.matching_fields)
             {
@@ -360,9 +374,9 @@ impl<'s> RecordQueueResolver<'s> {
                 queue.key.topic == topic || (!is_known_topic && queue.key.id == stored.queue_id);
             if is_named
                 && let Some(last_run) = queue.runs.last()
-                && let Some(skipped) = stored.queue_offset.checked_sub(last_run.offsets.end)
+                && let Some(skipped) = stored.queue_offset.checked_sub(last_run.queue_offsets.end)
             {
-                let corrupt_bytes = corrupt.bytes_between(last_run.end, record.offset);
+                let corrupt_bytes = corrupt.bytes_between(last_run.end_log_offset, record.offset);
                 let may_skip =
                     topic.is_empty() && corrupt_bytes >= skipped.saturating_mul(MIN_RECORD_SIZE);
                 if skipped == 0 || (skipped > 0 && may_skip) {
@@ -370,6 +384,7 @@ impl<'s> RecordQueueResolver<'s> {
                 }
             }
         }
+        // The queue that skips the fewest messages wins, and a tie identifies no queue.
         candidates.stable_sort();
         match *candidates.as_slice() {
             [(_, index)] => Some(index),
@@ -407,7 +422,7 @@ impl QueueBeforeAndAfterRecovery<'_> {
     /// Marks the recovered entry `number` as verified if its size field equals `size`, the size of
     /// the valid message that it points to.
     pub fn verify_entry(&mut self, number: i64, size: i64) -> Result<(), ReadError> {
-        let unit = self.ready.entry(number)?;
+        let unit = self.recovered.entry(number)?;
         if unit.is_none_or(|unit| i64::from(unit.size) != size) {
             return Ok(());
         }
@@ -424,7 +439,7 @@ impl QueueBeforeAndAfterRecovery<'_> {
     pub fn unverified_entries(&mut self) -> Vec<Range<i64>> {
         self.verified.stable_sort_by_key(|run| run.start);
         let mut others = Vec::new();
-        for numbers in self.ready.ascending_entry_ranges() {
+        for numbers in self.recovered.ascending_entry_ranges() {
             let mut next = numbers.start;
             let first = self.verified.partition_point(|run| run.end <= next);
             let inside = self.verified.iter().skip(first);
@@ -444,8 +459,8 @@ impl QueueBeforeAndAfterRecovery<'_> {
         let Some(last) = self.runs.last().cloned() else {
             return Ok(0);
         };
-        let number = self.original.number_of(last.last)?;
-        let offset = last.offsets.end.saturating_sub(1);
+        let number = self.original.number_of(last.last_log_offset)?;
+        let offset = last.queue_offsets.end.saturating_sub(1);
         Ok(number.map_or(0, |number| offset.saturating_sub(number)))
     }
 
@@ -459,14 +474,15 @@ impl QueueBeforeAndAfterRecovery<'_> {
         let mut numbers = self.original.numbers();
         let mut shift = 0;
         if let Some(next) = next {
-            let number = self.original.number_of(next.first)?;
-            numbers.end = number.unwrap_or(next.offsets.start);
-            shift = next.offsets.start.saturating_sub(numbers.end);
+            let number = self.original.number_of(next.first_log_offset)?;
+            numbers.end = number.unwrap_or(next.queue_offsets.start);
+            shift = next.queue_offsets.start.saturating_sub(numbers.end);
         }
         if let Some(before) = before {
-            let number = self.original.number_of(before.last)?;
-            numbers.start = number.map_or(before.offsets.end, |number| number.saturating_add(1));
-            shift = before.offsets.end.saturating_sub(numbers.start);
+            let number = self.original.number_of(before.last_log_offset)?;
+            numbers.start =
+                number.map_or(before.queue_offsets.end, |number| number.saturating_add(1));
+            shift = before.queue_offsets.end.saturating_sub(numbers.start);
         }
         Ok((numbers, shift))
     }
@@ -476,24 +492,24 @@ impl QueueBeforeAndAfterRecovery<'_> {
     pub fn add_message(&mut self, queue_offset: i64, record: &Record<'_>) -> bool {
         let index = self
             .runs
-            .partition_point(|run| run.offsets.start <= queue_offset);
+            .partition_point(|run| run.queue_offsets.start <= queue_offset);
         let next_offset = queue_offset.saturating_add(1);
         let previous_run = index
             .checked_sub(1)
             .and_then(|previous| self.runs.get_mut(previous));
         match previous_run {
-            Some(run) if run.offsets.contains(&queue_offset) => return false,
-            Some(run) if run.offsets.end == queue_offset => {
-                run.offsets.end = next_offset;
-                run.last = record.offset;
-                run.end = record.end();
+            Some(run) if run.queue_offsets.contains(&queue_offset) => return false,
+            Some(run) if run.queue_offsets.end == queue_offset => {
+                run.queue_offsets.end = next_offset;
+                run.last_log_offset = record.offset;
+                run.end_log_offset = record.end();
             }
             _ => {
                 let run = ConsecutiveMessages {
-                    offsets: queue_offset..next_offset,
-                    first: record.offset,
-                    last: record.offset,
-                    end: record.end(),
+                    queue_offsets: queue_offset..next_offset,
+                    first_log_offset: record.offset,
+                    last_log_offset: record.offset,
+                    end_log_offset: record.end(),
                 };
                 self.runs.insert(index, run);
             }

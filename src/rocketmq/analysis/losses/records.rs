@@ -112,6 +112,12 @@ impl<'r> Record<'r> {
         body_at(self.bytes, hosts).map_or(&[], |(body, _)| body)
     }
 
+    /// Returns true if the lengths are consistent and the body is the original one.
+    #[inline]
+    pub(crate) fn is_readable(&self) -> bool {
+        self.has_valid_lengths && self.has_intact_body
+    }
+
     /// Returns true if the record's topic is readable and equals `topic`.
     pub(crate) fn is_in_topic(&self, topic: &str) -> bool {
         self.topic == Some(topic.as_bytes())
@@ -184,17 +190,17 @@ impl RecordDetail {
 /// Scans all files of the log, and visits the records and corrupt ranges in log order.
 pub fn scan_log(
     store: &Store,
-    needs: RecordDetail,
+    detail: RecordDetail,
     visit: &mut dyn FnMut(ScanItem<'_>) -> Result<(), ReadError>,
 ) -> Result<(), ReadError> {
-    scan_log_from(store, i64::MIN, needs, visit)
+    scan_log_from(store, i64::MIN, detail, visit)
 }
 
 /// Scans the log like [`scan_log`], but skips the files that begin before the offset `from`.
 pub fn scan_log_from(
     store: &Store,
     from: i64,
-    needs: RecordDetail,
+    detail: RecordDetail,
     visit: &mut dyn FnMut(ScanItem<'_>) -> Result<(), ReadError>,
 ) -> Result<(), ReadError> {
     let mut end = None;
@@ -205,7 +211,7 @@ pub fn scan_log_from(
         if let Some(end) = end.filter(|end| *end < start) {
             visit(ScanItem::Corrupt(end..start))?;
         }
-        end = Some(scan_file(store, &path, start, needs, visit)?);
+        end = Some(scan_file(store, &path, start, detail, visit)?);
     }
     visit(ScanItem::Corrupt(end.unwrap_or(0)..i64::MAX))
 }
@@ -217,18 +223,39 @@ pub fn read_record_at<'w>(
     start: i64,
     offset: i64,
 ) -> Result<Option<Record<'w>>, ReadError> {
-    let at = pos_of(offset.saturating_sub(start));
+    let position = pos_of(offset.saturating_sub(start));
     let candidate = RecordCandidate {
         path,
-        at,
-        offset,
-        left: window.file_size().saturating_sub(at),
+        position,
+        log_offset: offset,
+        bytes_left: window.file_size().saturating_sub(position),
         follows_record: true,
     };
     Ok(match probe_record(window, &candidate)? {
         RecordProbeResult::Record(record) => Some(record),
         _ => None,
     })
+}
+
+/// Reads a record of `store` again to pass its body to `visit`, for a scan that omits bodies.
+pub fn reread_body(
+    store: &Store,
+    record: &Record<'_>,
+    visit: impl FnOnce(&[u8]),
+) -> Result<(), ReadError> {
+    let location = &record.place;
+    let Some(file) = store.get(&location.file) else {
+        return Ok(());
+    };
+    // Reading a record includes the size and magic code of the next one.
+    let read_limit = location.length.saturating_add(FRAME_LEN);
+    let mut window = ReadWindow::for_point_reads(&**file).at_most(read_limit);
+    let file_start = record.offset.saturating_sub(long_of(location.offset));
+    if let Some(complete) = read_record_at(&mut window, &location.file, file_start, record.offset)?
+    {
+        visit(complete.body());
+    }
+    Ok(())
 }
 
 /// Returns the commit log files with their start offsets, in log order.
@@ -285,14 +312,15 @@ fn scan_file(
         }
         let candidate = RecordCandidate {
             path,
-            at: position,
-            offset: log_offset(position),
-            left: size.saturating_sub(position),
+            position,
+            log_offset: log_offset(position),
+            bytes_left: size.saturating_sub(position),
             follows_record: corrupt_from.is_none(),
         };
         match probe_record(&mut window, &candidate).map_err(in_file)? {
-            RecordProbeResult::Filler => break,
+            RecordProbeResult::Blank => break,
             RecordProbeResult::Record(mut record) => {
+                // The visitor sees the same record whether or not a summary was available.
                 if detail == RecordDetail::Fields {
                     record.bytes = &[];
                 }
@@ -302,7 +330,8 @@ fn scan_file(
                 position = position.saturating_add(pos_of(record.size));
                 visit(ScanItem::Record(record))?;
             }
-            RecordProbeResult::Nothing => {
+            RecordProbeResult::NotARecord => {
+                // DLedger's headers and padding are not records, but they are not damage either.
                 if let Some(len) = dledger_framing_len(&mut window, &candidate).map_err(in_file)? {
                     position = position.saturating_add(len);
                     continue;
@@ -325,21 +354,22 @@ fn dledger_framing_len(
     window: &mut ReadWindow<'_>,
     candidate: &RecordCandidate<'_>,
 ) -> Result<Option<u64>, ReadError> {
-    let bytes = window.bytes_at(candidate.at, dledger::HEADER)?;
+    let bytes = window.bytes_at(candidate.position, dledger::HEADER)?;
     Ok(dledger::header_or_padding_len(
         bytes,
-        candidate.offset,
-        candidate.left,
+        candidate.log_offset,
+        candidate.bytes_left,
     ))
 }
 
 /// A position at which a record may begin.
 struct RecordCandidate<'p> {
     path: &'p StorePath,
-    at: u64,
-    offset: i64,
+    /// The position in the file.
+    position: u64,
+    log_offset: i64,
     /// The number of bytes up to the end of the file.
-    left: u64,
+    bytes_left: u64,
     /// True if the previous record ends here.
     follows_record: bool,
 }
@@ -347,8 +377,8 @@ struct RecordCandidate<'p> {
 enum RecordProbeResult<'w> {
     Record(Record<'w>),
     /// A blank record, which pads the rest of the file.
-    Filler,
-    Nothing,
+    Blank,
+    NotARecord,
 }
 
 /// Reads the bytes at `candidate`, and decides by the rules in the module's documentation whether
@@ -357,43 +387,42 @@ fn probe_record<'w>(
     window: &'w mut ReadWindow<'_>,
     candidate: &RecordCandidate<'_>,
 ) -> Result<RecordProbeResult<'w>, ReadError> {
-    let bytes_left = candidate.left;
-    let frame_bytes = window.bytes_at(candidate.at, usize_of(FRAME_LEN))?;
+    let bytes_left = candidate.bytes_left;
+    let frame_bytes = window.bytes_at(candidate.position, usize_of(FRAME_LEN))?;
     let Ok(frame) =
         message::parse_size_and_magic(&mut Cursor::new(frame_bytes, bytes_left), &mut ())
     else {
-        return Ok(RecordProbeResult::Nothing);
+        return Ok(RecordProbeResult::NotARecord);
     };
     let size = pos_of(i64::from(frame.total_size));
     if frame.magic == message::BLANK_MAGIC && size == bytes_left {
-        return Ok(RecordProbeResult::Filler);
+        return Ok(RecordProbeResult::Blank);
     }
     if i64::from(frame.total_size) < MIN_RECORD_SIZE || size > bytes_left.min(MAX_RECORD_SIZE) {
-        return Ok(RecordProbeResult::Nothing);
+        return Ok(RecordProbeResult::NotARecord);
     }
     let Some(version) = MessageVersion::from_magic(frame.magic) else {
-        return Ok(RecordProbeResult::Nothing);
+        return Ok(RecordProbeResult::NotARecord);
     };
     let Some(read_len) = len_to_decode(window, candidate, size, version)? else {
-        return Ok(RecordProbeResult::Nothing);
+        return Ok(RecordProbeResult::NotARecord);
     };
-    let bytes = window.bytes_at(candidate.at, usize_of(read_len))?;
+    let bytes = window.bytes_at(candidate.position, usize_of(read_len))?;
     let Ok(parts) = decode_parts(bytes, bytes_left, version) else {
-        return Ok(RecordProbeResult::Nothing);
+        return Ok(RecordProbeResult::NotARecord);
     };
 
     let record = build_record(bytes, frame, &parts, candidate);
-    let stores_real_offset = record.stored.physical_offset == candidate.offset;
+    let stores_real_offset = record.stored.physical_offset == candidate.log_offset;
     if !candidate.follows_record && !stores_real_offset {
-        return Ok(RecordProbeResult::Nothing);
+        return Ok(RecordProbeResult::NotARecord);
     }
-    let is_expected = candidate.follows_record && stores_real_offset;
     if record.has_valid_lengths
-        || is_plausible_size(bytes, bytes_left, &record, parts.sum, is_expected)
+        || is_plausible_size(bytes, candidate, &record, parts.field_lengths_sum)
     {
         Ok(RecordProbeResult::Record(record))
     } else {
-        Ok(RecordProbeResult::Nothing)
+        Ok(RecordProbeResult::NotARecord)
     }
 }
 
@@ -410,10 +439,13 @@ fn len_to_decode(
     // right.
     let mut len = size.saturating_add(FRAME_LEN);
     loop {
-        let bytes = window.bytes_at(candidate.at, usize_of(len))?;
-        let needed = match decode_parts(bytes, candidate.left, version) {
-            Err(needed) => u64_of(needed),
-            Ok(parts) => parts.sum.unwrap_or(0).saturating_add(FRAME_LEN),
+        let bytes = window.bytes_at(candidate.position, usize_of(len))?;
+        let needed = match decode_parts(bytes, candidate.bytes_left, version) {
+            Err(NeededBytes(needed)) => needed,
+            Ok(parts) => parts
+                .field_lengths_sum
+                .unwrap_or(0)
+                .saturating_add(FRAME_LEN),
         };
         if needed <= len {
             return Ok(Some(len));
@@ -426,14 +458,12 @@ fn len_to_decode(
 }
 
 /// Returns true if a record's size field is plausible although the field lengths do not add up to
-/// that size. `is_expected` is true if the record directly follows the previous one and has a
-/// correct `physicalOffset`.
+/// that size. `bytes` begin with the record, and include the size and magic code of the next one.
 fn is_plausible_size(
     bytes: &[u8],
-    bytes_left: u64,
+    candidate: &RecordCandidate<'_>,
     record: &Record<'_>,
     field_lengths_sum: Option<u64>,
-    is_expected: bool,
 ) -> bool {
     let size = pos_of(record.size);
     let frame_at = |position: u64| {
@@ -453,74 +483,85 @@ fn is_plausible_size(
                 && record.has_intact_body
                 && is_nonempty_without_zeros(record.properties))
     });
-    // Search for the magic code of any record that would begin after this one's first byte and
-    // before its end.
+    if ends_elsewhere || contains_other_record(bytes, size) {
+        return false;
+    }
+    // Either the record's start or its end must fit into the log.
+    if candidate.follows_record && record.stored.physical_offset == candidate.log_offset {
+        return true;
+    }
+    match frame_at(size) {
+        Some(frame) => begins_record(frame) || is_unwritten(frame),
+        None => size == candidate.bytes_left,
+    }
+}
+
+/// Returns true if `bytes` have the magic code of a record that would begin at `1..size`.
+fn contains_other_record(bytes: &[u8], size: u64) -> bool {
     let search_start = usize_of(message::MAGIC_AT.saturating_add(1));
     let search_end = usize_of(size.saturating_add(FRAME_LEN - 1)).min(bytes.len());
-    let contains_other_record = bytes
+    bytes
         .get(search_start..search_end)
-        .is_some_and(|inside| message::find_magic(inside).is_some());
-    let log_continues = || match frame_at(size) {
-        Some(frame) => begins_record(frame) || is_unwritten(frame),
-        None => size == bytes_left,
-    };
-    !ends_elsewhere && !contains_other_record && (is_expected || log_continues())
+        .is_some_and(|inside| message::find_magic(inside).is_some())
 }
 
 /// The parts of a record that can be decoded.
 struct DecodedParts<'w> {
     stored_fields: StoredHeaderFields,
-    head: Option<RecordHeaderAndBody<'w>>,
-    tail: Option<TopicAndProperties<'w>>,
+    header: Option<RecordHeaderAndBody<'w>>,
+    trailer: Option<TopicAndProperties<'w>>,
     /// The sum of the field lengths, if all of them were read.
-    sum: Option<u64>,
+    field_lengths_sum: Option<u64>,
 }
 
-/// Decodes as much of a record as possible. The error is the number of bytes that the caller must
-/// provide.
+/// The error for a buffer that ends too early. It has the length that the buffer must have.
+struct NeededBytes(u64);
+
+/// Decodes a record up to its first damaged part. `bytes_left` counts to the end of the file.
 #[inline(always)]
 fn decode_parts(
     bytes: &[u8],
     bytes_left: u64,
     version: MessageVersion,
-) -> Result<DecodedParts<'_>, usize> {
+) -> Result<DecodedParts<'_>, NeededBytes> {
     let mut cursor = Cursor::new(bytes, bytes_left);
-    let needed_bytes = |error: CursorError| match error {
-        CursorError::NeedMore { bytes } => bytes,
-        CursorError::Underflow { .. } => usize::MAX,
-    };
-    let stored_fields = read_stored_fields(&mut cursor.clone()).map_err(needed_bytes)?;
-    message::parse_size_and_magic(&mut cursor, &mut ()).map_err(needed_bytes)?;
+    // These fields have fixed positions, so even the shortest record has them.
+    let too_short = |_| NeededBytes(pos_of(MIN_RECORD_SIZE));
+    let stored_fields = read_stored_fields(&mut cursor.clone()).map_err(too_short)?;
+    message::parse_size_and_magic(&mut cursor, &mut ()).map_err(too_short)?;
     let with_body = true;
-    let head = decoded_or_needed_bytes(message::parse_header_and_body(
+    let header = decoded_or_needed_bytes(message::parse_header_and_body(
         &mut cursor,
         None,
         with_body,
         &mut (),
     ))?;
-    let mut tail = None;
-    if head.is_some() {
-        tail = decoded_or_needed_bytes(message::parse_topic_and_properties(
+    let trailer = if header.is_some() {
+        decoded_or_needed_bytes(message::parse_topic_and_properties(
             &mut cursor,
             version,
             None,
             &mut (),
-        ))?;
-    }
+        ))?
+    } else {
+        None
+    };
     Ok(DecodedParts {
         stored_fields,
-        head,
-        tail,
-        sum: tail.map(|_| u64_of(cursor.pos())),
+        header,
+        trailer,
+        field_lengths_sum: trailer.map(|_| u64_of(cursor.pos())),
     })
 }
 
 /// Returns `None` for a damaged part of a record, and the number of bytes needed as the error for
 /// an incomplete one.
 #[inline(always)]
-fn decoded_or_needed_bytes<T>(part: Result<T, RecordParseError>) -> Result<Option<T>, usize> {
+fn decoded_or_needed_bytes<T>(part: Result<T, RecordParseError>) -> Result<Option<T>, NeededBytes> {
     match part {
-        Err(RecordParseError::Stop(CursorError::NeedMore { bytes })) => Err(bytes),
+        Err(RecordParseError::Stop(CursorError::NeedMore { bytes })) => {
+            Err(NeededBytes(u64_of(bytes)))
+        }
         part => Ok(part.ok()),
     }
 }
@@ -548,23 +589,23 @@ fn build_record<'w>(
     candidate: &RecordCandidate<'_>,
 ) -> Record<'w> {
     let size = pos_of(i64::from(frame.total_size));
-    let has_valid_lengths = parts.sum == Some(size);
+    let has_valid_lengths = parts.field_lengths_sum == Some(size);
     let bytes = bytes.get(..usize_of(size)).unwrap_or(bytes);
     let computed_crc = intact_body_crc(bytes, parts.stored_fields, has_valid_lengths);
-    let topic = parts.tail.map(|tail| tail.topic);
+    let topic = parts.trailer.map(|trailer| trailer.topic);
     Record {
-        place: Location::before(candidate.path, candidate.at, size),
-        offset: candidate.offset,
+        place: Location::before(candidate.path, candidate.position, size),
+        offset: candidate.log_offset,
         size: long_of(size),
         bytes,
         stored: parts.stored_fields,
-        store_timestamp: parts.head.map(|head| head.store_timestamp),
+        store_timestamp: parts.header.map(|header| header.store_timestamp),
         topic: topic.filter(|topic| message::is_topic(topic)),
-        properties: parts.tail.map_or(&[], |tail| tail.properties),
+        properties: parts.trailer.map_or(&[], |trailer| trailer.properties),
         has_valid_lengths,
         has_intact_body: computed_crc.is_some(),
         has_valid_ports: parts
-            .head
+            .header
             .as_ref()
             .is_some_and(RecordHeaderAndBody::has_valid_ports),
         body_crc: computed_crc.unwrap_or(parts.stored_fields.body_crc),
@@ -600,8 +641,13 @@ fn intact_body_crc(
     if has_valid_lengths {
         return None;
     }
-    // A corrupt `sysFlag` gives wrong host lengths and so a wrong body position. Try all
-    // combinations of IPv4 and IPv6.
+    // A corrupt `sysFlag` gives wrong host lengths and so a wrong body position.
+    matching_crc_for_any_host_lengths(record, stored.body_crc)
+}
+
+/// Locates the body with each combination of IPv4 and IPv6 hosts, and returns the checksum of the
+/// first non-empty one that matches `stored_crc`.
+fn matching_crc_for_any_host_lengths(record: &[u8], stored_crc: u32) -> Option<u32> {
     let combinations = [
         (IPV4_HOST_LEN, IPV4_HOST_LEN),
         (IPV6_HOST_LEN, IPV4_HOST_LEN),
@@ -611,7 +657,7 @@ fn intact_body_crc(
     combinations.into_iter().find_map(|host_lengths| {
         let (body, _) = body_at(record, host_lengths)?;
         let computed = rocketmq_crc32(body);
-        (!body.is_empty() && checksums_nearly_match(stored.body_crc, computed)).then_some(computed)
+        (!body.is_empty() && checksums_nearly_match(stored_crc, computed)).then_some(computed)
     })
 }
 

@@ -67,17 +67,17 @@ impl<'s> RecoveredLog<'s> {
     /// Returns true if the recovered log has the original body of an input record at the same
     /// offset.
     pub fn has_original_body(&mut self, record: &Record<'_>) -> Result<bool, ReadError> {
-        let Some(which) = self.file_at(record.offset) else {
+        let Some(file_index) = self.file_at(record.offset) else {
             return Ok(false);
         };
         if self
             .files
-            .get(which)
+            .get(file_index)
             .is_some_and(|file| file.is_unmodified_at(record))
         {
             return Ok(record.has_intact_body);
         }
-        self.record_satisfies(which, record.offset, |recovered| {
+        self.record_satisfies(file_index, record.offset, |recovered| {
             recovered.size == record.size
                 && recovered.has_intact_body
                 && recovered.body_crc == record.body_crc
@@ -87,10 +87,10 @@ impl<'s> RecoveredLog<'s> {
     /// Returns true if a repair has restored the properties of an input record, in which zeros had
     /// overwritten them.
     pub fn has_restored_properties(&mut self, record: &Record<'_>) -> Result<bool, ReadError> {
-        let Some(which) = self.file_at(record.offset) else {
+        let Some(file_index) = self.file_at(record.offset) else {
             return Ok(false);
         };
-        self.record_satisfies(which, record.offset, |recovered| {
+        self.record_satisfies(file_index, record.offset, |recovered| {
             recovered.size == record.size
                 && recovered.body_crc == record.body_crc
                 && !recovered.has_zeroed_key_properties()
@@ -100,15 +100,15 @@ impl<'s> RecoveredLog<'s> {
     /// Returns true if a client can decode the bytes that a queue entry points to. The lengths and
     /// ports must be valid, and a compressed body must be intact.
     pub fn is_decodable(&mut self, unit: Unit) -> Result<bool, ReadError> {
-        let (which, offset) = match (self.file_at(unit.offset), self.files.first()) {
-            (Some(which), _) => (which, unit.offset),
+        let (file_index, offset) = match (self.file_at(unit.offset), self.files.first()) {
+            (Some(file_index), _) => (file_index, unit.offset),
             // If the file at offset 0 is missing, the broker uses the first file that exists
             // (`findMappedFileByOffset`).
             (None, Some(first)) if unit.offset == 0 => (0, first.start),
             // For any other missing file the broker returns nothing, so there is nothing to decode.
             _ => return Ok(true),
         };
-        self.record_satisfies(which, offset, |recovered| {
+        self.record_satisfies(file_index, offset, |recovered| {
             recovered.size == i64::from(unit.size)
                 && recovered.has_valid_lengths
                 && recovered.has_valid_ports
@@ -120,7 +120,7 @@ impl<'s> RecoveredLog<'s> {
     /// destroyed message.
     pub fn is_filler(&mut self, unit: Unit) -> Result<bool, ReadError> {
         match self.file_at(unit.offset) {
-            Some(which) => self.record_satisfies(which, unit.offset, |recovered| {
+            Some(file_index) => self.record_satisfies(file_index, unit.offset, |recovered| {
                 message::is_repair_filler(recovered.stored.sys_flag)
             }),
             None => Ok(false),
@@ -146,8 +146,7 @@ impl<'s> RecoveredLog<'s> {
             return Ok(false);
         }
         self.record_satisfies(file_index, offset, |recovered| {
-            recovered.has_intact_body
-                && recovered.has_valid_lengths
+            recovered.is_readable()
                 && recovered.belongs_in_queue()
                 && !message::is_repair_filler(recovered.stored.sys_flag)
                 && recovered.stored.queue_offset == queue_offset
@@ -165,9 +164,9 @@ impl<'s> RecoveredLog<'s> {
 
     fn file_at(&self, offset: i64) -> Option<usize> {
         let after = self.files.partition_point(|file| file.start <= offset);
-        let holds = |which: &usize| {
+        let holds = |file_index: &usize| {
             self.files
-                .get(*which)
+                .get(*file_index)
                 .is_some_and(|file| pos_of(offset.saturating_sub(file.start)) < file.data.size())
         };
         // Log files overlap if one has the wrong name. The broker then uses the first file that
@@ -177,16 +176,16 @@ impl<'s> RecoveredLog<'s> {
 
     fn record_satisfies(
         &mut self,
-        which: usize,
+        file_index: usize,
         offset: i64,
         predicate: impl Fn(&Record<'_>) -> bool,
     ) -> Result<bool, ReadError> {
-        let Some(file) = self.files.get(which) else {
+        let Some(file) = self.files.get(file_index) else {
             return Ok(false);
         };
-        let open = || (which, ReadWindow::scan(&**file.data));
+        let open = || (file_index, ReadWindow::scan(&**file.data));
         let window = self.window.get_or_insert_with(open);
-        if window.0 != which {
+        if window.0 != file_index {
             *window = open();
         }
         let record = records::read_record_at(&mut window.1, &file.path, file.start, offset);
