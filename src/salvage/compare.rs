@@ -50,18 +50,21 @@ pub fn compare(
     nodes: &[Node],
     progress: &mut dyn FnMut(Progress),
 ) -> Result<ReplicaComparison, Explanation> {
-    let mut comparison = ReplicaComparison::default();
-    let logs = start_nodes(nodes, &mut comparison, progress)?;
-    let names: BTreeSet<&String> = logs.iter().flat_map(|node| node.copies.keys()).collect();
+    let simulated = simulate_nodes(nodes, progress)?;
+    let names: BTreeSet<&String> = simulated
+        .iter()
+        .flat_map(|node| node.copies.keys())
+        .collect();
     let mut on_entry = progress_reporter(nodes, progress);
     let mut has_shared_log = false;
+    let mut recreated = Vec::new();
     let mut results = Vec::new();
     for name in names {
-        let copies = copies_of_log(name, &logs, &comparison.nodes);
+        let copies = copies_of_log(name, &simulated);
         has_shared_log |= copies.len() > 1;
         let groups = group_by_log_id(copies);
         if groups.len() > 1 {
-            comparison.recreated.push(name.clone());
+            recreated.push(name.clone());
         }
         for group in groups {
             let result = CopiesComparison::compare_copies(group, &mut on_entry).map_err(unread)?;
@@ -69,17 +72,22 @@ pub fn compare(
         }
     }
     let compared_logs = results.iter().map(|(_, result)| result);
-    comparison.is_unconfirmed =
-        !are_known_replicas(nodes, compared_logs.clone()).map_err(unread)?;
+    let is_unconfirmed = !are_known_replicas(nodes, compared_logs.clone()).map_err(unread)?;
     if !has_shared_log {
         return Err(Explanation::new("nothing-shared", facts! {}));
     }
     let worse_copies = count_worse_copies(nodes.len(), compared_logs);
-    comparison.logs = results
+    let logs = results
         .iter()
         .filter_map(|(name, result)| result.to_compared_log(name, &worse_copies))
         .collect();
-    Ok(comparison)
+    Ok(ReplicaComparison {
+        has_partitions: simulated.iter().any(|node| node.has_partitions),
+        nodes: simulated.into_iter().map(|node| node.summary).collect(),
+        logs,
+        recreated,
+        is_unconfirmed,
+    })
 }
 
 /// Counts for each node the logs of which another node has a better copy. Among equally good copies
@@ -126,20 +134,22 @@ fn group_by_log_id(copies: Vec<ReplicaCopy<'_>>) -> Vec<Vec<ReplicaCopy<'_>>> {
     by_id.into_values().collect()
 }
 
-/// The logs of one node, and the end offset of each after startup.
-struct NodeLogs {
+/// One node after its simulated startup.
+struct SimulatedNode {
+    summary: ComparedNode,
+    has_partitions: bool,
     copies: LogCopies,
-    ends: BTreeMap<String, i64>,
+    /// The end offset of each log after startup, or `None` if the node does not start.
+    log_ends: Option<BTreeMap<String, i64>>,
 }
 
-/// Simulates the startup of each node, adds the node to `comparison` and returns its logs. It fails
-/// if the nodes cannot be replicas.
-fn start_nodes(
+/// Simulates the startup of each node. It fails if the nodes cannot be replicas.
+fn simulate_nodes(
     nodes: &[Node],
-    comparison: &mut ReplicaComparison,
+
     progress: &mut dyn FnMut(Progress),
-) -> Result<Vec<NodeLogs>, Explanation> {
-    let mut logs = Vec::new();
+) -> Result<Vec<SimulatedNode>, Explanation> {
+    let mut simulated = Vec::new();
     let mut first_family = None;
     for (index, node) in nodes.iter().enumerate() {
         let recovery = recover_node(node, progress)?;
@@ -157,23 +167,19 @@ fn start_nodes(
         }
         let salvager = salvager_for(&node.store, &node.request).map_err(unread)?;
         let starts = end.gets_ready();
-        let ends = if starts {
-            salvager.log_ends(&recovery)
-        } else {
-            BTreeMap::new()
-        };
-        // All nodes run the same broker, so each gives the same value.
-        comparison.has_partitions = broker.has_records();
-        comparison.nodes.push(ComparedNode {
-            name: node.name.clone(),
-            starts,
+        simulated.push(SimulatedNode {
+            summary: ComparedNode {
+                name: node.name.clone(),
+                starts,
+            },
+            has_partitions: broker.has_records(),
+            log_ends: starts.then(|| salvager.log_ends(&recovery)),
+            copies: salvager
+                .log_copies(&node.store, &node.request)
+                .map_err(unread)?,
         });
-        let copies = salvager
-            .log_copies(&node.store, &node.request)
-            .map_err(unread)?;
-        logs.push(NodeLogs { copies, ends });
     }
-    Ok(logs)
+    Ok(simulated)
 }
 
 /// Simulates the startup of a node. It fails if the node's options are invalid or its store cannot
@@ -195,15 +201,14 @@ fn recover_node(
 }
 
 /// Returns every node's copy of the log `name`, with empty statistics.
-fn copies_of_log<'l>(
-    name: &str,
-    logs: &'l [NodeLogs],
-    nodes: &[ComparedNode],
-) -> Vec<ReplicaCopy<'l>> {
+fn copies_of_log<'l>(name: &str, nodes: &'l [SimulatedNode]) -> Vec<ReplicaCopy<'l>> {
     let mut replicas = Vec::new();
-    for (index, (NodeLogs { copies, ends }, node)) in logs.iter().zip(nodes).enumerate() {
-        if let Some(copy) = copies.get(name) {
-            let kept_end = node.starts.then(|| ends.get(name).copied().unwrap_or(0));
+    for (index, node) in nodes.iter().enumerate() {
+        if let Some(copy) = node.copies.get(name) {
+            let kept_end = node
+                .log_ends
+                .as_ref()
+                .map(|ends| ends.get(name).copied().unwrap_or(0));
             replicas.push((ReplicaStats::new(index, copy.info(), kept_end), &**copy));
         }
     }
@@ -405,7 +410,6 @@ impl CopiesComparison {
             .map(|replica| replica.info.compacted_to)
             .max()
             .unwrap_or(0);
-        let nodes: Vec<usize> = replicas.iter().map(|replica| replica.node).collect();
         let mut comparison = Self {
             replicas,
             diverges_at: None,
@@ -416,19 +420,10 @@ impl CopiesComparison {
         let items: Result<Vec<_>, _> = copies.iter().map(|copy| copy.items()).collect();
         let mut reader = LockstepLogReader::new(items?)?;
         while let Some(offset) = reader.advance()? {
-            let cursors = reader.copies.iter().zip(&nodes);
-            for (index, (cursor, &node)) in cursors.clone().enumerate() {
-                let Some(entry) = cursor.entry_at(offset) else {
-                    continue;
-                };
-                on_entry(entry);
-                if let Some(replica) = comparison.replicas.get_mut(index) {
-                    replica.record_file_of(entry);
-                }
-                let earlier_copies = cursors.clone().take(index);
-                let has_twin = comparison.compare_with_twin(node, entry, earlier_copies);
-                if offset >= compacted_to {
-                    comparison.compare_entry(node, entry, has_twin, &reader);
+            for (index, cursor) in reader.copies.iter().enumerate() {
+                if let Some(entry) = cursor.entry_at(offset) {
+                    on_entry(entry);
+                    comparison.add_entry(index, entry, &reader, compacted_to);
                 }
             }
         }
@@ -436,23 +431,32 @@ impl CopiesComparison {
         Ok(comparison)
     }
 
-    /// Compares `entry` of `node` with its twin, which is the same entry on the nearest earlier
-    /// node that has it. Returns false if there is no twin.
-    fn compare_with_twin<'c, 'l: 'c>(
+    /// Compares an `entry` of the copy at `index` with the other copies, which `reader` has
+    /// advanced to the same offset.
+    fn add_entry(
         &mut self,
-        node: usize,
+        index: usize,
         entry: &LogEntry,
-        mut earlier_copies: impl DoubleEndedIterator<Item = (&'c ReplicaLogCursor<'l>, &'c usize)>,
-    ) -> bool {
-        let Some((cursor, &twin_node)) =
-            earlier_copies.rfind(|(cursor, _)| cursor.has_entry(entry))
-        else {
-            return false;
+        reader: &LockstepLogReader<'_>,
+        compacted_to: i64,
+    ) {
+        let Some(replica) = self.replicas.get_mut(index) else {
+            return;
         };
-        if let Some(twin) = cursor.entry_at(entry.offset) {
-            self.compare_bytes((twin_node, node), twin, entry);
+        replica.record_file_of(entry);
+        let node = replica.node;
+        // The twin is the same entry in the nearest earlier copy that has it.
+        let mut earlier_copies = self.replicas.iter().zip(&reader.copies).take(index);
+        let twin = earlier_copies.rfind(|(_, cursor)| cursor.has_entry(entry));
+        let is_counted = twin.is_some();
+        if let Some((twin_replica, cursor)) = twin
+            && let Some(twin_entry) = cursor.entry_at(entry.offset)
+        {
+            self.compare_bytes((twin_replica.node, node), twin_entry, entry);
         }
-        true
+        if entry.offset >= compacted_to {
+            self.record_copies_lacking(node, entry, is_counted, reader);
+        }
     }
 
     /// Takes each copy's damage and last entry from the cursor that has read it.
@@ -497,7 +501,7 @@ impl CopiesComparison {
 
     /// Records which other copies of the log lack `entry` of the copy on `node`. `is_counted` is
     /// true if the same entry was already counted for an earlier node.
-    fn compare_entry(
+    fn record_copies_lacking(
         &mut self,
         node: usize,
         entry: &LogEntry,

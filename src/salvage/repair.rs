@@ -17,7 +17,7 @@ use crate::store::{ReadError, Store};
 const MAX_COPIED_BYTES: u64 = 8 << 20;
 
 /// Returns the repair that fills the gaps of `store` from its replicas, or `None` if they have
-/// nothing that fits.
+/// nothing that fits. All logs and replicas together supply at most [`MAX_COPIED_BYTES`].
 pub(crate) fn plan_repair_from_replicas(
     store: &Store,
     options: &RecoveryOptions,
@@ -68,13 +68,15 @@ fn add_filled_gap(repair: &mut Repair, gap: &LogGap, edits: Vec<Edit>) {
 }
 
 /// Returns the ranges of entries that `target` lacks and `source` can supply. The search stops
-/// where the two logs diverge, and the ranges total at most `budget` bytes.
+/// where the two logs diverge, and the ranges total at most `budget` bytes. Their size is
+/// subtracted from `budget`.
 fn fillable_gaps(
     target: &dyn LogCopy,
     source: &dyn LogCopy,
     budget: &mut u64,
 ) -> Result<Vec<LogGap>, ReadError> {
     let info = target.info();
+    // Retention or compaction may rightly have removed the entries before this offset.
     let first_comparable = info
         .start
         .max(info.compacted_to)
@@ -83,6 +85,7 @@ fn fillable_gaps(
     let mut collector = GapCollector::new(budget);
     let mut ends_in_damage = false;
     while let Some(offset) = reader.advance()? {
+        // The reader has one cursor for each log that it was given, so this always matches.
         let [target_cursor, source_cursor] = reader.copies.as_slice() else {
             break;
         };

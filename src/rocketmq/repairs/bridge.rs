@@ -129,10 +129,10 @@ fn survey_log<'l>(
     let mut unlocated = LostMessagesWithoutLogOffset::new(lost);
     let mut commits = CommittedTransactions::default();
     let has_lost_ops = lost.iter().any(|loss| loss.topic == topics::OP);
-    let mut located = located.iter().peekable();
+    let mut upcoming = located.iter().peekable();
     let damaged_ranges = find_damaged_ranges(store, with_property_crc, &mut |record| {
         // Known messages must be passed in log order, so the lost ones before this record go first.
-        while let Some((offset, loss)) = located.next_if(|(offset, _)| **offset < record.offset) {
+        while let Some((offset, loss)) = upcoming.next_if(|(offset, _)| **offset < record.offset) {
             let queue = QueueFields::of_loss(loss);
             unlocated.narrow_by_known_message(
                 queue.topic.as_bytes(),
@@ -151,6 +151,7 @@ fn survey_log<'l>(
                 record.offset,
             );
         }
+        // Only the filler for an op record needs to know the committed transactions.
         if has_lost_ops {
             commits.observe(record);
         }
@@ -241,10 +242,10 @@ fn find_damaged_ranges(
             // properties are zeroed, because the broker's reader of that topic would stop at it. In
             // other topics an application can still use the body.
             ScanItem::Record(record) if has_zeroed_routing_properties(&record) => {
-                collector.add_damage(record.offset..record.end(), Condition::DESTROYED);
+                collector.add_damage(record.offset..record.end(), RecordCondition::DESTROYED);
             }
             ScanItem::Record(record)
-                if is_readable(&record) && !record::is_rejected(&record, with_property_crc) =>
+                if record.is_readable() && !record::is_rejected(&record, with_property_crc) =>
             {
                 visit(&record);
                 collector.add_intact(&record);
@@ -252,8 +253,8 @@ fn find_damaged_ranges(
             ScanItem::Record(record) => {
                 let restored =
                     record::restore_record(record.bytes, record.offset, with_property_crc);
-                let condition = Condition {
-                    is_readable: is_readable(&record),
+                let condition = RecordCondition {
+                    is_readable: record.is_readable(),
                     is_restorable: restored.is_some(),
                 };
                 if condition.is_restorable {
@@ -261,22 +262,21 @@ fn find_damaged_ranges(
                 }
                 collector.add_damage(record.offset..record.end(), condition);
             }
-            ScanItem::Corrupt(range) => collector.add_damage(range, Condition::DESTROYED),
+            ScanItem::Corrupt(range) => collector.add_damage(range, RecordCondition::DESTROYED),
         }
         Ok(())
     })?;
-    collector.ranges.truncate(collector.repair_count);
-    Ok(collector.ranges)
+    Ok(collector.into_needed_ranges())
 }
 
 /// What is left of a damaged record.
 #[derive(Clone, Copy)]
-struct Condition {
+struct RecordCondition {
     is_readable: bool,
     is_restorable: bool,
 }
 
-impl Condition {
+impl RecordCondition {
     const DESTROYED: Self = Self {
         is_readable: false,
         is_restorable: false,
@@ -291,27 +291,33 @@ struct DamageCollector {
     ranges: Vec<DamagedRange>,
     /// Only this many of the first ranges need a repair. Each of them is followed by an intact
     /// record or contains a restorable record.
-    repair_count: usize,
+    needed_range_count: usize,
     /// The store time of the last intact message.
     store_timestamp: i64,
 }
 
 impl DamageCollector {
+    fn into_needed_ranges(mut self) -> Vec<DamagedRange> {
+        self.ranges.truncate(self.needed_range_count);
+        self.ranges
+    }
+
+    /// Returns the start offset and the path of the last file that begins at or before `offset`.
+    fn file_at(&self, offset: i64) -> Option<&(i64, StorePath)> {
+        let next_file = self.files.partition_point(|(start, _)| *start <= offset);
+        self.files.get(next_file.checked_sub(1)?)
+    }
+
     fn add_intact(&mut self, record: &Record<'_>) {
-        self.repair_count = self.ranges.len();
+        self.needed_range_count = self.ranges.len();
         self.store_timestamp = record.store_timestamp.unwrap_or(self.store_timestamp);
     }
 
     /// Adds the log offsets of a damaged record as a separate range. A range that is too short for
     /// a record is merged with its neighbour.
-    fn add_damage(&mut self, offsets: Range<i64>, condition: Condition) {
-        let next_file = self
-            .files
-            .partition_point(|(start, _)| *start <= offsets.start);
-        let Some((file_start, path)) = next_file
-            .checked_sub(1)
-            .and_then(|index| self.files.get(index))
-        else {
+    fn add_damage(&mut self, offsets: Range<i64>, condition: RecordCondition) {
+        let Some((file_start, path)) = self.file_at(offsets.start) else {
+            // The log has no files, so there is nothing to write a repair to.
             return;
         };
         let range = DamagedRange {
@@ -331,13 +337,9 @@ impl DamageCollector {
         }
         // A restored record is intact, so the scan must pass all damage up to it.
         if condition.is_restorable {
-            self.repair_count = self.ranges.len();
+            self.needed_range_count = self.ranges.len();
         }
     }
-}
-
-fn is_readable(record: &Record<'_>) -> bool {
-    record.has_valid_lengths && record.has_intact_body
 }
 
 fn has_zeroed_routing_properties(record: &Record<'_>) -> bool {
@@ -431,7 +433,8 @@ impl DamagedRangePatcher<'_, '_> {
     }
 
     /// Writes a minimal filler record for each lost message whose log offset is unknown but may be
-    /// in `from..to`. Returns the log offset at which the fillers end.
+    /// `from`, as long as it fits before `to`. Those messages are removed from `self.unlocated`.
+    /// Returns the log offset at which the fillers end.
     fn write_fillers_for_unlocated_messages(
         &mut self,
         from: i64,
@@ -524,6 +527,7 @@ impl DamagedRangePatcher<'_, '_> {
             return Ok(false);
         }
 
+        // A damaged range can span a file, so read no more of it than one record can take.
         let len = usize_of(pos_of(size.min(MAX_FILLER_SIZE)));
         let file_offset = self.file_offset(offset);
         let available = self.window.bytes_at(file_offset, len)?;

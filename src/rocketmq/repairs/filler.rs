@@ -191,6 +191,7 @@ impl Filler<'_> {
         // The transaction check discards a half message with a born timestamp of 0.
         let is_half = message.is_some_and(|message| message.topic == topics::HALF);
         let born_timestamp = if is_half { 0 } else { self.store_timestamp };
+        // A filler is inside one log file, whose size the broker keeps in an `int`.
         let encode_int = |number: i64| i32::try_from(number).unwrap_or(0).to_be_bytes();
         let no_flag = [0; 4];
         let no_host = [0; 8];

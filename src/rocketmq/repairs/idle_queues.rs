@@ -32,7 +32,8 @@ const EXPIRED_ENTRY: Unit = Unit {
 };
 
 /// Returns the repair that gives each idle queue without files a last file, which ends at the
-/// queue's highest committed offset.
+/// queue's highest committed offset. It leaves out a queue whose entries would bring the total
+/// above [`MAX_RECREATED_BYTES`].
 pub(super) fn recreate_idle_queues(
     store: &Store,
     release: &Release,
@@ -45,7 +46,6 @@ pub(super) fn recreate_idle_queues(
     let entries_per_file = long_of(configured_size.div_ceil(UNIT_U64));
     let bytes_of = |entries: i64| entries.saturating_mul(UNIT.into());
     let file_size = pos_of(bytes_of(entries_per_file));
-
     let mut edits = Vec::new();
     let mut budget = MAX_RECREATED_BYTES;
     for (queue, end_offset) in end_offsets.iter().filter(|(queue, _)| idle.contains(queue)) {
@@ -77,8 +77,7 @@ pub(crate) fn keep_idle_queues(
     settings: &Settings,
     repair: &mut Repair,
 ) -> Result<(), ReadError> {
-    let root = layout::consume_queue_dir();
-    let delete_root = Edit::delete(root.clone());
+    let delete_root = Edit::delete(layout::consume_queue_dir());
     let Some(index) = repair.edits.iter().position(|edit| *edit == delete_root) else {
         return Ok(());
     };
@@ -87,23 +86,30 @@ pub(crate) fn keep_idle_queues(
         return Ok(());
     }
 
-    let topics_with_idle_queues: BTreeSet<_> = idle_folders.iter().map(StorePath::parent).collect();
-    // A topic with an idle queue is deleted queue by queue, and any other topic as a whole.
-    let mut to_delete = Vec::new();
-    for topic_folder in children(store, &root) {
-        if topics_with_idle_queues.contains(&topic_folder) {
-            to_delete.extend(children(store, &topic_folder));
-        } else {
-            to_delete.push(topic_folder);
-        }
-    }
-    to_delete.retain(|path| !idle_folders.contains(path));
-    let deletions = to_delete.into_iter().map(Edit::delete);
+    let deletions = queue_paths_except(store, &idle_folders)
+        .into_iter()
+        .map(Edit::delete);
     repair.edits.splice(index..=index, deletions);
     if repair.id == ids::REPAIR_REBUILD_QUEUES {
         ids::REPAIR_QUEUES_EXCEPT_IDLE.clone_into(&mut repair.id);
     }
     Ok(())
+}
+
+/// Returns the paths that cover everything in `consumequeue/` but the `kept` queue folders. A topic
+/// with a kept queue is listed queue by queue, and any other topic by its own folder.
+fn queue_paths_except(store: &Store, kept: &BTreeSet<StorePath>) -> Vec<StorePath> {
+    let kept_topics: BTreeSet<_> = kept.iter().map(StorePath::parent).collect();
+    let mut paths = Vec::new();
+    for topic_folder in children(store, &layout::consume_queue_dir()) {
+        if kept_topics.contains(&topic_folder) {
+            paths.extend(children(store, &topic_folder));
+        } else {
+            paths.push(topic_folder);
+        }
+    }
+    paths.retain(|path| !kept.contains(path));
+    paths
 }
 
 /// Returns the folders of the queues that have no message in the log and that the broker can load.

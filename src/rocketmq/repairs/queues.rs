@@ -55,13 +55,13 @@ pub(super) fn queue_rebuild_repair(
         return Ok(Repair::new(ids::REPAIR_REBUILD_QUEUES, edits));
     }
 
-    let mut options = options.clone();
+    let mut rebuild_options = options.clone();
     if skips_old_files {
-        options
+        rebuild_options
             .settings
             .insert(SCAN_LIMIT_SETTING.to_owned(), file_count.to_string());
     }
-    if let Some(creations) = simulate_rebuild(store, options, release, log_edits)? {
+    if let Some(creations) = simulate_rebuild(store, rebuild_options, release, log_edits)? {
         edits.extend(creations);
         return Ok(Repair::new(ids::REPAIR_QUEUES_WHOLE, edits));
     }
@@ -107,10 +107,12 @@ fn simulate_rebuild(
         without_rule,
         &mut |_| {},
     );
-    match recovery.as_ref().map(|recovery| recovery.stages.last()) {
-        Ok(Some(last_stage)) => queue_file_edits(&last_stage.after.to_store(), store),
-        Ok(None) | Err(_) => Ok(None),
-    }
+    // Without a recovered store there are no files to embed, whether a setting or `load()` is the
+    // cause. The caller then leaves the rebuild to the broker.
+    let Some(last_stage) = recovery.ok().and_then(|mut recovery| recovery.stages.pop()) else {
+        return Ok(None);
+    };
+    queue_file_edits(&last_stage.after.to_store(), store)
 }
 
 /// Returns the edits that create all queue files of `store`, or `None` if the files are too large

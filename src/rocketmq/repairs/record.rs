@@ -59,13 +59,14 @@ pub(super) fn restore_record(
         }
         _ => checksum_confirms_body(stored_crc, rocketmq_crc32(body)),
     };
-    let stored_body_len = i32::from_be_bytes(read_field(bytes, header.body_len)?);
-    let stored_body_len = usize_of(pos_of(stored_body_len.into()));
-    let (body, topic) = find_body_and_topic(bytes.get(header.body..)?, stored_body_len, is_body)?;
+    let body_len_field = i32::from_be_bytes(read_field(bytes, header.body_len_at)?);
+    let stored_body_len = usize_of(pos_of(body_len_field.into()));
+    let (body, topic) =
+        find_body_and_topic(bytes.get(header.body_at..)?, stored_body_len, is_body)?;
 
     let mut record = bytes.to_vec();
     restore_header(&mut record, &header, offset, topic.magic(), body)?;
-    let topic_len_at = header.body.saturating_add(body.len());
+    let topic_len_at = header.body_at.saturating_add(body.len());
     overwrite(&mut record, topic_len_at, &topic.encode_length()?);
     let properties_len_at = topic_len_at
         .saturating_add(topic.width)
@@ -83,10 +84,10 @@ pub(super) fn restore_record(
 
 /// The offsets within a record that depend on whether its hosts are IPv4 or IPv6 addresses.
 struct HeaderOffsets {
-    born_port: usize,
-    store_port: usize,
-    body_len: usize,
-    body: usize,
+    born_port_at: usize,
+    store_port_at: usize,
+    body_len_at: usize,
+    body_at: usize,
 }
 
 impl HeaderOffsets {
@@ -98,10 +99,10 @@ impl HeaderOffsets {
         // Each number is the field's offset in the table of `message`, less eight bytes for each
         // IPv4 host up to and including the field.
         Some(Self {
-            born_port: born_host.saturating_add(44),
-            store_port: both_hosts.saturating_add(52),
-            body_len: both_hosts.saturating_add(68),
-            body: both_hosts.saturating_add(72),
+            born_port_at: born_host.saturating_add(44),
+            store_port_at: both_hosts.saturating_add(52),
+            body_len_at: both_hosts.saturating_add(68),
+            body_at: both_hosts.saturating_add(72),
         })
     }
 }
@@ -120,8 +121,8 @@ fn restore_header(
     overwrite(record, usize_of(message::MAGIC_AT), &magic.to_be_bytes());
     overwrite(record, BODY_CRC_AT, &rocketmq_crc32(body).to_be_bytes());
     overwrite(record, PHYSICAL_OFFSET_AT, &log_offset.to_be_bytes());
-    overwrite(record, header.body_len, &body_len.to_be_bytes());
-    for port_at in [header.born_port, header.store_port] {
+    overwrite(record, header.body_len_at, &body_len.to_be_bytes());
+    for port_at in [header.born_port_at, header.store_port_at] {
         // The original port is unknown, so write 0.
         if !is_port(i32::from_be_bytes(read_field(record, port_at)?)) {
             overwrite(record, port_at, &0i32.to_be_bytes());

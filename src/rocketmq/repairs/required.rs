@@ -3,6 +3,7 @@
 
 use super::{bridge, dledger, record, setting_edit};
 
+use crate::decode::num::pos_of;
 use crate::recovery::edit::Edit;
 use crate::recovery::result::outcome::StartupEnd;
 use crate::recovery::result::plan::Repair;
@@ -89,22 +90,26 @@ fn repair_for_failed_rule(
         return Ok(Some(repair));
     }
     if rule == rules::CHECK_HUGE_SIZE.id {
-        // No lost messages are known yet, so no op record is written and this limit has no effect.
-        let offsets_per_op = 1;
-        let lost = [];
-        let with_property_crc = settings.force_verify_prop_crc;
-        let repair = bridge::restore_or_fill_damaged_ranges(
-            store,
-            &lost,
-            with_property_crc,
-            offsets_per_op,
-        )?;
-        return Ok((!repair.edits.is_empty()).then_some(repair));
+        return repair_for_huge_record_size(store, settings);
     }
     match end.facts.get("path").and_then(Fact::as_text) {
         Some(path) => repair_for_file(store, StorePath::new(path), settings),
         None => Ok(None),
     }
+}
+
+/// Returns the repair for a damaged length field that makes recovery run out of memory.
+fn repair_for_huge_record_size(
+    store: &Store,
+    settings: &Settings,
+) -> Result<Option<Repair>, ReadError> {
+    // No lost messages are known yet, so no op record is written and this limit has no effect.
+    let offsets_per_op = 1;
+    let lost = [];
+    let with_property_crc = settings.force_verify_prop_crc;
+    let repair =
+        bridge::restore_or_fill_damaged_ranges(store, &lost, with_property_crc, offsets_per_op)?;
+    Ok((!repair.edits.is_empty()).then_some(repair))
 }
 
 /// Returns the repair for a rule that needs the same edit in every store.
@@ -184,7 +189,7 @@ fn repair_for_existing_file(
         FileRole::CommitLog { start: Some(start) }
             if size > 0 && !is_inside_log_file(&layout, start, log_file_size) =>
         {
-            let length = u64::try_from(log_file_size).unwrap_or(0);
+            let length = pos_of(log_file_size.into());
             (ids::REPAIR_FILE_LENGTH, Edit::Truncate { path, length })
         }
         FileRole::Queue { start: Some(_), .. } if size > 0 => (

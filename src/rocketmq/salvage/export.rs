@@ -150,10 +150,10 @@ struct Exporter<'e> {
     survivors_from: Option<i64>,
     /// The identities of the messages that the log has more than once and that have already been
     /// exported.
-    exported: HashSet<u64>,
+    exported_ids: HashSet<u64>,
     /// The identities of the messages that the log has more than once and that consumers can still
     /// receive.
-    served: HashSet<u64>,
+    served_ids: HashSet<u64>,
     summary: ExportSummary,
 }
 
@@ -189,8 +189,8 @@ pub(super) fn export(
         recovered: RecoveredLogState::of(&recovery.outcome),
         staged: StagedMessages::scan(store, truncation.as_ref(), progress)?,
         survivors_from: truncation.map(|truncation| truncation.survivors_from),
-        exported: HashSet::new(),
-        served: HashSet::new(),
+        exported_ids: HashSet::new(),
+        served_ids: HashSet::new(),
         summary: ExportSummary {
             destroyed: lost.destroyed,
             ..ExportSummary::default()
@@ -319,7 +319,7 @@ impl Exporter<'_> {
         if self.selection.only_lost && !is_lost {
             // Consumers still receive this copy, so a lost redelivery of it need not be exported.
             if !is_retry {
-                self.served.extend(repeated_id);
+                self.served_ids.extend(repeated_id);
             }
             return Ok(());
         }
@@ -334,7 +334,7 @@ impl Exporter<'_> {
                 return Ok(());
             }
         };
-        self.exported.extend(repeated_id);
+        self.exported_ids.extend(repeated_id);
         self.count_exported(&message, &delivery, lost_range);
         emit_line(&message.json);
         Ok(())
@@ -362,11 +362,11 @@ impl Exporter<'_> {
 
     /// Returns the identity of a record's message, if the log has that message more than once.
     fn repeated_message_id(&self, record: &Record<'_>, real_topic: &str) -> Option<u64> {
-        if self.staged.repeated.is_empty() {
+        if self.staged.repeated_ids.is_empty() {
             return None;
         }
         let form =
-            MessageForm::of(record).filter(|form| self.staged.repeated.contains(&form.id()))?;
+            MessageForm::of(record).filter(|form| self.staged.repeated_ids.contains(&form.id()))?;
         Some(form.id_in_topic(&self.original_topic(record, real_topic)))
     }
 
@@ -376,10 +376,10 @@ impl Exporter<'_> {
     /// original survives, because the consumer group is still waiting for the retry.
     fn is_duplicate(&self, record: &Record<'_>, id: u64, is_retry: bool) -> bool {
         if is_retry {
-            return self.exported.contains(&id);
+            return self.exported_ids.contains(&id);
         }
         self.staged.redeliveries.contains(&record.offset)
-            && (self.exported.contains(&id) || self.served.contains(&id))
+            && (self.exported_ids.contains(&id) || self.served_ids.contains(&id))
     }
 
     /// Returns the destination and delivery state of a record, or `None` if it must not be
@@ -407,30 +407,41 @@ impl Exporter<'_> {
             deliver_at: None,
             has_destroyed_copy: false,
         };
-        if is_staged {
-            self.resolve_staged_state(record, state)
-        } else {
-            Ok(Some(state))
+        if !is_staged {
+            return Ok(Some(state));
+        }
+        match self.staged.last_forms.get(&record.offset) {
+            None => Ok(None),
+            Some(status) if state.stored_topic == topics::HALF => {
+                self.with_transaction_state(record, *status, state)
+            }
+            Some(_) => self.with_schedule_state(record, state).map(Some),
         }
     }
 
-    /// Completes the `state` of a delayed, timer or half message. Returns `None` if the message has
-    /// an intact later copy or was rolled back.
-    fn resolve_staged_state<'r>(
+    /// Completes the `state` of a half message that has no intact later copy. Returns `None` if
+    /// its transaction was rolled back.
+    fn with_transaction_state<'r>(
+        &self,
+        record: &Record<'_>,
+        status: StagedMessageStatus,
+        mut state: RecordDeliveryState<'r>,
+    ) -> Result<Option<RecordDeliveryState<'r>>, ReadError> {
+        state.is_undecided = status == StagedMessageStatus::Pending;
+        if state.is_undecided {
+            return Ok(Some(state));
+        }
+        state.has_destroyed_copy = self.has_indexed_destroyed_copy(record, &state.real_topic)?;
+        Ok(state.has_destroyed_copy.then_some(state))
+    }
+
+    /// Completes the `state` of a delayed or timer message that has no intact later copy. Either
+    /// its delivered copy is destroyed, or it is still to be delivered.
+    fn with_schedule_state<'r>(
         &self,
         record: &Record<'_>,
         mut state: RecordDeliveryState<'r>,
-    ) -> Result<Option<RecordDeliveryState<'r>>, ReadError> {
-        let Some(status) = self.staged.last_forms.get(&record.offset) else {
-            return Ok(None);
-        };
-        if state.stored_topic == topics::HALF {
-            state.is_undecided = *status == StagedMessageStatus::Pending;
-            state.has_destroyed_copy = !state.is_undecided
-                && self.has_indexed_destroyed_copy(record, &state.real_topic)?;
-            let is_rolled_back = !state.is_undecided && !state.has_destroyed_copy;
-            return Ok((!is_rolled_back).then_some(state));
-        }
+    ) -> Result<RecordDeliveryState<'r>, ReadError> {
         let Schedule {
             due_ms,
             was_delivered,
@@ -438,7 +449,7 @@ impl Exporter<'_> {
         let was_due = due_ms.is_some_and(|due_ms| due_ms <= self.staged.last_write_ms);
         let is_before_damage = self
             .staged
-            .destroyed
+            .destroyed_ranges
             .iter()
             .any(|range| range.end > record.offset);
         // Recovery rebuilds the key index. After a restart, only the broker's delivery progress
@@ -449,7 +460,7 @@ impl Exporter<'_> {
         if !state.has_destroyed_copy {
             state.deliver_at = due_ms;
         }
-        Ok(Some(state))
+        Ok(state)
     }
 
     /// Returns the schedule of a delayed or timer message.
@@ -483,7 +494,7 @@ impl Exporter<'_> {
         record: &Record<'_>,
         real_topic: &str,
     ) -> Result<bool, ReadError> {
-        let destroyed = &self.staged.destroyed;
+        let destroyed = &self.staged.destroyed_ranges;
         let is_destroyed = |offset: i64| {
             offset > record.offset && destroyed.iter().any(|range| range.contains(&offset))
         };

@@ -28,6 +28,7 @@ pub(super) struct ReplicaCommitLog {
     /// The epochs from this node's epoch file, which exists only in controller mode.
     epochs: Epochs,
     /// Records from this offset on were truncated earlier, and are no longer part of the log.
+    /// It is `i64::MAX` if there are no such records.
     survivors_from: i64,
 }
 
@@ -59,6 +60,17 @@ impl ReplicaCommitLog {
             store: store.clone(),
             files,
         })
+    }
+
+    /// Returns a record as an entry to compare, or as damage. `term` is that of its DLedger header.
+    #[inline]
+    fn item_for(&self, record: &Record<'_>, term: Option<i64>) -> LogEntryOrDamage {
+        if !is_intact(record) {
+            return LogEntryOrDamage::Damage;
+        }
+        // DLedger has terms, controller mode has epochs, and other logs have neither.
+        let epoch = term.or_else(|| self.epoch_at(record.offset)).unwrap_or(0);
+        LogEntryOrDamage::Entry(comparable_log_entry(record, epoch))
     }
 
     /// Returns the epoch in which the message at `offset` was written, if the node has epochs.
@@ -205,13 +217,7 @@ impl FileReader<'_> {
                 records::read_record_at(&mut self.window, self.path, self.start, offset)?
             {
                 self.position = position.saturating_add(record.place.length);
-                if !is_intact(&record) {
-                    return Ok(Some(LogEntryOrDamage::Damage));
-                }
-                // DLedger has terms, controller mode has epochs, and other logs have neither.
-                let epoch = self.term.or_else(|| self.log.epoch_at(offset)).unwrap_or(0);
-                let entry = comparable_log_entry(&record, epoch);
-                return Ok(Some(LogEntryOrDamage::Entry(entry)));
+                return Ok(Some(self.log.item_for(&record, self.term)));
             }
             let bytes = self.window.bytes_at(position, usize_of(dledger::BODY_AT))?;
             if let Some(length) = dledger::header_or_padding_len(bytes, offset, remaining) {

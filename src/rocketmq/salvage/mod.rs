@@ -102,10 +102,7 @@ impl Salvager for RocketMqSalvager {
 /// Returns true if a record is still what the broker stored, as far as its lengths, checksum and
 /// properties show.
 fn is_intact(record: &Record<'_>) -> bool {
-    record.has_valid_lengths
-        && record.has_intact_body
-        && record.topic.is_some()
-        && !record.has_zeroed_key_properties()
+    record.is_readable() && record.topic.is_some() && !record.has_zeroed_key_properties()
 }
 
 /// Returns the names of the broker group and its cluster, from the identity file of controller mode

@@ -7,13 +7,12 @@
 use super::is_intact;
 use super::progress::ProgressMeter;
 use super::truncation::EarlierLogTruncation;
-use crate::decode::num::long_of;
 use crate::recovery::Progress;
 use crate::rocketmq::analysis::losses::identity::{MessageForm, WaitingMessages};
 use crate::rocketmq::analysis::losses::records::{self, Record, RecordDetail, ScanItem};
 use crate::rocketmq::format::message;
 use crate::rocketmq::format::topics;
-use crate::store::{ReadError, ReadWindow, Store};
+use crate::store::{ReadError, Store};
 use foldhash::quality::FixedState;
 use std::collections::{BTreeMap, HashSet};
 use std::ops::Range;
@@ -26,12 +25,12 @@ pub(super) struct StagedMessages {
     pub last_forms: BTreeMap<i64, StagedMessageStatus>,
     /// The [`MessageForm::id`] of each message that is stored under a real or retry topic more than
     /// once.
-    pub repeated: HashSet<u64, FixedState>,
+    pub repeated_ids: HashSet<u64, FixedState>,
     /// The log offsets of the records with which the broker delivered a staged message for a second
     /// time.
     pub redeliveries: HashSet<i64, FixedState>,
     /// The ranges of the log in which messages are destroyed.
-    pub destroyed: Vec<Range<i64>>,
+    pub destroyed_ranges: Vec<Range<i64>>,
     /// The store time of the newest record.
     pub last_write_ms: i64,
 }
@@ -53,10 +52,10 @@ struct StagedMessageScanner {
     /// The log offset of the latest record of each undelivered delayed, timer or half message.
     waiting: WaitingMessages<i64>,
     /// The log offset of each undecided half message, by its queue offset.
-    halves: BTreeMap<i64, i64>,
+    undecided_half_messages: BTreeMap<i64, i64>,
     /// The identities of the delayed, timer and half messages that were delivered to their real
     /// topic.
-    delivered: HashSet<u64, FixedState>,
+    delivered_ids: HashSet<u64, FixedState>,
 }
 
 impl StagedMessages {
@@ -97,13 +96,14 @@ impl StagedMessages {
 
 impl StagedMessageScanner {
     fn add_destroyed(&mut self, offsets: Range<i64>) {
-        self.result.destroyed.push(offsets);
+        self.result.destroyed_ranges.push(offsets);
     }
 
     /// Prepares for the records that an earlier startup truncated. Their op records use the queue
     /// offsets from before that restart, so they cannot refer to half messages written after it.
     fn forget_halves_after_restart(&mut self, truncation: &EarlierLogTruncation) {
-        self.halves.retain(|_, offset| *offset < truncation.offset);
+        self.undecided_half_messages
+            .retain(|_, offset| *offset < truncation.offset);
     }
 
     /// Applies the next intact record: an op record, a recall, or a form of a message.
@@ -142,9 +142,9 @@ impl StagedMessageScanner {
         // has already delivered.
         let is_repeated_step = form.is_broker_copy
             && predecessor.is_none()
-            && self.delivered.contains(&form.id_in_destination());
+            && self.delivered_ids.contains(&form.id_in_destination());
         if form.is_retry {
-            self.result.repeated.insert(form.id());
+            self.result.repeated_ids.insert(form.id());
         }
         if is_staged {
             if !is_repeated_step {
@@ -154,11 +154,11 @@ impl StagedMessageScanner {
             return;
         }
         if form.is_broker_copy && !topics::is_internal(topic) {
-            self.delivered.insert(form.id_in_destination());
+            self.delivered_ids.insert(form.id_in_destination());
         }
         if is_repeated_step {
             self.result.redeliveries.insert(record.offset);
-            self.result.repeated.insert(form.id());
+            self.result.repeated_ids.insert(form.id());
         }
     }
 
@@ -168,7 +168,7 @@ impl StagedMessageScanner {
             .last_forms
             .insert(record.offset, StagedMessageStatus::Pending);
         if topic == topics::HALF {
-            self.halves
+            self.undecided_half_messages
                 .insert(record.stored.queue_offset, record.offset);
         }
     }
@@ -179,30 +179,18 @@ impl StagedMessageScanner {
         store: &Store,
         record: &Record<'_>,
     ) -> Result<(), ReadError> {
-        if self.halves.is_empty() {
+        if self.undecided_half_messages.is_empty() {
             return Ok(());
         }
-        let location = &record.place;
-        let Some(file) = store.get(&location.file) else {
-            return Ok(());
-        };
-        // The scan skips message bodies, so the record is read again.
-        let read_limit = location.length.saturating_add(message::FRAME_LEN);
-        let mut window = ReadWindow::for_point_reads(&**file).at_most(read_limit);
-        let file_start = record.offset.saturating_sub(long_of(location.offset));
-        let op_record =
-            records::read_record_at(&mut window, &location.file, file_start, record.offset)
-                .map_err(|error| error.in_file(location.file.as_str()))?;
-        let Some(op_record) = op_record else {
-            return Ok(());
-        };
-        for queue_offset in topics::parse_resolved_half_offsets(op_record.body()) {
-            if let Some(log_offset) = self.halves.remove(&queue_offset)
-                && let Some(status) = self.result.last_forms.get_mut(&log_offset)
-            {
-                *status = StagedMessageStatus::Ended;
+        records::reread_body(store, record, |body| {
+            for queue_offset in topics::parse_resolved_half_offsets(body) {
+                if let Some(log_offset) = self.undecided_half_messages.remove(&queue_offset)
+                    && let Some(status) = self.result.last_forms.get_mut(&log_offset)
+                {
+                    *status = StagedMessageStatus::Ended;
+                }
             }
-        }
-        Ok(())
+        })
+        .map_err(|error| error.in_file(record.place.file.as_str()))
     }
 }

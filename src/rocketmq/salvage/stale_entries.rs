@@ -129,10 +129,15 @@ impl StaleEntryScan<'_> {
 
     /// Examines the next intact record, which was stored at `time_ms`.
     fn add_record(&mut self, record: &Record<'_>, time_ms: i64) {
+        self.update_restart(record, time_ms);
+        self.confirm_suspects_in(record);
+    }
+
+    /// Takes the longest pause between two messages before the first stale entry as the restart.
+    fn update_restart(&mut self, record: &Record<'_>, time_ms: i64) {
         let pause_ms = time_ms.saturating_sub(self.previous_ms.unwrap_or(time_ms));
         self.previous_ms = Some(time_ms);
-        // The restart is taken to be the longest pause between two messages before the first stale
-        // entry.
+
         let longest_ms = self
             .restart
             .as_ref()
@@ -145,7 +150,11 @@ impl StaleEntryScan<'_> {
                 location: record.place.clone(),
             });
         }
-        // A suspect that points between intact records is dropped, because damage can explain it.
+    }
+
+    /// Marks the suspects that point into `record` as stale. One that points between intact
+    /// records is discarded, because damage can explain it.
+    fn confirm_suspects_in(&mut self, record: &Record<'_>) {
         while let Some(suspect) = self
             .suspects
             .pop_front_if(|suspect| suspect.log_offset < record.end())
@@ -159,7 +168,7 @@ impl StaleEntryScan<'_> {
 
 /// Returns queue entries that do not point to their own message. To save reads, it tests only the
 /// last file of each queue: its entries that are out of order, and the first two of the wrong
-/// entries at its end.
+/// entries at its end. It returns at most [`MAX_SUSPECTS`] entries, and may repeat one.
 fn find_suspect_entries<'s>(
     store: &Store,
     files: &'s [QueueFile],
@@ -200,7 +209,9 @@ fn first_trailing_wrong_entry(
 ) -> Result<usize, ReadError> {
     let (mut low, mut high) = (0, entries.len());
     let mut probe = high.saturating_sub(1);
-    while let Some(entry) = entries.get(probe).filter(|_| low < high) {
+    while low < high
+        && let Some(entry) = entries.get(probe)
+    {
         if points_to_wrong_message(store, log_files, entry)? {
             high = probe
         } else {

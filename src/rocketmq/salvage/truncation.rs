@@ -45,9 +45,9 @@ pub(super) struct EarlierLogTruncation {
 #[derive(Default)]
 struct QueueOffsetsAroundTruncation {
     last_kept: Option<i64>,
-    new: Option<RangeInclusive<i64>>,
+    after_restart: Option<RangeInclusive<i64>>,
     truncated: Option<RangeInclusive<i64>>,
-    survivors: u64,
+    survivor_count: u64,
 }
 
 /// A value for each queue, by topic and queue ID.
@@ -74,7 +74,7 @@ impl<T: Default> PerQueue<T> {
 struct StoreTimeRegression {
     offset: i64,
     /// The store time of the messages just before the backward jump.
-    before_ms: i64,
+    before_jump_ms: i64,
     newest_survivor_ms: i64,
     /// True if invalid bytes or a break in a queue's offsets show that a truncation caused the jump
     /// in time, and not a clock correction.
@@ -108,23 +108,23 @@ impl EarlierLogTruncation {
             survivors_from: regression.offset,
             first_new_record: None,
             old_end_ms: regression.newest_survivor_ms,
-            restart_ms: regression.before_ms,
+            restart_ms: regression.before_jump_ms,
             queues: PerQueue::default(),
         };
-        for_each_intact_record(store, start, &mut |record, time, _| {
-            truncation.classify_record(record, time)
+        for_each_intact_record(store, start, &mut |record, time_ms, _| {
+            truncation.classify_record(record, time_ms)
         })?;
         Ok(truncation)
     }
 
-    /// Assigns the next record, stored at `time`, to one of three parts of the log: kept by the
+    /// Assigns the next record, stored at `time_ms`, to one of three parts of the log: kept by the
     /// earlier truncation, written since, or truncated but not yet overwritten.
-    fn classify_record(&mut self, record: &Record<'_>, time: i64) {
+    fn classify_record(&mut self, record: &Record<'_>, time_ms: i64) {
         let is_survivor = record.offset >= self.survivors_from;
-        if !is_survivor && self.first_new_record.is_none() && time > self.old_end_ms {
+        if !is_survivor && self.first_new_record.is_none() && time_ms > self.old_end_ms {
             // This is the first record that was written after the restart.
             self.offset = record.offset;
-            self.restart_ms = time;
+            self.restart_ms = time_ms;
             self.first_new_record = Some(record.place.clone());
         }
         let is_new = !is_survivor && self.first_new_record.is_some();
@@ -141,9 +141,9 @@ impl EarlierLogTruncation {
         };
         if is_survivor {
             extend(&mut queue.truncated);
-            queue.survivors = queue.survivors.saturating_add(1);
+            queue.survivor_count = queue.survivor_count.saturating_add(1);
         } else if is_new {
-            extend(&mut queue.new);
+            extend(&mut queue.after_restart);
         } else {
             queue.last_kept = Some(queue_offset);
         }
@@ -157,11 +157,13 @@ impl EarlierLogTruncation {
             .get(topic.as_bytes())
             .and_then(|queues| queues.get(&queue_id));
         queue
-            .and_then(|queue| queue.new.as_ref())
+            .and_then(|queue| queue.after_restart.as_ref())
             .is_some_and(|new| new.contains(&queue_offset))
     }
 
-    /// Reports the truncation, and the queue offsets that it caused to be assigned twice.
+    /// Reports the truncation, and the queue offsets that it caused to be assigned twice. Only the
+    /// topics that producers send to are counted. The count of overwritten messages is a lower
+    /// bound, because it needs both a kept and a surviving record of a queue.
     pub fn findings(&self) -> Vec<Finding> {
         let mut intact = 0u64;
         let mut overwritten = 0i64;
@@ -172,7 +174,7 @@ impl EarlierLogTruncation {
                 continue;
             }
             for (id, queue) in queues {
-                intact = intact.saturating_add(queue.survivors);
+                intact = intact.saturating_add(queue.survivor_count);
                 overwritten = overwritten.saturating_add(queue.overwritten_count().unwrap_or(0));
                 if let Some(offsets) = queue.reused_offsets() {
                     reused.push((format!("{topic}/{id}"), offsets));
@@ -237,7 +239,7 @@ impl QueueOffsetsAroundTruncation {
     /// Returns the queue offsets that were assigned twice: first to truncated messages, and then to
     /// new ones.
     fn reused_offsets(&self) -> Option<RangeInclusive<i64>> {
-        let (new, truncated) = self.new.as_ref().zip(self.truncated.as_ref())?;
+        let (new, truncated) = self.after_restart.as_ref().zip(self.truncated.as_ref())?;
         Some(*new.start()..=*new.end().min(truncated.end())).filter(|offsets| !offsets.is_empty())
     }
 }
@@ -285,14 +287,14 @@ fn find_confirmed_regression(
             previous_offset.is_some_and(|previous| previous.saturating_add(1) != queue_offset);
         // Discard the candidate if store times catch up, because truncated records are all older
         // than the messages before them.
-        regression.take_if(|regression| time_ms >= regression.before_ms);
+        regression.take_if(|regression| time_ms >= regression.before_jump_ms);
         if regression.is_none()
-            && let Some(before_ms) = lower_of_last_two_ms
-            && time_ms < before_ms
+            && let Some(before_jump_ms) = lower_of_last_two_ms
+            && time_ms < before_jump_ms
         {
             regression = Some(StoreTimeRegression {
                 offset: record.offset,
-                before_ms,
+                before_jump_ms,
                 newest_survivor_ms: time_ms,
                 is_confirmed: follows_damage,
             });
@@ -323,9 +325,10 @@ pub(super) fn for_each_intact_record(
             ScanItem::Record(record)
                 if is_intact(&record)
                     && record.stored.physical_offset == record.offset
-                    && let Some(time) = record.store_timestamp.filter(|time| *time > 0) =>
+                    && let Some(time_ms) =
+                        record.store_timestamp.filter(|time_ms| *time_ms > 0) =>
             {
-                visit(&record, time, std::mem::take(&mut follows_damage));
+                visit(&record, time_ms, std::mem::take(&mut follows_damage));
             }
             _ => follows_damage = true,
         }
