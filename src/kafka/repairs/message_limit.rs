@@ -11,8 +11,8 @@ use crate::kafka::format::layout;
 use crate::kafka::ids;
 use crate::kafka::options;
 use crate::kafka::release::{ReleaseBehavior, SegmentReadMode};
-use crate::kafka::startup::BrokerException;
 use crate::kafka::startup::batches::BatchReader;
+use crate::kafka::startup::{BrokerException, none_if_thrown};
 use crate::recovery::edit::Edit;
 use crate::recovery::result::plan::Repair;
 use crate::store::{ReadError, Store};
@@ -85,7 +85,7 @@ fn largest_message_above(
             Ok(None) | Err(_) => return Ok(largest),
         };
         let is_too_large = long_of(batch.size.saturating_sub(LOG_OVERHEAD)) > limit;
-        if is_too_large && batches.ensure_valid(&batch).is_ok() {
+        if is_too_large && none_if_thrown(batches.ensure_valid(&batch))?.is_some() {
             largest = largest.max(Some(batch.size));
         }
     }
