@@ -149,7 +149,7 @@ fn count_unaffected_segments(
     // are open where the changes begin.
     match segments.iter().position(is_changed) {
         Some(first_changed) => first_changed.saturating_sub(1),
-        None if log.all_open.is_empty() => segments.len(),
+        None if log.open_transactions.is_empty() => segments.len(),
         None => segments.len().saturating_sub(1),
     }
 }
@@ -159,7 +159,7 @@ fn count_unaffected_segments(
 pub(super) struct LossScanResult {
     /// The number of locations at which a consumer cannot decode what it receives.
     pub blocking: u64,
-    defects: ConsumerVisibleProblems,
+    problems: ConsumerVisibleProblems,
     committed: CommittedOffsetRanges,
 }
 
@@ -186,37 +186,39 @@ pub(super) fn scan_losses(
         }
         visit(loss);
     };
-    let defects = losses::scan_losses_as_consumer(
+    let problems = losses::scan_losses_as_consumer(
         original,
         recovery,
         &committed,
         collect_and_visit,
         progress,
     )?;
-    let blocking = count_blocking_locations(recovery, loaded, damaged, &defects)?;
+    let blocking = count_blocking_locations(recovery, loaded, damaged, &problems)?;
     Ok(LossScanResult {
         blocking,
-        defects,
+        problems,
         committed,
     })
 }
 
 /// Counts the locations at which a consumer gets stuck, among the `damaged` records and the
-/// destroyed bytes in `defects`.
+/// destroyed bytes in `problems`.
 fn count_blocking_locations(
     recovery: &RecoveryResult,
     loaded: &LoadedBroker,
     mut damaged: Vec<Loss>,
-    defects: &ConsumerVisibleProblems,
+    problems: &ConsumerVisibleProblems,
 ) -> Result<u64, ReadError> {
     // Destroyed bytes of a compacted log have no row, but block a consumer like any other damage.
-    damaged.extend(defects.uncounted.iter().map(placeholder_loss));
+    damaged.extend(problems.uncounted.iter().map(placeholder_loss));
     // Keep only damage in partitions where a consumer gets stuck. Other damage, such as after the
     // log end offset, blocks no consumer.
     damaged.retain(|loss| {
-        loss.place
-            .as_ref()
-            .is_some_and(|location| defects.stopping.contains(&location.file.parent()))
+        loss.place.as_ref().is_some_and(|location| {
+            problems
+                .blocked_partitions
+                .contains(&location.file.parent())
+        })
     });
     match recovery.stages.last() {
         Some(stage) if !damaged.is_empty() => repairs::count_consumer_blocking_batches(

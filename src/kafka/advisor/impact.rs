@@ -53,8 +53,8 @@ pub(super) fn assess_impact(
     let effects = partitions.side_effects(&scan, &offsets, &forecast)?;
     let prerequisite = partitions.prerequisite(&scan, &offsets, &forecast);
 
-    let mut notes = Vec::from_iter(scan.defects.uncounted_loss_note());
-    notes.extend(scan.defects.notes);
+    let mut notes = Vec::from_iter(scan.problems.uncounted_loss_note());
+    notes.extend(scan.problems.notes);
     notes.extend(partitions.replication_notes());
     Ok(StartupImpact {
         blocking: scan.blocking,
@@ -65,7 +65,7 @@ pub(super) fn assess_impact(
         // A follower fetches lost records by itself, and the other replicas of any other partition
         // are out of sync.
         prefers_restore: false,
-        unlisted_damage: scan.defects.kept_by_followers,
+        unlisted_damage: scan.problems.kept_by_followers,
     })
 }
 
@@ -162,19 +162,19 @@ impl<'t> AffectedPartitions<'t> {
         offsets: &ConsumerOffsets,
         forecast: &RetentionForecast,
     ) -> Result<StartupSideEffects, ReadError> {
-        let defects = &scan.defects;
+        let problems = &scan.problems;
         let findings = self.trial.started.outcome.findings.iter();
         let hanging_transactions = findings.filter(|finding| finding.id == hanging::FINDING);
         Ok(StartupSideEffects {
             redelivered: offsets.delivered_twice(),
-            aborted_delivered: defects.aborted_delivered,
-            committed_hidden: defects.committed_hidden,
+            aborted_delivered: problems.aborted_delivered,
+            committed_hidden: problems.committed_hidden,
             transactions_stuck: u64_of(hanging_transactions.count()),
-            transactions_changed: defects.transactions_changed,
+            transactions_changed: problems.transactions_changed,
             deleted_by_retention: forecast.log_files_deleted(),
-            replicas_diverge: self.count_diverging(&defects.kept_by_followers),
+            replicas_diverge: self.count_diverging(&problems.kept_by_followers),
             metadata_lost: self.count_lost_metadata_records()?,
-            uncounted_losses: u64_of(defects.uncounted.len()),
+            uncounted_losses: u64_of(problems.uncounted.len()),
             ..StartupSideEffects::default()
         })
     }

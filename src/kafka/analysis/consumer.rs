@@ -39,7 +39,7 @@ pub(crate) struct DeliveredOffsets {
     /// application.
     pub markers: OffsetSet,
     /// The offsets that the consumer cannot get past unless an operator skips them.
-    pub stops: OffsetSet,
+    pub blocked: OffsetSet,
 }
 
 /// The state of a partition after loading, as consumers see it.
@@ -51,7 +51,7 @@ pub(crate) struct ServedPartition {
     pub start: i64,
     pub end: i64,
     /// The transactions that have not ended, the oldest first.
-    pub all_open: Vec<OpenTransaction>,
+    pub open_transactions: Vec<OpenTransaction>,
     pub replication: ReplicationRole,
     /// The start offset of each leader epoch.
     pub epochs: BTreeMap<i32, i64>,
@@ -68,7 +68,7 @@ impl ServedPartition {
 
     /// Returns the oldest transaction that has not ended.
     pub fn oldest_open_transaction(&self) -> Option<OpenTransaction> {
-        self.all_open.first().copied()
+        self.open_transactions.first().copied()
     }
 }
 
@@ -111,12 +111,13 @@ pub(crate) struct LoadedBroker {
 }
 
 impl LoadedBroker {
-    /// Captures the state of `broker` after loading. The caller sets `replaced_metadata`, which
-    /// only the cluster metadata knows.
+    /// Captures the state of `broker` after loading. `replaced_metadata` is the number of metadata
+    /// records that a repair has replaced.
     pub fn new(
         broker: &StartupContext<'_>,
         is_stray: impl Fn(&StorePath) -> bool,
         replicas: &NodeReplicationState,
+        replaced_metadata: u64,
     ) -> Self {
         let partitions = broker.logs.iter().map(|log| ServedPartition {
             dir: log.dir.clone(),
@@ -124,7 +125,7 @@ impl LoadedBroker {
             segments: log.segments.clone(),
             start: log.log_start,
             end: log.log_end,
-            all_open: OpenTransaction::list_for_partition(log),
+            open_transactions: OpenTransaction::list_for_partition(log),
             replication: replicas.partition_replication(&log.dir),
             epochs: log.epochs.entries.iter().copied().collect(),
             is_stray: is_stray(&log.dir),
@@ -135,7 +136,7 @@ impl LoadedBroker {
             policy: broker.policy,
             rules: broker.rules.with_all_rules_enabled(),
             has_other_controllers: replicas.has_other_controllers,
-            replaced_metadata: 0,
+            replaced_metadata,
         }
     }
 
@@ -188,10 +189,25 @@ impl CorruptBatch {
     fn is_at(&self, path: &StorePath, position: u64) -> bool {
         self.path == *path && self.position == position
     }
+
+    /// Returns the last offset that this batch claims, if a fetch at `offset` begins with it.
+    fn last_offset_if_fetched(
+        &self,
+        broker: &mut StartupContext<'_>,
+        log: &mut ServedPartition,
+        offset: i64,
+    ) -> Result<Option<i64>, ReadError> {
+        with_batch_at_offset(broker, log, offset, |batches, batch| {
+            let last_offset = batch.last_offset(&self.path)?;
+            let is_this_batch = self.is_at(batches.path(), batch.position);
+            Ok(is_this_batch.then_some(last_offset))
+        })
+        .map(Option::flatten)
+    }
 }
 
 struct SimulatedConsumer {
-    position: i64,
+    next_offset: i64,
     delivered: DeliveredOffsets,
     /// The last corrupt batch. Remembering it avoids decoding it again for each of its offsets.
     last_corrupt: Option<CorruptBatch>,
@@ -233,26 +249,26 @@ pub(crate) fn consume_partition(
     // Decreasing offsets can send the consumer back, so visited offsets are tracked to avoid a
     // loop.
     let mut visited = OffsetSet::default();
-    while consumer.position < log.end && !visited.contains(consumer.position) {
-        let fetch_offset = consumer.position;
+    while consumer.next_offset < log.end && !visited.contains(consumer.next_offset) {
+        let fetch_offset = consumer.next_offset;
         visited.add(fetch_offset, fetch_offset);
         if let Err(ConsumerError::Read(error)) = consumer.poll(broker, log, MAX_FETCH_BYTES) {
             return Err(error);
         }
         // After any progress the consumer fetches again, even if this fetch ended in an error.
-        if consumer.position != fetch_offset {
+        if consumer.next_offset != fetch_offset {
             empty_fetches = 0;
             continue;
         }
         // The consumer is stuck, so it skips the blocked offsets as an operator would.
         let last_blocked = consumer.last_blocked_offset(broker, log)?;
-        consumer.delivered.stops.add(fetch_offset, last_blocked);
+        consumer.delivered.blocked.add(fetch_offset, last_blocked);
         visited.add(fetch_offset, last_blocked);
-        consumer.position = last_blocked.saturating_add(1);
+        consumer.next_offset = last_blocked.saturating_add(1);
         empty_fetches = empty_fetches.saturating_add(1);
         if empty_fetches > MAX_EMPTY_FETCHES {
-            match intact.first_at_or_after(consumer.position) {
-                Some(next) => consumer.position = next,
+            match intact.first_at_or_after(consumer.next_offset) {
+                Some(next) => consumer.next_offset = next,
                 None => break,
             }
         }
@@ -268,8 +284,8 @@ pub(crate) fn first_delivered_offset(
     offset: i64,
 ) -> Result<Option<i64>, ReadError> {
     let mut consumer = SimulatedConsumer::starting_at(offset);
-    while consumer.position < log.end {
-        let fetch_offset = consumer.position;
+    while consumer.next_offset < log.end {
+        let fetch_offset = consumer.next_offset;
         let poll_result = consumer.poll(broker, log, ONE_BATCH_FETCH_BYTES);
         if let Err(ConsumerError::Read(error)) = poll_result {
             return Err(error);
@@ -279,11 +295,11 @@ pub(crate) fn first_delivered_offset(
         {
             return Ok(Some(first));
         }
-        if poll_result.is_err() || consumer.position <= fetch_offset {
+        if poll_result.is_err() || consumer.next_offset <= fetch_offset {
             return Ok(None);
         }
     }
-    Ok(Some(consumer.position))
+    Ok(Some(consumer.next_offset))
 }
 
 /// Applies `read` to the batch that a fetch at `offset` returns first. Returns `None` if there is
@@ -380,9 +396,9 @@ pub(crate) fn fetch(
 }
 
 impl SimulatedConsumer {
-    fn starting_at(position: i64) -> Self {
+    fn starting_at(next_offset: i64) -> Self {
         Self {
-            position,
+            next_offset,
             delivered: DeliveredOffsets::default(),
             last_corrupt: None,
             verified: None,
@@ -399,25 +415,18 @@ impl SimulatedConsumer {
         log: &mut ServedPartition,
     ) -> Result<i64, ReadError> {
         let Some(corrupt) = &self.last_corrupt else {
-            return Ok(self.position);
+            return Ok(self.next_offset);
         };
-        let mut last_offset_if_blocked = |fetch_offset| {
-            with_batch_at_offset(broker, log, fetch_offset, |batches, batch| {
-                let last_offset = batch.last_offset(&corrupt.path)?;
-                Ok(corrupt
-                    .is_at(batches.path(), batch.position)
-                    .then_some(last_offset))
-            })
-            .map(Option::flatten)
+        let Some(claimed_last_offset) =
+            corrupt.last_offset_if_fetched(broker, log, self.next_offset)?
+        else {
+            return Ok(self.next_offset);
         };
-        let Some(claimed_last_offset) = last_offset_if_blocked(self.position)? else {
-            return Ok(self.position);
-        };
-        let mut blocked = self.position;
+        let mut blocked = self.next_offset;
         let mut unblocked = claimed_last_offset.saturating_add(1);
         while blocked.saturating_add(1) < unblocked {
             let middle = blocked.midpoint(unblocked);
-            match last_offset_if_blocked(middle)? {
+            match corrupt.last_offset_if_fetched(broker, log, middle)? {
                 Some(_) => blocked = middle,
                 None => unblocked = middle,
             }
@@ -432,7 +441,7 @@ impl SimulatedConsumer {
         log: &mut ServedPartition,
         max_bytes: u64,
     ) -> Result<(), ConsumerError> {
-        let Some(fetched) = fetch(broker, log, self.position, max_bytes)? else {
+        let Some(fetched) = fetch(broker, log, self.next_offset, max_bytes)? else {
             return Ok(());
         };
         let mut batches = fetched.batches(&broker.policy);
@@ -445,7 +454,7 @@ impl SimulatedConsumer {
         let last_batch = result?;
         broker.report_bytes_read(batches.position().saturating_sub(start));
         if let Some(last_batch) = last_batch {
-            self.position = last_batch.last_offset(&fetched.path)?.saturating_add(1);
+            self.next_offset = last_batch.last_offset(&fetched.path)?.saturating_add(1);
         }
         Ok(())
     }
@@ -494,7 +503,7 @@ impl SimulatedConsumer {
         batches: &mut BatchReader<'_>,
         batch: &LocatedBatchHeader,
     ) -> Result<(), ConsumerError> {
-        let fetch_offset = self.position;
+        let fetch_offset = self.next_offset;
         if let Some(corrupt) = &self.last_corrupt
             && corrupt.is_at(batches.path(), batch.position)
             && corrupt.fetch_offset <= fetch_offset
@@ -506,7 +515,7 @@ impl SimulatedConsumer {
         // after a corrupt one can still be read.
         if batch.is_v2()
             && matches!(result, Err(ConsumerError::Stuck))
-            && self.position == fetch_offset
+            && self.next_offset == fetch_offset
         {
             self.last_corrupt = Some(CorruptBatch {
                 path: batches.path().clone(),
@@ -560,7 +569,7 @@ impl SimulatedConsumer {
         batch: &LocatedBatchHeader,
     ) -> Result<(), ConsumerError> {
         for (offset, is_valid) in batches.messages(batch)? {
-            if !is_valid && offset >= self.position {
+            if !is_valid && offset >= self.next_offset {
                 return Err(ConsumerError::Stuck);
             }
             self.consume_record(offset);
@@ -578,20 +587,20 @@ impl SimulatedConsumer {
         if batch.is_control() {
             self.delivered.markers.add(batch.offset, last);
         }
-        if last >= self.position {
+        if last >= self.next_offset {
             self.delivered
                 .offsets
-                .add(batch.offset.max(self.position), last);
-            self.position = last.saturating_add(1);
+                .add(batch.offset.max(self.next_offset), last);
+            self.next_offset = last.saturating_add(1);
         }
         Ok(())
     }
 
     /// Delivers a valid record, unless the consumer is already past it.
     fn consume_record(&mut self, offset: i64) {
-        if offset >= self.position {
+        if offset >= self.next_offset {
             self.delivered.offsets.add(offset, offset);
-            self.position = offset.saturating_add(1);
+            self.next_offset = offset.saturating_add(1);
         }
     }
 }

@@ -30,22 +30,22 @@ pub(crate) fn half_written_file_findings(
     let is_disk_full = store
         .disk()
         .is_some_and(|disk| disk.percent() >= FULL_DISK_PERCENT);
-    let mut collector = FindingCollector::default();
-    let mut has_half_written_file = false;
-    for (path, file) in store.files() {
-        let size = file.size();
-        if is_half_written(path, size, is_disk_full) {
-            has_half_written_file = true;
-            let location = Location::whole(path, size);
-            let facts = facts! { path = path, bytes = size };
-            collector.add(ids::K_HALF_WRITTEN, Severity::Warning, location, facts);
-        }
-    }
-    if !has_half_written_file {
+    let half_written: Vec<_> = store
+        .files()
+        .map(|(path, file)| (path, file.size()))
+        .filter(|(path, size)| is_half_written(path, *size, is_disk_full))
+        .collect();
+    if half_written.is_empty() {
         return Vec::new();
     }
+    let mut collector = FindingCollector::default();
+    for (path, size) in half_written {
+        let location = Location::whole(path, size);
+        let facts = facts! { path = path, bytes = size };
+        collector.add(ids::K_HALF_WRITTEN, Severity::Warning, location, facts);
+    }
     for group in deletable_files(store, log_starts) {
-        let location = Location::whole(&group.path, group.largest_size);
+        let location = Location::whole(&group.reported_path, group.largest_size);
         let pattern = Fact::path(group.pattern);
         let facts = facts! { path = pattern, files = group.files, bytes = group.bytes };
         collector.add(ids::K_MAY_GO, Severity::Info, location, facts);
@@ -72,8 +72,8 @@ fn is_half_written(path: &StorePath, size: u64, is_disk_full: bool) -> bool {
 struct DeletableFileGroup {
     /// A shell pattern that matches the group, such as `orders-0/00000000000000000000.*.deleted`.
     pattern: String,
-    /// The largest file of the group.
-    path: StorePath,
+    /// The folder, or else the largest file of the group.
+    reported_path: StorePath,
     largest_size: u64,
     files: u64,
     bytes: u64,
@@ -95,14 +95,14 @@ fn deletable_files(
             .entry(pattern.clone())
             .or_insert_with(|| DeletableFileGroup {
                 pattern,
-                path: reported_path.clone(),
+                reported_path: reported_path.clone(),
                 largest_size: 0,
                 files: 0,
                 bytes: 0,
             });
         let size = file.size();
         if size > group.largest_size {
-            group.path = reported_path;
+            group.reported_path = reported_path;
             group.largest_size = size;
         }
         group.files = group.files.saturating_add(1);

@@ -30,10 +30,13 @@ pub(crate) fn hanging_transaction_findings(
     let log_after = TransactionCoordinatorLog::new(&served);
     let mut findings = Vec::new();
     for log in partitions {
-        if log.all_open.is_empty() || log.is_stray || !is_missing_marker_conclusive(log, fates) {
+        if log.open_transactions.is_empty()
+            || log.is_stray
+            || !is_missing_marker_conclusive(log, fates)
+        {
             continue;
         }
-        for transaction in &log.all_open {
+        for transaction in &log.open_transactions {
             if is_transaction_hanging(transaction, log, &log_before, &log_after)? {
                 findings.push(hanging_transaction_finding(transaction, log));
             }

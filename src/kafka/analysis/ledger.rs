@@ -28,18 +28,18 @@ pub(crate) struct RecoveryByteTotals {
 /// Byte totals by recovery result for one partition folder.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct PartitionByteTotals {
-    pub total: u64,
+    pub total_bytes: u64,
     /// The size of the segments that recovery validates.
-    pub validated: u64,
+    pub validated_bytes: u64,
     /// The bytes and messages that recovery validates and keeps.
     pub kept: Amount,
-    pub unread: u64,
-    pub readable: Amount,
-    pub unreadable: u64,
-    pub unwritten: u64,
+    pub unread_bytes: u64,
+    pub truncated_intact: Amount,
+    pub truncated_garbage_bytes: u64,
+    pub truncated_zero_bytes: u64,
     /// The offset after the last intact batch in the truncated data.
     pub readable_end: Option<i64>,
-    pub segments: u64,
+    pub segment_count: u64,
 }
 
 /// Computes the byte totals after loading. `has_started` is false if startup failed.
@@ -59,11 +59,11 @@ pub(crate) fn compute_recovery_byte_totals(
             .by_partition
             .entry(dir)
             .or_insert(PartitionByteTotals::NONE);
-        partition.total = partition.total.saturating_add(file.size());
-        partition.segments = partition.segments.saturating_add(1);
+        partition.total_bytes = partition.total_bytes.saturating_add(file.size());
+        partition.segment_count = partition.segment_count.saturating_add(1);
         // After a failed startup, the segments of a partition that is not loaded count as unread.
         if !has_started && log.is_none() {
-            partition.unread = partition.unread.saturating_add(file.size());
+            partition.unread_bytes = partition.unread_bytes.saturating_add(file.size());
             continue;
         }
         if let Some(truncated) = partition.classify_segment(broker, path, &**file, log)? {
@@ -103,15 +103,15 @@ fn bytes_with_unknown_message_count(bytes: u64) -> Amount {
 
 impl PartitionByteTotals {
     const NONE: Self = Self {
-        total: 0,
-        validated: 0,
+        total_bytes: 0,
+        validated_bytes: 0,
         kept: Amount::NONE,
-        unread: 0,
-        readable: Amount::NONE,
-        unreadable: 0,
-        unwritten: 0,
+        unread_bytes: 0,
+        truncated_intact: Amount::NONE,
+        truncated_garbage_bytes: 0,
+        truncated_zero_bytes: 0,
         readable_end: None,
-        segments: 0,
+        segment_count: 0,
     };
 
     /// Adds the bytes of a segment file to the kept, unread and truncated totals. Returns the range
@@ -142,43 +142,49 @@ impl PartitionByteTotals {
                 bytes: kept_bytes,
                 messages,
             };
-            self.validated = self.validated.saturating_add(size);
+            self.validated_bytes = self.validated_bytes.saturating_add(size);
             self.kept = add_amounts(self.kept, kept);
         } else {
-            self.unread = self.unread.saturating_add(kept_bytes);
+            self.unread_bytes = self.unread_bytes.saturating_add(kept_bytes);
         }
         let data_end = self.classify_truncated_bytes(file, path, kept_bytes)?;
         Ok((kept_bytes < data_end).then_some(kept_bytes..data_end))
     }
 
     fn merge(&mut self, other: &Self) {
-        self.total = self.total.saturating_add(other.total);
+        self.total_bytes = self.total_bytes.saturating_add(other.total_bytes);
         self.kept = add_amounts(self.kept, other.kept);
-        self.unread = self.unread.saturating_add(other.unread);
-        self.readable = add_amounts(self.readable, other.readable);
-        self.unreadable = self.unreadable.saturating_add(other.unreadable);
-        self.unwritten = self.unwritten.saturating_add(other.unwritten);
+        self.unread_bytes = self.unread_bytes.saturating_add(other.unread_bytes);
+        self.truncated_intact = add_amounts(self.truncated_intact, other.truncated_intact);
+        self.truncated_garbage_bytes = self
+            .truncated_garbage_bytes
+            .saturating_add(other.truncated_garbage_bytes);
+        self.truncated_zero_bytes = self
+            .truncated_zero_bytes
+            .saturating_add(other.truncated_zero_bytes);
     }
 
     /// Returns the number of truncated bytes, without trailing zeros.
     pub fn truncated_bytes(&self) -> u64 {
-        self.readable.bytes.saturating_add(self.unreadable)
+        self.truncated_intact
+            .bytes
+            .saturating_add(self.truncated_garbage_bytes)
     }
 
     /// Returns the truncated data that is not part of an intact batch.
     pub fn truncated_unreadable(&self) -> Amount {
-        bytes_with_unknown_message_count(self.unreadable)
+        bytes_with_unknown_message_count(self.truncated_garbage_bytes)
     }
 
     fn to_ledger(self) -> Ledger {
         let mut ledger = Ledger {
             kept: self.kept,
-            cut_readable: self.readable,
+            cut_readable: self.truncated_intact,
             cut_unreadable: self.truncated_unreadable(),
             blank: Amount::NONE,
-            unwritten: Amount::new(self.unwritten, 0),
-            unread: bytes_with_unknown_message_count(self.unread),
-            total: Amount::unknown(self.total),
+            unwritten: Amount::new(self.truncated_zero_bytes, 0),
+            unread: bytes_with_unknown_message_count(self.unread_bytes),
+            total: Amount::unknown(self.total_bytes),
         };
         ledger.update_total_message_count();
         debug_assert!(ledger.is_balanced(), "{ledger:?}");
@@ -239,15 +245,17 @@ impl PartitionByteTotals {
         let zeros_start = end_of_data(file, from)?;
         let has_padding = size.saturating_sub(zeros_start) >= LOG_OVERHEAD;
         let data_end = if has_padding { zeros_start } else { size };
-        self.unwritten = self.unwritten.saturating_add(num::distance(data_end, size));
+        self.truncated_zero_bytes = self
+            .truncated_zero_bytes
+            .saturating_add(num::distance(data_end, size));
 
         let mut position = from;
         let mut finder = IntactBatchFinder::new(file, path).with_workers(from..data_end);
         while position < data_end {
             let Some(batch) = finder.intact_batch_at(position)? else {
                 let next = finder.next_candidate(position.saturating_add(1), data_end)?;
-                self.unreadable = self
-                    .unreadable
+                self.truncated_garbage_bytes = self
+                    .truncated_garbage_bytes
                     .saturating_add(num::distance(position, next));
                 position = next;
                 continue;
@@ -255,7 +263,8 @@ impl PartitionByteTotals {
             let readable_bytes = batch.size.min(num::distance(position, data_end));
             // A compressed legacy message states no count, so it counts as one record.
             let records = record_count(&batch).unwrap_or(1);
-            self.readable = add_amounts(self.readable, Amount::new(readable_bytes, records));
+            self.truncated_intact =
+                add_amounts(self.truncated_intact, Amount::new(readable_bytes, records));
             if let Ok(last_offset) = batch.last_offset(path) {
                 self.readable_end = self.readable_end.max(Some(last_offset.saturating_add(1)));
             }

@@ -52,7 +52,7 @@ pub fn losses(
         visit,
         progress,
     )?
-    .stopping)
+    .blocked_partitions)
 }
 
 /// The lowest and the highest committed offset of all groups, by the partition's folder.
@@ -63,7 +63,7 @@ pub(crate) type CommittedOffsetRanges = BTreeMap<String, RangeInclusive<i64>>;
 #[derive(Default)]
 pub(crate) struct ConsumerVisibleProblems {
     /// The folders of partitions in which a consumer gets stuck.
-    pub stopping: BTreeSet<StorePath>,
+    pub blocked_partitions: BTreeSet<StorePath>,
     /// Counts of the aborted records that consumers receive, the committed records that they do
     /// not, and the transactions affected. See
     /// [`crate::recovery::result::effects::StartupSideEffects`].
@@ -95,9 +95,10 @@ impl ConsumerVisibleProblems {
         ))
     }
 
-    /// Compares the outcome of each transaction with what the transaction indexes say after
-    /// startup.
-    fn count_changed_transaction_outcomes(
+    /// Counts the transactions whose outcome differs from what the transaction `index` says after
+    /// startup, and adds a note for the first few that it hides. Only the stable offsets count,
+    /// because `read_committed` consumers read no others.
+    fn record_changed_transaction_outcomes(
         &mut self,
         history: &TransactionHistory,
         partition: &ServedPartition,
@@ -120,19 +121,20 @@ impl ConsumerVisibleProblems {
             let is_hidden = aborted_by_producer
                 .get(&span.producer)
                 .is_some_and(|offsets| offsets.contains(span.last));
-            let counter = match span.outcome {
-                TransactionOutcome::Aborted if !is_hidden => &mut self.aborted_delivered,
+            match span.outcome {
+                TransactionOutcome::Aborted if !is_hidden => {
+                    self.aborted_delivered = self.aborted_delivered.saturating_add(span.records);
+                }
                 TransactionOutcome::Committed | TransactionOutcome::Unknown if is_hidden => {
-                    &mut self.committed_hidden
+                    self.committed_hidden = self.committed_hidden.saturating_add(span.records);
+                    if self.notes.len() < MAX_FINDINGS {
+                        self.notes
+                            .push(hidden_transaction_finding(&partition.dir, span));
+                    }
                 }
                 _ => continue,
-            };
-            *counter = counter.saturating_add(span.records);
-            self.transactions_changed = self.transactions_changed.saturating_add(1);
-            if is_hidden && self.notes.len() < MAX_FINDINGS {
-                self.notes
-                    .push(hidden_transaction_finding(&partition.dir, span));
             }
+            self.transactions_changed = self.transactions_changed.saturating_add(1);
         }
     }
 }
@@ -204,32 +206,32 @@ impl LossScan<'_> {
     ) -> Result<(), ReadError> {
         let store = self.broker.store;
         let read_mode = self.broker.policy.read_mode;
-        let originals = input_segments(store, read_mode, &served.dir)?;
-        let Some(start) = first_offset_to_scan(&served, &originals) else {
+        let segments = input_segments(store, read_mode, &served.dir)?;
+        let Some(start) = first_offset_to_scan(&served, &segments) else {
             return Ok(());
         };
         served.start = start;
         let report_progress = &mut |bytes| self.broker.report_bytes_read(bytes);
         let ScannedOffsets { runs, uncounted } =
-            scan_offsets(&originals, read_mode, report_progress)?;
+            scan_offsets(&segments, read_mode, report_progress)?;
         let history = TransactionHistory::read(
             store,
             &served.name,
-            &originals,
+            &segments,
             &runs,
             read_mode,
             &self.coordinator,
         )?;
         let delivered = self.consume(&mut served, &runs, &history)?;
         let mut collector = LossCollector {
-            originals: &originals,
+            segments: &segments,
             broker: &self.broker,
             committed: self.committed.get(served.dir.as_str()),
             served,
             history,
-            done: delivered.offsets,
+            accounted_for: delivered.offsets,
             markers: delivered.markers,
-            stops: delivered.stops,
+            blocked: delivered.blocked,
             uncounted: &mut self.problems.uncounted,
             kept_by_followers: &mut self.problems.kept_by_followers,
             decoded_bytes: BTreeMap::new(),
@@ -256,18 +258,18 @@ impl LossScan<'_> {
         }
         let mut intact = OffsetSet::default();
         for run in runs {
-            if matches!(run.first.by, OffsetEvidence::Batch(..)) {
-                intact.add(run.first.first, run.last);
+            if matches!(run.first_range.evidence, OffsetEvidence::Batch(..)) {
+                intact.add(run.first_range.first, run.last);
             }
         }
         let delivered = consume_partition(&mut self.broker, served, &intact)?;
-        if !delivered.stops.is_empty() {
-            self.problems.stopping.insert(served.dir.clone());
+        if !delivered.blocked.is_empty() {
+            self.problems.blocked_partitions.insert(served.dir.clone());
         }
-        if history.spans().next().is_some() {
+        if history.has_transactions() {
             let index = read_aborted_transactions(&self.recovered, &served.dir)?;
             self.problems
-                .count_changed_transaction_outcomes(history, served, &index);
+                .record_changed_transaction_outcomes(history, served, &index);
         }
         Ok(delivered)
     }
@@ -276,8 +278,8 @@ impl LossScan<'_> {
 /// Returns the offset from which a partition is searched for losses. The search begins at the first
 /// segment of the input, because the caller leaves out the earlier, unaffected segments of a large
 /// log.
-fn first_offset_to_scan(served: &ServedPartition, originals: &[InputSegment]) -> Option<i64> {
-    match originals.first() {
+fn first_offset_to_scan(served: &ServedPartition, segments: &[InputSegment]) -> Option<i64> {
+    match segments.first() {
         Some(first) if served.segments.contains_key(&first.base) => {
             Some(served.start.max(first.base))
         }
@@ -327,16 +329,16 @@ fn highest_offset(runs: &[ConsecutiveBatches]) -> Option<i64> {
 /// Collects the lost records of one partition.
 struct LossCollector<'a, 's> {
     broker: &'a StartupContext<'s>,
-    originals: &'a [InputSegment],
+    segments: &'a [InputSegment],
     served: ServedPartition,
     history: TransactionHistory,
     committed: Option<&'a RangeInclusive<i64>>,
     /// The offsets that are delivered or already reported as lost. Tracking them avoids reporting a
     /// duplicated batch twice.
-    done: OffsetSet,
+    accounted_for: OffsetSet,
     /// The delivered offsets that are transaction markers.
     markers: OffsetSet,
-    stops: OffsetSet,
+    blocked: OffsetSet,
     uncounted: &'a mut Vec<Location>,
     kept_by_followers: &'a mut Vec<Loss>,
     /// How much of each segment's decompression budget is used.
@@ -359,11 +361,15 @@ impl LossCollector<'_, '_> {
             i64::MIN
         };
         for run in runs {
-            let first = run.first.first.max(log_start);
-            if self.done.missing_ranges(first, run.last).is_empty() {
+            let first = run.first_range.first.max(log_start);
+            if self
+                .accounted_for
+                .missing_ranges(first, run.last)
+                .is_empty()
+            {
                 continue;
             }
-            for range in run.ranges(self.originals, self.broker.policy.read_mode) {
+            for range in run.ranges(self.segments, self.broker.policy.read_mode) {
                 let range = range?;
                 self.report_undelivered(&range, range.first.max(log_start))?;
             }
@@ -375,7 +381,7 @@ impl LossCollector<'_, '_> {
     /// application misses their records.
     fn report_uncounted(&mut self, range: DestroyedRange) {
         let DestroyedRange { place, first, last } = range;
-        let delivered = self.done.first_at_or_after(first);
+        let delivered = self.accounted_for.first_at_or_after(first);
         let is_restored = delivered.is_some_and(|at| at <= last && !self.markers.contains(at));
         let is_marker = self.may_be_marker(&place);
         let is_in_file = place.file != self.served.dir;
@@ -398,6 +404,7 @@ impl LossCollector<'_, '_> {
         let Some(end) = self.proven_log_end(first, ends) else {
             return;
         };
+        // A log start offset past the end is an error and not a deliberate deletion.
         if self.served.start <= end {
             first = first.max(self.served.start);
         }
@@ -433,10 +440,7 @@ impl LossCollector<'_, '_> {
     /// Returns the first offset that neither the input files nor a repair provide.
     fn first_offset_after_files(&self, last_known: Option<i64>) -> i64 {
         let log_end = self.served.end;
-        let last_base = self
-            .originals
-            .last()
-            .map_or(log_end, |segment| segment.base);
+        let last_base = self.segments.last().map_or(log_end, |segment| segment.base);
         let files_end = last_known.map_or(last_base, |last| last.saturating_add(1).max(last_base));
         // Records that a repair has copied from a replica are there again. A marker that it has
         // appended replaces no record.
@@ -467,9 +471,9 @@ impl LossCollector<'_, '_> {
     }
 
     fn report_undelivered(&mut self, range: &KnownOffsetRange, from: i64) -> Result<(), ReadError> {
-        for (first, last) in self.done.missing_ranges(from, range.last) {
+        for (first, last) in self.accounted_for.missing_ranges(from, range.last) {
             let offsets = first..=last;
-            match &range.by {
+            match &range.evidence {
                 OffsetEvidence::Batch(path, batch) => {
                     self.report_lost_batch_records(offsets, path, batch, None)?
                 }
@@ -530,7 +534,7 @@ impl LossCollector<'_, '_> {
 
     /// Returns true if destroyed bytes have the size of a marker, in a log with transactions.
     fn may_be_marker(&self, location: &Location) -> bool {
-        location.length == MARKER_BYTES && self.history.spans().next().is_some()
+        location.length == MARKER_BYTES && self.history.has_transactions()
     }
 
     /// Reports the records of a batch with a valid checksum. The batch can still be undecodable, if
@@ -560,12 +564,12 @@ impl LossCollector<'_, '_> {
                 continue;
             }
             next_offset = offset.saturating_add(1);
-            // A record counts as damaged only if its own batch fails to decode.
+            // A record is damaged if its own batch blocks the consumer or has a wrong base offset.
             // A record that is blocked by another batch is unreachable instead.
-            let is_broken = decoded.fault.is_some() && self.stops.contains(offset);
+            let is_blocked_by_own_batch = decoded.fault.is_some() && self.blocked.contains(offset);
             let fate = if is_truncated {
                 LossFate::Cut
-            } else if is_broken || offset_shift != 0 {
+            } else if is_blocked_by_own_batch || offset_shift != 0 {
                 LossFate::Damaged
             } else {
                 LossFate::Unreachable
@@ -575,27 +579,32 @@ impl LossCollector<'_, '_> {
                 loss = loss.with_kind(LossKind::Aborted);
             }
             self.emit_loss(Loss {
-                readable: !is_broken,
+                readable: !is_blocked_by_own_batch,
                 store_timestamp: Some(record.timestamp).filter(|time| *time >= 0),
                 keys: key_text(record),
                 ..loss
             });
         }
-        // Report the offsets that could not be decoded as lost. Skip a compacted batch, because
-        // some of its offsets may have had no record.
+        // A header that claims more records than the batch can hold proves nothing, and some
+        // offsets of a compacted batch may have had no record.
         let fits_in_batch = last.abs_diff(first) < max_records_in(batch.size);
         if decoded.fault.is_some() && !batch.is_compacted() && fits_in_batch {
-            let fate = self.unreadable_fate(&location);
-            for offset in next_offset..=last {
-                self.emit_loss(self.new_loss(offset, fate, Some(&location)));
-            }
+            self.report_undecoded(next_offset..=last, &location);
         }
         Ok(())
     }
 
+    /// Reports the records after a decode error in the batch at `location`.
+    fn report_undecoded(&mut self, offsets: RangeInclusive<i64>, location: &Location) {
+        let fate = self.unreadable_fate(location);
+        for offset in offsets {
+            self.emit_loss(self.new_loss(offset, fate, Some(location)));
+        }
+    }
+
     fn emit_loss(&mut self, loss: Loss) {
         let offset = loss.slot.offset();
-        self.done
+        self.accounted_for
             .add(offset, offset.saturating_add_unsigned(loss.more));
         let slowest = self.committed.map(|committed| *committed.start());
         loss.split_at_committed(slowest, self.visit);
@@ -638,7 +647,7 @@ impl LossCollector<'_, '_> {
         path: &StorePath,
         batch: &LocatedBatchHeader,
     ) -> Result<DecodedRecords, ReadError> {
-        let segment = self.originals.iter().find(|segment| segment.path == *path);
+        let segment = self.segments.iter().find(|segment| segment.path == *path);
         let Some(InputSegment { file, .. }) = segment else {
             return Ok(DecodedRecords::default());
         };

@@ -171,8 +171,12 @@ impl LoadAnalysis {
         let marks = broker.partition_offset_summary();
         let files = broker.file_fates(&end);
         let is_stray = |dir: &StorePath| strays.contains_key(dir);
-        let mut loaded = consumer::LoadedBroker::new(broker, is_stray, &metadata.replicas);
-        loaded.replaced_metadata = metadata.replaced_records();
+        let loaded = consumer::LoadedBroker::new(
+            broker,
+            is_stray,
+            &metadata.replicas,
+            metadata.replaced_records(),
+        );
 
         // The final sort is stable, so findings of equal severity stay in this order.
         let has_started = end.kind == EndKind::Started;
@@ -189,7 +193,7 @@ impl LoadAnalysis {
         }
         findings.extend(input_findings(broker, inputs));
         if has_started {
-            findings.extend(serving_findings(broker, store, &loaded, &partitions));
+            findings.extend(serving_findings(broker, &loaded, &partitions));
         }
         findings.stable_sort_by_key(|finding| finding.severity);
         Self {
@@ -400,7 +404,6 @@ fn input_findings(broker: &StartupContext<'_>, inputs: &StartupInputs<'_>) -> Ve
 /// and hanging transactions.
 fn serving_findings(
     broker: &StartupContext<'_>,
-    store: &Store,
     loaded: &consumer::LoadedBroker,
     partitions: &[PartitionFate],
 ) -> Vec<Finding> {
@@ -413,7 +416,8 @@ fn serving_findings(
         // Errors are ignored here: an unreadable coordinator log does not affect startup, and the
         // scan for lost records reports it.
         let recovered = broker.disk.to_store();
-        let hanging = hanging::hanging_transaction_findings(store, &recovered, logs, partitions);
+        let hanging =
+            hanging::hanging_transaction_findings(broker.store, &recovered, logs, partitions);
         findings.extend(hanging.unwrap_or_default());
     }
     findings

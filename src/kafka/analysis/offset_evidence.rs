@@ -33,7 +33,7 @@ pub(crate) struct InputSegment {
 pub(crate) struct KnownOffsetRange {
     pub first: i64,
     pub last: i64,
-    pub by: OffsetEvidence,
+    pub evidence: OffsetEvidence,
 }
 
 /// The evidence that a range of offsets existed.
@@ -54,35 +54,35 @@ pub(crate) enum OffsetEvidence {
 /// offsets. The following batches are not stored but read again on demand, because a log has
 /// millions of them.
 pub(crate) struct ConsecutiveBatches {
-    pub first: KnownOffsetRange,
+    pub first_range: KnownOffsetRange,
     /// The last offset of the last batch in this sequence of consecutive batches.
     pub last: i64,
     /// The byte range of the batches after the first one.
-    others: Range<u64>,
+    following_bytes: Range<u64>,
     pub has_transactions: bool,
 }
 
 impl From<KnownOffsetRange> for ConsecutiveBatches {
     fn from(first: KnownOffsetRange) -> Self {
-        let end = match &first.by {
+        let end = match &first.evidence {
             OffsetEvidence::Batch(_, batch) => batch.end(),
             _ => 0,
         };
         Self {
             last: first.last,
-            others: end..end,
-            has_transactions: matches!(&first.by, OffsetEvidence::Batch(_, batch) | OffsetEvidence::Neighbours(_, batch) if batch.is_transactional()),
-            first,
+            following_bytes: end..end,
+            has_transactions: matches!(&first.evidence, OffsetEvidence::Batch(_, batch) | OffsetEvidence::Neighbours(_, batch) if batch.is_transactional()),
+            first_range: first,
         }
     }
 }
 
 impl ConsecutiveBatches {
     fn is_continued_by(&self, file: &StorePath, intact: &IntactBatch) -> bool {
-        matches!(&self.first.by, OffsetEvidence::Batch(path, _) if path == file)
-            && self.others.end == intact.batch.position
+        matches!(&self.first_range.evidence, OffsetEvidence::Batch(path, _) if path == file)
+            && self.following_bytes.end == intact.batch.position
             && self.last.checked_add(1) == Some(intact.base)
-            && self.first.first <= self.last
+            && self.first_range.first <= self.last
             && intact.base <= intact.last
     }
 
@@ -93,8 +93,8 @@ impl ConsecutiveBatches {
         segments: &'s [InputSegment],
         read_mode: SegmentReadMode,
     ) -> impl Iterator<Item = Result<KnownOffsetRange, ReadError>> + use<'s> {
-        let Range { start, end } = self.others;
-        let segment = match &self.first.by {
+        let Range { start, end } = self.following_bytes;
+        let segment = match &self.first_range.evidence {
             OffsetEvidence::Batch(path, _) if start < end => {
                 segments.iter().find(|one| one.path == *path)
             }
@@ -110,7 +110,7 @@ impl ConsecutiveBatches {
                 Some(intact.map(|intact| intact.into_offset_range(path)))
             })
         });
-        std::iter::once(Ok(self.first.clone())).chain(others.into_iter().flatten())
+        std::iter::once(Ok(self.first_range.clone())).chain(others.into_iter().flatten())
     }
 }
 
@@ -180,7 +180,7 @@ pub(crate) fn scan_offsets(
     let mut runs = scanner.runs;
     let mut uncounted = Vec::new();
     if scanner.is_compacted {
-        runs.retain(|run| !matches!(run.first.by, OffsetEvidence::Gap(_)));
+        runs.retain(|run| !matches!(run.first_range.evidence, OffsetEvidence::Gap(_)));
         uncounted = scanner.destroyed;
     }
     Ok(ScannedOffsets { runs, uncounted })
@@ -198,7 +198,7 @@ impl IntactBatch {
         KnownOffsetRange {
             first: self.base,
             last: self.last,
-            by: OffsetEvidence::Batch(path.clone(), self.batch),
+            evidence: OffsetEvidence::Batch(path.clone(), self.batch),
         }
     }
 }
@@ -367,7 +367,7 @@ impl OffsetScanner {
             self.push_range(KnownOffsetRange {
                 first: expected,
                 last: last_skipped,
-                by: OffsetEvidence::Gap(self.last_damage.clone()),
+                evidence: OffsetEvidence::Gap(self.last_damage.clone()),
             });
         }
         // Only compaction or a repair leaves a gap between adjacent intact batches.
@@ -386,7 +386,7 @@ impl OffsetScanner {
         self.last_damage = None;
         match self.runs.last_mut() {
             Some(run) if run.is_continued_by(path, &intact) => {
-                (run.last, run.others.end) = (intact.last, intact.batch.end());
+                (run.last, run.following_bytes.end) = (intact.last, intact.batch.end());
                 run.has_transactions |= intact.batch.is_transactional();
             }
             _ => self.push_range(intact.into_offset_range(path)),
@@ -421,7 +421,7 @@ impl OffsetScanner {
                 self.push_range(KnownOffsetRange {
                     first: expected,
                     last: following_base.saturating_sub(1),
-                    by: OffsetEvidence::Neighbours(path.clone(), intact.batch),
+                    evidence: OffsetEvidence::Neighbours(path.clone(), intact.batch),
                 });
                 self.expected_offset = Some(following_base);
                 return;
@@ -471,7 +471,7 @@ impl OffsetScanner {
             self.push_range(KnownOffsetRange {
                 first,
                 last,
-                by: OffsetEvidence::Header(damaged),
+                evidence: OffsetEvidence::Header(damaged),
             });
             self.expected_offset = Some(last.saturating_add(1));
         }

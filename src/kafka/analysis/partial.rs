@@ -36,8 +36,7 @@ pub(crate) fn missing_file_findings(broker: &StartupContext<'_>) -> Vec<Finding>
             missing_segment_causes.push((cause, files.dir));
             findings.push(finding);
         } else if !files.is_metadata() {
-            let log_start = files.checkpointed_offset(&broker.observations.log_starts);
-            if files.first_base_offset > log_start {
+            if files.begins_after_log_start() {
                 lacking_unread_segments.push(files.dir);
             }
             findings.extend(files.missing_snapshot_finding());
@@ -47,7 +46,8 @@ pub(crate) fn missing_file_findings(broker: &StartupContext<'_>) -> Vec<Finding>
         }
         findings.extend(files.missing_index_finding());
     }
-    // One finding, which comes first, says that missing segments limit the result.
+    // One finding, which comes first, says that missing segments limit the result. It names the
+    // cause that sorts first, and the first partition with that cause.
     if let Some((cause, dir)) = missing_segment_causes.into_iter().min() {
         findings.insert(0, cause.limit(dir));
     }
@@ -202,6 +202,11 @@ impl<'b, 's> PartitionFiles<'b, 's> {
     fn checkpointed_offset(&self, read: &OffsetCheckpoint) -> i64 {
         let offset = read.offsets.as_ref().and_then(|all| all.get(&self.key));
         offset.map_or(0, |offset| 0.max(*offset))
+    }
+
+    /// Returns true if the first segment in the input begins after the checkpointed log start.
+    fn begins_after_log_start(&self) -> bool {
+        self.first_base_offset > self.checkpointed_offset(&self.broker.observations.log_starts)
     }
 
     fn is_metadata(&self) -> bool {

@@ -85,14 +85,14 @@ impl StartupContext<'_> {
             name: dir.as_str().to_owned(),
             verdict: self.partition_verdict(failure, log, totals, indexes_rebuilt),
             rule: failure.map(|failure| failure.rule.id.into()),
-            bytes: totals.total,
-            walked_bytes: totals.validated,
-            cut_readable: totals.readable,
+            bytes: totals.total_bytes,
+            walked_bytes: totals.validated_bytes,
+            cut_readable: totals.truncated_intact,
             cut_unreadable: totals.truncated_unreadable(),
-            cut_zeros: totals.unwritten,
+            cut_zeros: totals.truncated_zero_bytes,
             indexes_rebuilt,
             segments: BeforeAfter {
-                before: Some(long_of(totals.segments)),
+                before: Some(long_of(totals.segment_count)),
                 after: log.map(|log| long_len(log.segments.len())),
             },
             log_start: BeforeAfter {
@@ -126,7 +126,7 @@ impl StartupContext<'_> {
         &self,
         failed: Option<LoadFailure>,
         log: Option<&PartitionLog>,
-        part: &PartitionByteTotals,
+        totals: &PartitionByteTotals,
         indexes_rebuilt: u64,
     ) -> PartitionVerdict {
         match (failed, log) {
@@ -134,10 +134,11 @@ impl StartupContext<'_> {
             (Some(_), _) => PartitionVerdict::Fails,
             (None, None) => PartitionVerdict::NotLoaded,
             (None, Some(log)) if log.name.mark == DirSuffix::Delete => PartitionVerdict::ToDelete,
-            (None, Some(_)) if part.truncated_bytes() > 0 => PartitionVerdict::Cut,
+            (None, Some(_)) if totals.truncated_bytes() > 0 => PartitionVerdict::Cut,
             (None, Some(_)) if indexes_rebuilt > 0 => PartitionVerdict::Rebuilt,
             (None, Some(_))
-                if self.observations.clean_shutdown_file.is_some() && part.validated == 0 =>
+                if self.observations.clean_shutdown_file.is_some()
+                    && totals.validated_bytes == 0 =>
             {
                 PartitionVerdict::NotRead
             }

@@ -81,12 +81,7 @@ pub(crate) fn predict_retention_deletions(
     let partitions = loaded.partitions.iter().filter(|log| {
         !log.is_stray && !matches!(log.name.mark, DirSuffix::Delete | DirSuffix::Stray)
     });
-    // The broker has been idle since the newest record in any of its active segments.
-    let idle_ms = partitions
-        .clone()
-        .filter_map(|log| newest_record_timestamp(&mut broker, log.segments.values().next_back()?))
-        .max()
-        .map(|newest| now_ms.saturating_sub(newest));
+    let idle_ms = idle_time_ms(&mut broker, partitions.clone(), now_ms);
     let mut totals = RetentionDeletionTotals::default();
     for partition in partitions {
         let retention = loaded.settings.retention(&partition.name.topic);
@@ -95,8 +90,8 @@ pub(crate) fn predict_retention_deletions(
             .max_age_ms()
             .zip(idle_ms)
             .is_some_and(|(max_age_ms, idle_ms)| idle_ms > max_age_ms);
-        let is_emptied = outlasted_retention && expired.len() == partition.segments.len();
-        totals.add_partition(&mut broker, partition, &expired, is_emptied);
+        let is_emptied_by_idling = outlasted_retention && expired.len() == partition.segments.len();
+        totals.add_partition(&mut broker, partition, &expired, is_emptied_by_idling);
         for segment in expired {
             forecast
                 .files
@@ -108,6 +103,19 @@ pub(crate) fn predict_retention_deletions(
         forecast.add_finding(finding, empties_partition);
     }
     forecast
+}
+
+/// Returns the time since the newest record in the active segments, if any has a timestamp.
+fn idle_time_ms<'p>(
+    broker: &mut StartupContext<'_>,
+    partitions: impl Iterator<Item = &'p ServedPartition>,
+    now_ms: i64,
+) -> Option<i64> {
+    partitions
+        .filter_map(|log| log.segments.values().next_back())
+        .filter_map(|active| newest_record_timestamp(broker, active))
+        .max()
+        .map(|newest| now_ms.saturating_sub(newest))
 }
 
 /// Returns the broker's memory and its files directly after loading.
@@ -135,13 +143,13 @@ pub(crate) fn settings_to_keep_segments(
             continue;
         };
         let limits = loaded.settings.retention(&name.topic);
-        match deletion.because {
-            DeletionReason::Age if !limits.is_ms_overridden => lifts_time_limit = true,
-            DeletionReason::Size => {}
-            _ => continue,
-        }
+        let can_lift_time_limit =
+            deletion.because == DeletionReason::Age && !limits.is_ms_overridden;
+        lifts_time_limit |= can_lift_time_limit;
         // A segment that is kept despite its age can still exceed the size limit.
-        lifts_size_limit |= limits.max_bytes().is_some() && !limits.is_bytes_overridden;
+        if can_lift_time_limit || deletion.because == DeletionReason::Size {
+            lifts_size_limit |= limits.max_bytes().is_some() && !limits.is_bytes_overridden;
+        }
     }
     let unlimited = |key: &str| (key.to_owned(), UNLIMITED.to_owned());
     let mut lines = Vec::new();
@@ -202,14 +210,14 @@ fn segment_blocking_retention(
 }
 
 impl RetentionDeletionTotals {
-    /// Adds the expired segments of a partition. `is_emptied` is true if it loses all its segments
-    /// because the broker was idle.
+    /// Adds the expired segments of a partition. `is_emptied_by_idling` is true if it loses all its
+    /// segments because the broker was idle.
     fn add_partition(
         &mut self,
         broker: &mut StartupContext<'_>,
         partition: &ServedPartition,
         expired: &[ExpiredSegment<'_>],
-        is_emptied: bool,
+        is_emptied_by_idling: bool,
     ) {
         // Segments before the log start offset are already invisible to consumers, so they are not
         // counted.
@@ -230,7 +238,7 @@ impl RetentionDeletionTotals {
         self.newest_timestamp = self.newest_timestamp.max(newest_timestamp);
         self.first_partition
             .get_or_insert_with(|| partition.dir.clone());
-        if is_emptied {
+        if is_emptied_by_idling {
             self.first_emptied
                 .get_or_insert_with(|| partition.dir.clone());
         }

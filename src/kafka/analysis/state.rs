@@ -49,22 +49,15 @@ fn file_change_label(
         return None;
     }
     let is_zeros = |bytes: &[u8]| bytes.iter().all(|byte| *byte == 0);
-    let label = if let Some(removed) = before.strip_prefix(after.as_slice()) {
-        if is_zeros(removed) {
-            "padding-cut"
-        } else {
-            "truncated"
-        }
-    } else if let Some(added) = after.strip_prefix(before.as_slice()) {
-        if is_zeros(added) {
-            "padded"
-        } else {
-            "appended"
-        }
-    } else {
-        "rewritten"
-    };
-    Some(label)
+    let removed_tail = before.strip_prefix(after.as_slice());
+    let added_tail = after.strip_prefix(before.as_slice());
+    Some(match (removed_tail, added_tail) {
+        (Some(tail), _) if is_zeros(tail) => "padding-cut",
+        (Some(_), _) => "truncated",
+        (None, Some(tail)) if is_zeros(tail) => "padded",
+        (None, Some(_)) => "appended",
+        (None, None) => "rewritten",
+    })
 }
 
 /// The files directly in a folder, by file name.
@@ -83,22 +76,21 @@ fn files_in_folder(disk: &Overlay, dir: &StorePath) -> FilesByName {
 /// Returns the state of a producer. Each of its batches is an array of the first and last sequence
 /// number, the first and last offset, and the timestamp.
 fn producer_json(id: i64, producer: &ProducerEntry, quirks: ProducerQuirks) -> Value {
-    let first_sequence = |last: i32, delta: i32| {
-        if quirks.counts_sequences {
-            last.wrapping_sub(delta)
-        } else {
-            decrement_sequence(last, delta)
-        }
-    };
     let batches: Vec<Value> = producer
         .batches
         .iter()
         .map(|batch| {
-            let delta = i64::from(batch.offset_delta);
+            // A release that derives offsets from sequence numbers ignores their wraparound.
+            let first_sequence = if quirks.counts_sequences {
+                batch.last_sequence.wrapping_sub(batch.offset_delta)
+            } else {
+                decrement_sequence(batch.last_sequence, batch.offset_delta)
+            };
+            let first_offset = batch.last_offset.wrapping_sub(batch.offset_delta.into());
             json!([
-                first_sequence(batch.last_sequence, batch.offset_delta),
+                first_sequence,
                 batch.last_sequence,
-                batch.last_offset.wrapping_sub(delta),
+                first_offset,
                 batch.last_offset,
                 batch.timestamp
             ])
@@ -114,7 +106,7 @@ fn producer_json(id: i64, producer: &ProducerEntry, quirks: ProducerQuirks) -> V
     })
 }
 
-fn snapshot_json(file: &dyn ReadAt, old: ProducerQuirks) -> Value {
+fn snapshot_json(file: &dyn ReadAt, quirks: ProducerQuirks) -> Value {
     match snapshot::read(&read_all(file)) {
         Ok(entries) => {
             let by_id: BTreeMap<i64, Value> = entries
@@ -124,8 +116,8 @@ fn snapshot_json(file: &dyn ReadAt, old: ProducerQuirks) -> Value {
                         entry.producer_id,
                         producer_json(
                             entry.producer_id,
-                            &ProducerEntry::from_snapshot_entry(entry, old),
-                            old,
+                            &ProducerEntry::from_snapshot_entry(entry, quirks),
+                            quirks,
                         ),
                     )
                 })
@@ -226,51 +218,77 @@ fn value_or_error_json(value: StartupResult<Value>) -> Value {
     }
 }
 
+/// Sets a member of `object`, which must be a JSON object. A new member comes last.
+fn set_member(object: &mut Value, key: &str, value: Value) {
+    debug_assert!(object.is_object());
+    if let Value::Object(members) = object {
+        members.insert(key.to_owned(), value);
+    }
+}
+
+/// How log loading ended, as the dumps distinguish it.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum LoadResult {
+    Loaded,
+    /// The broker caught an exception and took the directory offline.
+    Offline,
+    /// Loading did not finish, so the dump has no state for any log.
+    Exception,
+}
+
+impl LoadResult {
+    fn label(self) -> &'static str {
+        match self {
+            Self::Loaded => "ok",
+            Self::Offline => "offline",
+            Self::Exception => "exception",
+        }
+    }
+}
+
 impl StartupContext<'_> {
     /// Returns the simulated broker's state directly after log loading, as JSON.
     pub(crate) fn state_json(&mut self, end: &StartupEnd) -> Value {
-        let has_started = end.kind == EndKind::Started;
-        let went_offline = self
-            .offline
-            .as_ref()
-            .is_some_and(|failure| end.rule.as_deref() == Some(failure.rule.id));
-        let has_failed = !has_started && !went_offline;
-        let result = if has_started {
-            "ok"
-        } else if went_offline {
-            "offline"
-        } else {
-            "exception"
-        };
-        let clean_shutdown_text = self
-            .observations
-            .clean_shutdown_file
-            .as_deref()
-            .map(latin1_text);
-        let recovery_points = checkpoint_json(&self.observations.recovery_points);
-        let log_starts = checkpoint_json(&self.observations.log_starts);
-        let mut members = Map::new();
-        let mut insert = |key: &str, value: Value| members.insert(key.to_owned(), value);
-        insert("cleanShutdown", clean_shutdown_text.is_some().into());
-        insert("cleanShutdownFile", json!(clean_shutdown_text));
-        insert("recoveryPoints", recovery_points);
-        insert("logStartOffsets", log_starts);
-        insert("result", result.into());
-        let mut log_states = BTreeMap::new();
-        if has_failed {
-            insert("exception", json!([{"rule": end.rule}]));
-        } else {
-            log_states = self.all_logs_json();
+        let result = self.load_result(end);
+        let clean_shutdown_file = self.observations.clean_shutdown_file.as_deref();
+        let mut state = json!({
+            "cleanShutdown": clean_shutdown_file.is_some(),
+            "cleanShutdownFile": clean_shutdown_file.map(latin1_text),
+            "recoveryPoints": checkpoint_json(&self.observations.recovery_points),
+            "logStartOffsets": checkpoint_json(&self.observations.log_starts),
+            "result": result.label(),
+        });
+        if result == LoadResult::Exception {
+            set_member(&mut state, "exception", json!([{"rule": end.rule}]));
         }
-        insert("partitions", self.all_partitions_json(&log_states));
-        let mut root_files = files_in_folder(&self.disk, &StorePath::new(""));
-        root_files.remove(layout::LOCK);
-        insert("rootAfter", sizes_and_crcs(&root_files).into());
-        Value::Object(members)
+        set_member(&mut state, "partitions", self.all_partitions_json(result));
+        set_member(&mut state, "rootAfter", self.root_files_json());
+        state
+    }
+
+    fn load_result(&self, end: &StartupEnd) -> LoadResult {
+        if end.kind == EndKind::Started {
+            return LoadResult::Loaded;
+        }
+        match &self.offline {
+            Some(failure) if end.rule.as_deref() == Some(failure.rule.id) => LoadResult::Offline,
+            _ => LoadResult::Exception,
+        }
+    }
+
+    /// Returns the size and checksum of each file in the directory's root, except the lock file.
+    fn root_files_json(&self) -> Value {
+        let mut files = files_in_folder(&self.disk, &StorePath::new(""));
+        files.remove(layout::LOCK);
+        sizes_and_crcs(&files).into()
     }
 
     /// Returns an entry for each folder of the input, sorted by name.
-    fn all_partitions_json(&self, log_states: &BTreeMap<String, Value>) -> Value {
+    fn all_partitions_json(&mut self, result: LoadResult) -> Value {
+        let log_states = match result {
+            LoadResult::Loaded | LoadResult::Offline => self.all_logs_json(),
+            LoadResult::Exception => BTreeMap::new(),
+        };
         let root = StorePath::new("");
         let entries = self.store.list(&root).unwrap_or_default().into_iter();
         let dirs: BTreeSet<String> = entries
@@ -421,8 +439,8 @@ impl StartupContext<'_> {
             "filesAfter": sizes_and_crcs(&after),
             "snapshots": self.snapshots_json(&after),
         });
-        if let (Some(state), Value::Object(members)) = (state, &mut dump) {
-            members.insert("state".to_owned(), state.clone());
+        if let Some(state) = state {
+            set_member(&mut dump, "state", state.clone());
         }
         dump
     }

@@ -47,36 +47,49 @@ pub(crate) fn find_stray_partitions(
     if !runs_kraft {
         return strays;
     }
-    let is_not_migrated = is_zookeeper_dir && rules_out_migration(options, image);
-    let node_id = read_node_id(store);
-    // Without the metadata and both ids, a partition is assumed to be assigned to this node.
-    let is_unassigned = |log: &PartitionLog| match (image, node_id, &log.topic_id) {
-        (Some(image), Some(node_id), Some(topic_id)) => {
-            !image.has(topic_id, log.name.partition, node_id)
-        }
-        _ => false,
+    let rules = StrayRules {
+        is_not_migrated: is_zookeeper_dir && rules_out_migration(options, image),
+        image,
+        node_id: read_node_id(store),
     };
     for log in &broker.logs {
-        let has_suffix = log.name.mark != DirSuffix::None;
-        let is_empty = log.log_end <= log.log_start;
-        if has_suffix || is_empty {
-            continue;
+        let has_records = log.log_end > log.log_start;
+        if log.name.mark == DirSuffix::None
+            && has_records
+            && let Some(reason) = rules.reason_for(broker, log)
+        {
+            strays.insert(log.dir.clone(), reason);
         }
-        let has_id_file = store
-            .get(&log.dir.join(layout::PARTITION_METADATA))
-            .is_some();
-        let reason = if is_not_migrated && log.dir.as_str() != layout::METADATA_DIR {
-            StrayReason::NotMigrated
-        } else if !has_id_file && broker.policy.renames_strays {
-            StrayReason::NoTopicId
-        } else if has_id_file && is_unassigned(log) {
-            StrayReason::Unassigned
-        } else {
-            continue;
-        };
-        strays.insert(log.dir.clone(), reason);
     }
     strays
+}
+
+/// The facts by which a KRaft node decides which of its partitions are stray.
+struct StrayRules<'i> {
+    /// See [`StrayReason::NotMigrated`].
+    is_not_migrated: bool,
+    image: Option<&'i ClusterImage>,
+    node_id: Option<i64>,
+}
+
+impl StrayRules<'_> {
+    /// Returns the reason why `log` is not served, or `None` if it is.
+    fn reason_for(&self, broker: &StartupContext<'_>, log: &PartitionLog) -> Option<StrayReason> {
+        if self.is_not_migrated && log.dir.as_str() != layout::METADATA_DIR {
+            return Some(StrayReason::NotMigrated);
+        }
+        let id_file = log.dir.join(layout::PARTITION_METADATA);
+        if broker.store.get(&id_file).is_none() {
+            return broker
+                .policy
+                .renames_strays
+                .then_some(StrayReason::NoTopicId);
+        }
+        // Without the metadata and both ids, a partition is assumed to be assigned to this node.
+        let topic_id = log.topic_id.as_ref()?;
+        let is_assigned = self.image?.has(topic_id, log.name.partition, self.node_id?);
+        (!is_assigned).then_some(StrayReason::Unassigned)
+    }
 }
 
 /// Returns true if a ZooKeeper directory cannot have been migrated. A migration puts the topics

@@ -71,7 +71,7 @@ pub(crate) struct TransactionHistory {
     /// Each producer's sequences of consecutive transactional batches, keyed by producer id and
     /// first offset.
     spans: BTreeMap<(i64, i64), TransactionSpan>,
-    pub missing: Vec<MissingTransactionMarker>,
+    pub missing_markers: Vec<MissingTransactionMarker>,
 }
 
 impl TransactionHistory {
@@ -111,6 +111,11 @@ impl TransactionHistory {
         self.spans.values()
     }
 
+    /// Returns true if the partition has any transactional records.
+    pub fn has_transactions(&self) -> bool {
+        !self.spans.is_empty()
+    }
+
     /// Returns true if the batch belongs to an aborted transaction.
     pub fn is_aborted(&self, batch: &LocatedBatchHeader) -> bool {
         self.outcome_of(batch) == Some(TransactionOutcome::Aborted)
@@ -142,7 +147,7 @@ impl TransactionHistory {
     ) -> Result<(), ReadError> {
         let mut next_outcome = TransactionOutcome::Open;
         let mut gaps_end = scan.gaps.len();
-        for (index_from_end, (gaps_start, event)) in events.list.iter().rev().enumerate() {
+        for (index_from_end, (gaps_start, event)) in events.timeline.iter().rev().enumerate() {
             let is_last_event = index_from_end == 0;
             // These gaps are between this event and the producer's next one.
             let gaps = scan.gaps.get(*gaps_start..gaps_end).unwrap_or_default();
@@ -163,13 +168,13 @@ impl TransactionHistory {
             // The coordinator may not yet have written the marker of a producer's last span.
             let was_marker_written = inferred.had_marker || !is_last_event;
             if was_marker_written && outcome.needs_marker_before(next_outcome) {
-                self.missing.push(MissingTransactionMarker {
+                self.missing_markers.push(MissingTransactionMarker {
                     producer: span.producer,
                     epoch: span.epoch,
                     coordinator_epoch: events.coordinator_epoch,
                     commit: outcome == TransactionOutcome::Committed,
                     time_ms: span.time_ms,
-                    offset: gaps.first().map_or(scan.end, |gap| gap.first),
+                    offset: gaps.first().map_or(scan.next_offset, |gap| gap.first),
                 });
             }
             next_outcome = outcome;
@@ -330,7 +335,7 @@ impl TransactionOutcomeEvidence<'_> {
             .iter()
             .map(|segment| segment.base)
             .find(|base| *base > gap.first);
-        let rest = gap.next..next_segment.unwrap_or(i64::MAX);
+        let rest = gap.end..next_segment.unwrap_or(i64::MAX);
         self.aborted
             .iter()
             .any(|txn| rest.contains(&txn.last_offset))
@@ -340,7 +345,8 @@ impl TransactionOutcomeEvidence<'_> {
 /// Offsets whose batches are destroyed and may have included a marker.
 struct OffsetGap {
     first: i64,
-    next: i64,
+    /// The offset after the gap.
+    end: i64,
 }
 
 enum ProducerEvent {
@@ -352,7 +358,7 @@ enum ProducerEvent {
 struct ProducerEvents {
     /// The producer's batch sequences and markers in log order, each with the number of damaged
     /// ranges before it.
-    list: Vec<(usize, ProducerEvent)>,
+    timeline: Vec<(usize, ProducerEvent)>,
     coordinator_epoch: i32,
 }
 
@@ -361,7 +367,7 @@ impl ProducerEvents {
     /// separates it from the previous span, the two are merged.
     fn add_span(&mut self, gaps_before: usize, mut span: TransactionSpan) {
         let adjacent_event = self
-            .list
+            .timeline
             .last_mut()
             .filter(|(gaps, _)| *gaps == gaps_before);
         match adjacent_event {
@@ -377,7 +383,7 @@ impl ProducerEvents {
             }
             None => {}
         }
-        self.list.push((gaps_before, ProducerEvent::Span(span)));
+        self.timeline.push((gaps_before, ProducerEvent::Span(span)));
     }
 }
 
@@ -387,7 +393,10 @@ struct TransactionScan {
     producers: BTreeMap<i64, ProducerEvents>,
     gaps: Vec<OffsetGap>,
     /// The offset after the last intact batch.
-    end: i64,
+    next_offset: i64,
+    /// The number of offsets since that batch that held data, and so no marker, according to the
+    /// headers of damaged batches.
+    damaged_data_offsets: u64,
 }
 
 impl TransactionScan {
@@ -400,50 +409,54 @@ impl TransactionScan {
         let mut scan = Self::default();
         let mut current_reader: Option<BatchReader<'_>> = None;
         let mut previous_batch_end = 0;
-        // Counts the offsets in the current gap that held data according to a damaged batch's
-        // header. Those offsets cannot have held a marker.
-        let mut data_offsets = 0u64;
         for range in runs.iter().flat_map(|run| run.ranges(segments, read_mode)) {
             let range = range?;
-            let (path, batch) = match &range.by {
+            let (path, batch) = match &range.evidence {
                 OffsetEvidence::Batch(path, batch) | OffsetEvidence::Neighbours(path, batch) => {
                     (path, batch)
                 }
+                // A damaged batch held data unless it has the size of a marker.
                 OffsetEvidence::Header(location) if location.length != MARKER_BYTES => {
                     let count = range.last.abs_diff(range.first).saturating_add(1);
-                    data_offsets = data_offsets.saturating_add(count);
+                    scan.damaged_data_offsets = scan.damaged_data_offsets.saturating_add(count);
                     continue;
                 }
                 OffsetEvidence::Header(_) | OffsetEvidence::Gap(_) => continue,
             };
-            let has_room_for_marker = match &current_reader {
-                Some(reader) if reader.path() == path => {
-                    batch.position.saturating_sub(previous_batch_end) >= MARKER_BYTES
-                }
-                // The previous batch is in another file, and an entire segment may be missing in
-                // between.
-                Some(_) => true,
-                None => false,
-            };
+            let previous_path = current_reader.as_ref().map(BatchReader::path);
+            // An entire segment may be missing between the batches of two files.
+            let has_room_for_marker = previous_path.is_some_and(|previous_path| {
+                previous_path != path
+                    || batch.position.saturating_sub(previous_batch_end) >= MARKER_BYTES
+            });
+            // `runs` come from `segments`, so the segment is always found.
             let Some(reader) = switch_to_segment(&mut current_reader, segments, path, read_mode)
             else {
                 continue;
             };
-            let skipped_offsets = pos_of(range.first.saturating_sub(scan.end));
-            if has_room_for_marker && skipped_offsets > data_offsets {
-                scan.gaps.push(OffsetGap {
-                    first: scan.end,
-                    next: range.first,
-                });
+            if has_room_for_marker {
+                scan.add_gap_before(range.first);
             }
             if batch.is_transactional() {
                 scan.add_batch(reader, batch, range.first, range.last)?;
             }
-            scan.end = range.last.saturating_add(1);
+            scan.next_offset = range.last.saturating_add(1);
+            scan.damaged_data_offsets = 0;
             previous_batch_end = batch.end();
-            data_offsets = 0;
         }
         Ok(scan)
+    }
+
+    /// Records the offsets between the last intact batch and `offset` as a gap, unless all of them
+    /// are known to have held data.
+    fn add_gap_before(&mut self, offset: i64) {
+        let skipped_offsets = pos_of(offset.saturating_sub(self.next_offset));
+        if skipped_offsets > self.damaged_data_offsets {
+            self.gaps.push(OffsetGap {
+                first: self.next_offset,
+                end: offset,
+            });
+        }
     }
 
     /// Adds a transactional batch with the offsets `first..=last` to its producer's events. A batch
@@ -471,7 +484,7 @@ impl TransactionScan {
                 let commit = is_commit_marker(record);
                 let marker = ProducerEvent::Marker { commit, time_ms };
                 events.coordinator_epoch = marker_coordinator_epoch(record).unwrap_or(0);
-                events.list.push((gaps_before, marker));
+                events.timeline.push((gaps_before, marker));
             }
             return Ok(());
         }

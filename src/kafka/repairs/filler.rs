@@ -28,6 +28,8 @@ pub(super) const MIN_MESSAGE_BYTES: u64 = 26;
 pub(super) const LENGTH: usize = 8;
 /// The position of the checksum in a v2 batch.
 pub(super) const CRC: usize = 17;
+/// The magic byte of a v2 batch.
+pub(super) const MAGIC_V2: u8 = 2;
 /// The bit that is set in every byte of a varint but the last.
 const VARINT_CONTINUES: u8 = 0x80;
 
@@ -46,6 +48,17 @@ pub(super) struct MissingBatchRange {
     pub leader_epoch: i32,
 }
 
+impl MissingBatchRange {
+    /// Returns the edit that writes `bytes` at the front of the range.
+    pub fn write_edit(&self, bytes: Vec<u8>) -> Edit {
+        Edit::Write {
+            path: self.path.clone(),
+            offset: self.position,
+            bytes: HexBytes(bytes),
+        }
+    }
+}
+
 /// Returns the edits that fill a destroyed range with the lost `markers` and filler batches.
 /// Markers for which the range has no free offset or no space are left out, and so is a remainder
 /// that is too short for any filler. The simulated startup on the result shows what either costs.
@@ -59,22 +72,13 @@ pub(super) fn fill_hole_with_filler_batches(
     let Some(file) = store.get(&hole.path) else {
         return Ok(Vec::new());
     };
-    let mut unfilled = UnfilledRange {
-        position: hole.position,
-        bytes: hole.size.unwrap_or(0),
-        next_offset: hole.offsets.start,
-    };
     let mut edits = Vec::new();
-    let marker_bytes = place_markers(hole, markers, &mut unfilled);
+    let (marker_bytes, mut unfilled) = place_markers(hole, markers);
     if !marker_bytes.is_empty() {
-        edits.push(Edit::Write {
-            path: hole.path.clone(),
-            offset: hole.position,
-            bytes: HexBytes(marker_bytes),
-        });
+        edits.push(hole.write_edit(marker_bytes));
     }
     let mut window = ReadWindow::for_point_reads(&**file);
-    while unfilled.bytes > 0 {
+    while unfilled.size > 0 {
         let position = unfilled.position;
         let size = unfilled.next_filler_size();
         let buffered = window
@@ -102,7 +106,7 @@ fn encode_next_filler(
     let last_free_offset = hole.offsets.end.saturating_sub(1);
     let first_offset = unfilled.next_offset.min(last_free_offset);
     // Each filler takes one offset, and the final one takes all that remain.
-    let last_offset = if size == unfilled.bytes {
+    let last_offset = if size == unfilled.size {
         last_free_offset
     } else {
         first_offset
@@ -126,7 +130,7 @@ fn encode_next_filler(
 /// The part of a destroyed range that has not been filled yet.
 struct UnfilledRange {
     position: u64,
-    bytes: u64,
+    size: u64,
     next_offset: i64,
 }
 
@@ -134,27 +138,27 @@ impl UnfilledRange {
     /// If the range needs several batches, this leaves at least a header's worth of bytes for the
     /// next one.
     fn next_filler_size(&self) -> u64 {
-        if self.bytes <= MAX_FILLER_BYTES {
-            self.bytes
+        if self.size <= MAX_FILLER_BYTES {
+            self.size
         } else {
-            MAX_FILLER_BYTES.min(self.bytes.saturating_sub(HEADER_U64))
+            MAX_FILLER_BYTES.min(self.size.saturating_sub(HEADER_U64))
         }
     }
 
     /// Moves past a filler of `size` bytes.
     fn advance(&mut self, size: u64) {
         self.position = self.position.saturating_add(size);
-        self.bytes = self.bytes.saturating_sub(size);
+        self.size = self.size.saturating_sub(size);
         self.next_offset = self.next_offset.saturating_add(1);
     }
 }
 
-/// Encodes as many of `markers` as fit at the front of `hole`, and moves `unfilled` past them.
+/// Encodes as many of `markers` as fit at the front of `hole`. Returns their bytes, and the part of
+/// the hole that remains.
 fn place_markers(
     hole: &MissingBatchRange,
     markers: &[MissingTransactionMarker],
-    unfilled: &mut UnfilledRange,
-) -> Vec<u8> {
+) -> (Vec<u8>, UnfilledRange) {
     let max_markers = hole
         .size
         .map_or(usize::MAX, |size| usize_of(size / MARKER_BYTES));
@@ -164,24 +168,31 @@ fn place_markers(
         .take(max_markers)
         .collect();
     let placed_bytes = MARKER_BYTES.saturating_mul(u64_of(placed.len()));
-    unfilled.bytes = unfilled.bytes.saturating_sub(placed_bytes);
-    unfilled.next_offset = unfilled.next_offset.saturating_add(long_len(placed.len()));
-    // Pad the last marker to cover the rest of the range if no filler batch can follow it, for lack
-    // of space or of a free offset.
-    let filler_can_follow = unfilled.bytes >= HEADER_U64 && unfilled.next_offset < hole.offsets.end;
-    let mut encoded = Vec::new();
-    for (marker, offset) in placed {
-        let is_last = offset.saturating_add(1) == unfilled.next_offset;
-        let mut size = MARKER_BYTES;
-        if is_last && !filler_can_follow {
-            size = size.saturating_add(unfilled.bytes);
-            unfilled.bytes = 0;
-        }
-        let bytes = encode_transaction_marker(marker, offset, hole.leader_epoch, size);
-        encoded.extend(bytes.unwrap_or_default());
-    }
-    unfilled.position = unfilled.position.saturating_add(u64_of(encoded.len()));
-    encoded
+    let spare_bytes = hole.size.unwrap_or(0).saturating_sub(placed_bytes);
+    let next_offset = hole.offsets.start.saturating_add(long_len(placed.len()));
+    // The last marker covers the rest of the hole if no filler batch can follow it, for lack of
+    // space or of a free offset.
+    let filler_can_follow = spare_bytes >= HEADER_U64 && next_offset < hole.offsets.end;
+    let last_padding = if placed.is_empty() || filler_can_follow {
+        0
+    } else {
+        spare_bytes
+    };
+    let encoded: Vec<u8> = placed
+        .into_iter()
+        .filter_map(|(marker, offset)| {
+            let is_last = offset.saturating_add(1) == next_offset;
+            let size = MARKER_BYTES.saturating_add(if is_last { last_padding } else { 0 });
+            encode_transaction_marker(marker, offset, hole.leader_epoch, size)
+        })
+        .flatten()
+        .collect();
+    let unfilled = UnfilledRange {
+        position: hole.position.saturating_add(u64_of(encoded.len())),
+        size: spare_bytes.saturating_sub(last_padding),
+        next_offset,
+    };
+    (encoded, unfilled)
 }
 
 /// Encodes a COMMIT or ABORT marker of `size` bytes. Kafka ignores what follows the coordinator's
@@ -266,7 +277,6 @@ fn empty_batch(
     last_offset: i64,
     leader_epoch: i32,
 ) -> Vec<u8> {
-    const MAGIC_V2: u8 = 2;
     const CRC_PLACEHOLDER: u32 = 0;
     const NO_ATTRIBUTES: i16 = 0;
     const NO_PRODUCER_EPOCH: i16 = -1;

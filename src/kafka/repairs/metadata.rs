@@ -15,7 +15,7 @@
 //! fails on replaying such a record.
 
 use super::filler::{MissingBatchRange, encode_batch_padded_to_size};
-use super::segments;
+use super::segments::{self, SegmentRepairs};
 use crate::decode::num::{pos_of, u64_of, usize_of};
 use crate::kafka::analysis::losses::input_segments;
 use crate::kafka::analysis::offset_evidence::{
@@ -34,10 +34,11 @@ use crate::kafka::open::replicas::NodeReplicationState;
 use crate::kafka::release::SegmentReadMode;
 use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader, read_small_file};
 use crate::kafka::writing::batch::{BatchHeaderFields, encode_batch};
-use crate::recovery::edit::{self, Edit, HexBytes};
+use crate::recovery::edit::{self, Edit};
 use crate::recovery::result::plan::Repair;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 
 const NO_OP_BATCH_BYTES: u64 = 72;
 /// The largest batch that KRaft accepts (`KafkaRaftClient.MAX_BATCH_SIZE_BYTES`).
@@ -55,54 +56,31 @@ pub(super) fn repair_metadata_log(
     read_mode: SegmentReadMode,
     replicas: &NodeReplicationState,
 ) -> Result<Option<Repair>, ReadError> {
-    let repaired =
-        segments::repair_segments(store, read_mode, &StorePath::new(layout::METADATA_DIR))?;
-    let lost_tail = repaired.truncated_tail().cloned();
-    let mut edits = repaired.edits;
-    // A range without a size is only the end of a segment, not destroyed data.
-    let holes: Vec<&MissingBatchRange> = repaired
-        .holes
-        .iter()
-        .filter(|hole| hole.size.is_some())
-        .collect();
-    if holes.is_empty() && edits.is_empty() {
+    let repaired = repair_metadata_segments(store, read_mode)?;
+    let has_holes = repaired.destroyed_ranges().next().is_some();
+    if !has_holes && repaired.edits.is_empty() {
         return Ok(None);
     }
-    let restored = edit::apply(store, &edits)?;
-    let has_lost_records = !holes.is_empty() || lost_tail.is_some();
+    let restored = edit::apply(store, &repaired.edits)?;
+    let has_lost_records = has_holes || repaired.truncated_tail().is_some();
     // The folders show a partition's entire assignment only if there is no other node.
-    let mut unplaced_records = match ClusterImage::read_past_damage(&restored)? {
-        Some(image) if replicas.is_single_node() && has_lost_records => {
-            rebuild_lost_records(store, read_mode, &image)?
-        }
-        _ => Vec::new(),
+    let rebuilt_records = if has_lost_records && replicas.is_single_node() {
+        rebuild_lost_records(&restored, read_mode)?
+    } else {
+        Vec::new()
     };
-    let replaces_records = !holes.is_empty() || !unplaced_records.is_empty();
+    let replaces_records = has_holes || !rebuilt_records.is_empty();
     // Startup truncates a torn tail itself.
     let is_truncation = |edit: &Edit| matches!(edit, Edit::Truncate { .. });
-    if !replaces_records && edits.iter().all(is_truncation) {
+    if !replaces_records && repaired.edits.iter().all(is_truncation) {
         return Ok(None);
     }
-    for hole in &holes {
-        let Some(bytes) =
-            encode_replacement_metadata_batches(&restored, read_mode, hole, &mut unplaced_records)?
-        else {
-            return Ok(None);
-        };
-        edits.push(Edit::Write {
-            path: hole.path.clone(),
-            offset: hole.position,
-            bytes: HexBytes(bytes),
-        });
-    }
-    if let Some(tail) = &lost_tail
-        && let Some(append) = append_records(&restored, read_mode, tail, &unplaced_records)?
-    {
-        edits.push(append);
-        unplaced_records.clear();
-    }
-    // The repair is incomplete if the log had no room for some of the rebuilt records.
-    if !replays_without_errors(&edit::apply(store, &edits)?)? || !unplaced_records.is_empty() {
+    let Some(writes) = replacement_edits(&restored, read_mode, &repaired, &rebuilt_records)? else {
+        return Ok(None);
+    };
+    let mut edits = repaired.edits;
+    edits.extend(writes);
+    if !replays_without_errors(&edit::apply(store, &edits)?)? {
         return Ok(None);
     }
     let id = if replaces_records {
@@ -119,60 +97,101 @@ pub(crate) fn count_records_in_lost_tail(
     store: &Store,
     read_mode: SegmentReadMode,
 ) -> Result<u64, ReadError> {
-    let repaired =
-        segments::repair_segments(store, read_mode, &StorePath::new(layout::METADATA_DIR))?;
-    match ClusterImage::read_past_damage(store)? {
-        Some(image) if repaired.truncated_tail().is_some() => Ok(u64_of(
-            rebuild_lost_records(store, read_mode, &image)?.len(),
-        )),
-        _ => Ok(0),
+    let repaired = repair_metadata_segments(store, read_mode)?;
+    if repaired.truncated_tail().is_none() {
+        return Ok(0);
     }
+    Ok(u64_of(rebuild_lost_records(store, read_mode)?.len()))
 }
 
-/// Returns the edit that appends `records` as one batch at `tail`, the end of the log in `store`.
-/// Returns `None` if there is no record, or if the controller would not replay the batch.
-fn append_records(
+fn repair_metadata_segments(
     store: &Store,
     read_mode: SegmentReadMode,
-    tail: &MissingBatchRange,
-    records: &[Vec<u8>],
-) -> Result<Option<Edit>, ReadError> {
-    let mut records = records.to_vec();
-    let Some(last_record) = records.last_mut() else {
+) -> Result<SegmentRepairs, ReadError> {
+    segments::repair_segments(store, read_mode, &StorePath::new(layout::METADATA_DIR))
+}
+
+/// Returns the edits that fill every destroyed range of the log. Each of `rebuilt_records` takes
+/// the earliest offset that may have held one, and the rest replace a truncated tail.
+///
+/// `restored` must have the edits of `repaired` applied. Returns `None` if a range cannot be filled
+/// or a record finds no room.
+fn replacement_edits(
+    restored: &Store,
+    read_mode: SegmentReadMode,
+    repaired: &SegmentRepairs,
+    rebuilt_records: &[Vec<u8>],
+) -> Result<Option<Vec<Edit>>, ReadError> {
+    let mut edits = Vec::new();
+    let mut unplaced = rebuilt_records;
+    for hole in repaired.destroyed_ranges() {
+        let Some(range) = FillableRange::for_hole(restored, read_mode, hole)? else {
+            return Ok(None);
+        };
+        let encoded = if range.held_only_no_ops() {
+            range.encode_no_op_batches()
+        } else {
+            let count = unplaced.len().min(usize_of(range.offset_count()));
+            let (records, rest) = unplaced.split_at(count);
+            unplaced = rest;
+            range.encode_padded_batch(records)
+        };
+        let Some(bytes) = encoded else {
+            return Ok(None);
+        };
+        edits.push(hole.write_edit(bytes));
+    }
+    if unplaced.is_empty() {
+        return Ok(Some(edits));
+    }
+    let Some(tail) = repaired.truncated_tail() else {
         return Ok(None);
     };
-    // The padding marks the batch as a replacement, so that the plan warns of lost metadata.
-    append_padding(last_record, 0);
-    // A snapshot that ends after the log hides the offsets before its end.
-    let replayed_end = ClusterImage::read_past_damage(store)?.map(|image| image.end);
-    if replayed_end != Some(tail.offsets.start) {
+    let Some(batch) = batch_to_append(restored, read_mode, tail.offsets.start, unplaced)? else {
         return Ok(None);
-    }
-    let batch = last_intact_batch(store, read_mode)?
-        .and_then(|model| encode_batch_like(&model, tail.offsets.start, records))
-        .filter(|batch| u64_of(batch.len()) <= LARGEST_BATCH);
-    Ok(batch.map(|batch| Edit::Write {
-        path: tail.path.clone(),
-        offset: tail.position,
-        bytes: HexBytes(batch),
-    }))
+    };
+    edits.push(tail.write_edit(batch));
+    Ok(Some(edits))
 }
 
-/// Returns the last intact batch of the metadata log.
-fn last_intact_batch(
+/// Returns a batch of `records` that continues the log in `store` at `log_end`, or `None` if the
+/// controller would not replay it.
+fn batch_to_append(
     store: &Store,
     read_mode: SegmentReadMode,
-) -> Result<Option<LocatedBatchHeader>, ReadError> {
-    let segments = input_segments(store, read_mode, &StorePath::new(layout::METADATA_DIR))?;
-    let mut last = None;
+    log_end: i64,
+    records: &[Vec<u8>],
+) -> Result<Option<Vec<u8>>, ReadError> {
+    // A snapshot that ends after the log hides the offsets before its end.
+    let replayed_end = ClusterImage::read_past_damage(store)?.map(|image| image.end);
+    if replayed_end != Some(log_end) {
+        return Ok(None);
+    }
+    let mut last_batch = None;
+    let dir = StorePath::new(layout::METADATA_DIR);
+    for_each_intact_batch(store, read_mode, &dir, |batch| last_batch = Some(batch))?;
+    let padding = 0;
+    Ok(last_batch
+        .and_then(|model| encode_marked_batch(&model, log_end, records, padding))
+        .filter(|batch| u64_of(batch.len()) <= LARGEST_BATCH))
+}
+
+/// Visits the intact batches of the partition in `dir`, in log order.
+fn for_each_intact_batch(
+    store: &Store,
+    read_mode: SegmentReadMode,
+    dir: &StorePath,
+    mut visit: impl FnMut(LocatedBatchHeader),
+) -> Result<(), ReadError> {
+    let segments = input_segments(store, read_mode, dir)?;
     for run in scan_known_offsets(&segments, read_mode, &mut drop)? {
         for range in run.ranges(&segments, read_mode) {
-            if let OffsetEvidence::Batch(_, batch) = range?.by {
-                last = Some(batch);
+            if let OffsetEvidence::Batch(_, batch) = range?.evidence {
+                visit(batch);
             }
         }
     }
-    Ok(last)
+    Ok(())
 }
 
 /// Returns true if the metadata log has a version, no hole, and no record that needs a lost one.
@@ -183,53 +202,86 @@ fn replays_without_errors(store: &Store) -> Result<bool, ReadError> {
     }))
 }
 
-/// Returns the batches that fill a destroyed range of the metadata log with one record for each
-/// offset. The records are taken from the front of `rebuilt`, and `NoOpRecord`s make up the rest.
-/// Returns `None` if the range cannot be filled exactly.
-fn encode_replacement_metadata_batches(
-    store: &Store,
-    read_mode: SegmentReadMode,
-    hole: &MissingBatchRange,
-    rebuilt: &mut Vec<Vec<u8>>,
-) -> Result<Option<Vec<u8>>, ReadError> {
-    let Some(file) = store.get(&hole.path) else {
-        return Ok(None);
-    };
-    let Some(size) = hole.size.filter(|size| *size <= LARGEST_BATCH) else {
-        return Ok(None);
-    };
-    // The replacement takes its leader epoch and timestamp from the batch after the range.
-    let hole_end = hole.position.saturating_add(size);
-    let mut batches = BatchReader::with_small_buffer(&**file, &hole.path, hole_end, file.size())
-        .with_read_mode(read_mode);
-    let Some(next) = intact_batch_at(&mut batches, &hole.path, hole_end)? else {
-        return Ok(None);
-    };
-    let encode = |first_offset, values| encode_batch_like(&next.batch, first_offset, values);
-    let no_op = MetadataEncoder::new(NO_OP).finish();
-    let offset_count = pos_of(hole.offsets.end.saturating_sub(hole.offsets.start));
-    // A range of exactly this density held only the `NoOpRecord`s of an idle controller.
-    if offset_count.checked_mul(NO_OP_BATCH_BYTES) == Some(size) {
-        let no_op_batches: Option<Vec<_>> = hole
-            .offsets
-            .clone()
-            .map(|offset| encode(offset, vec![no_op.clone()]))
-            .collect();
-        return Ok(no_op_batches.map(|batches| batches.concat()));
+/// A destroyed range of the metadata log. Its replacement must have exactly the same size, and one
+/// record for each offset.
+struct FillableRange {
+    offsets: Range<i64>,
+    size: u64,
+    /// The batch after the range, whose leader epoch and timestamp the replacement takes.
+    next_batch: LocatedBatchHeader,
+}
+
+impl FillableRange {
+    /// Reads the batch after `hole`. Returns `None` if that is not intact, or if the hole exceeds
+    /// [`LARGEST_BATCH`]. The limit applies even to a hole that would get many small batches.
+    fn for_hole(
+        store: &Store,
+        read_mode: SegmentReadMode,
+        hole: &MissingBatchRange,
+    ) -> Result<Option<Self>, ReadError> {
+        let Some(file) = store.get(&hole.path) else {
+            return Ok(None);
+        };
+        let Some(size) = hole.size.filter(|size| *size <= LARGEST_BATCH) else {
+            return Ok(None);
+        };
+        let hole_end = hole.position.saturating_add(size);
+        let mut batches =
+            BatchReader::with_small_buffer(&**file, &hole.path, hole_end, file.size())
+                .with_read_mode(read_mode);
+        let next = intact_batch_at(&mut batches, &hole.path, hole_end)?;
+        Ok(next.map(|next| Self {
+            offsets: hole.offsets.clone(),
+            size,
+            next_batch: next.batch,
+        }))
     }
-    // KRaft accepts no empty batch, and every record needs at least one byte.
-    if offset_count == 0 || offset_count > size {
-        return Ok(None);
+
+    fn offset_count(&self) -> u64 {
+        pos_of(self.offsets.end.saturating_sub(self.offsets.start))
     }
-    let mut values: Vec<Vec<u8>> = rebuilt
-        .drain(..rebuilt.len().min(usize_of(offset_count)))
-        .collect();
-    values.resize(usize_of(offset_count), no_op);
-    Ok(encode_batch_padded_to_size(size, |padding| {
-        let mut padded = values.clone();
-        append_padding(padded.last_mut()?, padding);
-        encode(hole.offsets.start, padded)
-    }))
+
+    /// Returns true if the range has exactly the density of an idle controller's log.
+    fn held_only_no_ops(&self) -> bool {
+        self.offset_count().checked_mul(NO_OP_BATCH_BYTES) == Some(self.size)
+    }
+
+    /// Encodes one batch with a `NoOpRecord` for each offset, as an idle controller does.
+    fn encode_no_op_batches(&self) -> Option<Vec<u8>> {
+        let mut bytes = Vec::new();
+        for offset in self.offsets.clone() {
+            let records = vec![no_op_record()];
+            bytes.extend(encode_batch_like(&self.next_batch, offset, records)?);
+        }
+        Some(bytes)
+    }
+
+    /// Encodes one batch that fills the range with `records` and then `NoOpRecord`s. There must be
+    /// an offset for each of `records`. Returns `None` if the batch does not fit.
+    fn encode_padded_batch(&self, records: &[Vec<u8>]) -> Option<Vec<u8>> {
+        // KRaft accepts no empty batch, and every record needs at least one byte.
+        if !(1..=self.size).contains(&self.offset_count()) {
+            return None;
+        }
+        let mut records = records.to_vec();
+        records.resize(usize_of(self.offset_count()), no_op_record());
+        encode_batch_padded_to_size(self.size, |padding| {
+            encode_marked_batch(&self.next_batch, self.offsets.start, &records, padding)
+        })
+    }
+}
+
+/// Like [`encode_batch_like`], with a field of `padding` zeros in the last record. The field marks
+/// the batch as a replacement, so that the plan warns of lost metadata.
+fn encode_marked_batch(
+    model: &LocatedBatchHeader,
+    first_offset: i64,
+    records: &[Vec<u8>],
+    padding: usize,
+) -> Option<Vec<u8>> {
+    let mut records = records.to_vec();
+    append_padding(records.last_mut()?, padding);
+    encode_batch_like(model, first_offset, records)
 }
 
 /// Encodes `values` at consecutive offsets, with the leader epoch and the timestamp of `model`.
@@ -266,13 +318,15 @@ fn append_padding(record: &mut Vec<u8>, padding: usize) {
     record.extend(std::iter::repeat_n(0, padding));
 }
 
-/// Rebuilds the topic, partition and producer id records that the cluster metadata `image` lacks,
-/// from the partition folders.
+/// Rebuilds the topic, partition and producer id records that the metadata log lacks, from the
+/// partition folders. Nothing can be rebuilt without the remaining metadata and the node's id.
 fn rebuild_lost_records(
     store: &Store,
     read_mode: SegmentReadMode,
-    image: &ClusterImage,
 ) -> Result<Vec<Vec<u8>>, ReadError> {
+    let Some(image) = ClusterImage::read_past_damage(store)? else {
+        return Ok(Vec::new());
+    };
     let Some(node) = read_node_id(store).and_then(|node| i32::try_from(node).ok()) else {
         return Ok(Vec::new());
     };
@@ -305,7 +359,7 @@ fn rebuild_lost_records(
     }
     let mut records = encode_lost_topics(store, lost_topics, node);
     if highest_producer >= image.next_producer_id {
-        records.push(producer_ids_record(image, node, highest_producer));
+        records.push(producer_ids_record(&image, node, highest_producer));
     }
     Ok(records)
 }
@@ -329,6 +383,10 @@ fn encode_lost_topics(store: &Store, topics: LostTopics, node: i32) -> Vec<Vec<u
         }
     }
     records
+}
+
+fn no_op_record() -> Vec<u8> {
+    MetadataEncoder::new(NO_OP).finish()
 }
 
 fn topic_record(topic: &str, id: &[u8; 16]) -> Vec<u8> {
@@ -375,7 +433,8 @@ fn producer_ids_record(image: &ClusterImage, node: i32, highest_producer: i64) -
         .finish()
 }
 
-/// Returns the highest leader epoch and the highest producer id of a partition.
+/// Returns the highest leader epoch and the highest producer id of a partition. If its files state
+/// none, these are the initial epoch 0 and [`NO_PRODUCER_ID`].
 fn highest_epoch_and_producer_id(
     store: &Store,
     read_mode: SegmentReadMode,
@@ -392,17 +451,12 @@ fn highest_epoch_and_producer_id(
             .map(|(epoch, _)| epoch)
             .fold(epoch, i32::max);
     }
-    let segments = input_segments(store, read_mode, dir)?;
-    for run in scan_known_offsets(&segments, read_mode, &mut drop)? {
-        for range in run.ranges(&segments, read_mode) {
-            if let OffsetEvidence::Batch(_, batch) = range?.by
-                && batch.is_v2()
-            {
-                epoch = epoch.max(batch.header.leader_epoch().unwrap_or(0));
-                producer = producer.max(batch.header.producer_id().unwrap_or(NO_PRODUCER_ID));
-            }
+    for_each_intact_batch(store, read_mode, dir, |batch| {
+        if batch.is_v2() {
+            epoch = epoch.max(batch.header.leader_epoch().unwrap_or(0));
+            producer = producer.max(batch.header.producer_id().unwrap_or(NO_PRODUCER_ID));
         }
-    }
+    })?;
     Ok((epoch, producer))
 }
 

@@ -123,8 +123,7 @@ pub(super) fn repair_for_failed_startup(
         if replicas.partition_replication(&path.parent()) == ReplicationRole::Follower {
             return Ok(refetch::truncate_before_segment(store, path));
         }
-        let truncates_tails = false;
-        let repaired = repair_partitions(store, policy, &replicas, &[], truncates_tails)?;
+        let repaired = repair_partitions(store, policy, &replicas, &[], TornTail::Truncate)?;
         if repaired.repair.is_some() {
             return Ok(repaired.repair);
         }
@@ -235,7 +234,12 @@ pub(super) fn available_repairs(
 
     let shutdown_file = StorePath::new(layout::CLEAN_SHUTDOWN_FILE);
     let has_crashed = store.get(&shutdown_file).is_none();
-    let partitions = repair_partitions(store, policy, &replicas, damaged, has_crashed)?;
+    let torn_tail = if has_crashed {
+        TornTail::LeaveToRecovery
+    } else {
+        TornTail::Truncate
+    };
+    let partitions = repair_partitions(store, policy, &replicas, damaged, torn_tail)?;
     repairs.extend(partitions.repair);
     repairs.extend(restore_topic_ids(store, policy)?);
     repairs.extend(replace_undecodable_batches(
@@ -358,17 +362,25 @@ struct PartitionRepairs {
     log_ends: BTreeMap<String, i64>,
 }
 
-/// Repairs every partition that no other replica can resend. If startup `truncates_tails` by
-/// itself, a partition whose only damage is a torn tail is left as it is.
+/// What to do with a partition whose only damage is at the end of its newest segment.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum TornTail {
+    Truncate,
+    /// Recovery after a crash truncates the tail without a repair.
+    LeaveToRecovery,
+}
+
+/// Returns one repair for all partitions that no other replica can resend, and their log end
+/// offsets. `damaged` is used only to count the losses that the repair restores.
 fn repair_partitions(
     store: &Store,
     policy: &ReleaseBehavior,
     replicas: &NodeReplicationState,
     damaged: &[Loss],
-    truncates_tails: bool,
+    torn_tail: TornTail,
 ) -> Result<PartitionRepairs, ReadError> {
     let mut edits = Vec::new();
-    let mut has_lost_records = false;
+    let mut has_lost_data = false;
     let mut log_ends = BTreeMap::new();
     let mut restored_offsets = BTreeMap::new();
     let coordinator = TransactionCoordinatorLog::new(store);
@@ -383,20 +395,21 @@ fn repair_partitions(
         if !repaired.has_segments() {
             continue;
         }
-        let is_repaired_by_startup = truncates_tails && repaired.only_truncates_tail();
+        let is_repaired_by_startup =
+            torn_tail == TornTail::LeaveToRecovery && repaired.only_truncates_tail();
         if !is_repaired_by_startup {
             edits.extend(repaired.edits);
-            has_lost_records |= repaired.has_lost_data;
+            has_lost_data |= repaired.has_lost_data;
         }
         let name = dir.as_str().to_owned();
-        restored_offsets.insert(name.clone(), repaired.restored);
-        log_ends.insert(name, repaired.end);
+        restored_offsets.insert(name.clone(), repaired.restored_offsets);
+        log_ends.insert(name, repaired.log_end);
     }
     let is_restored = |loss: &&Loss| {
         let offsets = restored_offsets.get(partition_dir_of(loss).as_str());
         offsets.is_some_and(|offsets| offsets.contains(loss.slot.offset()))
     };
-    let id = if has_lost_records {
+    let id = if has_lost_data {
         ids::REPAIR_FILL_LOG
     } else {
         ids::REPAIR_LOG_RESTORED

@@ -25,8 +25,7 @@ pub(super) fn repair_partition(
     appends_markers: bool,
 ) -> Result<SegmentRepairs, ReadError> {
     let mut repaired = segments::repair_segments(store, read_mode, dir)?;
-    let is_damaged =
-        !repaired.edits.is_empty() || repaired.holes.iter().any(|hole| hole.size.is_some());
+    let is_damaged = !repaired.edits.is_empty() || repaired.destroyed_ranges().next().is_some();
     let history = match layout::parse_dir_name(dir.as_str(), &[]) {
         Some(name) if is_damaged || appends_markers => {
             let restored = edit::apply(store, &repaired.edits)?;
@@ -48,8 +47,8 @@ fn fill_holes(
     history: TransactionHistory,
     repaired: &mut SegmentRepairs,
 ) -> Result<(), ReadError> {
-    let has_transactions = history.spans().next().is_some();
-    let mut unplaced_markers = history.missing;
+    let has_transactions = history.has_transactions();
+    let mut unplaced_markers = history.missing_markers;
     let mut changed_segments = BTreeSet::new();
     for hole in &repaired.holes {
         let fits_hole = |offset: i64| !hole.offsets.is_empty() && offset < hole.offsets.end;

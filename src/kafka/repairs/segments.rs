@@ -9,7 +9,8 @@
 //! | damage up to the end of a file | the file is truncated there |
 
 use super::filler::{
-    self, CRC, LENGTH, MIN_MESSAGE_BYTES, MissingBatchRange, length_field, overwrite_at, update_crc,
+    self, CRC, LENGTH, MAGIC_V2, MIN_MESSAGE_BYTES, MissingBatchRange, length_field, overwrite_at,
+    update_crc,
 };
 use crate::decode::crc::{CASTAGNOLI, IEEE, flipped_bit, locate_single_corrupt_byte};
 use crate::decode::num::{u64_of, usize_of};
@@ -36,17 +37,22 @@ pub(super) struct SegmentRepairs {
     /// ranges, and the end of each segment.
     pub holes: Vec<MissingBatchRange>,
     /// The offsets of the records whose batch is intact again.
-    pub restored: OffsetSet,
+    pub restored_offsets: OffsetSet,
     /// True if some data is destroyed and cannot be restored.
     pub has_lost_data: bool,
     /// The offset after the last record.
-    pub end: i64,
+    pub log_end: i64,
 }
 
 impl SegmentRepairs {
     /// Returns true if the partition has a segment. The end of each one is listed in `holes`.
     pub fn has_segments(&self) -> bool {
         !self.holes.is_empty()
+    }
+
+    /// Returns the holes that are destroyed data, and not merely the end of a segment.
+    pub fn destroyed_ranges(&self) -> impl Iterator<Item = &MissingBatchRange> {
+        self.holes.iter().filter(|hole| hole.size.is_some())
     }
 
     /// Returns true if the only edit truncates a torn tail of the newest segment.
@@ -84,15 +90,15 @@ pub(super) fn repair_segments(
 ) -> Result<SegmentRepairs, ReadError> {
     let segments = input_segments(store, read_mode, dir)?;
     let runs = scan_known_offsets(&segments, read_mode, &mut drop)?;
-    let mut unread = None;
+    let mut read_error = None;
     let ranges = runs.iter().flat_map(|run| run.ranges(&segments, read_mode));
-    let ranges = ranges.map_while(|ranges| ranges.map_err(|error| unread = Some(error)).ok());
+    let ranges = ranges.map_while(|ranges| ranges.map_err(|error| read_error = Some(error)).ok());
     let repaired = repair_between_batches(
         ranges.filter_map(ReadableBatch::from_range),
         &segments,
         read_mode,
     );
-    unread.map_or(repaired, Err)
+    read_error.map_or(repaired, Err)
 }
 
 /// Repairs the bytes between the `readable` batches, which are in log order, and corrects those
@@ -110,13 +116,16 @@ fn repair_between_batches(
         repairer.next_offset = repairer.next_offset.max(segment.base);
         let mut position = 0;
         while let Some(batch) = readable.next_if(|batch| batch.path == segment.path) {
-            let next_base = readable.peek().map(|next| next.first).or(next_segment_base);
+            let next_base = readable
+                .peek()
+                .map(|next| next.first_offset)
+                .or(next_segment_base);
             // A batch that does not fit is repaired as part of the range before the next one.
             if !batch.fits_between_neighbours(repairer.next_offset, next_base) {
                 continue;
             }
             repairer.leader_epoch = batch.leader_epoch.unwrap_or(repairer.leader_epoch);
-            repairer.repair_range(segment, position..batch.position, Some(batch.first))?;
+            repairer.repair_range(segment, position..batch.position, Some(batch.first_offset))?;
             repairer.accept_batch(segment, &batch, next_base)?;
             position = batch.end;
         }
@@ -130,13 +139,7 @@ fn repair_between_batches(
             leader_epoch: repairer.leader_epoch,
         });
     }
-    Ok(SegmentRepairs {
-        edits: repairer.edits,
-        holes: repairer.holes,
-        restored: repairer.restored,
-        has_lost_data: repairer.has_lost_data,
-        end: repairer.next_offset,
-    })
+    Ok(repairer.finish())
 }
 
 /// A batch whose records can be read, with its true offsets.
@@ -144,8 +147,8 @@ struct ReadableBatch {
     path: StorePath,
     position: u64,
     end: u64,
-    first: i64,
-    last: i64,
+    first_offset: i64,
+    last_offset: i64,
     leader_epoch: Option<i32>,
     /// True if the stored base offset is wrong.
     has_wrong_base: bool,
@@ -153,7 +156,7 @@ struct ReadableBatch {
 
 impl ReadableBatch {
     fn from_range(ranges: KnownOffsetRange) -> Option<Self> {
-        let (path, batch, has_wrong_base) = match ranges.by {
+        let (path, batch, has_wrong_base) = match ranges.evidence {
             OffsetEvidence::Batch(path, batch) => (path, batch, false),
             OffsetEvidence::Neighbours(path, batch) => (path, batch, true),
             OffsetEvidence::Header(_) | OffsetEvidence::Gap(_) => return None,
@@ -162,16 +165,16 @@ impl ReadableBatch {
             path,
             position: batch.position,
             end: batch.end(),
-            first: ranges.first,
-            last: ranges.last,
+            first_offset: ranges.first,
+            last_offset: ranges.last,
             leader_epoch: valid_leader_epoch(&batch),
             has_wrong_base,
         })
     }
 
     fn fits_between_neighbours(&self, next: i64, following: Option<i64>) -> bool {
-        let is_before = || following.is_none_or(|following| following > self.last);
-        self.first == next || self.first > next && is_before()
+        let is_before = || following.is_none_or(|following| following > self.last_offset);
+        self.first_offset == next || self.first_offset > next && is_before()
     }
 }
 
@@ -185,7 +188,7 @@ struct SegmentRepairer {
     read_mode: SegmentReadMode,
     edits: Vec<Edit>,
     holes: Vec<MissingBatchRange>,
-    restored: OffsetSet,
+    restored_offsets: OffsetSet,
     has_lost_data: bool,
     /// The next expected offset.
     next_offset: i64,
@@ -199,10 +202,20 @@ impl SegmentRepairer {
             read_mode,
             edits: Vec::new(),
             holes: Vec::new(),
-            restored: OffsetSet::default(),
+            restored_offsets: OffsetSet::default(),
             has_lost_data: false,
             next_offset,
             leader_epoch: 0,
+        }
+    }
+
+    fn finish(self) -> SegmentRepairs {
+        SegmentRepairs {
+            edits: self.edits,
+            holes: self.holes,
+            restored_offsets: self.restored_offsets,
+            has_lost_data: self.has_lost_data,
+            log_end: self.next_offset,
         }
     }
 
@@ -214,13 +227,14 @@ impl SegmentRepairer {
         batch: &ReadableBatch,
         next_base: Option<i64>,
     ) -> Result<(), ReadError> {
-        let mut last_offset = batch.last;
+        let mut last_offset = batch.last_offset;
         if batch.has_wrong_base {
             self.correct_base_offset(segment, batch)?;
         } else if let Some(next_base) = next_base
-            && next_base <= batch.last
-            && self.correct_last_offset(segment, batch, next_base)?
+            && next_base <= batch.last_offset
+            && let Some(edits) = self.last_offset_correction(segment, batch, next_base)?
         {
+            self.edits.extend(edits);
             last_offset = next_base.saturating_sub(1);
         }
         self.next_offset = last_offset.saturating_add(1);
@@ -287,13 +301,14 @@ impl SegmentRepairer {
             return Ok(None);
         };
         // No checksum protects the base offset, so it is replaced if it conflicts with a neighbour.
-        let fits = corrected.first >= self.next_offset
-            && next_base.is_none_or(|next_base| corrected.last < next_base);
+        let fits = corrected.first_offset >= self.next_offset
+            && next_base.is_none_or(|next_base| corrected.last_offset < next_base);
         if !fits {
             corrected.move_to(self.next_offset);
         }
-        self.restored.add(corrected.first, corrected.last);
-        self.next_offset = corrected.last.saturating_add(1);
+        self.restored_offsets
+            .add(corrected.first_offset, corrected.last_offset);
+        self.next_offset = corrected.last_offset.saturating_add(1);
         self.edits.extend(Edit::write_over(
             path,
             range.start,
@@ -319,30 +334,30 @@ impl SegmentRepairer {
         let Some(stored) = intact_batch_at(&mut batches, path, found.position)? else {
             return Ok(());
         };
-        let by = found.first.wrapping_sub(stored.base);
-        let offset = stored.batch.offset.wrapping_add(by);
+        let shift = found.first_offset.wrapping_sub(stored.base);
+        let offset = stored.batch.offset.wrapping_add(shift);
         self.add_write_edit(path, found.position, offset.to_be_bytes().to_vec());
         Ok(())
     }
 
-    /// Lowers the last offset in a batch's header if it overlaps the next batch but no actual
-    /// record does. Returns true if it was lowered.
-    fn correct_last_offset(
-        &mut self,
+    /// Returns the edits that lower the last offset in a v2 header to just before `next_base`.
+    /// Returns `None` unless all records of the batch decode and are before that offset.
+    fn last_offset_correction(
+        &self,
         segment: &InputSegment,
         batch: &ReadableBatch,
         next_base: i64,
-    ) -> Result<bool, ReadError> {
+    ) -> Result<Option<Vec<Edit>>, ReadError> {
         let file = &*segment.file;
         let path = &segment.path;
         let mut batches = BatchReader::with_small_buffer(file, path, batch.position, batch.end)
             .with_read_mode(self.read_mode);
         let Some(stored) = intact_batch_at(&mut batches, path, batch.position)? else {
-            return Ok(false);
+            return Ok(None);
         };
         let Some(decoded) = none_if_thrown(batches.decode_records_until_error(&stored.batch))?
         else {
-            return Ok(false);
+            return Ok(None);
         };
         let only_header_overlaps = decoded.fault.is_none()
             && decoded
@@ -350,25 +365,20 @@ impl SegmentRepairer {
                 .last()
                 .is_some_and(|record| record.offset < next_base);
         if !stored.batch.is_v2() || !only_header_overlaps {
-            return Ok(false);
+            return Ok(None);
         }
         let last_offset = next_base.saturating_sub(1);
-        let Ok(delta) = i32::try_from(last_offset.saturating_sub(batch.first)) else {
-            return Ok(false);
+        let Ok(delta) = i32::try_from(last_offset.saturating_sub(batch.first_offset)) else {
+            return Ok(None);
         };
         let Some(old_bytes) = none_if_thrown(batches.bytes(&stored.batch))? else {
-            return Ok(false);
+            return Ok(None);
         };
         let mut new_bytes = old_bytes.to_vec();
         overwrite_at(&mut new_bytes, LAST_OFFSET_DELTA, &delta.to_be_bytes());
         update_crc(&mut new_bytes);
-        self.edits.extend(Edit::write_over(
-            path,
-            batch.position,
-            old_bytes,
-            &new_bytes,
-        ));
-        Ok(true)
+        let edits = Edit::write_over(path, batch.position, old_bytes, &new_bytes);
+        Ok(Some(edits))
     }
 
     fn add_write_edit(&mut self, path: &StorePath, offset: u64, bytes: Vec<u8>) {
@@ -385,19 +395,19 @@ struct CorrectedBatch {
     bytes: Vec<u8>,
     /// The bytes that the file has in place of `bytes`.
     damaged_bytes: Vec<u8>,
-    first: i64,
-    last: i64,
+    first_offset: i64,
+    last_offset: i64,
 }
 
 impl CorrectedBatch {
     /// Shifts the batch's offsets so that they begin at `first`.
     fn move_to(&mut self, first: i64) {
-        let shift = first.wrapping_sub(self.first);
+        let shift = first.wrapping_sub(self.first_offset);
         let stored = self.bytes.first_chunk::<8>().copied().unwrap_or_default();
         let shifted = i64::from_be_bytes(stored).wrapping_add(shift);
         overwrite_at(&mut self.bytes, 0, &shifted.to_be_bytes());
-        self.first = first;
-        self.last = self.last.wrapping_add(shift);
+        self.first_offset = first;
+        self.last_offset = self.last_offset.wrapping_add(shift);
     }
 }
 
@@ -437,12 +447,11 @@ fn correct_batch_by_checksum(
 ) -> Result<Option<CorrectedBatch>, ReadError> {
     let stored_magic = old_bytes.get(MAGIC).copied().unwrap_or(0);
     // The magic may be the damaged byte, so every format version is tried after the stored one.
-    for magic in [stored_magic, 2, 1, 0] {
+    for magic in std::iter::once(stored_magic).chain((0..=MAGIC_V2).rev()) {
         let mut bytes = old_bytes.to_vec();
         overwrite_at(&mut bytes, LENGTH, &length_field(old_bytes));
         overwrite_at(&mut bytes, MAGIC, &[magic]);
-        let is_v2 = magic >= 2;
-        if !correct_single_byte(&mut bytes, is_v2) {
+        if !correct_single_byte(&mut bytes, magic) {
             continue;
         }
         // A checksum can match by chance, so the records must decode too.
@@ -455,8 +464,8 @@ fn correct_batch_by_checksum(
             return Ok(Some(CorrectedBatch {
                 bytes,
                 damaged_bytes: old_bytes.to_vec(),
-                first: intact.base,
-                last: intact.last,
+                first_offset: intact.base,
+                last_offset: intact.last,
             }));
         }
     }
@@ -464,19 +473,16 @@ fn correct_batch_by_checksum(
 }
 
 /// Returns true if the checksum matches, after correcting a single byte in place if necessary.
-fn correct_single_byte(batch: &mut [u8], is_v2: bool) -> bool {
-    let (crc_position, covered_from, polynomial) = if is_v2 {
-        (CRC, ATTRIBUTES, CASTAGNOLI)
+/// `magic` is the format version, which determines the checksum's algorithm and extent.
+fn correct_single_byte(batch: &mut [u8], magic: u8) -> bool {
+    let (crc_position, covered_from, polynomial, computed) = if magic >= MAGIC_V2 {
+        (CRC, ATTRIBUTES, CASTAGNOLI, computed_crc(batch))
     } else {
-        (LEGACY_CRC, MAGIC, IEEE)
+        let message = LegacyMessage::new(batch.get(LEGACY_CRC..).unwrap_or_default());
+        (LEGACY_CRC, MAGIC, IEEE, message.computed_crc())
     };
     let Some(stored) = u32_at(batch, crc_position) else {
         return false;
-    };
-    let computed = if is_v2 {
-        computed_crc(batch)
-    } else {
-        LegacyMessage::new(batch.get(LEGACY_CRC..).unwrap_or(&[])).computed_crc()
     };
     let difference = stored ^ computed;
     // If the checksums differ in at most one byte, any damage is in the stored checksum itself.
@@ -495,13 +501,12 @@ fn correct_single_byte(batch: &mut [u8], is_v2: bool) -> bool {
     if correction.is_none() && covered.len() <= MAX_BYTE_CORRECTION_SIZE {
         correction = locate_single_corrupt_byte(polynomial, difference, covered.len());
     }
-    let Some((index, flipped_bits)) = correction else {
-        return false;
-    };
-    if let Some(byte) = covered.get_mut(index) {
+    if let Some((index, flipped_bits)) = correction
+        && let Some(byte) = covered.get_mut(index)
+    {
         *byte ^= flipped_bits;
     }
-    true
+    correction.is_some()
 }
 
 fn u32_at(bytes: &[u8], position: usize) -> Option<u32> {
@@ -531,9 +536,9 @@ pub(super) fn count_blocking_batches_in_file(
     let mut batches = BatchReader::new(file, path, 0, file.size())
         .with_read_mode(read_mode)
         .with_parallel_crc_verification(file, 0..file.size());
-    let mut positions = positions.iter().copied().peekable();
+    let mut remaining = positions;
     let mut blocking = 0u64;
-    while let Some(position) = positions.peek().copied() {
+    while !remaining.is_empty() {
         let batch_start = batches.position();
         let batch_end = match batches.next() {
             Ok(Some(batch)) => batch.end(),
@@ -542,15 +547,12 @@ pub(super) fn count_blocking_batches_in_file(
             // The batch's length is invalid, so no consumer gets past this point.
             Err(_) => return Ok(blocking.saturating_add(1)),
         };
-        if batch_end > position {
-            let is_consumable = is_decodable(file, path, batch_start, read_mode)?;
-            blocking = blocking.saturating_add(u64::from(!is_consumable));
-            // A batch counts once, however many of the positions it contains.
-            while positions
-                .next_if(|position| *position < batch_end)
-                .is_some()
-            {}
+        let count = remaining.partition_point(|position| *position < batch_end);
+        let (in_batch, after_batch) = remaining.split_at(count);
+        if !in_batch.is_empty() && !is_decodable(file, path, batch_start, read_mode)? {
+            blocking = blocking.saturating_add(1);
         }
+        remaining = after_batch;
     }
     Ok(blocking)
 }

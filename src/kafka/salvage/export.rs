@@ -73,9 +73,9 @@ struct SegmentsToExport<'s> {
     /// The offsets to export, or `None` for all.
     offsets: Option<&'s OffsetSet>,
     /// The log start offset. Earlier records were deleted on purpose.
-    start: i64,
+    log_start: i64,
     /// The lowest committed offset of any group.
-    committed: Option<i64>,
+    lowest_committed: Option<i64>,
     /// True if the broker no longer serves these segments, because an earlier startup truncated
     /// them or marked the partition as stray.
     is_out_of_service: bool,
@@ -88,8 +88,8 @@ impl<'s> SegmentsToExport<'s> {
             name,
             segments,
             offsets: None,
-            start: 0,
-            committed: None,
+            log_start: 0,
+            lowest_committed: None,
             is_out_of_service: true,
         }
     }
@@ -120,7 +120,7 @@ struct BatchToExport<'b> {
     /// The offsets that the scan established for the batch.
     range: &'b KnownOffsetRange,
     /// The state of the batch's transaction, if that is undecided.
-    transaction: Option<&'static str>,
+    undecided_state: Option<&'static str>,
 }
 
 impl BatchToExport<'_> {
@@ -160,7 +160,7 @@ struct Exporter<'e> {
     diagram: SegmentDiagramLayout,
     emit_line: &'e mut dyn FnMut(&str),
     progress: &'e mut dyn FnMut(Progress),
-    read: Progress,
+    read_progress: Progress,
     summary: ExportSummary,
 }
 
@@ -180,12 +180,17 @@ pub(super) fn export(
         |loaded| loaded.policy,
     );
     let mut summary = ExportSummary::default();
-    let mut lost_offsets = BTreeMap::new();
-    if selection.only_lost {
-        let select =
-            &mut |loss| add_loss_to_export_selection(&mut lost_offsets, &mut summary, &loss);
-        advisor::scan_losses(store, recovery, options, select, progress)?;
-    }
+    let lost = if selection.only_lost {
+        Some(select_lost_offsets(
+            store,
+            recovery,
+            options,
+            &mut summary,
+            progress,
+        )?)
+    } else {
+        None
+    };
     let committed = consumer_offsets::committed_offset_ranges(store, options, policy.coordinator)?;
     // Lost records are exported even if startup moves the log start offset past them.
     let log_starts = match loaded {
@@ -193,7 +198,7 @@ pub(super) fn export(
         _ => BTreeMap::new(),
     };
     let offsets = PartitionOffsets {
-        lost: selection.only_lost.then_some(lost_offsets),
+        lost,
         log_starts,
         committed,
     };
@@ -207,7 +212,7 @@ pub(super) fn export(
         diagram: SegmentDiagramLayout::new(store),
         emit_line,
         progress,
-        read: Progress {
+        read_progress: Progress {
             bytes: 0,
             of: recovery.outcome.ledger.total.bytes,
         },
@@ -225,6 +230,21 @@ fn log_start_offsets(loaded: &LoadedBroker) -> BTreeMap<&StorePath, i64> {
         .iter()
         .map(|log| (&log.dir, log.start))
         .collect()
+}
+
+/// Returns the offsets of the lost user records that are still readable, by partition. Destroyed
+/// and refetched records are counted in `summary`.
+fn select_lost_offsets(
+    store: &Store,
+    recovery: &RecoveryResult,
+    options: &RecoveryOptions,
+    summary: &mut ExportSummary,
+    progress: &mut dyn FnMut(Progress),
+) -> Result<BTreeMap<StorePath, OffsetSet>, ReadError> {
+    let mut lost = BTreeMap::new();
+    let select = &mut |loss| add_loss_to_export_selection(&mut lost, summary, &loss);
+    advisor::scan_losses(store, recovery, options, select, progress)?;
+    Ok(lost)
 }
 
 fn add_loss_to_export_selection(
@@ -282,17 +302,18 @@ impl Exporter<'_> {
         if name.mark == DirSuffix::Stray {
             return self.export_segments(&SegmentsToExport::out_of_service(name, &segments));
         }
-        let lost = offsets.lost.as_ref();
-        if lost.is_some_and(|lost| !lost.contains_key(dir)) {
+        let lost_offsets = offsets.lost.as_ref().and_then(|lost| lost.get(dir));
+        let exports_only_lost = offsets.lost.is_some();
+        if exports_only_lost && lost_offsets.is_none() {
             return Ok(());
         }
         let committed_range = offsets.committed.get(dir.as_str());
         self.export_segments(&SegmentsToExport {
             name,
             segments: &segments,
-            offsets: lost.and_then(|lost| lost.get(dir)),
-            start: offsets.log_starts.get(dir).copied().unwrap_or(0),
-            committed: committed_range.map(|range| *range.start()),
+            offsets: lost_offsets,
+            log_start: offsets.log_starts.get(dir).copied().unwrap_or(0),
+            lowest_committed: committed_range.map(|range| *range.start()),
             is_out_of_service: false,
         })
     }
@@ -312,7 +333,7 @@ impl Exporter<'_> {
         )?;
         let selected_ranges = runs
             .iter()
-            .filter(|run| source.selects_any(run.first.first, run.last))
+            .filter(|run| source.selects_any(run.first_range.first, run.last))
             .flat_map(|run| run.ranges(source.segments, read_mode));
         let skipped = self.export_ranges(source, selected_ranges, &history)?;
         if source.offsets.is_none() {
@@ -337,10 +358,11 @@ impl Exporter<'_> {
         for range in ranges {
             let range = range?;
             let (OffsetEvidence::Batch(path, header) | OffsetEvidence::Neighbours(path, header)) =
-                &range.by
+                &range.evidence
             else {
-                let is_damage = !matches!(range.by, OffsetEvidence::Gap(None));
-                if is_damage && range.last >= source.start {
+                // The offsets of a missing file have no damaged bytes to skip.
+                let is_damage = !matches!(range.evidence, OffsetEvidence::Gap(None));
+                if is_damage && range.last >= source.log_start {
                     skipped.add_damaged_offsets();
                 }
                 continue;
@@ -350,7 +372,7 @@ impl Exporter<'_> {
             if header.is_control() || !source.selects_any(range.first, range.last) {
                 continue;
             }
-            let transaction = match history.outcome_of(header) {
+            let undecided_state = match history.outcome_of(header) {
                 Some(TransactionOutcome::Aborted) => continue,
                 Some(TransactionOutcome::Open) => Some("open"),
                 Some(TransactionOutcome::Unknown) => Some("unknown"),
@@ -359,11 +381,12 @@ impl Exporter<'_> {
             if reader.as_ref().is_none_or(|reader| reader.path() != path) {
                 reader = source.open_segment(path, self.read_mode);
             }
+            // `ranges` come from the segments of `source`, so the segment is always found.
             let Some(reader) = &mut reader else { continue };
             let batch = BatchToExport {
                 header,
                 range: &range,
-                transaction,
+                undecided_state,
             };
             self.export_batch(source, reader, &batch, &exported)?;
             exported.add(range.first, range.last);
@@ -372,8 +395,12 @@ impl Exporter<'_> {
     }
 
     fn report_progress(&mut self, bytes: u64) {
-        self.read.bytes = self.read.bytes.saturating_add(bytes).min(self.read.of);
-        (self.progress)(self.read);
+        self.read_progress.bytes = self
+            .read_progress
+            .bytes
+            .saturating_add(bytes)
+            .min(self.read_progress.of);
+        (self.progress)(self.read_progress);
     }
 
     /// Exports the selected records of one batch that are not `exported` yet, and counts those that
@@ -386,7 +413,7 @@ impl Exporter<'_> {
         exported: &OffsetSet,
     ) -> Result<(), ReadError> {
         let header = batch.header;
-        let is_pending = |offset| offset >= source.start && !exported.contains(offset);
+        let is_pending = |offset| offset >= source.log_start && !exported.contains(offset);
         let decoded = decode_batch_records(reader, header)?;
         if decoded.fault.is_some() && is_pending(batch.range.last) {
             // A decode error affects at least one record, whatever the header says.
@@ -468,8 +495,10 @@ impl Exporter<'_> {
             value: to_base64(&record.value),
             headers: headers.collect(),
             compression: codec.name(),
-            transaction: batch.transaction,
-            consumed: source.committed.map(|committed| record.offset < committed),
+            transaction: batch.undecided_state,
+            consumed: source
+                .lowest_committed
+                .map(|committed| record.offset < committed),
             file: source.is_out_of_service.then_some(path.as_str()),
         };
         let Ok(json) = serde_json::to_string(&exported) else {
@@ -478,7 +507,7 @@ impl Exporter<'_> {
         };
         (self.emit_line)(&json);
         self.summary.exported = self.summary.exported.saturating_add(1);
-        if batch.transaction.is_some() {
+        if batch.undecided_state.is_some() {
             self.summary.undecided = self.summary.undecided.saturating_add(1);
         }
     }

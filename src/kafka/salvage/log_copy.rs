@@ -239,33 +239,26 @@ fn location_end(place: &Location) -> u64 {
     place.offset.saturating_add(place.length)
 }
 
-/// Converts a range of offsets to the form in which replicas are compared. A range without a
-/// batch counts as damage.
+/// Converts a range of offsets to the form in which replicas are compared. A range counts as
+/// damage unless an intact batch states its offsets. A field that the header lacks counts as 0.
 fn to_log_item(range: KnownOffsetRange) -> LogEntryOrDamage {
-    let OffsetEvidence::Batch(path, batch) = &range.by else {
+    let OffsetEvidence::Batch(path, batch) = &range.evidence else {
         return LogEntryOrDamage::Damage;
     };
     let header = &batch.header;
     let end = range.last.saturating_add(1);
     let (crc, record_count, epoch) = if batch.is_v2() {
-        let record_count = header.count().map_or(0, i64::from);
-        (
-            header.crc(),
-            record_count,
-            header.leader_epoch().unwrap_or(0),
-        )
+        let epoch = header.leader_epoch().unwrap_or(0);
+        (header.crc(), header.count().map_or(0, i64::from), epoch)
     } else {
         // A legacy message has neither a record count nor a leader epoch.
         (header.legacy_crc(), end.saturating_sub(range.first), 0)
     };
+    let user_records = if batch.is_control() { 0 } else { record_count };
     LogEntryOrDamage::Entry(LogEntry {
         offset: range.first,
         end,
-        messages: if batch.is_control() {
-            0
-        } else {
-            pos_of(record_count)
-        },
+        messages: pos_of(user_records),
         // The hash has the size in its upper half and the checksum in its lower half.
         hash: u64::from(crc.unwrap_or(0)) | batch.size.wrapping_shl(u32::BITS),
         // The checksum does not cover the leader epoch, so that is compared separately.
@@ -274,7 +267,7 @@ fn to_log_item(range: KnownOffsetRange) -> LogEntryOrDamage {
         time_ms: header.max_timestamp().unwrap_or(0),
         // Recognize a filler batch from a repair: it is empty or a marker, and lacks the leader
         // epoch that every real batch has.
-        is_filler: epoch < 0 && (record_count == 0 || batch.is_control()),
+        is_filler: epoch < 0 && user_records == 0,
         place: Location::before(path, batch.position, batch.size),
     })
 }

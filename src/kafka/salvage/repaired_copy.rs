@@ -39,15 +39,7 @@ pub(super) fn copy_layout<'s>(
         Some(configured) => configured.new_log_dirs(&directories, input_path),
         None => inferred_log_dirs(store, &directories)?,
     };
-    let index_by_files = directories
-        .iter()
-        .position(|directory| directory.is_copied && has_metadata(directory.files));
-    // The setting must follow its directory even if the directory has lost its metadata log.
-    let index_by_setting = || {
-        let index = configured?.metadata_directory(&directories, input_path)?;
-        directories.get(index)?.is_copied.then_some(index)
-    };
-    if let Some(metadata_index) = index_by_files.or_else(index_by_setting) {
+    if let Some(metadata_index) = copied_metadata_directory(&directories, configured, input_path) {
         settings.push(PathSetting::Value {
             name: METADATA_LOG_DIR.to_owned(),
             entries: vec![copy_of(metadata_index)],
@@ -58,6 +50,22 @@ pub(super) fn copy_layout<'s>(
         directories,
         settings,
     })
+}
+
+/// Returns the index of the directory for the metadata log, if that directory is copied.
+fn copied_metadata_directory(
+    directories: &[PlannedDirectory<'_>],
+    configured: Option<ConfiguredDirectories<'_>>,
+    input_path: Option<&str>,
+) -> Option<usize> {
+    directories
+        .iter()
+        .position(|directory| directory.is_copied && has_metadata(directory.files))
+        .or_else(|| {
+            // The setting must follow its directory even if that has lost its metadata log.
+            let index = configured?.metadata_directory(directories, input_path)?;
+            directories.get(index)?.is_copied.then_some(index)
+        })
 }
 
 /// Gives each step of a plan for a joined store to the directories whose files it changes, and
@@ -96,15 +104,19 @@ fn divide_steps<'s>(store: &'s Store, plan: &Plan) -> Result<Vec<PlannedDirector
             directory.steps.push(step.clone());
         }
     }
-    // A plan that changes only settings still starts the broker on a copy, so that it can be
-    // undone.
+    mark_directories_to_copy(&mut directories);
+    Ok(directories)
+}
+
+/// Marks the directories that have steps. A plan that changes only settings copies all of them, so
+/// that the startup can still be undone.
+fn mark_directories_to_copy(directories: &mut [PlannedDirectory<'_>]) {
     let changes_no_file = directories
         .iter()
         .all(|directory| directory.steps.is_empty());
-    for directory in &mut directories {
+    for directory in directories {
         directory.is_copied = changes_no_file || !directory.steps.is_empty();
     }
-    Ok(directories)
 }
 
 /// Makes each directory's own copy of the file at `path` agree with the `repaired` joined store.
@@ -130,33 +142,33 @@ fn shared_file_step(
     repaired: &Store,
     path: &StorePath,
 ) -> Result<Option<Edit>, ReadError> {
-    let deletion = directory.get(path).map(|_| Edit::delete(path.clone()));
+    let has_own_file = directory.get(path).is_some();
+    let delete_own_file = || has_own_file.then(|| Edit::delete(path.clone()));
     let Some(file) = repaired.get(path) else {
         // The joined store also lacks a checkpoint that has no entries.
         let is_empty =
             read_offset_checkpoint(directory, path).is_some_and(|entries| entries.is_empty());
-        let is_empty_checkpoint = is_empty && CHECKPOINTS.contains(&path.as_str());
-        return Ok(if is_empty_checkpoint { None } else { deletion });
+        if is_empty && CHECKPOINTS.contains(&path.as_str()) {
+            return Ok(None);
+        }
+        return Ok(delete_own_file());
     };
     let own_entries_in = |store: &Store| {
         read_offset_checkpoint(store, path).map(|entries| entries_of(directory, entries))
     };
     match (own_entries_in(directory), own_entries_in(repaired)) {
-        (Some(old), Some(new)) if old == new => return Ok(None),
+        (Some(old), Some(new)) if old == new => Ok(None),
         // The directory's own file is missing or corrupt, and it needs no entries.
-        (None, Some(new)) if new.is_empty() => return Ok(deletion),
-        _ => {}
+        (None, Some(new)) if new.is_empty() => Ok(delete_own_file()),
+        // A directory that only holds the metadata log gets no new file.
+        _ if !has_own_file && !is_log_dir(directory) => Ok(None),
+        // Replace the entire file, because a position in the merged file means nothing in the
+        // directory's own. Kafka ignores the lines of other directories.
+        _ => Ok(Some(Edit::Create {
+            path: path.clone(),
+            bytes: HexBytes(read_small_file(&**file)?),
+        })),
     }
-    // A directory that only holds the metadata log gets no new file.
-    if directory.get(path).is_none() && !is_log_dir(directory) {
-        return Ok(None);
-    }
-    // Replace the entire file, because a position in the merged file means nothing in the
-    // directory's own. Kafka ignores the lines of other directories.
-    Ok(Some(Edit::Create {
-        path: path.clone(),
-        bytes: HexBytes(read_small_file(&**file)?),
-    }))
 }
 
 /// Returns the checkpoint entries (topic, partition, offset) of the partitions in `directory`.
@@ -282,7 +294,7 @@ struct ConfiguredDirectories<'r> {
     paths: Vec<&'r str>,
     log_dir_count: usize,
     /// The index of the path that holds the metadata log in KRaft mode.
-    metadata_entry: usize,
+    metadata_path_index: usize,
     has_metadata_setting: bool,
 }
 
@@ -302,11 +314,11 @@ impl<'r> ConfiguredDirectories<'r> {
         }
         let metadata_path = setting(METADATA_LOG_DIR);
         // Without that setting, the metadata log is in the first log directory.
-        let metadata_entry = metadata_path.map_or(0, |path| find_or_append(&mut paths, path));
+        let metadata_path_index = metadata_path.map_or(0, |path| find_or_append(&mut paths, path));
         Some(Self {
             paths,
             log_dir_count,
-            metadata_entry,
+            metadata_path_index,
             has_metadata_setting: metadata_path.is_some(),
         })
     }
@@ -354,9 +366,11 @@ impl<'r> ConfiguredDirectories<'r> {
         directories: &[PlannedDirectory<'_>],
         input_path: Option<&str>,
     ) -> Option<usize> {
+        if !self.has_metadata_setting {
+            return None;
+        }
         let matched = self.match_directories(directories, input_path);
-        let directory = matched.get(self.metadata_entry).copied().flatten();
-        directory.filter(|_| self.has_metadata_setting)
+        matched.get(self.metadata_path_index).copied().flatten()
     }
 
     /// Returns for each configured path the given directory that it names, if that can be
@@ -370,22 +384,22 @@ impl<'r> ConfiguredDirectories<'r> {
         let mut matched = vec![None; self.paths.len()];
         // The metadata log identifies its directory, unless it has partitions beside it where the
         // settings allow none.
-        let allows_partitions = self.metadata_entry < self.log_dir_count;
+        let allows_partitions = self.metadata_path_index < self.log_dir_count;
         let with_metadata = directories
             .iter()
             .enumerate()
             .find(|(_, directory)| has_metadata(directory.files));
         if let Some((index, directory)) = with_metadata
             && (allows_partitions || !is_log_dir(directory.files))
-            && let Some(slot) = matched.get_mut(self.metadata_entry)
+            && let Some(slot) = matched.get_mut(self.metadata_path_index)
         {
             *slot = Some(index);
         }
         // Each match removes a rival, which can settle another pair.
         while let Some(pairing) = self.next_pairing(&matched, directories, input_path)
-            && let Some(slot) = matched.get_mut(pairing.entry)
+            && let Some(slot) = matched.get_mut(pairing.path_index)
         {
-            *slot = Some(pairing.directory);
+            *slot = Some(pairing.directory_index);
         }
         matched
     }
@@ -399,37 +413,31 @@ impl<'r> ConfiguredDirectories<'r> {
         directories: &[PlannedDirectory<'_>],
         input_path: Option<&str>,
     ) -> Option<Pairing> {
-        let unmatched: Vec<_> = directories
+        let unmatched_dirs: Vec<_> = directories
             .iter()
             .enumerate()
             .filter(|(index, _)| !matched.contains(&Some(*index)))
             .collect();
-        let are_all_log_dirs = unmatched
+        let are_all_log_dirs = unmatched_dirs
             .iter()
             .all(|(_, directory)| is_log_dir(directory.files));
 
         // A separate `metadata.log.dir` cannot be a directory with partitions.
-        let entry_count = if are_all_log_dirs {
+        let path_count = if are_all_log_dirs {
             self.log_dir_count
         } else {
             self.paths.len()
         };
-        let free_entries: Vec<_> = self
+        let unmatched_paths: Vec<_> = self
             .paths
             .iter()
+            .copied()
             .enumerate()
-            .take(entry_count)
-            .filter(|(entry, _)| matched.get(*entry) == Some(&None))
+            .take(path_count)
+            .filter(|(index, _)| matched.get(*index) == Some(&None))
             .collect();
 
-        let mut pairings = Vec::new();
-        for &(entry, path) in &free_entries {
-            pairings.extend(unmatched.iter().map(|&(index, directory)| Pairing {
-                entry,
-                directory: index,
-                agreement: common_suffix_length(path, directory, input_path),
-            }));
-        }
+        let pairings = Pairing::all(&unmatched_paths, &unmatched_dirs, input_path);
         if let Some(best) = pairings
             .iter()
             .find(|pairing| pairing.beats_rivals(&pairings))
@@ -437,9 +445,11 @@ impl<'r> ConfiguredDirectories<'r> {
             return Some(*best);
         }
         // The order does not matter if only one pair is left, or if all entries are replaced.
-        let are_all_copied = unmatched.iter().all(|(_, directory)| directory.is_copied);
-        let is_order_irrelevant = unmatched.len() == 1 || (are_all_log_dirs && are_all_copied);
-        if unmatched.len() == free_entries.len() && is_order_irrelevant {
+        let are_all_copied = unmatched_dirs
+            .iter()
+            .all(|(_, directory)| directory.is_copied);
+        let is_order_irrelevant = unmatched_dirs.len() == 1 || (are_all_log_dirs && are_all_copied);
+        if unmatched_dirs.len() == unmatched_paths.len() && is_order_irrelevant {
             return pairings.first().copied();
         }
         None
@@ -449,19 +459,40 @@ impl<'r> ConfiguredDirectories<'r> {
 /// A possible match of a configured path with a given directory, both by index.
 #[derive(Clone, Copy)]
 struct Pairing {
-    entry: usize,
-    directory: usize,
+    path_index: usize,
+    directory_index: usize,
     /// The number of trailing path components that the two have in common.
-    agreement: usize,
+    common_components: usize,
 }
 
 impl Pairing {
+    /// Pairs each of `paths` with each of `directories`. Both come with their indexes.
+    fn all(
+        paths: &[(usize, &str)],
+        directories: &[(usize, &PlannedDirectory<'_>)],
+        input_path: Option<&str>,
+    ) -> Vec<Self> {
+        let mut pairings = Vec::new();
+        for &(path_index, path) in paths {
+            for &(directory_index, directory) in directories {
+                pairings.push(Self {
+                    path_index,
+                    directory_index,
+                    common_components: common_suffix_length(path, directory, input_path),
+                });
+            }
+        }
+        pairings
+    }
+
     /// Returns true if the paths agree, and better than in any other pairing of either of them.
     fn beats_rivals(&self, pairings: &[Self]) -> bool {
-        let is_rival =
-            |other: &&Self| (other.entry == self.entry) != (other.directory == self.directory);
+        let is_rival = |other: &&Self| {
+            (other.path_index == self.path_index) != (other.directory_index == self.directory_index)
+        };
         let mut rivals = pairings.iter().filter(is_rival);
-        self.agreement > 0 && rivals.all(|rival| rival.agreement < self.agreement)
+        self.common_components > 0
+            && rivals.all(|rival| rival.common_components < self.common_components)
     }
 }
 

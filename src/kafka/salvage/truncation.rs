@@ -92,14 +92,14 @@ pub(super) fn earlier_truncation_findings(
     store: &Store,
     options: &RecoveryOptions,
 ) -> Result<Vec<Finding>, ReadError> {
-    let reading = requested_release(options).recovery_behavior().read_mode;
+    let read_mode = requested_release(options).recovery_behavior().read_mode;
     let is_of_users = |dir: &&StorePath| {
         layout::parse_dir_name(dir.as_str(), &[]).is_some_and(|name| !name.topic.starts_with("__"))
     };
     let mut epochs: BTreeMap<&str, LeaderEpochs> = BTreeMap::new();
     let mut findings = Vec::new();
     for dir in store.dirs().filter(is_of_users) {
-        findings.extend(deleted_segments_finding(store, dir, reading)?);
+        findings.extend(deleted_segments_finding(store, dir, read_mode)?);
         epochs.insert(dir.as_str(), LeaderEpochs::read(store, dir)?);
     }
     findings.extend(commits_past_truncations(store, options, &epochs)?);
@@ -175,22 +175,42 @@ impl TruncationSearch<'_> {
             {
                 self.add_evidence(commit, end, current);
             }
-            return Ok(());
-        }
-        // With a single epoch, the only sign is a committed offset that went back.
-        let Some(previous) = previous.filter(|previous| previous.offset > offset) else {
-            return Ok(());
-        };
-        let rewritten = first_offset_rewritten_after_commit(
-            self.store,
-            &mut self.logs,
-            &commit.partition,
-            previous,
-        )?;
-        if let Some(end) = rewritten {
-            self.add_evidence(commit, end, previous);
+        } else if let Some(previous) = previous
+            && previous.offset > offset
+        {
+            // With a single epoch, the only sign is a committed offset that went back.
+            if let Some(end) = self.first_offset_rewritten_after(previous, &commit.partition)? {
+                self.add_evidence(commit, end, previous);
+            }
         }
         Ok(())
+    }
+
+    /// Returns the lowest offset below that of `commit` whose record is newer than it, which shows
+    /// that the offset was reused after a truncation.
+    fn first_offset_rewritten_after(
+        &mut self,
+        commit: CommittedOffset,
+        partition: &str,
+    ) -> Result<Option<i64>, ReadError> {
+        let committed = commit.offset;
+        let mut batches = BatchTimestampLookup::new(self.store, &mut self.logs, partition);
+        let is_newer = |time: i64| time > commit.time_ms.saturating_add(CLOCK_SKEW_MS);
+        let (mut low, mut high) = (batches.bases.first().copied().unwrap_or(0), committed);
+        while low < high {
+            let middle = low.midpoint(high);
+            // Treat an offset past the end of the log as newer than the commit, so that the binary
+            // search moves to lower offsets.
+            if batches.timestamp_at_offset(middle)?.is_none_or(is_newer) {
+                high = middle;
+            } else {
+                low = middle.saturating_add(1);
+            }
+        }
+        Ok(
+            (low < committed && batches.timestamp_at_offset(low)?.is_some_and(is_newer))
+                .then_some(low),
+        )
     }
 
     /// Returns the end offset of the leader epoch in which the group consumed, if it has ended. If
@@ -298,31 +318,6 @@ fn recent_epoch_start_times(
     Ok(times)
 }
 
-/// Returns the lowest offset below that of `commit` whose record is newer than it, which shows
-/// that the offset was reused after a truncation.
-fn first_offset_rewritten_after_commit(
-    store: &Store,
-    logs: &mut SegmentLookup<'_>,
-    partition: &str,
-    commit: CommittedOffset,
-) -> Result<Option<i64>, ReadError> {
-    let committed = commit.offset;
-    let mut batches = BatchTimestampLookup::new(store, logs, partition);
-    let is_newer = |time: i64| time > commit.time_ms.saturating_add(CLOCK_SKEW_MS);
-    let (mut low, mut high) = (batches.bases.first().copied().unwrap_or(0), committed);
-    while low < high {
-        let middle = low.midpoint(high);
-        // Treat an offset past the end of the log as newer than the commit, so that the binary
-        // search moves to lower offsets.
-        if batches.timestamp_at_offset(middle)?.is_none_or(is_newer) {
-            high = middle;
-        } else {
-            low = middle.saturating_add(1);
-        }
-    }
-    Ok((low < committed && batches.timestamp_at_offset(low)?.is_some_and(is_newer)).then_some(low))
-}
-
 /// Visits every offset commit in `__consumer_offsets`, including those that later ones have
 /// replaced.
 fn for_each_offset_commit(
@@ -406,32 +401,40 @@ pub(super) fn truncated_segments(
         else {
             continue;
         };
-        let mut batches = BatchReader::with_small_buffer(&**file, &path, 0, file.size());
-        let first_batch = none_if_thrown(batches.next())?.flatten();
-        let epoch = first_batch
-            .filter(|batch| batch.is_v2())
-            .and_then(|batch| batch.header.leader_epoch().ok());
-        let epochs = LeaderEpochs::read(store, dir)?;
-        let epoch_end = epoch.and_then(|epoch| epochs.epoch_end_offset(epoch.into()));
-        if epoch_end.is_some_and(|end| end <= base) {
-            truncated.push(InputSegment {
-                base,
-                path,
-                file: file.clone(),
-            });
+        let segment = InputSegment {
+            base,
+            path,
+            file: file.clone(),
+        };
+        if begins_after_its_epoch(store, &segment)? {
+            truncated.push(segment);
         }
     }
     truncated.stable_sort_by_key(|segment| segment.base);
     Ok(truncated)
 }
 
+/// Returns true if the partition's leader epochs say that the epoch of the segment's first batch
+/// ended at or before the segment's base offset. A damaged or legacy batch may state no epoch.
+fn begins_after_its_epoch(store: &Store, segment: &InputSegment) -> Result<bool, ReadError> {
+    let InputSegment { base, path, file } = segment;
+    let mut batches = BatchReader::with_small_buffer(&**file, path, 0, file.size());
+    let first_batch = none_if_thrown(batches.next())?.flatten();
+    let epochs = LeaderEpochs::read(store, &path.parent())?;
+    let epoch_end = first_batch
+        .filter(|batch| batch.is_v2())
+        .and_then(|batch| batch.header.leader_epoch().ok())
+        .and_then(|epoch| epochs.epoch_end_offset(epoch.into()));
+    Ok(epoch_end.is_some_and(|end| end <= *base))
+}
+
 fn deleted_segments_finding(
     store: &Store,
     dir: &StorePath,
-    reading: SegmentReadMode,
+    read_mode: SegmentReadMode,
 ) -> Result<Option<Finding>, ReadError> {
     let segments = truncated_segments(store, dir)?;
-    let last = offset_evidence::scan_known_offsets(&segments, reading, &mut drop)?
+    let last = offset_evidence::scan_known_offsets(&segments, read_mode, &mut drop)?
         .iter()
         .map(|run| run.last)
         .max();
