@@ -15,14 +15,8 @@ use crate::sort::StableSort;
 pub(super) fn merge_findings(collector: FindingCollector, outcome: &Outcome) -> Vec<Finding> {
     let mut findings = collector.finish();
     findings.extend(startup_blocking_file_finding(outcome));
-    for finding in &mut findings {
-        if let Some(depends_on) = first_step_affected_by(finding, outcome) {
-            finding.depends_on = Some(depends_on);
-            finding.decisive = true;
-        }
-    }
-    // Append the findings of the recovery after the loop above, because they are already linked to
-    // their recovery steps.
+    // The findings of the recovery are already linked, so they are appended after this call.
+    link_to_recovery_steps(&mut findings, outcome);
     let is_listed = |finding: &Finding| {
         findings
             .iter()
@@ -43,6 +37,16 @@ pub(super) fn merge_findings(collector: FindingCollector, outcome: &Outcome) -> 
     findings
 }
 
+/// Marks each finding that affects a recovery step as decisive, and records the first such step.
+fn link_to_recovery_steps(findings: &mut [Finding], outcome: &Outcome) {
+    for finding in findings {
+        if let Some(step) = first_step_affected_by(finding, outcome) {
+            finding.depends_on = Some(step);
+            finding.decisive = true;
+        }
+    }
+}
+
 /// Reports a queue extension or RocksDB file that stopped the startup. The check does not read
 /// these files itself.
 fn startup_blocking_file_finding(outcome: &Outcome) -> Option<Finding> {
@@ -54,7 +58,10 @@ fn startup_blocking_file_finding(outcome: &Outcome) -> Option<Finding> {
         &rules::ROCKSDB_DAMAGED,
     ];
     let is_blocking = blocking_rules.iter().any(|rule| step.rule == rule.id);
-    let place = step.place.clone().filter(|_| is_blocking)?;
+    if !is_blocking {
+        return None;
+    }
+    let place = step.place.clone()?;
     let facts = facts! { path = &place.file };
     Some(Finding::new(
         ids::FILE_STOPS_START,

@@ -18,7 +18,8 @@ use crate::rocketmq::format::layout::{self, FileRole, Layout};
 use crate::rocketmq::format::message::{self, Transaction};
 use crate::rocketmq::ids;
 use crate::rocketmq::options::Settings;
-use crate::store::{ReadAt, ReadError, ReadWindow, StorePath};
+use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
+use std::cmp::Ordering;
 
 /// The number of the first entry of a file. Entry 0 is never used.
 const FIRST_ENTRY: i64 = 1;
@@ -75,9 +76,9 @@ struct IndexFile<'s> {
     path: StorePath,
     data: &'s dyn ReadAt,
     header: IndexHeader,
-    slots: i32,
+    slot_count: i32,
     /// One more than the number of the last entry in use, limited by the file's size.
-    end: i64,
+    entries_end: i64,
 }
 
 impl<'s> IndexFile<'s> {
@@ -105,25 +106,36 @@ impl<'s> IndexFile<'s> {
             path: path.clone(),
             data,
             header,
-            slots: settings.max_hash_slot_num,
-            end: count,
+            slot_count: settings.max_hash_slot_num,
+            entries_end: count,
         };
-        // Entry 0 is never used, so an empty file has the count 1.
-        if count <= 1 {
+        if count <= FIRST_ENTRY {
             report_empty_file(&file, findings);
             return Ok(None);
         }
-        let capacity = size.saturating_sub(file.entry_at(0)) / ENTRY;
+        file.entries_end = file.check_header(settings, findings)?;
+        Ok(Some(file))
+    }
+
+    /// Reports a header with an impossible entry count or offset range. Returns the number after
+    /// that of the last entry, which comes from the file's contents if the count is impossible.
+    fn check_header(
+        &self,
+        settings: &Settings,
+        findings: &mut FindingCollector,
+    ) -> Result<i64, ReadError> {
+        let count = i64::from(self.header.index_count);
+        let capacity = self.data.size().saturating_sub(self.entry_at(0)) / ENTRY;
         let max_count = i64::from(settings.max_index_num).min(long_of(capacity));
-        if count > max_count || header.begin_phy_offset > header.end_phy_offset {
-            let facts = facts! { path = path, found = count };
-            let location = Location::before(path, 0, HEADER);
+        if count > max_count || self.header.begin_phy_offset > self.header.end_phy_offset {
+            let facts = facts! { path = &self.path, found = count };
+            let location = Location::before(&self.path, 0, HEADER);
             findings.add(ids::INDEX_HEADER, Severity::Warning, location, facts);
         }
         if count > max_count {
-            file.end = file.end_of_written_entries(max_count)?;
+            return self.end_of_written_entries(max_count);
         }
-        Ok(Some(file))
+        Ok(count)
     }
 
     /// Reports each slot that does not point to its entry in `newest_entries`.
@@ -132,7 +144,7 @@ impl<'s> IndexFile<'s> {
         newest_entries: &[i32],
         findings: &mut FindingCollector,
     ) -> Result<(), ReadError> {
-        let has_unread_entries = self.end < i64::from(self.header.index_count);
+        let has_unread_entries = self.entries_end < i64::from(self.header.index_count);
         let mut window = ReadWindow::with_block(self.data, SLOT_BLOCK_BYTES);
         for (slot, &expected) in newest_entries.iter().enumerate() {
             let position = HEADER.saturating_add(u64_of(slot).saturating_mul(SLOT));
@@ -143,7 +155,8 @@ impl<'s> IndexFile<'s> {
             let actual = Cursor::whole(bytes).i32().unwrap_or(0);
             // If the header counts more entries than were read, a slot may point to one of the
             // unread entries. Do not report such a slot.
-            let points_to_unread_entry = has_unread_entries && i64::from(actual) >= self.end;
+            let points_to_unread_entry =
+                has_unread_entries && i64::from(actual) >= self.entries_end;
             if actual != expected && !points_to_unread_entry {
                 findings.add(
                     ids::SLOT_WRONG,
@@ -180,7 +193,7 @@ impl<'s> IndexFile<'s> {
     }
     /// Returns the position of an entry in the file.
     fn entry_at(&self, number: i64) -> u64 {
-        index_file::entry_at(self.slots, number)
+        index_file::entry_at(self.slot_count, number)
     }
 
     fn entry_location(&self, number: i64) -> Location {
@@ -227,21 +240,24 @@ fn open_files<'s>(
     Ok(opened)
 }
 
+/// Returns true if the input should have all index files. Only a broker that keeps an index creates
+/// its directory, and a store without `lock` may be a copy of only the newest files.
+fn is_full_index_provided(store: &Store) -> bool {
+    store.is_dir(&layout::index_dir()) && store.get(&layout::lock_file()).is_some()
+}
+
 impl<'s> IndexChecker<'s> {
-    /// Opens the index files and checks their headers.
+    /// Opens the index files and checks their headers. Reports an index that was not provided.
     pub fn open(
         context: &CheckContext<'s>,
         layout: &Layout,
         findings: &mut FindingCollector,
     ) -> Result<Self, ReadError> {
         let files = open_files(context, layout, findings)?;
-        // Only a broker that keeps an index creates its directory, and a store without `lock` may
-        // be a copy of only the newest files.
-        let dir = layout::index_dir();
-        let expects_full_index = context.settings.message_index_enable
-            && context.store.is_dir(&dir)
-            && context.store.get(&layout::lock_file()).is_some();
-        if files.is_empty() && context.settings.message_index_enable && !expects_full_index {
+        let is_enabled = context.settings.message_index_enable;
+        let is_provided = is_full_index_provided(context.store);
+        if is_enabled && !is_provided && files.is_empty() {
+            let dir = layout::index_dir();
             findings.add(
                 ids::INDEX_NONE,
                 Severity::Info,
@@ -260,7 +276,7 @@ impl<'s> IndexChecker<'s> {
             log_end: units::log_end_of_files(context),
             expired_count: 0,
             after_index: UnindexedMessages::default(),
-            expects_full_index,
+            expects_full_index: is_enabled && is_provided,
             before_index: UnindexedMessages::default(),
         };
         checker.begin_file();
@@ -271,7 +287,7 @@ impl<'s> IndexChecker<'s> {
         self.next_entry = FIRST_ENTRY;
         self.window = None;
         if let Some(file) = self.files.get(self.file_index) {
-            let slots = usize_of(pos_of(i64::from(file.slots)).min(MAX_SLOTS));
+            let slots = usize_of(pos_of(i64::from(file.slot_count)).min(MAX_SLOTS));
             self.newest_by_slot.clear();
             self.newest_by_slot.resize(slots, 0);
             self.window = Some(ReadWindow::with_block(file.data, 256 << 10));
@@ -288,7 +304,7 @@ impl<'s> IndexChecker<'s> {
             let Some(file) = self.files.get(self.file_index) else {
                 return Ok(None);
             };
-            if self.next_entry >= file.end {
+            if self.next_entry >= file.entries_end {
                 self.end_file(context, findings)?;
                 continue;
             }
@@ -311,7 +327,7 @@ impl<'s> IndexChecker<'s> {
             return Ok(false);
         };
         let after = self.next_entry.saturating_add(1);
-        let Some(window) = self.window.as_mut().filter(|_| after < file.end) else {
+        let Some(window) = self.window.as_mut().filter(|_| after < file.entries_end) else {
             return Ok(false);
         };
         let bytes = window
@@ -335,11 +351,11 @@ impl<'s> IndexChecker<'s> {
         };
         let number = self.next_entry;
         self.next_entry = number.saturating_add(1);
-        context.seen.entries = context.seen.entries.saturating_add(1);
+        context.totals.entries = context.totals.entries.saturating_add(1);
         // The broker never stores a negative hash, so such an entry has no slot.
         let slot = u64::try_from(entry.key_hash)
             .ok()
-            .and_then(|hash| hash.checked_rem(pos_of(i64::from(file.slots))));
+            .and_then(|hash| hash.checked_rem(pos_of(i64::from(file.slot_count))));
         let newest_in_slot = slot.and_then(|slot| self.newest_by_slot.get_mut(usize_of(slot)));
         let Some(newest_in_slot) = newest_in_slot else {
             let facts = facts! { path = &file.path, number = number };
@@ -394,8 +410,8 @@ impl<'s> IndexChecker<'s> {
             return Ok(());
         }
         let missing_keys = self.consume_entries_up_to(context, message, findings)?;
-        if missing_keys > 0 {
-            self.note_missing_entries(&context.settings, message, missing_keys, findings);
+        if missing_keys > 0 && context.settings.message_index_enable {
+            self.note_missing_entries(message, missing_keys, findings);
         }
         Ok(())
     }
@@ -404,7 +420,6 @@ impl<'s> IndexChecker<'s> {
     /// that the index covers is only counted, for one finding in [`Self::finish`].
     fn note_missing_entries(
         &mut self,
-        settings: &Settings,
         message: &LogMessage<'_>,
         missing_keys: usize,
         findings: &mut FindingCollector,
@@ -414,14 +429,13 @@ impl<'s> IndexChecker<'s> {
             .first()
             .is_none_or(|file| message.offset < file.header.begin_phy_offset);
         if is_before_index {
+            // In a partial copy, the older index files may only have been left out.
             if self.expects_full_index {
                 self.before_index.add(message.offset);
             }
             return;
         }
-        if !settings.message_index_enable {
-            return;
-        }
+
         let is_after_index =
             self.file_index >= self.files.len() && message.offset > self.last_matched_offset;
         if is_after_index {
@@ -431,7 +445,7 @@ impl<'s> IndexChecker<'s> {
             findings.add(
                 ids::ENTRY_MISSING,
                 Severity::Warning,
-                message.place(),
+                message.location(),
                 facts,
             );
         }
@@ -447,18 +461,22 @@ impl<'s> IndexChecker<'s> {
     ) -> Result<usize, ReadError> {
         let mut hashes = key_hashes(message);
         while let Some(entry) = self.peek(context, findings)? {
-            let points_to_message = entry.phy_offset == message.offset;
-            let is_tag_entry = points_to_message && hashes.of_tag == Some(entry.key_hash);
-            if entry.phy_offset > message.offset {
-                if !self.is_entry_out_of_order(entry)? {
-                    // The entry belongs to a later message.
-                    break;
+            match entry.phy_offset.cmp(&message.offset) {
+                Ordering::Greater if self.is_entry_out_of_order(entry)? => {
+                    self.report_entry_pointing_too_far(entry, findings);
                 }
-                self.report_entry_pointing_too_far(entry, findings);
-            } else if points_to_message && hashes.remove_unmatched(entry.key_hash) {
-                self.last_matched_offset = entry.phy_offset;
-            } else if !is_tag_entry {
-                self.report_unmatched_entry(entry, message, findings);
+                // The entry belongs to a later message.
+                Ordering::Greater => break,
+                Ordering::Equal => {
+                    // An entry for the tag is allowed but not required.
+                    let is_tag_entry = hashes.of_tag == Some(entry.key_hash);
+                    if hashes.remove_unmatched(entry.key_hash) {
+                        self.last_matched_offset = entry.phy_offset;
+                    } else if !is_tag_entry {
+                        self.note_unmatched_entry(entry, message, findings);
+                    }
+                }
+                Ordering::Less => self.note_unmatched_entry(entry, message, findings),
             }
             self.consume_entry(context, entry, findings);
         }
@@ -466,14 +484,15 @@ impl<'s> IndexChecker<'s> {
     }
 
     /// Reports an index entry that matches no message. The entry points at or before `current`, the
-    /// message that the log scan has reached.
-    fn report_unmatched_entry(
+    /// message that the log scan has reached. An expired entry is only counted, for one finding in
+    /// [`Self::end_file`].
+    fn note_unmatched_entry(
         &mut self,
         entry: IndexEntry,
         current: &LogMessage<'_>,
         findings: &mut FindingCollector,
     ) {
-        if entry.phy_offset >= 0 && entry.phy_offset < self.log_start {
+        if (0..self.log_start).contains(&entry.phy_offset) {
             // An entry that points before the log is normal, because retention deletes an index
             // file only when all of its messages are gone.
             self.expired_count = self.expired_count.saturating_add(1);
@@ -518,15 +537,16 @@ impl<'s> IndexChecker<'s> {
         }
     }
 
-    /// Reports the entries that point past the last message, and the messages that are not indexed
-    /// yet.
+    /// Reports the entries that point past the last message, and the messages before and after the
+    /// range that the index covers. It must be called after the scan of the log.
     pub fn finish(
         &mut self,
         context: &mut CheckContext<'_>,
-        log_end: i64,
+        last_message_end: Option<i64>,
         findings: &mut FindingCollector,
     ) -> Result<(), ReadError> {
-        self.log_end = log_end;
+        // If the log has no message, every remaining entry points past its end.
+        self.log_end = last_message_end.unwrap_or(BEFORE_LOG);
         while let Some(entry) = self.peek(context, findings)? {
             self.report_entry_pointing_too_far(entry, findings);
             self.consume_entry(context, entry, findings);
@@ -542,7 +562,11 @@ impl<'s> IndexChecker<'s> {
             findings.add(
                 ids::INDEX_BEHIND,
                 Severity::Warning,
-                Location::before(&last_file.path, last_file.entry_at(last_file.end), 0),
+                Location::before(
+                    &last_file.path,
+                    last_file.entry_at(last_file.entries_end),
+                    0,
+                ),
                 facts! { messages = self.after_index.count, first = first_offset },
             );
         }

@@ -21,7 +21,7 @@ use crate::rocketmq::format::message::{self, INT_LEN, LONG_LEN};
 use crate::rocketmq::ids;
 use crate::rocketmq::rules;
 use crate::rocketmq::startup::record::check_message::{
-    BrokerCopyBufferSize, InvalidRecord, RecordCheckOptions, RecordCheckResult,
+    InvalidRecord, RecordCheckOptions, RecordCheckResult,
 };
 use crate::rocketmq::startup::record::log_scanner::read_and_check_unless;
 use crate::rocketmq::startup::record::reject::RejectReason;
@@ -35,7 +35,7 @@ struct LogFile {
     path: StorePath,
     start: i64,
     /// True if no later file begins with a record, so the log ends in this file or before it.
-    is_last: bool,
+    is_log_tail: bool,
 }
 
 impl LogFile {
@@ -52,7 +52,7 @@ struct LogChecker<'w, 's> {
     index: &'w mut IndexChecker<'s>,
     findings: &'w mut FindingCollector,
     /// The end of the last message that is certainly part of the log.
-    end: i64,
+    last_message_end: Option<i64>,
 }
 
 /// The result of checking the bytes at one position of a log file.
@@ -63,6 +63,34 @@ struct CheckedRecord<'b> {
     result: RecordCheckResult,
     /// The bytes that the ranges of `result` refer to.
     bytes: &'b [u8],
+}
+
+/// Where the record after a checked one begins.
+enum NextRecord {
+    /// It begins at this position of the file.
+    At(u64),
+    /// The checked bytes have no reliable length, so the next record must be searched for.
+    Unknown,
+}
+
+/// Reports the progress through one file, once per [`PROGRESS_INTERVAL_BYTES`].
+#[derive(Default)]
+struct FileProgress {
+    reported_bytes: u64,
+}
+
+impl FileProgress {
+    #[inline]
+    fn report_if_due(&mut self, context: &mut CheckContext<'_>, position: u64) {
+        if position.saturating_sub(self.reported_bytes) >= PROGRESS_INTERVAL_BYTES {
+            self.report(context, position);
+        }
+    }
+
+    fn report(&mut self, context: &mut CheckContext<'_>, position: u64) {
+        context.advance_progress(position.saturating_sub(self.reported_bytes));
+        self.reported_bytes = position;
+    }
 }
 
 /// A range of bytes that is not a valid message.
@@ -85,20 +113,20 @@ impl InvalidRange {
     /// Returns true if an intact message after this range is part of the log rather than stale.
     fn is_ended_by(&self, entry: QueueEntryPresence, file: &LogFile) -> bool {
         match self.reason {
-            InvalidReason::Bad(_) => entry != QueueEntryPresence::No || !file.is_last,
-            InvalidReason::Zeros => entry == QueueEntryPresence::Yes || !file.is_last,
+            InvalidReason::Bad(_) => entry != QueueEntryPresence::No || !file.is_log_tail,
+            InvalidReason::Zeros => entry == QueueEntryPresence::Yes || !file.is_log_tail,
             InvalidReason::Blank => entry == QueueEntryPresence::Yes,
         }
     }
 
     fn add_stale_message(&mut self, message: &LogMessage<'_>) {
         let stale = self.stale.get_or_insert(StaleMessages {
-            from: message.at,
-            to: message.at,
+            from: message.position,
+            to: message.position,
             bytes: 0,
             messages: 0,
         });
-        stale.to = message.at.saturating_add(message.size());
+        stale.to = message.position.saturating_add(message.size());
         stale.bytes = stale.bytes.saturating_add(message.size());
         stale.messages = stale.messages.saturating_add(1);
     }
@@ -128,25 +156,26 @@ struct StaleMessages {
 }
 
 /// Scans the log, and checks each message against the queues and the index. Returns the end of the
-/// last message, or -1.
+/// last message, if there is one.
 pub(super) fn check_log<'s>(
     context: &mut CheckContext<'s>,
     layout: &Layout,
     queues: &mut QueueChecker<'s>,
     index: &mut IndexChecker<'s>,
     findings: &mut FindingCollector,
-) -> Result<i64, ReadError> {
+) -> Result<Option<i64>, ReadError> {
     let files = log_files(context, layout)?;
     let mut checker = LogChecker {
         context,
         queues,
         index,
         findings,
-        end: -1,
+        last_message_end: None,
     };
-    for (number, file) in files.iter().enumerate() {
+    let mut remaining_files = files.iter().peekable();
+    while let Some(file) = remaining_files.next() {
         checker.check_size(file);
-        if let Some(next) = files.get(number.saturating_add(1)) {
+        if let Some(next) = remaining_files.peek() {
             checker.check_adjacency(file, next);
         }
         checker
@@ -154,7 +183,7 @@ pub(super) fn check_log<'s>(
             .map_err(|error| error.in_file(file.path.as_str()))?;
     }
     checker.report_unchecksummed_bytes(files.first());
-    Ok(checker.end)
+    Ok(checker.last_message_end)
 }
 
 /// Returns the commit log files in log order.
@@ -165,7 +194,7 @@ fn log_files(context: &CheckContext<'_>, layout: &Layout) -> Result<Vec<LogFile>
             FileRole::CommitLog { start: Some(start) } => Some(LogFile {
                 path: path.clone(),
                 start: *start,
-                is_last: true,
+                is_log_tail: true,
             }),
             _ => None,
         })
@@ -173,7 +202,7 @@ fn log_files(context: &CheckContext<'_>, layout: &Layout) -> Result<Vec<LogFile>
     files.stable_sort_by_key(|file| file.start);
     let mut log_continues = false;
     for file in files.iter_mut().rev() {
-        file.is_last = !log_continues;
+        file.is_log_tail = !log_continues;
         log_continues |= begins_with_a_record(context, &file.path)?;
     }
     Ok(files)
@@ -231,15 +260,11 @@ impl LogChecker<'_, '_> {
         let mut summaries = RecordSummaries::of(&**data, 0..size);
         let mut invalid: Option<InvalidRange> = None;
         let mut position = 0u64;
-        let mut progress_position = 0u64;
+        let mut progress = FileProgress::default();
         while position < size {
-            let unreported_bytes = position.saturating_sub(progress_position);
-            if unreported_bytes >= PROGRESS_INTERVAL_BYTES {
-                self.context.advance_progress(unreported_bytes);
-                progress_position = position;
-            }
+            progress.report_if_due(self.context, position);
             let bytes_left = size.saturating_sub(position);
-            let options = self.check_options();
+            let options = self.context.record_check_options();
             // A summary of the record, if there is one, saves reading it again.
             let (result, bytes) = match summaries.at(position) {
                 Some(summary) if let Some(request) = summary.accepted_under(&options) => {
@@ -254,31 +279,29 @@ impl LogChecker<'_, '_> {
                 bytes,
             };
             position = match self.check_record(file, record, &mut invalid)? {
-                Some(len) => position.saturating_add(len),
-                None => {
+                NextRecord::At(next_position) => next_position,
+                NextRecord::Unknown => {
                     let search_from = position.saturating_add(1);
                     message::find_next_record(&mut window, search_from, size, file.start)?
                 }
             };
         }
-        self.context
-            .advance_progress(size.saturating_sub(progress_position));
+        progress.report(self.context, size);
         if let Some(invalid) = invalid {
             self.report_invalid_tail(file, &**data, &invalid)?;
         }
         Ok(())
     }
 
-    /// Checks one record, and returns its length if it is a message or DLedger's framing. Any other
-    /// bytes begin or continue the range `invalid`. The result is then `None`, and the caller must
-    /// search for the next record.
+    /// Checks one record, and returns where the next begins. Bytes that are neither a message nor
+    /// DLedger's framing begin or continue the range `invalid`.
     #[inline(always)]
     fn check_record(
         &mut self,
         file: &LogFile,
         record: CheckedRecord<'_>,
         invalid: &mut Option<InvalidRange>,
-    ) -> Result<Option<u64>, ReadError> {
+    ) -> Result<NextRecord, ReadError> {
         let CheckedRecord {
             position,
             bytes_left,
@@ -292,43 +315,32 @@ impl LogChecker<'_, '_> {
             RecordCheckResult::Message(request)
                 if invalid.is_some() && request.commit_log_offset != offset =>
             {
-                return Ok(None);
+                return Ok(NextRecord::Unknown);
             }
             RecordCheckResult::Message(request) => {
                 let message = LogMessage {
                     path: &file.path,
-                    at: position,
+                    position,
                     offset,
                     request: &request,
                     texts: bytes,
                     topic: &request.topic(bytes),
                 };
                 self.check_intact_message(&message, invalid, file)?;
-                return Ok(Some(message.size().max(1)));
+                // The scan must advance whatever size the message claims.
+                let len = message.size().max(1);
+                return Ok(NextRecord::At(position.saturating_add(len)));
             }
             RecordCheckResult::Blank => InvalidReason::Blank,
             RecordCheckResult::Bad(rejected) => {
                 if let Some(len) = dledger::header_or_padding_len(bytes, offset, bytes_left) {
-                    return Ok(Some(len));
+                    return Ok(NextRecord::At(position.saturating_add(len)));
                 }
                 rejected.into()
             }
         };
         invalid.get_or_insert(InvalidRange::new(position, reason));
-        Ok(None)
-    }
-
-    fn check_options(&self) -> RecordCheckOptions<'_> {
-        RecordCheckOptions {
-            crc: true,
-            body: true,
-            dup_info: false,
-            property_crc: self.context.settings.force_verify_prop_crc,
-            buffer: BrokerCopyBufferSize::PER_RECORD,
-            delays: &self.context.delays,
-            splits_values: self.context.settings.release.policy().splits_values,
-            rules: self.context.settings.rules(),
-        }
+        Ok(NextRecord::Unknown)
     }
 
     /// Checks an intact message against its queue and the index, unless it is stale. If the message
@@ -347,9 +359,10 @@ impl LogChecker<'_, '_> {
                 range.add_stale_message(message);
                 return Ok(());
             }
-            self.report_damage(file, range, message.at);
+            self.report_damage(file, range, message.position);
             *invalid = None;
         }
+        // A stale record can also follow the last message with no invalid range between them.
         let stores_wrong_offset = message.request.commit_log_offset != message.offset;
         if stores_wrong_offset && queue_entry == QueueEntryPresence::No {
             self.report_adjacent_stale_record(message);
@@ -362,10 +375,10 @@ impl LogChecker<'_, '_> {
         self.index
             .check_message_entries(self.context, message, self.findings)?;
         let len = message.size();
-        let totals = &mut self.context.seen;
+        let totals = &mut self.context.totals;
         totals.messages = totals.messages.saturating_add(1);
         totals.message_bytes = totals.message_bytes.saturating_add(len);
-        self.end = message.offset.saturating_add(long_of(len));
+        self.last_message_end = Some(message.offset.saturating_add(long_of(len)));
         Ok(())
     }
 
@@ -376,7 +389,7 @@ impl LogChecker<'_, '_> {
         self.findings.add(
             ids::STALE_IN_LINE,
             Severity::Error,
-            message.place(),
+            message.location(),
             facts! {
                 offset = message.offset,
                 found = message.request.commit_log_offset,
@@ -409,9 +422,9 @@ impl LogChecker<'_, '_> {
     fn is_truncation_leftover(&self, file: &LogFile, file_size: u64, offset: i64) -> bool {
         let expected_size = i64::from(self.context.settings.mapped_file_size_commit_log);
         self.context.stopped_cleanly
-            && file.is_last
+            && file.is_log_tail
             && long_of(file_size) == expected_size
-            && offset >= self.queues.log_end()
+            && offset >= self.queues.queued_log_end()
     }
 
     /// Reports an invalid range that reaches the end of the file, and the stale messages in it.
@@ -554,22 +567,24 @@ impl LogChecker<'_, '_> {
         let body_len = message
             .size()
             .saturating_sub(texts_len.saturating_add(pos_of(fixed_len.into())));
-        let totals = &mut self.context.seen;
+        let totals = &mut self.context.totals;
         totals.covered_bytes = totals.covered_bytes.saturating_add(body_len);
     }
 
     fn report_unchecksummed_bytes(&mut self, first: Option<&LogFile>) {
-        let seen = self.context.seen;
-        let uncovered = seen.message_bytes.saturating_sub(seen.covered_bytes);
-        if let Some(first) = first.filter(|_| uncovered > 0) {
+        let totals = self.context.totals;
+        let uncovered = totals.message_bytes.saturating_sub(totals.covered_bytes);
+        if let Some(first) = first
+            && uncovered > 0
+        {
             self.findings.add(
                 ids::NOT_COVERED,
                 Severity::Info,
                 Location::before(&first.path, 0, 0),
                 facts! {
                     bytes = uncovered,
-                    of = seen.message_bytes,
-                    messages = seen.messages,
+                    of = totals.message_bytes,
+                    messages = totals.messages,
                 },
             );
         }
@@ -579,9 +594,6 @@ impl LogChecker<'_, '_> {
 /// Returns the name and the location of the first field whose value no broker writes.
 fn first_implausible_field(message: &LogMessage<'_>) -> Option<(&'static str, Location)> {
     const QUEUE_ID_AT: u64 = 12;
-
-    /// The size of the length field between the topic and the properties.
-    const PROPERTIES_LENGTH_LEN: usize = 2;
 
     let request = message.request;
     let topic = request.topic_bytes(message.texts);
@@ -594,14 +606,23 @@ fn first_implausible_field(message: &LogMessage<'_>) -> Option<(&'static str, Lo
         let position = message::store_timestamp_at(request.sys_flag);
         field("storeTimestamp", position, LONG_LEN)
     } else if topic.is_empty() || topic.iter().any(|byte| *byte < b' ') {
-        let properties = request.property_bytes(message.texts);
-        let bytes_after_topic = u64_of(properties.len().saturating_add(PROPERTIES_LENGTH_LEN));
-        let topic_end = message.size().saturating_sub(bytes_after_topic);
-        let topic_len = u64_of(topic.len());
-        field("topic", topic_end.saturating_sub(topic_len), topic_len)
+        Some(("topic", topic_location(message)))
     } else {
         None
     }
+}
+
+/// Returns the location of a message's topic, which only the properties and their length follow.
+fn topic_location(message: &LogMessage<'_>) -> Location {
+    const PROPERTIES_LENGTH_LEN: u64 = 2;
+    let topic_len = u64_of(message.request.topic_bytes(message.texts).len());
+    let properties_len = u64_of(message.request.property_bytes(message.texts).len());
+    let position = message
+        .size()
+        .saturating_sub(properties_len)
+        .saturating_sub(PROPERTIES_LENGTH_LEN)
+        .saturating_sub(topic_len);
+    message.field_location(position, topic_len)
 }
 
 fn begins_with_a_record(context: &CheckContext<'_>, path: &StorePath) -> Result<bool, ReadError> {
@@ -678,11 +699,6 @@ fn describe_rejection(reject: &RejectReason) -> (&'static str, Facts) {
             (ids::RECORD_PART, facts! { part = *name, len = *len })
         }
         RejectReason::DelayLevel { text } => (ids::RECORD_DELAY, facts! { length = text.len() }),
-        // These three reasons cannot occur here. The first two come from checks that only recovery
-        // enables, and unwritten bytes become `InvalidReason::Zeros` instead.
-        RejectReason::DupInfo { .. }
-        | RejectReason::OffsetField { .. }
-        | RejectReason::NothingWritten => (ids::LOG_ZEROS, Facts::new()),
         RejectReason::PropertyCrcMissing | RejectReason::PropertyCrcZero => {
             (ids::RECORD_CRC_MISSING, Facts::new())
         }
@@ -693,5 +709,10 @@ fn describe_rejection(reject: &RejectReason) -> (&'static str, Facts) {
         RejectReason::BeyondFile { need, left } | RejectReason::Underflow { need, left } => {
             (ids::RECORD_CUT, facts! { need = *need, left = *left })
         }
+        // These three reasons cannot occur here. The first two come from checks that only recovery
+        // enables, and unwritten bytes become `InvalidReason::Zeros` instead.
+        RejectReason::DupInfo { .. }
+        | RejectReason::OffsetField { .. }
+        | RejectReason::NothingWritten => (ids::LOG_ZEROS, Facts::new()),
     }
 }

@@ -23,6 +23,7 @@ use super::format::layout::{self, FileRole, Layout};
 use super::options::{self, Settings};
 use super::release::Release;
 use super::rules;
+use super::startup::record::check_message::{BrokerCopyBufferSize, RecordCheckOptions};
 use super::startup::record::delay_levels::DelayLevels;
 use super::startup::record::dispatch_request::DispatchRequest;
 use crate::broker::{BadSetting, RecoveryOptions};
@@ -39,7 +40,7 @@ use units::QueueChecker;
 struct LogMessage<'m> {
     path: &'m StorePath,
     /// The position in the file.
-    at: u64,
+    position: u64,
     /// The real commit log offset, which may differ from the stored one.
     offset: i64,
     request: &'m DispatchRequest,
@@ -53,13 +54,13 @@ impl LogMessage<'_> {
         u64::try_from(self.request.msg_size).unwrap_or(0)
     }
 
-    fn place(&self) -> Location {
-        Location::before(self.path, self.at, self.size())
+    fn location(&self) -> Location {
+        Location::before(self.path, self.position, self.size())
     }
 
     /// Returns the location of `len` bytes that begin `position` bytes into the message.
     fn field_location(&self, position: u64, len: u64) -> Location {
-        Location::before(self.path, self.at.saturating_add(position), len)
+        Location::before(self.path, self.position.saturating_add(position), len)
     }
 
     fn queue_label_fact(&self) -> Fact {
@@ -77,7 +78,7 @@ struct CheckContext<'s> {
     stopped_cleanly: bool,
     progress: Progress,
     on_progress: &'s mut dyn FnMut(Progress),
-    seen: CheckTotals,
+    totals: CheckTotals,
 }
 
 impl CheckContext<'_> {
@@ -89,11 +90,26 @@ impl CheckContext<'_> {
             .min(self.progress.of);
         (self.on_progress)(self.progress);
     }
+
+    /// Returns the options that check a record and its checksum by the simulated release's rules.
+    #[inline]
+    fn record_check_options(&self) -> RecordCheckOptions<'_> {
+        RecordCheckOptions {
+            crc: true,
+            body: true,
+            dup_info: false,
+            property_crc: self.settings.force_verify_prop_crc,
+            buffer: BrokerCopyBufferSize::PER_RECORD,
+            delays: &self.delays,
+            splits_values: self.settings.release.policy().splits_values,
+            rules: self.settings.rules(),
+        }
+    }
 }
 
 /// Checks the entire store for damage. `outcome` is a simulated recovery of the same store. Its
 /// findings are included in the report, and each problem is linked to the recovery step that it
-/// affects.
+/// affects. A read error ends the check, and is returned in the report with the findings so far.
 pub fn validate(
     store: &Store,
     options: &RecoveryOptions,
@@ -101,38 +117,30 @@ pub fn validate(
     on_progress: &mut dyn FnMut(Progress),
 ) -> Result<CheckReport, BadSetting> {
     let layout = Layout::of(store);
-    let mut resolved = options::resolve_options(options, store, &layout)?;
+    let mut settings = options::resolve_options(options, store, &layout)?.options;
     // Use the release that recovery simulated, so that both judge records by the same rules.
     if let Ok(release) = Release::parse(&outcome.broker.release) {
-        resolved.options.release = release.known;
+        settings.release = release.known;
     }
 
     let mut context = CheckContext {
         store,
-        delays: DelayLevels::parse_until_error(&resolved.options.message_delay_level),
-        settings: resolved.options,
+        delays: DelayLevels::parse_until_error(&settings.message_delay_level),
+        settings,
         stopped_cleanly: store.get(&layout::abort_file()).is_none(),
         progress: Progress {
             bytes: 0,
             of: bytes_to_check(store, &layout),
         },
         on_progress,
-        seen: CheckTotals::default(),
+        totals: CheckTotals::default(),
     };
     let mut collector = FindingCollector::default();
-    // If DLedger is enabled but its log was not provided, there is no log to check the queues and
-    // the index against.
-    let lacks_dledger_log =
-        context.settings.dledger_commit_log && layout::dledger_dir(store).is_none();
-    let read_error = if lacks_dledger_log {
-        None
-    } else {
-        check_all_files(&mut context, &layout, &mut collector).err()
-    };
+    let read_error = check_all_files(&mut context, &layout, &mut collector).err();
     report_dledger_and_compaction_errors(outcome, &mut collector);
     Ok(CheckReport::new(
         &outcome.broker,
-        context.seen,
+        context.totals,
         findings::merge_findings(collector, outcome),
         read_error,
     ))
@@ -177,9 +185,14 @@ fn check_all_files(
     layout: &Layout,
     collector: &mut FindingCollector,
 ) -> Result<(), ReadError> {
+    // If DLedger is enabled but its log was not provided, there is no log to check the queues and
+    // the index against.
+    if context.settings.dledger_commit_log && layout::dledger_dir(context.store).is_none() {
+        return Ok(());
+    }
     let mut queues = QueueChecker::open(context, layout, collector)?;
     let mut index = IndexChecker::open(context, layout, collector)?;
-    let log_end = log::check_log(context, layout, &mut queues, &mut index, collector)?;
+    let last_message_end = log::check_log(context, layout, &mut queues, &mut index, collector)?;
     queues.finish(context, collector)?;
-    index.finish(context, log_end, collector)
+    index.finish(context, last_message_end, collector)
 }

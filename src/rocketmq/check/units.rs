@@ -43,7 +43,8 @@ pub(super) enum QueueEntryPresence {
 pub(super) struct QueueChecker<'s> {
     queues: Vec<CheckedQueue<'s>>,
     by_topic: HashMap<String, Vec<(i32, usize)>, FixedState>,
-    log_end: i64,
+    /// The end of the last message that any queue points to, or [`NO_QUEUED_MESSAGE`].
+    queued_log_end: i64,
     log_start: i64,
     special_queues: RocksDbAndBatchQueues,
 }
@@ -99,15 +100,16 @@ impl QueueFile<'_> {
 
 /// Messages at the end of the log that the queue does not have yet.
 struct QueueLag {
-    messages: u64,
-    first: i64,
-    place: Location,
+    message_count: u64,
+    first_log_offset: i64,
+    /// Where the first missing entry belongs.
+    location: Location,
 }
 
 /// The maximum number of ranges in [`CheckedQueue::matched`]. Matches that do not fit are not
 /// recorded, so those entries are examined again after the scan.
 const MAX_MATCHED_RANGES: usize = 4096;
-/// The value of [`QueueChecker::log_end`] if no queue points to a message.
+/// The value of [`QueueChecker::queued_log_end`] if no queue points to a message.
 const NO_QUEUED_MESSAGE: i64 = -1;
 /// The number of entries in one read when a queue is searched backwards.
 const ENTRIES_PER_READ: u64 = 3000;
@@ -123,7 +125,8 @@ const NEVER_WRITTEN: Unit = Unit {
 };
 
 impl<'s> QueueChecker<'s> {
-    /// Opens all queues, and checks the sizes and the order of their files.
+    /// Opens all queues, checks their files for wrong sizes and gaps, and finds how far into the
+    /// log they point.
     pub fn open(
         context: &CheckContext<'s>,
         layout: &Layout,
@@ -133,7 +136,7 @@ impl<'s> QueueChecker<'s> {
         let mut checker = Self {
             queues: Vec::new(),
             by_topic: HashMap::default(),
-            log_end: NO_QUEUED_MESSAGE,
+            queued_log_end: NO_QUEUED_MESSAGE,
             log_start: log_range.start,
             special_queues: RocksDbAndBatchQueues::detect(layout, &context.settings),
         };
@@ -151,7 +154,7 @@ impl<'s> QueueChecker<'s> {
             queue.files.stable_sort_by_key(|file| file.start);
             queue.check_sizes_and_gaps(context, findings);
             if let Some(message_end) = queue.last_message_end(log_range.end)? {
-                checker.log_end = checker.log_end.max(message_end);
+                checker.queued_log_end = checker.queued_log_end.max(message_end);
             }
         }
         Ok(checker)
@@ -200,8 +203,8 @@ impl<'s> QueueChecker<'s> {
     }
 
     /// Returns the end of the last message that any queue points to, or -1 if there is none.
-    pub fn log_end(&self) -> i64 {
-        self.log_end
+    pub fn queued_log_end(&self) -> i64 {
+        self.queued_log_end
     }
 
     fn queue_of(&mut self, message: &LogMessage<'_>) -> Option<&mut CheckedQueue<'s>> {
@@ -231,24 +234,14 @@ impl<'s> QueueChecker<'s> {
         let Some(entry) = queue.read_queue_entry(queue_offset, queue_count)? else {
             return Ok(QueueEntryPresence::No);
         };
-        // Also accept an entry that points to the record's stored `physicalOffset` instead of its
-        // real offset. The entry must be unmatched so far, or a leftover copy of a message would
-        // match the entry of the original.
-        let points_to_stored_offset = entry.offset == message.request.commit_log_offset
-            && queue
-                .matched
-                .last()
-                .is_none_or(|(_, end)| *end <= queue_offset);
-        let points_to_message = entry.size == message.request.msg_size
-            && (entry.offset == message.offset || points_to_stored_offset);
-        if !points_to_message {
+        if !queue.entry_points_to(entry, message) {
             return Ok(QueueEntryPresence::No);
         }
         queue.mark_matched(queue_offset);
         // This message has an entry, so the queue is not lagging. Earlier missing entries are a gap
         // in the queue, and are reported after the log scan.
         queue.lag = None;
-        queue.check_tags_code(store, message, queue_offset, entry, findings)?;
+        queue.check_tags_code(store, message, entry, findings)?;
         Ok(QueueEntryPresence::Yes)
     }
 
@@ -269,7 +262,7 @@ impl<'s> QueueChecker<'s> {
             findings.add(
                 ids::QUEUE_MISSING,
                 Severity::Warning,
-                message.place(),
+                message.location(),
                 facts! { queue = message.queue_label_fact(), offset = message.offset },
             );
             // Register the missing queue as an empty one, so that its later messages do not repeat
@@ -300,11 +293,11 @@ impl<'s> QueueChecker<'s> {
                 findings.add(
                     ids::QUEUE_BEHIND,
                     Severity::Warning,
-                    lag.place.clone(),
+                    lag.location.clone(),
                     facts! {
                         queue = Fact::queue(queue.key.label()),
-                        messages = lag.messages,
-                        first = lag.first,
+                        messages = lag.message_count,
+                        first = lag.first_log_offset,
                     },
                 );
             }
@@ -383,10 +376,27 @@ impl<'s> CheckedQueue<'s> {
         );
     }
 
+    /// Returns true if `entry`, which is at the message's queue offset, points to the message.
+    #[inline]
+    fn entry_points_to(&self, entry: Unit, message: &LogMessage<'_>) -> bool {
+        let request = message.request;
+        // Also accept an entry that points to the record's stored `physicalOffset` instead of its
+        // real offset. The entry must be unmatched so far, or a leftover copy of a message would
+        // match the entry of the original.
+        let points_to_stored_offset = entry.offset == request.commit_log_offset
+            && self
+                .matched
+                .last()
+                .is_none_or(|(_, end)| *end <= request.queue_offset);
+        entry.size == request.msg_size
+            && (entry.offset == message.offset || points_to_stored_offset)
+    }
+
     /// Handles a message without a queue entry. It is reported if it precedes the queue's first
     /// file, and counts as lag if it follows the last matched entry.
     fn note_missing_entry(&mut self, message: &LogMessage<'_>, findings: &mut FindingCollector) {
         let Some(first_file) = self.files.first() else {
+            // A queue without files has already been reported as missing.
             return;
         };
         let queue_offset = message.request.queue_offset;
@@ -394,21 +404,28 @@ impl<'s> CheckedQueue<'s> {
             findings.add(
                 ids::QUEUE_FRONT_MISSING,
                 Severity::Warning,
-                message.place(),
+                message.location(),
                 facts! {
                     queue = message.queue_label_fact(),
                     offset = message.offset,
                     number = queue_offset,
                 },
             );
-        } else if self.is_after_last_match(queue_offset) {
-            let mut lag = self.lag.take().unwrap_or_else(|| QueueLag {
-                messages: 0,
-                first: message.offset,
-                place: self.location_after_last_match(),
-            });
-            lag.messages = lag.messages.saturating_add(1);
-            self.lag = Some(lag);
+            return;
+        }
+        if !self.is_after_last_match(queue_offset) {
+            // The entries in a gap are examined after the scan of the log.
+            return;
+        }
+        match &mut self.lag {
+            Some(lag) => lag.message_count = lag.message_count.saturating_add(1),
+            None => {
+                self.lag = Some(QueueLag {
+                    message_count: 1,
+                    first_log_offset: message.offset,
+                    location: self.location_after_last_match(),
+                });
+            }
         }
     }
 
@@ -502,7 +519,6 @@ impl<'s> CheckedQueue<'s> {
         &self,
         store: &Store,
         message: &LogMessage<'_>,
-        queue_offset: i64,
         entry: Unit,
         findings: &mut FindingCollector,
     ) -> Result<(), ReadError> {
@@ -516,34 +532,45 @@ impl<'s> CheckedQueue<'s> {
             return Ok(());
         }
         let resolved = extension::resolve_tags_code(store, &self.key.label(), entry.tags_code)?;
-        let actual = resolved.tags_code(entry.tags_code);
-        if actual == Some(expected) {
-            return Ok(());
+        if resolved.tags_code() != Some(expected) {
+            self.report_wrong_tags_code(request.queue_offset, resolved, expected, findings);
         }
-        let Some(entry_location) = self.entry_location(queue_offset) else {
-            return Ok(());
-        };
+        Ok(())
+    }
 
-        let mut facts = facts! { queue = Fact::queue(self.key.label()), number = queue_offset };
-        let location = match resolved {
-            ResolvedTagsCode::Unit { place, .. } => {
-                long_field_location(&place, EXTENSION_TAGS_CODE_AT)
-            }
-            _ => long_field_location(&entry_location, TAGS_CODE_AT),
+    /// Reports that the tags code of the entry at `queue_offset` does not resolve to `expected`.
+    /// The finding points to the field that holds the wrong value.
+    fn report_wrong_tags_code(
+        &self,
+        queue_offset: i64,
+        resolved: ResolvedTagsCode,
+        expected: i64,
+        findings: &mut FindingCollector,
+    ) {
+        let Some(entry_location) = self.entry_location(queue_offset) else {
+            return;
         };
-        let (id, details) = match actual {
-            None => (
-                ids::UNIT_NO_EXTENSION,
-                facts! { offset = extension_offset.unwrap_or(0) },
-            ),
-            Some(actual) => (
+        let queue_field = long_field_location(&entry_location, TAGS_CODE_AT);
+        let (id, location, details) = match resolved {
+            ResolvedTagsCode::Plain(code) => (
                 self.wrong_tags_code_id(),
-                facts! { found = actual, expected = expected },
+                queue_field,
+                facts! { found = code, expected = expected },
+            ),
+            ResolvedTagsCode::InExtension { code, location } => (
+                self.wrong_tags_code_id(),
+                long_field_location(&location, EXTENSION_TAGS_CODE_AT),
+                facts! { found = code, expected = expected },
+            ),
+            ResolvedTagsCode::Missing { offset } => (
+                ids::UNIT_NO_EXTENSION,
+                queue_field,
+                facts! { offset = offset },
             ),
         };
+        let mut facts = facts! { queue = Fact::queue(self.key.label()), number = queue_offset };
         facts.extend(details);
         findings.add(id, Severity::Warning, location, facts);
-        Ok(())
     }
 
     /// Returns the id of the finding about a wrong tags code in this queue.

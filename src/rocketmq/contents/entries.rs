@@ -18,12 +18,38 @@ use crate::recovery::{Fact, Location};
 use crate::rocketmq::format::index_file::{entry_at, read_header};
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
 use crate::rocketmq::format::message::{self, Transaction};
-use crate::rocketmq::format::{consume_queue, index_file, queue_ext};
+use crate::rocketmq::format::{consume_queue, index_file};
 use crate::rocketmq::options::Settings;
 use crate::rocketmq::startup::record::check_message::SCHEDULE_TOPIC;
 use crate::sort::StableSort;
 use crate::store::find::end_of_data;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
+
+/// The two kinds of entry that a table can list.
+#[derive(Clone, Copy)]
+enum EntryKind {
+    Queue,
+    Index,
+}
+
+impl EntryKind {
+    fn of(lane: LaneKind) -> Self {
+        match lane {
+            LaneKind::Index => Self::Index,
+            LaneKind::Queue => Self::Queue,
+            // The log has no entries. No queue has its name, so as a queue it gives an empty table.
+            LaneKind::Log => Self::Queue,
+        }
+    }
+
+    fn columns(self) -> Vec<String> {
+        let names: &[&str] = match self {
+            Self::Queue => &["offset", "size", "tagsCode"],
+            Self::Index => &["keyHash", "phyOffset", "timeDiff", "prevIndex"],
+        };
+        names.iter().map(|name| (*name).to_owned()).collect()
+    }
+}
 
 /// Describes the table of entries of the named queue or index file: its columns, and the files that
 /// hold the rows. The table is empty if there is no such queue or file.
@@ -35,22 +61,16 @@ pub fn entry_list(
     name: &str,
     snapshot: StoreSnapshotPoint,
 ) -> Result<QueueOrIndexEntryList, ReadError> {
-    let (columns, ranges): (&[&str], _) = match kind {
-        LaneKind::Index => (
-            &["keyHash", "phyOffset", "timeDiff", "prevIndex"],
-            index_file_entry_ranges(store, settings, name)?,
-        ),
-        LaneKind::Queue | LaneKind::Log => (
-            &["offset", "size", "tagsCode"],
-            queue_file_entry_ranges(store, recovered, name, snapshot)?,
-        ),
-    };
+    let entry_kind = EntryKind::of(kind);
     Ok(QueueOrIndexEntryList {
         kind,
         name: name.to_owned(),
         image: snapshot,
-        columns: columns.iter().map(|column| (*column).to_owned()).collect(),
-        pieces: ranges,
+        columns: entry_kind.columns(),
+        pieces: match entry_kind {
+            EntryKind::Queue => queue_file_entry_ranges(store, recovered, name, snapshot)?,
+            EntryKind::Index => index_file_entry_ranges(store, settings, name)?,
+        },
     })
 }
 
@@ -147,50 +167,47 @@ pub fn for_each_row(
     list: &QueueOrIndexEntryList,
     mut visit: impl FnMut(u64, EntryRow) -> bool,
 ) -> Result<(), ReadError> {
-    let mut log = MessageReader::new(store, settings);
+    let mut log = MessageReader::new(store, recovered, settings);
+    let entry_kind = EntryKind::of(list.kind);
     let mut row_number = 0u64;
     for range in &list.pieces {
         let Some(file) = store.get(&range.file) else {
             continue;
         };
         let mut window = ReadWindow::for_point_reads(&**file);
+        let entry_size = range.step;
         let mut location =
-            Location::before(&range.file, range.start, range.step).in_snapshot(list.image);
-        for number in (0..range.count).map(|index| range.first.saturating_add(long_of(index))) {
+            Location::before(&range.file, range.start, entry_size).in_snapshot(list.image);
+        for index in 0..range.count {
+            let entry_number = range.first.saturating_add(long_of(index));
             let bytes = window
-                .bytes_at(location.offset, usize_of(range.step))
+                .bytes_at(location.offset, usize_of(entry_size))
                 .map_err(|error| error.in_file(range.file.as_str()))?;
-            let mut cursor = Cursor::new(bytes, range.step);
-            let row = match list.kind {
-                LaneKind::Index => index_row(&mut cursor, number, &location, &mut log, recovered)?,
-                LaneKind::Queue | LaneKind::Log => queue_entry_row(
-                    &mut cursor,
-                    number,
-                    &location,
-                    &list.name,
-                    &mut log,
-                    recovered,
-                )?,
+            let cursor = &mut Cursor::new(bytes, entry_size);
+            let row = match entry_kind {
+                EntryKind::Index => index_row(cursor, entry_number, &location, &mut log)?,
+                EntryKind::Queue => {
+                    queue_entry_row(cursor, entry_number, &location, &list.name, &mut log)?
+                }
             };
             if !visit(row_number, row) {
                 return Ok(());
             }
             row_number = row_number.saturating_add(1);
-            location.offset = location.offset.saturating_add(range.step);
+            location.offset = location.offset.saturating_add(entry_size);
         }
     }
     Ok(())
 }
 
 /// Builds the row for the entry at `queue_offset` of a queue, including the message that it points
-/// to.
+/// to. The row's `wrong` is the entry's first defect, and its `note` is a harmless remark.
 pub(crate) fn queue_entry_row(
     cursor: &mut Cursor<'_>,
     queue_offset: i64,
     location: &Location,
     queue: &str,
     log: &mut MessageReader<'_>,
-    recovered: &RecoveredLogState,
 ) -> Result<EntryRow, ReadError> {
     let mut row = empty_row("unit", queue_offset, location);
     let Ok(entry) = consume_queue::parse_queue_entry(cursor, &mut row.fields) else {
@@ -206,24 +223,30 @@ pub(crate) fn queue_entry_row(
         return Ok(row);
     }
     let tags_code = extension::resolve_tags_code(log.store, queue, entry.tags_code)?;
-    if let ResolvedTagsCode::Unit { unit, place } = &tags_code {
-        let facts = facts! {
-            path = &place.file,
-            position = place.offset,
-            code = Fact::content(unit.tags_code),
-        };
-        row.note = Some(Explanation::new("extension", facts));
-    }
-    match log.read_at(entry.offset, recovered)? {
+    row.note = extension_note(&tags_code);
+    match log.read_at(entry.offset)? {
         MessageLookup::Message(message) => {
             row.wrong = entry_mismatch(&entry, queue_offset, queue, &message)
-                .or_else(|| tags_code_mismatch(&entry, &tags_code, &message))
+                .or_else(|| tags_code_mismatch(&tags_code, &message))
                 .or_else(|| truncated_reason(&message));
             row.target = Some(target_message_in_snapshot(&message, location));
         }
         missing => row.wrong = missing_message_reason(&missing, entry.offset),
     }
     Ok(row)
+}
+
+/// Says where a tags code is stored, if that is in an extension file.
+fn extension_note(tags_code: &ResolvedTagsCode) -> Option<Explanation> {
+    let ResolvedTagsCode::InExtension { code, location } = tags_code else {
+        return None;
+    };
+    let facts = facts! {
+        path = &location.file,
+        position = location.offset,
+        code = Fact::content(*code),
+    };
+    Some(Explanation::new("extension", facts))
 }
 
 /// Returns a row that has no fields, target or explanation yet.
@@ -298,13 +321,14 @@ fn entry_mismatch(
 
 /// Returns why an entry's tags code does not fit the tag of its message, if it does not.
 fn tags_code_mismatch(
-    entry: &consume_queue::Unit,
     resolved: &ResolvedTagsCode,
     message: &LocatedMessage<'_>,
 ) -> Option<Explanation> {
-    let Some(stored_code) = resolved.tags_code(entry.tags_code) else {
-        let offset = queue_ext::extension_offset_from_tags_code(entry.tags_code).unwrap_or(0);
-        return Some(Explanation::new("no-extension", facts! { offset = offset }));
+    let stored_code = match *resolved {
+        ResolvedTagsCode::Plain(code) | ResolvedTagsCode::InExtension { code, .. } => code,
+        ResolvedTagsCode::Missing { offset } => {
+            return Some(Explanation::new("no-extension", facts! { offset = offset }));
+        }
     };
     let tag = message.property(b"TAGS");
     let tag_hash = tag.as_deref().map_or(0, |tag| i64::from(java::hash(tag)));
@@ -326,14 +350,13 @@ pub(crate) fn index_row(
     number: i64,
     location: &Location,
     log: &mut MessageReader<'_>,
-    recovered: &RecoveredLogState,
 ) -> Result<EntryRow, ReadError> {
     let mut row = empty_row("index entry", number, location);
     let Ok(entry) = index_file::parse_entry(cursor, &mut row.fields) else {
         row.wrong = Some(Explanation::new("short", facts! {}));
         return Ok(row);
     };
-    match log.read_at(entry.phy_offset, recovered)? {
+    match log.read_at(entry.phy_offset)? {
         MessageLookup::Message(message) => {
             row.wrong = key_hash_mismatch(&entry, &message).or_else(|| truncated_reason(&message));
             row.target = Some(target_message_in_snapshot(&message, location));

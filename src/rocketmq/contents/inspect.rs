@@ -29,7 +29,8 @@ const CHECKPOINT_BYTES: usize = 48;
 /// The bytes of a timer checkpoint that hold fields.
 const TIMER_CHECKPOINT_BYTES: usize = 32;
 
-/// Decodes the fields of the record, entry or header at a location.
+/// Decodes the fields of the record, entry or header at a location. The tree is empty for a kind of
+/// file that has no decoder.
 pub fn fields(
     store: &Store,
     location: &Location,
@@ -63,6 +64,7 @@ pub fn fields(
 }
 
 /// Decodes the record at a position of an auxiliary file, such as a batch queue or a timer file.
+/// The tree is empty for a kind of file that has no decoder.
 fn decode_auxiliary_file_record(
     file: &dyn ReadAt,
     kind: AuxiliaryStore,
@@ -78,6 +80,7 @@ fn decode_auxiliary_file_record(
             batch_queue::parse_batch_queue_entry,
         ),
         AuxiliaryStore::QueueExtension => extension_entry_fields(file, position),
+        // Only the files in DLedger's `data` folder hold entries with messages.
         AuxiliaryStore::DLedger if path.as_str().contains("/data/") => {
             dledger_fields(file, position)
         }
@@ -201,8 +204,12 @@ fn decode_fields<T, E>(
 }
 
 /// Decodes the message that contains `position`, which may be inside one of its fields.
-fn message_fields(file: &dyn ReadAt, base: i64, position: u64) -> Result<FieldTree, ReadError> {
-    let start = find_message_start(file, base, position)?;
+fn message_fields(
+    file: &dyn ReadAt,
+    file_start: i64,
+    position: u64,
+) -> Result<FieldTree, ReadError> {
+    let start = find_message_start(file, file_start, position)?;
     let remaining = file.size().saturating_sub(start);
     let mut read_len = FIRST_READ_BYTES;
     loop {
@@ -258,9 +265,9 @@ fn read_message(cursor: &mut Cursor<'_>, tree: &mut FieldTree) -> Result<(), Rec
 
 /// Returns the start of the record that contains `position`, or `position` itself if the scan
 /// fails earlier. The scan begins at a nearby message if possible, and otherwise at the front of
-/// the file. `base` is the log offset of the file.
-fn find_message_start(file: &dyn ReadAt, base: i64, position: u64) -> Result<u64, ReadError> {
-    let mut start = nearest_message_start(file, base, position)?.unwrap_or(0);
+/// the file. `file_start` is the log offset of the file.
+fn find_message_start(file: &dyn ReadAt, file_start: i64, position: u64) -> Result<u64, ReadError> {
+    let mut start = nearest_message_start(file, file_start, position)?.unwrap_or(0);
     // A scan from the front of the file can be long, so it uses large reads.
     let mut window = if start == 0 {
         ReadWindow::scan(file)
@@ -292,10 +299,10 @@ fn find_message_start(file: &dyn ReadAt, base: i64, position: u64) -> Result<u64
 
 /// Searches backwards from `position` for the nearest message with a correct `physicalOffset`
 /// field. A scan can safely begin at that message, instead of reading up to a gigabyte from the
-/// front of the file. `base` is the log offset of the file.
+/// front of the file. `file_start` is the log offset of the file.
 pub(super) fn nearest_message_start(
     file: &dyn ReadAt,
-    base: i64,
+    file_start: i64,
     position: u64,
 ) -> Result<Option<u64>, ReadError> {
     const BLOCK_BYTES: u64 = 64 << 10;
@@ -315,7 +322,7 @@ pub(super) fn nearest_message_start(
             .take(usize_of(block_end.saturating_sub(block_start)));
         for (index, prefix) in prefixes.enumerate().rev() {
             let candidate = block_start.saturating_add(u64_of(index));
-            if is_message_at(prefix, base.wrapping_add(long_of(candidate))) {
+            if is_message_at(prefix, file_start.wrapping_add(long_of(candidate))) {
                 return Ok(Some(candidate));
             }
         }
@@ -377,20 +384,21 @@ pub fn records(
     radius: u64,
 ) -> Result<Vec<LogRecordSpan>, ReadError> {
     const READ_BLOCK_BYTES: usize = 1 << 20;
-    let mut spans = Vec::new();
+    // An offset at the very end of a file counts as part of it, since no later file may exist.
     let Some(log_file) = outcome.map.files.iter().find(|file| {
         let end = file.start.saturating_add(long_of(file.size));
         file.lane == LOG_LANE && (file.start..=end).contains(&log_offset)
     }) else {
-        return Ok(spans);
+        return Ok(Vec::new());
     };
     let Some(file) = store.get(&log_file.path) else {
-        return Ok(spans);
+        return Ok(Vec::new());
     };
     let center = pos_of(log_offset.saturating_sub(log_file.start));
     let end = center.saturating_add(radius).min(file.size());
     let mut position = find_message_start(&**file, log_file.start, center.saturating_sub(radius))?;
     let mut window = ReadWindow::with_block(&**file, READ_BLOCK_BYTES);
+    let mut spans = Vec::new();
     while position < end {
         // DLedger's header is skipped, so that the span covers only the message after it.
         let header = window.bytes_at(position, dledger::HEADER)?;

@@ -35,38 +35,28 @@ pub fn look_up(
     query: &KeyQuery,
     snapshot: StoreSnapshotPoint,
 ) -> Result<KeyQueryResult, ReadError> {
-    let (hashed, hash) = entries::index_key_hash(&query.topic, &query.key);
-    let mut result = KeyQueryResult {
-        hashed,
-        hash,
-        ..KeyQueryResult::default()
-    };
+    let (index_key, hash) = entries::index_key_hash(&query.topic, &query.key);
     let mut search = KeySearch {
-        recovered,
         settings,
         query,
         hash,
         snapshot,
-        log: MessageReader::new(store, settings),
-        offsets: Vec::new(),
+        log: MessageReader::new(store, recovered, settings),
+        matched_offsets: Vec::new(),
         is_finished: false,
     };
+    let mut files = Vec::new();
     for path in entries::index_files(store).into_iter().rev() {
         if let Some(file) = store.get(&path) {
-            result.files.push(search.search_file(&path, &**file)?);
+            files.push(search.search_file(&path, &**file)?);
         }
     }
-    let KeySearch {
-        mut offsets,
-        mut log,
-        ..
-    } = search;
-    offsets.stable_sort();
-    for offset in offsets {
-        let key_match = read_query_result(offset, query, &mut log, recovered, snapshot)?;
-        result.found.push(key_match);
-    }
-    Ok(result)
+    Ok(KeyQueryResult {
+        hashed: index_key,
+        hash,
+        files,
+        found: search.read_matches()?,
+    })
 }
 
 /// Returns true if the query's time range overlaps that of the file (`isTimeMatched`).
@@ -79,14 +69,13 @@ fn overlaps_time_range(header: &index_file::IndexHeader, query: &KeyQuery) -> bo
 
 /// The state of a query by key as it moves through the index files.
 struct KeySearch<'s> {
-    recovered: &'s RecoveredLogState,
     settings: &'s Settings,
     query: &'s KeyQuery,
     hash: i64,
     snapshot: StoreSnapshotPoint,
     log: MessageReader<'s>,
     /// The log offsets of the matching entries.
-    offsets: Vec<i64>,
+    matched_offsets: Vec<i64>,
     /// True once the broker would not read any older file.
     is_finished: bool,
 }
@@ -129,8 +118,17 @@ impl KeySearch<'_> {
         Ok(trace)
     }
 
+    /// Reads the messages of the matching entries, in log order.
+    fn read_matches(mut self) -> Result<Vec<KeyMatch>, ReadError> {
+        self.matched_offsets.stable_sort();
+        self.matched_offsets
+            .iter()
+            .map(|&offset| read_query_result(offset, self.query, &mut self.log, self.snapshot))
+            .collect()
+    }
+
     fn has_enough(&self) -> bool {
-        self.offsets.len() >= usize_of(self.query.most.min(MAX_QUERY_RESULTS).into())
+        self.matched_offsets.len() >= usize_of(self.query.most.min(MAX_QUERY_RESULTS).into())
     }
 
     /// Reads the key's hash slot into `trace`, and returns the number of the newest entry in its
@@ -194,7 +192,7 @@ impl KeySearch<'_> {
             let time_ms = header.begin_timestamp.wrapping_add(elapsed_ms);
             let rejection = self.reason_to_reject(&entry, time_ms);
             if rejection.is_none() {
-                self.offsets.push(entry.phy_offset);
+                self.matched_offsets.push(entry.phy_offset);
             }
             trace.chain.push(HashChainEntry {
                 entry: row,
@@ -228,7 +226,7 @@ impl KeySearch<'_> {
         let location =
             Location::before(path, position, index_file::ENTRY).in_snapshot(self.snapshot);
         let cursor = &mut Cursor::whole(bytes);
-        let row = entries::index_row(cursor, number, &location, &mut self.log, self.recovered)?;
+        let row = entries::index_row(cursor, number, &location, &mut self.log)?;
         Ok(Some((entry, row)))
     }
 
@@ -281,7 +279,6 @@ fn read_query_result(
     offset: i64,
     query: &KeyQuery,
     log: &mut MessageReader<'_>,
-    recovered: &RecoveredLogState,
     snapshot: StoreSnapshotPoint,
 ) -> Result<KeyMatch, ReadError> {
     let without_message = |why| KeyMatch {
@@ -290,7 +287,7 @@ fn read_query_result(
         has_key: false,
         why: Explanation::new(why, facts! {}),
     };
-    let message = match log.read_at(offset, recovered)? {
+    let message = match log.read_at(offset)? {
         MessageLookup::NoFile => return Ok(without_message("no-file")),
         MessageLookup::NoMessage => return Ok(without_message("no-message")),
         MessageLookup::Message(message) => message,
@@ -323,7 +320,7 @@ pub fn pull(
     request: &PullRequest,
     snapshot: StoreSnapshotPoint,
 ) -> Result<PullResponse, ReadError> {
-    let mut log = MessageReader::new(store, settings);
+    let mut log = MessageReader::new(store, recovered, settings);
     let queue = QueueReader::new(store, recovered, &request.queue, snapshot)?;
     let (min_offset, max_offset) = queue.offset_range(log.min_offset())?;
     let mut response = PullResponse {
@@ -377,25 +374,25 @@ fn pull_entries(
         && response.units.len() < MAX_ENTRIES_PER_PULL
         && message_count < max_messages
     {
-        let Some(row) = queue.read_entry_row(offset, log, selector.recovered)? else {
+        let Some(row) = queue.read_entry_row(offset, log)? else {
             return Ok(("OFFSET_FOUND_NULL", offset));
         };
         let stored_code = int_field(&row, "tagsCode");
         let resolved = extension::resolve_tags_code(queue.store, queue.name, stored_code)?;
-        let outcome = selector.select(&row, resolved.tags_code(stored_code));
-        // Until a message is found, the status gives the last reason for rejecting an entry.
-        match outcome {
-            EntryOutcome::Taken => {
-                message_count = message_count.saturating_add(1);
-                status = "FOUND";
-            }
-            EntryOutcome::Removed if message_count == 0 => status = "MESSAGE_WAS_REMOVING",
-            EntryOutcome::OtherTag if message_count == 0 => status = "NO_MATCHED_MESSAGE",
-            _ => {}
+        let outcome = selector.select(&row, resolved.tags_code());
+        // The status is final once a message has been found.
+        if message_count == 0
+            && let Some(new_status) = outcome.pull_status()
+        {
+            status = new_status;
+        }
+        let taken = outcome == EntryOutcome::Taken;
+        if taken {
+            message_count = message_count.saturating_add(1);
         }
         response.units.push(PulledEntry {
             entry: row,
-            taken: outcome == EntryOutcome::Taken,
+            taken,
             why: Explanation::new(outcome.id(), facts! {}),
         });
         offset = offset.saturating_add(1);
@@ -463,6 +460,17 @@ impl EntryOutcome {
             Self::OtherTag => "other-tag",
             Self::Removed => "removed",
             Self::Skipped => "rolled",
+        }
+    }
+
+    /// Returns the status that this outcome gives a pull that has no message yet. A skipped entry
+    /// leaves the status unchanged.
+    fn pull_status(self) -> Option<&'static str> {
+        match self {
+            Self::Taken => Some("FOUND"),
+            Self::OtherTag => Some("NO_MATCHED_MESSAGE"),
+            Self::Removed => Some("MESSAGE_WAS_REMOVING"),
+            Self::Skipped => None,
         }
     }
 }
@@ -556,13 +564,12 @@ impl<'s> QueueReader<'s> {
         &self,
         number: i64,
         log: &mut MessageReader<'_>,
-        recovered: &RecoveredLogState,
     ) -> Result<Option<EntryRow>, ReadError> {
         let Some((place, bytes)) = self.entry_bytes(number)? else {
             return Ok(None);
         };
         let mut cursor = Cursor::whole(&bytes);
-        entries::queue_entry_row(&mut cursor, number, &place, self.name, log, recovered).map(Some)
+        entries::queue_entry_row(&mut cursor, number, &place, self.name, log).map(Some)
     }
 
     /// Returns the queue's minimum and maximum offsets (`getMinOffsetInQueue`,

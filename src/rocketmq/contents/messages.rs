@@ -332,7 +332,7 @@ pub fn search(
     let v6_hosts = supports_ipv6_hosts(options);
     let sizes = files.iter().map(|(_, file)| file.size());
     let total_bytes = sizes.clone().fold(0, u64::saturating_add);
-    let mut bytes_before = sizes.take(from.file).fold(0, u64::saturating_add);
+    let mut scanned_bytes = sizes.take(from.file).fold(0, u64::saturating_add);
     let mut search = MessageSearch {
         recovered,
         filter,
@@ -346,20 +346,20 @@ pub fn search(
         let start = if index == from.file { from.pos } else { 0 };
         let emit_row = |row: &MessageRow| {
             let pos = row.place.offset;
-            on_match(scan_position(pos), bytes_before.saturating_add(pos), row)
+            on_match(scan_position(pos), scanned_bytes.saturating_add(pos), row)
         };
         let resume_at = search
             .search_file(&log_file, start, emit_row)
             .map_err(|error| error.in_file(path.as_str()))?;
         next = resume_at.map(scan_position);
-        bytes_before = bytes_before.saturating_add(resume_at.unwrap_or(file.size()));
+        scanned_bytes = scanned_bytes.saturating_add(resume_at.unwrap_or(file.size()));
         if next.is_some() || search.has_enough {
             break;
         }
     }
     Ok(LogScanProgress {
         next,
-        bytes: bytes_before,
+        bytes: scanned_bytes,
         of: total_bytes,
     })
 }
@@ -384,7 +384,7 @@ impl MessageSearch<'_> {
     ) -> Result<Option<u64>, ReadError> {
         let Some(range) = self
             .filter
-            .positions_in_file(log_file.base, log_file.file.size())
+            .positions_in_file(log_file.start_offset, log_file.file.size())
         else {
             return Ok(None);
         };
@@ -430,7 +430,7 @@ struct LogFile<'f> {
     path: &'f StorePath,
     file: &'f dyn ReadAt,
     /// The log offset in the file's name.
-    base: Option<i64>,
+    start_offset: Option<i64>,
     block_size: usize,
     v6_hosts: bool,
 }
@@ -446,7 +446,7 @@ impl<'f> LogFile<'f> {
         Self {
             path,
             file,
-            base: java::parse_long(path.name()),
+            start_offset: java::parse_long(path.name()),
             block_size,
             v6_hosts,
         }
@@ -454,23 +454,28 @@ impl<'f> LogFile<'f> {
 
     /// Returns a position from which a scan reaches the row that contains the position `first`.
     fn scan_start(&self, first: u64, recovered: &RecoveredLogState) -> Result<u64, ReadError> {
-        let Some(base) = self
-            .base
+        let Some(start_offset) = self
+            .start_offset
             .filter(|_| first > 0 && recovered.reads_past_damage)
         else {
             return Ok(0);
         };
         let first = first.min(end_of_data(self.file, 0)?);
-        Ok(inspect::nearest_message_start(self.file, base, first)?.unwrap_or(0))
+        Ok(inspect::nearest_message_start(self.file, start_offset, first)?.unwrap_or(0))
     }
 
     /// Returns the position of the first message in `from..end` that stores its real offset, which
     /// is how the export finds it too.
     fn next_message(&self, from: u64, end: u64) -> Result<Option<u64>, ReadError> {
-        let Some(base) = self.base else {
+        let Some(start_offset) = self.start_offset else {
             return Ok(None);
         };
-        let next = message::find_next_record(&mut ReadWindow::growing(self.file), from, end, base)?;
+        let next = message::find_next_record(
+            &mut ReadWindow::growing(self.file),
+            from,
+            end,
+            start_offset,
+        )?;
         Ok((next < end).then_some(next))
     }
 
@@ -509,7 +514,7 @@ impl<'f> LogFile<'f> {
         // The callback can only stop the scan, so it leaves its reason or its read error here.
         let mut run_end = None;
         let visit_item = |start: u64, item: DumpItem<'_>| {
-            let mut row = message_row(self.path, self.base, start, &item, recovered);
+            let mut row = message_row(self.path, self.start_offset, start, &item, recovered);
             let DumpItem::Message(decoded) = &item else {
                 run_end = Some(Ok(RunEnd::NoMessage(row)));
                 return ControlFlow::Break(());
@@ -574,31 +579,32 @@ impl<'f> LogFile<'f> {
     }
 }
 
-/// Returns the row for the message or end marker at `position`. `base` is the log offset
-/// of the file, if its name gives one.
+/// Returns the row for the message or end marker at `position`. `start_offset` is the log offset
+/// of the file, if its name gives one. An end marker covers only the size and the magic.
 fn message_row(
     path: &StorePath,
-    base: Option<i64>,
+    start_offset: Option<i64>,
     position: u64,
     item: &DumpItem<'_>,
     recovered: &RecoveredLogState,
 ) -> MessageRow {
-    let log_offset = base.map(|base| base.saturating_add(long_of(position)));
-    match item {
-        DumpItem::Message(decoded) => MessageRow {
-            place: Location::before(path, position, pos_of(i64::from(decoded.frame.total_size))),
-            log_offset,
-            fate: recovered.fate(log_offset),
-            what: RowContent::Message(Box::new(message_of(decoded))),
-            wrong: message_defects(decoded, log_offset, recovered),
-        },
-        DumpItem::End(why, _) => MessageRow {
-            place: Location::before(path, position, message::FRAME_LEN),
-            log_offset,
-            fate: recovered.fate(log_offset),
-            what: RowContent::End((*why).to_owned()),
-            wrong: Vec::new(),
-        },
+    let log_offset =
+        start_offset.map(|start_offset| start_offset.saturating_add(long_of(position)));
+    let mut defects = Vec::new();
+    let (len, content) = match item {
+        DumpItem::Message(decoded) => {
+            defects = message_defects(decoded, log_offset, recovered);
+            let len = pos_of(i64::from(decoded.frame.total_size));
+            (len, RowContent::Message(Box::new(message_of(decoded))))
+        }
+        DumpItem::End(reason, _) => (message::FRAME_LEN, RowContent::End((*reason).to_owned())),
+    };
+    MessageRow {
+        place: Location::before(path, position, len),
+        log_offset,
+        fate: recovered.fate(log_offset),
+        what: content,
+        wrong: defects,
     }
 }
 
@@ -659,6 +665,7 @@ fn message_defects(
 /// configured file size.
 pub(crate) struct MessageReader<'s> {
     pub(crate) store: &'s Store,
+    recovered: &'s RecoveredLogState,
     dir: StorePath,
     file_size: i64,
     v6_hosts: bool,
@@ -735,9 +742,10 @@ impl<'l> LocatedMessage<'l> {
 
 impl<'s> MessageReader<'s> {
     /// Creates a reader for the commit log of a store.
-    pub fn new(store: &'s Store, settings: &Settings) -> Self {
+    pub fn new(store: &'s Store, recovered: &'s RecoveredLogState, settings: &Settings) -> Self {
         Self {
             store,
+            recovered,
             dir: layout::log_dir(store),
             file_size: i64::from(settings.mapped_file_size_commit_log),
             v6_hosts: ActiveRules::of(settings.release).has(&rules::CHECK_V6_HOSTS),
@@ -753,11 +761,7 @@ impl<'s> MessageReader<'s> {
     }
 
     /// Reads the message that begins at a log offset.
-    pub fn read_at(
-        &mut self,
-        log_offset: i64,
-        recovered: &RecoveredLogState,
-    ) -> Result<MessageLookup<'_>, ReadError> {
+    pub fn read_at(&mut self, log_offset: i64) -> Result<MessageLookup<'_>, ReadError> {
         if log_offset < 0 {
             return Ok(MessageLookup::NoFile);
         }
@@ -782,7 +786,7 @@ impl<'s> MessageReader<'s> {
         };
         let size = pos_of(i64::from(decoded.frame.total_size));
         let location = Location::before(&path, position, size);
-        let message = LocatedMessage::new(&decoded, location, log_offset, recovered);
+        let message = LocatedMessage::new(&decoded, location, log_offset, self.recovered);
         Ok(MessageLookup::Message(Box::new(message)))
     }
 }
@@ -823,28 +827,37 @@ pub fn read_message_details(
     details.compressed = message::is_compressed(sys_flag);
     if details.compressed
         && let Some(part) = details.parts.first_mut()
-        && let Some(body_start) = part.at
+        && let Some(decompressed) = read_decompressed_body(part, sys_flag, read)?
     {
-        let stored = read(body_start, part.size.min(MAX_COMPRESSED_BYTES))?;
-        if let Some(body) = body::decompress_body(&stored, sys_flag) {
-            *part = decompressed_body_part(body.into_owned());
-            details.compressed = false;
-        }
+        *part = decompressed;
+        details.compressed = false;
     }
     details.heading = message_title(&details.fields);
     Ok(details)
 }
 
-/// Returns the part that shows the front of a decompressed body, which has no position in the file.
-fn decompressed_body_part(mut body: Vec<u8>) -> PayloadPart {
+/// Returns the part that shows the front of the `stored` body after decompression, or `None` if
+/// that fails. The body is read again, because `stored` holds at most [`MAX_BODY_BYTES`] of it.
+fn read_decompressed_body(
+    stored: &PayloadPart,
+    sys_flag: i32,
+    read: impl Fn(u64, u64) -> Result<Vec<u8>, ReadError>,
+) -> Result<Option<PayloadPart>, ReadError> {
+    let Some(position) = stored.at else {
+        return Ok(None);
+    };
+    let compressed = read(position, stored.size.min(MAX_COMPRESSED_BYTES))?;
+    let Some(mut body) = body::decompress_body(&compressed, sys_flag).map(Cow::into_owned) else {
+        return Ok(None);
+    };
     let size = u64_of(body.len());
     body.truncate(usize_of(MAX_BODY_BYTES));
-    PayloadPart {
+    Ok(Some(PayloadPart {
         name: "body".to_owned(),
         bytes: Some(body),
         size,
         at: None,
-    }
+    }))
 }
 
 /// Reads `len` bytes at `start`, or fewer if the file ends earlier.

@@ -104,6 +104,7 @@ pub(crate) enum OffsetReset {
     Min,
     /// The maximum offset (`OFFSET_OVERFLOW_BADLY`).
     End,
+    /// Offset 0, instead of the maximum offset (see [`RunningBroker::resets_overflow_to_zero`]).
     Start,
 }
 
@@ -263,25 +264,25 @@ impl<'r> RunningBroker<'r> {
         let ends = self.offset_range(topic, queue_id);
         let mut offset = from;
         let mut first_reset = None;
-        let mut outcome = PullOutcome::EndlessLoop;
-        for _ in 0..MAX_REDIRECTS {
+        let mut redirects = 0usize;
+        let outcome = loop {
+            if redirects == MAX_REDIRECTS {
+                break PullOutcome::EndlessLoop;
+            }
             if ends.max_offset == 0 || offset == ends.max_offset {
-                outcome = PullOutcome::Waits(ends.max_offset);
-                break;
+                break PullOutcome::Waits(ends.max_offset);
             }
             if let Some((reset, new_offset)) = self.reset_for(offset, ends) {
                 first_reset.get_or_insert(reset);
                 offset = new_offset;
-                continue;
-            }
-            match self.first_message_in_file(topic, queue_id, offset)? {
-                QueueFileSearch::Message(message_offset) => {
-                    outcome = PullOutcome::Message(message_offset);
-                    break;
+            } else {
+                match self.first_message_in_file(topic, queue_id, offset)? {
+                    QueueFileSearch::Message(offset) => break PullOutcome::Message(offset),
+                    QueueFileSearch::ResumeAt(next_offset) => offset = next_offset,
                 }
-                QueueFileSearch::ResumeAt(next_offset) => offset = next_offset,
             }
-        }
+            redirects = redirects.saturating_add(1);
+        };
         Ok(PullResult {
             outcome,
             first_reset,
@@ -314,11 +315,7 @@ impl<'r> RunningBroker<'r> {
         };
         let Some((file, start)) = locate_entry(queue, from) else {
             // No file has this entry, so the broker sends the consumer to the next queue file.
-            let entries_per_file = i64::from(queue.files.file_size / UNIT).max(1);
-            let next_file_start = from
-                .wrapping_add(entries_per_file)
-                .wrapping_sub(java_rem(from, entries_per_file));
-            return Ok(QueueFileSearch::ResumeAt(next_file_start));
+            return Ok(QueueFileSearch::ResumeAt(next_file_start(queue, from)));
         };
         let mut window = ReadWindow::for_point_reads(self.disk.reader(file.file));
         let entry_size = usize_of(consume_queue::UNIT_U64);
@@ -329,6 +326,7 @@ impl<'r> RunningBroker<'r> {
             let bytes = window.bytes_at(pos_of(position.into()), entry_size)?;
             let Ok(entry) = consume_queue::parse_queue_entry(&mut Cursor::whole(bytes), &mut ())
             else {
+                // The file ends within this entry.
                 break;
             };
             if skip_below.is_none_or(|log_offset| entry.offset >= log_offset) {
@@ -399,4 +397,12 @@ fn locate_entry(queue: &ConsumeQueue, number: i64) -> Option<(&MappedFile, i32)>
         return None;
     }
     queue.locate_entry(number)
+}
+
+/// Returns the queue offset at which the file after that of `queue_offset` begins.
+fn next_file_start(queue: &ConsumeQueue, queue_offset: i64) -> i64 {
+    let entries_per_file = i64::from(queue.files.file_size / UNIT).max(1);
+    queue_offset
+        .wrapping_add(entries_per_file)
+        .wrapping_sub(java_rem(queue_offset, entries_per_file))
 }

@@ -11,7 +11,7 @@ use crate::rocketmq::format::consume_queue::{UNIT_U64, Unit};
 use crate::rocketmq::format::{layout, message};
 use crate::rocketmq::ids;
 use crate::rocketmq::startup::record::check_message::{
-    BrokerCopyBufferSize, NeedMore, RecordCheckOptions, RecordCheckResult, check_message,
+    NeedMore, RecordCheckOptions, RecordCheckResult, check_message,
 };
 use crate::sort::StableSort;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store};
@@ -24,11 +24,12 @@ const MAX_CLASSIFIED_ENTRIES: u64 = 1000;
 /// The state that the search for unmatched entries carries from one queue file to the next.
 struct UnmatchedScan {
     /// The offsets that the commit log covers.
-    log: Range<i64>,
+    log_range: Range<i64>,
+    /// The number of queues that share the memory for read buffers.
     queue_count: usize,
     /// The last entry that can point to a message.
-    previous: Option<Unit>,
-    classified: u64,
+    previous_entry: Option<Unit>,
+    classified_count: u64,
     /// The entries after the first [`MAX_CLASSIFIED_ENTRIES`].
     unclassified: EntryTally,
 }
@@ -47,12 +48,21 @@ impl EntryTally {
     }
 }
 
+/// What is wrong with a queue entry.
+struct EntryDefect {
+    finding_id: &'static str,
+    severity: Severity,
+    /// The message's own value, if the entry disagrees with the message that it points to.
+    message_value: Option<Fact>,
+}
+
 impl CheckedQueue<'_> {
-    /// Reports every entry of the queue that matched no message.
+    /// Reports every entry of the queue that matched no message, and adds the queue to the totals
+    /// and the progress of the check.
     pub(super) fn check_unmatched_entries(
         &mut self,
         context: &mut CheckContext<'_>,
-        log: Range<i64>,
+        log_range: Range<i64>,
         queue_count: usize,
         findings: &mut FindingCollector,
     ) -> Result<(), ReadError> {
@@ -66,10 +76,10 @@ impl CheckedQueue<'_> {
             .collect();
         let written_end = self.end_of_written_entries()?;
         let mut scan = UnmatchedScan {
-            log,
+            log_range,
             queue_count,
-            previous: None,
-            classified: 0,
+            previous_entry: None,
+            classified_count: 0,
             unclassified: EntryTally::default(),
         };
         for (start, size) in extents {
@@ -77,12 +87,11 @@ impl CheckedQueue<'_> {
             let end = first
                 .saturating_add(long_of(size / UNIT_U64))
                 .min(written_end);
-            let expired =
-                self.report_unmatched_entries(context, first..end, &mut scan, findings)?;
-            self.report_expired_entries(&expired, scan.log.start, findings);
+            let expired = self.scan_file_entries(context, first..end, &mut scan, findings)?;
+            self.report_expired_entries(&expired, scan.log_range.start, findings);
             context.advance_progress(size);
             let entry_count = pos_of(end.saturating_sub(first));
-            context.seen.units = context.seen.units.saturating_add(entry_count);
+            context.totals.units = context.totals.units.saturating_add(entry_count);
         }
         self.report_unclassified_entries(&scan.unclassified, findings);
         Ok(())
@@ -91,7 +100,7 @@ impl CheckedQueue<'_> {
     /// Reports the unmatched entries at `queue_offsets`. Entries whose messages retention has
     /// deleted are returned instead. Once [`MAX_CLASSIFIED_ENTRIES`] have been examined, the rest
     /// are only counted in `scan`.
-    fn report_unmatched_entries(
+    fn scan_file_entries(
         &mut self,
         context: &CheckContext<'_>,
         mut queue_offsets: Range<i64>,
@@ -104,17 +113,17 @@ impl CheckedQueue<'_> {
                 // Skip the matched entries. Only the last is needed, to detect an overlap with it.
                 queue_offsets.start = matched_end.min(queue_offsets.end);
                 let last_matched = queue_offsets.start.saturating_sub(1);
-                scan.previous = self.read_queue_entry(last_matched, scan.queue_count)?;
+                scan.previous_entry = self.read_queue_entry(last_matched, scan.queue_count)?;
                 continue;
             }
             let Some(entry) = self.read_queue_entry(queue_offset, scan.queue_count)? else {
                 break;
             };
             let is_plausible = entry != Unit::BLANK && entry.size > 0;
-            if is_plausible && (0..scan.log.start).contains(&entry.offset) {
+            if is_plausible && (0..scan.log_range.start).contains(&entry.offset) {
                 expired.add(queue_offset, 1);
-            } else if scan.classified < MAX_CLASSIFIED_ENTRIES {
-                scan.classified = scan.classified.saturating_add(1);
+            } else if scan.classified_count < MAX_CLASSIFIED_ENTRIES {
+                scan.classified_count = scan.classified_count.saturating_add(1);
                 self.report_unmatched_entry(context, queue_offset, entry, scan, findings)?;
             } else {
                 let remaining = pos_of(queue_offsets.end.saturating_sub(queue_offset));
@@ -122,7 +131,7 @@ impl CheckedQueue<'_> {
                 break;
             }
             if is_plausible {
-                scan.previous = Some(entry);
+                scan.previous_entry = Some(entry);
             }
         }
         Ok(expired)
@@ -164,66 +173,88 @@ impl CheckedQueue<'_> {
         let Some(location) = self.entry_location(queue_offset) else {
             return Ok(());
         };
+        let Some(defect) = self.find_defect(context, queue_offset, entry, scan)? else {
+            return Ok(());
+        };
         let mut facts = facts! {
             queue = Fact::queue(self.key.label()),
             number = queue_offset,
             offset = entry.offset,
             size = entry.size,
         };
+        if let Some(value) = defect.message_value {
+            facts.insert("found".into(), value);
+        }
+        findings.add(defect.finding_id, defect.severity, location, facts);
+        Ok(())
+    }
+
+    /// Classifies an unmatched entry, first by its own fields and then by what it points to.
+    /// Returns `None` for padding, and for a correct entry that the log scan did not record.
+    fn find_defect(
+        &self,
+        context: &CheckContext<'_>,
+        queue_offset: i64,
+        entry: Unit,
+        scan: &UnmatchedScan,
+    ) -> Result<Option<EntryDefect>, ReadError> {
+        // Blanks pad the front of a queue that does not begin at 0.
+        if entry == Unit::BLANK && scan.previous_entry.is_none() {
+            return Ok(None);
+        }
         let overlaps = |other: Unit| entry.offset < other.end() && other.offset < entry.end();
-        let (id, severity) = if entry == Unit::BLANK {
-            if scan.previous.is_none() {
-                // Blanks pad the front of a queue that does not begin at 0.
-                return Ok(());
-            }
+        let (finding_id, severity) = if entry == Unit::BLANK {
             (ids::UNIT_FILLER, Severity::Warning)
         } else if entry.offset == 0 && entry.size == 0 {
             (ids::UNIT_EMPTY, Severity::Warning)
         } else if entry.size <= 0 || entry.offset < 0 {
             (ids::UNIT_GARBAGE, Severity::Error)
-        } else if entry.offset >= scan.log.end {
+        } else if entry.offset >= scan.log_range.end {
             (ids::UNIT_AHEAD, Severity::Error)
         } else if let Some(message) = message_at(context, entry.offset)? {
-            let Some((id, actual)) = self.describe_mismatch(queue_offset, entry, &message) else {
-                // The entry is correct, although the log scan did not record it as matched.
-                return Ok(());
-            };
-            facts.insert("found".into(), actual);
-            (id, Severity::Error)
-        } else if scan.previous.is_some_and(overlaps) {
+            return Ok(self.find_mismatch(queue_offset, entry, &message));
+        } else if scan.previous_entry.is_some_and(overlaps) {
             (ids::UNIT_OVERLAP, Severity::Error)
         } else {
             (ids::UNIT_ORPHAN, Severity::Error)
         };
-        findings.add(id, severity, location, facts);
-        Ok(())
+        Ok(Some(EntryDefect {
+            finding_id,
+            severity,
+            message_value: None,
+        }))
     }
 
-    /// Compares an entry with the message that it points to. If they disagree, returns the
-    /// finding's id and the message's own value.
-    fn describe_mismatch(
+    /// Returns the first way in which the entry at `queue_offset` disagrees with `target`, the
+    /// message that it points to.
+    fn find_mismatch(
         &self,
-        number: i64,
-        unit: Unit,
-        found: &MessageIdentity,
-    ) -> Option<(&'static str, Fact)> {
-        if message::is_repair_filler(found.sys_flag) {
-            Some((ids::UNIT_STAND_IN, Fact::queue(found.label())))
-        } else if found.topic != self.key.topic || found.queue_id != self.key.id {
-            Some((ids::UNIT_MISPLACED, Fact::queue(found.label())))
-        } else if found.queue_offset != number {
-            let has_own_entry = self.matched_range_end(found.queue_offset).is_some();
+        queue_offset: i64,
+        entry: Unit,
+        target: &MessageIdentity,
+    ) -> Option<EntryDefect> {
+        let (finding_id, value) = if message::is_repair_filler(target.sys_flag) {
+            (ids::UNIT_STAND_IN, Fact::queue(target.label()))
+        } else if target.topic != self.key.topic || target.queue_id != self.key.id {
+            (ids::UNIT_MISPLACED, Fact::queue(target.label()))
+        } else if target.queue_offset != queue_offset {
+            let has_own_entry = self.matched_range_end(target.queue_offset).is_some();
             let id = if has_own_entry {
                 ids::UNIT_DUPLICATE
             } else {
                 ids::UNIT_SHIFTED
             };
-            Some((id, found.queue_offset.into()))
-        } else if found.size != unit.size {
-            Some((ids::UNIT_SIZE, found.size.into()))
+            (id, target.queue_offset.into())
+        } else if target.size != entry.size {
+            (ids::UNIT_SIZE, target.size.into())
         } else {
-            None
-        }
+            return None;
+        };
+        Some(EntryDefect {
+            finding_id,
+            severity: Severity::Error,
+            message_value: Some(value),
+        })
     }
 }
 
@@ -256,13 +287,8 @@ fn message_at(
     };
     let options = RecordCheckOptions {
         crc: false,
-        body: true,
-        dup_info: false,
         property_crc: false,
-        buffer: BrokerCopyBufferSize::PER_RECORD,
-        delays: &context.delays,
-        splits_values: context.settings.release.policy().splits_values,
-        rules: context.settings.rules(),
+        ..context.record_check_options()
     };
     let bytes_left = file.size().saturating_sub(position);
     let mut window = ReadWindow::with_block(file, READ_BLOCK_BYTES);
@@ -280,7 +306,9 @@ fn message_at(
                     sys_flag: request.sys_flag,
                 }));
             }
-            _ => return Ok(None),
+            // A record that needs more than the limit is corrupt.
+            Err(NeedMore(_)) => return Ok(None),
+            Ok(RecordCheckResult::Blank | RecordCheckResult::Bad(_)) => return Ok(None),
         }
     }
 }
