@@ -74,27 +74,37 @@ impl<'s> IndexedStoreTimeLookup<'s> {
         else {
             return Ok(None);
         };
-        let read_entry = |number| {
-            self.read_entry(file, number)
-                .map_err(|error| error.in_file(path.as_str()))
-        };
-        // Entries are in log order, and their numbers begin at 1.
-        let mut low = 1i64;
-        let mut high = i64::from(header.index_count);
-        while low < high {
-            let middle = low.midpoint(high);
-            if read_entry(middle)?.is_some_and(|entry| entry.phy_offset < log_offset) {
-                low = middle.saturating_add(1);
-            } else {
-                high = middle;
-            }
-        }
-        let Some(entry) = read_entry(low)? else {
+        let entry = self
+            .first_entry_from(file, &header, log_offset)
+            .map_err(|error| error.in_file(path.as_str()))?;
+        let Some(entry) = entry else {
             return Ok(None);
         };
         let elapsed_ms = i64::from(entry.time_diff).saturating_mul(SECOND_MS);
         let time = header.begin_timestamp.saturating_add(elapsed_ms);
         Ok((time > 0).then_some(time))
+    }
+
+    /// Finds by binary search the first entry of a file that points to `log_offset` or after it.
+    fn first_entry_from(
+        &self,
+        file: &dyn ReadAt,
+        header: &IndexHeader,
+        log_offset: i64,
+    ) -> Result<Option<IndexEntry>, ReadError> {
+        // Entries are in log order, and their numbers begin at 1.
+        let mut low = 1i64;
+        let mut high = i64::from(header.index_count);
+        while low < high {
+            let middle = low.midpoint(high);
+            let entry = self.read_entry(file, middle)?;
+            if entry.is_some_and(|entry| entry.phy_offset < log_offset) {
+                low = middle.saturating_add(1);
+            } else {
+                high = middle;
+            }
+        }
+        self.read_entry(file, low)
     }
 
     /// Reads the entry `number` of an index file, or returns `None` if the file is too short.

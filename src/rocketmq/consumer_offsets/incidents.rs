@@ -4,9 +4,9 @@
 //! Harm that startup causes is found by [`crate::rocketmq::analysis::hazards`], and damage by
 //! [`crate::rocketmq::check`].
 
-use super::resume::{is_below_minimum, message_span};
+use super::resume::{is_below_minimum, is_reset_to_zero, message_span};
 use super::tables::{self, CommittedOffsets, ConfigTables};
-use super::{BrokerConfig, delayed};
+use super::{BrokerConfig, UNKNOWN_TIME, delayed};
 use crate::contents::consumer_offsets::{ConsumerOffsets, GroupProgress, MessageSpan, QueueEnds};
 use crate::decode::num::{long_len, pos_of};
 use crate::facts;
@@ -17,7 +17,6 @@ use crate::rocketmq::format::auxiliary::AuxiliaryStore;
 use crate::rocketmq::format::{fastjson, layout};
 use crate::rocketmq::ids;
 use crate::rocketmq::options::DOUBLE_WRITE;
-use crate::rocketmq::release::SupportedRelease;
 use crate::rocketmq::startup::metadata::config::{self, LoadedConfig};
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeMap;
@@ -30,14 +29,14 @@ const MAX_CRASH_LAG_MS: i64 = MINUTE_MS;
 const MAX_NORMAL_LAG_MS: i64 = 10 * MINUTE_MS;
 
 /// Diagnoses consumer problems from the committed offsets, the queues and the files in `config/`,
-/// and stores them in `offsets.findings`.
-pub fn diagnose_consumer_offset_problems(
+/// and adds them to `offsets.findings`. Messages that are redelivered because the broker uses the
+/// backup of the offsets file are also recorded in `offsets.groups`.
+pub fn add_findings(
+    offsets: &mut ConsumerOffsets,
     original: &Store,
     outcome: &Outcome,
-    config: &BrokerConfig,
-    release: SupportedRelease,
     running: &RunningBroker<'_>,
-    offsets: &mut ConsumerOffsets,
+    config: &BrokerConfig<'_>,
 ) -> Result<(), ReadError> {
     let mut findings = committed_offset_findings(original, config, running, offsets)?;
     add_unparsable_config_findings(&config.files, &mut findings);
@@ -49,7 +48,8 @@ pub fn diagnose_consumer_offset_problems(
         &offsets.topics,
     )?);
     findings.extend(unqueued_findings(outcome));
-    let delay_offset_file = config::load_one(original, release, layout::DELAY_OFFSETS)?;
+    let delay_offset_file =
+        config::load_one(original, config.release.known, layout::DELAY_OFFSETS)?;
     let last_write = super::last_store_time(&offsets.topics);
     findings.extend(delayed::delayed_redelivery_finding(
         original,
@@ -57,7 +57,7 @@ pub fn diagnose_consumer_offset_problems(
         &delay_offset_file,
         last_write,
     )?);
-    offsets.findings = findings;
+    offsets.findings.extend(findings);
     Ok(())
 }
 
@@ -82,11 +82,11 @@ fn add_unparsable_config_findings(files: &[LoadedConfig], findings: &mut Vec<Fin
 /// the backup of the offsets file, the redelivered messages are recorded in `offsets.groups`.
 fn committed_offset_findings(
     original: &Store,
-    config: &BrokerConfig,
+    config: &BrokerConfig<'_>,
     running: &RunningBroker<'_>,
     offsets: &mut ConsumerOffsets,
 ) -> Result<Vec<Finding>, ReadError> {
-    let BrokerConfig { files, tables } = config;
+    let BrokerConfig { files, tables, .. } = config;
     let Some(file) = files
         .iter()
         .find(|file| file.name == layout::CONSUMER_OFFSETS)
@@ -108,7 +108,23 @@ fn committed_offset_findings(
         report_missing_topics(files, tables, &offsets.topics, &mut findings);
         report_queues_beyond_read_count(tables, &offsets.topics, &mut findings);
     }
-    // A crash loses the offsets that were committed after the file was last flushed.
+    report_unflushed_offsets(original, tables, &location, &mut findings);
+    report_stale_offsets(offsets, &location, &mut findings);
+    // The rows of a group are adjacent, because the offset table is sorted by group.
+    for group_rows in offsets.groups.chunk_by(|a, b| a.group == b.group) {
+        report_offsets_below_minimum(running, group_rows, &location, &mut findings)?;
+        report_offsets_above_maximum(group_rows, &location, &mut findings);
+    }
+    Ok(findings.finish())
+}
+
+/// Notes that a crash has lost any offsets that were committed after the file was last flushed.
+fn report_unflushed_offsets(
+    original: &Store,
+    tables: &ConfigTables,
+    location: &Location,
+    findings: &mut FindingCollector,
+) {
     let has_crashed = original.get(&layout::abort_file()).is_some();
     if has_crashed && !tables.positions.is_empty() {
         let facts = facts! { path = &location.file };
@@ -119,12 +135,6 @@ fn committed_offset_findings(
             facts,
         );
     }
-    report_stale_offsets(offsets, &location, &mut findings);
-    for group_rows in offsets.groups.chunk_by(|a, b| a.group == b.group) {
-        report_offsets_below_minimum(running, group_rows, &location, &mut findings)?;
-        report_offsets_above_maximum(group_rows, &location, &mut findings);
-    }
-    Ok(findings.finish())
 }
 
 fn offsets_in_rocksdb_finding(original: &Store) -> Option<Finding> {
@@ -390,27 +400,23 @@ fn report_stale_offsets(
     location: &Location,
     findings: &mut FindingCollector,
 ) {
-    let mut last_read_time = None;
-    let mut last_write_time: Option<i64> = None;
-    let mut lag = 0i64;
     // The names of retry and dead-letter topics begin with a percent sign.
-    for row in offsets
+    let rows = offsets
         .groups
         .iter()
-        .filter(|row| !row.topic.starts_with('%'))
-    {
-        last_read_time = last_read_time.max(row.last_time);
-        if let Some(queue_lag) = row.diff
-            && queue_lag > 0
-        {
-            lag = lag.saturating_add(queue_lag);
-            let queue = queue_of_row(&offsets.topics, row);
-            last_write_time = last_write_time.max(queue.and_then(|queue| queue.last_update));
-        }
-    }
+        .filter(|row| !row.topic.starts_with('%'));
+    let last_read_time = rows.clone().filter_map(|row| row.last_time).max();
+    let lagging_rows = rows.filter(|row| row.diff.is_some_and(|lag| lag > 0));
+    let last_write_time = lagging_rows
+        .clone()
+        .filter_map(|row| queue_of_row(&offsets.topics, row)?.last_update)
+        .max();
     if let (Some(read), Some(written)) = (last_read_time, last_write_time)
         && written.saturating_sub(read) > MAX_NORMAL_LAG_MS
     {
+        let lag = lagging_rows
+            .filter_map(|row| row.diff)
+            .fold(0, i64::saturating_add);
         findings.add(
             ids::POSITIONS_OLD,
             Severity::Warning,
@@ -443,14 +449,16 @@ fn report_offsets_below_minimum(
     let Some(worst) = rows.iter().max_by_key(|row| skipped(row)) else {
         return Ok(());
     };
-    let resume_offset = worst.next.offset.unwrap_or(0);
-    let resume_time = running.store_time(&worst.topic, worst.queue_id, resume_offset)?;
+    let resume_time = match worst.next.offset {
+        Some(offset) => running.store_time(&worst.topic, worst.queue_id, offset)?,
+        None => None,
+    };
     let facts = facts! {
         group = Fact::group(worst.group.as_str()),
         queues = rows.len(),
         messages = rows.iter().copied().map(skipped).fold(0, u64::saturating_add),
         queue = queue_label(worst),
-        until = resume_time.unwrap_or(0),
+        until = resume_time.unwrap_or(UNKNOWN_TIME),
     };
     findings.add(
         ids::POSITIONS_CLEANED,
@@ -474,6 +482,7 @@ fn report_offsets_above_maximum(
     let Some(worst) = rows.iter().min_by_key(|row| row.diff) else {
         return;
     };
+    // The lag is the difference of the two offsets, so a row that has a lag has both.
     let mut facts = facts! {
         group = Fact::group(worst.group.as_str()),
         queues = rows.len(),
@@ -488,8 +497,7 @@ fn report_offsets_above_maximum(
     if redelivered > 0 {
         facts.insert("messages".into(), redelivered.into());
     }
-    let restarts_at_zero = worst.next.why.id == "beyond-to-start";
-    let id = if restarts_at_zero {
+    let id = if is_reset_to_zero(worst) {
         ids::POSITIONS_BEYOND_AGAIN
     } else {
         ids::POSITIONS_BEYOND

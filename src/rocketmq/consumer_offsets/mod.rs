@@ -56,8 +56,13 @@ use tables::ConfigTables;
 /// is needed because a topic's configuration can claim any number of queues.
 const MAX_EMPTY_QUEUES: usize = 100_000;
 
+/// The time that a finding gives for a message whose store time cannot be read.
+const UNKNOWN_TIME: i64 = 0;
+
 /// The files that the broker loads from `config/`, and the tables in them.
-struct BrokerConfig {
+struct BrokerConfig<'r> {
+    /// The release that loads the files.
+    release: &'r Release,
     files: Vec<LoadedConfig>,
     tables: ConfigTables,
 }
@@ -71,33 +76,28 @@ pub fn analyse_offsets(
     release: &Release,
 ) -> Result<ConsumerOffsets, ReadError> {
     let files = config::load(original, release.known)?;
-    let sources = offset_file_statuses(&files);
-    let with_sources = |offsets: ConsumerOffsets| ConsumerOffsets {
+    let mut offsets = ConsumerOffsets {
         at: options.at,
-        sources,
-        ..offsets
+        sources: offset_file_statuses(&files),
+        ..ConsumerOffsets::default()
     };
     let Some(running) = RunningBroker::new(recovery, release) else {
-        return Ok(with_sources(ConsumerOffsets::default()));
+        return Ok(offsets);
     };
     let outcome = &recovery.outcome;
-    let tables = ConfigTables::of(&files, release);
-    let broker_offsets = read_broker_offsets(original, outcome, &running, &tables, release)?;
-    let mut offsets = with_sources(broker_offsets);
+    let config = BrokerConfig {
+        tables: ConfigTables::of(&files, release),
+        files,
+        release,
+    };
+    add_broker_offsets(&mut offsets, original, outcome, &running, &config)?;
 
     let mut collector = FindingCollector::default();
     add_broadcast_clients(&mut offsets, original, &running, release, &mut collector)?;
     let settings = settings_of(original, options);
     let groups = &mut offsets.groups;
     deleted_times::estimate_skipped_message_times(original, &running, &settings, groups)?;
-    incidents::diagnose_consumer_offset_problems(
-        original,
-        outcome,
-        &BrokerConfig { files, tables },
-        release.known,
-        &running,
-        &mut offsets,
-    )?;
+    incidents::add_findings(&mut offsets, original, outcome, &running, &config)?;
     // DLedger has its own retention, which is not simulated.
     if !settings.dledger_commit_log {
         UnreadMessageRetention::new(original, &running, &settings)
@@ -111,28 +111,25 @@ pub fn analyse_offsets(
     Ok(offsets)
 }
 
-/// Returns the offsets of the running broker's log, queues and groups, without any findings.
-fn read_broker_offsets(
+/// Adds the offsets of the running broker's log, queues and groups.
+fn add_broker_offsets(
+    offsets: &mut ConsumerOffsets,
     original: &Store,
     outcome: &Outcome,
     running: &RunningBroker<'_>,
-    tables: &ConfigTables,
-    release: &Release,
-) -> Result<ConsumerOffsets, ReadError> {
+    config: &BrokerConfig<'_>,
+) -> Result<(), ReadError> {
     let memory = running.memory;
-    let mut topics = topic_status_rows(running, tables)?;
-    add_ranges_before_startup(&mut topics, original, outcome, memory)?;
-    Ok(ConsumerOffsets {
-        topics,
-        groups: consumer_progress_rows(running, tables, release)?,
-        commit_log: Some(LogEnds {
-            min_offset: memory.log.min_offset(),
-            max_offset: memory.log.max_offset(),
-        }),
-        replica: controller::replica_state(original, memory)?,
-        dispatch: dispatch_lag(original, outcome, memory)?,
-        ..ConsumerOffsets::default()
-    })
+    offsets.topics = topic_status_rows(running, &config.tables)?;
+    add_ranges_before_startup(&mut offsets.topics, original, outcome, memory)?;
+    offsets.groups = consumer_progress_rows(running, &config.tables, config.release)?;
+    offsets.commit_log = Some(LogEnds {
+        min_offset: memory.log.min_offset(),
+        max_offset: memory.log.max_offset(),
+    });
+    offsets.replica = controller::replica_state(original, memory)?;
+    offsets.dispatch = dispatch_lag(original, outcome, memory)?;
+    Ok(())
 }
 
 /// Records the offset range that each queue had in the input, if startup changes it.
@@ -146,14 +143,7 @@ fn add_ranges_before_startup(
     let log_start = records::commit_log_files(original)
         .first()
         .map(|(start, _)| *start);
-    // A queue without files was empty. That is unknown if the queue folder was not provided, or if
-    // the queues are in RocksDB.
-    let in_rocksdb = memory
-        .queues
-        .iter()
-        .any(|queue| queue.next_in_rocksdb.is_some());
-    let has_queue_files = original.is_dir(&layout::consume_queue_dir()) && !in_rocksdb;
-    let range_without_files = has_queue_files.then(LogEnds::default);
+    let range_without_files = range_of_queue_without_files(original, memory);
     for queue in queues {
         let label = format!("{}/{}", queue.topic, queue.queue_id);
         let range = look_up::queue_offset_range(
@@ -168,6 +158,20 @@ fn add_ranges_before_startup(
         });
     }
     Ok(())
+}
+
+/// Returns the empty range that a queue without files had before startup. The range is unknown if
+/// the queue folder was not provided, or if the queues are in RocksDB.
+fn range_of_queue_without_files(
+    original: &Store,
+    memory: &BrokerStateAfterStartup,
+) -> Option<LogEnds> {
+    let in_rocksdb = memory
+        .queues
+        .iter()
+        .any(|queue| queue.next_in_rocksdb.is_some());
+    let has_queue_files = original.is_dir(&layout::consume_queue_dir()) && !in_rocksdb;
+    has_queue_files.then(LogEnds::default)
 }
 
 /// Returns how far the dispatcher, the queues and the index have come in the log.
@@ -241,25 +245,26 @@ pub fn from_offsets_file(path: &StorePath, text: &str) -> Option<ConsumerOffsets
     let json = fastjson::parse(text).ok()?;
     let mut groups = Vec::new();
     for ((group, topic), queue_offsets) in tables::parse_committed_offsets(&json) {
-        groups.extend(
-            queue_offsets
-                .into_iter()
-                .map(|(queue_id, offset)| GroupProgress {
-                    group: group.clone(),
-                    topic: topic.clone(),
-                    queue_id,
-                    broker_offset: None,
-                    consumer_offset: Some(offset),
-                    diff: None,
-                    last_time: None,
-                    is_clients_own: false,
-                    log_offset: None,
-                    kept: None,
-                    next: resume::resume_point_for_missing_queue(),
-                }),
-        );
+        for (queue_id, offset) in queue_offsets {
+            groups.push(GroupProgress {
+                group: group.clone(),
+                topic: topic.clone(),
+                queue_id,
+                broker_offset: None,
+                consumer_offset: Some(offset),
+                diff: None,
+                last_time: None,
+                is_clients_own: false,
+                log_offset: None,
+                kept: None,
+                next: resume::resume_point_for_missing_queue(),
+            });
+        }
     }
-    (!groups.is_empty()).then(|| ConsumerOffsets {
+    if groups.is_empty() {
+        return None;
+    }
+    Some(ConsumerOffsets {
         groups,
         sources: vec![ConsumerOffsetFile {
             path: path.clone(),

@@ -6,7 +6,7 @@ use crate::contents::rows::Explanation;
 use crate::decode::num::pos_of;
 use crate::facts;
 use crate::recovery::{Fact, Facts};
-use crate::rocketmq::contents::running::{OffsetReset, PullOutcome, RunningBroker};
+use crate::rocketmq::contents::running::{OffsetReset, PullOutcome, PullResult, RunningBroker};
 use crate::rocketmq::release::Release;
 use crate::store::ReadError;
 
@@ -38,6 +38,11 @@ pub fn is_below_minimum(row: &GroupProgress) -> bool {
     row.next.why.id == "cleaned"
 }
 
+/// Returns true if the broker resets a group that is past the end of its queue to offset 0.
+pub fn is_reset_to_zero(row: &GroupProgress) -> bool {
+    row.next.why.id == "beyond-to-start"
+}
+
 fn new_next_delivery(offset: Option<i64>, id: &str, facts: Facts) -> NextDelivery {
     NextDelivery {
         offset,
@@ -60,23 +65,10 @@ fn resume_from_committed_offset(
         max_offset,
     } = running.offset_range(topic, queue_id);
     let pull = running.pull(topic, queue_id, committed)?;
-    let offset = match pull.outcome {
-        PullOutcome::Message(offset) | PullOutcome::Waits(offset) => offset,
-        PullOutcome::EndlessLoop => {
-            let facts = facts! { position = committed };
-            return Ok(new_next_delivery(None, "circle", facts));
-        }
-    };
-    let reason = match pull.first_reset {
-        Some(OffsetReset::Start) => "beyond-to-start",
-        Some(OffsetReset::End) => "beyond-to-end",
-        Some(OffsetReset::Min) => "cleaned",
-        // A pull on an empty queue waits at its end without a reset.
-        None if committed > max_offset => "beyond-to-end",
-        // The pull skipped entries that yield no message.
-        None if offset > committed => "gone",
-        None if matches!(pull.outcome, PullOutcome::Waits(_)) => "all-read",
-        None => "goes-on",
+    let reason = resume_reason(pull, committed, max_offset);
+    let (PullOutcome::Message(offset) | PullOutcome::Waits(offset)) = pull.outcome else {
+        let facts = facts! { position = committed };
+        return Ok(new_next_delivery(None, reason, facts));
     };
     let facts = facts! {
         offset = offset,
@@ -96,6 +88,24 @@ fn resume_from_committed_offset(
         next.skipped = message_span(running, topic, queue_id, committed, offset)?;
     }
     Ok(next)
+}
+
+/// Returns the id of the text that explains the result of pulling from the offset `committed`.
+fn resume_reason(pull: PullResult, committed: i64, max_offset: i64) -> &'static str {
+    let (PullOutcome::Message(offset) | PullOutcome::Waits(offset)) = pull.outcome else {
+        return "circle";
+    };
+    match pull.first_reset {
+        Some(OffsetReset::Start) => "beyond-to-start",
+        Some(OffsetReset::End) => "beyond-to-end",
+        Some(OffsetReset::Min) => "cleaned",
+        // A pull on an empty queue waits at its end without a reset.
+        None if committed > max_offset => "beyond-to-end",
+        // The pull skipped entries that yield no message.
+        None if offset > committed => "gone",
+        None if matches!(pull.outcome, PullOutcome::Waits(_)) => "all-read",
+        None => "goes-on",
+    }
 }
 
 /// Returns the count and the time range of the messages at the queue offsets `from..to`, or `None`
@@ -128,7 +138,7 @@ const MIN_MEMORY_BYTES: i64 = 1 << 30;
 
 /// Returns where a group without a committed offset starts. The group starts at 0 if the broker
 /// considers the queue's first message to be in memory. Otherwise the client's `consumeFromWhere`
-/// decides.
+/// decides. The result has no offset if the files alone do not determine it.
 fn resume_without_offset(
     running: &RunningBroker<'_>,
     release: &Release,
@@ -141,34 +151,39 @@ fn resume_without_offset(
     }
     let mut facts = facts! { min = range.min_offset, end = range.max_offset };
     let first_log_offset = running.log_offset(topic, queue_id, 0)?;
-    let start_at = |offset, why| {
-        resume_from_committed_offset(running, topic, queue_id, offset)
-            .map(|next| NextDelivery { why, ..next })
-    };
     // A client reads its retry topic from the beginning.
-    if topic.starts_with(RETRY_PREFIX) {
-        return start_at(range.min_offset, Explanation::new("new-on-retry", facts));
-    }
-    if range.min_offset > 0 {
-        return Ok(new_next_delivery(None, "client-decides", facts));
-    }
-    if release.is_since("5.0.0") {
+    let (start_offset, reason) = if topic.starts_with(RETRY_PREFIX) {
+        (Some(range.min_offset), "new-on-retry")
+    } else if range.min_offset > 0 {
+        (None, "client-decides")
+    } else if release.is_since("5.0.0") {
         // 5.x asks the operating system whether the message is in the page cache, which the files
         // cannot show.
-        let reason = if first_log_offset.is_some() {
-            "cache-decides"
-        } else {
-            "client-decides"
-        };
-        return Ok(new_next_delivery(None, reason, facts));
-    }
-    // For 4.x, a message is in memory if the log after it fits into a share of the machine's RAM.
-    let log_end = running.memory.log.max_offset();
-    let distance = first_log_offset.map_or(0, |offset| log_end.saturating_sub(offset));
-    let needed_memory = distance.saturating_mul(100) / IN_MEMORY_PERCENT;
-    if needed_memory > MIN_MEMORY_BYTES {
+        match first_log_offset {
+            Some(_) => (None, "cache-decides"),
+            None => (None, "client-decides"),
+        }
+    } else if let Some(needed_memory) =
+        first_log_offset.map(|offset| memory_to_cache(running, offset))
+        && needed_memory > MIN_MEMORY_BYTES
+    {
         facts.extend(facts! { memory = Fact::from(needed_memory) });
-        return Ok(new_next_delivery(None, "memory-decides", facts));
-    }
-    start_at(0, Explanation::new("new-from-start", facts))
+        (None, "memory-decides")
+    } else {
+        (Some(0), "new-from-start")
+    };
+    let Some(start_offset) = start_offset else {
+        return Ok(new_next_delivery(None, reason, facts));
+    };
+    Ok(NextDelivery {
+        why: Explanation::new(reason, facts),
+        ..resume_from_committed_offset(running, topic, queue_id, start_offset)?
+    })
+}
+
+/// Returns the bytes of RAM with which 4.x considers the message at `log_offset` to be in memory.
+/// The log after that message must fit into [`IN_MEMORY_PERCENT`] of them.
+fn memory_to_cache(running: &RunningBroker<'_>, log_offset: i64) -> i64 {
+    let distance = running.memory.log.max_offset().saturating_sub(log_offset);
+    distance.saturating_mul(100) / IN_MEMORY_PERCENT
 }

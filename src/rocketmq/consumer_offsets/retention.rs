@@ -1,7 +1,7 @@
 //! Works out which unread messages retention deletes next, and how much time each group has left.
 //! The retention rules are in [`crate::rocketmq::analysis::retention`].
 
-use super::resume;
+use super::{UNKNOWN_TIME, resume};
 use crate::contents::consumer_offsets::{
     ConsumerOffsets, GroupProgress, MessageSpan, RetentionDeadline,
 };
@@ -25,17 +25,17 @@ pub struct UnreadMessageRetention<'r> {
 
 /// The log files that have expired at a given time.
 struct ExpiredFiles {
-    files: usize,
+    count: usize,
     /// The log offset at which the expired files end.
-    end: i64,
+    end_offset: i64,
 }
 
 /// The messages in expired files that one group has not read.
 struct UnreadMessages<'g> {
     group: &'g str,
     messages: u64,
-    first: Option<i64>,
-    last: Option<i64>,
+    first_time: Option<i64>,
+    last_time: Option<i64>,
 }
 
 impl<'r> UnreadMessageRetention<'r> {
@@ -73,10 +73,15 @@ impl<'r> UnreadMessageRetention<'r> {
     }
 
     fn expired_files(&mut self, at: i64) -> Result<Option<ExpiredFiles>, ReadError> {
-        let files = self.ages.count_expired(at)?;
-        let first_kept = self.running.memory.log.files.get(files);
-        let end = first_kept.filter(|_| files > 0).map(|file| file.from);
-        Ok(end.map(|end| ExpiredFiles { files, end }))
+        let count = self.ages.count_expired(at)?;
+        if count == 0 {
+            return Ok(None);
+        }
+        let first_kept = self.running.memory.log.files.get(count);
+        Ok(first_kept.map(|file| ExpiredFiles {
+            count,
+            end_offset: file.from,
+        }))
     }
 
     /// Returns the messages of one queue that a group has not read and that are before `log_end`.
@@ -110,8 +115,8 @@ impl<'r> UnreadMessageRetention<'r> {
         let unread = rows.first().map(|row| UnreadMessages {
             group: &row.group,
             messages: messages.fold(0, u64::saturating_add),
-            first: spans.iter().filter_map(|span| span.first_time).min(),
-            last: spans.iter().filter_map(|span| span.last_time).max(),
+            first_time: spans.iter().filter_map(|span| span.first_time).min(),
+            last_time: spans.iter().filter_map(|span| span.last_time).max(),
         });
         Ok(unread.filter(|unread| unread.messages > 0))
     }
@@ -177,7 +182,7 @@ impl<'r> UnreadMessageRetention<'r> {
     }
 
     /// Reports the log files that have expired at startup. The finding is a warning if a group has
-    /// not read all of their messages.
+    /// not read all of their messages. The `rows` of each group must be adjacent.
     fn report_expired_files(
         &mut self,
         rows: &[GroupProgress],
@@ -192,14 +197,14 @@ impl<'r> UnreadMessageRetention<'r> {
             .ages
             .hours_to_keep_another_week(oldest_file, startup_time)?;
         let mut facts = facts! {
-            files = expired.files,
+            files = expired.count,
             hours = self.settings.file_reserved_time,
             when = Fact::one_of(&[DEFAULT_DELETE_WHEN], &self.settings.delete_when),
             enough = Fact::word(suggested_hours.to_string()),
         };
         let mut unread = Vec::new();
         for group_rows in rows.chunk_by(|a, b| a.group == b.group) {
-            unread.extend(self.unread_by_group(group_rows, expired.end)?);
+            unread.extend(self.unread_by_group(group_rows, expired.end_offset)?);
         }
         let location = Location::whole(&layout::commit_log_dir(), 0);
         let Some(worst) = unread.iter().max_by_key(|group| group.messages) else {
@@ -210,8 +215,8 @@ impl<'r> UnreadMessageRetention<'r> {
             groups = unread.len(),
             group = Fact::group(worst.group),
             messages = worst.messages,
-            first = worst.first.unwrap_or(0),
-            last = worst.last.unwrap_or(0),
+            first = worst.first_time.unwrap_or(UNKNOWN_TIME),
+            last = worst.last_time.unwrap_or(UNKNOWN_TIME),
         });
         findings.add(
             ids::POSITIONS_UNREAD_GOES,

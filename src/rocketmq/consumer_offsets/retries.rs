@@ -2,7 +2,7 @@
 //! another attempt, and moves to `%DLQ%GROUP` when the broker gives up. A pull outside a queue's
 //! range leaves an event in `OFFSET_MOVED_EVENT`.
 
-use super::resume;
+use super::{UNKNOWN_TIME, resume};
 use crate::contents::consumer_offsets::{ConsumerOffsets, GroupProgress, QueueEnds};
 use crate::decode::num::pos_of;
 use crate::facts;
@@ -19,7 +19,8 @@ const DEAD_LETTER_PREFIX: &str = "%DLQ%";
 const OFFSET_MOVED_TOPIC: &str = "OFFSET_MOVED_EVENT";
 const HOUR_MS: i64 = 3_600_000;
 
-/// Reports dead letters, offset-moved events and a growing number of retries.
+/// Reports dead letters, offset-moved events and a growing number of retries. The queues in
+/// `offsets.topics` must be sorted by topic.
 pub fn report_failing_consumers(
     running: &RunningBroker<'_>,
     offsets: &ConsumerOffsets,
@@ -92,26 +93,25 @@ impl Topic<'_> {
                 queue.max_offset,
             )?);
         }
-        let messages = spans
-            .iter()
-            .map(|span| span.messages)
-            .fold(0, u64::saturating_add);
-        if messages > 0 {
-            let facts = facts! {
-                group = Fact::group(group),
-                topic = Fact::topic(self.name),
-                messages = messages,
-                lately = self.count_in_last_hours(1)?,
-                first = spans.iter().filter_map(|span| span.first_time).min().unwrap_or(0),
-                last = spans.iter().filter_map(|span| span.last_time).max().unwrap_or(0),
-            };
-            findings.add(
-                ids::POSITIONS_DEAD_LETTERS,
-                Severity::Warning,
-                self.location(),
-                facts,
-            );
+        if spans.is_empty() {
+            return Ok(());
         }
+        let first_time = spans.iter().filter_map(|span| span.first_time).min();
+        let last_time = spans.iter().filter_map(|span| span.last_time).max();
+        let facts = facts! {
+            group = Fact::group(group),
+            topic = Fact::topic(self.name),
+            messages = spans.iter().map(|span| span.messages).fold(0, u64::saturating_add),
+            lately = self.count_in_last_hours(1)?,
+            first = first_time.unwrap_or(UNKNOWN_TIME),
+            last = last_time.unwrap_or(UNKNOWN_TIME),
+        };
+        findings.add(
+            ids::POSITIONS_DEAD_LETTERS,
+            Severity::Warning,
+            self.location(),
+            facts,
+        );
         Ok(())
     }
 
