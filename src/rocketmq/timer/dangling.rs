@@ -65,25 +65,22 @@ pub(crate) fn dangling_slot_repair(
     {
         recover::revise_slots_from(&log, &mut wheel, oldest_record)?;
     }
-    let mut edits = Vec::new();
-    for (time, _) in dangling {
-        let surviving = wheel
-            .slot(time)
-            .filter(|slot| slot.last_pos < process_offset);
-        edits.push(slot_edit(
-            wheel.file_offset(time),
-            surviving.unwrap_or_default(),
-        ));
-    }
+    let edits: Vec<Edit> = dangling
+        .iter()
+        .map(|(time, _)| slot_edit(&wheel, *time, process_offset))
+        .collect();
     Ok(Some(Repair::new(ids::REPAIR_TIMER_SLOTS_CLEARED, edits)))
 }
 
-/// Returns the edit that writes a slot's time and pointers at `offset` in the wheel file.
-fn slot_edit(offset: u64, slot: WheelSlot) -> Edit {
+/// Returns the edit that writes the slot for `time` to the wheel file. The slot is emptied unless
+/// its newest record is before `log_end`, the end of the timer log.
+fn slot_edit(wheel: &TimerWheel, time: i64, log_end: i64) -> Edit {
+    let surviving = wheel.slot(time).filter(|slot| slot.last_pos < log_end);
+    let slot = surviving.unwrap_or_default();
     let fields = [slot.delayed_time, slot.first_pos, slot.last_pos];
     Edit::Write {
         path: recover::wheel_file(),
-        offset,
+        offset: wheel.file_offset(time),
         bytes: HexBytes(fields.into_iter().flat_map(i64::to_be_bytes).collect()),
     }
 }

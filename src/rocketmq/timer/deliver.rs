@@ -34,7 +34,7 @@ const MAGIC_DEFAULT: i32 = 1;
 pub struct TimerEntry {
     /// The time of the wheel slot that holds the message, in Unix milliseconds.
     pub slot_time: i64,
-    pub unit: Unit,
+    pub queue_entry: Unit,
     pub magic: i32,
 }
 
@@ -43,7 +43,7 @@ impl TimerEntry {
     pub fn from_record(record: &TimerLogRecord) -> Self {
         Self {
             slot_time: record.due(),
-            unit: Unit {
+            queue_entry: Unit {
                 offset: record.offset_py,
                 size: record.size_py,
                 tags_code: 0,
@@ -79,12 +79,27 @@ pub struct ReenqueuedMessages {
     /// the end of its topic's queue.
     pub skipped_new_messages: i64,
     /// The number of messages that were not read because of [`MAX_MESSAGES_READ`].
-    pub over_limit: i64,
+    pub unexamined_count: i64,
+}
+
+/// Runs the timer after startup. It enqueues the unread messages first, and then drains the wheel.
+pub fn run(
+    timer: &mut TimerStore,
+    running: &RunningBroker<'_>,
+    settings: &TimerOptions,
+    startup_time: i64,
+) -> Result<TimerActivity, ReadError> {
+    let reenqueued = enqueue_unread_timer_messages(timer, running, settings, startup_time)?;
+    let dequeued = dequeue_all(timer)?;
+    Ok(TimerActivity {
+        reenqueued,
+        dequeued,
+    })
 }
 
 /// Reads up to [`MAX_MESSAGES_READ`] messages of the timer topic from the timer's resume offset,
 /// and puts each into the wheel. Missing and undecodable messages are skipped.
-pub fn enqueue_unread_timer_messages(
+fn enqueue_unread_timer_messages(
     timer: &mut TimerStore,
     running: &RunningBroker<'_>,
     settings: &TimerOptions,
@@ -96,10 +111,10 @@ pub fn enqueue_unread_timer_messages(
     let mut reader = MessageReader::new(running);
     let mut messages = Vec::new();
     for queue_offset in from..to {
-        let Some(unit) = running.unit(TIMER_TOPIC, TIMER_QUEUE, queue_offset)? else {
+        let Some(queue_entry) = running.unit(TIMER_TOPIC, TIMER_QUEUE, queue_offset)? else {
             continue;
         };
-        let Some(message) = reader.read(unit)? else {
+        let Some(message) = reader.read(queue_entry)? else {
             continue;
         };
         let Some(due) = message.due else {
@@ -108,7 +123,7 @@ pub fn enqueue_unread_timer_messages(
             break;
         };
         let request = TimerRequest {
-            unit,
+            queue_entry,
             due,
             is_cancellation: message.properties.cancelled_key.is_some(),
         };
@@ -117,18 +132,19 @@ pub fn enqueue_unread_timer_messages(
     Ok(ReenqueuedMessages {
         messages,
         skipped_new_messages: from.saturating_sub(queue.max_offset).max(0),
-        over_limit: queue.max_offset.saturating_sub(to).max(0),
+        unexamined_count: queue.max_offset.saturating_sub(to).max(0),
     })
 }
 
 /// A message of the timer topic that is to be put into the wheel.
 struct TimerRequest {
-    unit: Unit,
+    queue_entry: Unit,
     due: i64,
     is_cancellation: bool,
 }
 
-/// Appends a timer log record for a message and links it into its slot (`doEnqueue`).
+/// Appends a timer log record for a message and links it into its slot (`doEnqueue`). A message
+/// that is due after the roll window gets an earlier slot, from which it is enqueued again.
 fn enqueue(
     timer: &mut TimerStore,
     settings: &TimerOptions,
@@ -137,13 +153,14 @@ fn enqueue(
 ) -> Result<TimerEntry, ReadError> {
     let wheel = &mut timer.wheel;
     let write_time = wheel.round_to_tick(now);
-    let mut magic = MAGIC_DEFAULT;
-    let mut slot_time = request.due;
     let wait_ms = request.due.saturating_sub(write_time);
-    if let Some(delay_ms) = roll_delay_ms(settings, wheel.max_lookback_ms(), wait_ms) {
-        magic |= MAGIC_ROLL;
-        slot_time = write_time.saturating_add(delay_ms);
-    }
+    let (slot_time, mut magic) = match roll_delay_ms(settings, wheel.max_lookback_ms(), wait_ms) {
+        Some(delay_ms) => (
+            write_time.saturating_add(delay_ms),
+            MAGIC_DEFAULT | MAGIC_ROLL,
+        ),
+        None => (request.due, MAGIC_DEFAULT),
+    };
     if request.is_cancellation {
         magic |= MAGIC_DELETE;
     }
@@ -154,8 +171,8 @@ fn enqueue(
         magic,
         curr_write_time: write_time,
         delayed_time: java_int(slot_time.saturating_sub(write_time)),
-        offset_py: request.unit.offset,
-        size_py: request.unit.size,
+        offset_py: request.queue_entry.offset,
+        size_py: request.queue_entry.size,
     };
     let record_pos = timer.log.append(&record)?;
     let first_pos = match slot {
@@ -200,7 +217,7 @@ pub struct DequeuedMessages {
 ///
 /// Each record normally links to an older one, so all slots are read together in one backward pass
 /// over the timer log. A slot with a link that does not point backwards is read separately.
-pub fn dequeue_all(timer: &TimerStore) -> Result<DequeuedMessages, ReadError> {
+fn dequeue_all(timer: &TimerStore) -> Result<DequeuedMessages, ReadError> {
     let slots = timer.wheel.slots_from(timer.curr_read_time_ms);
     let (mut messages, irregular_slots) = dequeue_regular_slots(timer, &slots)?;
     let mut cycle_at = None;
@@ -237,6 +254,7 @@ fn dequeue_regular_slots(
         if record_pos == NO_RECORD {
             continue;
         }
+        // A link outside the written part of the log also ends the slot's list.
         let Some(record) = reader.read_record(record_pos)? else {
             continue;
         };
@@ -251,6 +269,7 @@ fn dequeue_regular_slots(
         unread.push((record.prev_pos, slot_time));
     }
 
+    // Remove what was read of an irregular slot before its faulty link was reached.
     messages.retain(|entry| !irregular_slots.contains(&entry.slot_time));
     Ok((messages, irregular_slots))
 }

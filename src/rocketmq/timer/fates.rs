@@ -82,9 +82,9 @@ pub fn scan_timer_log(timer: &TimerStore, since: i64) -> Result<TimerLogContents
         let mut range: Option<Range<i64>> = timer_log.covered.pop_if(|_| is_contiguous);
         scan_file(&timer.log, file, ScanMode::Written, |_, record| {
             let entry = TimerEntry::from_record(record);
-            let message_end = entry.unit.end();
-            let range = range.get_or_insert(entry.unit.offset..message_end);
-            range.start = range.start.min(entry.unit.offset);
+            let message_end = entry.queue_entry.end();
+            let range = range.get_or_insert(entry.queue_entry.offset..message_end);
+            range.start = range.start.min(entry.queue_entry.offset);
             range.end = range.end.max(message_end);
             if entry.is_cancellation() {
                 timer_log.cancellations.push(entry);
@@ -103,7 +103,7 @@ pub fn scan_timer_log(timer: &TimerStore, since: i64) -> Result<TimerLogContents
 struct PossiblyDeliveredMessage {
     message: AffectedMessage,
     /// The number of times that the timer dequeues the message after startup.
-    dequeues: u64,
+    dequeue_count: u64,
 }
 
 /// The times, in Unix milliseconds, that a message's due time is compared with.
@@ -126,12 +126,12 @@ pub fn predict_message_deliveries(
     activity: &TimerActivity,
     times: DeliveryTimes,
 ) -> Result<TimerDeliveryPrediction, ReadError> {
-    let mut messages = MessageReader::new(running);
+    let mut reader = MessageReader::new(running);
     let unrecorded =
         find_messages_without_timer_record(timer, running, timer_log, times.delivered_before)?;
-    let cancelled = collect_cancelled_keys(&mut messages, timer_log, activity, &unrecorded)?;
+    let cancelled = collect_cancelled_keys(&mut reader, timer_log, activity, &unrecorded)?;
     let mut predictor = DeliveryPredictor {
-        messages,
+        reader,
         cancelled,
         times,
         possibly_delivered: Vec::new(),
@@ -143,7 +143,7 @@ pub fn predict_message_deliveries(
     }
     let scheduled = scheduled_entries(&unrecorded, timer_log, &activity.reenqueued);
     let never_dequeued: BTreeMap<i64, &TimerEntry> = scheduled
-        .map(|entry| (entry.unit.offset, entry))
+        .map(|entry| (entry.queue_entry.offset, entry))
         .filter(|(offset, _)| !dequeues.contains_key(offset))
         .collect_btree();
     for entry in never_dequeued.values() {
@@ -176,7 +176,9 @@ fn count_dequeues_by_offset(dequeued: &DequeuedMessages) -> BTreeMap<i64, (Timer
         .iter()
         .filter(|entry| !entry.is_cancellation())
     {
-        let (_, count) = dequeues.entry(entry.unit.offset).or_insert((*entry, 0u64));
+        let (_, count) = dequeues
+            .entry(entry.queue_entry.offset)
+            .or_insert((*entry, 0u64));
         *count = count.saturating_add(1);
     }
     dequeues
@@ -185,7 +187,7 @@ fn count_dequeues_by_offset(dequeued: &DequeuedMessages) -> BTreeMap<i64, (Timer
 /// Classifies the scheduled messages. Those that may have been delivered are set aside, so that one
 /// search of the log serves them all.
 struct DeliveryPredictor<'r> {
-    messages: MessageReader<'r>,
+    reader: MessageReader<'r>,
     cancelled: CancelledMessageKeys,
     times: DeliveryTimes,
     possibly_delivered: Vec<PossiblyDeliveredMessage>,
@@ -198,7 +200,7 @@ impl DeliveryPredictor<'_> {
         let may_be_delivered_twice = count > 1 || entry.slot_time <= self.times.last_write;
         // The message is read only if its properties matter. Otherwise it only has to exist.
         if may_be_delivered_twice || !self.cancelled.is_empty() {
-            let Some(message) = self.messages.read(entry.unit)? else {
+            let Some(message) = self.reader.read(entry.queue_entry)? else {
                 return Ok(());
             };
             let cancelled_keys = self.cancelled.keys_cancelled_in_slot(entry);
@@ -208,7 +210,7 @@ impl DeliveryPredictor<'_> {
             if may_be_delivered_twice {
                 self.set_aside(entry, message.properties, count);
             }
-        } else if self.messages.location(entry.unit).is_none() {
+        } else if self.reader.location(entry.queue_entry).is_none() {
             return Ok(());
         }
         if entry.slot_time >= self.times.startup {
@@ -222,7 +224,7 @@ impl DeliveryPredictor<'_> {
     /// Classifies a message that the timer never dequeues. It was delivered earlier, was recalled,
     /// or is lost.
     fn add_never_dequeued(&mut self, entry: &TimerEntry) -> Result<(), ReadError> {
-        if let Some(message) = self.messages.read(entry.unit)?
+        if let Some(message) = self.reader.read(entry.queue_entry)?
             && message.properties.cancelled_key.is_none()
             && !message.properties.is_cancelled_by(&self.cancelled.all)
         {
@@ -231,16 +233,18 @@ impl DeliveryPredictor<'_> {
         Ok(())
     }
 
-    fn set_aside(&mut self, entry: &TimerEntry, properties: TimerProperties, dequeues: u64) {
-        if let Some(location) = self.messages.location(entry.unit) {
+    fn set_aside(&mut self, entry: &TimerEntry, properties: TimerProperties, dequeue_count: u64) {
+        if let Some(location) = self.reader.location(entry.queue_entry) {
             let message = AffectedMessage {
                 due: entry.slot_time,
-                offset: entry.unit.offset,
+                offset: entry.queue_entry.offset,
                 location,
                 properties,
             };
-            self.possibly_delivered
-                .push(PossiblyDeliveredMessage { message, dequeues });
+            self.possibly_delivered.push(PossiblyDeliveredMessage {
+                message,
+                dequeue_count,
+            });
         }
     }
 
@@ -258,15 +262,13 @@ impl DeliveryPredictor<'_> {
             ..
         } = self.times;
         let copies_by_key = find_delivered_copies(original, &self.possibly_delivered, last_write)?;
-        for PossiblyDeliveredMessage { message, dequeues } in self.possibly_delivered {
-            let key = message.properties.uniq_key.as_ref();
-            let copy_offsets = key.and_then(|key| copies_by_key.get(key));
-            let first_copy = copy_offsets
-                .into_iter()
-                .flatten()
-                .filter(|offset| **offset > message.offset)
-                .min();
-            if dequeues == 0 {
+        for PossiblyDeliveredMessage {
+            message,
+            dequeue_count,
+        } in self.possibly_delivered
+        {
+            let first_copy = first_copy_offset(&message, &copies_by_key);
+            if dequeue_count == 0 {
                 if first_copy.is_none() {
                     self.prediction.lost.push(message);
                 }
@@ -278,8 +280,8 @@ impl DeliveryPredictor<'_> {
                 self.prediction.late.add(message.due);
             }
             // A delivered copy that recovery truncates is reported separately, as a lost message.
-            let keeps_copy = first_copy.is_some_and(|offset| *offset < log_end);
-            if dequeues > 1 || keeps_copy {
+            let keeps_copy = first_copy.is_some_and(|offset| offset < log_end);
+            if dequeue_count > 1 || keeps_copy {
                 self.prediction.delivered_twice.push(message);
             }
         }
@@ -313,14 +315,14 @@ impl CancelledMessageKeys {
 /// Reads the cancelling messages, and collects the keys that they name: all of them, and by slot
 /// those that take effect when the timer drains that slot after startup.
 fn collect_cancelled_keys(
-    messages: &mut MessageReader<'_>,
+    reader: &mut MessageReader<'_>,
     timer_log: &TimerLogContents,
     activity: &TimerActivity,
     unrecorded: &[TimerEntry],
 ) -> Result<CancelledMessageKeys, ReadError> {
     let mut cancelled = CancelledMessageKeys::default();
     let mut key_cancelled_by = |entry: &TimerEntry| -> Result<Option<String>, ReadError> {
-        let message = messages.read(entry.unit)?;
+        let message = reader.read(entry.queue_entry)?;
         Ok(message.and_then(|message| message.properties.cancelled_key))
     };
     let entries = timer_log
@@ -350,21 +352,26 @@ fn find_messages_without_timer_record(
     timer_log: &TimerLogContents,
     since: i64,
 ) -> Result<Vec<TimerEntry>, ReadError> {
+    const NO_FLAGS: i32 = 0;
     let gaps = uncovered_queue_ranges(timer, running, timer_log)?;
     let mut reader = MessageReader::new(running);
     let mut unrecorded = Vec::new();
     let max_messages = usize_of(pos_of(MAX_MESSAGES_READ));
     for queue_offset in gaps.into_iter().flatten().take(max_messages) {
-        if let Some(unit) = running.unit(TIMER_TOPIC, TIMER_QUEUE, queue_offset)?
-            && let Some(message) = reader.read(unit)?
+        if let Some(queue_entry) = running.unit(TIMER_TOPIC, TIMER_QUEUE, queue_offset)?
+            && let Some(message) = reader.read(queue_entry)?
             && let Some(due) = message.due
             && due >= since
         {
             let is_cancellation = message.properties.cancelled_key.is_some();
-            let magic = if is_cancellation { MAGIC_DELETE } else { 0 };
+            let magic = if is_cancellation {
+                MAGIC_DELETE
+            } else {
+                NO_FLAGS
+            };
             unrecorded.push(TimerEntry {
                 slot_time: due,
-                unit,
+                queue_entry,
                 magic,
             });
         }
@@ -428,6 +435,20 @@ fn find_delivered_copies(
         Ok(())
     })?;
     Ok(offsets_by_key)
+}
+
+/// Returns the log offset of the first delivered copy of `message`. A copy follows its original, so
+/// earlier records with the same key do not count.
+fn first_copy_offset(
+    message: &AffectedMessage,
+    copies_by_key: &BTreeMap<String, Vec<i64>>,
+) -> Option<i64> {
+    let offsets = copies_by_key.get(message.properties.uniq_key.as_ref()?)?;
+    offsets
+        .iter()
+        .copied()
+        .filter(|offset| *offset > message.offset)
+        .min()
 }
 
 /// Returns a record's unique key if the timer wrote the record to deliver a message.

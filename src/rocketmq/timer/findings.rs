@@ -132,23 +132,23 @@ pub fn delivery_warnings(
 }
 
 /// Builds the notes about scheduled messages that were not examined, are late or are still waiting.
-/// `startup_time` is `None` unless the user gave one.
+/// Late messages are reported only if the user has given a startup time.
 pub fn delivery_notes(
     timer: &TimerStore,
     prediction: &TimerDeliveryPrediction,
     activity: &TimerActivity,
-    startup_time: Option<i64>,
+    given_startup_time: Option<i64>,
 ) -> Vec<Finding> {
     let info = |id, facts| Finding::new(id, Severity::Info, Some(wheel_location()), facts);
     let TimerDeliveryPrediction { late, waiting, .. } = prediction;
     let mut findings = Vec::new();
-    let unexamined = activity.reenqueued.over_limit;
+    let unexamined = activity.reenqueued.unexamined_count;
     if unexamined > 0 {
         let facts = facts! { messages = unexamined, looked = MAX_MESSAGES_READ };
         findings.push(info(ids::TIMER_MORE, facts));
     }
     // Whether a message is late depends on the startup time, so nothing is claimed without one.
-    if startup_time.is_some()
+    if given_startup_time.is_some()
         && let Some(first_due) = late.earliest_due
     {
         let facts = facts! { messages = late.messages, first = first_due };

@@ -22,6 +22,16 @@ pub fn timer_log_dir() -> StorePath {
     StorePath::new("timerlog")
 }
 
+/// Encodes the record that pads the last `size` bytes of a file.
+fn padding_record(size: i32) -> Vec<u8> {
+    let unused_link = 0i64;
+    let mut record = Vec::new();
+    record.extend(size.to_be_bytes());
+    record.extend(unused_link.to_be_bytes());
+    record.extend(BLANK_MAGIC.to_be_bytes());
+    record
+}
+
 /// The timer log's files and their write positions.
 pub struct TimerLog {
     pub files: MappedFileQueue,
@@ -133,11 +143,7 @@ impl TimerLog {
         if let Some(full_file) = self.files.last_mut() {
             let remaining = file_size.saturating_sub(full_file.wrote);
             if remaining >= MIN_BLANK_LEN {
-                // The padding consists of its size, an unused link and the magic.
-                let mut padding = Vec::new();
-                padding.extend(remaining.to_be_bytes());
-                padding.extend(0i64.to_be_bytes());
-                padding.extend(BLANK_MAGIC.to_be_bytes());
+                let padding = padding_record(remaining);
                 let position = pos_of(full_file.wrote.into());
                 self.disk.write(full_file.file, position, &padding)?;
             }

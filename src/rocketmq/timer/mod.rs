@@ -112,7 +112,8 @@ fn has_recoverable_timer(running: &RunningBroker<'_>) -> bool {
     has_messages || recover::has_timer_files(running.disk)
 }
 
-/// Recovers the timer and predicts its deliveries. `last_write` is the last store time.
+/// Recovers the timer, and predicts its deliveries if it loads and its progress is known.
+/// `last_write` is the last store time.
 fn recover_and_predict_deliveries(
     original: &Store,
     running: &RunningBroker<'_>,
@@ -139,18 +140,12 @@ fn recover_and_predict_deliveries(
     }
 
     let times = delivery_times(&timer, last_write, now);
-    // These two look at the timer as recovered, so they must precede enqueuing.
+    // These two calls need the timer as recovered, so they must precede `deliver::run`.
     outcome
         .findings
         .extend(findings::dangling_slots_finding(&timer));
     let timer_log = fates::scan_timer_log(&timer, times.delivered_before)?;
-    let reenqueued =
-        deliver::enqueue_unread_timer_messages(&mut timer, running, &settings.timer, now)?;
-    let dequeued = deliver::dequeue_all(&timer)?;
-    let activity = deliver::TimerActivity {
-        reenqueued,
-        dequeued,
-    };
+    let activity = deliver::run(&mut timer, running, &settings.timer, now)?;
     let prediction =
         fates::predict_message_deliveries(original, &timer, running, &timer_log, &activity, times)?;
     let warnings = findings::delivery_warnings(&timer, &prediction, &activity);

@@ -70,16 +70,12 @@ pub fn recover_timer(
         Some(last_read) => last_read.saturating_add(1),
         None => checkpoint.last_timer_queue_offset,
     };
+    // The timer does not resume after the master's offset in the checkpoint.
     let mut curr_queue_offset = next_unread.min(checkpoint.master_timer_queue_offset);
     if let Some(queue) = queue
         && settings.release.policy().timer_keeps_to_queue
     {
-        // `clamp` would panic on a damaged queue whose minimum exceeds its maximum.
-        curr_queue_offset = if curr_queue_offset < queue.min_offset {
-            queue.min_offset
-        } else {
-            curr_queue_offset.min(queue.max_offset)
-        };
+        curr_queue_offset = clamp_to_queue(curr_queue_offset, queue);
     }
     Ok(TimerStore {
         wheel,
@@ -88,6 +84,16 @@ pub fn recover_timer(
         curr_queue_offset,
         process_offset,
     })
+}
+
+/// Limits `offset` to a queue's range. Unlike `clamp`, this does not panic on a damaged queue whose
+/// minimum exceeds its maximum.
+fn clamp_to_queue(offset: i64, queue: LogEnds) -> i64 {
+    if offset < queue.min_offset {
+        queue.min_offset
+    } else {
+        offset.min(queue.max_offset)
+    }
 }
 
 /// Loads the timer's wheel, checkpoint and log, truncates the log at its first invalid record, and
@@ -181,7 +187,8 @@ pub(super) fn revise_slots_from(
 }
 
 /// Returns the queue offset of the message that the last timer log record points to. The message is
-/// looked up in the consume queue; its own `queueOffset` field is only the fallback.
+/// looked up in the consume queue; its own `queueOffset` field is only the fallback. Returns `None`
+/// if there is no such record or message (`reviseQueueOffset`).
 fn revise_queue_offset(
     log: &TimerLog,
     running: &RunningBroker<'_>,
