@@ -40,3 +40,54 @@ pub(super) mod root {
         RecoveryResult as Recovered,
     };
 }
+
+pub(super) mod salvage {
+    use crate::broker::salvage::{LogEntryIterator, LogGap, LogReplica, LogReplicationInfo};
+    use crate::recovery::edit::Edit;
+    use crate::store::{ReadError, Store};
+
+    /// The released form of [`LogReplica`]. Every replica implements it.
+    #[doc(hidden)]
+    pub trait LogCopy {
+        fn info(&self) -> LogReplicationInfo;
+        fn id(&self) -> Option<&str> {
+            None
+        }
+        fn items(&self) -> Result<LogEntryIterator<'_>, ReadError>;
+        fn fill(&self, gap: &LogGap, source: &Store) -> Result<Option<Vec<Edit>>, ReadError>;
+    }
+
+    impl<R: LogReplica> LogCopy for R {
+        fn info(&self) -> LogReplicationInfo {
+            self.replication_info()
+        }
+        fn id(&self) -> Option<&str> {
+            self.unique_log_id()
+        }
+        fn items(&self) -> Result<LogEntryIterator<'_>, ReadError> {
+            self.read_entries()
+        }
+        fn fill(&self, gap: &LogGap, source: &Store) -> Result<Option<Vec<Edit>>, ReadError> {
+            self.edits_to_fill_gap(gap, source)
+        }
+    }
+
+    impl LogReplica for dyn LogCopy + '_ {
+        fn replication_info(&self) -> LogReplicationInfo {
+            self.info()
+        }
+        fn unique_log_id(&self) -> Option<&str> {
+            self.id()
+        }
+        fn read_entries(&self) -> Result<LogEntryIterator<'_>, ReadError> {
+            self.items()
+        }
+        fn edits_to_fill_gap(
+            &self,
+            gap: &LogGap,
+            source: &Store,
+        ) -> Result<Option<Vec<Edit>>, ReadError> {
+            self.fill(gap, source)
+        }
+    }
+}

@@ -61,7 +61,7 @@ pub trait Salvager {
     }
 
     /// Divides a plan among the store's directories. See [`crate::salvage::copy_layout`].
-    fn copy_layout<'s>(
+    fn split_plan_by_directory<'s>(
         &self,
         store: &'s Store,
         _options: &RecoveryOptions,
@@ -128,24 +128,28 @@ pub type LogCopies = BTreeMap<String, Box<dyn LogCopy>>;
 pub type LogEntryIterator<'l> = Box<dyn Iterator<Item = Result<LogEntryOrDamage, ReadError>> + 'l>;
 
 /// One node's copy of a replicated log.
-pub trait LogCopy {
+pub trait LogReplica {
     /// Returns the start offset and the replication properties of this copy of the log, without
     /// reading its entries.
-    fn info(&self) -> LogReplicationInfo;
+    fn replication_info(&self) -> LogReplicationInfo;
 
     /// Returns the id that tells this log from an earlier one of the same name, if the broker
     /// assigns one.
-    fn id(&self) -> Option<&str> {
+    fn unique_log_id(&self) -> Option<&str> {
         None
     }
 
     /// Reads the copy from its start, past any damage.
-    fn items(&self) -> Result<LogEntryIterator<'_>, ReadError>;
+    fn read_entries(&self) -> Result<LogEntryIterator<'_>, ReadError>;
 
     /// Returns the edits that write the missing entries of `gap` into this copy of the log, or
     /// `None` if they do not fit. `source` is the other node's store, from which the entries are
     /// read.
-    fn fill(&self, gap: &LogGap, source: &Store) -> Result<Option<Vec<Edit>>, ReadError>;
+    fn edits_to_fill_gap(
+        &self,
+        gap: &LogGap,
+        source: &Store,
+    ) -> Result<Option<Vec<Edit>>, ReadError>;
 }
 
 /// The start offset and the replication properties of one node's copy of a log.
@@ -212,3 +216,6 @@ pub struct LogGap {
     /// The missing entries, with their file locations on the node that has them.
     pub entries: Vec<LogEntry>,
 }
+
+#[doc(hidden)]
+pub use crate::broker::compat::salvage::*;

@@ -538,7 +538,7 @@ impl release::ReleaseRuleSet for SupportedRelease {
             ..known.recovery_behavior()
         };
         let rules = |known: Self| {
-            let number = known.number();
+            let number = known.version_number();
             rules::ALL.iter().filter(move |rule| rule.is_in(number))
         };
         let ids = |known| rules(known).map(|rule| rule.id);

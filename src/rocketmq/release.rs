@@ -394,7 +394,7 @@ impl release::ReleaseRuleSet for SupportedRelease {
         let rules = |known: Self| {
             rules::ALL
                 .iter()
-                .filter(move |rule| rule.is_in(known.number()))
+                .filter(move |rule| rule.is_in(known.version_number()))
         };
         self.policy() == other.policy()
             && rules(self)

@@ -4,7 +4,7 @@
 use super::identity::{are_connected, ensure_same_group, group_of, unread};
 use super::merge::{LockstepLogReader, ReplicaLogCursor};
 use super::salvager_for;
-use crate::broker::salvage::{LogCopies, LogCopy, LogEntry, LogReplicationInfo};
+use crate::broker::salvage::{LogCopies, LogCopy, LogEntry, LogReplica as _, LogReplicationInfo};
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::brokers;
 use crate::contents::replicas::{
@@ -123,13 +123,19 @@ type ReplicaCopy<'l> = (ReplicaStats, &'l dyn LogCopy);
 /// Separates copies that have different ids. A topic that was deleted and created again while a
 /// node was down has the same name there, but it is another log.
 fn group_by_log_id(copies: Vec<ReplicaCopy<'_>>) -> Vec<Vec<ReplicaCopy<'_>>> {
-    let ids: BTreeSet<&str> = copies.iter().filter_map(|(_, copy)| copy.id()).collect();
+    let ids: BTreeSet<&str> = copies
+        .iter()
+        .filter_map(|(_, copy)| copy.unique_log_id())
+        .collect();
     if ids.len() <= 1 {
         return vec![copies];
     }
     let mut by_id: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for (stats, copy) in copies {
-        by_id.entry(copy.id()).or_default().push((stats, copy));
+        by_id
+            .entry(copy.unique_log_id())
+            .or_default()
+            .push((stats, copy));
     }
     by_id.into_values().collect()
 }
@@ -209,7 +215,10 @@ fn copies_of_log<'l>(name: &str, nodes: &'l [SimulatedNode]) -> Vec<ReplicaCopy<
                 .log_ends
                 .as_ref()
                 .map(|ends| ends.get(name).copied().unwrap_or(0));
-            replicas.push((ReplicaStats::new(index, copy.info(), kept_end), &**copy));
+            replicas.push((
+                ReplicaStats::new(index, copy.replication_info(), kept_end),
+                &**copy,
+            ));
         }
     }
     replicas
@@ -417,7 +426,7 @@ impl CopiesComparison {
             altered: EntryCount::default(),
             in_other_epoch: BTreeMap::new(),
         };
-        let items: Result<Vec<_>, _> = copies.iter().map(|copy| copy.items()).collect();
+        let items: Result<Vec<_>, _> = copies.iter().map(|copy| copy.read_entries()).collect();
         let mut reader = LockstepLogReader::new(items?)?;
         while let Some(offset) = reader.advance()? {
             for (index, cursor) in reader.copies.iter().enumerate() {

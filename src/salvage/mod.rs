@@ -45,7 +45,7 @@ pub fn copy_layout<'s>(
     location: Option<&str>,
 ) -> Result<CopyLayout<'s>, ReadError> {
     match brokers::model_for(store, options).salvager() {
-        Some(salvager) => salvager.copy_layout(store, options, plan, location),
+        Some(salvager) => salvager.split_plan_by_directory(store, options, plan, location),
         None => Ok(CopyLayout::of_one_directory(store, plan)),
     }
 }

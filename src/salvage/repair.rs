@@ -6,7 +6,7 @@
 use super::identity::{first_conflict, group_of};
 use super::merge::LockstepLogReader;
 use crate::broker::RecoveryOptions;
-use crate::broker::salvage::{LogCopy, LogEntry, LogGap};
+use crate::broker::salvage::{LogCopy, LogEntry, LogGap, LogReplica as _};
 use crate::brokers;
 use crate::recovery::edit::{self, Edit};
 use crate::recovery::result::plan::{FROM_REPLICA, Repair};
@@ -40,11 +40,12 @@ pub(crate) fn plan_repair_from_replicas(
                 continue;
             };
             // Logs with the same name and different ids belong to a topic that was created again.
-            if matches!((target.id(), source.id()), (Some(ours), Some(theirs)) if ours != theirs) {
+            if matches!((target.unique_log_id(), source.unique_log_id()), (Some(ours), Some(theirs)) if ours != theirs)
+            {
                 continue;
             }
             for gap in fillable_gaps(&*target, &**source, &mut budget)? {
-                if let Some(edits) = target.fill(&gap, replica)? {
+                if let Some(edits) = target.edits_to_fill_gap(&gap, replica)? {
                     add_filled_gap(&mut repair, &gap, edits);
                 }
             }
@@ -75,13 +76,13 @@ fn fillable_gaps(
     source: &dyn LogCopy,
     budget: &mut u64,
 ) -> Result<Vec<LogGap>, ReadError> {
-    let info = target.info();
+    let info = target.replication_info();
     // Retention or compaction may rightly have removed the entries before this offset.
     let first_comparable = info
         .start
         .max(info.compacted_to)
-        .max(source.info().compacted_to);
-    let mut reader = LockstepLogReader::new([target.items()?, source.items()?])?;
+        .max(source.replication_info().compacted_to);
+    let mut reader = LockstepLogReader::new([target.read_entries()?, source.read_entries()?])?;
     let mut collector = GapCollector::new(budget);
     let mut ends_in_damage = false;
     while let Some(offset) = reader.advance()? {

@@ -8,7 +8,7 @@
 //! | `browse` | Answers the browsing queries, and resumes message searches. |
 //! | `verify` | Reads the unused space of the files after a provisional result. |
 //!
-//! A [`Host`] supplies the environment: a web worker (`src/bin/reader`), or the machine that has
+//! A [`WorkerHost`] supplies the environment: a web worker (`src/bin/reader`), or the machine that has
 //! the store (`storescope open`).
 
 mod browse;
@@ -40,24 +40,24 @@ use std::io::Write;
 use std::rc::Rc;
 
 /// The environment in which a [`RequestHandler`] runs.
-pub trait Host: 'static {
+pub trait WorkerHost: 'static {
     /// A file for the user to download. It is written first, and then attached to an answer.
     type File: Write + Default;
 
     /// Returns the input files.
-    fn dropped(&self) -> Result<Store, String>;
+    fn input_files(&self) -> Result<Store, String>;
     /// Hints that all input files will be read soon.
-    fn expect_reading(&self);
+    fn prefetch_input_files(&self);
     /// Sends a response to the page, with an optional attached file.
-    fn post(&self, response: &Response, file: Option<Self::File>);
+    fn send_response(&self, response: &Response, file: Option<Self::File>);
     /// Returns the current time in Unix milliseconds.
-    fn now(&self) -> i64;
+    fn now_ms(&self) -> i64;
     /// Returns the memory that this program uses, in bytes.
-    fn memory(&self) -> f64;
+    fn used_memory_bytes(&self) -> f64;
     /// Returns true if the host calls [`RequestHandler::verify_next_trailing_zeros_chunk`] between
     /// requests. The handler may then send an early result that assumes zeros in preallocated file
     /// space, and verify the zeros later.
-    fn has_idle_time(&self) -> bool {
+    fn verifies_zeros_when_idle(&self) -> bool {
         false
     }
 }
@@ -70,7 +70,7 @@ enum ForwardedResponse {
 }
 
 /// Handles the page's requests for one store.
-pub struct RequestHandler<H: Host> {
+pub struct RequestHandler<H: WorkerHost> {
     host: Rc<H>,
     session: Option<StoreSession>,
     /// The chunks of another worker's recovery result that have arrived so far. [`Request::Learn`]
@@ -94,7 +94,7 @@ const NOTHING_OPEN: &str = "no store is open";
 /// time from the scan.
 const PROGRESS_INTERVAL_MS: i64 = 300;
 
-impl<H: Host> RequestHandler<H> {
+impl<H: WorkerHost> RequestHandler<H> {
     /// Creates a handler with no open store.
     pub fn new(host: Rc<H>) -> Self {
         Self {
@@ -106,7 +106,7 @@ impl<H: Host> RequestHandler<H> {
     }
 
     fn send(&self, response: &Response) {
-        self.host.post(response, None);
+        self.host.send_response(response, None);
     }
 
     /// Returns the session of the open store, or an error if no store is open.
@@ -151,7 +151,7 @@ impl<H: Host> RequestHandler<H> {
 
     /// Sends a preview of the startup, if the names and sizes of the files give one.
     fn send_listing_preview(&self, options: &RecoveryOptions) -> Result<(), String> {
-        if let Some(preview) = brokers::preview_from_listing(self.host.dropped()?, options) {
+        if let Some(preview) = brokers::preview_from_listing(self.host.input_files()?, options) {
             self.send(&Response::Foreseen(Box::new(preview)));
         }
         Ok(())
@@ -183,7 +183,7 @@ impl<H: Host> RequestHandler<H> {
     /// Opens and recovers a store. The first result for a large store may assume that its
     /// preallocated space holds only zeros.
     fn open_and_recover(&mut self, options: RecoveryOptions) -> Result<(), String> {
-        let has_idle_time = self.host.has_idle_time();
+        let has_idle_time = self.host.verifies_zeros_when_idle();
         let session = self.open_with_options(&options, OpenPurpose::Recovery)?;
         let is_large = session.input.bytes() >= verify::MIN_STORE_BYTES;
         session
@@ -222,7 +222,7 @@ impl<H: Host> RequestHandler<H> {
             | Question::PlansNow
             | Question::Remedies
             | Question::Script { .. }
-            | Question::Archive { .. } => self.host.expect_reading(),
+            | Question::Archive { .. } => self.host.prefetch_input_files(),
             Question::Losses { .. } | Question::LostTopics | Question::LossLines { .. } => {
                 self.count_and_send_losses();
             }
@@ -245,21 +245,25 @@ impl<H: Host> RequestHandler<H> {
                 ours,
                 asked: options,
             } => {
-                let theirs =
-                    nodes::read_node_offsets(self.host.dropped()?, &options, &mut report_progress);
+                let theirs = nodes::read_node_offsets(
+                    self.host.input_files()?,
+                    &options,
+                    &mut report_progress,
+                );
                 let pair = theirs.and_then(|theirs| nodes::compare_nodes(&ours, &theirs));
                 Answer::OtherNode(pair.map(Box::new))
             }
             Question::Replicas => self.compare_replicas(&mut report_progress)?,
             store_question => {
-                let now = self.host.now();
+                let now = self.host.now_ms();
                 let session = self.current_store()?;
                 session
                     .answer(store_question, now, &mut download, &mut report_progress)?
                     .shortened()
             }
         };
-        self.host.post(&Response::Answered { id, answer }, download);
+        self.host
+            .send_response(&Response::Answered { id, answer }, download);
         Ok(())
     }
 
@@ -271,7 +275,8 @@ impl<H: Host> RequestHandler<H> {
             release: session.and_then(|session| session.analysis.options().release.clone()),
             ..RecoveryOptions::default()
         };
-        let comparison = salvage::compare_nodes_in_input(self.host.dropped()?, &options, progress);
+        let comparison =
+            salvage::compare_nodes_in_input(self.host.input_files()?, &options, progress);
         Ok(Answer::Replicas(comparison.map(Box::new)))
     }
 
@@ -295,7 +300,7 @@ impl<H: Host> RequestHandler<H> {
         });
         if !is_open {
             let session = self.open_session(options, purpose)?;
-            if purpose == OpenPurpose::Recovery && self.host.has_idle_time() {
+            if purpose == OpenPurpose::Recovery && self.host.verifies_zeros_when_idle() {
                 self.remember_trailing_zero_offsets();
             }
             self.session = Some(session);
@@ -324,13 +329,13 @@ impl<H: Host> RequestHandler<H> {
     ) -> Result<StoreSession, String> {
         let mut progress: Box<dyn FnMut(Progress)> = match purpose {
             OpenPurpose::Recovery => {
-                self.host.expect_reading();
+                self.host.prefetch_input_files();
                 Box::new(throttled_progress(self.host.clone(), progress_response))
             }
             OpenPurpose::Query => Box::new(|_| {}),
         };
         let (mut opened, cache) = brokers::SUPPORTED
-            .open_with_read_cache(self.host.dropped()?, options, &mut *progress)
+            .open_with_read_cache(self.host.input_files()?, options, &mut *progress)
             .map_err(|error| error.to_string())?;
         let (edited, loss_baseline) = apply_edits(&opened.store, options)?;
         let input = std::mem::replace(&mut opened.store, edited);
@@ -390,7 +395,7 @@ impl<H: Host> RequestHandler<H> {
     fn send_outcome(&mut self, outcome: &Outcome) {
         OutcomeChunk::split(outcome, &mut |chunk| self.send(&Response::Part(chunk)));
         let overview = Box::new(Overview::new(outcome));
-        let memory = self.host.memory();
+        let memory = self.host.used_memory_bytes();
         self.report_verification();
         self.send_trailing_zero_offsets();
         self.send(&Response::Recovered { overview, memory });
@@ -410,7 +415,7 @@ impl<H: Host> RequestHandler<H> {
     }
 
     fn send_retention_hazards(&mut self) {
-        let now = self.host.now();
+        let now = self.host.now_ms();
         let Some(session) = &self.session else { return };
         let at = session.analysis.options().at.unwrap_or(now);
         let hazards = session.retention_hazards(at);
@@ -499,16 +504,16 @@ fn store_summary(opened: &OpenedStore) -> StoreSummary {
 }
 
 /// Returns a callback that sends progress to the page, at most every [`PROGRESS_INTERVAL_MS`].
-fn throttled_progress<H: Host>(
+fn throttled_progress<H: WorkerHost>(
     host: Rc<H>,
     as_response: impl Fn(Progress) -> Response,
 ) -> impl FnMut(Progress) {
     let mut last_sent_ms = 0;
     move |progress| {
-        let now = host.now();
+        let now = host.now_ms();
         if now.saturating_sub(last_sent_ms) >= PROGRESS_INTERVAL_MS {
             last_sent_ms = now;
-            host.post(&as_response(progress), None);
+            host.send_response(&as_response(progress), None);
         }
     }
 }

@@ -2,7 +2,7 @@
 //! of its files holds only zeros. The worker verifies that between requests, and recovers again if
 //! it was wrong.
 
-use super::{Host, RequestHandler};
+use super::{RequestHandler, WorkerHost};
 use crate::protocol::{Response, TrailingZeroOffsets};
 
 /// The smallest store for which preallocated space is assumed to be zeros at first and verified
@@ -19,7 +19,7 @@ pub(super) struct TrailingZerosCheckProgress {
     found_data: bool,
 }
 
-impl<H: Host> RequestHandler<H> {
+impl<H: WorkerHost> RequestHandler<H> {
     /// Returns true while the result assumes zeros in file space that has not been read. The host
     /// then calls [`Self::verify_next_trailing_zeros_chunk`] whenever no request is waiting.
     pub fn is_provisional(&self) -> bool {
@@ -84,7 +84,7 @@ impl<H: Host> RequestHandler<H> {
     /// workers need not read that space.
     pub(super) fn send_trailing_zero_offsets(&self) {
         let Some(session) = &self.session else { return };
-        if !self.host.has_idle_time() {
+        if !self.host.verifies_zeros_when_idle() {
             return;
         }
         let include_assumed = true;

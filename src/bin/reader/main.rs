@@ -27,7 +27,7 @@ use std::rc::Rc;
 use storescope::language::fetched;
 use storescope::protocol::{BUILD, Request, Response};
 use storescope::store::{MemoryFileWithMtime, ReadAt, Store, StorePath};
-use storescope::worker::{Host, RequestHandler};
+use storescope::worker::{RequestHandler, WorkerHost};
 use wasm_bindgen::prelude::*;
 use web_sys::{Blob, DedicatedWorkerGlobalScope, FileReaderSync, MessageEvent};
 use wire::WorkerMessageAttachments;
@@ -55,7 +55,7 @@ fn serve_requests(scope: DedicatedWorkerGlobalScope) {
     let is_verifying = Rc::new(Cell::new(false));
     let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
         if let Err(why) = answer_request(&event.data(), &host, &handler) {
-            host.post(&Response::Failed { why }, None);
+            host.send_response(&Response::Failed { why }, None);
         }
         // The check reschedules itself until the result is final, so it is started only once.
         if handler.borrow().is_provisional() && !is_verifying.get() {
@@ -98,7 +98,7 @@ fn schedule_unused_space_check(
 ) {
     let slice = move || {
         if let Err(why) = handler.borrow_mut().verify_next_trailing_zeros_chunk() {
-            host.post(&Response::Failed { why }, None);
+            host.send_response(&Response::Failed { why }, None);
         }
         is_verifying.set(handler.borrow().is_provisional());
         if is_verifying.get() {
@@ -204,10 +204,10 @@ impl BrowserHost {
     }
 }
 
-impl Host for BrowserHost {
+impl WorkerHost for BrowserHost {
     type File = BlobWriter;
 
-    fn dropped(&self) -> Result<Store, String> {
+    fn input_files(&self) -> Result<Store, String> {
         let input = self.input.borrow();
         let mut store = Store::new(&input.name);
         for dir in &input.dirs {
@@ -223,13 +223,13 @@ impl Host for BrowserHost {
     }
 
     /// Preloads the small files in a few browser calls.
-    fn expect_reading(&self) {
+    fn prefetch_input_files(&self) {
         let input = self.input.borrow();
         let files: Vec<Rc<BlobFile>> = input.files.iter().map(|(_, file)| file.clone()).collect();
         blob_file::preload_small_files(&files);
     }
 
-    fn post(&self, response: &Response, file: Option<BlobWriter>) {
+    fn send_response(&self, response: &Response, file: Option<BlobWriter>) {
         if let Response::Progress { .. } = response {
             wire::grow_heap(8 << 20);
         }
@@ -250,16 +250,16 @@ impl Host for BrowserHost {
         }
     }
 
-    fn now(&self) -> i64 {
+    fn now_ms(&self) -> i64 {
         js_sys::Date::now() as i64
     }
 
-    fn has_idle_time(&self) -> bool {
+    fn verifies_zeros_when_idle(&self) -> bool {
         true
     }
 
     /// Returns the size of the WebAssembly memory. It never shrinks, so this is also the peak.
-    fn memory(&self) -> f64 {
+    fn used_memory_bytes(&self) -> f64 {
         let memory: js_sys::WebAssembly::Memory = wasm_bindgen::memory().unchecked_into();
         let buffer: js_sys::ArrayBuffer = memory.buffer().unchecked_into();
         f64::from(buffer.byte_length())

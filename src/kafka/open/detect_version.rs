@@ -67,7 +67,7 @@ fn release_line_in_metadata(store: &Store) -> Option<&'static str> {
 /// Returns the newest tested release of a release line, such as `3.9`.
 fn newest_patch_release(line: &str) -> Option<Release> {
     let prefix = format!("{line}.");
-    let name = SupportedRelease::all_proved()
+    let name = SupportedRelease::all_tested_versions()
         .into_iter()
         .rfind(|name| name.starts_with(&prefix))?;
     Release::parse(name).ok()

@@ -4,7 +4,7 @@
 use super::read_if_present;
 use crate::broker::RecoveryOptions;
 use crate::broker::salvage::{
-    LogCopies, LogCopy, LogEntry, LogEntryIterator, LogEntryOrDamage, LogGap, LogReplicationInfo,
+    LogCopies, LogEntry, LogEntryIterator, LogEntryOrDamage, LogGap, LogReplica, LogReplicationInfo,
 };
 use crate::decode::num::{pos_of, u64_of};
 use crate::kafka::analysis::losses;
@@ -111,16 +111,16 @@ fn read_topic_id(store: &Store, dir: &StorePath) -> Result<Option<String>, ReadE
     }
 }
 
-impl LogCopy for PartitionReplica {
-    fn info(&self) -> LogReplicationInfo {
+impl LogReplica for PartitionReplica {
+    fn replication_info(&self) -> LogReplicationInfo {
         self.info
     }
 
-    fn id(&self) -> Option<&str> {
+    fn unique_log_id(&self) -> Option<&str> {
         self.topic_id.as_deref()
     }
 
-    fn items(&self) -> Result<LogEntryIterator<'_>, ReadError> {
+    fn read_entries(&self) -> Result<LogEntryIterator<'_>, ReadError> {
         let runs = scan_known_offsets(&self.segments, self.read_mode, &mut drop)?.into_iter();
         Ok(Box::new(
             runs.flat_map(|run| run.ranges(&self.segments, self.read_mode))
@@ -131,7 +131,11 @@ impl LogCopy for PartitionReplica {
     /// Returns the edits that copy the batches missing in `gap` from the replica `source`. The
     /// offset and time indexes of each changed segment are deleted, which makes startup rebuild all
     /// three indexes. Returns `None` if the batches do not fit into this node's segments.
-    fn fill(&self, gap: &LogGap, source: &Store) -> Result<Option<Vec<Edit>>, ReadError> {
+    fn edits_to_fill_gap(
+        &self,
+        gap: &LogGap,
+        source: &Store,
+    ) -> Result<Option<Vec<Edit>>, ReadError> {
         let Some(writes) = self.read_missing_batches(gap, source)? else {
             return Ok(None);
         };

@@ -76,7 +76,7 @@ impl Salvager for KafkaSalvager {
         log_copy::read_partition_replicas(store, options)
     }
 
-    fn copy_layout<'s>(
+    fn split_plan_by_directory<'s>(
         &self,
         store: &'s Store,
         options: &RecoveryOptions,

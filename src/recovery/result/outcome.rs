@@ -226,7 +226,7 @@ pub struct BrokerUsed {
 impl BrokerUsed {
     /// Describes a broker in the chosen release.
     pub fn of<K: ReleaseRuleSet>(family: &BrokerInfo, release: &Release<K>) -> Self {
-        let releases = K::all_proved().into_iter().map(str::to_owned);
+        let releases = K::all_tested_versions().into_iter().map(str::to_owned);
         Self {
             found: release.found.to_owned(),
             rules_of: release.rules_of(),

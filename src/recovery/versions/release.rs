@@ -31,7 +31,7 @@ pub trait ReleaseRuleSet: Copy + PartialEq + 'static {
     }
 
     /// Returns every broker release against which the simulation was tested, oldest first.
-    fn all_proved() -> Vec<&'static str> {
+    fn all_tested_versions() -> Vec<&'static str> {
         let rows = Self::PROVED.iter().map(|known| known.row());
         let names = rows.flat_map(|row| row.also.iter().copied().chain([row.name]));
         let mut names: Vec<_> = names.collect();
@@ -40,8 +40,20 @@ pub trait ReleaseRuleSet: Copy + PartialEq + 'static {
     }
 
     /// Returns the version as a number that can be compared.
-    fn number(self) -> VersionNumber {
+    fn version_number(self) -> VersionNumber {
         first_version_in_line(self.name())
+    }
+
+    /// The released name of [`Self::all_tested_versions`].
+    #[doc(hidden)]
+    fn all_proved() -> Vec<&'static str> {
+        Self::all_tested_versions()
+    }
+
+    /// The released name of [`Self::version_number`].
+    #[doc(hidden)]
+    fn number(self) -> VersionNumber {
+        self.version_number()
     }
 }
 
@@ -69,7 +81,7 @@ impl<'c> ActiveRules<'c> {
     /// Enables every recovery rule that applies to `release`.
     pub fn of<K: ReleaseRuleSet>(release: K) -> Self {
         Self {
-            release: release.number(),
+            release: release.version_number(),
             without: None,
         }
     }
@@ -281,7 +293,7 @@ impl<K: ReleaseRuleSet> DetectedVersion<K> {
         let mut findings = Vec::new();
         for hint in hints {
             let mut remaining = candidates.clone();
-            remaining.retain(|release| hint.bound.allows(release.number()));
+            remaining.retain(|release| hint.bound.allows(release.version_number()));
             // Skip a hint that excludes no release, or that contradicts a more reliable hint. Files
             // written before an upgrade can contradict newer ones.
             if remaining.is_empty() || remaining.len() == candidates.len() {

@@ -5,7 +5,7 @@ use super::truncation::EarlierLogTruncation;
 use super::{is_intact, read_start};
 use crate::broker::RecoveryOptions;
 use crate::broker::salvage::{
-    LogCopy, LogEntry, LogEntryIterator, LogEntryOrDamage, LogGap, LogReplicationInfo,
+    LogEntry, LogEntryIterator, LogEntryOrDamage, LogGap, LogReplica, LogReplicationInfo,
 };
 use crate::contents::epochs::Epochs;
 use crate::decode::Cursor;
@@ -116,13 +116,13 @@ impl ReplicaCommitLog {
     }
 }
 
-impl LogCopy for ReplicaCommitLog {
-    fn info(&self) -> LogReplicationInfo {
+impl LogReplica for ReplicaCommitLog {
+    fn replication_info(&self) -> LogReplicationInfo {
         self.info
     }
 
     /// Yields the entries of all files in order. A missing file counts as damage.
-    fn items(&self) -> Result<LogEntryIterator<'_>, ReadError> {
+    fn read_entries(&self) -> Result<LogEntryIterator<'_>, ReadError> {
         let mut previous_end = None;
         let items_by_file = self.files.iter().filter_map(move |(start, path)| {
             let file = self.store.get(path)?;
@@ -145,7 +145,11 @@ impl LogCopy for ReplicaCommitLog {
     /// Returns the edits that fill a gap in this log from the replica `source`. All bytes between
     /// the intact messages on either side are copied, so that blank records and DLedger's headers
     /// are restored too.
-    fn fill(&self, gap: &LogGap, source: &Store) -> Result<Option<Vec<Edit>>, ReadError> {
+    fn edits_to_fill_gap(
+        &self,
+        gap: &LogGap,
+        source: &Store,
+    ) -> Result<Option<Vec<Edit>>, ReadError> {
         let Some((first, last)) = gap.entries.first().zip(gap.entries.last()) else {
             return Ok(None);
         };

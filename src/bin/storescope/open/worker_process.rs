@@ -13,7 +13,7 @@ use std::rc::Rc;
 use storescope::Analysis;
 use storescope::protocol::{Request, Response};
 use storescope::store::Store;
-use storescope::worker::{Host, RequestHandler};
+use storescope::worker::{RequestHandler, WorkerHost};
 
 /// Gives a worker process the host settings of `--conf`, as JSON. They name paths on this host, so
 /// they are not in the page's address with the other options.
@@ -38,7 +38,7 @@ pub fn serve_requests(paths: &[PathBuf]) -> ExitCode {
         let result = parse_request(&frame, &host_settings)
             .and_then(|(request, attachment)| handler.answer(request, attachment));
         if let Err(why) = result {
-            host.post(&Response::Failed { why }, None);
+            host.send_response(&Response::Failed { why }, None);
         }
     }
     ExitCode::SUCCESS
@@ -78,31 +78,31 @@ struct WorkerProcessEnvironment {
     paths: Vec<PathBuf>,
 }
 
-impl Host for WorkerProcessEnvironment {
+impl WorkerHost for WorkerProcessEnvironment {
     type File = DownloadBuffer;
 
-    fn dropped(&self) -> Result<Store, String> {
+    fn input_files(&self) -> Result<Store, String> {
         let listed = Analysis::list_files(&self.paths, &mut |files| {
             if files % FILES_PER_PROGRESS_REPORT == 0 && files > 0 {
-                self.post(&Response::Listing { files }, None);
+                self.send_response(&Response::Listing { files }, None);
             }
         });
         listed.map_err(|error| error.to_string())
     }
 
     /// Does nothing, because the operating system already reads ahead.
-    fn expect_reading(&self) {}
+    fn prefetch_input_files(&self) {}
 
-    fn post(&self, response: &Response, file: Option<DownloadBuffer>) {
+    fn send_response(&self, response: &Response, file: Option<DownloadBuffer>) {
         write_response(response, file);
     }
 
-    fn now(&self) -> i64 {
+    fn now_ms(&self) -> i64 {
         now_ms().unwrap_or_default()
     }
 
     /// Returns 0, because the page asks only its web workers for their memory use.
-    fn memory(&self) -> f64 {
+    fn used_memory_bytes(&self) -> f64 {
         0.0
     }
 }

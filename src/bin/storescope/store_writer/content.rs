@@ -1,6 +1,6 @@
 //! Reads the bytes of files, and finds their holes and their pages of zeros.
 
-use super::error::{AtPath, Result};
+use super::error::{IoResultExt, Result};
 use std::fs::File;
 use std::io::{Read, Seek, SeekFrom};
 use std::ops::Range;
@@ -22,19 +22,20 @@ impl Input {
     pub fn open(path: &Path) -> Result<Self> {
         Ok(Self {
             path: path.to_owned(),
-            file: File::open(path).at(path)?,
+            file: File::open(path).with_path(path)?,
         })
     }
 
     pub fn length(&self) -> Result<u64> {
-        Ok(self.file.metadata().at(&self.path)?.len())
+        Ok(self.file.metadata().with_path(&self.path)?.len())
     }
 
     pub fn read(&self, range: Range<u64>) -> Result<Vec<u8>> {
         let mut file = &self.file;
         let mut bytes = zeros(&range);
-        file.seek(SeekFrom::Start(range.start)).at(&self.path)?;
-        file.read_exact(&mut bytes).at(&self.path)?;
+        file.seek(SeekFrom::Start(range.start))
+            .with_path(&self.path)?;
+        file.read_exact(&mut bytes).with_path(&self.path)?;
         Ok(bytes)
     }
 
@@ -49,9 +50,9 @@ impl Input {
             let start = match seek(&self.file, SeekFrom::Data(at)) {
                 Err(Errno::NXIO) => break,
                 Err(Errno::INVAL | Errno::OPNOTSUPP) => return Ok(vec![range]),
-                start => start.at(&self.path)?,
+                start => start.with_path(&self.path)?,
             };
-            at = seek(&self.file, SeekFrom::Hole(start)).at(&self.path)?;
+            at = seek(&self.file, SeekFrom::Hole(start)).with_path(&self.path)?;
             ranges.extend(overlap(&(start..at), &range));
         }
         Ok(ranges)

@@ -9,7 +9,7 @@ use super::changes::Side;
 use super::content::{Input, chunks, is_zeros, merged, pages, relative_to, zeros};
 use super::disk::{Disk, Operation};
 use super::draft::{Draft, Step};
-use super::error::{AtPath, Result, if_present};
+use super::error::{IoResultExt, Result, if_present};
 use super::listing::Listing;
 use super::lock::Locks;
 use super::path::RelativePath;
@@ -62,17 +62,17 @@ enum Content {
 
 /// Fails unless `destination` is new or empty. The remains of an interrupted copy count as empty.
 pub fn ensure_empty(destination: &Path) -> Result<()> {
-    let entries = if_present(fs::read_dir(destination)).at(destination)?;
+    let entries = if_present(fs::read_dir(destination)).with_path(destination)?;
     let mut is_used = entries.is_none() && fs::symlink_metadata(destination).is_ok();
     for entry in entries.into_iter().flatten() {
-        let name = entry.at(destination)?.file_name();
+        let name = entry.with_path(destination)?.file_name();
         is_used |= name != STAGING_FOLDER && name != LOST_AND_FOUND;
     }
     if is_used {
         return Err(
             "this already exists, and is not an empty folder; choose a new folder for the copy",
         )
-        .at(destination);
+        .with_path(destination);
     }
     Ok(())
 }
@@ -145,9 +145,9 @@ fn repair_staged_copy(
 
 /// Moves the entries of `staging` up into `destination`, which takes over its attributes.
 fn publish(disk: &mut dyn Disk, staging: &Path, destination: &Path) -> Result<()> {
-    let attributes = Attributes::of(&fs::metadata(staging).at(staging)?);
+    let attributes = Attributes::of(&fs::metadata(staging).with_path(staging)?);
     let entries = fs::read_dir(staging).and_then(Iterator::collect::<std::io::Result<Vec<_>>>);
-    for entry in entries.at(staging)? {
+    for entry in entries.with_path(staging)? {
         let to = destination.join(entry.file_name());
         disk.run(&entry.path(), Operation::RenameTo(&to))?;
     }
@@ -159,7 +159,7 @@ fn publish(disk: &mut dyn Disk, staging: &Path, destination: &Path) -> Result<()
 
 fn remove_tree(disk: &mut dyn Disk, folder: &Path) -> Result<()> {
     if if_present(fs::symlink_metadata(folder))
-        .at(folder)?
+        .with_path(folder)?
         .is_none()
     {
         return Ok(());
@@ -168,7 +168,7 @@ fn remove_tree(disk: &mut dyn Disk, folder: &Path) -> Result<()> {
         .follow_root_links(false)
         .contents_first(true)
     {
-        let entry = entry.at(folder)?;
+        let entry = entry.with_path(folder)?;
         let operation = if entry.file_type().is_dir() {
             Operation::RemoveFolder
         } else {
@@ -203,14 +203,14 @@ impl Tree {
         for directory in &location.directories {
             for folder in directory.ancestors() {
                 let host_path = folder.under(root);
-                let attributes = Attributes::of(&fs::metadata(&host_path).at(&host_path)?);
+                let attributes = Attributes::of(&fs::metadata(&host_path).with_path(&host_path)?);
                 tree.folders.insert(folder, attributes);
             }
             let directory_path = directory.under(root);
             let entries = WalkDir::new(&directory_path).follow_links(true).into_iter();
             for entry in entries.filter_entry(|entry| entry.file_name() != LOST_AND_FOUND) {
-                let entry = entry.at(&directory_path)?;
-                let meta = current_metadata(&entry).at(&directory_path)?;
+                let entry = entry.with_path(&directory_path)?;
+                let meta = current_metadata(&entry).with_path(&directory_path)?;
                 let path = RelativePath::below(root, entry.path())?;
                 let attributes = Attributes::of(&meta);
                 if meta.is_dir() {
@@ -254,7 +254,7 @@ impl Tree {
                         mode: Some(ARCHIVED_FILE_MODE),
                         modified: file.modified().map(seconds_and_nanoseconds),
                     },
-                    size: end_of_data(&**file, 0).at(Path::new(path.as_str()))?,
+                    size: end_of_data(&**file, 0).with_path(Path::new(path.as_str()))?,
                 });
             }
         }
@@ -367,7 +367,8 @@ impl Content {
                 };
                 for chunk in chunks(0..file.size()).filter(has_data) {
                     let mut bytes = zeros(&chunk);
-                    file.read_exact_at(chunk.start, &mut bytes).at(path)?;
+                    file.read_exact_at(chunk.start, &mut bytes)
+                        .with_path(path)?;
                     write_nonzero_pages(disk, path, chunk.start, &bytes)?;
                     progress(chunk.end);
                 }

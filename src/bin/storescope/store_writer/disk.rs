@@ -2,7 +2,7 @@
 //! fail each of them in turn.
 
 use super::attributes::Attributes;
-use super::error::{AtPath, Result};
+use super::error::{IoResultExt, Result};
 use filetime::FileTime;
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Read, Seek, SeekFrom, Write};
@@ -42,7 +42,7 @@ pub trait Disk {
 
     /// Like [`Self::perform`], with the path in the error.
     fn run(&mut self, path: &Path, operation: Operation<'_>) -> Result<()> {
-        self.perform(path, operation).at(path)
+        self.perform(path, operation).with_path(path)
     }
 }
 

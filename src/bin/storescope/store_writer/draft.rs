@@ -7,7 +7,7 @@ use super::changes::{
 use super::content::{
     Input, PAGE, chunks, complete_pages, is_zeros, merged, overlap, pages, relative_to,
 };
-use super::error::{AtPath, Result, if_present};
+use super::error::{IoResultExt, Result, if_present};
 use super::path::{RelativePath, encode};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, Metadata};
@@ -177,12 +177,12 @@ impl EditedTree<'_> {
             Entry::Vacant(unknown) => unknown,
         };
         let host = path.under(self.root);
-        let meta = if_present(fs::metadata(&host)).at(&host)?;
+        let meta = if_present(fs::metadata(&host)).with_path(&host)?;
         if let Some(meta) = &meta
             && !meta.is_file()
             && !meta.is_dir()
         {
-            return Err("this is not a regular file; move it out of the store").at(&host);
+            return Err("this is not a regular file; move it out of the store").with_path(&host);
         }
         let content = meta.filter(Metadata::is_file).map(|meta| EditedFile {
             source: Some(path.clone()),
@@ -204,23 +204,24 @@ impl EditedTree<'_> {
             *self.content_mut(path)? = None;
             return Ok(true);
         }
-        let real_path = host_path.canonicalize().at(&host_path)?;
+        let real_path = host_path.canonicalize().with_path(&host_path)?;
         let real_parent = path
             .parent()
             .under(self.root)
             .canonicalize()
-            .at(&host_path)?;
+            .with_path(&host_path)?;
         let is_cycle = real_parent.starts_with(&real_path)
             || entered_folders
                 .iter()
                 .any(|folder| folder.starts_with(&real_path));
         if is_cycle {
-            return Err("this link leads to a folder above it; remove the link").at(&host_path);
+            return Err("this link leads to a folder above it; remove the link")
+                .with_path(&host_path);
         }
         let child_ancestors = [entered_folders, &[real_path.as_path()]].concat();
         let mut is_removed = !host_path.is_symlink() && is_same_device(&real_path, &real_parent)?;
-        for entry in fs::read_dir(&host_path).at(&host_path)? {
-            let child = path.join(entry.at(&host_path)?.file_name())?;
+        for entry in fs::read_dir(&host_path).with_path(&host_path)? {
+            let child = path.join(entry.with_path(&host_path)?.file_name())?;
             // `lost+found` belongs to the file system, so it stays, and so does its folder.
             let is_child_removed =
                 !child.is_lost_and_found() && self.mark_deleted(&child, &child_ancestors)?;
@@ -343,7 +344,7 @@ impl Recorder<'_> {
     /// Returns the state of a symbolic link, which is saved as the path of its target.
     fn link_state(&self, path: &RelativePath) -> Result<FileState> {
         let host_path = path.under(self.root);
-        let target = fs::read_link(&host_path).at(&host_path)?;
+        let target = fs::read_link(&host_path).with_path(&host_path)?;
         Ok(FileState {
             path: path.clone(),
             length: 0,
@@ -357,7 +358,7 @@ impl Recorder<'_> {
     /// saved original bytes, unless it is all zeros.
     fn original_state(&mut self, path: &RelativePath, change: &FileChange) -> Result<FileState> {
         let host_path = path.under(self.root);
-        let meta = fs::metadata(&host_path).at(&host_path)?;
+        let meta = fs::metadata(&host_path).with_path(&host_path)?;
         let input = Input::open(&host_path)?;
         let mut extents = Vec::new();
         for range in change.changed_ranges(meta.len()) {
@@ -474,7 +475,7 @@ fn append_extent(extents: &mut Vec<Extent>, range: Range<u64>, saved: Option<u64
 fn existing_folder_attributes(root: &Path, folder: &RelativePath) -> Result<Attributes> {
     let host = folder.under(root);
     let existing = host.ancestors().find(|path| path.is_dir()).unwrap_or(root);
-    Ok(Attributes::of(&fs::metadata(existing).at(existing)?))
+    Ok(Attributes::of(&fs::metadata(existing).with_path(existing)?))
 }
 
 /// Returns the owner and mode that most files in a folder have, or else those that the folder
@@ -484,11 +485,11 @@ pub(super) fn attributes_for_new_file(root: &Path, folder: &RelativePath) -> Res
     let host = folder.under(root);
     let mut counts: BTreeMap<Attributes, usize> = BTreeMap::new();
     for entry in if_present(fs::read_dir(&host))
-        .at(&host)?
+        .with_path(&host)?
         .into_iter()
         .flatten()
     {
-        let meta = entry.and_then(|entry| entry.metadata()).at(&host)?;
+        let meta = entry.and_then(|entry| entry.metadata()).with_path(&host)?;
         if meta.is_file() {
             *counts
                 .entry(Attributes::of(&meta).without_time())

@@ -39,12 +39,12 @@ impl fmt::Display for Error {
 }
 
 /// Adds a path to an error that has none.
-pub(super) trait AtPath<T> {
-    fn at(self, path: &Path) -> Result<T>;
+pub(super) trait IoResultExt<T> {
+    fn with_path(self, path: &Path) -> Result<T>;
 }
 
-impl<T, E: fmt::Display> AtPath<T> for std::result::Result<T, E> {
-    fn at(self, path: &Path) -> Result<T> {
+impl<T, E: fmt::Display> IoResultExt<T> for std::result::Result<T, E> {
+    fn with_path(self, path: &Path) -> Result<T> {
         self.map_err(|error| format!("{}: {error}", path.display()).into())
     }
 }

@@ -7,7 +7,7 @@ use super::StoreLocation;
 use super::changes::{Changes, Side};
 use super::disk::{Disk, Operation};
 use super::draft::{Draft, Step};
-use super::error::{AtPath, Result};
+use super::error::{IoResultExt, Result};
 use super::listing::Listing;
 use super::lock::Locks;
 use super::path::RelativePath;
@@ -64,7 +64,7 @@ impl Repair<'_> {
             // The store is changed only from what has been read back, as in a revert.
             let undo = UndoFile::open(undo_path)?;
             if undo.manifest != manifest {
-                return Err("another process has replaced the undo file").at(undo_path);
+                return Err("another process has replaced the undo file").with_path(undo_path);
             }
             move_to(Side::Repaired, disk, root, &undo, locks)?;
             Ok(undo)
@@ -124,7 +124,7 @@ fn move_to(
     if side == Side::Repaired {
         // An earlier run may have stopped after it named the undo file, but before it synced that
         // name.
-        let path = std::path::absolute(undo.path()).at(undo.path())?;
+        let path = std::path::absolute(undo.path()).with_path(undo.path())?;
         disk.run(path.parent().unwrap_or(&path), Operation::Sync)?;
     }
     // An interrupted run leaves its temporary lock files, so this run must remove them.
@@ -135,7 +135,7 @@ fn move_to(
         if transition.is_at(side)? && transition.find_foreign_change()?.is_none() {
             return Ok(());
         }
-        Err("the files differ from what was written to them").at(root)
+        Err("the files differ from what was written to them").with_path(root)
     });
     result.map_err(|error| {
         error.after_changes(&format!(

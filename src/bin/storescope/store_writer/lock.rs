@@ -6,7 +6,7 @@
 use super::attributes::Attributes;
 use super::disk::{Disk, Operation, open_for_writing};
 use super::draft::attributes_for_new_file;
-use super::error::{AtPath, Result, if_present};
+use super::error::{IoResultExt, Result, if_present};
 use super::path::RelativePath;
 use std::fs::{self, File};
 use std::io;
@@ -70,7 +70,7 @@ impl Locks {
         let mut missing = Vec::new();
         for lock in lock_files {
             let path = lock.under(root);
-            match if_present(fs::symlink_metadata(&path)).at(&path)? {
+            match if_present(fs::symlink_metadata(&path)).with_path(&path)? {
                 // No broker can hold a folder.
                 Some(_) if path.is_dir() => {}
                 Some(_) => self.hold(&path, open_for_writing(&path), LockMode::Exclusive)?,
@@ -100,7 +100,7 @@ impl Locks {
         let file = file.map_err(|error| {
             format!("the broker's lock {shown} cannot be opened: {error}; run as the broker's user or as root, on a writable disk")
         })?;
-        if !try_lock(&file, mode == LockMode::Exclusive).at(path)? {
+        if !try_lock(&file, mode == LockMode::Exclusive).with_path(path)? {
             return Err(format!(
                 "a broker or another repair holds the lock {shown}; stop it, and run the command again"
             )
@@ -114,7 +114,7 @@ impl Locks {
 /// Creates or removes a temporary lock file, without a trace in the time of its folder.
 fn keeping_folder_time(disk: &mut dyn Disk, path: &Path, operation: Operation<'_>) -> Result<()> {
     let folder = path.parent().unwrap_or(path);
-    let time = Attributes::of(&fs::metadata(folder).at(folder)?).only_time();
+    let time = Attributes::of(&fs::metadata(folder).with_path(folder)?).only_time();
     disk.run(path, operation)?;
     disk.run(folder, Operation::SetAttributes(time))
 }

@@ -3,7 +3,7 @@
 
 use super::changes::{Changes, FileState, Side};
 use super::disk::open_for_writing;
-use super::error::{AtPath, Result, size};
+use super::error::{IoResultExt, Result, size};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
@@ -37,7 +37,7 @@ impl SpaceBudget {
     pub fn ensure_available(&self) -> Result<()> {
         for (folder, needed) in self.0.values() {
             let needed = u64::try_from(*needed).unwrap_or(0);
-            let disk = fs4::statvfs(folder).at(folder)?;
+            let disk = fs4::statvfs(folder).with_path(folder)?;
             let free = if is_root() {
                 disk.free_space()
             } else {
@@ -86,9 +86,9 @@ pub fn ensure_writable(root: &Path, changes: &Changes) -> Result<()> {
         let paths = [original, repaired].map(|state| state.path.under(root));
         if let Some(path) = paths.iter().find(|path| path.is_file()) {
             let handle = open_for_writing(path).map_err(|error| access_error(path, error))?;
-            if has_other_names(&handle.metadata().at(path)?) {
+            if has_other_names(&handle.metadata().with_path(path)?) {
                 let why = "this file has another hard link, such as a backup, which would change too; replace the link with a copy, or use --copy";
-                return Err(why).at(path);
+                return Err(why).with_path(path);
             }
         }
     }
@@ -108,7 +108,7 @@ pub use unix::{allocated_size, device_of};
 
 #[cfg(unix)]
 mod unix {
-    use super::{AtPath, Path, Result};
+    use super::{IoResultExt, Path, Result};
     use rustix::fs::{Access, access};
     use std::fs::{self, Metadata};
     use std::os::unix::fs::MetadataExt;
@@ -117,7 +117,7 @@ mod unix {
 
     /// Identifies the file system that holds a folder.
     pub fn device_of(folder: &Path) -> Result<Device> {
-        Ok(fs::metadata(folder).at(folder)?.dev())
+        Ok(fs::metadata(folder).with_path(folder)?.dev())
     }
 
     /// Returns the space that a file takes without its holes.
@@ -147,14 +147,19 @@ pub use other::{allocated_size, device_of};
 /// The standard library reports no links, holes or access control lists on these hosts.
 #[cfg(not(unix))]
 mod other {
-    use super::{AtPath, Path, PathBuf, Result};
+    use super::{IoResultExt, Path, PathBuf, Result};
     use std::fs::{self, Metadata};
 
     pub type Device = PathBuf;
 
     /// Identifies the drive that holds a folder.
     pub fn device_of(folder: &Path) -> Result<Device> {
-        Ok(folder.canonicalize().at(folder)?.iter().take(1).collect())
+        Ok(folder
+            .canonicalize()
+            .with_path(folder)?
+            .iter()
+            .take(1)
+            .collect())
     }
 
     /// Returns the space that a file takes.

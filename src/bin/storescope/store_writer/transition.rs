@@ -7,7 +7,7 @@
 use super::changes::{Changes, FileChange, FileState, SavedBytes, Side};
 use super::content::{Input, chunks, merged, overlap, without};
 use super::disk::{Disk, Operation};
-use super::error::{AtPath, Result, if_present};
+use super::error::{IoResultExt, Result, if_present};
 use super::path::{RelativePath, decode};
 use std::fs;
 use std::ops::Range;
@@ -144,7 +144,7 @@ impl Transition<'_> {
     fn current_path<'f>(&self, file: &'f FileChange) -> Result<Option<&'f RelativePath>> {
         for state in file.states.iter() {
             let path = state.path.under(self.root);
-            let meta = if_present(fs::symlink_metadata(&path)).at(&path)?;
+            let meta = if_present(fs::symlink_metadata(&path)).with_path(&path)?;
             if meta.is_some_and(|meta| !meta.is_dir()) {
                 return Ok(Some(&state.path));
             }
@@ -212,7 +212,9 @@ impl Transition<'_> {
     fn is_between_states(&self, file: &FileChange, path: &RelativePath) -> Result<bool> {
         let path = path.under(self.root);
         if let Some(target) = file.states.iter().find_map(|state| state.link.as_ref()) {
-            return Ok(path.is_symlink() && fs::read_link(&path).at(&path)? == decode(target));
+            return Ok(
+                path.is_symlink() && fs::read_link(&path).with_path(&path)? == decode(target)
+            );
         }
         let input = Input::open(&path)?;
         let length = input.length()?;

@@ -11,7 +11,7 @@
 use super::changes::{Changes, SavedBytes, Side};
 use super::content::{Input, chunks};
 use super::disk::{Disk, Operation};
-use super::error::{AtPath, Result};
+use super::error::{IoResultExt, Result};
 use super::listing::Listing;
 use super::path::RelativePath;
 use rawzip::{CompressionMethod, ZipArchive, ZipArchiveWriter};
@@ -103,11 +103,11 @@ impl Contents<'_> {
             path: &temporary,
             length: 0,
         };
-        let written = self.write_entries(sink).at(path);
+        let written = self.write_entries(sink).with_path(path);
         let synced = written.and_then(|()| disk.run(&temporary, Operation::Sync));
         let result = synced.and_then(|()| {
             disk.perform(&temporary, Operation::PublishAs(path))
-                .at(path)
+                .with_path(path)
         });
         if result.is_err() {
             // The first error is the one to report, and the next run removes the file if this fails
@@ -247,7 +247,7 @@ impl UndoFile {
             let why = format!(
                 "this release cannot read the format {format} {version}; use the release that wrote the file"
             );
-            return Err(why).at(path);
+            return Err(why).with_path(path);
         }
         Ok(serde_json::from_slice(json).map_err(|error| not_intact(path, error))?)
     }

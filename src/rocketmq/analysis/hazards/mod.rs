@@ -384,8 +384,11 @@ impl HazardCollector<'_, '_> {
         });
         if messages > 0 {
             let causes = [&rules::DELAY_OFFSETS_BAK, &rules::FIRST_DELAY_OFFSETS_BAK];
-            let releases =
-                releases_where(|release| causes.iter().any(|rule| rule.is_in(release.number())));
+            let releases = releases_where(|release| {
+                causes
+                    .iter()
+                    .any(|rule| rule.is_in(release.version_number()))
+            });
             let facts = facts! { messages = messages };
             self.findings.push(Finding {
                 place: Some(Location::whole(&layout::delay_offset_file(), 0)),
@@ -482,7 +485,7 @@ fn releases_where(predicate: impl Fn(SupportedRelease) -> bool) -> Vec<Supported
 }
 
 fn releases_with_rule(rule: &Rule) -> Vec<SupportedRelease> {
-    releases_where(|release| rule.is_in(release.number()))
+    releases_where(|release| rule.is_in(release.version_number()))
 }
 
 /// Formats releases for display. Consecutive tested releases become a range (`4.9.3–5.1.4`), and

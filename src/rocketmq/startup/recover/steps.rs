@@ -209,7 +209,7 @@ impl StartupContext<'_> {
         /// Every broker is assumed to have at least this much heap.
         const MIN_HEAP_BYTES: i32 = 256 << 20;
         // Since 5.3.2 the broker compares the size with the rest of the file before it allocates.
-        let allocates = rules::CHECK_HUGE_SIZE.is_in(self.settings.release.number());
+        let allocates = rules::CHECK_HUGE_SIZE.is_in(self.settings.release.version_number());
         if allocates && stored > MIN_HEAP_BYTES && stored < i32::MAX - 1 {
             self.observations.findings.push(Finding::new(
                 ids::HEAP,
