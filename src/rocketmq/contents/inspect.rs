@@ -43,7 +43,7 @@ pub fn fields(
         tree.stopped = Some("there is no such file".to_owned());
         return Ok(tree);
     };
-    match Layout::of(store).role(path) {
+    let tree = match Layout::of(store).role(path) {
         // Only DLedger keeps the commit log in another folder.
         FileRole::CommitLog { .. } if path.parent() != layout::commit_log_dir() => {
             decode_auxiliary_file_record(file, AuxiliaryStore::DLedger, path, position)
@@ -60,7 +60,8 @@ pub fn fields(
         ),
         FileRole::Beside(kind) => decode_auxiliary_file_record(file, kind, path, position),
         _ => Ok(FieldTree::new("", position)),
-    }
+    };
+    tree.map_err(|error| error.in_file(path.as_str()))
 }
 
 /// Decodes the record at a position of an auxiliary file, such as a batch queue or a timer file.
@@ -394,18 +395,23 @@ pub fn records(
     let Some(file) = store.get(&log_file.path) else {
         return Ok(Vec::new());
     };
+    let in_file = |error: ReadError| error.in_file(log_file.path.as_str());
     let center = pos_of(log_offset.saturating_sub(log_file.start));
     let end = center.saturating_add(radius).min(file.size());
-    let mut position = find_message_start(&**file, log_file.start, center.saturating_sub(radius))?;
+    let mut position = find_message_start(&**file, log_file.start, center.saturating_sub(radius))
+        .map_err(in_file)?;
     let mut window = ReadWindow::with_block(&**file, READ_BLOCK_BYTES);
     let mut spans = Vec::new();
     while position < end {
         // DLedger's header is skipped, so that the span covers only the message after it.
-        let header = window.bytes_at(position, dledger::HEADER)?;
+        let header = window
+            .bytes_at(position, dledger::HEADER)
+            .map_err(in_file)?;
         if dledger::parse_valid_entry_header(header).is_some() {
             position = position.saturating_add(dledger::BODY_AT);
         }
-        let ClassifiedBytes { kind, len, label } = record_at(&mut window, position, file.size())?;
+        let ClassifiedBytes { kind, len, label } =
+            record_at(&mut window, position, file.size()).map_err(in_file)?;
         spans.push(LogRecordSpan {
             place: Location::before(&log_file.path, position, len),
             log_offset: log_file.start.saturating_add(long_of(position)),

@@ -14,7 +14,7 @@ use crate::rocketmq::startup::record::check_message::{
     NeedMore, RecordCheckOptions, RecordCheckResult, check_message,
 };
 use crate::sort::StableSort;
-use crate::store::{ReadAt, ReadError, ReadWindow, Store};
+use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 use std::ops::Range;
 
 /// The maximum number of entries that are classified in one queue. Any further ones are only
@@ -282,7 +282,7 @@ fn message_at(
     /// The length of the first read, which is enough for a small message.
     const FIRST_READ_BYTES: usize = 512;
 
-    let Some((file, position)) = log_file_and_position(context.store, offset) else {
+    let Some((path, file, position)) = log_file_and_position(context.store, offset) else {
         return Ok(None);
     };
     let options = RecordCheckOptions {
@@ -294,7 +294,9 @@ fn message_at(
     let mut window = ReadWindow::with_block(file, READ_BLOCK_BYTES);
     let mut read_len = FIRST_READ_BYTES;
     loop {
-        let bytes = window.bytes_at(position, read_len)?;
+        let bytes = window
+            .bytes_at(position, read_len)
+            .map_err(|error| error.in_file(path.as_str()))?;
         match check_message(&mut Cursor::new(bytes, bytes_left), options) {
             Err(NeedMore(needed)) if needed <= log::MAX_RECORD_SIZE => read_len = needed,
             Ok(RecordCheckResult::Message(request)) => {
@@ -314,15 +316,16 @@ fn message_at(
 }
 
 /// Returns the first log file that contains a log offset, and the offset's position in it.
-fn log_file_and_position(store: &Store, offset: i64) -> Option<(&dyn ReadAt, u64)> {
+fn log_file_and_position(store: &Store, offset: i64) -> Option<(StorePath, &dyn ReadAt, u64)> {
     let dir = layout::log_dir(store);
     let entries = store.list(&dir).unwrap_or_default();
     entries.iter().find_map(|entry| {
         let start = java::parse_long(&entry.name)?;
-        let file = store.get(&dir.join(&entry.name))?;
+        let path = dir.join(&entry.name);
+        let file = store.get(&path)?;
         let end = start.saturating_add(long_of(file.size()));
         (start..end)
             .contains(&offset)
-            .then(|| (&**file, pos_of(offset.saturating_sub(start))))
+            .then(|| (path, &**file, pos_of(offset.saturating_sub(start))))
     })
 }
