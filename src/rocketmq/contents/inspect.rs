@@ -6,6 +6,7 @@ use crate::decode::crc::rocketmq_crc32;
 use crate::decode::num::{long_of, pos_of, u32_bits, u64_of, usize_of};
 use crate::decode::{Cursor, CursorError, FieldTree, Fields, Value, java};
 use crate::recovery::Location;
+use crate::recovery::replay::map::MapFile;
 use crate::recovery::result::outcome::Outcome;
 use crate::rocketmq::format::auxiliary::AuxiliaryStore;
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
@@ -385,22 +386,18 @@ pub fn records(
     radius: u64,
 ) -> Result<Vec<LogRecordSpan>, ReadError> {
     const READ_BLOCK_BYTES: usize = 1 << 20;
-    // An offset at the very end of a file counts as part of it, since no later file may exist.
-    let Some(log_file) = outcome.map.files.iter().find(|file| {
-        let end = file.start.saturating_add(long_of(file.size));
-        file.lane == LOG_LANE && (file.start..=end).contains(&log_offset)
-    }) else {
-        return Ok(Vec::new());
-    };
-    let Some(file) = store.get(&log_file.path) else {
+    // The end of a file counts as part of it, unless another file begins there.
+    let Some((log_file, file)) = log_file_containing(store, outcome, log_offset)
+        .or_else(|| log_file_containing(store, outcome, log_offset.saturating_sub(1)))
+    else {
         return Ok(Vec::new());
     };
     let in_file = |error: ReadError| error.in_file(log_file.path.as_str());
     let center = pos_of(log_offset.saturating_sub(log_file.start));
     let end = center.saturating_add(radius).min(file.size());
-    let mut position = find_message_start(&**file, log_file.start, center.saturating_sub(radius))
-        .map_err(in_file)?;
-    let mut window = ReadWindow::with_block(&**file, READ_BLOCK_BYTES);
+    let mut position =
+        find_message_start(file, log_file.start, center.saturating_sub(radius)).map_err(in_file)?;
+    let mut window = ReadWindow::with_block(file, READ_BLOCK_BYTES);
     let mut spans = Vec::new();
     while position < end {
         // DLedger's header is skipped, so that the span covers only the message after it.
@@ -421,6 +418,23 @@ pub fn records(
         position = position.saturating_add(len.max(1));
     }
     Ok(spans)
+}
+
+/// Returns the first log file of `store` that contains `log_offset`, with its contents.
+fn log_file_containing<'a>(
+    store: &'a Store,
+    outcome: &'a Outcome,
+    log_offset: i64,
+) -> Option<(&'a MapFile, &'a dyn ReadAt)> {
+    outcome
+        .map
+        .files
+        .iter()
+        .filter(|file| {
+            let end = file.start.saturating_add(long_of(file.size));
+            file.lane == LOG_LANE && (file.start..end).contains(&log_offset)
+        })
+        .find_map(|file| Some((file, store.get(&file.path)?.as_ref())))
 }
 
 /// A record, or a run of bytes that is not one.
