@@ -45,7 +45,7 @@ pub enum Msg {
     DiagramClicked(MouseEvent),
     SelectRecordAt(i64, Vec<LogRecordSpan>),
     Select(Location),
-    RecordsLoaded(RecordsRequest),
+    RecordsLoaded(Location, RecordsRequest),
     Inspected(Location, Box<InspectedBytes>),
     RiskLoaded(Location, PowerLossRisk),
     BaselineLoaded(Box<RecoveryComparison>),
@@ -127,8 +127,8 @@ impl Component for DamageSimulatorView {
         true
     }
 
-    /// Applies a message, and returns true if the view must be rendered again. The bytes and the
-    /// power loss risk of a location that is no longer selected are ignored.
+    /// Applies a message, and returns true if the view must be rendered again. The records, bytes
+    /// and power loss risk of a location that is no longer selected are ignored.
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         let props = ctx.props();
         match msg {
@@ -152,12 +152,14 @@ impl Component for DamageSimulatorView {
                 props.select(location);
                 return false;
             }
-            Msg::RecordsLoaded(records) => self.records = Some(records),
-            Msg::Inspected(location, _) | Msg::RiskLoaded(location, _)
+            Msg::RecordsLoaded(location, _)
+            | Msg::Inspected(location, _)
+            | Msg::RiskLoaded(location, _)
                 if selected_location(props) != Some(&location) =>
             {
                 return false;
             }
+            Msg::RecordsLoaded(_, records) => self.records = Some(records),
             Msg::Inspected(_, inspected) => self.inspected = Some(inspected),
             Msg::RiskLoaded(_, risk) => self.power_loss_risk = Some(risk),
             Msg::BaselineLoaded(comparison) => self.baseline = Some(comparison),
@@ -268,9 +270,10 @@ impl DamageSimulatorView {
             return;
         };
         if let Some(around) = log_offset_of(&selected, props) {
+            let location = selected.clone();
             request_records_around(ctx, around, move |records| {
                 let records = Some(Ok(records));
-                Msg::RecordsLoaded(RecordsRequest { around, records })
+                Msg::RecordsLoaded(location.clone(), RecordsRequest { around, records })
             });
             request_power_loss_risk(ctx, selected.clone());
         }
