@@ -152,7 +152,6 @@ struct SimulatedNode {
 /// Simulates the startup of each node. It fails if the nodes cannot be replicas.
 fn simulate_nodes(
     nodes: &[Node],
-
     progress: &mut dyn FnMut(Progress),
 ) -> Result<Vec<SimulatedNode>, Explanation> {
     let mut simulated = Vec::new();

@@ -40,8 +40,8 @@ pub(crate) fn plan_repair_from_replicas(
                 continue;
             };
             // Logs with the same name and different ids belong to a topic that was created again.
-            if matches!((target.unique_log_id(), source.unique_log_id()), (Some(ours), Some(theirs)) if ours != theirs)
-            {
+            let ids = target.unique_log_id().zip(source.unique_log_id());
+            if ids.is_some_and(|(ours, theirs)| ours != theirs) {
                 continue;
             }
             for gap in fillable_gaps(&*target, &**source, &mut budget)? {

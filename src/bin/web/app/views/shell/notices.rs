@@ -11,7 +11,7 @@ use storescope::view_model::results::plans;
 use yew::prelude::*;
 
 /// Renders the notices. The result is provisional while a worker checks that the files' unused
-/// space holds only zeros, and `verifying` then holds the checked and total bytes.
+/// space holds only zeros, and `verification_progress` then holds the checked and total bytes.
 pub fn render_notices(view: &ViewProps, verification_progress: Option<(u64, u64)>) -> Html {
     html! {
         <>
