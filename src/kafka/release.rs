@@ -122,7 +122,7 @@ pub(crate) enum IndexMmapTiming {
 
 impl IndexMmapTiming {
     /// Returns true if the release runs a sanity check on the indexes when it opens a segment.
-    pub fn are_checked(self) -> bool {
+    pub fn checks_entries_on_open(self) -> bool {
         matches!(self, Self::EagerRebuildingMissing | Self::Eager)
     }
 }
@@ -419,7 +419,7 @@ impl ReleaseBehavior {
 
     /// Returns true if a segment's indexes are mapped as soon as it is opened, as up to 2.2.
     pub fn maps_indexes_on_open(&self) -> bool {
-        self.legacy.is_some() || self.index_mmap_timing.are_checked()
+        self.legacy.is_some() || self.index_mmap_timing.checks_entries_on_open()
     }
 
     /// Returns true for the releases up to 1.0, which manage their index files differently.

@@ -327,6 +327,8 @@ impl<'f> BatchReader<'f> {
                 legacy_message(bytes).computed_crc(),
             )
         };
+        // The field is present: a v2 header was checked above, and `next` returns no legacy message
+        // below the minimum size.
         let stored = stored.unwrap_or(0);
         if stored != computed {
             return Err(crc_mismatch_exception(path, batch, stored, computed));
@@ -413,11 +415,7 @@ impl<'f> BatchReader<'f> {
                 NO_SIZE_LIMIT,
             )
         };
-        let mut cost = payload_bytes(&decoded.records);
-        // A batch that fails yields no records, but decompressing it was work too.
-        if batch.is_v2() && decoded.fault.is_some() {
-            cost = cost.saturating_add(record::zstd_expansion(bytes));
-        }
+        let cost = decoding_cost(batch, bytes, &decoded);
         self.decoded_bytes = self.decoded_bytes.saturating_add(cost);
         Ok(decoded)
     }
@@ -521,6 +519,16 @@ fn payload_bytes(records: &[Record]) -> u64 {
     record_sizes
         .chain(header_sizes)
         .fold(0, u64::saturating_add)
+}
+
+/// Returns the number of bytes that decoding `batch` counts against the reader's budget.
+fn decoding_cost(batch: &LocatedBatchHeader, bytes: &[u8], decoded: &DecodedRecords) -> u64 {
+    let payload = payload_bytes(&decoded.records);
+    // A batch that fails may yield no records, but decompressing it was work too.
+    if batch.is_v2() && decoded.fault.is_some() {
+        return payload.saturating_add(record::zstd_expansion(bytes));
+    }
+    payload
 }
 
 /// Returns the exception for a batch whose stored checksum differs from the computed one.

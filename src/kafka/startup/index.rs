@@ -163,20 +163,15 @@ impl MappedIndex {
                 "the index is full",
             ));
         }
-        if self.entry_count > 0 && offset <= self.last_entry.0 {
+        let (last_offset, _) = self.last_entry;
+        if self.entry_count > 0 && offset <= last_offset {
             return Err(BrokerException::InvalidOffset);
         }
-        let relative = self.relative_offset_or_throw(disk, offset)?;
+        let relative_offset = self.relative_offset_or_throw(disk, offset)?;
         let position = java_int(long_of(position));
-        let mut bytes = [0; 8];
-        let (front, back) = bytes.split_at_mut(4);
-        front.copy_from_slice(&relative.to_be_bytes());
-        back.copy_from_slice(&position.to_be_bytes());
-        disk.write(
-            self.file,
-            self.entry_count.saturating_mul(OFFSET_ENTRY),
-            &bytes,
-        )?;
+        let entry_start = self.entry_count.saturating_mul(OFFSET_ENTRY);
+        let entry = [relative_offset.to_be_bytes(), position.to_be_bytes()];
+        disk.write(self.file, entry_start, entry.as_flattened())?;
         self.entry_count = self.entry_count.saturating_add(1);
         self.last_entry = (offset, i64::from(position));
         Ok(())

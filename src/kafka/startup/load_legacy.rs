@@ -29,8 +29,7 @@ impl PartitionLog {
         let epochs = LeaderEpochs::empty(dir);
         let producers = ProducerState::empty(dir);
         let mut loader = LogLoader::new(dir, checkpointed, producers, epochs);
-        let is_deleted = name.mark == DirSuffix::Delete;
-        let load_result = loader.run_legacy_phases(broker, behavior, is_deleted);
+        let load_result = loader.run_legacy_phases(broker, behavior, name.mark);
         broker.observations.record_recovered_segments(
             dir,
             &loader.recovered_segments,
@@ -51,12 +50,12 @@ impl PartitionLog {
 
 impl LogLoader {
     /// Runs all loading phases and returns the recovery point. The log of a `-delete` folder
-    /// (`is_deleted`) is not recovered.
+    /// is not recovered.
     fn run_legacy_phases(
         &mut self,
         broker: &mut StartupContext<'_>,
         behavior: LegacyReleaseBehavior,
-        is_deleted: bool,
+        dir_suffix: DirSuffix,
     ) -> StartupResult<i64> {
         let swap_files = self.remove_legacy_leftovers(broker, behavior);
         self.load_legacy_segments(broker, behavior)?;
@@ -66,7 +65,7 @@ impl LogLoader {
         let mut recovery_point = self.checkpointed.recovery_point;
         if self.segments.is_empty() {
             self.create_segment(broker, 0)?;
-        } else if !is_deleted {
+        } else if dir_suffix != DirSuffix::Delete {
             if self.checkpointed.had_clean_shutdown {
                 recovery_point = self.read_log_end(broker)?;
             } else {
@@ -169,6 +168,7 @@ impl LogLoader {
             let log_path = segment.path();
             broker.log_line(&server_log::INDEX_MISSING, facts! { path = &log_path });
             segment.record_missing_offset_index(broker);
+            self.rebuild_legacy_indexes(broker, &mut segment)?;
         } else if behavior.checks_indexes_before_recovery
             && let Some(facts) = segment.check_legacy_indexes(broker, behavior, had_time_index)?
             && broker.is_rule_enabled(&rules::INDEX_CORRUPT)
@@ -182,12 +182,20 @@ impl LogLoader {
             // early.
             segment.offset_index.delete(&mut broker.disk);
             segment.time_index.delete(&mut broker.disk);
-        } else {
-            return Ok(segment);
+            self.rebuild_legacy_indexes(broker, &mut segment)?;
         }
-        self.rebuilt_segments.push(base_offset);
-        segment.recover_legacy(broker)?;
         Ok(segment)
+    }
+
+    /// Rebuilds the indexes of `segment` by recovering it, which may also truncate it.
+    fn rebuild_legacy_indexes(
+        &mut self,
+        broker: &mut StartupContext<'_>,
+        segment: &mut LogSegment,
+    ) -> StartupResult {
+        self.rebuilt_segments.push(segment.base_offset);
+        segment.recover_legacy(broker)?;
+        Ok(())
     }
 
     /// Recovers a `.swap` segment and replaces every segment that it covers (0.9 and 0.10).

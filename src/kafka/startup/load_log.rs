@@ -98,8 +98,7 @@ impl PartitionLog {
         let epochs = LeaderEpochs::load(broker, dir)?;
         let producers = ProducerState::new(broker, dir)?;
         let mut loader = LogLoader::new(dir, checkpointed, producers, epochs);
-        let is_deleted = name.mark == DirSuffix::Delete;
-        let load_result = loader.run_phases(broker, is_deleted);
+        let load_result = loader.run_phases(broker, name.mark);
         broker.observations.record_recovered_segments(
             dir,
             &loader.recovered_segments,
@@ -227,11 +226,11 @@ impl LogLoader {
     }
 
     /// Runs all loading phases: leftover files, segments, leader epochs and producer state. The log
-    /// of a `-delete` folder (`is_deleted`) is not recovered.
+    /// of a `-delete` folder is not recovered.
     fn run_phases(
         &mut self,
         broker: &mut StartupContext<'_>,
-        is_deleted: bool,
+        dir_suffix: DirSuffix,
     ) -> StartupResult<LoadedOffsets> {
         let swap_files = self.remove_temp_files(broker)?;
         if broker.policy.swap_handling == SwapFileHandling::Renamed {
@@ -244,7 +243,7 @@ impl LogLoader {
         let RecoveredOffsets {
             recovery_point,
             log_end,
-        } = self.recover_or_create_segments(broker, is_deleted)?;
+        } = self.recover_or_create_segments(broker, dir_suffix)?;
 
         let offsets = LoadedOffsets {
             log_start: self.checkpointed.log_start.max(self.first_base_offset()),
@@ -296,25 +295,16 @@ impl LogLoader {
     }
 
     /// Recovers the opened segments, or creates the first segment of a log that begins at offset 0.
-    /// The log of a `-delete` folder (`is_deleted`) is not recovered.
+    /// The log of a `-delete` folder is not recovered.
     fn recover_or_create_segments(
         &mut self,
         broker: &mut StartupContext<'_>,
-        is_deleted: bool,
+        dir_suffix: DirSuffix,
     ) -> StartupResult<RecoveredOffsets> {
+        let is_deleted = dir_suffix == DirSuffix::Delete;
         let begins_at_zero = is_deleted || !broker.policy.empty_log_begins_at_log_start;
         if self.segments.is_empty() && begins_at_zero {
-            // Only 2.2.1 has this rule, by which an empty `-delete` folder fails startup.
-            if broker.is_rule_enabled(&rules::DELETED_EMPTY) {
-                let location = Location::whole(&self.dir, 0);
-                let facts = facts! { path = &self.dir };
-                return Err(ExceptionDetails::new(&rules::DELETED_EMPTY, location, facts).into());
-            }
-            self.create_segment(broker, 0)?;
-            return Ok(RecoveredOffsets {
-                recovery_point: self.checkpointed.recovery_point,
-                log_end: 0,
-            });
+            return self.create_empty_log(broker);
         }
         if is_deleted {
             let log_end = if broker.policy.reads_end_of_deleted {
@@ -330,6 +320,24 @@ impl LogLoader {
         let offsets = self.split_and_retry_on_overflow(broker, Self::recover_log)?;
         self.resize_active_indexes(broker)?;
         Ok(offsets)
+    }
+
+    /// Creates the first segment of a log that has none, at offset 0.
+    fn create_empty_log(
+        &mut self,
+        broker: &mut StartupContext<'_>,
+    ) -> StartupResult<RecoveredOffsets> {
+        // Only 2.2.1 has this rule, by which an empty `-delete` folder fails startup.
+        if broker.is_rule_enabled(&rules::DELETED_EMPTY) {
+            let location = Location::whole(&self.dir, 0);
+            let facts = facts! { path = &self.dir };
+            return Err(ExceptionDetails::new(&rules::DELETED_EMPTY, location, facts).into());
+        }
+        self.create_segment(broker, 0)?;
+        Ok(RecoveredOffsets {
+            recovery_point: self.checkpointed.recovery_point,
+            log_end: 0,
+        })
     }
 
     /// Returns the offset after the last segment's last batch, or 0 if there is no segment.
@@ -428,7 +436,6 @@ impl LogLoader {
     ) -> StartupResult {
         // A segment that overflowed while its indexes were rebuilt is not part of the log yet.
         let loaded_segment = self.segments.get(&base_offset).map(Box::as_ref).cloned();
-        let is_loaded = loaded_segment.is_some();
         let mut segment = match self.overflowed_segment.take().or(loaded_segment) {
             Some(segment) => segment,
             None => self.open_segment(broker, base_offset, layout::NO_SUFFIX),
@@ -446,13 +453,25 @@ impl LogLoader {
         broker.record_step_at(&rules::SEGMENT_SPLIT, location, facts);
 
         let parts = self.copy_into_swap_segments(broker, &segment)?;
-        if !is_loaded {
+        self.replace_split_segment(broker, &mut segment, base_offset, parts);
+        Ok(())
+    }
+
+    /// Replaces `segment`, which begins at `base_offset`, with the `parts` that it was split into.
+    fn replace_split_segment(
+        &mut self,
+        broker: &mut StartupContext<'_>,
+        segment: &mut LogSegment,
+        base_offset: i64,
+        parts: Vec<LogSegment>,
+    ) {
+        if !self.segments.contains_key(&base_offset) {
             // `replace_segments` marks only the files of segments that are part of the log.
             if broker.policy.split_leaves_deleted_files {
-                self.mark_segment_deleted(broker, &mut segment, &rules::SEGMENT_REPLACED);
+                self.mark_segment_deleted(broker, segment, &rules::SEGMENT_REPLACED);
             }
             self.replace_segments(broker, parts, &[]);
-            return Ok(());
+            return;
         }
         // The producer snapshot at `base_offset` stays if one of the parts begins there.
         let keeps_base_offset = parts.iter().any(|part| part.base_offset == base_offset);
@@ -460,7 +479,6 @@ impl LogLoader {
         if broker.policy.renames_deleted_snapshots && !keeps_base_offset {
             self.producers.mark_for_deletion(broker, base_offset);
         }
-        Ok(())
     }
 
     /// Copies the batches of `source` into new `.swap` segments whose offsets fit in their indexes.
@@ -564,7 +582,7 @@ impl LogLoader {
         broker: &mut StartupContext<'_>,
         segment: &mut LogSegment,
     ) -> StartupResult {
-        let checks_entries = broker.policy.index_mmap_timing.are_checked();
+        let checks_entries = broker.policy.index_mmap_timing.checks_entries_on_open();
         // From 1.1 to 2.2, the broker creates a missing offset index before it can notice that.
         let notices_missing_index = broker.policy.index_mmap_timing != IndexMmapTiming::Eager;
         // Mapping creates the missing index files, so their presence is checked first.

@@ -35,14 +35,36 @@ impl StartupContext<'_> {
         self.observations.recovery_points = recovery_points.clone();
         self.observations.log_starts = log_starts.clone();
 
+        let first_uncaught =
+            self.load_partitions(had_clean_shutdown, &recovery_points, &log_starts)?;
+        if let Some(failure) = first_uncaught {
+            self.log_line_to_previous_step(&server_log::LOADING_FAILED, facts! {});
+            return Err(BrokerException::Fatal(failure));
+        }
+        self.log_line_to_previous_step(&server_log::ALL_LOADED, facts! {});
+        self.run_scheduled_writes()?;
+        if self.policy.removes_shutdown_file_after_loading {
+            self.remove_clean_shutdown_file();
+        }
+        Ok(())
+    }
+
+    /// Loads every partition, even after one has failed. Returns the first exception that the
+    /// broker does not catch.
+    fn load_partitions(
+        &mut self,
+        had_clean_shutdown: bool,
+        recovery_points: &OffsetCheckpoint,
+        log_starts: &OffsetCheckpoint,
+    ) -> StartupResult<Option<ExceptionDetails>> {
         let mut first_uncaught = None;
         for (dir, name) in self.partition_dirs()? {
             let first_step = self.next_step_number();
             let result = name.map_err(BrokerException::Fatal).and_then(|name| {
                 let checkpointed = CheckpointedState {
                     had_clean_shutdown,
-                    recovery_point: checkpointed_offset(&recovery_points, &name),
-                    log_start: checkpointed_offset(&log_starts, &name),
+                    recovery_point: checkpointed_offset(recovery_points, &name),
+                    log_start: checkpointed_offset(log_starts, &name),
                     config: self.settings.segment_config(&name.topic, &self.policy),
                 };
                 self.load_partition(&dir, name, checkpointed)
@@ -54,17 +76,7 @@ impl StartupContext<'_> {
             };
             self.record_partition_load(dir, first_step, failure);
         }
-
-        if let Some(failure) = first_uncaught {
-            self.log_line_to_previous_step(&server_log::LOADING_FAILED, facts! {});
-            return Err(BrokerException::Fatal(failure));
-        }
-        self.log_line_to_previous_step(&server_log::ALL_LOADED, facts! {});
-        self.run_scheduled_writes()?;
-        if self.policy.removes_shutdown_file_after_loading {
-            self.remove_clean_shutdown_file();
-        }
-        Ok(())
+        Ok(first_uncaught)
     }
 
     /// Loads the partition in `dir` and adds it to the broker's logs.

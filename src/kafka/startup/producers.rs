@@ -527,12 +527,7 @@ impl ProducerState {
             && let Some((&offset, path)) = self.snapshots.last_key_value()
         {
             let path = path.clone();
-            let file = broker
-                .disk
-                .find(&path)
-                .ok_or_else(|| missing_snapshot_exception(&path))?;
-            let bytes = read_small_file(broker.disk.reader(file))
-                .map_err(|error| error.in_file(path.as_str()))?;
+            let bytes = read_snapshot_file(broker, &path)?;
             let location = Location::whole(&path, u64_of(bytes.len()));
             match snapshot::read(&bytes) {
                 Ok(entries) => {
@@ -547,6 +542,7 @@ impl ProducerState {
                 }
                 Err(error) => {
                     handle_corrupt_snapshot(broker, location, error)?;
+                    // This makes the next older snapshot the last one, which is tried next.
                     self.remove_snapshot(broker, offset);
                 }
             }
@@ -786,6 +782,17 @@ fn missing_snapshot_exception(path: &StorePath) -> BrokerException {
         place: Some(Location::missing(path)),
         facts: facts! { path = path, at = 0, why = "a producer snapshot that is gone" },
     })
+}
+
+/// Reads a snapshot that the broker has listed, and throws if the file does not exist.
+fn read_snapshot_file(broker: &StartupContext<'_>, path: &StorePath) -> StartupResult<Vec<u8>> {
+    let file = broker
+        .disk
+        .find(path)
+        .ok_or_else(|| missing_snapshot_exception(path))?;
+    let bytes =
+        read_small_file(broker.disk.reader(file)).map_err(|error| error.in_file(path.as_str()))?;
+    Ok(bytes)
 }
 
 /// Records the step for a corrupt snapshot, or fails if the release cannot skip it. Kafka 0.11.0.0

@@ -1,6 +1,6 @@
 //! Rebuilds a log's producer state from the newest valid snapshot and the batches after it.
 
-use super::batches::BatchReader;
+use super::batches::{BatchReader, LocatedBatchHeader};
 use super::producers::{ProducerAppendInfo, ProducerState};
 use super::segment::{LogSegment, Segments, segment_base_offsets_between};
 use super::server_log;
@@ -53,11 +53,7 @@ pub(crate) fn rebuild_producers(
     if broker.rule_applies(&rules::PRODUCERS_ASSUMED_NONE, assumes_no_producers) {
         let location = Location::whole(dir, 0);
         broker.record_step_at(&rules::PRODUCERS_ASSUMED_NONE, location, facts());
-        for offset in snapshot_offsets(segments, target_offset) {
-            producers.end_offset = offset;
-            producers.take_snapshot(broker)?;
-        }
-        return Ok(());
+        return write_snapshots_without_replay(broker, segments, producers, target_offset);
     }
 
     broker.log_line(&server_log::PRODUCERS_RELOADED, facts());
@@ -72,6 +68,20 @@ pub(crate) fn rebuild_producers(
         producers.take_snapshot(broker)?;
     }
     broker.log_line(&server_log::PRODUCERS_RECOVERED, facts());
+    Ok(())
+}
+
+/// Writes the snapshots that are due up to `target_offset`, without reading any batch.
+fn write_snapshots_without_replay(
+    broker: &mut StartupContext<'_>,
+    segments: &Segments,
+    producers: &mut ProducerState,
+    target_offset: i64,
+) -> StartupResult {
+    for offset in snapshot_offsets(segments, target_offset) {
+        producers.end_offset = offset;
+        producers.take_snapshot(broker)?;
+    }
     Ok(())
 }
 
@@ -93,9 +103,9 @@ fn replay_segments_after_snapshot(
 ) -> StartupResult {
     let quirks = broker.policy.producer_quirks;
     let target_offset = replay.target_offset;
-    let due_snapshots = snapshot_offsets(segments, target_offset);
+    let due_snapshot_offsets = snapshot_offsets(segments, target_offset);
     let snapshots_every_segment = quirks.replay_snapshots != ReplaySnapshotPolicy::Complete;
-    let target_segment = segments
+    let target_base_offset = segments
         .range(..=target_offset)
         .next_back()
         .map(|(base_offset, _)| *base_offset);
@@ -107,17 +117,18 @@ fn replay_segments_after_snapshot(
         };
         let start_offset = base_offset.max(producers.end_offset).max(replay.log_start);
         producers.end_offset = start_offset;
-        if snapshots_every_segment || due_snapshots.contains(&base_offset) {
+        if snapshots_every_segment || due_snapshot_offsets.contains(&base_offset) {
             producers.take_snapshot(broker)?;
         }
         let stops_at_target =
-            target_segment == Some(base_offset) || quirks.reads_each_segment_to_offset;
-        let stop_batch = if stops_at_target {
-            segment.translate_offset(broker, target_offset)?
+            target_base_offset == Some(base_offset) || quirks.reads_each_segment_to_offset;
+        let max_position = if stops_at_target
+            && let Some(target_batch) = segment.translate_offset(broker, target_offset)?
+        {
+            target_batch.position
         } else {
-            None
+            segment.size
         };
-        let max_position = stop_batch.map_or(segment.size, |batch| batch.position);
         let fetched = segment.byte_range_for_fetch(
             broker,
             start_offset,
@@ -187,17 +198,12 @@ fn replay_producer_batches(
         .with_parallel_crc_verification(&*file, byte_range);
     let mut pending_by_producer: BTreeMap<i64, ProducerAppendInfo> = BTreeMap::new();
     let mut completed_txns = Vec::new();
-    let mut producer_batches = 0u64;
+    let mut replayed_count = 0u64;
     while let Some(batch) = batches.next()? {
-        // Only v2 batches have a producer id.
-        if !batch.is_v2() {
+        let Some(producer_id) = producer_id_of(&batch, &path)? else {
             continue;
-        }
-        let producer_id = batch.field(&path, batch.header.producer_id())?;
-        if producer_id <= NO_PRODUCER_ID {
-            continue;
-        }
-        producer_batches = producer_batches.saturating_add(1);
+        };
+        replayed_count = replayed_count.saturating_add(1);
         let append_info = pending_by_producer.entry(producer_id).or_insert_with(|| {
             if ignores_earlier_state {
                 ProducerAppendInfo::for_new_producer(producer_id)
@@ -213,12 +219,22 @@ fn replay_producer_batches(
     for txn in &completed_txns {
         producers.complete_transaction(txn, &path)?;
     }
-    if producer_batches > 0 {
-        let facts = facts! { path = &path, batches = producer_batches, from = start, to = end };
+    if replayed_count > 0 {
+        let facts = facts! { path = &path, batches = replayed_count, from = start, to = end };
         let location = Location::before(&path, start, end.saturating_sub(start));
         broker.record_step_at(&rules::PRODUCERS_REPLAYED, location, facts);
     }
     Ok(())
+}
+
+/// Returns the id of the producer that wrote `batch`, if it has one. Only a v2 batch can.
+#[inline]
+fn producer_id_of(batch: &LocatedBatchHeader, path: &StorePath) -> StartupResult<Option<i64>> {
+    if !batch.is_v2() {
+        return Ok(None);
+    }
+    let producer_id = batch.field(path, batch.header.producer_id())?;
+    Ok((producer_id > NO_PRODUCER_ID).then_some(producer_id))
 }
 
 /// Returns the base offsets of the segments that hold offsets in `from..to`, and throws if

@@ -75,9 +75,9 @@ struct IndexEntryCounts {
 #[derive(Default)]
 struct ValidBatchTotals {
     start_position: u64,
-    batches: u64,
+    batch_count: u64,
     /// The number of records, or `None` if those of a batch cannot be counted.
-    records: Option<u64>,
+    record_count: Option<u64>,
     first_offset: Option<i64>,
     last_offset: i64,
 }
@@ -275,6 +275,7 @@ impl LogSegment {
             }
             *valid_bytes = batch.end();
             totals.add_batch(&batch, last_offset);
+            // Only v2 batches have a leader epoch and a producer.
             if batch.is_v2() {
                 if let Some(epochs) = &mut epochs {
                     restore_leader_epoch(broker, epochs, &batch)?;
@@ -403,12 +404,12 @@ impl LogSegment {
             ..ValidBatchTotals::default()
         };
         let finished = std::mem::replace(totals, next_totals);
-        if finished.batches == 0 {
+        if finished.batch_count == 0 {
             return;
         }
         if let Some(prefix) = &mut self.validated_prefix {
             prefix.end = end;
-            prefix.records = add_record_counts(prefix.records, finished.records);
+            prefix.records = add_record_counts(prefix.records, finished.record_count);
         }
         let mut changes = Vec::new();
         if let Some(segment_start) = broker.diagram.segment_start_position(&self.path) {
@@ -416,14 +417,14 @@ impl LogSegment {
                 from: segment_start.saturating_add(long_of(finished.start_position)),
                 to: segment_start.saturating_add(long_of(end)),
                 // If the records cannot be counted, each batch counts as one.
-                messages: finished.records.unwrap_or(finished.batches),
+                messages: finished.record_count.unwrap_or(finished.batch_count),
             });
         }
         let bytes = end.saturating_sub(finished.start_position);
         let facts = facts! {
             path = &self.path,
             bytes = bytes,
-            batches = finished.batches,
+            batches = finished.batch_count,
             first = finished.first_offset.unwrap_or(self.base_offset),
             last = finished.last_offset,
         };
@@ -773,12 +774,12 @@ impl LogSegment {
 impl ValidBatchTotals {
     fn add_batch(&mut self, batch: &LocatedBatchHeader, last_offset: i64) {
         let records = super::batches::record_count(batch);
-        self.records = if self.batches == 0 {
+        self.record_count = if self.batch_count == 0 {
             records
         } else {
-            add_record_counts(self.records, records)
+            add_record_counts(self.record_count, records)
         };
-        self.batches = self.batches.saturating_add(1);
+        self.batch_count = self.batch_count.saturating_add(1);
         self.first_offset.get_or_insert(batch.offset);
         self.last_offset = last_offset;
     }
