@@ -220,14 +220,13 @@ fn count_blocking_locations(
                 .contains(&location.file.parent())
         })
     });
-    match recovery.stages.last() {
-        Some(stage) if !damaged.is_empty() => repairs::count_consumer_blocking_batches(
-            &stage.after.to_store(),
-            &loaded.policy,
-            &damaged,
-        ),
-        _ => Ok(0),
+    if damaged.is_empty() {
+        return Ok(0);
     }
+    let Some(last_stage) = recovery.stages.last() else {
+        return Ok(0);
+    };
+    repairs::count_consumer_blocking_batches(&last_stage.after.to_store(), &loaded.policy, &damaged)
 }
 
 /// Returns a loss for destroyed bytes whose records are unknown. Only its location has a meaning.

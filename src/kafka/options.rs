@@ -253,18 +253,8 @@ impl Settings {
         topic_configs: &BTreeMap<String, BTreeMap<String, String>>,
         options: &RecoveryOptions,
     ) {
-        let mut running_broker = self.default;
-        for (key, value) in broker_configs {
-            if !options.settings.contains_key(key) {
-                let _ = running_broker.apply_setting(key, value);
-            }
-        }
-        // Take only the retention settings from the dynamic broker configs, because the broker
-        // applies those configs after it has loaded its logs.
-        self.default.retention = running_broker.retention;
-        self.default.retention.is_ms_overridden |= broker_configs.contains_key("log.retention.ms");
-        self.default.retention.is_bytes_overridden |=
-            broker_configs.contains_key("log.retention.bytes");
+        // Topics inherit the broker settings, so those are applied first.
+        self.apply_dynamic_retention(broker_configs, options);
         for topic in topic_configs.keys().chain(options.topics.keys()) {
             let mut settings = self.default.for_topic(topic);
             let overrides = [topic_configs.get(topic), options.topics.get(topic)];
@@ -273,6 +263,26 @@ impl Settings {
             }
             self.topics.insert(topic.clone(), settings);
         }
+    }
+
+    /// Applies the retention settings among the dynamic broker configs. The others do not affect
+    /// recovery, because the broker applies dynamic configs after it has loaded its logs.
+    fn apply_dynamic_retention(
+        &mut self,
+        broker_configs: &BTreeMap<String, String>,
+        options: &RecoveryOptions,
+    ) {
+        let mut running_broker = self.default;
+        for (key, value) in broker_configs {
+            if !options.settings.contains_key(key) {
+                // The cluster has already validated this value.
+                let _ = running_broker.apply_setting(key, value);
+            }
+        }
+        self.default.retention = running_broker.retention;
+        self.default.retention.is_ms_overridden |= broker_configs.contains_key("log.retention.ms");
+        self.default.retention.is_bytes_overridden |=
+            broker_configs.contains_key("log.retention.bytes");
     }
 
     /// Applies the user's topic settings. Returns the keys to report as ignored.

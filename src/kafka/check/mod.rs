@@ -198,8 +198,10 @@ impl IntegrityCheck<'_> {
         batch: &LocatedBatchHeader,
         expected_offset: i64,
     ) -> Result<Option<BatchSpan>, ReadError> {
+        // A header that is too short for a last offset is reported under its stored offset.
         let last_offset = batch.last_offset(path).unwrap_or(batch.offset);
         let location = || Location::before(path, batch.position, batch.size);
+        // All three findings carry these facts. Only undecodable records have a reason in `why`.
         let batch_facts = || {
             facts! {
                 path = path,

@@ -189,24 +189,9 @@ impl CoordinatorState {
         ordering_offset: i64,
         transaction: Option<i64>,
     ) -> Result<(), RejectedRecord> {
-        let Some(key_bytes) = record.key.as_deref() else {
-            return Err(RejectedRecord("a record without a key"));
+        let Some(GroupRecord { name, key, value }) = self.decode_record(record)? else {
+            return Ok(());
         };
-        // A key that is too short for a type counts as one of an unknown type.
-        let is_known_type = Cursor::whole(key_bytes)
-            .i16()
-            .is_ok_and(|record_type| self.behavior.knows_record_type(record_type));
-        if !is_known_type {
-            if self.behavior.skips_unknown_records() {
-                return Ok(());
-            }
-            return Err(RejectedRecord(
-                "a record of a kind that the release does not know",
-            ));
-        }
-        let GroupRecord { name, key, value } =
-            group_record::read(key_bytes, record.value.as_deref())
-                .ok_or(RejectedRecord("a key that ends too early"))?;
         let value_fields = self.accepted_value_fields(name, value)?;
         // The newer record types name this field `groupId`.
         let group = schema::text(&key, "group")
@@ -230,6 +215,28 @@ impl CoordinatorState {
             _ => {}
         }
         Ok(())
+    }
+
+    /// Decodes a record. Returns `None` if its type is unknown and the release skips such records.
+    fn decode_record(&self, record: &Record) -> Result<Option<GroupRecord>, RejectedRecord> {
+        let Some(key_bytes) = record.key.as_deref() else {
+            return Err(RejectedRecord("a record without a key"));
+        };
+        // A key that is too short for a type counts as one of an unknown type.
+        let is_known_type = Cursor::whole(key_bytes)
+            .i16()
+            .is_ok_and(|record_type| self.behavior.knows_record_type(record_type));
+        if !is_known_type {
+            if self.behavior.skips_unknown_records() {
+                return Ok(None);
+            }
+            return Err(RejectedRecord(
+                "a record of a kind that the release does not know",
+            ));
+        }
+        let decoded = group_record::read(key_bytes, record.value.as_deref())
+            .ok_or(RejectedRecord("a key that ends too early"))?;
+        Ok(Some(decoded))
     }
 
     /// Returns the fields of a record's value if the release accepts it, or `None` for a tombstone.

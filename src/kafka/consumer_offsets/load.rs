@@ -176,16 +176,16 @@ fn validate_incomplete_batch(
 }
 
 fn decode_and_apply(
-    groups: &mut CoordinatorState,
+    state: &mut CoordinatorState,
     batches: &mut BatchReader<'_>,
     batch: &LocatedBatchHeader,
     path: &StorePath,
 ) -> Result<(), LoadError> {
-    let read = batches.records(batch)?;
-    if let Some(fault) = read.fault {
+    let decoded = batches.records(batch)?;
+    if let Some(fault) = decoded.fault {
         return Err(exception_for_record_error(fault, path, batch.position).into());
     }
-    Ok(groups.apply_batch(batch, &read.records)?)
+    Ok(state.apply_batch(batch, &decoded.records)?)
 }
 
 /// Replays every intact batch of the unmodified segments, including those after damage.

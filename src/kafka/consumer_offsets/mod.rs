@@ -53,7 +53,7 @@ pub fn consumer_offsets(
         return Ok(empty);
     }
     let loaded_broker = recovery.memory.downcast_ref::<LoadedBroker>();
-    let Some((startup, loaded_broker)) = recovery.stages.first().zip(loaded_broker) else {
+    let (Some(startup), Some(loaded_broker)) = (recovery.stages.first(), loaded_broker) else {
         return Ok(empty);
     };
     let ignore_progress = &mut |_| {};
@@ -61,16 +61,20 @@ pub fn consumer_offsets(
     let mut analysis =
         ConsumerOffsetAnalysis::new(context, loaded_broker, &outcome.partitions, options.at);
 
-    let topics = analysis.partition_offset_ranges(&outcome.partitions)?;
+    let offset_ranges = analysis.partition_offset_ranges(&outcome.partitions)?;
     let mut input_segments = list_segment_files(original, options);
     input_segments.retain(|segment| segment.path.as_str().starts_with(GROUPS_TOPIC));
     let groups = analysis.group_progress_rows(&input_segments)?;
     incidents::report_stray_partitions(&mut analysis.findings, loaded_broker.partitions.iter());
-    incidents::report_hanging_transactions(&mut analysis.findings, analysis.logs.values(), &topics);
+    incidents::report_hanging_transactions(
+        &mut analysis.findings,
+        analysis.logs.values(),
+        &offset_ranges,
+    );
 
     let findings = merge_findings(&outcome.findings, analysis.findings);
     Ok(ConsumerOffsets {
-        topics,
+        topics: offset_ranges,
         groups,
         findings,
         ..empty
@@ -111,10 +115,10 @@ pub(crate) fn committed_offset_ranges(
     {
         let state = load::replay_intact_batches(partition_segments.iter(), behavior)?;
         for (key, commit) in state.commits() {
-            let offset = commit.offset;
             if !commit.has_offset() {
                 continue;
             }
+            let offset = commit.offset;
             let range = ranges
                 .entry(format!("{}-{}", key.topic, key.partition))
                 .or_insert(offset..=offset);
@@ -160,6 +164,15 @@ fn range_before_recovery(fate: &PartitionFate, log: &ServedPartition) -> Option<
     })
 }
 
+/// Returns the high watermark after startup, if it is below the log end offset.
+fn lagging_high_watermark(fate: &PartitionFate, log: &ServedPartition) -> Option<i64> {
+    // A leader without followers moves its high watermark to the log end at once.
+    if log.replication == ReplicationRole::OnlyCopy {
+        return None;
+    }
+    fate.high_watermark.after.filter(|offset| *offset < log.end)
+}
+
 impl<'s> ConsumerOffsetAnalysis<'s> {
     fn new(
         context: StartupContext<'s>,
@@ -201,11 +214,7 @@ impl<'s> ConsumerOffsetAnalysis<'s> {
             let last_update = timestamp_before(&mut self.broker, log, log_end)?;
             let fate = fates_by_dir.get(log.dir.as_str());
             let before = fate.and_then(|fate| range_before_recovery(fate, log));
-            // A leader without followers moves its high watermark to the log end at once.
-            let has_followers = log.replication != ReplicationRole::OnlyCopy;
-            let high_watermark = fate
-                .and_then(|fate| fate.high_watermark.after)
-                .filter(|offset| has_followers && *offset < log_end);
+            let high_watermark = fate.and_then(|fate| lagging_high_watermark(fate, log));
             ranges.push(QueueEnds {
                 topic: topic.clone(),
                 queue_id: *partition,

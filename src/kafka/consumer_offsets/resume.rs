@@ -39,10 +39,18 @@ pub(super) fn resume_point(
     };
     // The group had already consumed up to the lost commit, and receives those records again.
     let consumed_end = lost_commit.map_or(fetch_offset, |lost| lost.offset.min(log.end));
-    let redelivered = (consumed_end > fetch_offset)
-        .then(|| message_span_with_timestamps(broker, log, fetch_offset, consumed_end))
-        .transpose()?;
-    let explanation = if fetch_offset < commit.offset {
+    let redelivered = if consumed_end > fetch_offset {
+        Some(message_span_with_timestamps(
+            broker,
+            log,
+            fetch_offset,
+            consumed_end,
+        )?)
+    } else {
+        None
+    };
+    let detected_truncation = fetch_offset < commit.offset;
+    let explanation = if detected_truncation {
         let facts = facts! { offset = commit.offset, end = fetch_offset };
         Explanation::new("k-cut-back", facts)
     } else if let Some(span) = &redelivered {

@@ -133,17 +133,19 @@ fn batch_json(
     // Releases before 0.11 have no base offset field, so the stored offset is used. Decompressing
     // the message to find its first offset could throw, and the other fields would then not be
     // dumped.
-    let base = if batches.is_legacy() {
+    let base_offset = if batches.is_legacy() {
         Some(batch.offset)
     } else {
         none_if_thrown(batches.base_offset(batch))?
     };
     let bytes = batches.bytes(batch)?.to_vec();
-    if let Some(base) = base {
-        put("base", base.into());
-    }
-    let has_all_fields =
-        base.is_some() && emit_format_fields(batches, batch, &bytes, &mut put).is_some();
+    let has_all_fields = match base_offset {
+        Some(base_offset) => {
+            put("base", base_offset.into());
+            emit_format_fields(batches, batch, &bytes, &mut put).is_some()
+        }
+        None => false,
+    };
     if !has_all_fields {
         put("error", "exception".into());
     }

@@ -120,7 +120,7 @@ pub fn for_each_entry(
         };
         // Each entry is checked for order against its predecessor, even the first of the range.
         let mut previous = reader.entry_before_range()?;
-        let mut segment = segments.segment(&range.file.parent(), reader.base);
+        let mut segment = segments.segment(&range.file.parent(), reader.base_offset);
         for index in 0..range.count {
             let location = reader.location_of(index).in_snapshot(list.image);
             let entry = reader.entry_at(location.offset)?;
@@ -128,7 +128,7 @@ pub fn for_each_entry(
                 entry.as_ref(),
                 previous.as_ref(),
                 segment.as_mut(),
-                reader.base,
+                reader.base_offset,
             )?;
             let row = EntryRow {
                 number: range.first.saturating_add(long_of(index)),
@@ -136,7 +136,7 @@ pub fn for_each_entry(
                 place: location,
                 target: check.target,
                 note: check.note,
-                wrong: check.wrong,
+                wrong: check.defect,
             };
             if !visit(row_number, row) {
                 return Ok(());
@@ -155,20 +155,20 @@ struct EntryReader<'a> {
     file_size: u64,
     kind: IndexFileKind,
     /// The base offset of the index's segment.
-    base: i64,
+    base_offset: i64,
 }
 
 impl<'a> EntryReader<'a> {
     /// Returns `None` if the range's file is missing or is not an index.
     fn open(store: &'a Store, range: &'a FileEntryRange) -> Option<Self> {
         let file = store.get(&range.file)?;
-        let (kind, base) = IndexFileKind::from_path(&range.file)?;
+        let (kind, base_offset) = IndexFileKind::from_path(&range.file)?;
         Some(Self {
             range,
             window: ReadWindow::for_point_reads(&**file),
             file_size: file.size(),
             kind,
-            base,
+            base_offset,
         })
     }
 
@@ -188,7 +188,7 @@ impl<'a> EntryReader<'a> {
             .map_err(|error| error.in_file(self.range.file.as_str()))?;
         Ok(IndexEntry::read(
             self.kind,
-            self.base,
+            self.base_offset,
             bytes.get(..size).unwrap_or(bytes),
         ))
     }
@@ -206,7 +206,7 @@ fn check_against_log(
     entry: Option<&IndexEntry>,
     previous: Option<&IndexEntry>,
     segment: Option<&mut SegmentBatchLookup<'_>>,
-    base: i64,
+    base_offset: i64,
 ) -> Result<IndexEntryCheckResult, ReadError> {
     Ok(match (entry, segment) {
         (None, _) => IndexEntryCheckResult::invalid_entry("short", facts! {}),
@@ -215,7 +215,7 @@ fn check_against_log(
             ..IndexEntryCheckResult::default()
         },
         (Some(_), None) => IndexEntryCheckResult::invalid_entry("k-no-log", facts! {}),
-        (Some(entry), Some(segment)) => segment.check_entry(entry, previous, base)?,
+        (Some(entry), Some(segment)) => segment.check_entry(entry, previous, base_offset)?,
     })
 }
 
@@ -327,13 +327,13 @@ fn file_name_without_leading_zeros(file: &StorePath) -> String {
 struct IndexEntryCheckResult {
     target: Option<TargetMessage>,
     note: Option<Explanation>,
-    wrong: Option<Explanation>,
+    defect: Option<Explanation>,
 }
 
 impl IndexEntryCheckResult {
     fn invalid_entry(id: &str, facts: crate::recovery::Facts) -> Self {
         Self {
-            wrong: Some(Explanation::new(id, facts)),
+            defect: Some(Explanation::new(id, facts)),
             ..Self::default()
         }
     }
@@ -350,7 +350,7 @@ impl SegmentBatchLookup<'_> {
         &mut self,
         entry: &IndexEntry,
         previous: Option<&IndexEntry>,
-        base: i64,
+        base_offset: i64,
     ) -> Result<IndexEntryCheckResult, ReadError> {
         let is_ascending = previous.is_none_or(|previous| is_in_order(previous, entry));
         match *entry {
@@ -360,7 +360,7 @@ impl SegmentBatchLookup<'_> {
             IndexEntry::Time { timestamp, offset } => {
                 self.check_time_entry(timestamp, offset, is_ascending)
             }
-            IndexEntry::Aborted(txn) => self.check_aborted_entry(&txn, base),
+            IndexEntry::Aborted(txn) => self.check_aborted_entry(&txn, base_offset),
         }
     }
 
@@ -382,9 +382,11 @@ impl SegmentBatchLookup<'_> {
             return Ok(IndexEntryCheckResult::invalid_entry(ids::K_NO_BATCH, facts));
         };
         let ends_append = self.append_ends_at(&batch, offset)?;
-        let offset_matches = offset == batch.base || (offset > batch.base && ends_append);
+        let offset_matches =
+            offset == batch.base_offset || (offset > batch.base_offset && ends_append);
         let defect = if !offset_matches {
-            let facts = facts! { offset = offset, base = batch.base, last = batch.last };
+            let facts =
+                facts! { offset = offset, base = batch.base_offset, last = batch.last_offset };
             Some(Explanation::new("k-entry-offset", facts))
         } else if !is_ascending {
             Some(Explanation::new("k-entry-back", facts! { offset = offset }))
@@ -403,7 +405,7 @@ impl SegmentBatchLookup<'_> {
         IndexEntryCheckResult {
             target: Some(self.target(batch)),
             note: None,
-            wrong: defect,
+            defect,
         }
     }
 
@@ -411,13 +413,13 @@ impl SegmentBatchLookup<'_> {
     fn append_ends_at(&mut self, first: &BatchWithOffsets, offset: i64) -> Result<bool, ReadError> {
         let search_end = first.batch.position.saturating_add(MAX_APPEND_BYTES);
         let mut current = first.clone();
-        while current.last < offset && current.batch.end() < search_end {
+        while current.last_offset < offset && current.batch.end() < search_end {
             match self.valid_batch_at(current.batch.end())? {
                 Some(next) => current = next,
                 None => break,
             }
         }
-        Ok(current.last == offset)
+        Ok(current.last_offset == offset)
     }
 
     /// Checks a time index entry, which holds the largest timestamp so far and the offset that has
@@ -448,33 +450,33 @@ impl SegmentBatchLookup<'_> {
     }
 
     /// Checks a transaction index entry. It must have version 0, and its last offset must be a
-    /// control batch of the same producer in the segment that starts at `base`.
+    /// control batch of the same producer in the segment that starts at `base_offset`.
     fn check_aborted_entry(
         &mut self,
         txn: &AbortedTxn,
-        base: i64,
+        base_offset: i64,
     ) -> Result<IndexEntryCheckResult, ReadError> {
         if txn.version != 0 {
             let facts = facts! { version = i64::from(txn.version) };
             return Ok(IndexEntryCheckResult::invalid_entry("k-txn-version", facts));
         }
-        if txn.last_offset < base {
-            let facts = facts! { last = txn.last_offset, base = base };
+        if txn.last_offset < base_offset {
+            let facts = facts! { last = txn.last_offset, base = base_offset };
             return Ok(IndexEntryCheckResult::invalid_entry("k-txn-below", facts));
         }
-        let Some(indexed) = self.batch_containing(txn.last_offset)? else {
+        let Some(target) = self.batch_containing(txn.last_offset)? else {
             let facts = facts! { offset = txn.last_offset };
             return Ok(IndexEntryCheckResult::invalid_entry("k-no-offset", facts));
         };
-        let batch = &indexed.batch;
+        let batch = &target.batch;
         let is_marker = batch.is_control() && batch.header.producer_id() == Ok(txn.producer_id);
         let defect = if is_marker {
-            self.truncation_warning(&indexed)
+            self.truncation_warning(&target)
         } else {
             let facts = facts! { offset = txn.last_offset, producer = txn.producer_id };
             Some(Explanation::new("k-txn-marker", facts))
         };
-        Ok(self.result_with_target(&indexed, defect))
+        Ok(self.result_with_target(&target, defect))
     }
 }
 

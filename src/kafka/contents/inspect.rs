@@ -110,13 +110,10 @@ pub(crate) fn header_fields(bytes: &[u8], position: u64) -> HeaderFields {
     } else {
         legacy::read_fields(&mut Cursor::whole(bytes), &mut tree).is_ok()
     };
-    let is_torn = header.length().is_ok_and(|length| {
-        let stated_size = i64::from(length).saturating_add(long_of(batch::LOG_OVERHEAD));
-        stated_size > long_len(bytes.len())
-    });
+
     // The checksum of a torn batch cannot match, so verifying it would say nothing about the
     // remaining bytes.
-    let is_complete = has_all_fields && !is_torn;
+    let is_complete = has_all_fields && !is_torn(&header, bytes.len());
     if !is_complete {
         return HeaderFields { tree, is_complete };
     }
@@ -131,6 +128,14 @@ pub(crate) fn header_fields(bytes: &[u8], position: u64) -> HeaderFields {
         flag_crc_mismatch(&mut tree, stored, computed);
     }
     HeaderFields { tree, is_complete }
+}
+
+/// Returns true if `header` states a batch size above `available_bytes`.
+fn is_torn(header: &BatchHeader, available_bytes: usize) -> bool {
+    header.length().is_ok_and(|length| {
+        let stated_size = i64::from(length).saturating_add(long_of(batch::LOG_OVERHEAD));
+        stated_size > long_len(available_bytes)
+    })
 }
 
 /// Appends one field that covers all records of the v2 batch at `position`.
@@ -282,18 +287,14 @@ fn spans_in_byte_range(
         match batches.next() {
             Ok(Some(batch)) if batch.end() <= *range.start() => {}
             Ok(Some(batch)) => {
-                let is_valid = none_if_thrown(batches.ensure_valid(&batch))?.is_some();
-                let kind = if is_valid {
-                    RecordKind::Message
-                } else {
-                    RecordKind::Bad
-                };
+                let kind = batch_kind(&mut batches, &batch)?;
                 let label = batch_label(&segment.path, &batch);
                 spans.push(span(position, batch.size, kind, label));
             }
             // Any bytes that remain are too few for the batch that they begin.
             Ok(None) => break (position, RecordKind::Torn),
             Err(BrokerException::Read(error)) => return Err(error),
+            // Without a valid length, the next batch cannot be located.
             Err(_) => break (position, RecordKind::Unknown),
         }
     };
@@ -308,6 +309,17 @@ fn spans_in_byte_range(
         spans.push(span(tail_start, tail_len, kind, String::new()));
     }
     Ok(spans)
+}
+
+/// Classifies a complete batch by whether it passes the broker's validation.
+fn batch_kind(
+    batches: &mut BatchReader<'_>,
+    batch: &LocatedBatchHeader,
+) -> Result<RecordKind, ReadError> {
+    Ok(match none_if_thrown(batches.ensure_valid(batch))? {
+        Some(()) => RecordKind::Message,
+        None => RecordKind::Bad,
+    })
 }
 
 /// Returns the partition and the offsets of a batch, such as `orders-0 #4–7`.

@@ -37,7 +37,7 @@ pub fn fetch(
     recovered: &RecoveredLogState,
     options: &RecoveryOptions,
     request: &FetchRequest,
-    image: StoreSnapshotPoint,
+    snapshot: StoreSnapshotPoint,
 ) -> Result<FetchResponse, ReadError> {
     let dir = StorePath::new(&request.partition);
     let mut segments: Vec<Segment<'_>> = list_segment_files(store, options)
@@ -49,9 +49,9 @@ pub fn fetch(
     let mut tracer = FetchTracer {
         disk: Overlay::over(store),
         store,
-        image,
+        snapshot,
         policy: requested_release(options).recovery_behavior(),
-        log_bounds: recovered.bounds(&request.partition, image),
+        log_bounds: recovered.bounds(&request.partition, snapshot),
         steps: Vec::new(),
     };
     let status = match request.from {
@@ -82,7 +82,7 @@ impl<'s> Segment<'s> {
 struct FetchTracer<'s> {
     disk: Overlay,
     store: &'s Store,
-    image: StoreSnapshotPoint,
+    snapshot: StoreSnapshotPoint,
     policy: ReleaseBehavior,
     /// The log start and end offsets, if a simulated startup has determined them.
     log_bounds: Option<(i64, i64)>,
@@ -93,7 +93,7 @@ impl FetchTracer<'_> {
     fn add_step(&mut self, id: &str, facts: Facts, place: Option<Location>) {
         self.steps.push(FetchStep {
             why: Explanation::new(id, facts),
-            place: place.map(|place| place.in_snapshot(self.image)),
+            place: place.map(|place| place.in_snapshot(self.snapshot)),
             target: None,
         });
     }
@@ -268,7 +268,7 @@ impl FetchTracer<'_> {
             why: Explanation::new("record", facts),
             place: None,
             target: Some(TargetMessage {
-                place: location.in_snapshot(self.image),
+                place: location.in_snapshot(self.snapshot),
                 log_offset: record.offset,
                 label: format!("{} #{}", log.path.parent(), record.offset),
                 fate: RowFate::Kept,

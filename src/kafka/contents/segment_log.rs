@@ -82,8 +82,8 @@ pub(crate) struct SegmentBatchLookup<'s> {
 #[derive(Clone, Debug)]
 pub(crate) struct BatchWithOffsets {
     pub batch: LocatedBatchHeader,
-    pub base: i64,
-    pub last: i64,
+    pub base_offset: i64,
+    pub last_offset: i64,
 }
 
 impl SegmentBatchLookup<'_> {
@@ -107,19 +107,23 @@ impl SegmentBatchLookup<'_> {
         let last = none_if_thrown(batch.last_offset(self.path))?;
         Ok(base
             .zip(last)
-            .map(|(base, last)| BatchWithOffsets { batch, base, last }))
+            .map(|(base_offset, last_offset)| BatchWithOffsets {
+                batch,
+                base_offset,
+                last_offset,
+            }))
     }
 
     /// Returns the batch that contains `offset`.
     pub fn batch_containing(&mut self, offset: i64) -> Result<Option<BatchWithOffsets>, ReadError> {
         let from = match self.current.take() {
-            Some(current) if current.base <= offset => current.batch.position,
+            Some(current) if current.base_offset <= offset => current.batch.position,
             _ => self.search_start_position(offset)?,
         };
         self.batches.skip_to(from);
         while let Some(spanned) = self.next_batch_with_offsets()? {
-            if spanned.last >= offset {
-                let holds = spanned.base <= offset;
+            if spanned.last_offset >= offset {
+                let holds = spanned.base_offset <= offset;
                 self.current = Some(spanned.clone());
                 return Ok(holds.then_some(spanned));
             }
@@ -135,7 +139,7 @@ impl SegmentBatchLookup<'_> {
         };
         let is_correct = self
             .valid_batch_at(position)?
-            .is_some_and(|batch| batch.base <= offset);
+            .is_some_and(|batch| batch.base_offset <= offset);
         Ok(if is_correct { position } else { 0 })
     }
 
@@ -161,15 +165,17 @@ impl SegmentBatchLookup<'_> {
             let mut bytes = [0; OFFSET_ENTRY_LEN];
             file.read_exact_at(entry_start, &mut bytes)
                 .map_err(|error| error.in_file(path.as_str()))?;
-            match IndexEntry::read(IndexFileKind::Offsets, base, &bytes) {
-                Some(IndexEntry::Offset {
-                    offset: indexed_offset,
-                    position,
-                }) if indexed_offset <= offset => {
-                    floor_position = pos_of(position.into());
-                    low = middle.saturating_add(1);
-                }
-                _ => high = middle,
+            let entry = IndexEntry::read(IndexFileKind::Offsets, base, &bytes);
+            if let Some(IndexEntry::Offset {
+                offset: indexed_offset,
+                position,
+            }) = entry
+                && indexed_offset <= offset
+            {
+                floor_position = pos_of(position.into());
+                low = middle.saturating_add(1);
+            } else {
+                high = middle;
             }
         }
         Ok(Some(floor_position))
@@ -186,10 +192,10 @@ impl SegmentBatchLookup<'_> {
         TargetMessage {
             place: Location::before(self.path, position, span.batch.size).in_snapshot(self.image),
             log_offset: on_axis.unwrap_or(-1),
-            label: if span.base == span.last {
-                format!("{dir} #{}", span.base)
+            label: if span.base_offset == span.last_offset {
+                format!("{dir} #{}", span.base_offset)
             } else {
-                format!("{dir} #{}–{}", span.base, span.last)
+                format!("{dir} #{}–{}", span.base_offset, span.last_offset)
             },
             // `known` describes the files before recovery. A batch that is read from the files
             // after recovery has necessarily been kept.

@@ -146,7 +146,6 @@ impl ClusterImage {
             .collect();
         if let Some((snapshot, name)) = newest_snapshot {
             replay.replay_snapshot(store, &dir.join(name), snapshot.end_offset)?;
-            replay.image.loads_version &= snapshot.end_offset > 0;
         } else if segments.keys().next() != Some(&0) {
             return Ok(None);
         }
@@ -367,6 +366,10 @@ impl MetadataReplay {
             self.image.torn_snapshot = Some(Location::before(path, end_position, 0));
         }
         self.image.snapshot_lacks_version = self.image.version_level.is_none();
+        // A controller does not load the snapshot at offset 0, but copies its records to a new log.
+        if end_offset <= 0 {
+            self.image.loads_version = false;
+        }
         self.image.end = end_offset;
         Ok(())
     }

@@ -111,22 +111,23 @@ pub fn find_meta_properties_error(
     })
 }
 
-/// Returns the first cluster id or node id that differs from an earlier one or from `node_id`, or
-/// the first directory id that is reserved or repeated.
+/// Returns the first cluster id or node id that differs from an earlier one or from the configured
+/// one, or the first directory id that is reserved or repeated.
 fn find_id_conflict(
     all_ids: &[&MetaPropertiesIds],
-    mut node_id: Option<i32>,
+    configured_node_id: Option<i32>,
 ) -> Option<MetaPropertiesError> {
-    let mut cluster_id = None;
+    let expected_cluster_id = all_ids.iter().find_map(|ids| ids.cluster.as_ref());
+    let expected_node_id = configured_node_id.or_else(|| all_ids.iter().find_map(|ids| ids.node));
     let mut directory_ids = BTreeSet::new();
     for ids in all_ids {
         if let Some(stored) = &ids.cluster
-            && stored != *cluster_id.get_or_insert(stored)
+            && Some(stored) != expected_cluster_id
         {
             return Some(MetaPropertiesError::Cluster);
         }
         if let Some(stored) = ids.node
-            && stored != *node_id.get_or_insert(stored)
+            && Some(stored) != expected_node_id
         {
             return Some(MetaPropertiesError::Node { stored });
         }
@@ -167,13 +168,25 @@ pub fn finding(store: &Store, options: &RecoveryOptions) -> Option<Finding> {
         bytes: bytes.as_deref(),
         has_metadata_log,
     };
-    let (id, facts) = match find_meta_properties_error(&[dir], node_id)? {
+    let error = find_meta_properties_error(&[dir], node_id)?;
+    single_directory_finding(store, &path, error, node_id)
+}
+
+/// Describes an error in the `meta.properties` at `path`, which was checked on its own.
+fn single_directory_finding(
+    store: &Store,
+    path: &StorePath,
+    error: MetaPropertiesError,
+    configured_node_id: Option<i32>,
+) -> Option<Finding> {
+    let (id, facts) = match error {
         MetaPropertiesError::Missing if is_empty_directory(store) => (NOT_FORMATTED, facts! {}),
         MetaPropertiesError::Missing => (ids::K_IDS_MISSING, facts! {}),
         MetaPropertiesError::Unreadable(key) => (ids::K_IDS_UNREADABLE, facts! { key = key }),
+        // A single directory's node id can conflict only with a configured one.
         MetaPropertiesError::Node { stored } => (
             ids::K_IDS_NODE,
-            facts! { stored = stored, node = node_id.unwrap_or(stored) },
+            facts! { stored = stored, node = configured_node_id? },
         ),
         MetaPropertiesError::DirectoryId => {
             (ids::K_IDS_UNREADABLE, facts! { key = "directory.id" })
@@ -181,7 +194,7 @@ pub fn finding(store: &Store, options: &RecoveryOptions) -> Option<Finding> {
         // These errors need more than one directory.
         MetaPropertiesError::Cluster | MetaPropertiesError::MetadataLog => return None,
     };
-    Some(startup_refusal_finding(id, &path, facts))
+    Some(startup_refusal_finding(id, path, facts))
 }
 
 /// Returns true if the directory has no file but the lock that a failed startup can leave.

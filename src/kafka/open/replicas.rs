@@ -65,14 +65,16 @@ impl NodeReplicationState {
         let is_broker_only = roles.is_some_and(|roles| roles.trim() == "broker");
         let has_other_controllers = is_broker_only || voters.iter().any(is_other_node);
 
+        // The metadata is of use only if this node can be found in it.
+        let usable_image = if node_id.is_some() { image } else { None };
+        let is_only_broker =
+            usable_image.is_some_and(|image| !image.registered.keys().any(is_other_node));
+        let is_only_controller = !voters.is_empty() && !has_other_controllers;
+        let is_single_node = is_only_broker && is_only_controller;
+
         let mut partitions = BTreeMap::new();
         let mut assigned = Vec::new();
-        let mut is_single_node = false;
-        // The metadata is of use only if this node can be found in it.
-        let image = node_id.and(image);
-        if let Some(image) = image
-            && let Some(node_id) = node_id
-        {
+        if let (Some(image), Some(node_id)) = (image, node_id) {
             for (topic, _, partition, assignment) in image.partitions() {
                 let name = format!("{topic}-{partition}");
                 if assignment.replicas.contains(&node_id) {
@@ -80,11 +82,9 @@ impl NodeReplicationState {
                 }
                 partitions.insert(name, partition_role(assignment, node_id, image, options));
             }
-            let has_other_brokers = image.registered.keys().any(is_other_node);
-            is_single_node = !voters.is_empty() && !has_other_controllers && !has_other_brokers;
         }
 
-        let (unlisted_role, source) = default_role(store, options, image, is_single_node);
+        let (unlisted_role, source) = default_role(store, options, usable_image, is_single_node);
         Self {
             partitions,
             unlisted_role,
