@@ -132,25 +132,7 @@ fn write_check_results(report: &ReportContext<'_>, document: &mut Document) {
 /// Lists the step that decides the verdict and the steps that lose, rebuild or limit something.
 /// Only the first few steps of each rule get a row.
 fn write_decisive_steps(report: &ReportContext<'_>, document: &mut Document) {
-    let outcome = report.outcome;
-    let deciding = selection::deciding_step(outcome);
-    let is_decisive = |step: &&Step| {
-        step.phase != Phase::Shutdown
-            && (step.number == deciding || steps::tone(outcome, step) != Tone::Plain)
-    };
-    let mut count_by_rule: BTreeMap<&str, usize> = BTreeMap::new();
-    let mut listed = Vec::new();
-    for step in outcome.trace.steps.iter().filter(is_decisive) {
-        let count = count_by_rule.entry(&step.rule).or_default();
-        *count = count.saturating_add(1);
-        if *count <= max_examples(step) || step.number == deciding {
-            listed.push((step, *count));
-        }
-    }
-    let rows = listed.into_iter().map(|(step, ordinal)| {
-        let total = count_by_rule.get(&*step.rule).copied().unwrap_or(0);
-        decisive_step_row(report, step, ordinal, total)
-    });
+    let rows = decisive_step_rows(report);
     let columns = [
         ColumnKey::Number(keys::REPORT_STEP),
         ColumnKey::Text(keys::REPORT_STEP_DOES),
@@ -158,6 +140,31 @@ fn write_decisive_steps(report: &ReportContext<'_>, document: &mut Document) {
         ColumnKey::Text(keys::REPORT_RULE),
     ];
     document.titled_table(keys::REPORT_STEPS, columns, rows, usize::MAX);
+}
+
+/// Returns the rows of the decisive steps, in step order.
+fn decisive_step_rows(report: &ReportContext<'_>) -> Vec<[Sentence; 4]> {
+    let outcome = report.outcome;
+    let deciding = selection::deciding_step(outcome);
+    let is_decisive = |step: &&Step| {
+        step.phase != Phase::Shutdown
+            && (step.number == deciding || steps::tone(outcome, step) != Tone::Plain)
+    };
+    let mut steps_by_rule: BTreeMap<&str, Vec<&Step>> = BTreeMap::new();
+    for step in outcome.trace.steps.iter().filter(is_decisive) {
+        steps_by_rule.entry(&step.rule).or_default().push(step);
+    }
+    let mut rows = Vec::new();
+    for rule_steps in steps_by_rule.values() {
+        for (ordinal, step) in (1..).zip(rule_steps) {
+            if ordinal <= max_examples(step) || step.number == deciding {
+                let row = decisive_step_row(report, step, ordinal, rule_steps.len());
+                rows.push((step.number, row));
+            }
+        }
+    }
+    rows.stable_sort_by_key(|(number, _)| *number);
+    rows.into_iter().map(|(_, row)| row).collect()
 }
 
 /// Returns how many steps of this step's rule are listed. Rebuilding queue or index entries is
@@ -322,6 +329,7 @@ fn write_settings(report: &ReportContext<'_>, document: &mut Document) {
     document.titled_table(keys::REPORT_SETTINGS, columns, rows, usize::MAX);
 }
 
+/// Lists the input files with their checksums, if those were computed.
 fn write_input_files(report: &ReportContext<'_>, document: &mut Document) {
     let Some(inputs) = &report.evidence.inputs else {
         return;
@@ -331,8 +339,7 @@ fn write_input_files(report: &ReportContext<'_>, document: &mut Document) {
         keys::REPORT_DIGEST,
         &facts! { digest = inputs::digest(inputs) },
     );
-    let rows = inputs.iter();
-    let rows = rows.map(|input| {
+    let rows = inputs.iter().map(|input| {
         [
             monospace(input.path.as_str()),
             count_cell(input.length),

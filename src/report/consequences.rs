@@ -94,13 +94,7 @@ fn write_affected_consumers(report: &ReportContext<'_>, document: &mut Document)
         .collect();
     document.heading(keys::REPORT_CONCERNED);
     if incident_sentences.is_empty() && rows.is_empty() {
-        let key = if !report.outcome.end.gets_ready() {
-            keys::REPORT_CONCERNED_WAITING
-        } else if offsets.groups.is_empty() {
-            keys::POSITIONS_NONE
-        } else {
-            keys::REPORT_CONCERNED_NONE
-        };
+        let key = no_affected_consumers_key(report, &offsets.groups);
         document.add_translated_paragraph(key, &facts! {});
     }
     document.list(incident_sentences);
@@ -110,6 +104,17 @@ fn write_affected_consumers(report: &ReportContext<'_>, document: &mut Document)
         ColumnKey::Text(keys::REPORT_EFFECT),
     ];
     document.table(columns, rows, MAX_ROWS);
+}
+
+/// Returns the key of the text that says why no consumer is listed as affected.
+fn no_affected_consumers_key(report: &ReportContext<'_>, groups: &[GroupProgress]) -> &'static str {
+    if !report.outcome.end.gets_ready() {
+        keys::REPORT_CONCERNED_WAITING
+    } else if groups.is_empty() {
+        keys::POSITIONS_NONE
+    } else {
+        keys::REPORT_CONCERNED_NONE
+    }
 }
 
 fn affected_group_row(group: &GroupProgress, language: Language) -> [Sentence; 3] {

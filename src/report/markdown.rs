@@ -45,17 +45,7 @@ fn render_details(report: &ReportContext<'_>, title: &str, blocks: &[Block]) -> 
 fn render_block(report: &ReportContext<'_>, block: &Block) -> Option<String> {
     Some(match block {
         Block::Notice(notice) => format!("> {}", render_sentence(notice)),
-        Block::Metadata(lines) => {
-            let colon = report.translate(keys::VERDICT_COLON);
-            let render_item = |(label, value): &(&str, String)| {
-                format!("{}{colon}{}", render_text(label), render_text(value))
-            };
-            lines
-                .iter()
-                .map(render_item)
-                .collect::<Vec<_>>()
-                .join(" · ")
-        }
+        Block::Metadata(items) => render_metadata(report, items),
         Block::Headline(_, headline) => format!("**{}**", render_text(&headline.to_string())),
         Block::Heading(heading) => format!("## {heading}"),
         Block::Paragraph(text) | Block::Redaction(text) => render_sentence(text),
@@ -73,6 +63,16 @@ fn render_block(report: &ReportContext<'_>, block: &Block) -> Option<String> {
         Block::Details(title, blocks) => render_details(report, title, blocks),
         Block::Appendix(heading) => format!("# {heading}"),
     })
+}
+
+/// Renders labelled values on one line.
+fn render_metadata(report: &ReportContext<'_>, items: &[(&str, String)]) -> String {
+    let colon = report.translate(keys::VERDICT_COLON);
+    let rendered: Vec<String> = items
+        .iter()
+        .map(|(label, value)| format!("{}{colon}{}", render_text(label), render_text(value)))
+        .collect();
+    rendered.join(" · ")
 }
 
 /// Renders the author's text with its paragraphs and line breaks, and without any other markup.

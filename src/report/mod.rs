@@ -88,19 +88,7 @@ pub struct ReportOptions {
 
 /// Renders a report. Sections for analyses that were not run are left out.
 pub fn report(mut evidence: Evidence, options: &ReportOptions) -> String {
-    // A report does not include the broker's in-memory state.
-    evidence.outcome.state = None;
-    // The findings from opening the store come before those of its recovery.
-    let open_findings = std::mem::take(&mut evidence.findings);
-    evidence.outcome.findings.splice(0..0, open_findings);
-    remove_unused_inputs(&mut evidence);
-    if !options.with_names {
-        evidence.redact(&mut Aliases::default());
-    }
-    evidence.outcome.advice = Some(advice::advice_for_json(
-        &evidence.outcome,
-        evidence.plans.as_deref(),
-    ));
+    prepare_evidence(&mut evidence, options);
     match options.format {
         Format::Html => html::render(&ReportContext::new(&evidence, options)),
         Format::Markdown => markdown::render(&ReportContext::new(&evidence, options)),
@@ -113,6 +101,24 @@ pub fn report(mut evidence: Evidence, options: &ReportOptions) -> String {
             }
         }
     }
+}
+
+/// Reduces the evidence to what a report may show, and adds the advice.
+fn prepare_evidence(evidence: &mut Evidence, options: &ReportOptions) {
+    // A report does not include the broker's in-memory state.
+    evidence.outcome.state = None;
+    // The findings from opening the store come before those of its recovery.
+    let open_findings = std::mem::take(&mut evidence.findings);
+    evidence.outcome.findings.splice(0..0, open_findings);
+    remove_unused_inputs(evidence);
+    if !options.with_names {
+        evidence.redact(&mut Aliases::default());
+    }
+    // Redaction removes the advice, so it is rendered afterwards.
+    evidence.outcome.advice = Some(advice::advice_for_json(
+        &evidence.outcome,
+        evidence.plans.as_deref(),
+    ));
 }
 
 /// Removes the files that recovery does not read from the list of input files.

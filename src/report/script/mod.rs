@@ -212,19 +212,13 @@ fn append_copy_commands(
     directory: &PlannedDirectory<'_>,
     listing: &FileListing,
 ) {
-    const BLOCK_BYTES: u64 = 4096;
-    const BLOCKS_PER_MIB: u64 = 256;
     let folders = folders_to_create(directory, listing);
     let files: Vec<_> = listing
         .iter()
         .filter(|(input, _)| !is_lost_and_found(&input.path))
         .collect();
-    // The copy needs one block for each folder, and none for the trailing zeros of a file.
-    let needed_blocks = files
-        .iter()
-        .map(|(_, data_length)| data_length.div_ceil(BLOCK_BYTES))
-        .fold(u64_of(folders.len()), u64::saturating_add);
-    let needed_mib = needed_blocks.div_ceil(BLOCKS_PER_MIB);
+    let data_lengths = files.iter().map(|(_, data_length)| *data_length);
+    let needed_mib = disk_space_mib(folders.len(), data_lengths);
     let name = shell_quote(directory.folder.as_str());
     append_line(text, &format!("\nbegin {name} {needed_mib}"));
     for folder in &folders {
@@ -237,6 +231,17 @@ fn append_copy_commands(
         .iter()
         .filter(|(input, _)| !is_configuration(input.path.name()));
     append_line(text, &format!("no_more_than {}\n", data_files.count()));
+}
+
+/// Estimates the disk space of a copy. A folder takes one block. `data_lengths` are the lengths of
+/// the files without their trailing zeros, which take no space.
+fn disk_space_mib(folder_count: usize, data_lengths: impl Iterator<Item = u64>) -> u64 {
+    const BLOCK_BYTES: u64 = 4096;
+    const BLOCKS_PER_MIB: u64 = 256;
+    data_lengths
+        .map(|length| length.div_ceil(BLOCK_BYTES))
+        .fold(u64_of(folder_count), u64::saturating_add)
+        .div_ceil(BLOCKS_PER_MIB)
 }
 
 /// Returns the folders of a directory and all ancestors of its files, without `lost+found`.
@@ -298,11 +303,11 @@ fn append_startup_instructions(
     append_path_settings(text, layout, language);
     for edit in plan.steps() {
         if let Edit::Set { setting, value } = edit {
-            append_say(text, &Sentence::plain(&format!("{setting}={value}")));
+            append_setting(text, setting, value);
         }
     }
     for (setting, value) in &plan.retention {
-        append_say(text, &Sentence::plain(&format!("{setting}={value}")));
+        append_setting(text, setting, value);
     }
     for caveat in plans::describe_caveats_and_side_effects(plan, language) {
         append_say(text, &caveat);
@@ -315,6 +320,11 @@ fn append_startup_instructions(
         let facts = facts! { line = &line.text };
         append_say(text, &language.sentence(keys::PLAN_EXPECT_LOG, &facts));
     }
+}
+
+/// Adds a command that prints one line of the broker's configuration.
+fn append_setting(text: &mut String, setting: &str, value: &str) {
+    append_say(text, &Sentence::plain(&format!("{setting}={value}")));
 }
 
 /// Adds commands that print the settings that point the broker to the copy.
