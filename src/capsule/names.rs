@@ -44,7 +44,10 @@ pub(super) fn find_alias_table(
     evidence: &Evidence,
     capsule_fingerprint: &str,
 ) -> Result<AliasTable, Vec<Finding>> {
-    let predates_fingerprints = manifest.evidence_version == 1;
+    // A table without a fingerprint is accepted only for format 1, and only if its aliases fit.
+    let fits_without_fingerprint = |table: &AliasTable| {
+        manifest.evidence_version == 1 && matches_capsule_aliases(table, manifest, evidence)
+    };
     let mut warnings = Vec::new();
     let mut matches_by_aliases = Vec::new();
     for (path, file) in input_files.files().filter(|(path, _)| is_names_file(path)) {
@@ -57,11 +60,7 @@ pub(super) fn find_alias_table(
         };
         match table.get(FINGERPRINT_KEY) {
             Some(fingerprint) if fingerprint == capsule_fingerprint => return Ok(table),
-            None if predates_fingerprints
-                && matches_capsule_aliases(&table, manifest, evidence) =>
-            {
-                matches_by_aliases.push((path, table))
-            }
+            None if fits_without_fingerprint(&table) => matches_by_aliases.push((path, table)),
             _ => warnings.push(warning(ids::NAMES_OF_ANOTHER, path, String::new())),
         }
     }

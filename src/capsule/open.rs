@@ -62,14 +62,7 @@ fn read_capsule(
         .map_err(|reason| invalid_capsule(&evidence_path, reason))?;
     if !manifest.with_names {
         let fingerprint = names::fingerprint(manifest.made, &encoded);
-        match names::find_alias_table(input_files, &manifest, &evidence, &fingerprint) {
-            Ok(table) => {
-                let mut aliases = Aliases::for_restoring_real_names(&table);
-                evidence.rename(&mut aliases);
-                manifest.apply_aliases(&mut aliases);
-            }
-            Err(warnings) => evidence.findings.extend(warnings),
-        }
+        restore_real_names(input_files, &fingerprint, &mut manifest, &mut evidence);
     }
     let evidence = Rc::new(evidence);
 
@@ -84,6 +77,24 @@ fn read_capsule(
         evidence,
         store,
     })
+}
+
+/// Undoes the redaction if `input_files` include the capsule's alias table. Otherwise the aliases
+/// remain, and each rejected table becomes a warning.
+fn restore_real_names(
+    input_files: &Store,
+    fingerprint: &str,
+    manifest: &mut Manifest,
+    evidence: &mut Evidence,
+) {
+    match names::find_alias_table(input_files, manifest, evidence, fingerprint) {
+        Ok(table) => {
+            let mut aliases = Aliases::for_restoring_real_names(&table);
+            evidence.rename(&mut aliases);
+            manifest.apply_aliases(&mut aliases);
+        }
+        Err(warnings) => evidence.findings.extend(warnings),
+    }
 }
 
 /// Parses a manifest, and rejects one in a format that this version does not read.
@@ -118,8 +129,8 @@ fn invalid_capsule(path: &StorePath, reason: String) -> ReadError {
     }
 }
 
-/// Rebuilds a store from the byte ranges that a capsule includes, which are stored back to back
-/// in `bytes`. Reading any other range fails and says why.
+/// Rebuilds a store from the pieces of files that a capsule includes, which are stored back to back
+/// in `bytes`. Reading outside these pieces fails and says why.
 fn store_from_included_ranges(manifest: &Manifest, bytes: &Rc<dyn ReadAt>) -> Store {
     let reason = if manifest.with_names {
         REASON_NOT_INCLUDED
@@ -141,6 +152,7 @@ fn store_from_included_ranges(manifest: &Manifest, bytes: &Rc<dyn ReadAt>) -> St
             });
             offset_in_bytes = offset_in_bytes.saturating_add(length);
         }
+        // The manifest's order gives the offsets in `bytes`, so sorting must come last.
         pieces.stable_sort_by_key(|piece| piece.offset);
         let partial_file = PartialFile {
             size: file.length,

@@ -263,11 +263,12 @@ impl LossTable {
         reread: RereadLossesCallback<'_>,
     ) -> Result<LostRows, ReadError> {
         let is_unfiltered = *filter == LossFilter::default();
-        let cached = match &self.filtered {
+        let matching_buffer = match &self.filtered {
             Some((last_filter, buffer)) if last_filter == filter => Some(buffer),
-            _ => is_unfiltered.then_some(&self.all),
+            _ if is_unfiltered => Some(&self.all),
+            _ => None,
         };
-        if let Some(rows) = cached.and_then(|buffer| buffer.rows(range.clone())) {
+        if let Some(rows) = matching_buffer.and_then(|buffer| buffer.rows(range.clone())) {
             return Ok(rows);
         }
         // Free the old buffer first, so that at most two exist at a time.

@@ -85,11 +85,12 @@ impl SlaveTruncationAction {
         let master_end = master.commit_log?.max_offset;
         let slave_epochs = &slave_replica.epochs;
         if slave_epochs.is_empty() {
+            // With no epochs to compare, the slave resumes at the end of its own log.
             return Some(Self::Unasked);
         }
         // The new master gets an epoch above all known ones, because epochs only increase.
-        let latest = slave_epochs.last().max(master_replica.epochs.last());
-        let next_epoch = latest.map_or(1, |(epoch, _)| epoch.saturating_add(1));
+        let latest_epoch = slave_epochs.last().max(master_replica.epochs.last());
+        let next_epoch = latest_epoch.map_or(1, |(epoch, _)| epoch.saturating_add(1));
         let master_epochs = master_replica.as_master(master_end, next_epoch);
         let consistent_point = |end| slave_epochs.consistent_point(slave_end, &master_epochs, end);
         // The slave truncates to the last offset on which the epochs agree. That is `offset` if it
@@ -97,6 +98,7 @@ impl SlaveTruncationAction {
         let (Some(offset), Some(later_offset)) =
             (consistent_point(master_end), consistent_point(i64::MAX))
         else {
+            // The nodes share no epoch, so the slave can never follow this master.
             return Some(Self::Never);
         };
         let bytes = slave_end.saturating_sub(offset);
@@ -277,15 +279,14 @@ impl NodePairComparison {
         let right_time = right_queue.and_then(|queue| queue.last_update);
         let times_differ = left_time.is_some() && right_time.is_some() && left_time != right_time;
         let has_same_end = left.max_offset == right.max_offset;
-        let is_forked = has_same_end && times_differ;
-        if has_same_end && !is_forked {
+        if has_same_end && !times_differ {
             return;
         }
         // Count only the extra messages that the node with the longer queue still has. Messages
         // that its retention has already deleted cannot be saved by choosing that node.
-        let extra_messages = |longer: LogEnds, shorter: LogEnds| {
-            let first_extra = shorter.max_offset.max(longer.min_offset);
-            pos_of(longer.max_offset.saturating_sub(first_extra))
+        let extra_messages = |queue: LogEnds, other: LogEnds| {
+            let first_extra = other.max_offset.max(queue.min_offset);
+            pos_of(queue.max_offset.saturating_sub(first_extra))
         };
         self.left.lost = self.left.lost.saturating_add(extra_messages(right, left));
         self.right.lost = self.right.lost.saturating_add(extra_messages(left, right));
@@ -294,7 +295,7 @@ impl NodePairComparison {
             queue_id,
             left,
             right,
-            is_forked,
+            is_forked: has_same_end && times_differ,
         });
     }
 

@@ -32,15 +32,16 @@ impl QueueOrIndexEntryList {
     /// Returns the list of up to `count` rows that starts at row `from`.
     pub fn part(&self, from: u64, count: u64) -> QueueOrIndexEntryList {
         let mut pieces = Vec::new();
-        let end = from.saturating_add(count);
-        let mut piece_start = 0u64;
+        let end_row = from.saturating_add(count);
+        let mut piece_first_row = 0u64;
         for piece in &self.pieces {
-            let piece_end = piece_start.saturating_add(piece.count);
-            let overlap_start = from.max(piece_start);
-            let overlap_end = end.min(piece_end);
+            let piece_end_row = piece_first_row.saturating_add(piece.count);
+            let overlap_start = from.max(piece_first_row);
+            let overlap_end = end_row.min(piece_end_row);
             if overlap_start < overlap_end {
-                let skipped_rows = overlap_start.saturating_sub(piece_start);
-                let skipped_bytes = skipped_rows.saturating_mul(piece.step);
+                let skipped_rows = overlap_start.saturating_sub(piece_first_row);
+                let bytes_per_row = piece.step;
+                let skipped_bytes = skipped_rows.saturating_mul(bytes_per_row);
                 pieces.push(FileEntryRange {
                     start: piece.start.saturating_add(skipped_bytes),
                     first: piece.first.saturating_add(long_of(skipped_rows)),
@@ -48,7 +49,7 @@ impl QueueOrIndexEntryList {
                     ..piece.clone()
                 });
             }
-            piece_start = piece_end;
+            piece_first_row = piece_end_row;
         }
         QueueOrIndexEntryList {
             pieces,

@@ -79,9 +79,13 @@ pub struct EntryLogRange {
 pub struct LaneState {
     pub lane: Lane,
     pub end: LaneEnd,
+    /// True once recovery has created the lane or set its end.
     pub known: bool,
+    /// The number of entries that recovery has rebuilt.
     pub rebuilt: i64,
+    /// The number of entries that recovery has truncated or deleted.
     pub cut: i64,
+    /// The ranges of the log whose entries recovery has read or changed, in step order.
     pub stretches: Vec<EntryLogRange>,
 }
 
@@ -269,23 +273,23 @@ impl LaneState {
         how: LaneMove,
         totals: &mut RebuiltAndTruncatedCounts,
     ) {
-        let added_entries = to.entries.saturating_sub(from.entries);
+        let entry_delta = to.entries.saturating_sub(from.entries);
         // The first rebuild of a queue or index file starts at the first rebuilt message. A later
         // rebuild continues from the current end.
         let continues_rebuild = how == LaneMove::Rebuilt && self.rebuilt > 0;
-        let start = if continues_rebuild { self.end } else { from };
+        let range_start = if continues_rebuild { self.end } else { from };
         self.end = to;
         self.known = true;
         match how {
             // The entries were only renumbered, so no range was read.
-            LaneMove::Read if added_entries < 0 => return,
+            LaneMove::Read if entry_delta < 0 => return,
             LaneMove::Read => {}
             LaneMove::Rebuilt => {
-                self.rebuilt = self.rebuilt.saturating_add(added_entries);
-                totals.rebuilt = totals.rebuilt.saturating_add(added_entries);
+                self.rebuilt = self.rebuilt.saturating_add(entry_delta);
+                totals.rebuilt = totals.rebuilt.saturating_add(entry_delta);
                 // An empty lane has a negative start, and now begins at the rebuilt entries.
                 if self.lane.log_start < 0 {
-                    self.lane.log_start = start.log_offset.max(0);
+                    self.lane.log_start = range_start.log_offset.max(0);
                 }
             }
             LaneMove::Cut | LaneMove::Destroyed => {
@@ -295,9 +299,9 @@ impl LaneState {
             }
         }
         let range = EntryLogRange {
-            from: start.log_offset.min(to.log_offset),
-            to: start.log_offset.max(to.log_offset),
-            entries: added_entries.saturating_abs(),
+            from: range_start.log_offset.min(to.log_offset),
+            to: range_start.log_offset.max(to.log_offset),
+            entries: entry_delta.saturating_abs(),
             how,
         };
         self.record_range(range, continues_rebuild);

@@ -22,7 +22,7 @@ pub(super) struct Entry {
     /// The normalised lines.
     pub text: String,
     /// The number of each line in the file.
-    pub numbers: Vec<u64>,
+    pub line_numbers: Vec<u64>,
     /// The index of the line at which a stack trace begins.
     pub trace: Option<usize>,
     /// True if the trace names its exception, which an excerpt may have omitted.
@@ -39,7 +39,7 @@ impl Entry {
         Self {
             level,
             text: String::new(),
-            numbers: Vec::new(),
+            line_numbers: Vec::new(),
             trace: None,
             has_exception: false,
         }
@@ -47,12 +47,12 @@ impl Entry {
 
     fn push_line(&mut self, line: &str, kind: &LineKind, number: u64) {
         if matches!(kind, LineKind::Exception | LineKind::Trace) {
-            self.trace.get_or_insert(self.numbers.len());
+            self.trace.get_or_insert(self.line_numbers.len());
             self.has_exception |= exception_start(line).is_some();
         }
         self.text.push_str(line);
         self.text.push('\n');
-        self.numbers.push(number);
+        self.line_numbers.push(number);
     }
 
     /// Returns the stack trace alone.
@@ -61,7 +61,7 @@ impl Entry {
         Some(Self {
             level: Level::None,
             text: Vec::from_iter(self.text.lines().skip(start)).join("\n"),
-            numbers: self.numbers.get(start..)?.to_vec(),
+            line_numbers: self.line_numbers.get(start..)?.to_vec(),
             trace: Some(0),
             has_exception: self.has_exception,
         })
@@ -99,7 +99,7 @@ pub(super) fn for_each_entry(log: &str, first_line: u64, visit: &mut dyn FnMut(&
 
 fn continues(entry: &Entry, kind: &LineKind) -> bool {
     let is_logged = entry.level != Level::None;
-    entry.numbers.len() < MAX_LINES
+    entry.line_numbers.len() < MAX_LINES
         && match kind {
             LineKind::Logged(_) => false,
             LineKind::Exception => is_logged && entry.trace.is_none(),

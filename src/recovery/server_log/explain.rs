@@ -163,6 +163,15 @@ struct CatalogMatch<'c> {
     subject: String,
 }
 
+/// Limits `text` to `MAX_QUOTED_CHARS` characters, and marks an omission with an ellipsis.
+fn shorten_quote(text: &str) -> String {
+    let mut quote: String = text.chars().take(MAX_QUOTED_CHARS).collect();
+    if quote.len() < text.len() {
+        quote.push('…');
+    }
+    quote
+}
+
 /// The state of reading one file.
 struct LogScan<'c> {
     catalog: &'c LogCatalog,
@@ -248,22 +257,30 @@ impl<'c> LogScan<'c> {
     /// Returns the catalog line that `entry` matches, and records its event unless the line only
     /// gives context.
     fn explain_entry(&mut self, entry: &Entry) -> Option<&'c KnownLine> {
+        let matched = self.match_catalog(entry)?;
+        let known = matched.known;
+        // The conditions of later lines depend on these. `OTHER` is no specific rule or finding, so
+        // it does not replace the subject's previous line.
+        self.seen_ids.insert(known.id);
+        if known.id != OTHER {
+            self.last_id_by_subject
+                .insert(matched.subject.clone(), known.id);
+        }
+        if known.impact != Impact::Context {
+            self.escalate_pending_event(known, &matched.facts);
+            self.add_known(entry, matched);
+        }
+        Some(known)
+    }
+
+    /// Records the event of an entry that matches a catalog line.
+    fn add_known(&mut self, entry: &Entry, matched: CatalogMatch<'_>) {
         let CatalogMatch {
             known,
             line_index,
             facts,
             subject,
-        } = self.match_catalog(entry)?;
-        // The conditions of later lines depend on these. `OTHER` is no specific rule or finding, so
-        // it does not replace the subject's previous line.
-        self.seen_ids.insert(known.id);
-        if known.id != OTHER {
-            self.last_id_by_subject.insert(subject.clone(), known.id);
-        }
-        if known.impact == Impact::Context {
-            return Some(known);
-        }
-        self.escalate_pending_event(known, &facts);
+        } = matched;
 
         let mut event = self.new_event(entry, line_index, known.id, known.impact);
         event.line.texts.clone_from(&known.texts);
@@ -280,7 +297,6 @@ impl<'c> LogScan<'c> {
             event.subject = subject;
         }
         self.add(event);
-        Some(known)
     }
 
     /// Returns the first line of the catalog that occurs in `entry` and whose condition holds.
@@ -338,14 +354,10 @@ impl<'c> LogScan<'c> {
     /// Creates an event without texts or facts, which quotes the line at `line_index` in `entry`.
     fn new_event(&self, entry: &Entry, line_index: usize, id: &str, impact: Impact) -> Event {
         let text = entry.text.lines().nth(line_index).unwrap_or_default();
-        let mut quote: String = text.chars().take(MAX_QUOTED_CHARS).collect();
-        if quote.len() < text.len() {
-            quote.push('…');
-        }
         let line = ExplainedLine {
             file: self.file.to_owned(),
-            line: entry.numbers.get(line_index).copied().unwrap_or(0),
-            quote,
+            line: entry.line_numbers.get(line_index).copied().unwrap_or(0),
+            quote: shorten_quote(text),
             count: 1,
             id: id.to_owned(),
             severity: match impact {
