@@ -155,15 +155,7 @@ pub fn outcome_lines(outcome: &Outcome, language: Language) -> Vec<String> {
 /// Renders the details that the summary leaves out: other versions, the byte totals, the
 /// partitions, every finding and every step.
 pub fn detail_lines(outcome: &Outcome, language: Language) -> Vec<String> {
-    let mut introduction = side_by_side::describe_other_releases(outcome, language);
-    introduction.push(startup_time::describe_startup_work_and_time(
-        outcome.ledger.read_bytes(),
-        outcome.counts.rebuilt(),
-        startup_time::DEFAULT_DISK_SPEED,
-        language,
-    ));
-    introduction.extend(startup_time::describe_scan_start(outcome, language));
-    let mut lines: Vec<String> = introduction.iter().map(plain_text).collect();
+    let mut lines = introduction_lines(outcome, language);
     lines.push(String::new());
     for tile in verdict(outcome, &final_store_state(outcome), language).tiles {
         lines.push(format!("{:>16}  {}", tile.shown, tile.label));
@@ -174,15 +166,28 @@ pub fn detail_lines(outcome: &Outcome, language: Language) -> Vec<String> {
     }
     if !outcome.findings.is_empty() {
         lines.push(String::new());
-    }
-    for finding in &outcome.findings {
-        lines.push(format!("! {}", language.finding(finding)));
+        for finding in &outcome.findings {
+            lines.push(format!("! {}", language.finding(finding)));
+        }
     }
     lines.push(String::new());
     for step in &outcome.trace.steps {
         lines.push(step_line(outcome, step, language));
     }
     lines
+}
+
+/// Describes the results of other releases, the duration of startup, and where the scan begins.
+fn introduction_lines(outcome: &Outcome, language: Language) -> Vec<String> {
+    let mut introduction = side_by_side::describe_other_releases(outcome, language);
+    introduction.push(startup_time::describe_startup_work_and_time(
+        outcome.ledger.read_bytes(),
+        outcome.counts.rebuilt(),
+        startup_time::DEFAULT_DISK_SPEED,
+        language,
+    ));
+    introduction.extend(startup_time::describe_scan_start(outcome, language));
+    introduction.iter().map(plain_text).collect()
 }
 
 /// Renders a step with its number, a symbol for its effect, its rule and its description.

@@ -21,26 +21,24 @@ pub fn queue_or_index_summaries<'o>(
     final_state: &'o StoreStateAtStep,
     kind: LaneKind,
 ) -> Vec<QueueOrIndexSummary<'o>> {
-    let lanes = final_state
+    let summaries: Vec<_> = final_state
         .lanes
         .iter()
-        .filter(|lane| lane.lane.kind == kind);
-    let summaries: Vec<_> = lanes
-        .map(|lane| QueueOrIndexSummary {
-            name: &lane.lane.name,
-            entries: Some(lane.end.entries),
-            cut: lane.cut,
-            rebuilt: lane.rebuilt,
+        .filter(|state| state.lane.kind == kind)
+        .map(|state| QueueOrIndexSummary {
+            name: &state.lane.name,
+            entries: Some(state.end.entries),
+            cut: state.cut,
+            rebuilt: state.rebuilt,
         })
         .collect();
     if !summaries.is_empty() {
         return summaries;
     }
-    let files = outcome
+    outcome
         .files
         .iter()
-        .filter(|file| file_rows::lane_of_role(&file.role) == Some(kind));
-    files
+        .filter(|file| file_rows::lane_of_role(&file.role) == Some(kind))
         .map(|file| QueueOrIndexSummary {
             name: file.path.as_str(),
             entries: None,

@@ -49,20 +49,7 @@ pub fn counts_by_verdict(partitions: &[PartitionFate]) -> Vec<(PartitionVerdict,
 /// Describes what recovery does to a partition.
 pub fn sentence(partition: &PartitionFate, language: Language) -> Sentence {
     const UNKNOWN_OFFSET: i64 = -1;
-    let log_end_decreases = partition.log_end.before > partition.log_end.after;
-    let key = match partition.verdict {
-        PartitionVerdict::Cut if log_end_decreases => keys::PARTITION_CUT_BACK,
-        PartitionVerdict::Cut if partition.cut_readable.bytes > 0 => keys::PARTITION_CUT_INSIDE,
-        PartitionVerdict::Cut => keys::PARTITION_CUT_TORN,
-        PartitionVerdict::Fails => keys::PARTITION_FAILS_WHAT,
-        PartitionVerdict::Offline => keys::PARTITION_OFFLINE_WHAT,
-        PartitionVerdict::Rebuilt => keys::PARTITION_REBUILT_WHAT,
-        PartitionVerdict::NotLoaded => keys::PARTITION_NOT_LOADED_WHAT,
-        PartitionVerdict::Kept => keys::PARTITION_KEPT_WHAT,
-        PartitionVerdict::NotRead => keys::PARTITION_NOT_READ_WHAT,
-        PartitionVerdict::ToDelete => keys::PARTITION_TO_DELETE_WHAT,
-    };
-    // All of these texts share one set of values.
+    // The texts of all verdicts share one set of values.
     let facts = facts! {
         cut = partition.cut_bytes(),
         records = partition.cut_readable.messages.unwrap_or(0),
@@ -74,7 +61,25 @@ pub fn sentence(partition: &PartitionFate, language: Language) -> Sentence {
         end = partition.log_end.after.unwrap_or(UNKNOWN_OFFSET),
         step = partition.steps.map_or(0, |(_, last)| i64::from(last)),
     };
-    language.sentence(key, &facts)
+    language.sentence(description_key(partition), &facts)
+}
+
+/// Returns the key of the text that describes a partition's verdict.
+fn description_key(partition: &PartitionFate) -> &'static str {
+    // `None` sorts first, so a log end that is known only before recovery counts as decreasing.
+    let log_end_decreases = partition.log_end.before > partition.log_end.after;
+    match partition.verdict {
+        PartitionVerdict::Cut if log_end_decreases => keys::PARTITION_CUT_BACK,
+        PartitionVerdict::Cut if partition.cut_readable.bytes > 0 => keys::PARTITION_CUT_INSIDE,
+        PartitionVerdict::Cut => keys::PARTITION_CUT_TORN,
+        PartitionVerdict::Fails => keys::PARTITION_FAILS_WHAT,
+        PartitionVerdict::Offline => keys::PARTITION_OFFLINE_WHAT,
+        PartitionVerdict::Rebuilt => keys::PARTITION_REBUILT_WHAT,
+        PartitionVerdict::NotLoaded => keys::PARTITION_NOT_LOADED_WHAT,
+        PartitionVerdict::Kept => keys::PARTITION_KEPT_WHAT,
+        PartitionVerdict::NotRead => keys::PARTITION_NOT_READ_WHAT,
+        PartitionVerdict::ToDelete => keys::PARTITION_TO_DELETE_WHAT,
+    }
 }
 
 /// Returns the number of the recovery step that decides what happens to a partition. For a
@@ -138,8 +143,7 @@ pub struct OffsetMarker {
 /// name.
 pub fn drawing(outcome: &Outcome, partition: &PartitionFate, width: f64) -> PartitionDrawing {
     let segments = segments_with_base_offsets(outcome, partition);
-    let base_offsets = segments.iter().map(|(base, _)| *base);
-    let markers = [
+    let named_offsets = [
         ("logStartOffset", partition.log_start),
         ("recoveryPoint", partition.recovery_point),
         ("highWatermark", partition.high_watermark),
@@ -147,11 +151,11 @@ pub fn drawing(outcome: &Outcome, partition: &PartitionFate, width: f64) -> Part
     ];
     // The axis runs from the first segment to the highest offset before or after recovery.
     let axis_start = segments.first().map_or(0, |(base, _)| *base);
-    let axis_end = markers
+    let axis_end = named_offsets
         .iter()
         .flat_map(|(_, offsets)| [offsets.before, offsets.after])
         .flatten()
-        .chain(base_offsets)
+        .chain(segments.iter().map(|(base, _)| *base))
         .fold(axis_start, i64::max);
     let scale = Scale::new(axis_start, axis_end, width);
 
@@ -165,7 +169,7 @@ pub fn drawing(outcome: &Outcome, partition: &PartitionFate, width: f64) -> Part
         bars.push(segment_bar(&scale, (after, before), Tone::Lost, ""));
     }
 
-    let ticks = markers.map(|(name, moved)| OffsetMarker {
+    let ticks = named_offsets.map(|(name, moved)| OffsetMarker {
         name,
         moved,
         x: moved.after.or(moved.before).map(|offset| scale.x(offset)),

@@ -82,10 +82,8 @@ fn parse_time_of_day(text: &str) -> Option<(i64, i64)> {
     let number = |digits: &str| digits.parse::<i8>().ok();
     let time = Time::new(number(hour)?, number(minute)?, number(second)?, 0).ok()?;
     let seconds = time.duration_since(Time::midnight()).as_secs();
-    Some((
-        seconds.checked_mul(SECOND_MS)?.checked_add(millis)?,
-        precision,
-    ))
+    let time_ms = seconds.checked_mul(SECOND_MS)?.checked_add(millis)?;
+    Some((time_ms, precision))
 }
 
 #[cfg(test)]

@@ -50,13 +50,13 @@ impl Glossary {
                 term,
             };
             let mut rest = span.text.as_str();
-            while let Some((before, word, after, key)) = self.find_first_term(rest, &marked_keys) {
-                if !before.is_empty() {
-                    fragments.push(fragment(before, None));
+            while let Some(found) = self.find_first_term(rest, &marked_keys) {
+                if !found.before.is_empty() {
+                    fragments.push(fragment(found.before, None));
                 }
-                fragments.push(fragment(word, Some(key)));
-                marked_keys.push(key);
-                rest = after;
+                fragments.push(fragment(found.term, Some(found.key)));
+                marked_keys.push(found.key);
+                rest = found.after;
             }
             if !rest.is_empty() {
                 fragments.push(fragment(rest, None));
@@ -68,31 +68,35 @@ impl Glossary {
     /// Returns the text key of the first glossary term in `text`. Use it for short labels, such as
     /// column headings, that consist of one term.
     pub fn in_label(&self, text: &str) -> Option<&'static str> {
-        self.find_first_term(text, &[]).map(|(_, _, _, key)| key)
+        self.find_first_term(text, &[]).map(|found| found.key)
     }
 
-    /// Finds the first term whose key is not in `seen`. Returns the text before it, the term, the
-    /// text after it, and its key.
-    fn find_first_term<'t>(
-        &self,
-        text: &'t str,
-        seen: &[&str],
-    ) -> Option<(&'t str, &'t str, &'t str, &'static str)> {
-        let small = text.to_ascii_lowercase();
-        let new = self.0.iter().filter(|(_, key)| !seen.contains(key));
-        let found = new.filter_map(|(spelling, key)| {
-            let at = find_at_word_boundary(&small, spelling)?;
-            let end = at.saturating_add(spelling.len());
-            Some((
-                (text.get(..at)?, text.get(at..end)?, text.get(end..)?),
-                *key,
-            ))
+    /// Finds the first term whose key is not in `seen`.
+    fn find_first_term<'t>(&self, text: &'t str, seen: &[&str]) -> Option<TermMatch<'t>> {
+        let lowercase = text.to_ascii_lowercase();
+        let unseen = self.0.iter().filter(|(_, key)| !seen.contains(key));
+        let matches = unseen.filter_map(|(spelling, key)| {
+            let start = find_at_word_boundary(&lowercase, spelling)?;
+            let end = start.saturating_add(spelling.len());
+            Some(TermMatch {
+                before: text.get(..start)?,
+                term: text.get(start..end)?,
+                after: text.get(end..)?,
+                key,
+            })
         });
         // If two terms begin at the same position, the longer one wins, because it comes first in
         // the list.
-        let ((before, word, after), key) = found.min_by_key(|((before, ..), _)| before.len())?;
-        Some((before, word, after, key))
+        matches.min_by_key(|found| found.before.len())
     }
+}
+
+/// A text, split around a glossary term.
+struct TermMatch<'t> {
+    before: &'t str,
+    term: &'t str,
+    after: &'t str,
+    key: &'static str,
 }
 
 /// Finds `word` at word boundaries: `unit` does not match in `community`, nor `commitlog` in the

@@ -55,43 +55,49 @@ const OVERSCAN_ROWS: u64 = 2;
 /// contents would render every row.
 const MAX_VISIBLE_ROWS: u64 = 200;
 
-/// Returns the rows to render at a scroll position. `height` is the height of the viewport in
-/// pixels.
+/// Returns the rows to render at a scroll position. Heights and `scroll_top` are in pixels.
 #[expect(
     clippy::as_conversions,
     reason = "pixels are floats; a row number above 2^53 would need a table of petabytes"
 )]
-pub fn visible_rows(rows: u64, row_height: f64, scroll_top: f64, height: f64) -> VisibleRows {
-    let full_height = rows as f64 * row_height;
+pub fn visible_rows(
+    total_rows: u64,
+    row_height: f64,
+    scroll_top: f64,
+    viewport_height: f64,
+) -> VisibleRows {
+    let full_height = total_rows as f64 * row_height;
     let table_height = full_height.clamp(0.0, MAX_TABLE_HEIGHT);
-    let viewport_rows = ((height / row_height).ceil().max(1.0) as u64).min(MAX_VISIBLE_ROWS);
-    let max_scroll = (table_height - height).max(0.0);
-    let top = scroll_top.clamp(0.0, max_scroll);
+    let viewport_rows =
+        ((viewport_height / row_height).ceil().max(1.0) as u64).min(MAX_VISIBLE_ROWS);
+    let max_scroll = (table_height - viewport_height).max(0.0);
+    let viewport_top = scroll_top.clamp(0.0, max_scroll);
     // A table that exceeds the maximum height maps the scroll range proportionally onto its rows.
     let is_to_scale = full_height <= MAX_TABLE_HEIGHT;
     let first_visible = if is_to_scale {
-        (top / row_height).floor() as u64
+        (viewport_top / row_height).floor() as u64
     } else {
-        (top / max_scroll * last_top_row(rows, row_height, height)).round() as u64
+        let scrolled_share = viewport_top / max_scroll;
+        (scrolled_share * last_top_row(total_rows, row_height, viewport_height)).round() as u64
     };
     let first = first_visible.saturating_sub(OVERSCAN_ROWS);
     let end = first_visible
         .saturating_add(viewport_rows)
         .saturating_add(OVERSCAN_ROWS)
-        .min(rows);
+        .min(total_rows);
     let count = end.saturating_sub(first);
     let above = if is_to_scale {
         first as f64 * row_height
     } else {
         // The rows have no fixed positions, so the first visible one is put at the viewport's top.
         let overscan_height = first_visible.saturating_sub(first) as f64 * row_height;
-        (top - overscan_height).max(0.0)
+        (viewport_top - overscan_height).max(0.0)
     };
     let below = (table_height - above - count as f64 * row_height).max(0.0);
     VisibleRows {
         first,
         count,
-        of: rows,
+        of: total_rows,
         above,
         below,
     }

@@ -116,14 +116,14 @@ pub fn chips<'o>(
     language: Language,
 ) -> Vec<ReleaseChip> {
     let all_releases: Vec<&String> = release_groups.iter().flatten().collect();
-    let mut verdicts = group_by_differences(others);
-    // The releases that agree get a chip only if no release disagrees.
-    if others.iter().any(|other| !other.differs.is_empty()) {
-        verdicts.retain(|(differences, _)| !differences.is_empty());
-    }
+    let all_agree = others.iter().all(|other| other.differs.is_empty());
     let mut chips = Vec::new();
-    for (differences, mut groups) in verdicts {
+    for (differences, mut groups) in group_by_differences(others) {
         let is_same = differences.is_empty();
+        // The releases that agree get a chip only if no release disagrees.
+        if is_same && !all_agree {
+            continue;
+        }
         // All of these releases reach the same verdict, so the first one represents them.
         let Some(release) = groups.first().and_then(|group| group.first()).cloned() else {
             continue;

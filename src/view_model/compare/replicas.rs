@@ -335,19 +335,8 @@ impl AdviceWriter<'_> {
         key: &str,
         condition: impl Fn(&ComparedLog, &ReplicaLogStatus) -> bool,
     ) -> Vec<Sentence> {
-        let mut groups: BTreeMap<(usize, usize), Vec<&str>> = BTreeMap::new();
-        for log in self.comparison.differing_logs() {
-            for (node, copy) in log.nodes.iter().enumerate() {
-                if condition(log, copy) {
-                    groups
-                        .entry((node, log.leader))
-                        .or_default()
-                        .push(&log.name);
-                }
-            }
-        }
         let mut sentences = Vec::new();
-        for ((node, leader), logs) in groups {
+        for ((node, leader), logs) in self.logs_by_node_and_leader(condition) {
             let other_paths: Vec<String> = (0..self.comparison.nodes.len())
                 .filter(|other| *other != node)
                 .map(|other| self.quoted_path(other))
@@ -362,5 +351,25 @@ impl AdviceWriter<'_> {
             sentences.push(self.broker_sentence(key, &facts));
         }
         sentences
+    }
+
+    /// Returns the names of the differing logs whose copy on a node meets `condition`, keyed by the
+    /// indexes of that node and of the log's leader.
+    fn logs_by_node_and_leader(
+        &self,
+        condition: impl Fn(&ComparedLog, &ReplicaLogStatus) -> bool,
+    ) -> BTreeMap<(usize, usize), Vec<&str>> {
+        let mut groups: BTreeMap<(usize, usize), Vec<&str>> = BTreeMap::new();
+        for log in self.comparison.differing_logs() {
+            for (node, copy) in log.nodes.iter().enumerate() {
+                if condition(log, copy) {
+                    groups
+                        .entry((node, log.leader))
+                        .or_default()
+                        .push(&log.name);
+                }
+            }
+        }
+        groups
     }
 }

@@ -7,10 +7,8 @@ use super::log_row::{
     painted_log_ranges, row_name, size_and_state_label,
 };
 use super::paint::Paint;
-use super::rows::{BAR_HEIGHT, DiagramRow, ROW_PITCH, names_width};
-use super::svg::{
-    Element, VerticalExtent, group, shorten_to_width, text, text_ending_at, text_width,
-};
+use super::rows::{BAR_HEIGHT, DiagramRow, ROW_PITCH, lost_column_heading, names_width};
+use super::svg::{Element, VerticalExtent, group, shorten_to_width, text, text_width};
 use super::{Diagram, DiagramInput, DiagramTable, ExpandedRowGroups};
 use crate::contents::loss_map::LossClass;
 use crate::decode::num::{long_len, long_of};
@@ -27,7 +25,7 @@ const USER_ROWS: usize = 6;
 const COUNTS_WIDTH: f64 = 64.0;
 const TICK_SPACING: f64 = 190.0;
 /// The vertical space below the heading of the queues, and above the index row.
-pub(super) const SECTION_GAP: f64 = 4.0;
+const SECTION_GAP: f64 = 4.0;
 pub(super) const CHECKPOINT_LABEL_HEIGHT: f64 = 16.0;
 /// The position of the heading above the topics.
 pub(super) const QUEUES_HEADING: VerticalExtent = VerticalExtent {
@@ -48,29 +46,27 @@ pub(super) fn draw_commit_log_result(
     let counts_width = if has_lost_messages { COUNTS_WIDTH } else { 0.0 };
     let scale = input.data.scale(layout, None, width - left - counts_width);
     let timeline = final_timeline(input, scale);
-    let log = RowGeometry {
+    let log_track = RowGeometry {
         left,
         scale,
         band: LOG_BAND,
     };
-    let spans = painted_log_ranges(input, &scale);
+    let log_ranges = painted_log_ranges(input, &scale);
 
-    let mut elements = log_with_axes(input, &timeline, &log, &spans);
+    let mut elements = log_with_axes(input, &timeline, &log_track, &log_ranges);
     elements.extend(queues_heading(&timeline, left, &rows));
     if has_lost_messages {
-        let lost = input.language.text(keys::DIAGRAM_LOST);
-        let baseline = QUEUES_HEADING.baseline();
-        elements.push(text_ending_at("count", width, baseline, lost));
+        elements.push(lost_column_heading(input, width, QUEUES_HEADING));
     }
 
     let mut y = QUEUES_HEADING.bottom() + SECTION_GAP;
     for row in &rows {
-        let track = log.with_vertical_position(y, BAR_HEIGHT);
+        let track = log_track.with_vertical_position(y, BAR_HEIGHT);
         elements.push(topic_row(input, row, expanded, &track, width));
         y += ROW_PITCH;
     }
-    y = push_index_and_markers(&mut elements, input, &timeline, &log, y);
-    if let Some(close_up) = draw_close_up(input, &log, &spans, y) {
+    y = push_index_and_markers(&mut elements, input, &timeline, &log_track, y);
+    if let Some(close_up) = draw_close_up(input, &log_track, &log_ranges, y) {
         elements.push(close_up);
         y += CloseUp::HEIGHT;
     }
@@ -121,11 +117,7 @@ fn push_index_and_markers(
     log: &RowGeometry,
     mut y: f64,
 ) -> f64 {
-    let index_track = log.with_vertical_position(y + SECTION_GAP, BAR_HEIGHT);
-    if let Some(index) = index_row(timeline, &index_track) {
-        elements.push(index);
-        y += ROW_PITCH + SECTION_GAP;
-    }
+    let index_track = push_index_row(elements, timeline, log, &mut y);
     elements.extend(frame::process_offset_line(input, timeline, log, y));
     let final_state = input.last;
     elements.extend(entry_count_labels(
@@ -139,6 +131,21 @@ fn push_index_and_markers(
         y += CHECKPOINT_LABEL_HEIGHT;
     }
     y
+}
+
+/// Adds the index row, if the broker has one, and moves `y` below it. Returns the row's geometry.
+pub(super) fn push_index_row(
+    elements: &mut Vec<Element>,
+    timeline: &Timeline,
+    log: &RowGeometry,
+    y: &mut f64,
+) -> RowGeometry {
+    let index_track = log.with_vertical_position(*y + SECTION_GAP, BAR_HEIGHT);
+    if let Some(index) = index_row(timeline, &index_track) {
+        elements.push(index);
+        *y += ROW_PITCH + SECTION_GAP;
+    }
+    index_track
 }
 
 /// Lays out the store as it is after the last step, without rows for single queues.
@@ -207,7 +214,7 @@ fn first_and_last_time(input: &DiagramInput<'_>, log: &RowGeometry) -> Vec<Clock
 }
 
 /// Draws the row of the key index, if the broker has one.
-pub(super) fn index_row(timeline: &Timeline, track: &RowGeometry) -> Option<Element> {
+fn index_row(timeline: &Timeline, track: &RowGeometry) -> Option<Element> {
     let name = row_name(timeline.words.index?, track.left, track.band);
     let bars = timeline.index.iter().map(|bar| {
         let extent = (track.left + bar.x, bar.width);
@@ -226,7 +233,6 @@ pub(super) fn entry_count_labels(
     timeline: &Timeline,
     index_track: &RowGeometry,
 ) -> Vec<Element> {
-    const GAP_AFTER_BARS: f64 = 8.0;
     let layout = input.ground;
     if !input.outcome.broker.rebuilds_entries || layout.queues.is_empty() {
         return Vec::new();
@@ -246,11 +252,22 @@ pub(super) fn entry_count_labels(
         &queue_track,
         queue_track.left,
     );
-    let index_counts = [(keys::DIAGRAM_REBUILT, state.of_index.rebuilt)];
-    let bar_ends = timeline.index.iter().map(|bar| bar.x + bar.width);
-    let after_bars = index_track.left + bar_ends.fold(0.0, f64::max) + GAP_AFTER_BARS;
-    let index_label = entry_count_label(input, "index", &index_counts, index_track, after_bars);
+    let index_label = index_count_label(input, state, timeline, index_track);
     queue_label.into_iter().chain(index_label).collect()
+}
+
+/// Writes the number of rebuilt index entries after the bars of the index row.
+fn index_count_label(
+    input: &DiagramInput<'_>,
+    state: &StoreStateAtStep,
+    timeline: &Timeline,
+    track: &RowGeometry,
+) -> Option<Element> {
+    const GAP_AFTER_BARS: f64 = 8.0;
+    let counts = [(keys::DIAGRAM_REBUILT, state.of_index.rebuilt)];
+    let bar_ends = timeline.index.iter().map(|bar| bar.x + bar.width);
+    let after_bars = track.left + bar_ends.fold(0.0, f64::max) + GAP_AFTER_BARS;
+    entry_count_label(input, "index", &counts, track, after_bars)
 }
 
 /// Writes the positive `counts`, each with its text key, as close to `preferred_x` as fits.

@@ -150,12 +150,15 @@ pub(super) fn process_offset_line(
         (None, Some((line, step))) => (line, Some(*step)),
         (None, None) => return None,
     };
-    let mut label = format!("{} {}", line.name, line.value);
-    let mut class = String::from("process-offset");
-    if let Some(step) = pending_step {
-        label = input
+    let name = format!("{} {}", line.name, line.value);
+    let label = match pending_step {
+        Some(step) => input
             .language
-            .plain(keys::MAP_COMING, &facts! { name = label, step = step });
+            .plain(keys::MAP_COMING, &facts! { name = name, step = step }),
+        None => name,
+    };
+    let mut class = String::from("process-offset");
+    if pending_step.is_some() {
         class.push_str(" coming");
     }
     let truncates_data = !input.outcome.map.dirty.is_empty();

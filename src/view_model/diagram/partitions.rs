@@ -7,7 +7,7 @@ use super::log_row::{
     row_name,
 };
 use super::paint::Paint;
-use super::rows::{BAR_HEIGHT, DiagramRow, names_width};
+use super::rows::{BAR_HEIGHT, DiagramRow, lost_column_heading, names_width};
 use super::svg::{Element, VerticalExtent, group, path, text, text_ending_at, text_width};
 use super::{Diagram, DiagramInput, DiagramTable, ExpandedRowGroups};
 use crate::contents::loss_map::{DiagramRowLosses, LossClass};
@@ -124,10 +124,11 @@ impl<'p> PartitionWithLosses<'p> {
             return Vec::new();
         };
         let start = self.log_start_offset().unwrap_or(0);
+        let scanned_bytes = fate.walked_bytes;
         // Recovery scans nothing, the entire log, or the part from the recovery point on.
-        let verified_from = if fate.walked_bytes == 0 {
+        let verified_from = if scanned_bytes == 0 {
             end
-        } else if fate.walked_bytes >= fate.bytes {
+        } else if scanned_bytes >= fate.bytes {
             start
         } else {
             stored_or_recovered(fate.recovery_point).map_or(start, |offset| offset.max(start))
@@ -291,30 +292,19 @@ pub fn draw(
         .filter_map(DiagramRow::single_member)
         .map(|member| PartitionWithLosses::new(input, member))
         .collect();
-    let label_width = names_width(input, &rows, width);
-    let has_lost_messages = input.data.user.iter().any(|member| member.lost > 0);
-    let counts_width = if has_lost_messages { COUNTS_WIDTH } else { 0.0 };
-    let area = bar_area(input, &partitions, label_width, counts_width, width);
+    let columns = Columns::new(input, &rows, &partitions, width);
 
-    let counts_right_edge = has_lost_messages.then_some(width);
-    let mut elements = vec![column_headings(input, &area, counts_right_edge)];
+    let mut elements = vec![column_headings(input, &columns)];
     let mut y = HEADING.bottom() + HEADING_GAP;
     for row in &rows {
-        let track = area.with_vertical_position(y, BAR_HEIGHT);
-        // A partition's label is a button only while the user steps through recovery.
-        let label = match step {
-            Some(_) => row.draw_button(input, expanded, label_width, track.band),
-            None => row.draw_label(input, expanded, label_width, track.band),
-        };
-        let element = row_with_bars(input, row, label, step, &track);
-        elements.push(element.with_children(row.lost_count_label(width, track.band)));
+        elements.push(draw_row(input, row, expanded, step, &columns.at(y)));
         y += PARTITION_ROW_PITCH;
     }
     y -= TRAILING_SPACE;
     // `DiagramData` ranks the partitions, so the first one is the most affected.
     if step.is_none()
         && let Some(worst) = partitions.first()
-        && let Some(close_up) = draw_close_up(input, worst, &area, y)
+        && let Some(close_up) = draw_close_up(input, worst, &columns.bars, y)
     {
         elements.push(close_up);
         y += CloseUp::HEIGHT;
@@ -325,6 +315,42 @@ pub fn draw(
         height: y,
         label: input.language.plain(keys::DIAGRAM_LABEL_KAFKA, &facts),
         elements,
+    }
+}
+
+/// The horizontal layout that the heading and all rows share.
+struct Columns {
+    label_width: f64,
+    bars: RowGeometry,
+    /// True if there is a column for the numbers of lost messages.
+    has_lost_counts: bool,
+    right_edge: f64,
+}
+
+impl Columns {
+    fn new(
+        input: &DiagramInput<'_>,
+        rows: &[DiagramRow<'_>],
+        partitions: &[PartitionWithLosses<'_>],
+        width: f64,
+    ) -> Self {
+        let label_width = names_width(input, rows, width);
+        let has_lost_counts = input.data.user.iter().any(|member| member.lost > 0);
+        let counts_width = if has_lost_counts { COUNTS_WIDTH } else { 0.0 };
+        Self {
+            label_width,
+            bars: bar_area(input, partitions, label_width, counts_width, width),
+            has_lost_counts,
+            right_edge: width,
+        }
+    }
+
+    /// Returns the columns of the row whose top is at `y`.
+    fn at(&self, y: f64) -> Self {
+        Self {
+            bars: self.bars.with_vertical_position(y, BAR_HEIGHT),
+            ..*self
+        }
     }
 }
 
@@ -388,13 +414,19 @@ fn widest_offset(offsets: impl Iterator<Item = i64>) -> f64 {
 
 /// Draws a row for one partition or for several collapsed ones. The partition that is loaded at
 /// `step` is highlighted.
-fn row_with_bars(
+fn draw_row(
     input: &DiagramInput<'_>,
     row: &DiagramRow<'_>,
-    label: Element,
+    expanded: ExpandedRowGroups,
     step: Option<u32>,
-    track: &RowGeometry,
+    columns: &Columns,
 ) -> Element {
+    let track = &columns.bars;
+    // A partition's label is a button only while the user steps through recovery.
+    let label = match step {
+        Some(_) => row.draw_button(input, expanded, columns.label_width, track.band),
+        None => row.draw_label(input, expanded, columns.label_width, track.band),
+    };
     let (class, bars) = match row.single_member() {
         Some(member) => {
             let partition = PartitionWithLosses::new(input, member);
@@ -407,17 +439,15 @@ fn row_with_bars(
     group(class, [label])
         .with_attribute("data-row", row.name(input))
         .with_children(bars)
+        .with_children(row.lost_count_label(columns.right_edge, track.band))
 }
 
 /// Draws the column headings, and between them the legend for the markers of the recovery point and
-/// the high watermark. `counts_right_edge` is `None` if there is no column of lost messages.
-fn column_headings(
-    input: &DiagramInput<'_>,
-    area: &RowGeometry,
-    counts_right_edge: Option<f64>,
-) -> Element {
+/// the high watermark.
+fn column_headings(input: &DiagramInput<'_>, columns: &Columns) -> Element {
     const START_OUTDENT: f64 = 12.0;
     const LEGEND_GAP: f64 = 40.0;
+    let area = &columns.bars;
     let language = input.language;
     let y = HEADING.baseline();
     let title = broker_text(input.outcome, keys::MAP_QUEUES, language);
@@ -428,13 +458,8 @@ fn column_headings(
         text("count", area.left - START_OUTDENT, y, start),
         text("count", area.right() + LABEL_GAP, y, end),
     ];
-    if let Some(x) = counts_right_edge {
-        elements.push(text_ending_at(
-            "count",
-            x,
-            y,
-            language.text(keys::DIAGRAM_LOST),
-        ));
+    if columns.has_lost_counts {
+        elements.push(lost_column_heading(input, columns.right_edge, HEADING));
     }
     let legend_x = area.left + text_width(start) + LEGEND_GAP;
     group("heading", elements).with_children(marker_legend(input, legend_x, area.right()))

@@ -26,6 +26,16 @@ pub(super) const INDENT: f64 = 8.0;
 /// of them.
 const MAX_EXPANDED_ROWS: usize = 400;
 
+/// Draws the heading of the column of lost messages, which ends at `right`.
+pub(super) fn lost_column_heading(
+    input: &DiagramInput<'_>,
+    right: f64,
+    band: VerticalExtent,
+) -> Element {
+    let heading = input.language.text(keys::DIAGRAM_LOST);
+    text_ending_at("count", right, band.baseline(), heading)
+}
+
 /// A number of queue entries, and the range of the log that they point to.
 struct EntryRange {
     from: i64,

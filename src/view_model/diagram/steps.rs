@@ -1,6 +1,6 @@
 //! The log and its queues at any step of recovery, with marks for what the step reads and changes.
 
-use super::commit_log::{self, CHECKPOINT_LABEL_HEIGHT, QUEUES_HEADING, SECTION_GAP};
+use super::commit_log::{self, CHECKPOINT_LABEL_HEIGHT, QUEUES_HEADING};
 use super::frame::{self, LOG_BAND};
 use super::log_row::{RowGeometry, commit_log_loss_ranges, row_name, size_and_state_label};
 use super::paint::Paint;
@@ -108,11 +108,7 @@ pub fn draw(input: &DiagramInput<'_>, view: &StepDiagramOptions<'_>, width: f64)
     };
     let mut elements = log_with_axes(input, view, &timeline, &log);
     let mut y = push_queue_section(&mut elements, input, view, &timeline, &log);
-    let index_track = log.with_vertical_position(y + SECTION_GAP, BAR_HEIGHT);
-    if let Some(index) = commit_log::index_row(&timeline, &index_track) {
-        elements.push(index);
-        y += ROW_PITCH + SECTION_GAP;
-    }
+    let index_track = commit_log::push_index_row(&mut elements, &timeline, &log, &mut y);
     elements.extend(frame::checkpoint_lines(&timeline, &log, y, language));
     elements.extend(draw_step_highlights(&timeline));
     elements.extend(frame::process_offset_line(input, &timeline, &log, y));
@@ -333,32 +329,42 @@ fn topic_rows(
     timeline: &Timeline,
     first_track: &RowGeometry,
 ) -> (Vec<Element>, f64) {
-    // A loss outside the scale would be drawn at its edge, so a zoomed diagram shows none.
-    let shows_losses = view.now.is_over && view.window.is_none();
     let mut y = first_track.band.y;
     let mut elements = Vec::new();
     for row in DiagramRow::visible_rows(input.data, view.folds, view.max_topic_rows()) {
         let track = first_track.with_vertical_position(y, BAR_HEIGHT);
-        let lanes = || row.members.iter().flat_map(|member| &member.lanes).copied();
-        let is_chosen = lanes().any(|lane| Some(lane) == timeline.lane);
-        let is_changed =
-            lanes().any(|lane| step_changes::changed_range(view.before, view.now, lane).is_some());
-        let label = if view.has_controls() {
-            row.draw_button(input, view.folds, NAMES_WIDTH, track.band)
-        } else {
-            row.draw_label(input, view.folds, NAMES_WIDTH, track.band)
-        };
-        let mut bars = row.entry_bars(input, view.now, &track);
-        if shows_losses {
-            bars.extend(row.loss_bars(input, &track));
-        }
-        let element = group(row_class(is_chosen, is_changed), [label])
-            .with_attribute("data-row", row.name(input))
-            .with_children(bars);
-        elements.push(element);
+        elements.push(topic_row(input, view, timeline, &row, &track));
         y += ROW_PITCH;
     }
     (elements, y)
+}
+
+/// Draws the row of a topic or a group of topics, highlighted if the step concerns its queues.
+fn topic_row(
+    input: &DiagramInput<'_>,
+    view: &StepDiagramOptions<'_>,
+    timeline: &Timeline,
+    row: &DiagramRow<'_>,
+    track: &RowGeometry,
+) -> Element {
+    let lanes = || row.members.iter().flat_map(|member| &member.lanes).copied();
+    let is_chosen = lanes().any(|lane| Some(lane) == timeline.lane);
+    let is_changed =
+        lanes().any(|lane| step_changes::changed_range(view.before, view.now, lane).is_some());
+    let label = if view.has_controls() {
+        row.draw_button(input, view.folds, NAMES_WIDTH, track.band)
+    } else {
+        row.draw_label(input, view.folds, NAMES_WIDTH, track.band)
+    };
+    let mut bars = row.entry_bars(input, view.now, track);
+    // A loss outside the scale would be drawn at its edge, so a zoomed diagram shows none.
+    let shows_losses = view.now.is_over && view.window.is_none();
+    if shows_losses {
+        bars.extend(row.loss_bars(input, track));
+    }
+    group(row_class(is_chosen, is_changed), [label])
+        .with_attribute("data-row", row.name(input))
+        .with_children(bars)
 }
 
 /// Draws one row per queue, and the link that shows more or fewer queues. Returns the elements and

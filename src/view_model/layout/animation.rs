@@ -138,8 +138,8 @@ fn partial_change(outcome: &Outcome, change: &Change, share: f64) -> Option<Chan
             lane,
             from,
             to,
-            how,
-        } if how != LaneMove::Read => Some(Change::Lane {
+            how: how @ (LaneMove::Cut | LaneMove::Rebuilt | LaneMove::Destroyed),
+        } => Some(Change::Lane {
             lane,
             from,
             to: LaneEnd {
@@ -160,6 +160,12 @@ fn partial_change(outcome: &Outcome, change: &Change, share: f64) -> Option<Chan
         }
         // The other changes may refer to the rows and files that these add.
         Change::NewLane { .. } | Change::Created { .. } => Some(change.clone()),
-        _ => None,
+        Change::Lane {
+            how: LaneMove::Read,
+            ..
+        }
+        | Change::Deleted { .. }
+        | Change::Filler { .. }
+        | Change::Mark { .. } => None,
     }
 }

@@ -2,7 +2,7 @@
 //! log's offset axis.
 
 use super::log_bars;
-use crate::recovery::replay::map::{LaneKind, LaneState, StoreStateAtStep};
+use crate::recovery::replay::map::{EntryLogRange, LaneKind, LaneState, StoreStateAtStep};
 use crate::recovery::replay::trace::LaneMove;
 use crate::sort::StableSort;
 use crate::view_model::common::scale::Scale;
@@ -123,7 +123,6 @@ fn queue_or_index_bars(
     scale: &Scale,
     title: &impl Fn(&LaneState, Tone, i64) -> String,
 ) -> Vec<Bar> {
-    const MIN_READ_WIDTH: f64 = 1.0;
     let mut bars: Vec<Bar> = Vec::new();
     for range in &lane.stretches {
         let points_into_log = range.to >= 0 && range.entries > 0;
@@ -135,21 +134,14 @@ fn queue_or_index_bars(
         if matches!(range.how, LaneMove::Read | LaneMove::Destroyed) {
             bars.clear();
         }
-        let (tone, from) = match range.how {
-            LaneMove::Read => (Tone::Trusted, range.from),
-            LaneMove::Destroyed => (Tone::Lost, lane.lane.log_start.max(0)),
-            // Recovery keeps every entry that points before the end of the log.
-            LaneMove::Cut => (Tone::Lost, range.from.max(log_end).min(range.to)),
-            LaneMove::Rebuilt => (Tone::Rebuilt, range.from),
-        };
-        if !scale.overlaps(from, range.to) {
+        let Some((x, width)) = visible_extent(lane, range, log_end, scale) else {
             continue;
-        }
-        let min_width = match range.how {
-            LaneMove::Read => MIN_READ_WIDTH,
-            LaneMove::Destroyed | LaneMove::Cut | LaneMove::Rebuilt => MIN_BAR_WIDTH,
         };
-        let (x, width) = scale.pixel_extent(from, range.to, min_width);
+        let tone = match range.how {
+            LaneMove::Read => Tone::Trusted,
+            LaneMove::Destroyed | LaneMove::Cut => Tone::Lost,
+            LaneMove::Rebuilt => Tone::Rebuilt,
+        };
         match bars.last_mut() {
             Some(last) if continues_bar(last, tone, x) => {
                 last.width = last.width.max(x + width - last.x);
@@ -163,6 +155,26 @@ fn queue_or_index_bars(
         }
     }
     bars
+}
+
+/// Returns the x coordinate and the width of the bar for `range`, or `None` if it is out of view.
+fn visible_extent(
+    state: &LaneState,
+    range: &EntryLogRange,
+    log_end: i64,
+    scale: &Scale,
+) -> Option<(f64, f64)> {
+    const MIN_READ_WIDTH: f64 = 1.0;
+    let (from, min_width) = match range.how {
+        LaneMove::Read => (range.from, MIN_READ_WIDTH),
+        LaneMove::Destroyed => (state.lane.log_start.max(0), MIN_BAR_WIDTH),
+        // Recovery keeps every entry that points before the end of the log.
+        LaneMove::Cut => (range.from.max(log_end).min(range.to), MIN_BAR_WIDTH),
+        LaneMove::Rebuilt => (range.from, MIN_BAR_WIDTH),
+    };
+    scale
+        .overlaps(from, range.to)
+        .then(|| scale.pixel_extent(from, range.to, min_width))
 }
 
 /// Returns true if a bar of `tone` that starts at `x` can be merged into `bar`.

@@ -52,16 +52,14 @@ pub fn describe_row(row: Option<&MessageRow>, language: Language) -> Vec<String>
     let Some(row) = row else {
         return vec![language.text(keys::READOUT_NOTHING).to_owned()];
     };
-    let (title, time_ms) = match &row.what {
+    let content = &row.what;
+    let (name, key, time_ms) = match content {
         RowContent::Message(message) => {
             let name = format!(
                 "{}/{} #{}",
                 message.topic, message.queue, message.queue_offset
             );
-            (
-                name_with_key(name, message.keys.as_deref(), language),
-                Some(message.store_ms),
-            )
+            (name, message.keys.as_deref(), Some(message.store_ms))
         }
         RowContent::Record(record) => {
             let name = format!("{} #{}", row.place.file.parent(), record.offset);
@@ -70,11 +68,11 @@ pub fn describe_row(row: Option<&MessageRow>, language: Language) -> Vec<String>
                 Some(key) if !is_internal => Some(key.text.as_str()),
                 _ => None,
             };
-            (name_with_key(name, key, language), record.time_ms)
+            (name, key, record.time_ms)
         }
         RowContent::End(reason) => return vec![describe_gap(reason, row, language)],
     };
-    let mut lines = vec![title];
+    let mut lines = vec![name_with_key(name, key, language)];
     lines.extend(time_ms.map(numbers::time));
     lines.push(language.text(fate_text_key(row)).to_owned());
     lines

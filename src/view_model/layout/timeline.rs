@@ -484,18 +484,9 @@ fn clock_ticks(
     monotonic_clock: &[(i64, i64)],
     scale: &Scale,
 ) -> Vec<ClockTick> {
-    let (Some((first_offset, _)), Some((last_offset, _))) = (clock.first(), clock.last()) else {
+    let Some([(from, start_ms), (to, end_ms)]) = visible_clock_ends(clock, scale) else {
         return Vec::new();
     };
-    let from = scale.from.max(*first_offset);
-    let to = scale.to.min(*last_offset);
-    let (Some(start_ms), Some(end_ms)) = (time_at_offset(clock, from), time_at_offset(clock, to))
-    else {
-        return Vec::new();
-    };
-    if from > to || start_ms > end_ms {
-        return Vec::new();
-    }
     let max_ticks = (scale.x(to) - scale.x(from)) / MIN_CLOCK_TICK_SPACING;
     let mut ticks: Vec<ClockTick> = Vec::new();
     for time_ms in round_times(start_ms, end_ms, max_ticks) {
@@ -520,6 +511,18 @@ fn clock_ticks(
     ticks
 }
 
+/// Returns the log offset and store time at both ends of the part of `clock` that `scale` shows.
+/// Returns `None` if no part is visible, or if it ends at an earlier time than it starts.
+fn visible_clock_ends(clock: &[(i64, i64)], scale: &Scale) -> Option<[(i64, i64); 2]> {
+    let (first_offset, _) = *clock.first()?;
+    let (last_offset, _) = *clock.last()?;
+    let from = scale.from.max(first_offset);
+    let to = scale.to.min(last_offset);
+    let start_ms = time_at_offset(clock, from)?;
+    let end_ms = time_at_offset(clock, to)?;
+    (from <= to && start_ms <= end_ms).then_some([(from, start_ms), (to, end_ms)])
+}
+
 /// Returns about `count` evenly spaced round times from `start_ms` to `end_ms`.
 fn round_times(start_ms: i64, end_ms: i64, count: f64) -> impl Iterator<Item = i64> {
     const MAX_CANDIDATES: usize = 200;
@@ -534,13 +537,13 @@ fn round_times(start_ms: i64, end_ms: i64, count: f64) -> impl Iterator<Item = i
 const MIN_CLOCK_TICK_SPACING: f64 = 96.0;
 
 /// Returns a round time interval, such as 10 seconds or 3 hours, that divides `length_ms` into
-/// about `steps` parts.
-fn time_tick_interval(length_ms: i64, steps: f64) -> i64 {
+/// about `part_count` parts.
+fn time_tick_interval(length_ms: i64, part_count: f64) -> i64 {
     const SECOND: i64 = 1000;
     const MINUTE: i64 = 60 * SECOND;
     const HOUR: i64 = 60 * MINUTE;
     const DAY: i64 = 24 * HOUR;
-    let round_intervals = [
+    let ascending_intervals = [
         SECOND,
         2 * SECOND,
         5 * SECOND,
@@ -557,14 +560,14 @@ fn time_tick_interval(length_ms: i64, steps: f64) -> i64 {
         12 * HOUR,
         DAY,
     ];
-    let min_interval = scale::to_float(length_ms) / steps.max(1.0);
-    if min_interval < scale::to_float(SECOND) {
-        return scale::round_step(length_ms, steps).min(SECOND);
+    let min_interval_ms = scale::to_float(length_ms) / part_count.max(1.0);
+    if min_interval_ms < scale::to_float(SECOND) {
+        return scale::round_step(length_ms, part_count).min(SECOND);
     }
-    round_intervals
+    ascending_intervals
         .into_iter()
-        .find(|interval| scale::to_float(*interval) >= min_interval)
-        .unwrap_or_else(|| scale::round_step(length_ms / DAY, steps).saturating_mul(DAY))
+        .find(|interval| scale::to_float(*interval) >= min_interval_ms)
+        .unwrap_or_else(|| scale::round_step(length_ms / DAY, part_count).saturating_mul(DAY))
 }
 
 /// Estimates the store time at a log offset by interpolating between the two nearest known

@@ -297,31 +297,34 @@ pub fn lab_actions_at_location(
     if at < file_size {
         let is_mismatch = |row: &FieldRow| matches!(row.value, Value::Differs { .. });
         if fields.is_some_and(|fields| fields.rows.iter().any(is_mismatch)) {
-            actions.push((
-                "checksum",
-                SimulatedWriteOrFault::Checksum { file: file(), at },
-            ));
+            actions.push(SuggestedLabAction {
+                id: "checksum",
+                action: SimulatedWriteOrFault::Checksum { file: file(), at },
+            });
         }
-        // If the payload's position is unknown, flip a bit in the middle of the record, which is
-        // normally inside the payload.
-        let record_middle = at
-            .saturating_add(location.length / 2)
-            .min(file_size.saturating_sub(1));
-        let flip_at = fields.and_then(payload_midpoint).unwrap_or(record_middle);
+        let flip_at = bit_flip_offset(location, fields, file_size);
         actions.extend(damaging_actions(location, flip_at));
     }
-    actions.push(("delete", SimulatedWriteOrFault::Delete { file: file() }));
+    actions.push(SuggestedLabAction {
+        id: "delete",
+        action: SimulatedWriteOrFault::Delete { file: file() },
+    });
     actions
-        .into_iter()
-        .map(|(id, action)| SuggestedLabAction { id, action })
-        .collect()
+}
+
+/// Returns the offset at which a flipped bit damages the payload of the record at `location`.
+fn bit_flip_offset(location: &Location, fields: Option<&FieldTree>, file_size: u64) -> u64 {
+    // If the payload's position is unknown, flip a bit in the middle of the record, which is
+    // normally inside the payload.
+    let record_middle = location
+        .offset
+        .saturating_add(location.length / 2)
+        .min(file_size.saturating_sub(1));
+    fields.and_then(payload_midpoint).unwrap_or(record_middle)
 }
 
 /// Returns the faults that damage the bytes at a location, each with the ID of its button.
-fn damaging_actions(
-    location: &Location,
-    flip_at: u64,
-) -> [(&'static str, SimulatedWriteOrFault); 5] {
+fn damaging_actions(location: &Location, flip_at: u64) -> [SuggestedLabAction; 5] {
     const MIN_GARBAGE_BYTES: u64 = 16;
     let file = || location.file.clone();
     let at = location.offset;
@@ -359,6 +362,7 @@ fn damaging_actions(
         ("zero", zero_page),
         ("garbage", garbage),
     ]
+    .map(|(id, action)| SuggestedLabAction { id, action })
 }
 
 /// Derives a random seed from an offset, so that different locations get different garbage.

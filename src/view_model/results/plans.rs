@@ -102,6 +102,7 @@ pub fn describe_result(
         sentences.push(language.sentence(&format!("lacks.{remaining_problem}"), &facts! {}));
     }
     sentences.extend(describe_consumer_problems(plan, language));
+    // A plan that fails to start or depends on a backup has no losses to compare.
     let has_known_losses = expect.losses.is_some();
     let saved_entries = unrepaired.index_lost.saturating_sub(expect.index_lost);
     if has_known_losses && saved_entries > 0 {

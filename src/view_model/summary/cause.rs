@@ -135,12 +135,8 @@ fn explain_failure(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
         .filter(|step| step.rule == *rule);
     let location = step.and_then(|step| step.place.as_ref());
     let mut sentence = describe_failed_rule(context, rule, step)?;
-    // Point to the file, unless the text already names it.
-    if let Some(location) = location
-        && !sentence.to_string().contains(location.file.as_str())
-    {
-        sentence =
-            sentence.then(context.sentence(keys::CAUSE_SEE, &facts! { path = &location.file }));
+    if let Some(location) = location {
+        sentence = with_file_reference(context, sentence, location);
     }
     let cause = ProblemExplanation {
         sentence,
@@ -154,6 +150,18 @@ fn explain_failure(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
         return Some(cause.then(losses));
     }
     Some(cause)
+}
+
+/// Appends a reference to the file of `location`, unless `sentence` already names it.
+fn with_file_reference(
+    context: &SummaryContext<'_>,
+    sentence: Sentence,
+    location: &Location,
+) -> Sentence {
+    if sentence.to_string().contains(location.file.as_str()) {
+        return sentence;
+    }
+    sentence.then(context.sentence(keys::CAUSE_SEE, &facts! { path = &location.file }))
 }
 
 /// Returns the IDs of the findings that only repeat that `rule` or a file prevents startup. The
@@ -352,9 +360,11 @@ fn explain_incomplete_segment(
         .and_then(|partition| partition.high_watermark.before);
     let mut facts = facts! { path = &segment.path, offset = ungrouped_offset_text(offset) };
     let is_segment_empty = segment.before == Some(0);
+    // A record may be known only because a committed offset or the high watermark is higher.
+    let is_inferred_from_offset = loss.evidence == LossEvidence::Offset;
     let key = if is_segment_empty {
         keys::CAUSE_SEGMENT_EMPTY
-    } else if loss.evidence != LossEvidence::Offset {
+    } else if !is_inferred_from_offset {
         keys::CAUSE_SEGMENT_GAP
     } else if let Some(watermark) = watermark
         && offset < watermark

@@ -118,14 +118,14 @@ fn worst_consequence(
     unrepaired: &ExpectedPlanResult,
 ) -> Option<(&'static str, u64)> {
     let effects = unrepaired.effects.unwrap_or_default();
-    let lost = context.lost_user_message_count();
+    let user_lost = context.lost_user_message_count();
     let loss_key = lost_messages_key(context, unrepaired);
     // The headline names lost messages before other problems only if the advised repair or restore
     // would save some of those messages.
     let can_save_messages =
         context.action == AdvisedAction::Restore || plans::messages_saved(context.plans).is_some();
-    if can_save_messages && lost > 0 {
-        return Some((loss_key, lost));
+    if can_save_messages && user_lost > 0 {
+        return Some((loss_key, user_lost));
     }
     // Retention is a reason to wait only if the advice is to change a setting.
     let deleted_by_retention = match context.action {
@@ -133,9 +133,10 @@ fn worst_consequence(
         _ => 0,
     };
     // If no user message is lost, all remaining losses are internal records.
-    let internal_lost = match lost {
-        0 => unrepaired.permanently_lost().unwrap_or(0),
-        _ => 0,
+    let internal_lost = if user_lost == 0 {
+        unrepaired.permanently_lost().unwrap_or(0)
+    } else {
+        0
     };
     // The worst consequence comes first.
     let consequences = [
@@ -150,7 +151,7 @@ fn worst_consequence(
         (keys::SUMMARY_WAIT_INTERNAL, internal_lost),
         (keys::SUMMARY_WAIT_EARLY, effects.delivered_early),
         (keys::SUMMARY_WAIT_SHIFTS, effects.offsets_shifted),
-        (loss_key, lost),
+        (loss_key, user_lost),
     ];
     consequences.into_iter().find(|(_, count)| *count > 0)
 }

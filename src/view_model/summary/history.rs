@@ -36,19 +36,12 @@ pub(super) fn summarize_earlier_truncation<'r>(
     let intact_count = history::intact_truncated_message_count(finding);
     // Exporting the truncated messages that are still intact is more urgent than any plan.
     if intact_count > 0 {
-        let mut fix = vec![context.text(keys::FIX_EXPORT)];
-        if context.action == AdvisedAction::Repair
-            && let Some(saved) = plans::messages_saved(context.plans)
-        {
-            fix.push(context.count_sentence(keys::FIX_OR_REPAIR, saved));
-        }
-        let headline = context.count_sentence(keys::SUMMARY_COPY_NOW, intact_count);
         return Some(EarlierTruncationSummary {
             finding,
             tone: Tone::Lost,
-            headline,
+            headline: context.count_sentence(keys::SUMMARY_COPY_NOW, intact_count),
             cause,
-            fix: join_sentences(fix),
+            fix: join_sentences(advise_export(context)),
         });
     }
     let is_next_startup_harmless = context.action == AdvisedAction::Start
@@ -61,4 +54,15 @@ pub(super) fn summarize_earlier_truncation<'r>(
         cause,
         fix: Some(context.text(keys::FIX_TRUNCATED_EARLIER)),
     })
+}
+
+/// Says to export the truncated messages, and offers the advised repair if it saves messages.
+fn advise_export(context: &SummaryContext<'_>) -> Vec<Sentence> {
+    let mut fix = vec![context.text(keys::FIX_EXPORT)];
+    if context.action == AdvisedAction::Repair
+        && let Some(saved) = plans::messages_saved(context.plans)
+    {
+        fix.push(context.count_sentence(keys::FIX_OR_REPAIR, saved));
+    }
+    fix
 }
