@@ -303,14 +303,7 @@ fn build_args(spec: &CommandSpec, matches: &ArgMatches) -> Result<Args, String> 
     let mut stores = group_into_stores(spec.command, given.has("with"), &all_paths)?.into_iter();
     let paths = stores.next().unwrap_or_default();
     let other_stores: Vec<_> = stores.collect();
-    let right = ComparisonTarget {
-        // `open` serves its further paths instead of comparing them.
-        path: match spec.command {
-            Command::Open => None,
-            _ => other_stores.iter().flatten().next().cloned(),
-        },
-        options: right_options,
-    };
+    let right = comparison_target(spec.command, &other_stores, right_options);
     let (output, output_file) = parse_output(spec, &given, &all_paths)?;
     Ok(Args {
         command: spec.command,
@@ -347,6 +340,20 @@ fn build_args(spec: &CommandSpec, matches: &ArgMatches) -> Result<Args, String> 
         paths,
         other_stores,
     })
+}
+
+/// Returns the right side of a comparison: the first further path, and the options after `--with`.
+fn comparison_target(
+    command: Command,
+    other_stores: &[Vec<PathBuf>],
+    options: Option<RecoveryOptions>,
+) -> ComparisonTarget {
+    let path = match command {
+        // `open` serves its further paths instead of comparing them.
+        Command::Open => None,
+        _ => other_stores.iter().flatten().next().cloned(),
+    };
+    ComparisonTarget { path, options }
 }
 
 fn first_path(matches: &ArgMatches) -> Option<&PathBuf> {

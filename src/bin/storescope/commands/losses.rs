@@ -18,13 +18,11 @@ use storescope::view_model::summary::edited_notice;
 
 /// Prints the lost messages as text, JSON or CSV.
 pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
-    // `--excel` also sets `args.csv`. Without an export format, the output is text.
-    let format = match (args.json, args.csv) {
-        (true, false) => Some(ExportFormat::Json),
-        (false, true) => Some(ExportFormat::Csv),
-        (false, false) => None,
-        (true, true) => return usage_error("give only one of --json, --csv and --excel"),
-    };
+    // `--excel` also sets `args.csv`.
+    if args.json && args.csv {
+        return usage_error("give only one of --json, --csv and --excel");
+    }
+    let format = export_format(args);
     let mut output = args.result_writer(EXIT_OK);
     write_header(&mut output, args, outcome, format);
     let text_line = losses::line_formatter(args.language);
@@ -53,6 +51,17 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
         write_text_footer(&mut output, outcome, count.as_ref(), args.language);
     }
     output.finish(exit_status(outcome, count.as_ref(), args.language))
+}
+
+/// Returns the format that the arguments select, or `None` for text.
+fn export_format(args: &Args) -> Option<ExportFormat> {
+    if args.json {
+        Some(ExportFormat::Json)
+    } else if args.csv {
+        Some(ExportFormat::Csv)
+    } else {
+        None
+    }
 }
 
 /// Returns true if a message gets a line in the output. `format` is `None` for text.

@@ -47,8 +47,9 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
 
 /// Compares two nodes. Each path is a store, or the saved output of `offsets --json`.
 pub fn compare_nodes(args: &Args, other_path: &Path) -> ExitCode {
+    let paths = [args.path.as_path(), other_path];
     // A path may be a pipe, so each is read only once.
-    let nodes = match [&args.path, other_path].map(list_node) {
+    let nodes = match paths.map(list_node) {
         [Ok(left), Ok(right)] => [left, right],
         [Err(error), _] | [_, Err(error)] => return fail(&error),
     };
@@ -71,7 +72,7 @@ pub fn compare_nodes(args: &Args, other_path: &Path) -> ExitCode {
         }
         vec![json.to_string()]
     } else {
-        let [left, right] = [&args.path, other_path].map(|path| path.display().to_string());
+        let [left, right] = paths.map(|path| path.display().to_string());
         comparison_lines(args, [&left, &right], &comparison, differing_logs)
     };
     let nodes_differ = !comparison.is_same() || differing_logs.is_some();

@@ -260,11 +260,14 @@ fn choose_script_plan<'p>(
     unrepaired: &ExpectedPlanResult,
     advice: &Advice,
 ) -> Result<&'p Plan, ExitCode> {
-    let plan = match args.plan_number {
-        Some(number) => Some(plan_by_number(plans, number).map_err(|error| usage_error(&error))?),
-        None => plans.iter().find(|plan| !plan.needs_a_backup()),
+    let eligible_plans = match args.plan_number {
+        Some(number) => {
+            let plan = plan_by_number(plans, number).map_err(|error| usage_error(&error))?;
+            std::slice::from_ref(plan)
+        }
+        None => plans,
     };
-    let Some(plan) = plan.filter(|plan| !plan.needs_a_backup()) else {
+    let Some(plan) = eligible_plans.iter().find(|plan| !plan.needs_a_backup()) else {
         return Err(fail(
             "this plan needs a backup or a replica, so there is no script",
         ));

@@ -35,16 +35,23 @@ pub fn summary_lines(
     };
     let headline = screen.headline_lines(outcome);
     let cause = screen.cause_and_fix_lines(outcome);
-    let options = screen.plan_comparison_table();
+    let plan_table = screen.plan_comparison_table();
     let mut counts = screen.summary_count_table();
-    let next = screen.next_command_lines(args, outcome, is_capsule);
+    let next_commands = screen.next_command_lines(args, outcome, is_capsule);
     let footer = screen.footer_lines(args, outcome);
     let mut warnings = Vec::new();
     // `--verbose` prints every finding in full after this screen.
     if !args.verbose {
-        let lengths = [&headline, &cause, &options, &counts, &next, &footer].map(Vec::len);
-        let text_lines: usize = lengths.iter().sum();
-        let blank_lines = lengths.iter().filter(|length| **length > 0).count();
+        let sections = [
+            &headline,
+            &cause,
+            &plan_table,
+            &counts,
+            &next_commands,
+            &footer,
+        ];
+        let text_lines: usize = sections.iter().map(|lines| lines.len()).sum();
+        let blank_lines = sections.iter().filter(|lines| !lines.is_empty()).count();
         warnings = screen.warning_lines(MAX_LINES.saturating_sub(text_lines + blank_lines));
         // At least one warning is shown, so the screen may still be too long. `join_sections` then
         // drops the blank lines, and the table of counts loses its last, least important rows.
@@ -52,7 +59,13 @@ pub fn summary_lines(
         counts.truncate(counts.len().saturating_sub(excess));
     }
     join_sections(vec![
-        headline, cause, options, counts, warnings, next, footer,
+        headline,
+        cause,
+        plan_table,
+        counts,
+        warnings,
+        next_commands,
+        footer,
     ])
 }
 

@@ -107,6 +107,12 @@ async fn enforce_same_origin(request: Request, next: Next) -> Response {
         return StatusCode::FORBIDDEN.into_response();
     };
     let mut response = next.run(request).await;
+    add_security_headers(&mut response, policy);
+    response
+}
+
+/// Adds the content security `policy`, and the headers that are the same for every response.
+fn add_security_headers(response: &mut Response, policy: HeaderValue) {
     let headers = response.headers_mut();
     headers.insert(header::CONTENT_SECURITY_POLICY, policy);
     for (name, value) in [
@@ -123,7 +129,6 @@ async fn enforce_same_origin(request: Request, next: Next) -> Response {
             HeaderValue::from_static(value),
         );
     }
-    response
 }
 
 fn header_text(headers: &HeaderMap, name: HeaderName) -> Option<&str> {

@@ -111,12 +111,10 @@ pub fn write_repaired_copy(
         if creates_destination {
             cleanup = cleanup.and_then(|()| disk.run(destination, Operation::RemoveFolder));
         }
-        return Err(match cleanup {
-            Ok(()) => error,
-            Err(cleanup_error) => {
-                format!("{error}; the unfinished copy could not be removed: {cleanup_error}").into()
-            }
-        });
+        cleanup.map_err(|cleanup_error| {
+            format!("{error}; the unfinished copy could not be removed: {cleanup_error}")
+        })?;
+        return Err(error);
     }
     publish(disk, &staging, destination).map_err(|error| {
         let destination = destination.display();
@@ -196,7 +194,7 @@ fn write_nonzero_pages(disk: &mut dyn Disk, path: &Path, offset: u64, bytes: &[u
 
 impl Tree {
     /// Lists a store on disk. Symbolic links are followed, so that no write to the copy can reach
-    /// the original.
+    /// the original. `lost+found`, pipes, sockets and devices are left out.
     fn of_directories(location: &StoreLocation) -> Result<Self> {
         let root = &location.root;
         let mut tree = Self::default();

@@ -59,6 +59,7 @@ pub struct HostDisk {
 
 impl Disk for HostDisk {
     /// Performs the operation on the host. A file stays open between consecutive writes to it.
+    /// Its handle is cached by path, so it is closed before any file is renamed or removed.
     fn perform(&mut self, path: &Path, operation: Operation<'_>) -> io::Result<()> {
         match operation {
             Operation::CreateFile => create_private_file(path),

@@ -210,11 +210,9 @@ impl EditedTree<'_> {
             .under(self.root)
             .canonicalize()
             .with_path(&host_path)?;
-        let is_cycle = real_parent.starts_with(&real_path)
-            || entered_folders
-                .iter()
-                .any(|folder| folder.starts_with(&real_path));
-        if is_cycle {
+        // A link to the parent, to an entered folder, or to a folder above one of them is a cycle.
+        let is_inside = |folder: &Path| folder.starts_with(&real_path);
+        if is_inside(&real_parent) || entered_folders.iter().copied().any(is_inside) {
             return Err("this link leads to a folder above it; remove the link")
                 .with_path(&host_path);
         }

@@ -131,12 +131,9 @@ fn move_to(
     locks
         .temporary
         .clone_from(&undo.manifest.temporary_lock_files);
-    let result = transition.move_to(side, disk).and_then(|()| {
-        if transition.is_at(side)? && transition.find_foreign_change()?.is_none() {
-            return Ok(());
-        }
-        Err("the files differ from what was written to them").with_path(root)
-    });
+    let result = transition
+        .move_to(side, disk)
+        .and_then(|()| verify_written(&transition, side));
     result.map_err(|error| {
         error.after_changes(&format!(
             "the store is partly changed, so do not start the broker; remove the cause, and then run the command again with \
@@ -144,6 +141,14 @@ fn move_to(
             undo.path().display()
         ))
     })
+}
+
+/// Reads the files back, and fails unless they are in the state of `side`.
+fn verify_written(transition: &Transition<'_>, side: Side) -> Result<()> {
+    if transition.is_at(side)? && transition.find_foreign_change()?.is_none() {
+        return Ok(());
+    }
+    Err("the files differ from what was written to them").with_path(transition.root)
 }
 
 /// Fails if any file that the repair does not affect has changed. Every startup of a broker changes

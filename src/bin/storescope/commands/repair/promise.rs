@@ -127,6 +127,7 @@ impl Promise {
             let why = args.language.plain(keys::REPAIR_BROKEN_LOSES, &facts);
             return Ok(Verdict::Broken(why));
         }
+        // The counts assume that any problem outside the log, such as an invalid setting, is fixed.
         let is_startup_blocked = outcome.end.beside;
         let is_incomplete = self.is_contradicted_by(AdvisedAction::of(&outcome, Some(plans)));
         if is_startup_blocked || is_incomplete {

@@ -168,9 +168,8 @@ impl<'a> Report<'a> {
 
     /// Adds a line for each step. Consecutive writes to one file share a line.
     fn add_steps(&mut self, steps: &[Step]) {
-        let mut steps = steps.iter().peekable();
-        while let Some(step) = steps.next() {
-            let (path, key, facts) = match step {
+        for group in steps.chunk_by(are_writes_to_same_file) {
+            let (path, key, facts) = match &group[0] {
                 Step::Delete(path) => (path, keys::REPAIR_STEP_DELETE, facts! {}),
                 Step::Create(path, bytes) => (
                     path,
@@ -185,17 +184,10 @@ impl<'a> Report<'a> {
                     keys::REPAIR_STEP_RENAME,
                     facts! { to = Fact::path(to.to_string()) },
                 ),
-                Step::Write(path, offset, bytes) => {
-                    let mut lengths = vec![bytes.len()];
-                    while let Some(Step::Write(next_path, _, next_bytes)) = steps.peek()
-                        && next_path == path
-                    {
-                        lengths.push(next_bytes.len());
-                        steps.next();
-                    }
+                Step::Write(path, offset, _) => {
                     let facts = facts! {
-                        bytes = lengths.iter().sum::<usize>(),
-                        places = lengths.len(),
+                        bytes = group.iter().map(bytes_written).sum::<usize>(),
+                        places = group.len(),
                         offset = Fact::word(offset.to_string()),
                     };
                     (path, keys::REPAIR_STEP_WRITE, facts)
@@ -280,5 +272,16 @@ impl<'a> Report<'a> {
             "verified": verified.unwrap_or(false),
         });
         self.args.print_result_lines([answer.to_string()], status)
+    }
+}
+
+fn are_writes_to_same_file(first: &Step, second: &Step) -> bool {
+    matches!((first, second), (Step::Write(path, ..), Step::Write(other, ..)) if path == other)
+}
+
+fn bytes_written(step: &Step) -> usize {
+    match step {
+        Step::Create(_, bytes) | Step::Write(_, _, bytes) => bytes.len(),
+        Step::Delete(_) | Step::Truncate(..) | Step::Rename(..) => 0,
     }
 }
