@@ -193,8 +193,8 @@ impl<'b> BrokerList<'b> {
             return Ok((opened, Cache::default()));
         }
 
-        let (conf, conf_findings) = self.find_settings_file(&input, &folders, options);
-        findings.extend(conf_findings);
+        let (conf, conf_finding) = self.find_settings_file(&input, &folders, options);
+        findings.extend(conf_finding);
         if let Some(conf) = &conf {
             findings.push(settings_file_finding(conf, options));
             // Remove the configuration file from the input, so that it is not treated as a file of
@@ -281,26 +281,24 @@ impl<'b> BrokerList<'b> {
         input: &Store,
         folders: &[StorePath],
         options: &RecoveryOptions,
-    ) -> (Option<BrokerConf>, Vec<Finding>) {
-        let split_main = self.split_store_main_folder(input, folders);
-        let main = match (&options.store, split_main.or(folders.first())) {
+    ) -> (Option<BrokerConf>, Option<Finding>) {
+        let split_store_main = self.split_store_main_folder(input, folders);
+        let main_folder = match (&options.store, split_store_main.or(folders.first())) {
             (Some(name), _) => StorePath::new(name),
             (None, Some(folder)) => folder.clone(),
             (None, None) => StorePath::new(""),
         };
-        let mut store_folders = vec![main.clone()];
-        let mut other_folders = Vec::new();
-        let remaining_folders = folders.iter().filter(|folder| **folder != main).cloned();
-        let is_split_store = options.store.is_none() && split_main.is_some();
-        if is_split_store {
-            store_folders.extend(remaining_folders);
-        } else {
-            other_folders.extend(remaining_folders);
+        // The remaining folders are either all parts of this store, or all other stores.
+        let mut store_folders = vec![main_folder.clone()];
+        let mut other_folders = folders.to_vec();
+        other_folders.retain(|folder| *folder != main_folder);
+        if options.store.is_none() && split_store_main.is_some() {
+            store_folders.append(&mut other_folders);
         }
         // Without a store to detect the broker from, any broker's file is accepted.
         let brokers = match folders {
             [] => self.0.to_vec(),
-            _ => vec![self.detect_broker(input, &main)],
+            _ => vec![self.detect_broker(input, &main_folder)],
         };
         // A file that the user supplied takes precedence. There is then no need to search outside
         // the input, or to report the other candidates.
@@ -308,16 +306,16 @@ impl<'b> BrokerList<'b> {
         let search = settings_file::SettingsSearch {
             input,
             brokers,
-            main,
+            main_folder,
             store_folders,
             other_folders,
             looks_outside: !has_file_settings && !folders.is_empty(),
         };
-        let (conf, mut findings) = search.run();
+        let (conf, finding) = search.run();
         if has_file_settings {
-            findings.clear();
+            return (conf, None);
         }
-        (conf, findings)
+        (conf, finding)
     }
 
     /// Returns the text of the server log among the input files. The log file name of the first

@@ -20,14 +20,11 @@ pub(super) fn interrupted_recovery_finding(
     log: &str,
 ) -> Option<Finding> {
     let interruptions = find_interrupted_recoveries(log, broker.recovery_progress_log_lines()?)?;
-    // If file names and sizes do not show what recovery reads, assume all of it. A limit that is
-    // too long does no harm.
-    let bytes = match broker
-        .steps_before_log_scan(store, options)
-        .map(|preview| preview.reads)
-    {
-        Ok(Some(bytes)) => bytes,
-        Ok(None) | Err(_) => store.bytes(),
+    // If the preview fails or does not show what recovery reads, assume the entire store. A time
+    // limit that is too long does no harm.
+    let bytes = match broker.steps_before_log_scan(store, options) {
+        Ok(preview) => preview.reads.unwrap_or_else(|| store.bytes()),
+        Err(_) => store.bytes(),
     };
     let read_seconds = bytes.div_ceil(DEFAULT_DISK_SPEED.saturating_mul(BYTES_PER_MB));
     let seconds = interruptions.seconds.max(read_seconds).max(1);

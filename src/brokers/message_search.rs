@@ -9,6 +9,7 @@ use crate::contents::filter::{Filter, RowCategory};
 use crate::contents::rows::{LogScanProgress, MessageRow, RecoveredLogState, ScanPosition};
 use crate::recovery::Location;
 use crate::store::{ReadError, Store, StorePath};
+use std::ops::ControlFlow;
 
 /// A checkpoint is kept after this many rows or after [`CHECKPOINT_BYTES`] bytes, whichever comes
 /// first.
@@ -26,6 +27,14 @@ struct SearchCheckpoint {
     /// The file that contains the row. Files are scanned in the order of their names.
     file: StorePath,
     scanned_bytes: u64,
+}
+
+impl SearchCheckpoint {
+    /// Returns true if the search has come far enough from this checkpoint to keep another.
+    fn is_next_due(&self, row: u64, scanned_bytes: u64) -> bool {
+        row.saturating_sub(self.row) >= CHECKPOINT_ROWS
+            || scanned_bytes.saturating_sub(self.scanned_bytes) >= CHECKPOINT_BYTES
+    }
 }
 
 /// A resumable search for the messages that match a filter.
@@ -88,10 +97,10 @@ impl MessageSearch {
             from,
             budget,
             &mut |position, scanned_bytes, hit| {
-                let is_checkpoint_due = self.checkpoints.last().is_none_or(|last| {
-                    self.row_count.saturating_sub(last.row) >= CHECKPOINT_ROWS
-                        || scanned_bytes.saturating_sub(last.scanned_bytes) >= CHECKPOINT_BYTES
-                });
+                let is_checkpoint_due = self
+                    .checkpoints
+                    .last()
+                    .is_none_or(|last| last.is_next_due(self.row_count, scanned_bytes));
                 // The records of a batch share one position, so only the first of them can be a
                 // checkpoint.
                 let starts_batch = previous_position != Some(position);
@@ -131,29 +140,27 @@ impl MessageSearch {
             (Some(wanted_inner), Some(inner)) => wanted_inner == inner,
             _ => true,
         };
-        let mut row = checkpoint.row;
         let mut matching_row = None;
-        // The search continues for as long as the callback returns true.
-        super::model_for(store, &self.options).search_messages(
-            BrowseContext::of(store, &self.options, recovered_log),
-            &self.filter,
-            checkpoint.position,
-            UNLIMITED_BUDGET,
-            &mut |_, _, hit| {
+        self.rescan(
+            store,
+            recovered_log,
+            checkpoint,
+            self.row_count,
+            |row, hit| {
                 // An empty row counts as one byte long, so that it can be found.
                 let end = hit.place.offset.saturating_add(hit.place.length.max(1));
-                let ends_after_target = target < (&hit.place.file, end);
-                let starts_after_target =
-                    ends_after_target && target < (&hit.place.file, hit.begins());
-                if starts_after_target {
-                    return false;
+                if (&hit.place.file, end) <= target {
+                    return ControlFlow::Continue(());
                 }
-                if ends_after_target && matches_inner(hit) {
-                    matching_row = Some(row);
-                    return false;
+                // Rows are in file order, so no later one can contain the target.
+                if target < (&hit.place.file, hit.begins()) {
+                    return ControlFlow::Break(());
                 }
-                row = row.saturating_add(1);
-                row < self.row_count
+                if !matches_inner(hit) {
+                    return ControlFlow::Continue(());
+                }
+                matching_row = Some(row);
+                ControlFlow::Break(())
             },
         )?;
         Ok(matching_row)
@@ -176,6 +183,25 @@ impl MessageSearch {
             return Ok(Vec::new());
         };
         let mut messages = Vec::new();
+        self.rescan(store, recovered_log, checkpoint, end, |row, hit| {
+            if row >= from {
+                messages.push(hit.clone());
+            }
+            ControlFlow::Continue(())
+        })?;
+        Ok(messages)
+    }
+
+    /// Repeats the search from `checkpoint`, which must be before `end_row`. `visit` receives each
+    /// row before `end_row` with its number, until it breaks.
+    fn rescan(
+        &self,
+        store: &Store,
+        recovered_log: &RecoveredLogState,
+        checkpoint: &SearchCheckpoint,
+        end_row: u64,
+        mut visit: impl FnMut(u64, &MessageRow) -> ControlFlow<()>,
+    ) -> Result<(), ReadError> {
         let mut row = checkpoint.row;
         super::model_for(store, &self.options).search_messages(
             BrowseContext::of(store, &self.options, recovered_log),
@@ -183,15 +209,12 @@ impl MessageSearch {
             checkpoint.position,
             UNLIMITED_BUDGET,
             &mut |_, _, hit| {
-                if row >= from {
-                    messages.push(hit.clone());
-                }
+                let flow = visit(row, hit);
                 row = row.saturating_add(1);
-                // The search continues for as long as the callback returns true.
-                row < end
+                flow.is_continue() && row < end_row
             },
         )?;
-        Ok(messages)
+        Ok(())
     }
 
     /// Returns the last checkpoint that satisfies `is_reached`, which must hold for a prefix of

@@ -25,30 +25,30 @@ pub(super) fn check_file_permissions(
     store: &Store,
     options: &RecoveryOptions,
 ) -> Option<Finding> {
+    let read_only_note = || note(ids::STORE_READ_ONLY);
     let accesses = &input.accesses;
-    let Some(root_ownership) = accesses.get(folder) else {
+    let Some(folder_ownership) = accesses.get(folder) else {
         return options.user.is_some().then(|| note(ids::OWNERS_UNKNOWN));
     };
-    if options.user.is_some_and(|user| user.uid == ROOT) {
-        return None;
-    }
-    let is_user_inferred = options.user.is_none();
-    // The broker's user cannot be inferred from owners that were replaced or are all the same.
-    if is_user_inferred && accesses.may_be_replaced {
-        return None;
-    }
-    if is_user_inferred && accesses.has_uniform_owner_and_mode() {
-        let owner_may_write =
-            root_ownership.allows_read_and_write(root_ownership.uid, root_ownership.gid);
-        let is_read_only = accesses.is_read_only_here || !owner_may_write;
-        return is_read_only.then(|| note(ids::STORE_READ_ONLY));
+    match options.user {
+        // Permissions do not restrict root.
+        Some(user) if user.uid == ROOT => return None,
+        // The broker's user cannot be inferred from owners that were replaced or are all the same.
+        None if accesses.may_be_replaced => return None,
+        None if accesses.has_uniform_owner_and_mode() => {
+            let owner_may_write =
+                folder_ownership.allows_read_and_write(folder_ownership.uid, folder_ownership.gid);
+            let is_read_only = accesses.is_read_only_here || !owner_may_write;
+            return is_read_only.then(read_only_note);
+        }
+        Some(_) | None => {}
     }
 
     let ownership = |path: &StorePath| match path.as_str() {
-        "" => root_ownership,
+        "" => folder_ownership,
         relative => accesses
             .get(&folder.join(relative))
-            .unwrap_or(root_ownership),
+            .unwrap_or(folder_ownership),
     };
     let required_access = broker.required_permissions(store, options);
     let mut used_files = files_below(input, folder);
@@ -60,13 +60,15 @@ pub(super) fn check_file_permissions(
         &required_access,
         &ownership,
     )?;
-    if is_user_inferred && permissions.denies_all_writes(&used_files) {
-        return Some(note(ids::STORE_READ_ONLY));
+    if options.user.is_some() {
+        return permissions.denied_access_finding(&used_files);
     }
-    if let Some(warning) = permissions.denied_access_finding(&used_files) {
-        return Some(warning);
+    if permissions.denies_all_writes(&used_files) {
+        return Some(read_only_note());
     }
-    (is_user_inferred && accesses.is_read_only_here).then(|| note(ids::STORE_READ_ONLY))
+    permissions
+        .denied_access_finding(&used_files)
+        .or_else(|| accesses.is_read_only_here.then(read_only_note))
 }
 
 fn note(id: &str) -> Finding {

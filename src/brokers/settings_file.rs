@@ -39,7 +39,7 @@ pub(super) struct SettingsSearch<'s> {
     /// The brokers whose files are accepted.
     pub brokers: Vec<&'s dyn BrokerModel>,
     /// The folder at which the search starts.
-    pub main: StorePath,
+    pub main_folder: StorePath,
     /// All folders of the store.
     pub store_folders: Vec<StorePath>,
     /// The folders of the other stores in the input.
@@ -81,8 +81,8 @@ impl Candidate {
 }
 
 impl SettingsSearch<'_> {
-    /// Returns the chosen file, and findings that name the other files that could apply.
-    pub fn run(&self) -> (Option<BrokerConf>, Vec<Finding>) {
+    /// Returns the chosen file, and a finding that names the other files that could apply.
+    pub fn run(&self) -> (Option<BrokerConf>, Option<Finding>) {
         let mut passed_over = Vec::new();
         let mut candidates = self.search_input(&mut passed_over);
         if candidates.is_empty() && self.looks_outside {
@@ -91,23 +91,8 @@ impl SettingsSearch<'_> {
         // Among files that fit equally well, prefer a master's. A slave can fetch lost messages
         // again, so mistaking a master for a slave would understate the loss.
         candidates.stable_sort_by_key(|file| (file.rank(), file.evidence.is_slave));
-        let mut findings = Vec::new();
-        let Some((best, rest)) = candidates.split_first() else {
-            if !passed_over.is_empty() {
-                let facts = facts! { others = join_paths(&passed_over) };
-                findings.push(Finding::new(ids::CONF_UNUSED, Severity::Info, None, facts));
-            }
-            return (None, findings);
-        };
-        let rivals: Vec<_> = rest
-            .iter()
-            .filter(|file| file.rank() == best.rank())
-            .collect();
-        if !rivals.is_empty() {
-            let facts = facts! { path = &best.conf.file, others = join_paths(rivals) };
-            findings.push(Finding::new(ids::CONF_SEVERAL, Severity::Info, None, facts));
-        }
-        (Some(best.conf.clone()), findings)
+        let conf = candidates.first().map(|best| best.conf.clone());
+        (conf, other_files_finding(&candidates, &passed_over))
     }
 
     /// Returns the files that could apply in the nearest folder of the input that has any. Files
@@ -125,7 +110,7 @@ impl SettingsSearch<'_> {
                 // node is meant to start with the provided file, and then fails on that ID.
                 let is_for_other_node = file.evidence.names_other_node && !other_paths.is_empty();
                 // A file in the store's own folder always applies.
-                folder != self.main && (file.names_other_store || is_for_other_node)
+                folder != self.main_folder && (file.names_other_store || is_for_other_node)
             };
             let files = settings_files.rooted_at(&folder);
             let candidates = self.candidates(files, folder.as_str(), &store_paths, &other_paths);
@@ -155,8 +140,8 @@ impl SettingsSearch<'_> {
         let secondary = self
             .store_folders
             .iter()
-            .filter(|folder| **folder != self.main);
-        std::iter::successors(Some(self.main.clone()), parent).chain(secondary.cloned())
+            .filter(|folder| **folder != self.main_folder);
+        std::iter::successors(Some(self.main_folder.clone()), parent).chain(secondary.cloned())
     }
 
     /// Returns the files that could apply in the nearest folder above the input that has any. The
@@ -171,10 +156,13 @@ impl SettingsSearch<'_> {
         // A file names this store if one of its directories agrees with an entire store path.
         let store_path_depth = store_paths.iter().map(depth).min().unwrap_or(usize::MAX);
         // Every folder above a shared one counts as shared too.
-        let mut is_shared = false;
-        for folder in &surroundings.folders {
-            let is_above_shared = is_shared;
-            is_shared |= folder.is_shared;
+        let first_shared_level = surroundings
+            .folders
+            .iter()
+            .take_while(|folder| !folder.is_shared)
+            .count();
+        for (level, folder) in surroundings.folders.iter().enumerate() {
+            let is_shared = level >= first_shared_level;
             let mut files = folder.entries.clone();
             files.record_failed_reads();
             let other_paths = neighbours(folder, &store_paths);
@@ -186,17 +174,16 @@ impl SettingsSearch<'_> {
             }
             let applies = |file: &Candidate| {
                 let names_this_store = file.matching_components >= store_path_depth;
-                let is_convincing =
-                    names_this_store || (!is_shared && file.is_plausible_in(folder));
+                let is_plausible = !is_shared && file.is_plausible_in(folder);
                 // Anyone can have put a file into a public folder.
-                is_convincing && !folder.is_public && !file.contradicts_store()
+                (names_this_store || is_plausible) && !folder.is_public && !file.contradicts_store()
             };
             let (applicable, unused): (Vec<_>, Vec<_>) = candidates.into_iter().partition(applies);
             if !applicable.is_empty() {
                 return applicable;
             }
             // Unused files are reported only up to the first shared folder.
-            if !is_above_shared {
+            if level <= first_shared_level {
                 passed_over.extend(unused);
             }
         }
@@ -262,7 +249,7 @@ impl SettingsSearch<'_> {
             .find_map(|broker| Some((broker, broker.find_settings_file(files)?)))?;
         let settings = BrokerConf::read_properties(&**files.get(&conf.file)?)?;
         files.remove(&conf.file);
-        let evidence = broker.compare_settings_with_store(&settings, self.input, &self.main);
+        let evidence = broker.compare_settings_with_store(&settings, self.input, &self.main_folder);
         let mut matching_components = 0;
         let mut resembles_other_store = false;
         for directory in &evidence.directories {
@@ -337,4 +324,28 @@ fn join_paths<'c>(files: impl IntoIterator<Item = &'c Candidate>) -> Fact {
         .map(|file| file.conf.file.as_str())
         .collect();
     Fact::path(paths.join(", "))
+}
+
+/// Names the files that fit as well as the first of the `ranked` ones. If no file applies, it names
+/// those that were `passed_over`.
+fn other_files_finding(ranked: &[Candidate], passed_over: &[Candidate]) -> Option<Finding> {
+    let (id, facts) = match ranked {
+        [] if passed_over.is_empty() => return None,
+        [] => (
+            ids::CONF_UNUSED,
+            facts! { others = join_paths(passed_over) },
+        ),
+        [best, rest @ ..] => {
+            let rivals: Vec<_> = rest
+                .iter()
+                .filter(|file| file.rank() == best.rank())
+                .collect();
+            if rivals.is_empty() {
+                return None;
+            }
+            let facts = facts! { path = &best.conf.file, others = join_paths(rivals) };
+            (ids::CONF_SEVERAL, facts)
+        }
+    };
+    Some(Finding::new(id, Severity::Info, None, facts))
 }

@@ -64,23 +64,20 @@ impl Block {
                 ValueEncoding::Places => None,
             };
             let previous_key = entries.last().map_or(0..0, |entry| entry.key.clone());
-            let key = append_key(
-                &mut keys,
-                previous_key,
-                shared_len,
-                reader.take(unshared_len)?,
-            )?;
+            let key_suffix = reader.take(unshared_len)?;
+            let key = append_key(&mut keys, previous_key, shared_len, key_suffix)?;
             let value_start = entries_end.checked_sub(reader.remaining())?;
             if let Some(len) = value_len {
                 reader.take(len)?;
             } else {
-                // The value is a block handle, which consists of an offset and a size.
-                reader.varint()?;
-                reader.varint()?;
+                // The value is a block handle.
+                let _offset = reader.varint()?;
+                let _size = reader.varint()?;
             }
+            let value_end = entries_end.checked_sub(reader.remaining())?;
             entries.push(EntryRanges {
                 key,
-                value: value_start..entries_end.checked_sub(reader.remaining())?,
+                value: value_start..value_end,
             });
         }
         Some(Self {

@@ -63,16 +63,20 @@ pub fn replay(
             state.replay_log(&**file, &path, log_number)?;
         }
     }
-    // The column families are inconsistent if one was flushed past the point where replay stopped.
     if let Some(corrupt_log) = state.corrupt_log
-        && manifest.families.len() > 1
+        && has_inconsistent_families(manifest, corrupt_log)
     {
-        let mut families = manifest.families.values();
-        if families.any(|family| !family.tables.is_empty() && family.log_number > corrupt_log) {
-            return damaged_file_error(&folder.join("CURRENT"), DamageKind::Ahead);
-        }
+        return damaged_file_error(&folder.join("CURRENT"), DamageKind::Ahead);
     }
     Ok(state.memtables)
+}
+
+/// Returns true if one of several column families was flushed past `corrupt_log`, in which the
+/// replay stopped. The families then do not show one point in time.
+fn has_inconsistent_families(manifest: &Manifest, corrupt_log: u64) -> bool {
+    let mut families = manifest.families.values();
+    families.len() > 1
+        && families.any(|family| !family.tables.is_empty() && family.log_number > corrupt_log)
 }
 
 /// The progress of replaying a database's write-ahead logs.
@@ -94,6 +98,7 @@ impl ReplayState<'_> {
         path: &StorePath,
         log_number: u64,
     ) -> DatabaseResult<()> {
+        let skips_damage = self.mode == WalRecoveryMode::PastDamage;
         let mut log = RecordLog::of(file);
         loop {
             let next = log
@@ -101,19 +106,17 @@ impl ReplayState<'_> {
                 .map_err(|error| error.in_file(path.as_str()))?;
             let batch = match &next {
                 NextRecord::Record(record) => WriteBatch::decode(record),
-                NextRecord::End { torn: false } => return Ok(()),
-                NextRecord::Damaged | NextRecord::End { torn: true } => None,
+                NextRecord::Damaged => None,
+                // A torn last record counts as damage, unless damage is skipped.
+                NextRecord::End { torn: true } if !skips_damage => None,
+                NextRecord::End { .. } => return Ok(()),
             };
             let Some(batch) = batch else {
-                let is_torn_end = matches!(next, NextRecord::End { .. });
-                match self.mode {
-                    WalRecoveryMode::ToTheDamage => {
-                        self.corrupt_log = Some(log_number);
-                        return Ok(());
-                    }
-                    WalRecoveryMode::PastDamage if is_torn_end => return Ok(()),
-                    WalRecoveryMode::PastDamage => continue,
+                if skips_damage {
+                    continue;
                 }
+                self.corrupt_log = Some(log_number);
+                return Ok(());
             };
             // After corruption, replay resumes only if the sequence numbers continue without a gap,
             // which shows that RocksDB already recovered from it and kept writing.

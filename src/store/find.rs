@@ -70,7 +70,7 @@ pub fn end_of_data_before(file: &dyn ReadAt, from: u64, mut end: u64) -> Result<
     /// The smallest range that is worth a parallel scan.
     const MIN_PARALLEL_BYTES: u64 = 12 * BLOCK;
     let mut zeros_read = 0;
-    let mut can_scan_in_parallel = true;
+    let mut tries_parallel_scan = false;
     loop {
         if end.saturating_sub(from) > BLOCK {
             end = trailing_hole_start(file, from, end);
@@ -79,21 +79,19 @@ pub fn end_of_data_before(file: &dyn ReadAt, from: u64, mut end: u64) -> Result<
             return Ok(from);
         }
 
-        let mut parallel_result = None;
-        if can_scan_in_parallel && zeros_read > 0 {
-            let len = MIN_PARALLEL_BYTES.max(zeros_read);
-            let start = end.saturating_sub(len).max(from);
-            parallel_result =
-                find_end_in_parallel(file, start..end).map(|data_end| (start, data_end));
-            // After one failed parallel scan, the next one would fail too.
-            can_scan_in_parallel = parallel_result.is_some();
-        }
-        let (start, data_end) = match parallel_result {
-            Some(result) => result,
-            None => {
-                let start = end.saturating_sub(BLOCK).max(from);
-                (start, find_end_sequentially(file, start..end)?)
-            }
+        let parallel_start = end
+            .saturating_sub(MIN_PARALLEL_BYTES.max(zeros_read))
+            .max(from);
+        let is_first_range = zeros_read == 0;
+        let (start, data_end) = if tries_parallel_scan
+            && let Some(data_end) = find_end_in_parallel(file, parallel_start..end)
+        {
+            (parallel_start, data_end)
+        } else {
+            // Parallel scans begin after the first block, and are not tried again once one fails.
+            tries_parallel_scan = is_first_range;
+            let start = end.saturating_sub(BLOCK).max(from);
+            (start, find_end_sequentially(file, start..end)?)
         };
         if data_end > start {
             return Ok(data_end);

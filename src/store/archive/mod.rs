@@ -292,9 +292,13 @@ fn detect_format_and_open(
     };
     let stem = ArchiveFormat::by_name(name).map_or(name, |(_, stem)| stem);
     let mut listing = ArchiveListing::new(stem, limits);
+    // The limit on decompressed bytes grows with the size of the archive.
     let expansion_allowance = file.size().saturating_mul(MAX_EXPANSION_RATIO);
-    let unpacked = limits.unpacked.saturating_add(expansion_allowance);
-    let storage = PageStorage::new(Limits { unpacked, ..limits }, temp_file);
+    let storage_limits = Limits {
+        unpacked: limits.unpacked.saturating_add(expansion_allowance),
+        ..limits
+    };
+    let storage = PageStorage::new(storage_limits, temp_file);
     let damage = match format {
         ArchiveFormat::Zip => zip::list_entries(file, &storage, &mut listing)?,
         ArchiveFormat::Tar => tar::list_entries(file, &mut listing)?,

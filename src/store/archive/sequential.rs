@@ -1,17 +1,16 @@
-//! Adapts a [`ReadAt`] to the traits that the archive crates need: `Read`, `Seek` and
-//! `rawzip::ReaderAt`.
+//! Adapts a [`ReadAt`] to the traits that the archive crates need: `Read` and `rawzip::ReaderAt`.
 
 use crate::decode::num::{u64_of, usize_of};
 use crate::store::{ReadAt, ReadError};
 use std::cell::{Ref, RefCell};
-use std::io::{self, Read, Seek, SeekFrom};
+use std::io::{self, Read};
 use std::rc::Rc;
 
 /// A reader that buffers one block, because a read in a browser costs about the same whatever its
 /// length.
 pub(super) struct BufferedReader {
     file: Rc<dyn ReadAt>,
-    at: u64,
+    offset: u64,
     buffer: RefCell<(u64, Vec<u8>)>,
     /// The last read error. The decompression and zip crates do not preserve a `ReadError`, so
     /// callers retrieve it from this field.
@@ -25,7 +24,7 @@ impl BufferedReader {
     pub fn new(file: Rc<dyn ReadAt>) -> Self {
         Self {
             file,
-            at: 0,
+            offset: 0,
             buffer: RefCell::new((0, Vec::new())),
             failed: Rc::default(),
         }
@@ -34,6 +33,16 @@ impl BufferedReader {
     /// Returns the offset of the buffered block, as a measure of progress.
     pub fn buffer_offset(&self) -> u64 {
         self.buffer.borrow().0
+    }
+
+    /// Returns the offset of the next sequential read.
+    pub fn offset(&self) -> u64 {
+        self.offset
+    }
+
+    /// Moves the next sequential read to `offset`, which may be past the end of the file.
+    pub fn set_offset(&mut self, offset: u64) {
+        self.offset = offset;
     }
 
     /// Returns the bytes at `offset`: at least `want` of them, unless the file ends first.
@@ -70,21 +79,9 @@ impl BufferedReader {
 
 impl Read for BufferedReader {
     fn read(&mut self, buf: &mut [u8]) -> io::Result<usize> {
-        let read = self.read_from(self.at, buf)?;
-        self.at = self.at.saturating_add(u64_of(read));
+        let read = self.read_from(self.offset, buf)?;
+        self.offset = self.offset.saturating_add(u64_of(read));
         Ok(read)
-    }
-}
-
-impl Seek for BufferedReader {
-    fn seek(&mut self, to: SeekFrom) -> io::Result<u64> {
-        let at = match to {
-            SeekFrom::Start(at) => Some(at),
-            SeekFrom::Current(by) => self.at.checked_add_signed(by),
-            SeekFrom::End(by) => self.file.size().checked_add_signed(by),
-        };
-        self.at = at.ok_or_else(|| io::Error::other("a seek before the start"))?;
-        Ok(self.at)
     }
 }
 

@@ -10,7 +10,7 @@ use crate::store::{ReadAt, ReadError};
 use ruzstd::decoding::errors::{FrameDecoderError, ReadFrameHeaderError};
 use ruzstd::decoding::{FrameDecoder, StreamingDecoder};
 use std::cell::OnceCell;
-use std::io::{self, BufReader, Read, Seek, SeekFrom};
+use std::io::{self, BufReader, Read};
 use std::rc::Rc;
 
 const CORRUPT: &str = "the compressed data is corrupt";
@@ -48,8 +48,8 @@ pub(super) fn decompress_zstd(
     let mut input = BufferedReader::new(source);
     let mut output = RandomAccessStreamBuffer::new(storage.clone());
     let mut max_window = SMALL_WINDOW_BYTES;
-    let mut frame_start = 0;
     let damage_reason = loop {
+        let frame_start = input.offset();
         match StreamingDecoder::new_with_max_window_size(&mut input, max_window) {
             Ok(frame) => {
                 storage.check_decompressed_size_limit(frame.decoder.content_size())?;
@@ -63,31 +63,26 @@ pub(super) fn decompress_zstd(
                 length,
                 ..
             })) => {
-                if input.seek(SeekFrom::Current(i64::from(length))).is_err() {
-                    break Some(CORRUPT);
-                }
+                input.set_offset(input.offset().saturating_add(u64::from(length)));
             }
             // Retry the frame with the largest window that this host can afford.
             Err(FrameDecoderError::WindowSizeTooBig { requested, .. }) => {
                 max_window = max_window_bytes(&storage);
-                if requested > max_window || input.seek(SeekFrom::Start(frame_start)).is_err() {
+                if requested > max_window {
                     return Err(ArchiveError::Foreign {
                         packer: "zstd --long",
                     });
                 }
+                input.set_offset(frame_start);
             }
             Err(_) => break Some(CORRUPT),
         }
-        // Asking a `BufferedReader` for its position cannot fail.
-        frame_start = input.stream_position().unwrap_or(size);
-        if frame_start >= size {
+        if input.offset() >= size {
             break None;
         }
     };
-    Ok((
-        output,
-        damage_from_decoder_error(&mut input, size, damage_reason)?,
-    ))
+    let damage = damage_from_decoder_error(&input, size, damage_reason)?;
+    Ok((output, damage))
 }
 
 /// Decompresses one frame into `output`, and returns what is wrong with it, if anything. `progress`
@@ -135,23 +130,21 @@ pub(super) fn decompress_xz(
         }
         Err(_) => Some(CORRUPT),
     };
-    Ok((
-        output,
-        damage_from_decoder_error(&mut input, size, damage_reason)?,
-    ))
+    let damage = damage_from_decoder_error(&input, size, damage_reason)?;
+    Ok((output, damage))
 }
 
 /// Converts a decoder error into archive damage at the current input offset. If the cause was a
 /// failed read of the input, returns the read error instead.
 fn damage_from_decoder_error(
-    input: &mut BufferedReader,
+    input: &BufferedReader,
     size: u64,
     damage_reason: Option<&str>,
 ) -> Result<Option<ArchiveDamage>, ReadError> {
     if let Some(error) = input.failed.take() {
         return Err(error);
     }
-    let offset = input.stream_position().unwrap_or(size).min(size);
+    let offset = input.offset().min(size);
     Ok(damage_reason.map(|why| ArchiveDamage {
         offset,
         why: match why {
@@ -200,7 +193,7 @@ impl Deflate64File {
         drop(stream);
         let is_intact = spool.size() == self.size && crc.finalize() == self.crc;
         let damage_reason = read.map_or(Some(CORRUPT), |()| (!is_intact).then_some(BAD_CHECKSUM));
-        match damage_from_decoder_error(&mut input, self.packed.size, damage_reason)? {
+        match damage_from_decoder_error(&input, self.packed.size, damage_reason)? {
             Some(ArchiveDamage { offset, why }) => {
                 let offset = self.packed.start.saturating_add(offset);
                 Err(ArchiveError::Damaged(ArchiveDamage { offset, why }))

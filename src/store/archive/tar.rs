@@ -217,7 +217,8 @@ impl ExtendedHeader {
         Ok(())
     }
 
-    /// Stores the value of one PAX record. Unknown keys are ignored.
+    /// Stores the value of one PAX record. Unknown keys are ignored, and a size or time that is not
+    /// a number counts as absent.
     fn apply_pax_record(&mut self, record: &PaxExtension<'_>) {
         let name = || Some(decode_name(record.value_bytes()));
         let value = record.value().unwrap_or_default();
@@ -242,6 +243,7 @@ impl ExtendedHeader {
             }
             "GNU.sparse.major" => self.sparse_mut().has_map_before_data = number() == Some(1),
             "GNU.sparse.realsize" | "GNU.sparse.size" => {
+                // With a size of zero, `build_sparse_file` ends the file at its last extent.
                 self.sparse_mut().real_size = number().unwrap_or(0)
             }
             _ => {}

@@ -96,15 +96,19 @@ pub(super) fn list_entries(
 ) -> Result<Option<ArchiveDamage>, ArchiveError> {
     let reader = BufferedReader::new(file.clone());
     let failed_read = reader.failed.clone();
-    let read_error_or_damage = |offset, why| match failed_read.take() {
-        // The zip library reports a failed read like damage, but the cause is the read.
-        Some(error) => ArchiveError::Unreadable(error),
-        None => ArchiveError::Damaged(ArchiveDamage { offset, why }),
+    // The zip library reports a failed read like damage, so such a read takes precedence.
+    let damage_at = |offset, why| match failed_read.take() {
+        Some(error) => Err(ArchiveError::Unreadable(error)),
+        None => Ok(ArchiveDamage { offset, why }),
     };
     let mut buffer = vec![0; rawzip::RECOMMENDED_BUFFER_SIZE];
-    let archive = ZipLocator::new()
-        .locate_in_reader(reader, &mut buffer, file.size())
-        .map_err(|(_, error)| read_error_or_damage(file.size(), error.to_string()))?;
+    let archive = match ZipLocator::new().locate_in_reader(reader, &mut buffer, file.size()) {
+        Ok(archive) => archive,
+        Err((_, error)) => {
+            let damage = damage_at(file.size(), error.to_string())?;
+            return Err(ArchiveError::Damaged(damage));
+        }
+    };
     let mut opener = EntryOpener {
         archive: &archive,
         file: &file,
@@ -121,17 +125,16 @@ pub(super) fn list_entries(
             Ok(Some(header)) => DirectoryEntry::new(&header),
             Ok(None) => return Ok(None),
             // The central directory is corrupt, so only the entries before this one are listed.
-            Err(error) => match read_error_or_damage(archive.directory_offset(), error.to_string())
-            {
-                ArchiveError::Damaged(damage) => return Ok(Some(damage)),
-                read_error => return Err(read_error),
-            },
+            Err(error) => {
+                return damage_at(archive.directory_offset(), error.to_string()).map(Some);
+            }
         };
         // Overlapping entries would let a small archive expand without limit.
         compressed_total = compressed_total.saturating_add(entry.wayfinder.compressed_size_hint());
         if compressed_total > file.size() {
             let reason = "its entries claim more bytes than the archive has".to_owned();
-            return Err(read_error_or_damage(entry.header_offset, reason));
+            let damage = damage_at(entry.header_offset, reason)?;
+            return Err(ArchiveError::Damaged(damage));
         }
         opener.add_to_listing(&entry, listing)?;
     }
