@@ -23,7 +23,7 @@ const MAX_EXTRA_DESTROYED: usize = 1000;
 pub(super) struct Assessment {
     pub plans: Result<Vec<Plan>, SimulationError>,
     /// The results under the other versions. An error under one of them is the error of the plans.
-    pub candidates: Vec<AlternativeReleases>,
+    pub other_version_results: Vec<AlternativeReleases>,
     /// After the first [`MAX_INDIVIDUAL_LOSSES`], consecutive losses are merged.
     pub losses: Vec<Loss>,
     pub lost_topics: Vec<LostTopic>,
@@ -41,31 +41,23 @@ impl Assessment {
         let store = analysis.store();
         let options = analysis.options();
 
-        let other_versions =
+        let simulated =
             what_if::simulate_other_versions(store, options, &recovery.outcome, progress);
-        let candidates = match &other_versions {
-            Ok(other_versions) => other_versions.candidates.clone(),
-            // The error is kept in `plans`.
-            Err(_) => Vec::new(),
-        };
-        let plans = other_versions.and_then(|other_versions| {
-            if recovery.outcome.end.kind == EndKind::Unreadable {
-                return Ok(Vec::new());
+        let is_unreadable = recovery.outcome.end.kind == EndKind::Unreadable;
+        let (other_version_results, plans) = match simulated {
+            Err(error) => (Vec::new(), Err(error)),
+            Ok(versions) if is_unreadable => (versions.candidates, Ok(Vec::new())),
+            Ok(versions) => {
+                let results = versions.candidates.clone();
+                let visit = &mut |loss| collector.add(loss);
+                let scope = analysis.scope;
+                let plans = assess(store, recovery, options, scope, versions, visit, progress);
+                (results, plans)
             }
-            let visit = &mut |loss| collector.add(loss);
-            assess(
-                store,
-                recovery,
-                options,
-                analysis.scope,
-                other_versions,
-                visit,
-                progress,
-            )
-        });
+        };
         Self {
             plans,
-            candidates,
+            other_version_results,
             lost_topics: collector.topics(),
             losses: collector.into_rows(),
         }

@@ -31,18 +31,19 @@ impl Analysis {
         let is_assessed = assessment.plans.is_ok();
         let has_verdict = recovery.outcome.end.kind != EndKind::Unreadable;
         let reads_entire_log = self.scope.whole_log || !recovery.outcome.has_large_log();
-        let mut damage = None;
-        let mut inputs = None;
-        if is_assessed && reads_entire_log {
-            damage = Some(self.damage(progress)?.clone());
-            inputs = inputs::checksum_files(self.store(), progress).ok();
-        }
-        let mut consumer_offsets = None;
-        let mut plans = None;
-        if has_verdict {
-            consumer_offsets = self.consumer_offsets(progress).ok().cloned();
-            plans = assessment.plans.clone().ok();
-        }
+        let (damage, checksums) = if is_assessed && reads_entire_log {
+            let damage = self.damage(progress)?.clone();
+            let checksums = inputs::checksum_files(self.store(), progress).ok();
+            (Some(damage), checksums)
+        } else {
+            (None, None)
+        };
+        let (consumer_offsets, plans) = if has_verdict {
+            let offsets = self.consumer_offsets(progress).ok().cloned();
+            (offsets, assessment.plans.clone().ok())
+        } else {
+            (None, None)
+        };
         let retention_hazards = self.retention_hazards();
         let outcome = self.outcome_to_store(&recovery.outcome, progress)?;
         let mut evidence = Evidence {
@@ -54,7 +55,7 @@ impl Analysis {
                 ..damage
             }),
             positions: consumer_offsets,
-            inputs,
+            inputs: checksums,
             first_hour: retention_hazards,
             lost_topics: is_assessed.then(|| assessment.lost_topics.clone()),
             losses: is_assessed.then(|| assessment.losses.clone()),

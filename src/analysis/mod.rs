@@ -281,7 +281,9 @@ impl Analysis {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<(), BadRequest> {
         let assessment = self.assessment(progress)?;
-        outcome.candidates.clone_from(&assessment.candidates);
+        outcome
+            .candidates
+            .clone_from(&assessment.other_version_results);
         brokers::add_failed_read_findings(self.store(), &mut outcome.findings);
         record_assessment(outcome, assessment.plans.as_deref());
         Ok(())

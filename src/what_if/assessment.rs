@@ -77,29 +77,22 @@ pub(crate) fn count_losses(
 /// Like [`count_losses`], and passes each loss to `visit`.
 pub(crate) fn visit_losses(
     original: &Store,
-    started: &RecoveryResult,
+    recovery: &RecoveryResult,
     options: &RecoveryOptions,
     visit: &mut dyn FnMut(Loss),
     progress: &mut dyn FnMut(Progress),
 ) -> Result<Option<LossCount>, ReadError> {
-    let skipped_files = files_skipped_in_loss_search(original, started, options)?;
-    let count = brokers::losses(
-        &without_files(original, &skipped_files),
-        started,
-        options,
-        visit,
-        progress,
-    )?;
+    let skipped_files = files_skipped_in_loss_search(original, recovery, options)?;
+    let examined = without_files(original, &skipped_files);
+    let mut count = brokers::losses(&examined, recovery, options, visit, progress)?;
     // Files that were left out of the search look as if retention had deleted them, so the
     // retention count would be wrong.
-    Ok(count.map(|count| LossCount {
-        cleaned: if skipped_files.is_empty() {
-            count.cleaned
-        } else {
-            0
-        },
-        ..count
-    }))
+    if !skipped_files.is_empty()
+        && let Some(count) = &mut count
+    {
+        count.cleaned = 0;
+    }
+    Ok(count)
 }
 
 /// Counts the losses as [`evaluate_repair_plans`] does, and writes the counts into the outcome. A
@@ -169,10 +162,11 @@ pub(crate) fn assess(
         return Ok(evidence.plans.clone().unwrap_or_default());
     }
 
-    let search = PlanSearch {
-        other_startups: other_versions.startups,
-        ..prepare_search(store, recovery, options, scope, progress)?
-    };
+    let OtherVersions {
+        candidates,
+        startups,
+    } = other_versions;
+    let search = prepare_search(store, recovery, options, scope, startups, progress)?;
     let mut newest_loss_ms = None;
     let mut plans = search.find_best_plans(recovery, &mut |loss| {
         if loss.readable {
@@ -185,7 +179,7 @@ pub(crate) fn assess(
         store,
         options,
         recovery,
-        other_versions: &other_versions.candidates,
+        other_versions: &candidates,
         plans: &plans,
         newest_loss_ms,
     };
@@ -203,6 +197,7 @@ fn prepare_search<'s>(
     recovery: &RecoveryResult,
     options: &RecoveryOptions,
     scope: AssessmentScope,
+    other_startups: StartupsByVersion,
     progress: &'s mut dyn FnMut(Progress),
 ) -> Result<PlanSearch<'s>, ReadError> {
     let broker = brokers::model_for(store, options);
@@ -235,7 +230,7 @@ fn prepare_search<'s>(
             startup_count: 0,
         },
         other_versions,
-        other_startups: StartupsByVersion::new(),
+        other_startups,
         always_tests_second_crash: is_thorough,
         seeks_faster_plan: scope.faster_plans,
         counts_all_losses: scope.all_losses,

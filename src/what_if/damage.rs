@@ -157,13 +157,19 @@ fn diagnose(
         && !has_later_data(store, path)?
         && (!truncates_messages || end_of_data(file, data_end)? == data_end);
     if is_last_record {
-        let is_fully_read = size <= MAX_INSPECTED_BYTES;
-        let ends_in_zeros = is_fully_read && end.saturating_sub(data_end) > MAX_TRAILING_ZEROS;
-        let is_torn = data_end > start && (end > file.size() || ends_in_zeros);
+        let is_torn = is_partly_written(start..end, data_end, file.size());
         return Ok(is_torn.then_some(DamageKind::TornWrite));
     }
     let zeros = first_zero_run(file, &bytes, start..end)?;
     Ok(zeros.map(|zeros| DamageKind::Zeros(zeroed_length(&zeros))))
+}
+
+/// Returns true if a record has some data, but extends past the end of its file or ends in zeros.
+/// `data_end` covers only the inspected bytes, so it says nothing about the end of a longer record.
+fn is_partly_written(record: Range<u64>, data_end: u64, file_size: u64) -> bool {
+    let is_fully_read = record.end.saturating_sub(record.start) <= MAX_INSPECTED_BYTES;
+    let ends_in_zeros = is_fully_read && record.end.saturating_sub(data_end) > MAX_TRAILING_ZEROS;
+    data_end > record.start && (record.end > file_size || ends_in_zeros)
 }
 
 /// Reads `len` bytes, or fewer if the file ends before.

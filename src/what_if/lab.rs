@@ -87,53 +87,51 @@ fn fault_to_edits(
 ) -> Result<Vec<Edit>, ReadError> {
     use SimulatedWriteOrFault as Fault;
 
-    let Some(path) = fault.file() else {
-        return Ok(Vec::new());
+    let target = fault.file().and_then(|path| TargetFile::find(store, path));
+    let fields_at = |path: &StorePath, offset| {
+        broker.decode_fields_at(store, options, &Location::before(path, offset, 0))
     };
-    let file = match (fault, store.get(path)) {
-        (Fault::Create { .. }, _) => return Ok(vec![empty_file_edit(path)]),
-        (Fault::Delete { .. }, _) => return Ok(vec![Edit::delete(path.clone())]),
-        (_, None) => return Ok(Vec::new()),
-        (_, Some(file)) => file,
-    };
-    let target = TargetFile {
-        path,
-        file: file.as_ref(),
-    };
-    let size = file.size();
-    let fields_at =
-        |offset| broker.decode_fields_at(store, options, &Location::before(path, offset, 0));
-    Ok(match fault {
-        Fault::Cut { at, .. } if *at < size => vec![truncate_edit(path, *at)],
-        Fault::Flip { at, bit, .. } if *at < size => vec![target.flip_bit(*at, *bit)?],
-        Fault::Zero { at, length, .. } if *at < size => target.write_zeros(*at, *length),
-        Fault::Garbage {
-            at, length, seed, ..
-        } if *at < size => {
-            let bytes = garbage(*seed, usize_of(size.min(*length)));
-            vec![target.overwrite(*at, bytes)]
+    Ok(match (fault, target) {
+        (Fault::Create { file }, _) => vec![empty_file_edit(file)],
+        (Fault::Delete { file }, _) => vec![Edit::delete(file.clone())],
+        // The other faults need an existing file. `Empty` and `Live` are not faults, and name none.
+        (_, None) | (Fault::Empty | Fault::Live { .. }, _) => Vec::new(),
+        (
+            Fault::Cut { at, .. }
+            | Fault::Flip { at, .. }
+            | Fault::Zero { at, .. }
+            | Fault::Garbage { at, .. },
+            Some(target),
+        ) if *at >= target.file.size() => Vec::new(),
+        (Fault::Cut { file, at }, Some(_)) => vec![truncate_edit(file, *at)],
+        (Fault::Flip { at, bit, .. }, Some(target)) => vec![target.flip_bit(*at, *bit)?],
+        (Fault::Zero { at, length, .. }, Some(target)) => target.write_zeros(*at, *length),
+        (
+            Fault::Garbage {
+                at, length, seed, ..
+            },
+            Some(target),
+        ) => vec![target.write_garbage(*at, *length, *seed)],
+        (Fault::Swap { file, with }, Some(_)) if with == file || store.get(with).is_none() => {
+            Vec::new()
         }
-        Fault::Swap { with, .. } if store.get(with).is_some() && with != path => {
-            swap_edits(path, with)
+        (Fault::Swap { file, with }, Some(_)) => swap_edits(file, with),
+        (
+            Fault::Set {
+                file,
+                at,
+                field,
+                value,
+            },
+            Some(target),
+        ) => target.set_field(&fields_at(file, *at)?.rows, field, value)?,
+        (Fault::Checksum { file, at }, Some(target)) => {
+            target.fix_checksums(&fields_at(file, *at)?.rows)
         }
-        Fault::Set {
-            at, field, value, ..
-        } => target.set_field(&fields_at(*at)?.rows, field, value)?,
-        Fault::Checksum { at, .. } => target.fix_checksums(&fields_at(*at)?.rows),
-        Fault::PowerLoss { at, kept, .. } => {
-            let location = Location::before(path, *at, 0);
+        (Fault::PowerLoss { file, at, kept }, Some(_)) => {
+            let location = Location::before(file, *at, 0);
             let unflushed = broker.unflushed_ranges(store, options, &location)?;
             power_loss_edits(store, &unflushed, kept)
-        }
-        // The offset is past the end, or there is no other file to swap with.
-        Fault::Cut { .. }
-        | Fault::Flip { .. }
-        | Fault::Zero { .. }
-        | Fault::Garbage { .. }
-        | Fault::Swap { .. } => Vec::new(),
-        // These have returned above.
-        Fault::Create { .. } | Fault::Delete { .. } | Fault::Empty | Fault::Live { .. } => {
-            Vec::new()
         }
     })
 }
@@ -144,7 +142,12 @@ struct TargetFile<'s> {
     file: &'s dyn ReadAt,
 }
 
-impl TargetFile<'_> {
+impl<'s> TargetFile<'s> {
+    fn find(store: &'s Store, path: &'s StorePath) -> Option<Self> {
+        let file = store.get(path)?.as_ref();
+        Some(Self { path, file })
+    }
+
     /// Writes as many of `bytes` as fit, because overwriting never extends a file.
     fn overwrite(&self, offset: u64, mut bytes: Vec<u8>) -> Edit {
         bytes.truncate(usize_of(self.file.size().saturating_sub(offset)));
@@ -161,6 +164,11 @@ impl TargetFile<'_> {
         let [byte] = buffer;
         let mask = 1u8.checked_shl(u32::from(bit)).unwrap_or(0);
         Ok(self.overwrite(offset, vec![byte ^ mask]))
+    }
+
+    fn write_garbage(&self, offset: u64, length: u64, seed: u32) -> Edit {
+        let bytes = garbage(seed, usize_of(self.file.size().min(length)));
+        self.overwrite(offset, bytes)
     }
 
     /// Zeroes `length` bytes, or the rest of the file if `length` is `None`.

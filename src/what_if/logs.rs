@@ -86,11 +86,13 @@ fn compare_log(name: &str, left: &LogDigest, right: &LogDigest) -> LogComparison
             comparison.right.add(offset, entry.len);
         }
         match (left_entry, right_entry) {
-            (Some(_), Some(_)) if left_entry == right_entry => continue,
-            (Some(entry), Some(_)) => comparison.other_bytes.add(offset, entry.len),
             (Some(entry), None) => comparison.only_left.add(offset, entry.len),
             (None, Some(entry)) => comparison.only_right.add(offset, entry.len),
-            (None, None) => {}
+            (Some(entry), Some(other)) if entry != other => {
+                comparison.other_bytes.add(offset, entry.len)
+            }
+            // Both copies agree at this offset.
+            _ => continue,
         }
         comparison.first_difference.get_or_insert(offset);
     }

@@ -219,28 +219,24 @@ impl OtherVersions {
         outcome: &Outcome,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<(), SimulationError> {
-        for (index, release) in group.iter().enumerate() {
+        let mut remaining = group.iter();
+        while let Some(release) = remaining.next() {
             let version = outcome.broker.release_option(release);
             let scenario = WhatIf::with_release(&options.for_trial(), version.clone());
             let mut recovery = scenario.recover(store, progress)?;
             text::fill_sentences(&mut recovery.outcome);
 
             let fails_early_check = recovery.outcome.end.beside && !outcome.end.beside;
-            let covered_count = if fails_early_check {
-                1
-            } else {
-                group.len().saturating_sub(index)
-            };
-            let covered = group.iter().skip(index).take(covered_count);
+            let mut releases = vec![(*release).to_owned()];
+            if !fails_early_check {
+                releases.extend(remaining.by_ref().map(|&name| name.to_owned()));
+            }
             self.candidates.push(AlternativeReleases {
-                releases: covered.map(|&name| name.to_owned()).collect(),
+                releases,
                 differs: verdict_differences(outcome, &recovery.outcome),
                 end: recovery.outcome.end.clone(),
             });
             self.startups.insert(version, Rc::new(recovery));
-            if !fails_early_check {
-                break;
-            }
         }
         Ok(())
     }

@@ -65,9 +65,9 @@ fn propose_repairs(
     damaged: &[Loss],
 ) -> Result<Vec<Repair>, SimulationError> {
     let mut repairs = broker.repairs_that_save_messages(examined, options, damaged)?;
-    if let Some(advisor) = broker.impact_analyzer() {
+    if let Some(analyzer) = broker.impact_analyzer() {
         for repair in &mut repairs {
-            advisor.keep_irreplaceable_files(store, options, repair)?;
+            analyzer.keep_irreplaceable_files(store, options, repair)?;
         }
     }
     Ok(repairs)
@@ -97,9 +97,9 @@ pub fn repair_script_directory<'s>(
             plan,
         }),
         [(folder, files)] => {
-            let advisor = brokers::model_for(store, options).impact_analyzer();
+            let analyzer = brokers::model_for(store, options).impact_analyzer();
             plan.paths =
-                advisor.map_or_else(Vec::new, |advisor| advisor.path_settings(files, options));
+                analyzer.map_or_else(Vec::new, |analyzer| analyzer.path_settings(files, options));
             Ok(RepairScriptDirectory {
                 folder: Some(folder),
                 files,
@@ -197,7 +197,7 @@ pub(super) struct PlanSearch<'s> {
 /// What a search for repairs has learned, besides its plans.
 pub(super) struct SearchSummary {
     /// The number of lost messages that no repair can save.
-    unavoidable: u64,
+    unavoidable_losses: u64,
     /// True if a replica probably has those messages.
     prefers_restore: bool,
 }
@@ -219,17 +219,18 @@ impl PlanSearch<'_> {
         self.describe_existing_damage(&mut unrepaired, recovery)?;
 
         let mut candidates = Vec::new();
-        let local = self.search_repairs(base, &mut damaged, &mut candidates)?;
-        let mut unavoidable = local.unavoidable;
+        let local_search = self.search_repairs(base, &mut damaged, &mut candidates)?;
+        let mut unavoidable_losses = local_search.unavoidable_losses;
         if let Some(with_replicas) = self.search_replica_repairs(&mut candidates)? {
-            unavoidable = unavoidable.min(with_replicas.unavoidable);
+            unavoidable_losses = unavoidable_losses.min(with_replicas.unavoidable_losses);
         }
         for plan in candidates.iter_mut().chain([&mut unrepaired]) {
-            plan.expect.destroyed = unavoidable.min(plan.expect.permanently_lost().unwrap_or(0));
+            plan.expect.destroyed =
+                unavoidable_losses.min(plan.expect.permanently_lost().unwrap_or(0));
         }
 
         let mut plans = rank_plans(unrepaired, candidates);
-        self.verify_best_plan(&mut plans, unavoidable)?;
+        self.verify_best_plan(&mut plans, unavoidable_losses)?;
         if self.seeks_faster_plan
             && let Some(best) = plans.first()
             && let Some(faster) = self.find_faster_plan(best)?
@@ -238,7 +239,7 @@ impl PlanSearch<'_> {
             plans.insert(1, faster);
         }
 
-        self.offer_restore(&mut plans, damaged, &local)?;
+        self.offer_restore(&mut plans, damaged, &local_search)?;
         Ok(plans)
     }
 
@@ -317,17 +318,19 @@ impl PlanSearch<'_> {
         } else {
             BTreeSet::new()
         };
+        let mut has_loss_in_skipped_file = false;
         let mut unrepaired =
             simulator.evaluate_startup(store, recovery, &options, &[], &mut |loss| {
-                // If a loss is in a file that the repair simulations would skip, make them search
-                // all files. Otherwise they would miss that loss, and every repair would seem to
-                // save the message.
-                if loss.fate.is_loss() && is_loss_in_files(&loss, store, &skipped_later) {
-                    skipped_later.clear();
+                if !has_loss_in_skipped_file && loss.fate.is_loss() {
+                    has_loss_in_skipped_file = is_loss_in_files(&loss, store, &skipped_later);
                 }
                 visit(loss);
             })?;
-        simulator.skipped_files.append(&mut skipped_later);
+        // The repair simulations may skip those files only if they hold no loss. Otherwise every
+        // repair would seem to save that message.
+        if !has_loss_in_skipped_file {
+            simulator.skipped_files.append(&mut skipped_later);
+        }
 
         let plan = &mut unrepaired.plan;
         if self.always_tests_second_crash || plan.expect.lost() != Some(0) {
@@ -380,7 +383,7 @@ impl PlanSearch<'_> {
                 collect_if_damaged(damaged, &loss)
             })?;
         }
-        let unavoidable = if base.is_optimal(NO_UNAVOIDABLE_LOSSES) {
+        let unavoidable_losses = if base.is_optimal(NO_UNAVOIDABLE_LOSSES) {
             0
         } else {
             self.try_combinations(&base, damaged, candidates)?
@@ -389,7 +392,7 @@ impl PlanSearch<'_> {
             candidates.push(base.plan);
         }
         Ok(SearchSummary {
-            unavoidable,
+            unavoidable_losses,
             prefers_restore: base.prefers_restore,
         })
     }
@@ -409,30 +412,29 @@ impl PlanSearch<'_> {
         let broker = self.simulator.broker;
         let optional = propose_repairs(broker, &edited, &examined, &options, &all_damage)?;
 
-        let unavoidable = count_unavoidable_losses(&base.plan, damaged, &optional);
-        if base.is_optimal(unavoidable) {
-            return Ok(unavoidable);
+        let unavoidable_losses = count_unavoidable_losses(&base.plan, damaged, &optional);
+        if base.is_optimal(unavoidable_losses) {
+            return Ok(unavoidable_losses);
         }
 
         for combination in subsets(&optional).take(MAX_COMBINATIONS) {
             let repairs: Vec<Repair> = required.iter().chain(combination).cloned().collect();
-            let attempt = self.simulate_plan(&repairs, unavoidable, &mut drop)?;
-            let is_optimal = attempt.is_optimal(unavoidable);
+            let attempt = self.simulate_plan(&repairs, unavoidable_losses, &mut drop)?;
+            let is_optimal = attempt.is_optimal(unavoidable_losses);
             candidates.push(attempt.plan);
             if is_optimal {
                 break;
             }
         }
-        Ok(unavoidable)
+        Ok(unavoidable_losses)
     }
 
-    /// Simulates a startup after these repairs, and a second crash after that. If the plan loses
-    /// only the `unavoidable` number of messages, it is also tried under the other possible
-    /// versions.
+    /// Simulates a startup after these repairs, and a second crash after that. If the plan has
+    /// only the `unavoidable_losses`, it is also tried under the other possible versions.
     pub(super) fn simulate_plan(
         &mut self,
         remedies: &[Repair],
-        unavoidable: u64,
+        unavoidable_losses: u64,
         visit: &mut dyn FnMut(Loss),
     ) -> Result<SimulatedPlan, SimulationError> {
         // Dropping the previous startup first keeps only one in memory.
@@ -443,7 +445,7 @@ impl PlanSearch<'_> {
             .simulator
             .simulate_second_crash(plan, &started)?
             .lost_messages;
-        self.try_other_versions(plan, &started, unavoidable)?;
+        self.try_other_versions(plan, &started, unavoidable_losses)?;
         self.last_startup = Some((remedies.to_vec(), started));
         Ok(attempt)
     }
@@ -455,9 +457,9 @@ impl PlanSearch<'_> {
         &mut self,
         plan: &mut Plan,
         recovery: &RecoveryResult,
-        unavoidable: u64,
+        unavoidable_losses: u64,
     ) -> Result<(), SimulationError> {
-        if self.other_versions.is_empty() || !has_no_avoidable_harm(plan, unavoidable) {
+        if self.other_versions.is_empty() || !has_no_avoidable_harm(plan, unavoidable_losses) {
             return Ok(());
         }
         let simulator = &mut self.simulator;
@@ -476,7 +478,7 @@ impl PlanSearch<'_> {
             let known = once((recovery, plan.expect.losses)).chain(previous_startup);
             let losses = simulator.count_losses(&other_recovery, &options, known)?;
             let lost = permanently_lost(losses);
-            if lost.is_none_or(|lost| lost > unavoidable) {
+            if lost.is_none_or(|lost| lost > unavoidable_losses) {
                 let broker = &other_recovery.outcome.broker;
                 let name = format!("{} {}", broker.family, broker.release);
                 plan.elsewhere.push((name, lost));
@@ -491,7 +493,7 @@ impl PlanSearch<'_> {
     fn find_faster_plan(&mut self, best: &Plan) -> Result<Option<Plan>, SimulationError> {
         let broker = self.simulator.broker;
         let (edited, options) = self.simulator.apply_repairs(&best.remedies)?;
-        let unavoidable = best.expect.permanently_lost().unwrap_or(0);
+        let unavoidable_losses = best.expect.permanently_lost().unwrap_or(0);
         let mut fastest: Option<Plan> = None;
         for shortcut in broker.repairs_that_shorten_startup(&edited, &options)? {
             if best.steps().any(|step| edits_same_file(step, &shortcut)) {
@@ -508,8 +510,8 @@ impl PlanSearch<'_> {
             let crash = self.simulator.simulate_second_crash(&plan, &recovery)?;
             plan.expect.lost_by_crash = crash.lost_messages;
             plan.expect.destroyed = best.expect.destroyed;
-            self.try_other_versions(&mut plan, &recovery, unavoidable)?;
-            if !has_no_avoidable_harm(&plan, unavoidable) || !dominates(&plan, best) {
+            self.try_other_versions(&mut plan, &recovery, unavoidable_losses)?;
+            if !has_no_avoidable_harm(&plan, unavoidable_losses) || !dominates(&plan, best) {
                 continue;
             }
 

@@ -149,7 +149,7 @@ impl PlanSimulator<'_> {
         let next_repair = self.broker.required_repair(edited, options, outcome);
         let expect = self.expected_result(&startup, &cost);
         let paths = match self.broker.impact_analyzer() {
-            Some(advisor) => advisor.path_settings(edited, options),
+            Some(analyzer) => analyzer.path_settings(edited, options),
             None => Vec::new(),
         };
         let plan = Plan {
@@ -198,7 +198,7 @@ impl PlanSimulator<'_> {
             visit(loss);
         };
         let impact = match self.broker.impact_analyzer() {
-            Some(advisor) => advisor.impact(startup, &mut record_loss, self.progress)?,
+            Some(analyzer) => analyzer.impact(startup, &mut record_loss, self.progress)?,
             None => StartupImpact {
                 blocking: self.broker.for_each_lost_message(
                     startup.examined,
@@ -218,7 +218,8 @@ impl PlanSimulator<'_> {
         })
     }
 
-    /// Collects the figures of a startup. Side effects are known only for a broker with an advisor.
+    /// Collects the figures of a startup. Side effects are known only if the broker has an
+    /// impact analyzer.
     fn expected_result(
         &self,
         startup: &SimulatedStartup<'_>,
@@ -235,9 +236,9 @@ impl PlanSimulator<'_> {
                 .saturating_sub(total_log_bytes(outcome, startup.examined)),
             ..ExpectedPlanResult::default()
         };
-        if let Some(advisor) = self.broker.impact_analyzer() {
+        if let Some(analyzer) = self.broker.impact_analyzer() {
             let effects = cost.impact.effects;
-            expected.bytes_read = advisor.bytes_read(startup.started);
+            expected.bytes_read = analyzer.bytes_read(startup.started);
             expected.delivered_twice = expected.starts.then_some(effects.redelivered);
             expected.effects = Some(effects);
         }
@@ -248,8 +249,8 @@ impl PlanSimulator<'_> {
     /// `skipped_files` and this startup does not affect it.
     fn files_to_examine(&self, recovery: &RecoveryResult) -> Result<Store, ReadError> {
         match self.broker.impact_analyzer() {
-            Some(advisor) if !self.skipped_files.is_empty() => {
-                let unaffected = advisor.unaffected_files(self.original, recovery)?;
+            Some(analyzer) if !self.skipped_files.is_empty() => {
+                let unaffected = analyzer.unaffected_files(self.original, recovery)?;
                 Ok(without_files(
                     self.original,
                     self.skipped_files.intersection(&unaffected),
@@ -275,8 +276,8 @@ impl PlanSimulator<'_> {
             let is_same_version =
                 known_recovery.outcome.broker.release == recovery.outcome.broker.release;
             if (refetches_nothing || is_same_version)
-                && let Some(advisor) = self.broker.impact_analyzer()
-                && advisor.serve_the_same_messages(known_recovery, recovery)?
+                && let Some(analyzer) = self.broker.impact_analyzer()
+                && analyzer.serve_the_same_messages(known_recovery, recovery)?
             {
                 return Ok(losses);
             }
@@ -309,6 +310,7 @@ impl PlanSimulator<'_> {
         let second_recovery = self.recover(&last_running_stage.after.to_store(), &options)?;
         let losses =
             self.count_losses(&second_recovery, &options, [(recovery, plan.expect.losses)])?;
+        // If the second startup fails, its losses are unknown and none are counted.
         let lost_in_total = permanently_lost(losses).unwrap_or(0);
         let lost_before = plan.expect.permanently_lost().unwrap_or(0);
         let ledger = second_recovery.outcome.ledger;
