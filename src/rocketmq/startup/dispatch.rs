@@ -206,14 +206,14 @@ impl StartupContext<'_> {
         &self,
         request: &'r DispatchRequest,
         texts: &'r [u8],
-        log: FileNo,
+        log_file: FileNo,
         position: u64,
     ) -> DispatchRecord<'r> {
         DispatchRecord {
             request,
             texts,
-            log,
-            at: position,
+            log_file,
+            position,
             splits_values: self.settings.release.policy().splits_values,
             parsed_properties: OnceCell::new(),
         }

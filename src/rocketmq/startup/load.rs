@@ -40,9 +40,9 @@ enum QueueFileKind {
 struct FileChecks {
     expected_size: i32,
     /// A file of the wrong size is ignored, together with all later files.
-    rest_ignored: &'static Rule,
-    wrong_size: &'static Rule,
-    invalid_name: &'static Rule,
+    rest_ignored_rule: &'static Rule,
+    wrong_size_rule: &'static Rule,
+    invalid_name_rule: &'static Rule,
 }
 
 /// What `MappedFileQueue#load` does with one entry of a directory.
@@ -267,9 +267,9 @@ impl StartupContext<'_> {
         let dir = layout::commit_log_dir();
         let checks = FileChecks {
             expected_size: self.settings.mapped_file_size_commit_log,
-            rest_ignored: &rules::LOG_REST_PASSED,
-            wrong_size: &rules::LOG_LENGTH,
-            invalid_name: &rules::LOG_NAME,
+            rest_ignored_rule: &rules::LOG_REST_PASSED,
+            wrong_size_rule: &rules::LOG_LENGTH,
+            invalid_name_rule: &rules::LOG_NAME,
         };
         if self.is_rule_enabled(&rules::LOG_FILES) {
             self.load_directory(&dir, &checks, &|context, file, path, start_offset| {
@@ -328,24 +328,24 @@ impl StartupContext<'_> {
             return Ok(LoadAction::Skip);
         }
         // At a file of the wrong size, some releases only stop loading. The others fail startup.
-        if self.stop_loading_if_wrong_size(checks.rest_ignored, path, size, expected) {
+        if self.stop_loading_if_wrong_size(checks.rest_ignored_rule, path, size, expected) {
             return Ok(LoadAction::Stop);
         }
         let actual = size.unwrap_or(0);
-        if self.has_wrong_size(checks.wrong_size, size, expected) {
+        if self.has_wrong_size(checks.wrong_size_rule, size, expected) {
             self.print_wrong_length(path, actual);
             return Err(self.record_startup_failure(
-                checks.wrong_size,
+                checks.wrong_size_rule,
                 Some(Location::whole(path, actual)),
                 facts! { path = path, found = actual, expected = expected },
             ));
         }
         match java::parse_long(name) {
             Some(start_offset) => Ok(LoadAction::Load { start_offset }),
-            None if self.is_rule_enabled(checks.invalid_name) => {
+            None if self.is_rule_enabled(checks.invalid_name_rule) => {
                 self.print_number_format_exception(name);
                 Err(self.record_startup_failure(
-                    checks.invalid_name,
+                    checks.invalid_name_rule,
                     Some(Location::whole(path, actual)),
                     facts! { path = path, name = Fact::path(name) },
                 ))
@@ -605,7 +605,7 @@ impl StartupContext<'_> {
     }
 
     fn queue_file_checks(&self, kind: QueueFileKind) -> FileChecks {
-        let (expected_size, wrong_size) = match kind {
+        let (expected_size, wrong_size_rule) = match kind {
             QueueFileKind::Entries => (
                 self.settings.mapped_file_size_consume_queue,
                 &rules::QUEUE_LENGTH,
@@ -617,9 +617,9 @@ impl StartupContext<'_> {
         };
         FileChecks {
             expected_size,
-            rest_ignored: &rules::QUEUE_REST_PASSED,
-            wrong_size,
-            invalid_name: &rules::QUEUE_NAME,
+            rest_ignored_rule: &rules::QUEUE_REST_PASSED,
+            wrong_size_rule,
+            invalid_name_rule: &rules::QUEUE_NAME,
         }
     }
 
@@ -821,19 +821,26 @@ impl StartupContext<'_> {
     /// to its backup, and only a corrupt backup fails startup. If both are missing, the broker
     /// starts without offsets.
     fn load_delay_offsets(&mut self) -> StartupResult {
+        let path = layout::delay_offset_file();
+        let text = config::read_text(self.store, &path)?.unwrap_or_default();
+        if text.is_empty() {
+            // A missing or empty file counts as corrupt from its first byte.
+            return self.load_delay_offsets_backup(&path, 0);
+        }
+        match config_types::parse(layout::DELAY_OFFSETS, &text) {
+            Ok(_) => Ok(()),
+            Err(position) => self.load_delay_offsets_backup(&path, position),
+        }
+    }
+
+    /// Falls back to the backup of the file `path`, which is corrupt at `error_position`.
+    fn load_delay_offsets_backup(
+        &mut self,
+        path: &StorePath,
+        error_position: usize,
+    ) -> StartupResult {
         let fallback_rule =
             self.delay_rule_for_release(&rules::FIRST_DELAY_OFFSETS_BAK, &rules::DELAY_OFFSETS_BAK);
-        let path = layout::delay_offset_file();
-        let error_position = match config::read_text(self.store, &path)? {
-            Some(text) if !text.is_empty() => {
-                match config_types::parse(layout::DELAY_OFFSETS, &text) {
-                    Ok(_) => return Ok(()),
-                    Err(position) => position,
-                }
-            }
-            // A missing or empty file counts as corrupt from its first byte.
-            _ => 0,
-        };
         if !self.is_rule_enabled(fallback_rule) {
             return Ok(());
         }
@@ -841,13 +848,13 @@ impl StartupContext<'_> {
         let backup_path = StorePath::new(&format!("{path}.bak"));
         let backup = config::read_text(self.store, &backup_path)?;
         // A new store has neither file, and so has lost nothing.
-        let has_either_file = backup.is_some() || self.disk.find(&path).is_some();
+        let has_either_file = backup.is_some() || self.disk.find(path).is_some();
         if has_either_file {
             self.observations.delay_offsets_lost = backup.as_ref().is_none_or(String::is_empty);
             self.record_decision(
                 fallback_rule,
                 Some(Location::whole(&backup_path, 0)),
-                facts! { path = &path, position = error_position },
+                facts! { path = path, position = error_position },
             );
         }
         match backup {

@@ -46,10 +46,10 @@ pub(crate) struct LogScanState {
     /// starts, so it is not reported again.
     pub reported_index_time: bool,
     /// The start offset of the last valid message.
-    last_message: Option<i64>,
+    last_message_start: Option<i64>,
     /// The end (`physicalOffset` plus size) of the last message that crash recovery dispatched. The
     /// scan may accept later messages without dispatching them, if they are past `confirmOffset`.
-    last_confirmed: Option<i64>,
+    last_dispatched_end: Option<i64>,
     /// Names of the files that were read, in order.
     pub visited: Vec<String>,
     /// Why the scan ended: `end` at an invalid record, or `over` after the last file.
@@ -114,7 +114,7 @@ impl ScannedFile {
 /// step.
 #[derive(Default)]
 pub(crate) struct ScannedMessagesSinceLastStep {
-    pub from: u64,
+    pub start_position: u64,
     pub messages: u64,
     pub last_store_timestamp: i64,
 }
@@ -229,7 +229,8 @@ impl StartupContext<'_> {
                     self.log_line_with_file_path(&lines::NEXT_FILE, &next_file);
                     self.record_end_padding_step(&rules::SCAN_NEXT_FILE, &file, padding_position);
                 }
-                _ => {
+                // If a test has disabled the move to the next file, this file counts as the last.
+                Some(_) | None => {
                     self.end_scan_after_last_file(&file, padding_position, mode);
                     break;
                 }
@@ -337,13 +338,13 @@ impl StartupContext<'_> {
                 let invalid = wrong_offset_field(request);
                 return Ok(Some(FileScanEnd::Bad { position, invalid }));
             }
-            self.scan.last_message = Some(file.from.wrapping_add(long_of(position)));
+            self.scan.last_message_start = Some(file.from.wrapping_add(long_of(position)));
             scan.scanned.messages = scan.scanned.messages.saturating_add(1);
             let record = DispatchRecord {
                 request,
                 texts,
-                log: file.file,
-                at: position,
+                log_file: file.file,
+                position,
                 splits_values: scan.options.splits_values,
                 parsed_properties: OnceCell::new(),
             };
@@ -385,7 +386,7 @@ impl StartupContext<'_> {
                 let end = request
                     .commit_log_offset
                     .wrapping_add(i64::from(request.msg_size));
-                self.scan.last_confirmed = Some(end);
+                self.scan.last_dispatched_end = Some(end);
             }
         }
         self.dispatch(record)
@@ -523,7 +524,7 @@ impl StartupContext<'_> {
             _ => self.confirm_offset(),
         };
         let from = self.confirm_offset;
-        let to = self.scan.last_message.unwrap_or(none_found);
+        let to = self.scan.last_message_start.unwrap_or(none_found);
         self.set_confirm_offset(to);
         let change = self.record_tracked_value_change(&CONFIRM_OFFSET, Some(from), Some(to));
         self.record_step(
@@ -542,7 +543,7 @@ impl StartupContext<'_> {
             RecoveryMode::Normal => process_offset,
             RecoveryMode::Abnormal => {
                 let start = scanned_from.map_or(0, |file| file.from);
-                self.scan.last_confirmed.unwrap_or(start)
+                self.scan.last_dispatched_end.unwrap_or(start)
             }
         };
         let (min, from) = (self.log.min_offset(), self.confirm_offset);

@@ -29,14 +29,17 @@ use std::collections::HashSet;
 /// The consecutive messages that `ReputMessageService` has dispatched since the last recorded trace
 /// step.
 pub(super) struct DispatchedMessagesSinceLastStep {
-    pub from: i64,
+    pub start_offset: i64,
     pub messages: u64,
 }
 
 impl DispatchedMessagesSinceLastStep {
-    /// Returns a run without messages that begins at log offset `from`.
-    pub fn starting_at(from: i64) -> Self {
-        Self { from, messages: 0 }
+    /// Returns a run without messages that begins at `start_offset` in the log.
+    pub fn starting_at(start_offset: i64) -> Self {
+        Self {
+            start_offset,
+            messages: 0,
+        }
     }
 }
 
@@ -240,27 +243,31 @@ impl StartupContext<'_> {
             if let Some((file, position)) = self.locate_log_data(offset) {
                 // A run begins where its data is, which can be after `offset`.
                 if run.messages == 0 {
-                    run.from = file.from.wrapping_add(long_of(position));
+                    run.start_offset = file.from.wrapping_add(long_of(position));
                 }
                 offset = self.dispatch_rest_of_file(&file, position, &mut run)?;
                 self.observations.reput_from = Some(offset);
-            } else if self.is_rule_enabled(&rules::REPUT_NO_DATA) {
-                // Releases 4.5 to 4.9 wait forever for the missing data.
+            } else if self.is_rule_enabled(&rules::REPUT_NO_DATA) || self.is_master {
                 self.record_dispatched_messages_step(&mut run, offset);
-                let location = self.expected_log_location(offset);
-                let facts = facts! { offset = offset };
-                return Err(self.record_startup_hang(&rules::REPUT_NO_DATA, location, facts));
-            } else if self.is_master {
-                // A newly elected master truncates its log at the gap instead.
-                self.record_dispatched_messages_step(&mut run, offset);
-                return self.truncate_invalid_messages(offset);
+                return self.stop_dispatch_at_gap(offset);
             } else {
-                // A test has disabled the wait, so dispatch skips the gap.
+                // A test has disabled the wait for missing data, so dispatch skips the gap.
                 offset = self.log.next_file_offset(offset);
             }
         }
         self.record_dispatched_messages_step(&mut run, offset);
         Ok(())
+    }
+
+    /// Ends dispatch at `offset`, where the log has no data. Releases 4.5 to 4.9 wait forever for
+    /// it. A newly elected master truncates its log there instead.
+    fn stop_dispatch_at_gap(&mut self, offset: i64) -> StartupResult {
+        if self.is_rule_enabled(&rules::REPUT_NO_DATA) {
+            let location = self.expected_log_location(offset);
+            let facts = facts! { offset = offset };
+            return Err(self.record_startup_hang(&rules::REPUT_NO_DATA, location, facts));
+        }
+        self.truncate_invalid_messages(offset)
     }
 
     /// Ends startup because dispatch keeps returning to `offset`, unless that rule is disabled.
@@ -374,7 +381,7 @@ impl StartupContext<'_> {
         }
         let end = offset.wrapping_add(record.request.msg_size.into());
         self.record_message_playback_step(Phase::Reput, offset, end);
-        if end.saturating_sub(run.from) >= RUN_BYTES {
+        if end.saturating_sub(run.start_offset) >= RUN_BYTES {
             self.record_dispatched_messages_step(run, end);
         }
         Ok(end)
@@ -403,8 +410,8 @@ impl StartupContext<'_> {
             .print(&lines::REPUT_LENGTHS, || facts! { offset = offset });
         let facts = facts! { offset = offset, size = size };
         self.record_decision(&rules::REPUT_SKIPPED_ONE, Some(location), facts);
-        run.from = offset.wrapping_add(i64::from(size));
-        run.from
+        run.start_offset = offset.wrapping_add(i64::from(size));
+        run.start_offset
     }
 
     /// Handles an unparsable record: dispatch skips the rest of the file's data, including any
@@ -445,7 +452,7 @@ impl StartupContext<'_> {
             ));
         }
         let next_offset = offset.wrapping_add(unread_bytes);
-        run.from = next_offset;
+        run.start_offset = next_offset;
         Ok(next_offset)
     }
 
@@ -460,10 +467,11 @@ impl StartupContext<'_> {
         if finished.messages == 0 {
             return;
         }
-        let bytes = to.saturating_sub(finished.from);
+        let from = finished.start_offset;
+        let bytes = to.saturating_sub(from);
         // A run can span several files, but a location covers only its part of the first.
-        let location = self.log.file_containing(finished.from).map(|file| {
-            let position = pos_of(i64::from(self.log.position_of(finished.from)));
+        let location = self.log.file_containing(from).map(|file| {
+            let position = pos_of(i64::from(self.log.position_of(from)));
             let rest_of_file = self.disk.size(file.file).saturating_sub(position);
             Location::before(
                 &self.disk.path(file.file),
@@ -474,7 +482,7 @@ impl StartupContext<'_> {
         self.record_step_with_changes(
             &rules::REPUT_DISPATCHED,
             location,
-            facts! { messages = finished.messages, bytes = bytes, from = finished.from, to = to },
+            facts! { messages = finished.messages, bytes = bytes, from = from, to = to },
             Vec::new(),
         );
     }

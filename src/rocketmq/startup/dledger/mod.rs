@@ -139,8 +139,8 @@ impl<'s> StartupContext<'s> {
         self.reconcile_queues_with_dledger(mode)
     }
 
-    /// Reproduces `MmapFileList#load` and `#checkSelf`. Unlike the commit log, DLedger skips no
-    /// file and tolerates no gap.
+    /// Loads the data or index files in `dir` (`MmapFileList#load`, `#checkSelf`). A wrong size, a
+    /// non-numeric name or a gap between files fails startup.
     fn load_dledger_files(
         &mut self,
         dir: &StorePath,
@@ -157,25 +157,17 @@ impl<'s> StartupContext<'s> {
                 let facts = facts! { path = &path, found = actual_size, expected = file_size };
                 return Err(self.record_startup_failure(&rules::DLEDGER_LENGTH, location, facts));
             }
-            let start_offset = java::parse_long(&entry.name);
-            if self.rule_applies(&rules::DLEDGER_NAME, start_offset.is_none()) {
-                return Err(self.record_startup_failure(
-                    &rules::DLEDGER_NAME,
-                    location,
-                    facts! { path = &path },
-                ));
-            }
-            // These conditions can be false only if a test has disabled one of the checks above.
-            if has_right_size
-                && let Some(file) = file
-                && let Some(start_offset) = start_offset
-            {
-                files.add_loaded(
-                    file,
-                    self.diagram_file_index(&path),
-                    &entry.name,
-                    start_offset,
-                );
+            let Some(start_offset) = java::parse_long(&entry.name) else {
+                if !self.is_rule_enabled(&rules::DLEDGER_NAME) {
+                    continue;
+                }
+                let facts = facts! { path = &path };
+                return Err(self.record_startup_failure(&rules::DLEDGER_NAME, location, facts));
+            };
+            // An entry of the wrong size gets here only if a test has disabled the size check.
+            if has_right_size && let Some(file) = file {
+                let diagram_index = self.diagram_file_index(&path);
+                files.add_loaded(file, diagram_index, &entry.name, start_offset);
             }
         }
         self.refuse_gap_in_dledger_files(dir, &files)?;
@@ -449,16 +441,10 @@ impl<'s> StartupContext<'s> {
     /// The backup is not read. Warns if committed entries are missing from the log.
     fn recover_committed_index(&mut self, state: &mut DLedgerState<'s>) -> StartupResult {
         let path = state.folder.join(dledger::CHECKPOINT);
-        // A missing file or key counts as an empty value, which leaves nothing committed.
-        let text = config::read_text(self.store, &path)?.unwrap_or_default();
-        let property = properties(text.as_bytes())
-            .remove("committedIndex")
-            .unwrap_or_default();
-        // Java's `String#trim` removes control characters too.
-        let value = property.trim_matches(|letter| letter <= ' ');
+        let value = self.read_committed_index_property(&path)?;
         let location = self.disk.find(&path).map(|file| self.file_location(file));
-        let committed_index = java::parse_long(value);
-        let is_malformed = committed_index.is_none() && !value.is_empty();
+        let committed_index = value.as_deref().and_then(java::parse_long);
+        let is_malformed = value.is_some() && committed_index.is_none();
         if self.rule_applies(&rules::DLEDGER_CHECKPOINT, is_malformed) {
             let facts = facts! { path = &path };
             return Err(self.record_startup_failure(&rules::DLEDGER_CHECKPOINT, location, facts));
@@ -472,6 +458,18 @@ impl<'s> StartupContext<'s> {
         let facts = facts! { committed = state.committed_index, last = state.end_index };
         self.record_step_with_dispatch(&rules::DLEDGER_COMMITTED, location, facts);
         Ok(())
+    }
+
+    /// Returns the trimmed `committedIndex` of the checkpoint at `path`, or `None` if the file, the
+    /// key or its value is missing.
+    fn read_committed_index_property(&self, path: &StorePath) -> StartupResult<Option<String>> {
+        let text = config::read_text(self.store, path)?.unwrap_or_default();
+        let Some(property) = properties(text.as_bytes()).remove("committedIndex") else {
+            return Ok(None);
+        };
+        // Java's `String#trim` removes control characters too.
+        let value = property.trim_matches(|letter| letter <= ' ');
+        Ok((!value.is_empty()).then(|| value.to_owned()))
     }
 
     /// Warns if the checkpoint at `location` has committed entries after the end of the log.

@@ -410,6 +410,6 @@ impl StartupContext<'_> {
         let location = log_location(self, offset, 0);
         let facts = facts! { offset = offset, bytes = len };
         self.record_decision(&rules::DLEDGER_SKIPPED, Some(location), facts);
-        run.from = offset.saturating_add(len);
+        run.start_offset = offset.saturating_add(len);
     }
 }

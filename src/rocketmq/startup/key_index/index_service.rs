@@ -85,15 +85,15 @@ impl IndexFile {
 /// The index files of the simulated broker, and a record of those that it deleted and rebuilt.
 pub(crate) struct IndexService {
     pub files: Vec<IndexFile>,
-    slots: i32,
-    entries: i32,
-    new_files: u32,
+    slot_count: i32,
+    max_index_count: i32,
+    created_file_count: u32,
     /// True if added entries are only counted, so that no key is hashed and no slot is read.
     pub counts_only: bool,
     /// The index files that crash recovery deleted. The analysis uses them to determine which
     /// entries are lost.
     destroyed: Vec<DeletedIndexFile>,
-    rebuilt: u64,
+    rebuilt_entries: u64,
     /// The subdirectory of `index/` at which loading failed. The broker tries to open everything in
     /// `index/` as a file.
     stopped_at: Option<StorePath>,
@@ -111,24 +111,24 @@ impl IndexService {
     pub fn new(settings: &Settings) -> Self {
         Self {
             files: Vec::new(),
-            slots: settings.max_hash_slot_num,
-            entries: settings.max_index_num,
-            new_files: 0,
+            slot_count: settings.max_hash_slot_num,
+            max_index_count: settings.max_index_num,
+            created_file_count: 0,
             counts_only: false,
             destroyed: Vec::new(),
-            rebuilt: 0,
+            rebuilt_entries: 0,
             stopped_at: None,
         }
     }
 
     /// Returns the number of index entries that startup has added.
     pub fn rebuilt_count(&self) -> u64 {
-        self.rebuilt
+        self.rebuilt_entries
     }
 
     /// Returns the number of hash slots per file.
     pub fn slots(&self) -> i32 {
-        self.slots
+        self.slot_count
     }
 
     /// Returns the files that loading deleted.
@@ -409,7 +409,8 @@ impl StartupContext<'_> {
     /// (`getAndCreateLastIndexFile`). A new file starts where the full one ends.
     fn get_or_create_index_file(&mut self) -> StartupResult<Option<usize>> {
         let last_file = self.index.files.last();
-        let has_room = last_file.is_some_and(|file| file.header.index_count < self.index.entries);
+        let has_room =
+            last_file.is_some_and(|file| file.header.index_count < self.index.max_index_count);
         if !has_room {
             if !self.is_rule_enabled(&rules::INDEX_NEW_FILE) {
                 return Ok(None);
@@ -421,11 +422,11 @@ impl StartupContext<'_> {
 
     /// Appends an empty index file, after closing the full one before it.
     fn create_index_file(&mut self) -> StartupResult {
-        self.index.new_files = self.index.new_files.saturating_add(1);
+        self.index.created_file_count = self.index.created_file_count.saturating_add(1);
         // The broker names the file after the current time, which cannot be predicted.
-        let name = format!("<new-{}>", self.index.new_files);
+        let name = format!("<new-{}>", self.index.created_file_count);
         let dir = layout::index_dir();
-        if self.index.new_files == 1 && !self.store.is_dir(&dir) {
+        if self.index.created_file_count == 1 && !self.store.is_dir(&dir) {
             self.store_log
                 .print(&lines::FOLDER_MADE, || facts! { path = &dir });
         }
@@ -513,7 +514,7 @@ impl StartupContext<'_> {
             .index
             .files
             .get(file_index)
-            .is_none_or(|file| file.header.index_count >= self.index.entries);
+            .is_none_or(|file| file.header.index_count >= self.index.max_index_count);
         let file_index = if full {
             self.log_index_file_full(file_index);
             self.get_or_create_index_file()?.unwrap_or(file_index)
@@ -530,7 +531,7 @@ impl StartupContext<'_> {
         let Some(file) = self.index.files.get(file_index) else {
             return;
         };
-        let (count, max) = (file.header.index_count, self.index.entries);
+        let (count, max) = (file.header.index_count, self.index.max_index_count);
         self.store_log
             .print(&lines::INDEX_OVER, || facts! { count = count, most = max });
         self.store_log.print(
@@ -557,7 +558,7 @@ impl StartupContext<'_> {
             pending.begin_record(record, key_number);
             pending
         });
-        let slot = key_hash.map(|hash| hash.checked_rem(self.index.slots).unwrap_or(0));
+        let slot = key_hash.map(|hash| hash.checked_rem(self.index.slot_count).unwrap_or(0));
         let slot_state = pending.put(slot, file.header.index_count)?;
         // The broker treats a slot that refers to no existing entry as free.
         let is_out_of_range =
@@ -571,7 +572,7 @@ impl StartupContext<'_> {
         if clamped_seconds != seconds && self.rules.has(&rules::INDEX_TIME) {
             self.dispatched.count_rule_application(&rules::INDEX_TIME);
         }
-        self.index.rebuilt = self.index.rebuilt.saturating_add(1);
+        self.index.rebuilt_entries = self.index.rebuilt_entries.saturating_add(1);
         self.dispatched.count_indexed(file_index);
         file.save_end_before_change(log_offset);
         // Some releases count every entry as a newly used slot.
@@ -614,7 +615,7 @@ impl StartupContext<'_> {
         Some(RebuiltIndexFile::new(
             index.pending_entries.as_ref()?,
             index.header,
-            self.index.slots,
+            self.index.slot_count,
             self.new_record_validator(false),
             log,
         ))

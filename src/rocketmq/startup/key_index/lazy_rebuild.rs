@@ -29,8 +29,8 @@ pub(crate) struct DispatchRecord<'r> {
     pub request: &'r DispatchRequest,
     /// The bytes that the request's topic and property ranges refer to.
     pub texts: &'r [u8],
-    pub log: FileNo,
-    pub at: u64,
+    pub log_file: FileNo,
+    pub position: u64,
     pub splits_values: bool,
     /// The properties, parsed on first use.
     pub parsed_properties: OnceCell<DispatchProperties<'r>>,
@@ -120,9 +120,9 @@ pub(crate) struct PendingIndexEntries {
 /// A range of consecutive records in one commit log file whose keys were added to an index file.
 #[derive(Clone)]
 struct IndexedRecordRange {
-    log: FileNo,
-    from: u64,
-    to: u64,
+    log_file: FileNo,
+    start_position: u64,
+    end_position: u64,
     /// How many keys of the first record to skip. Those keys went into the previous index file and
     /// filled it.
     keys_to_skip: usize,
@@ -145,19 +145,21 @@ impl PendingIndexEntries {
     /// Registers the commit log record whose keys are added next. Its first `keys_to_skip` keys
     /// went into the previous index file.
     pub fn begin_record(&mut self, record: &DispatchRecord<'_>, keys_to_skip: usize) {
-        let to = record.at.saturating_add(u64_of(record.request.read));
+        let end_position = record.position.saturating_add(u64_of(record.request.read));
         let offset = record.request.commit_log_offset;
         match self.runs.last_mut() {
-            Some(last) if last.log == record.log && last.to == record.at => {
-                last.to = to;
+            Some(last)
+                if last.log_file == record.log_file && last.end_position == record.position =>
+            {
+                last.end_position = end_position;
                 let least = *last.offsets.start();
                 let max = *last.offsets.end();
                 last.offsets = least.min(offset)..=max.max(offset);
             }
             _ => self.runs.push(IndexedRecordRange {
-                log: record.log,
-                from: record.at,
-                to,
+                log_file: record.log_file,
+                start_position: record.position,
+                end_position,
                 keys_to_skip,
                 entries: 0,
                 offsets: offset..=offset,
@@ -313,11 +315,11 @@ fn previous_in_chain(old_slot: i32, number: i32, active_rules: ActiveRules<'_>) 
 /// An index file that includes the entries added during startup. It is generated on the first read
 /// beyond its header.
 pub(crate) struct RebuiltIndexFile {
-    opened: Rc<dyn ReadAt>,
+    original_content: Rc<dyn ReadAt>,
     original_header: IndexHeader,
-    header: IndexHeader,
+    final_header: IndexHeader,
     /// The number of hash slots.
-    slots: i32,
+    slot_count: i32,
     runs: Vec<(Rc<dyn ReadAt>, IndexedRecordRange)>,
     validator: RecordValidator,
     generated: OnceCell<Result<Rc<dyn ReadAt>, ReadError>>,
@@ -328,19 +330,19 @@ impl RebuiltIndexFile {
     /// as it was when startup read it.
     pub fn new(
         pending_entries: &PendingIndexEntries,
-        header: IndexHeader,
-        slots: i32,
+        final_header: IndexHeader,
+        slot_count: i32,
         validator: RecordValidator,
         log: impl Fn(FileNo) -> Option<Rc<dyn ReadAt>>,
     ) -> Self {
         let runs = pending_entries.runs.iter();
         Self {
-            opened: pending_entries.opened.clone(),
+            original_content: pending_entries.opened.clone(),
             original_header: pending_entries.header,
-            header,
-            slots,
+            final_header,
+            slot_count,
             runs: runs
-                .filter_map(|run| Some((log(run.log)?, run.clone())))
+                .filter_map(|run| Some((log(run.log_file)?, run.clone())))
                 .collect(),
             validator,
             generated: OnceCell::new(),
@@ -359,8 +361,8 @@ impl RebuiltIndexFile {
             run.offsets.start() <= offsets.end() && offsets.start() <= run.offsets.end()
         };
         for (log, run) in self.runs.iter().filter(|(_, run)| overlaps(run)) {
-            let mut scanner = LogScanner::new(&**log, run.from..log.size());
-            let mut position = run.from;
+            let mut scanner = LogScanner::new(&**log, run.start_position..log.size());
+            let mut position = run.start_position;
             // Only the first record can have keys that went into the previous index file.
             let mut keys_to_skip = run.keys_to_skip;
             let mut entries_left = run.entries;
@@ -392,11 +394,11 @@ impl RebuiltIndexFile {
         // A store with only this file provides a copy-on-write view of it.
         let path = StorePath::new("index");
         let mut store = Store::new("");
-        store.insert(path.clone(), self.opened.clone());
+        store.insert(path.clone(), self.original_content.clone());
         let mut disk = Overlay::over(&store);
         let Some(file) = disk.find(&path) else {
             // This cannot happen, because the file has just been inserted.
-            return Ok(self.opened.clone());
+            return Ok(self.original_content.clone());
         };
         let active_rules = self.validator.options().rules;
         // This copy supplies each entry's number and time base. The file gets the final header,
@@ -404,7 +406,7 @@ impl RebuiltIndexFile {
         let mut header = self.original_header;
         let all_offsets = i64::MIN..=i64::MAX;
         self.for_each_added_entry(&all_offsets, &mut |key_hash, phy_offset, time| {
-            let slot_position = slot_at(key_hash.checked_rem(self.slots).unwrap_or(0));
+            let slot_position = slot_at(key_hash.checked_rem(self.slot_count).unwrap_or(0));
             let number = header.index_count;
             let old_slot = disk.exchange(file, slot_position, number.to_be_bytes())?;
             let entry = IndexEntry {
@@ -413,24 +415,24 @@ impl RebuiltIndexFile {
                 time_diff: stored_time_diff(&header, time, active_rules),
                 prev_index: previous_in_chain(i32::from_be_bytes(old_slot), number, active_rules),
             };
-            let entry_position = entry_at(self.slots, i64::from(number));
+            let entry_position = entry_at(self.slot_count, i64::from(number));
             disk.write(file, entry_position, &entry.to_bytes())?;
             let opens_slot = entry.prev_index == 0;
             header.count(phy_offset, time, opens_slot);
             Ok(())
         })?;
-        disk.write(file, 0, &self.header.to_bytes())?;
+        disk.write(file, 0, &self.final_header.to_bytes())?;
         Ok(disk.shared(file))
     }
 }
 
 impl ReadAt for RebuiltIndexFile {
     fn size(&self) -> u64 {
-        self.opened.size()
+        self.original_content.size()
     }
 
     fn preferred_read_size(&self) -> usize {
-        self.opened.preferred_read_size()
+        self.original_content.preferred_read_size()
     }
 
     fn data_from(&self, offset: u64) -> Option<u64> {
@@ -441,7 +443,7 @@ impl ReadAt for RebuiltIndexFile {
     }
 
     fn read_exact_at(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError> {
-        let header = self.header.to_bytes();
+        let header = self.final_header.to_bytes();
         let wanted = usize_of(offset)..usize_of(offset.saturating_add(u64_of(buf.len())));
         match header.get(wanted) {
             Some(bytes) => {

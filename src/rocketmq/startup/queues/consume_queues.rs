@@ -126,6 +126,11 @@ impl ConsumeQueue {
         java_div(self.files.min_offset().max(0), i64::from(UNIT))
     }
 
+    /// Adds `count` to the number of entries that recovery has truncated.
+    pub fn add_truncated_entries(&mut self, count: i64) {
+        self.truncated_entries = self.truncated_entries.saturating_add(pos_of(count));
+    }
+
     /// Returns the file and position of the entry at a queue offset, regardless of
     /// `minLogicOffset`.
     pub fn locate_entry(&self, number: i64) -> Option<(&MappedFile, i32)> {
@@ -361,7 +366,7 @@ struct QueueEndScanResult {
     max_physic_offset: Option<i64>,
     /// `maxExtAddr`: the offset in the queue's extension files (`ConsumeQueueExt`) from the last
     /// entry that has one.
-    last_address: Option<i64>,
+    last_extension_address: Option<i64>,
     /// The first invalid entry, which is in the last file that was read.
     invalid_entry: Option<InvalidEntry>,
     /// The index of the last file that was read.
@@ -494,7 +499,7 @@ impl StartupContext<'_> {
             queue.summaries = scan.summaries;
         }
         self.truncate_queue_files(queue_index, scan.process_offset);
-        self.recover_extension(queue_index, scan.last_address)
+        self.recover_extension(queue_index, scan.last_extension_address)
     }
 
     /// Records which files the scan of a queue skipped, and the invalid entry at which it stopped.
@@ -641,7 +646,7 @@ impl StartupContext<'_> {
         let mut scan = QueueEndScanResult {
             process_offset: 0,
             max_physic_offset: None,
-            last_address: None,
+            last_extension_address: None,
             invalid_entry: None,
             last_file_index: skipped_files,
             skipped_files,
@@ -692,7 +697,7 @@ impl StartupContext<'_> {
             }
             summary.add(entry, queue_hash, first_queue_offset);
         }
-        scan.last_address = summary.last_address.or(scan.last_address);
+        scan.last_extension_address = summary.last_address.or(scan.last_extension_address);
         if let Some(last) = summary.last {
             scan.max_physic_offset = Some(self.max_physic_offset_for(last));
             // Cache the file's summary only if the scan stops at invalid entries (`QUEUE_END`). If

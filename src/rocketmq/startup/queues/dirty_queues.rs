@@ -41,9 +41,7 @@ impl StartupContext<'_> {
         };
         let after = queue.end();
         let removed_entries = count_removed_entries(before, after, first_entry);
-        queue.truncated_entries = queue
-            .truncated_entries
-            .saturating_add(pos_of(removed_entries));
+        queue.add_truncated_entries(removed_entries);
         let end_changes =
             queue_end_diagram_changes(queue.lane, before, after, removed_entries, LaneMove::Cut);
         let Some(stop) = stop else {
@@ -90,7 +88,7 @@ impl StartupContext<'_> {
         {
             let scan = self.scan_last_file(queue, last_file, log_end)?;
             let holds_one_entry = queue.files.file_size <= UNIT;
-            if let Some(entry) = scan.sole_entry
+            if let Some(entry) = scan.last_kept_entry
                 && self.rule_applies(&rules::LOGIC_GOES_TOO, has_deleted_file && holds_one_entry)
             {
                 // This file is valid and holds only one entry. The broker deletes it anyway,
@@ -116,10 +114,13 @@ impl StartupContext<'_> {
         queue_index: usize,
         scan: &LastFileScan,
     ) -> StartupResult<Option<TruncationStop>> {
+        let max_physic_offset = scan
+            .last_kept_entry
+            .map(|entry| self.max_physic_offset_for(entry));
         let Some(queue) = self.queues.get_mut(queue_index) else {
             return Ok(None);
         };
-        if let Some(max) = scan.max_physic_offset {
+        if let Some(max) = max_physic_offset {
             queue.max_physic_offset = max;
         }
         let Some(file) = queue.files.last_mut() else {
@@ -223,9 +224,8 @@ impl StartupContext<'_> {
             if is_first {
                 scan.kept_invalid_first = !entry.is_valid();
             }
-            scan.sole_entry = is_first.then_some(entry);
+            scan.last_kept_entry = Some(entry);
             scan.kept_len = scan.kept_len.saturating_add(UNIT);
-            scan.max_physic_offset = Some(self.max_physic_offset_for(entry));
         }
         Ok(scan)
     }
@@ -283,9 +283,7 @@ impl StartupContext<'_> {
         queue.min_logic_offset = 0;
         queue.files.flushed_where = 0;
         let files = std::mem::take(&mut queue.files.files);
-        queue.truncated_entries = queue
-            .truncated_entries
-            .saturating_add(pos_of(removed_entries));
+        queue.add_truncated_entries(removed_entries);
         let lane = queue.lane;
         for file in files {
             self.log_mapped_file_deletion(&file);
@@ -342,12 +340,10 @@ fn queue_end_diagram_changes(
 struct LastFileScan {
     /// The length in bytes of the entries that are kept.
     kept_len: i32,
-    /// The queue's `maxPhysicOffset` according to the last entry that is kept.
-    max_physic_offset: Option<i64>,
     /// The first entry, if it points at or after the end of the log. The file is then deleted.
     dirty_first_entry: Option<Unit>,
-    /// The file's entry, if it has exactly one.
-    sole_entry: Option<Unit>,
+    /// The last entry that is kept.
+    last_kept_entry: Option<Unit>,
     /// True if the first entry is kept although it is invalid.
     kept_invalid_first: bool,
     /// The rule that ended the scan before the end of the file, and the entry's position.

@@ -67,6 +67,12 @@ impl StartupContext<'_> {
         {
             self.truncate_extension(queue_index, &rules::EXTENSION_CUT, referenced_end);
         }
+        self.save_ends_before_dispatch(queue_index);
+        Ok(())
+    }
+
+    /// Remembers where a queue and its extension end before dispatch appends to them.
+    fn save_ends_before_dispatch(&mut self, queue_index: usize) {
         if let Some(queue) = self.queues.get_mut(queue_index) {
             let queue_end = queue.max_offset_in_queue();
             if let Some(extension) = &mut queue.extension {
@@ -74,7 +80,6 @@ impl StartupContext<'_> {
                 extension.queue_end_before_dispatch = queue_end;
             }
         }
-        Ok(())
     }
 
     /// Returns where the entries of a queue extension file end, by following their size fields to

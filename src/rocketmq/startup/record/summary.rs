@@ -190,20 +190,13 @@ fn summarize_record(record: &[u8], version: MessageVersion, summaries: &mut Vec<
     let head = message::parse_header_and_body(&mut cursor, capacity, read_body, &mut ()).ok()?;
     let tail = message::parse_topic_and_properties(&mut cursor, version, capacity, &mut ()).ok()?;
     let properties = DispatchProperties::parse(tail.properties);
-    let is_intact = cursor.pos() == record.len()
-        && head.body_len >= 0
-        && tail.properties_len >= 0
-        && head.has_valid_ports()
-        && message::is_topic(tail.topic)
-        && rocketmq_crc32(head.body) == u32_bits(head.body_crc)
-        && (properties.inner_base.is_none() || check_inner_batch(tail.properties).is_ok());
-    if !is_intact {
+    if cursor.pos() != record.len() || !has_intact_fields(&head, &tail, &properties) {
         return None;
     }
     let key_count = properties.key_count();
-    // The header has one byte for the count. A count that is too large or ambiguous is not flagged.
-    let keys = u8::try_from(key_count.keys).ok();
-    let has_key_count = keys.is_some() && properties.has_unambiguous_keys();
+    // `HAS_KEY_COUNT` is set only for a count that is unambiguous and fits the header's one byte.
+    let key_count_byte = u8::try_from(key_count.keys).ok();
+    let has_key_count = key_count_byte.is_some() && properties.has_unambiguous_keys();
     let has_crc = has_property_crc(record, frame.total_size, tail.properties);
     let flag = |bit, is_set: bool| if is_set { bit } else { 0 };
     let flags = flag(IS_V2, version == MessageVersion::V2)
@@ -221,11 +214,26 @@ fn summarize_record(record: &[u8], version: MessageVersion, summaries: &mut Vec<
         topic_len: tail.topic.len().try_into().ok()?,
         properties_len: tail.properties.len().try_into().ok()?,
         flags,
-        keys: keys.unwrap_or(0),
+        keys: key_count_byte.unwrap_or(0),
     }));
     summaries.extend_from_slice(tail.topic);
     summaries.extend_from_slice(tail.properties);
     Some(())
+}
+
+/// Returns true if a record's lengths, ports, topic, body CRC and batch properties are all valid.
+#[inline(always)]
+fn has_intact_fields(
+    head: &message::RecordHeaderAndBody<'_>,
+    tail: &message::TopicAndProperties<'_>,
+    properties: &DispatchProperties<'_>,
+) -> bool {
+    head.body_len >= 0
+        && tail.properties_len >= 0
+        && head.has_valid_ports()
+        && message::is_topic(tail.topic)
+        && rocketmq_crc32(head.body) == u32_bits(head.body_crc)
+        && (properties.inner_base.is_none() || check_inner_batch(tail.properties).is_ok())
 }
 
 /// Returns true if the record ends with a correct property checksum, as a broker with

@@ -79,7 +79,7 @@ impl StartupContext<'_> {
         record: &DispatchRecord<'_>,
     ) {
         let request = record.request;
-        let position = record.at;
+        let position = record.position;
         let offset = file.from.wrapping_add(long_of(position));
         let length = record_len(request.msg_size);
         if belongs_to_a_queue(request) {
@@ -100,7 +100,7 @@ impl StartupContext<'_> {
         let end_offset = file.from.wrapping_add(long_of(next_position));
         let size = i64::from(request.msg_size);
         self.record_message_playback_step(Phase::Scan, end_offset.wrapping_sub(size), end_offset);
-        if next_position.saturating_sub(run.from) >= RUN_BYTES {
+        if next_position.saturating_sub(run.start_position) >= RUN_BYTES {
             self.record_scanned_messages_step(file, run, next_position);
         }
     }
@@ -117,8 +117,8 @@ impl StartupContext<'_> {
             return;
         }
         let path = self.disk.path(file.file);
-        let bytes = end_position.saturating_sub(run.from);
-        let from = file.from.wrapping_add(long_of(run.from));
+        let bytes = end_position.saturating_sub(run.start_position);
+        let from = file.from.wrapping_add(long_of(run.start_position));
         let to = file.from.wrapping_add(long_of(end_position));
         self.diagram.add_time_sample(to, run.last_store_timestamp);
         let verified = Change::Verified {
@@ -128,7 +128,7 @@ impl StartupContext<'_> {
         };
         self.record_step_with_changes(
             &rules::SCAN_ACCEPTED,
-            Some(Location::before(&path, run.from, bytes)),
+            Some(Location::before(&path, run.start_position, bytes)),
             facts! {
                 messages = run.messages,
                 bytes = bytes,
@@ -139,7 +139,7 @@ impl StartupContext<'_> {
             vec![verified],
         );
         *run = ScannedMessagesSinceLastStep {
-            from: end_position,
+            start_position: end_position,
             ..ScannedMessagesSinceLastStep::default()
         };
     }

@@ -174,9 +174,9 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Returns true if the scan must start before the log file `path`, because the RocksDB copy
-    /// lags behind the file-based queues (`isMappedFileMatchedRecover`). `offset` is the
-    /// `physicalOffset` of the file's first message.
+    /// Decides whether the scan steps back before the log file `path` because the RocksDB copy lags
+    /// behind the file-based queues (`isMappedFileMatchedRecover`), and records the reason. Returns
+    /// true if it does. `offset` is the `physicalOffset` of the file's first message.
     pub(crate) fn rocksdb_copy_needs_earlier_file(
         &mut self,
         path: &StorePath,

@@ -41,10 +41,11 @@ pub(crate) struct RocksDbQueues {
     database: Rc<Database>,
     /// `getMaxPhyOffsetInConsumeQueue`: the end offset of the last dispatched message.
     pub max_phy_offset: i64,
-    queues: BTreeMap<usize, QueueBounds>,
+    /// The first and last entry of each queue, keyed by queue index.
+    bounds: BTreeMap<usize, QueueBounds>,
     /// Views that present the RocksDB entries as consume queue files, keyed by queue index and
     /// start offset.
-    files: BTreeMap<(usize, i64), FileNo>,
+    virtual_files: BTreeMap<(usize, i64), FileNo>,
 }
 
 /// Presents a range of a RocksDB queue as a consume queue file, with zeros for missing entries.
@@ -52,7 +53,7 @@ struct VirtualQueueFile {
     database: Rc<Database>,
     queue: QueueKey,
     /// The queue offset of the file's first entry.
-    from: i64,
+    first_queue_offset: i64,
     size: u64,
 }
 
@@ -68,8 +69,10 @@ impl ReadAt for VirtualQueueFile {
         let Some(family) = self.database.family(format::UNITS) else {
             return Ok(());
         };
-        let first_queue_offset = self.from.saturating_add(long_of(offset / UNIT_U64));
-        let first_key = format::unit_key(&self.queue, first_queue_offset);
+        let first_requested = self
+            .first_queue_offset
+            .saturating_add(long_of(offset / UNIT_U64));
+        let first_key = format::unit_key(&self.queue, first_requested);
         let Some(mut entries) = damaged_as_missing(family.from(&first_key))? else {
             return Ok(());
         };
@@ -77,7 +80,8 @@ impl ReadAt for VirtualQueueFile {
             && let Some((queue, queue_offset)) = format::parse_queue_entry_key(&key)
             && queue == self.queue
         {
-            let position = pos_of(queue_offset.saturating_sub(self.from)).saturating_mul(UNIT_U64);
+            let position = pos_of(queue_offset.saturating_sub(self.first_queue_offset))
+                .saturating_mul(UNIT_U64);
             if position >= end {
                 break;
             }
@@ -112,8 +116,8 @@ impl StartupContext<'_> {
         let mut rocksdb = RocksDbQueues {
             database: Rc::new(self.open_queue_database()?),
             max_phy_offset: 0,
-            queues: BTreeMap::new(),
-            files: BTreeMap::new(),
+            bounds: BTreeMap::new(),
+            virtual_files: BTreeMap::new(),
         };
         if self.is_rule_enabled(&rules::ROCKSDB_QUEUES) {
             let (max_phy_offset, all_bounds) = read_queue_bounds(&rocksdb.database)?;
@@ -122,11 +126,11 @@ impl StartupContext<'_> {
             rocksdb.max_phy_offset = max_phy_offset;
             for (key, bounds) in all_bounds {
                 let queue_index = self.find_or_create_queue(&key.topic, key.id);
-                rocksdb.queues.insert(queue_index, bounds);
+                rocksdb.bounds.insert(queue_index, bounds);
             }
         }
         let facts = facts! { queues = self.queues.len(), offset = rocksdb.max_phy_offset };
-        let bounds_by_index = rocksdb.queues.clone();
+        let bounds_by_index = rocksdb.bounds.clone();
         // Setting a queue's last entry reads it through `self.rocksdb`.
         self.rocksdb = Some(rocksdb);
         for (queue_index, bounds) in bounds_by_index {
@@ -204,7 +208,7 @@ impl StartupContext<'_> {
             return Ok(None);
         };
         let file_start = self.virtual_file_start(queue_offset);
-        let Some(file) = rocksdb.files.get(&(queue_index, file_start)) else {
+        let Some(file) = rocksdb.virtual_files.get(&(queue_index, file_start)) else {
             return read_original_queue_entry(&rocksdb.database, &queue.key, queue_offset);
         };
         let position = queue_offset
@@ -224,18 +228,21 @@ impl StartupContext<'_> {
         let queue = self.queues.get(queue_index)?.key.clone();
         let rocksdb = self.rocksdb.as_mut()?;
         let database = &rocksdb.database;
-        let file = rocksdb.files.entry((queue_index, from)).or_insert_with(|| {
-            let path = queue.folder().join(&file_name(from));
-            let from = java_div(from, i64::from(UNIT));
-            let database = database.clone();
-            let units = VirtualQueueFile {
-                database,
-                queue,
-                from,
-                size,
-            };
-            self.disk.add_scratch_file(path, Rc::new(units))
-        });
+        let file = rocksdb
+            .virtual_files
+            .entry((queue_index, from))
+            .or_insert_with(|| {
+                let path = queue.folder().join(&file_name(from));
+                let first_queue_offset = java_div(from, i64::from(UNIT));
+                let database = database.clone();
+                let units = VirtualQueueFile {
+                    database,
+                    queue,
+                    first_queue_offset,
+                    size,
+                };
+                self.disk.add_scratch_file(path, Rc::new(units))
+            });
         Some(*file)
     }
 
@@ -256,7 +263,7 @@ impl StartupContext<'_> {
         self.write_virtual_entry(queue_index, queue_offset, entry)?;
         if let Some(rocksdb) = &mut self.rocksdb {
             rocksdb.max_phy_offset = entry.end();
-            rocksdb.queues.entry(queue_index).or_default().max = Some(PhyAndCqOffset {
+            rocksdb.bounds.entry(queue_index).or_default().max = Some(PhyAndCqOffset {
                 phy: entry.offset,
                 cq: queue_offset,
             });
@@ -297,13 +304,13 @@ impl StartupContext<'_> {
 
     fn queue_bounds(&self, queue_index: usize) -> QueueBounds {
         let rocksdb = self.rocksdb.as_ref();
-        let bounds = rocksdb.and_then(|rocksdb| rocksdb.queues.get(&queue_index));
+        let bounds = rocksdb.and_then(|rocksdb| rocksdb.bounds.get(&queue_index));
         bounds.copied().unwrap_or_default()
     }
 
     fn set_queue_bounds(&mut self, queue_index: usize, bounds: QueueBounds) {
         if let Some(rocksdb) = &mut self.rocksdb {
-            rocksdb.queues.insert(queue_index, bounds);
+            rocksdb.bounds.insert(queue_index, bounds);
         }
     }
 
@@ -324,7 +331,7 @@ impl StartupContext<'_> {
             let max = bounds.max.filter(|max| max.phy >= process_offset);
             max.map(|max| (*queue_index, max))
         };
-        let dirty: Vec<_> = rocksdb.queues.iter().filter_map(dirty).collect();
+        let dirty: Vec<_> = rocksdb.bounds.iter().filter_map(dirty).collect();
         for (queue_index, max) in dirty {
             self.correct_max_cq_offset(queue_index, max, process_offset)?;
         }
@@ -392,12 +399,10 @@ impl StartupContext<'_> {
         }
         let removed_entries = old_last.cq.wrapping_sub(new_last.cq);
         if let Some(rocksdb) = &mut self.rocksdb {
-            rocksdb.queues.entry(queue_index).or_default().max = Some(new_last);
+            rocksdb.bounds.entry(queue_index).or_default().max = Some(new_last);
         }
         if let Some(queue) = self.queues.get_mut(queue_index) {
-            queue.truncated_entries = queue
-                .truncated_entries
-                .saturating_add(pos_of(removed_entries));
+            queue.add_truncated_entries(removed_entries);
         }
         let changes = self.set_last_rocksdb_entry(queue_index, Some(new_last), LaneMove::Cut)?;
         let facts = facts! {
@@ -416,7 +421,7 @@ impl StartupContext<'_> {
         if let Some(rocksdb) = &mut self.rocksdb {
             rocksdb.database = Rc::default();
             rocksdb.max_phy_offset = 0;
-            for bounds in rocksdb.queues.values_mut() {
+            for bounds in rocksdb.bounds.values_mut() {
                 (bounds.max, bounds.min) = (None, None);
             }
         }
@@ -429,10 +434,13 @@ impl StartupContext<'_> {
             let mut bounds = self.queue_bounds(queue_index);
             let read_entry =
                 |queue_offset| self.read_rocksdb_queue_entry(queue_index, queue_offset);
-            let mut min_offset = bounds.min_cq_offset(self.log.min_offset(), &read_entry)?;
-            if !self.is_rule_enabled(&rules::ROCKSDB_MIN) {
-                min_offset = 0;
-            }
+            let first_unexpired = bounds.min_cq_offset(self.log.min_offset(), &read_entry)?;
+            // If a test disables the rule, the queue keeps its expired entries.
+            let min_offset = if self.is_rule_enabled(&rules::ROCKSDB_MIN) {
+                first_unexpired
+            } else {
+                0
+            };
             self.set_queue_bounds(queue_index, bounds);
             let Some(queue) = self.queues.get_mut(queue_index) else {
                 continue;
@@ -487,9 +495,9 @@ impl StartupContext<'_> {
         let first_start = self.virtual_file_start(min);
         let last_start = self.virtual_file_start(next.wrapping_sub(1));
         // A damaged queue can end before it begins, and `range` panics on reversed bounds.
-        let views = (queue_index, first_start)..=(queue_index, last_start.max(first_start));
-        // Dispatch writes to the views only, so the database lacks the entries of this startup.
-        let written = rocksdb.files.range(views);
+        let keys = (queue_index, first_start)..=(queue_index, last_start.max(first_start));
+        // Dispatch writes only to virtual files, so the database lacks the entries of this startup.
+        let written = rocksdb.virtual_files.range(keys);
         let mut starts: Vec<i64> = written.map(|((_, start), _)| *start).collect();
         // The last file is needed even if it is empty, because its write position marks the queue's
         // end.
@@ -671,7 +679,7 @@ pub(crate) fn virtual_queue_files(
         let view = VirtualQueueFile {
             database: database.clone(),
             queue: queue.clone(),
-            from: java_div(file_start, i64::from(UNIT)),
+            first_queue_offset: java_div(file_start, i64::from(UNIT)),
             size: pos_of(file_size),
         };
         files.push((queue.folder().join(&file_name(file_start)), Rc::new(view)));
