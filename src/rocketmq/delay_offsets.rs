@@ -14,6 +14,7 @@ use super::early_delivery;
 use super::format::message::property_value;
 use super::format::{layout, topics};
 use super::options::Settings;
+use super::redelivery::are_delay_offsets_lost;
 use super::release::{Release, SupportedRelease};
 use super::startup::last_store_time;
 use super::startup::metadata::config;
@@ -50,7 +51,7 @@ pub(super) fn add_wrong_delay_offset_findings(
     }
     let stored_offsets = config::read_delay_queue_offsets(original, release.known)?;
     let suspects = suspect_delay_queues(&running, &recovery.outcome, settings, &stored_offsets)?;
-    let correct_offsets = derive_delay_offsets_from_log(original, &suspects)?;
+    let correct_offsets = derive_delay_offsets_from_log(original, &running, &suspects)?;
 
     // A queue that was not checked against the log can still have an offset past its end.
     let unchecked_queues = stored_offsets
@@ -58,15 +59,11 @@ pub(super) fn add_wrong_delay_offset_findings(
         .filter(|queue_id| !correct_offsets.contains_key(queue_id));
     let mut findings = Vec::new();
     for &queue_id in correct_offsets.keys().chain(unchecked_queues) {
-        let range = running.offset_range(topics::SCHEDULE, queue_id);
         let offsets = DelayQueueOffsets {
             queue_id,
             stored: stored_offsets.get(&queue_id).copied().unwrap_or(0),
-            // A checked queue without a message in the log has nothing left to deliver.
-            correct: correct_offsets
-                .get(&queue_id)
-                .map(|offset| offset.unwrap_or(range.max_offset)),
-            range,
+            correct: correct_offsets.get(&queue_id).copied(),
+            range: running.offset_range(topics::SCHEDULE, queue_id),
         };
         findings.extend(offsets.finding(original, release));
     }
@@ -86,9 +83,7 @@ fn suspect_delay_queues(
     if outcome.ledger.cut_readable.bytes > 0 || outcome.counts.queue_entries_cut > 0 {
         return Ok(Vec::new());
     }
-    let is_file_lost = outcome
-        .hazards()
-        .any(|hazard| hazard.id == ids::HAZARD_DELIVERED_AGAIN);
+    let is_file_lost = are_delay_offsets_lost(outcome);
     let last_write = last_store_time(outcome);
     let levels = DelayLevels::parse_until_error(&settings.message_delay_level);
     let mut suspects = Vec::new();
@@ -123,13 +118,16 @@ impl DelayQueueOffsets {
         let resume_offset = range.max_offset.min(*stored).max(range.min_offset);
         // Since 4.9.2 the broker corrects an offset that is past the end of its queue.
         let is_stuck = *stored > range.max_offset && !release.is_since("4.9.2");
-        let skips_messages = self.correct.is_some_and(|correct| correct < resume_offset);
+        let skipped_messages = self
+            .correct
+            .map_or(0, |correct| pos_of(resume_offset.saturating_sub(correct)));
+        // The file is at fault only if its own offset is too low, and not merely the queue's end.
         let repeats_messages = self
             .correct
             .is_some_and(|correct| correct > resume_offset.max(*stored));
         let (id, severity) = if is_stuck {
             (ids::DELAY_OFFSET_STUCK, Severity::Warning)
-        } else if skips_messages {
+        } else if skipped_messages > 0 {
             (ids::DELAY_OFFSET_AHEAD, Severity::Warning)
         } else if repeats_messages {
             // This is only a note, because another finding warns about the duplicates.
@@ -138,13 +136,12 @@ impl DelayQueueOffsets {
             return None;
         };
         let path = layout::delay_offset_file();
-        let skipped = resume_offset.saturating_sub(self.correct.unwrap_or(resume_offset));
         let mut facts = facts! {
             path = &path,
             level = self.queue_id.saturating_add(1),
             offset = *stored,
             end = range.max_offset,
-            messages = pos_of(skipped),
+            messages = skipped_messages,
         };
         if let Some(correct) = self.correct {
             facts.extend(facts! { right = correct });
@@ -176,16 +173,18 @@ fn is_delay_offset_implausible(
 
 /// Derives the correct offset of each given delay queue from the log. That is the offset after the
 /// queue's last delivered message, or its first offset if none was delivered. A queue without a
-/// message in the log gets `None`.
+/// message in the log has nothing left to deliver, so it gets its end offset.
 fn derive_delay_offsets_from_log(
     original: &Store,
+    running: &RunningBroker<'_>,
     queue_ids: &[i32],
-) -> Result<BTreeMap<i32, Option<i64>>, ReadError> {
-    let mut correct_offsets: BTreeMap<i32, Option<i64>> =
-        queue_ids.iter().map(|&id| (id, None)).collect_btree();
-    if correct_offsets.is_empty() {
-        return Ok(correct_offsets);
+) -> Result<BTreeMap<i32, i64>, ReadError> {
+    if queue_ids.is_empty() {
+        return Ok(BTreeMap::new());
     }
+    // A queue has no offset until the scan reaches its first message.
+    let mut next_offsets: BTreeMap<i32, Option<i64>> =
+        queue_ids.iter().map(|&id| (id, None)).collect_btree();
     // Delivery stores a copy with the same `UNIQ_KEY` in the real topic. This map holds the queue
     // id and offset of each delayed message whose copy has not been seen yet.
     let mut waiting: BTreeMap<Vec<u8>, (i32, i64)> = BTreeMap::new();
@@ -196,20 +195,25 @@ fn derive_delay_offsets_from_log(
         let key = property_value(record.properties, "UNIQ_KEY");
         if record.is_in_topic(topics::SCHEDULE) {
             let (queue_id, offset) = (record.stored.queue_id, record.stored.queue_offset);
-            let Some(correct) = correct_offsets.get_mut(&queue_id) else {
+            let Some(next_offset) = next_offsets.get_mut(&queue_id) else {
                 return Ok(());
             };
-            correct.get_or_insert(offset);
+            next_offset.get_or_insert(offset);
             if let Some(key) = key {
                 waiting.insert(key.to_vec(), (queue_id, offset));
             }
-        } else if let Some((queue_id, delivered)) = key.and_then(|key| waiting.remove(key)) {
-            let correct = correct_offsets.entry(queue_id).or_default();
-            *correct = (*correct).max(Some(delivered.saturating_add(1)));
+        } else if let Some((queue_id, delivered)) = key.and_then(|key| waiting.remove(key))
+            && let Some(Some(next_offset)) = next_offsets.get_mut(&queue_id)
+        {
+            *next_offset = delivered.saturating_add(1).max(*next_offset);
         }
         Ok(())
     })?;
-    Ok(correct_offsets)
+    let end_of = |queue_id| running.offset_range(topics::SCHEDULE, queue_id).max_offset;
+    Ok(next_offsets
+        .into_iter()
+        .map(|(id, offset)| (id, offset.unwrap_or_else(|| end_of(id))))
+        .collect_btree())
 }
 
 /// Returns the repair that writes `delayOffset.json` with the correct offsets, as determined by

@@ -39,7 +39,7 @@ pub(super) fn count_early_deliveries(
     startup_time: Option<i64>,
 ) -> Result<u64, ReadError> {
     let outcome = &recovery.outcome;
-    let Some(rebuilt) = log_range_without_due_times(outcome) else {
+    let Some(rebuilt_log_range) = log_range_without_due_times(outcome) else {
         return Ok(0);
     };
     let Some(running) = RunningBroker::new(recovery, release) else {
@@ -49,8 +49,8 @@ pub(super) fn count_early_deliveries(
     let counter = EarlyDeliveryCounter {
         running,
         levels: DelayLevels::parse_until_error(&settings.message_delay_level),
-        rebuilt,
-        now: startup_time.unwrap_or(last_write),
+        rebuilt_log_range,
+        startup_time: startup_time.unwrap_or(last_write),
     };
     let delay_offsets = config::read_delay_queue_offsets(store, release.known)?;
     let mut total = 0u64;
@@ -74,8 +74,8 @@ struct EarlyDeliveryCounter<'r> {
     running: RunningBroker<'r>,
     levels: DelayLevels,
     /// The log offsets of the messages whose entries recovery rebuilt without a due time.
-    rebuilt: RangeInclusive<i64>,
-    now: i64,
+    rebuilt_log_range: RangeInclusive<i64>,
+    startup_time: i64,
 }
 
 impl EarlyDeliveryCounter<'_> {
@@ -92,10 +92,10 @@ impl EarlyDeliveryCounter<'_> {
 
         // Rebuilt entries are delivered at once, or when the pending entry before them is due.
         let due_time_at = |offset| due_time(running, &self.levels, queue_id, offset);
-        let mut on_time_until = self.now;
+        let mut on_time_until = self.startup_time;
         if rebuilt_start > first_pending
             && let Some(previous_due_time) = due_time_at(rebuilt_start.saturating_sub(1))?
-            && previous_due_time > self.now
+            && previous_due_time > self.startup_time
         {
             on_time_until = previous_due_time.saturating_add(TOLERANCE_MS);
         }
@@ -110,10 +110,10 @@ impl EarlyDeliveryCounter<'_> {
         let running = &self.running;
         let entry_at = |offset| running.unit(SCHEDULE, queue_id, offset);
         let end = running.first_offset_where((pending.start, pending.end), |offset| {
-            Ok(entry_at(offset)?.is_some_and(|entry| entry.offset > *self.rebuilt.end()))
+            Ok(entry_at(offset)?.is_some_and(|entry| entry.offset > *self.rebuilt_log_range.end()))
         })?;
         let is_rebuilt =
-            |entry: Unit| entry.offset >= *self.rebuilt.start() && !has_due_time(entry);
+            |entry: Unit| entry.offset >= *self.rebuilt_log_range.start() && !has_due_time(entry);
         let start = running.first_offset_where((pending.start, end), |offset| {
             Ok(entry_at(offset)?.is_some_and(is_rebuilt))
         })?;

@@ -13,6 +13,38 @@ use crate::recovery::server_log::catalog::{KnownLine, LogCatalog, OTHER, UNKNOWN
 const CONF_FILES: &[&str] = &["broker.conf"];
 const RECOVERY_FILES: &[&str] = &["commitlog", "consumequeue", "checkpoint", "abort"];
 
+/// Texts that identify a log as RocketMQ's.
+const SIGNATURES: &[&str] = &[
+    "rocketmq.store",
+    "rocketmq.broker",
+    "rocketmq.common.ConfigManager",
+    "openmessaging.storage.dledger",
+    "boot success. serializeType",
+    "last shutdown ",
+    "load commit log ",
+    "failed, and try to load backup file",
+    "MQ already started",
+    "Slave's brokerId must be",
+    "The Name Server Address[",
+    "enableDLegerCommitLog",
+    "schedule CQ offset invalid",
+    "disk maybe full soon",
+    "Load default HA Service",
+    "brokerOutApi_thread",
+    "PullMessageThread_",
+    "SendMessageThread_",
+];
+
+/// The files to ask for if the log does not show which are affected.
+const ESSENTIAL_FILES: &[&str] = &[
+    "commitlog",
+    "consumequeue",
+    "config",
+    "checkpoint",
+    "abort",
+    "broker.conf",
+];
+
 /// Returns the catalog with which a RocketMQ log is recognised and its lines are explained.
 pub(super) fn catalog() -> LogCatalog {
     // The order matters, because the first known line that matches a log entry explains it.
@@ -28,39 +60,13 @@ pub(super) fn catalog() -> LogCatalog {
     ];
     let simulated = lines::ALL.iter().flat_map(|(_, line)| line.templates());
     LogCatalog {
-        signatures: &[
-            "rocketmq.store",
-            "rocketmq.broker",
-            "rocketmq.common.ConfigManager",
-            "openmessaging.storage.dledger",
-            "boot success. serializeType",
-            "last shutdown ",
-            "load commit log ",
-            "failed, and try to load backup file",
-            "MQ already started",
-            "Slave's brokerId must be",
-            "The Name Server Address[",
-            "enableDLegerCommitLog",
-            "schedule CQ offset invalid",
-            "disk maybe full soon",
-            "Load default HA Service",
-            "brokerOutApi_thread",
-            "PullMessageThread_",
-            "SendMessageThread_",
-        ],
+        signatures: SIGNATURES,
         simulated: simulated.collect(),
         main_method: "BrokerStartup.main",
         begins: &["last shutdown ", "/config/topics.json OK"],
         succeeds: &["boot success", "abort create OK", "abort already exists"],
         path_in_store,
-        essentials: &[
-            "commitlog",
-            "consumequeue",
-            "config",
-            "checkpoint",
-            "abort",
-            "broker.conf",
-        ],
+        essentials: ESSENTIAL_FILES,
         lines: groups.into_iter().flatten().collect(),
     }
 }

@@ -213,9 +213,11 @@ fn analyse_deferred_delivery(
     let _ = timer::simulate_recovery(store, recovery, options, release);
     let _ = redelivery::add_duplicate_delivery_findings(store, recovery, release);
     let settings = settings_of(store, options);
-    let is_slave = open::replication::is_fixed_slave(store, options, &settings);
-    // A slave delivers none of these messages, and copies `delayOffset.json` from its master.
-    if !is_slave {
+    if open::replication::is_fixed_slave(store, options, &settings) {
+        // A slave delivers none of these messages, and copies `delayOffset.json` from its master.
+        let findings = &mut recovery.outcome.findings;
+        findings.retain(|finding| !redelivery::MASTER_ONLY_FINDINGS.contains(&finding.id.as_str()));
+    } else {
         let _ = delay_offsets::add_wrong_delay_offset_findings(store, recovery, release, &settings);
     }
     // Without a startup time, or if the count fails, the finding keeps its upper bound.
@@ -224,10 +226,6 @@ fn analyse_deferred_delivery(
             early_delivery::count_early_deliveries(store, recovery, release, &settings, options.at)
     {
         early_delivery::narrow_finding(&mut recovery.outcome.findings, early_count);
-    }
-    if is_slave {
-        let findings = &mut recovery.outcome.findings;
-        findings.retain(|finding| !redelivery::MASTER_ONLY_FINDINGS.contains(&finding.id.as_str()));
     }
 }
 

@@ -55,28 +55,28 @@ pub(super) fn count_offset_resets(
         return Ok(OffsetResets::default());
     };
     // The search for idle queues reads queue files, so RocksDB queues are presented as files.
-    let mut input = original.clone();
+    let mut with_queue_files = original.clone();
     if running.memory.in_rocksdb && !repairs.is_empty() {
         for (path, entries) in rocksdb_queues::virtual_queue_files(original, settings)? {
-            input.insert(path, entries);
+            with_queue_files.insert(path, entries);
         }
     }
     let is_empty_after_startup =
         |queue: &QueueKey| running.offset_range(&queue.topic, queue.id).max_offset == 0;
-    let mut restarted = find_idle_queues(&input, is_empty_after_startup)?;
+    let mut restarted = find_idle_queues(&with_queue_files, is_empty_after_startup)?;
     // A slave takes each queue offset from the master's messages, and never assigns one.
     if replication::is_fixed_slave(edited, options, settings) {
         return Ok(summarize_resets(&restarted));
     }
-    let mut without_files = find_queues_without_files(original, release)?;
-    without_files.retain(|queue, _| is_empty_after_startup(queue));
+    let mut queues_without_files = find_queues_without_files(original, release)?;
+    queues_without_files.retain(|queue, _| is_empty_after_startup(queue));
     // A node of a group can get the missing files from another node.
     let missing = if replication::is_elected(edited, options, settings) {
-        missing_queues_finding(&without_files)
+        missing_queues_finding(&queues_without_files)
     } else {
         None
     };
-    restarted.append(&mut without_files);
+    restarted.append(&mut queues_without_files);
     Ok(OffsetResets {
         missing,
         ..summarize_resets(&restarted)
@@ -129,12 +129,12 @@ pub(super) fn find_queues_without_files(
     for ((_group, topic), offsets) in committed_offsets {
         // Batch queues have their files in another folder, so they would all seem to be missing.
         let has_batch_queues = store.is_dir(&StorePath::new("batchconsumequeue").join(topic));
-        let Some(queue_counts) = tables.topics.get(topic) else {
-            continue;
-        };
         if topics::is_internal(topic) || has_batch_queues {
             continue;
         }
+        let Some(queue_counts) = tables.topics.get(topic) else {
+            continue;
+        };
         for (&id, &offset) in offsets {
             let topic = topic.clone();
             let queue = QueueKey { topic, id };

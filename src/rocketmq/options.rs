@@ -592,6 +592,7 @@ pub fn resolve_options(
     let mut ignored = Vec::new();
     for (key, value) in &effective.settings {
         let is_known = settings.set(key, value)?;
+        // A feature that is not simulated makes no difference while it is off.
         let is_disabled_feature =
             UNSIMULATED_SETTINGS.contains(&key.as_str()) && value.trim() != "true";
         if !is_known && !is_disabled_feature {
@@ -599,26 +600,35 @@ pub fn resolve_options(
         }
     }
 
-    let displayed_keys = || SETTINGS.into_iter().chain(STORAGE_MODE_SETTINGS);
-    let assumed = displayed_keys()
-        .filter_map(|key| {
-            let source = assumed_source(key, &effective, &inferred_keys)?;
-            Some((key.to_owned(), source))
-        })
-        .collect_btree();
-    let used = OptionsUsed {
-        settings: displayed_keys()
-            .filter_map(|key| Some((key.to_owned(), settings.display_value(key)?)))
-            .collect(),
-        assumed,
-        at: None,
-    };
+    let used = describe_settings(&settings, &effective, &inferred_keys);
     Ok(ResolvedOptions {
         options: settings,
         used,
         ignored,
         findings: effective.findings,
     })
+}
+
+/// Returns the values of the displayed settings, and the source of each one that was assumed.
+fn describe_settings(
+    settings: &Settings,
+    effective: &file::EffectiveSettings,
+    inferred_keys: &[&'static str],
+) -> OptionsUsed {
+    let displayed_keys = || SETTINGS.into_iter().chain(STORAGE_MODE_SETTINGS);
+    let assumed = displayed_keys()
+        .filter_map(|key| {
+            let source = assumed_source(key, effective, inferred_keys)?;
+            Some((key.to_owned(), source))
+        })
+        .collect_btree();
+    OptionsUsed {
+        settings: displayed_keys()
+            .filter_map(|key| Some((key.to_owned(), settings.display_value(key)?)))
+            .collect(),
+        assumed,
+        at: None,
+    }
 }
 
 /// Returns where the value of a setting comes from, or `None` if the user has given it.

@@ -18,7 +18,7 @@ use super::startup::last_store_time;
 use super::startup::metadata::config;
 use crate::broker::RecoveryResult;
 use crate::facts;
-use crate::recovery::{Fact, Finding, Hazard, Location, Severity};
+use crate::recovery::{Fact, Finding, Hazard, Location, Outcome, Severity};
 use crate::rocketmq::ids;
 use crate::sort::CollectBTree;
 use crate::store::overlay::LastUsedFileReadBuffer;
@@ -68,24 +68,57 @@ pub(crate) fn add_duplicate_delivery_findings(
     let mut findings = Vec::new();
     // If `delayOffset.json` is unreadable, all delayed messages are delivered again, which another
     // finding already reports.
-    let are_delay_offsets_lost = outcome
-        .hazards()
-        .any(|hazard| hazard.id == ids::HAZARD_DELIVERED_AGAIN);
-    if !are_delay_offsets_lost {
+    if !are_delay_offsets_lost(outcome) {
         let last_write = last_store_time(outcome).unwrap_or(0);
         let delay_offsets = config::read_delay_queue_offsets(original, release.known)?;
-        let staged = reader.due_delayed_messages(&delay_offsets, last_write)?;
-        let duplicates = reader.find_duplicates(&staged)?;
+        let pending = reader.due_delayed_messages(&delay_offsets, last_write)?;
+        let duplicates = reader.find_duplicates(&pending)?;
         findings.extend(duplicates_finding(DELAYED_TWICE, &duplicates));
     }
     let half_queue = running.offset_range(topics::HALF, TRANSACTION_QUEUE);
     if half_queue.max_offset > 0 {
-        let staged = reader.undecided_half_messages(original, release)?;
-        let duplicates = reader.find_duplicates(&staged)?;
+        let pending = reader.undecided_half_messages(original, release)?;
+        let duplicates = reader.find_duplicates(&pending)?;
         findings.extend(duplicates_finding(COMMITTED_TWICE, &duplicates));
     }
     recovery.outcome.findings.extend(findings);
     Ok(())
+}
+
+/// Returns true if `outcome` reports that the delivery progress in `delayOffset.json` is lost.
+pub(super) fn are_delay_offsets_lost(outcome: &Outcome) -> bool {
+    outcome
+        .hazards()
+        .any(|hazard| hazard.id == ids::HAZARD_DELIVERED_AGAIN)
+}
+
+/// The committed offsets of the transaction check, which consumes the half and op topics as a
+/// consumer group.
+struct TransactionCheckOffsets {
+    half: Option<i64>,
+    op: Option<i64>,
+}
+
+fn read_transaction_check_offsets(
+    store: &Store,
+    release: &Release,
+) -> Result<TransactionCheckOffsets, ReadError> {
+    let committed_offsets = config::load(store, release.known)?
+        .iter()
+        .find(|file| file.name == layout::CONSUMER_OFFSETS)
+        .map(|file| tables::parse_committed_offsets(&file.said))
+        .unwrap_or_default();
+    let offset_in = |topic: &str| {
+        let key = (topics::TRANSACTION_GROUP.to_owned(), topic.to_owned());
+        committed_offsets
+            .get(&key)?
+            .get(&TRANSACTION_QUEUE)
+            .copied()
+    };
+    Ok(TransactionCheckOffsets {
+        half: offset_in(topics::HALF),
+        op: offset_in(topics::OP),
+    })
 }
 
 /// Returns a finding that counts `duplicates` and points to the first, or `None` if there are none.
@@ -100,6 +133,9 @@ fn duplicates_finding(id: &str, duplicates: &[&DelayedOrHalfMessage]) -> Option<
     });
     Some(finding)
 }
+
+/// The due time of a half message, which can be committed as soon as it is stored.
+const NO_DUE_TIME: i64 = 0;
 
 /// A delayed or half message that the broker will store under its real topic after startup.
 struct DelayedOrHalfMessage {
@@ -168,7 +204,7 @@ impl QueueReader<'_> {
         last_write: i64,
     ) -> Result<Vec<DelayedOrHalfMessage>, ReadError> {
         let running = self.running;
-        let mut staged = Vec::new();
+        let mut pending = Vec::new();
         for queue in running
             .queues()
             .filter(|queue| queue.topic == topics::SCHEDULE)
@@ -184,11 +220,11 @@ impl QueueReader<'_> {
                     break;
                 }
                 if let Some(record) = self.read(topics::SCHEDULE, queue.id, offset)? {
-                    staged.extend(DelayedOrHalfMessage::from_record(&record, due_time));
+                    pending.extend(DelayedOrHalfMessage::from_record(&record, due_time));
                 }
             }
         }
-        Ok(staged)
+        Ok(pending)
     }
 
     /// Returns the half messages that the transaction check will ask producers about.
@@ -197,24 +233,9 @@ impl QueueReader<'_> {
         original: &Store,
         release: &Release,
     ) -> Result<Vec<DelayedOrHalfMessage>, ReadError> {
-        let config_files = config::load(original, release.known)?;
-        let offsets_file = config_files
-            .iter()
-            .find(|file| file.name == layout::CONSUMER_OFFSETS);
-        let offsets_json = offsets_file.map(|file| &file.said);
-        let committed_offsets = offsets_json
-            .map(tables::parse_committed_offsets)
-            .unwrap_or_default();
-        // The transaction check consumes both topics as a group, from its committed offsets.
-        let unchecked_offsets = |topic: &str| {
-            let key = (topics::TRANSACTION_GROUP.to_owned(), topic.to_owned());
-            let committed = committed_offsets
-                .get(&key)
-                .and_then(|queues| queues.get(&TRANSACTION_QUEUE));
-            self.offsets_to_read(topic, TRANSACTION_QUEUE, committed.copied())
-        };
-        let op_offsets = unchecked_offsets(topics::OP);
-        let half_offsets = unchecked_offsets(topics::HALF);
+        let committed = read_transaction_check_offsets(original, release)?;
+        let op_offsets = self.offsets_to_read(topics::OP, TRANSACTION_QUEUE, committed.op);
+        let half_offsets = self.offsets_to_read(topics::HALF, TRANSACTION_QUEUE, committed.half);
 
         // An op record lists the offsets of half messages that were committed or rolled back.
         let mut decided = BTreeSet::new();
@@ -226,21 +247,20 @@ impl QueueReader<'_> {
         let mut undecided = Vec::new();
         for offset in half_offsets.filter(|offset| !decided.contains(offset)) {
             if let Some(record) = self.read(topics::HALF, TRANSACTION_QUEUE, offset)? {
-                // A half message has no due time.
-                undecided.extend(DelayedOrHalfMessage::from_record(&record, 0));
+                undecided.extend(DelayedOrHalfMessage::from_record(&record, NO_DUE_TIME));
             }
         }
         Ok(undecided)
     }
 
-    /// Returns the messages in `staged` that will be delivered twice: those whose destination queue
-    /// already has a copy, and those that repeat an earlier one in `staged`.
+    /// Returns the messages in `pending` that will be delivered twice: those whose destination
+    /// queue already has a copy, and those that repeat an earlier one in `pending`.
     fn find_duplicates<'m>(
         &mut self,
-        staged: &'m [DelayedOrHalfMessage],
+        pending: &'m [DelayedOrHalfMessage],
     ) -> Result<Vec<&'m DelayedOrHalfMessage>, ReadError> {
         let mut by_queue: BTreeMap<&(String, i32), Vec<&DelayedOrHalfMessage>> = BTreeMap::new();
-        for message in staged {
+        for message in pending {
             by_queue.entry(&message.queue).or_default().push(message);
         }
         let mut duplicates: Vec<&DelayedOrHalfMessage> = Vec::new();

@@ -12,7 +12,7 @@
 use crate::decode::Cursor;
 use crate::decode::num::{pos_of, u64_of};
 use crate::facts;
-use crate::recovery::{Facts, Finding, Location, Severity};
+use crate::recovery::{Finding, Location, Severity};
 use crate::rocketmq::format::auxiliary::{AuxiliaryStore, is_dledger_data};
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
 use crate::rocketmq::format::{batch_queue, dledger, timer};
@@ -151,11 +151,6 @@ fn auxiliary_store_findings(
 ) -> Vec<Finding> {
     let note = |id| auxiliary.finding(id, Severity::Info);
     let limiting_warning = |id| auxiliary.finding(id, Severity::Warning).limiting();
-    let warning_with_totals = |id, totals: Facts| {
-        let mut finding = limiting_warning(id);
-        finding.facts.extend(totals);
-        finding
-    };
     match auxiliary.kind {
         AuxiliaryStore::RocksDbQueues if has_queue_files => {
             vec![limiting_warning(ids::BESIDE_ROCKSDB_TOO)]
@@ -165,14 +160,20 @@ fn auxiliary_store_findings(
         AuxiliaryStore::BatchQueue => {
             let BatchQueueTotals { units, messages } =
                 count_batch_entries_and_messages(store, auxiliary);
-            let totals = facts! { units = units, messages = messages };
-            vec![warning_with_totals(ids::BESIDE_BATCH_QUEUES, totals)]
+            let mut finding = limiting_warning(ids::BESIDE_BATCH_QUEUES);
+            finding
+                .facts
+                .extend(facts! { units = units, messages = messages });
+            vec![finding]
         }
         AuxiliaryStore::QueueExtension => vec![note(ids::BESIDE_EXTENSION)],
         AuxiliaryStore::DLedger => {
             let DLedgerTotals { entries, end } = count_dledger_entries(store);
-            let totals = facts! { entries = entries, end = end };
-            vec![warning_with_totals(ids::BESIDE_DLEDGER, totals)]
+            let mut finding = limiting_warning(ids::BESIDE_DLEDGER);
+            finding
+                .facts
+                .extend(facts! { entries = entries, end = end });
+            vec![finding]
         }
         AuxiliaryStore::TimerWheel => {
             let mut findings = wrong_wheel_size_findings(auxiliary, settings);

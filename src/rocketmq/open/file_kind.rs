@@ -20,7 +20,7 @@ use std::ops::Range;
 /// What a file is, as far as the file itself shows.
 pub(super) enum FileKind {
     /// The file belongs at this path.
-    At(StorePath),
+    KnownPath(StorePath),
     /// A file that is named after an offset and begins with zeros. It is part of the commit log if
     /// it has the size of the log's files.
     Unwritten { start: i64 },
@@ -55,7 +55,7 @@ pub(super) fn identify_file(
     let name = without_copy_number(name);
     let size = file.size();
     if let Some(path) = path_from_name(&name, size, layout) {
-        return Ok(Some(FileKind::At(path)));
+        return Ok(Some(FileKind::KnownPath(path)));
     }
     let mut head = vec![0; usize_of(size.min(HEAD_BYTES))];
     file.read_exact_at(0, &mut head)?;
@@ -64,7 +64,7 @@ pub(super) fn identify_file(
         .or_else(|| index_path(&name, &head, size))
         .or_else(|| config_path(&head));
     Ok(match (path, offset_in_name(&name)) {
-        (Some(path), _) => Some(FileKind::At(path)),
+        (Some(path), _) => Some(FileKind::KnownPath(path)),
         _ if is_queue(&head, size) => Some(FileKind::Queue),
         (None, Some(start)) if size > 0 && is_zeros(&head) => Some(FileKind::Unwritten { start }),
         _ => None,

@@ -62,24 +62,13 @@ pub(crate) fn place_files_beside_folders(store: &mut Store) -> Vec<Finding> {
 /// Moves each selected file that has no role in the store to where it belongs, unless that path is
 /// taken. Returns findings about unreadable files and about queue files that cannot be placed.
 fn place_files(store: &mut Store, is_selected: impl Fn(&StorePath) -> bool) -> Vec<Finding> {
-    let layout = Layout::of(store);
-    let mut findings = Vec::new();
-    let mut files = Vec::new();
-    for (path, file) in store.files() {
-        if layout.role(path) != FileRole::Other || !is_selected(path) {
-            continue;
-        }
-        match identify_file(path.name(), &**file, &layout) {
-            Ok(Some(kind)) => files.push((kind, path.clone(), file.clone())),
-            Ok(None) => {}
-            Err(error) => findings.push(unread_finding(path, &error)),
-        }
-    }
-    files.stable_sort_by_key(|(kind, path, _)| placement_order(kind, path));
+    let (mut files, mut findings) = identify_loose_files(store, is_selected);
+    files.stable_sort_by_key(|loose| placement_order(&loose.kind, &loose.path));
+    // Queue files sort last, so every log file is in place when the first of them lists the log.
     let mut cached_log = None;
-    for (kind, path, file) in files {
+    for LooseFile { kind, path, file } in files {
         let target = match kind {
-            FileKind::At(target) => Some(target),
+            FileKind::KnownPath(target) => Some(target),
             FileKind::Unwritten { start } => unwritten_file_path(store, start, file.size()),
             FileKind::Queue => {
                 let log = cached_log.get_or_insert_with(|| log_files(store));
@@ -96,13 +85,46 @@ fn place_files(store: &mut Store, is_selected: impl Fn(&StorePath) -> bool) -> V
     findings
 }
 
+/// A recognised file that is not where the broker would look for it.
+struct LooseFile {
+    kind: FileKind,
+    path: StorePath,
+    file: Rc<dyn ReadAt>,
+}
+
+/// Identifies the selected files that have no role in the store. Also returns a finding for each
+/// one that cannot be read.
+fn identify_loose_files(
+    store: &Store,
+    is_selected: impl Fn(&StorePath) -> bool,
+) -> (Vec<LooseFile>, Vec<Finding>) {
+    let layout = Layout::of(store);
+    let mut findings = Vec::new();
+    let mut files = Vec::new();
+    for (path, file) in store.files() {
+        if layout.role(path) != FileRole::Other || !is_selected(path) {
+            continue;
+        }
+        match identify_file(path.name(), &**file, &layout) {
+            Ok(Some(kind)) => files.push(LooseFile {
+                kind,
+                path: path.clone(),
+                file: file.clone(),
+            }),
+            Ok(None) => {}
+            Err(error) => findings.push(unread_finding(path, &error)),
+        }
+    }
+    (files, findings)
+}
+
 /// Returns the sort key by which files are placed. If two files claim one path, the one that
 /// already has the right name gets it. Unwritten files and queue files come last, because their
 /// paths depend on the log.
 fn placement_order(kind: &FileKind, path: &StorePath) -> u8 {
     match kind {
-        FileKind::At(target) if target.name() == path.name() => 0,
-        FileKind::At(_) => 1,
+        FileKind::KnownPath(target) if target.name() == path.name() => 0,
+        FileKind::KnownPath(_) => 1,
         FileKind::Unwritten { .. } => 2,
         FileKind::Queue => 3,
     }
@@ -186,10 +208,7 @@ fn queue_file_path(
         {
             let entry_start = queue_offset.saturating_mul(UNIT.into());
             let file_start = entry_start.saturating_sub(long_of(entry_position));
-            // A queue file starts at a multiple of its size. Any other start needs the file's name
-            // to confirm it.
-            let is_aligned = file_start >= 0 && pos_of(file_start).is_multiple_of(file.size());
-            if is_aligned || offset_in_name(name) == Some(file_start) {
+            if is_plausible_queue_file_start(file_start, name, file.size()) {
                 return Ok(Some(queue.folder().join(&layout::file_name(file_start))));
             }
         }
@@ -199,6 +218,13 @@ fn queue_file_path(
         }
     }
     Ok(None)
+}
+
+/// Returns true if a queue file can start at byte offset `start`. A start that is not a multiple of
+/// the file's size needs the file's name to confirm it.
+fn is_plausible_queue_file_start(start: i64, name: &str, file_size: u64) -> bool {
+    let is_aligned = start >= 0 && pos_of(start).is_multiple_of(file_size);
+    is_aligned || offset_in_name(name) == Some(start)
 }
 
 /// Returns the log file that contains the entire message of a queue entry, and the position in it.

@@ -149,8 +149,8 @@ impl EffectiveSettings {
 }
 
 /// Works out which settings take effect. `inferred` holds the sizes inferred from the store's
-/// files. Settings that do not come from a file are passed on unchanged, to be validated by the
-/// caller.
+/// files. Settings that do not come from a file are trimmed and given their current names, but
+/// are left for the caller to validate.
 pub(crate) fn resolve_effective_settings(
     options: &RecoveryOptions,
     inferred: &Settings,
@@ -159,21 +159,20 @@ pub(crate) fn resolve_effective_settings(
     let mut unrecognised_lines = Vec::new();
     let mut passed_through = BTreeMap::new();
     for (key, value) in &options.settings {
-        let is_from_file = options.is_set_by_config_file(key);
-        if is_from_file && let Some(setting) = intended_setting(key) {
-            if reader.key_in_this_version(setting) == Some(key) {
-                reader.read_line(setting, value);
-            } else {
-                unrecognised_lines.push((key, setting, value));
+        if options.is_set_by_config_file(key) {
+            if let Some(setting) = intended_setting(key) {
+                if reader.key_in_this_version(setting) == Some(key) {
+                    reader.read_line(setting, value);
+                } else {
+                    unrecognised_lines.push((key, setting, value));
+                }
+                continue;
             }
-            continue;
-        }
-        // Skip a malformed line or an invalid thread pool size. Such a line sets nothing, and a
-        // separate check reports that it stops the broker.
-        if is_from_file
-            && (has_malformed_unicode_escape(value) || is_nonpositive_pool_size(key, value))
-        {
-            continue;
+            // Skip a malformed line or an invalid thread pool size. Such a line sets nothing, and a
+            // separate check reports that it stops the broker.
+            if has_malformed_unicode_escape(value) || is_nonpositive_pool_size(key, value) {
+                continue;
+            }
         }
         // If both spellings of a setting are given, the old one sorts first and wins. The old one
         // must win, because a repair plan for an old broker version uses it.

@@ -153,22 +153,11 @@ fn append_messages(
         let properties = encode_properties(spec, queue_offset);
         let body = spec.body_of(number);
         let encode_at = |physical_offset| {
-            // The encoder computes the body's length and CRC.
             let head = RecordHeaderAndBody {
-                body_crc: 0,
                 queue_id: queue.id,
-                flag: 0,
                 queue_offset,
                 physical_offset,
-                sys_flag: 0,
-                born_timestamp: store_time.saturating_sub(SEND_LATENCY_MS),
-                born_host: Host(&BORN_HOST),
-                store_timestamp: store_time,
-                store_host: Host(&STORE_HOST),
-                reconsume_times: 0,
-                prepared_transaction_offset: 0,
-                body_len: 0,
-                body: body.as_bytes(),
+                ..unplaced_message(body.as_bytes(), store_time)
             };
             record::encode_message(&head, queue.topic.as_bytes(), properties.as_bytes())
         };
@@ -180,6 +169,27 @@ fn append_messages(
         queue_offset = queue_offset.saturating_add(1);
     }
     Ok(Some((edit::apply(store, &log.edits)?, store_time)))
+}
+
+/// Returns the header and body of a simulated message, without its queue id and offsets. The
+/// encoder computes the body's length and CRC.
+fn unplaced_message(body: &[u8], store_time: i64) -> RecordHeaderAndBody<'_> {
+    RecordHeaderAndBody {
+        body_crc: 0,
+        queue_id: 0,
+        flag: 0,
+        queue_offset: 0,
+        physical_offset: 0,
+        sys_flag: 0,
+        born_timestamp: store_time.saturating_sub(SEND_LATENCY_MS),
+        born_host: Host(&BORN_HOST),
+        store_timestamp: store_time,
+        store_host: Host(&STORE_HOST),
+        reconsume_times: 0,
+        prepared_transaction_offset: 0,
+        body_len: 0,
+        body,
+    }
 }
 
 /// Collects the edits that append records to the commit log.
