@@ -57,7 +57,11 @@ struct SourceFile {
 
 enum Content {
     OnDisk(PathBuf),
-    Archived(Rc<dyn ReadAt>),
+    Archived {
+        /// The path in the archived store, for error messages.
+        source: PathBuf,
+        file: Rc<dyn ReadAt>,
+    },
 }
 
 /// Fails unless `destination` is new or empty. The remains of an interrupted copy count as empty.
@@ -244,15 +248,19 @@ impl Tree {
                     .map(|path| (path, Attributes::default())),
             );
             for (path, file) in store.files() {
+                let source = PathBuf::from(path.as_str());
                 tree.files.push(SourceFile {
                     path: directory.join(path.as_str())?,
-                    content: Content::Archived(file.clone()),
+                    size: end_of_data(&**file, 0).with_path(&source)?,
+                    content: Content::Archived {
+                        source,
+                        file: file.clone(),
+                    },
                     attributes: Attributes {
                         owner: None,
                         mode: Some(ARCHIVED_FILE_MODE),
                         modified: file.modified().map(seconds_and_nanoseconds),
                     },
-                    size: end_of_data(&**file, 0).with_path(Path::new(path.as_str()))?,
                 });
             }
         }
@@ -339,7 +347,7 @@ impl Content {
     fn try_to_share_blocks(&self, disk: &mut dyn Disk, path: &Path) -> bool {
         match self {
             Self::OnDisk(source) => disk.perform(path, Operation::CloneFrom(source)).is_ok(),
-            Self::Archived(_) => false,
+            Self::Archived { .. } => false,
         }
     }
 
@@ -358,7 +366,7 @@ impl Content {
                 }
                 length
             }
-            Self::Archived(file) => {
+            Self::Archived { source, file } => {
                 let has_data = |chunk: &Range<u64>| {
                     file.data_from(chunk.start)
                         .is_some_and(|offset| offset < chunk.end)
@@ -366,7 +374,7 @@ impl Content {
                 for chunk in chunks(0..file.size()).filter(has_data) {
                     let mut bytes = zeros(&chunk);
                     file.read_exact_at(chunk.start, &mut bytes)
-                        .with_path(path)?;
+                        .with_path(source)?;
                     write_nonzero_pages(disk, path, chunk.start, &bytes)?;
                     progress(chunk.end);
                 }
