@@ -260,8 +260,9 @@ impl PlanSearch<'_> {
     }
 
     /// Adds the plan to restore the files of the `damaged` messages from a replica or a backup,
-    /// unless the best plan loses nothing. It comes first if it is recommended, and otherwise
-    /// second, as an alternative for operators who have such a copy.
+    /// unless the best plan loses nothing or there is no file to restore. Messages that the broker
+    /// refetches are ignored. The plan comes first if it is recommended, and otherwise second, as
+    /// an alternative for operators who have such a copy.
     fn offer_restore(
         &self,
         plans: &mut Vec<Plan>,
@@ -303,7 +304,8 @@ impl PlanSearch<'_> {
     }
 
     /// Builds the plan without repairs from its startup, `recovery`, and tests it against a second
-    /// crash and the other broker versions. `visit` receives its losses.
+    /// crash and the other broker versions. `visit` receives its losses. If one of them is in a
+    /// file that the search was going to skip, the later simulations skip no files.
     fn evaluate_unrepaired(
         &mut self,
         recovery: &RecoveryResult,
@@ -495,6 +497,7 @@ impl PlanSearch<'_> {
         let (edited, options) = self.simulator.apply_repairs(&best.remedies)?;
         let unavoidable_losses = best.expect.permanently_lost().unwrap_or(0);
         let mut fastest: Option<Plan> = None;
+        let mut truncated_under_best = None;
         for shortcut in broker.repairs_that_shorten_startup(&edited, &options)? {
             if best.steps().any(|step| edits_same_file(step, &shortcut)) {
                 continue;
@@ -515,10 +518,17 @@ impl PlanSearch<'_> {
                 continue;
             }
 
-            // A plan does not record how much a second crash truncates, so simulate `best` again.
-            let best_recovery = self.simulator.recover(&edited, &options)?;
-            let best_crash = self.simulator.simulate_second_crash(best, &best_recovery)?;
-            if crash.truncated_bytes <= best_crash.truncated_bytes {
+            // A plan does not record how much a second crash truncates, so simulate `best` again,
+            // but only for the first variant that gets this far.
+            let truncation_limit = match truncated_under_best {
+                Some(bytes) => bytes,
+                None => {
+                    let best_recovery = self.simulator.recover(&edited, &options)?;
+                    let best_crash = self.simulator.simulate_second_crash(best, &best_recovery)?;
+                    *truncated_under_best.insert(best_crash.truncated_bytes)
+                }
+            };
+            if crash.truncated_bytes <= truncation_limit {
                 fastest = Some(plan);
             }
         }
