@@ -104,11 +104,13 @@ impl<'f> RecordLog<'f> {
             match (self.next_fragment()?, self.partial_record.take()) {
                 (Fragment::Data(FULL, bytes), None) => return Ok(NextRecord::Record(bytes)),
                 (Fragment::Data(FIRST, bytes), None) => self.partial_record = Some(bytes),
-                (Fragment::Data(MIDDLE, bytes), Some(prefix)) => {
-                    self.partial_record = Some([prefix, bytes].concat())
+                (Fragment::Data(MIDDLE, bytes), Some(mut record)) => {
+                    record.extend(bytes);
+                    self.partial_record = Some(record);
                 }
-                (Fragment::Data(LAST, bytes), Some(prefix)) => {
-                    return Ok(NextRecord::Record([prefix, bytes].concat()));
+                (Fragment::Data(LAST, bytes), Some(mut record)) => {
+                    record.extend(bytes);
+                    return Ok(NextRecord::Record(record));
                 }
                 (Fragment::Zeros, None) => {}
                 (Fragment::Truncated, _) => return Ok(NextRecord::End { torn: true }),

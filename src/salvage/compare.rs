@@ -2,7 +2,7 @@
 //! whether the others can catch up.
 
 use super::identity::{are_connected, ensure_same_group, group_of, unread};
-use super::merge::{LockstepLogReader, ReplicaLogCursor};
+use super::merge::{ReplicaLogCursor, advance_together};
 use super::salvager_for;
 use crate::broker::salvage::{LogCopies, LogCopy, LogEntry, LogReplica as _, LogReplicationInfo};
 use crate::broker::{RecoveryOptions, RecoveryResult};
@@ -426,26 +426,29 @@ impl CopiesComparison {
             in_other_epoch: BTreeMap::new(),
         };
         let items: Result<Vec<_>, _> = copies.iter().map(|copy| copy.read_entries()).collect();
-        let mut reader = LockstepLogReader::new(items?)?;
-        while let Some(offset) = reader.advance()? {
-            for (index, cursor) in reader.copies.iter().enumerate() {
+        let mut cursors = items?
+            .into_iter()
+            .map(ReplicaLogCursor::new)
+            .collect::<Result<Vec<_>, _>>()?;
+        while let Some(offset) = advance_together(&mut cursors)? {
+            for (index, cursor) in cursors.iter().enumerate() {
                 if let Some(entry) = cursor.entry_at(offset) {
                     on_entry(entry);
-                    comparison.add_entry(index, entry, &reader, compacted_to);
+                    comparison.add_entry(index, entry, &cursors, compacted_to);
                 }
             }
         }
-        comparison.record_damage(reader.copies, compacted_to);
+        comparison.record_damage(cursors, compacted_to);
         Ok(comparison)
     }
 
-    /// Compares an `entry` of the copy at `index` with the other copies, which `reader` has
+    /// Compares an `entry` of the copy at `index` with the other copies, whose `cursors` have
     /// advanced to the same offset.
     fn add_entry(
         &mut self,
         index: usize,
         entry: &LogEntry,
-        reader: &LockstepLogReader<'_>,
+        cursors: &[ReplicaLogCursor<'_>],
         compacted_to: i64,
     ) {
         let Some(replica) = self.replicas.get_mut(index) else {
@@ -454,7 +457,7 @@ impl CopiesComparison {
         replica.record_file_of(entry);
         let node = replica.node;
         // The twin is the same entry in the nearest earlier copy that has it.
-        let mut earlier_copies = self.replicas.iter().zip(&reader.copies).take(index);
+        let mut earlier_copies = self.replicas.iter().zip(cursors).take(index);
         let twin = earlier_copies.rfind(|(_, cursor)| cursor.has_entry(entry));
         let is_counted = twin.is_some();
         if let Some((twin_replica, cursor)) = twin
@@ -463,7 +466,7 @@ impl CopiesComparison {
             self.compare_bytes((twin_replica.node, node), twin_entry, entry);
         }
         if entry.offset >= compacted_to {
-            self.record_copies_lacking(node, entry, is_counted, reader);
+            self.record_copies_lacking(node, entry, is_counted, cursors);
         }
     }
 
@@ -514,10 +517,10 @@ impl CopiesComparison {
         node: usize,
         entry: &LogEntry,
         is_counted: bool,
-        reader: &LockstepLogReader<'_>,
+        cursors: &[ReplicaLogCursor<'_>],
     ) {
         let messages = if is_counted { 0 } else { entry.messages };
-        for (replica, cursor) in self.replicas.iter_mut().zip(&reader.copies) {
+        for (replica, cursor) in self.replicas.iter_mut().zip(cursors) {
             if cursor.has_entry(entry) {
                 continue;
             }

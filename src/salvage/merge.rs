@@ -19,7 +19,21 @@ pub(super) struct ReplicaLogCursor<'l> {
     pub is_in_damage: bool,
 }
 
-impl ReplicaLogCursor<'_> {
+impl<'l> ReplicaLogCursor<'l> {
+    /// Returns a cursor before the first entry of `items`.
+    pub fn new(items: LogEntryIterator<'l>) -> Result<Self, ReadError> {
+        let mut cursor = Self {
+            items,
+            upcoming: None,
+            latest: None,
+            damaged: 0,
+            first_damage: None,
+            is_in_damage: false,
+        };
+        cursor.read_ahead()?;
+        Ok(cursor)
+    }
+
     fn read_ahead(&mut self) -> Result<(), ReadError> {
         let end = self.latest.as_ref().map_or(i64::MIN, |latest| latest.end);
         self.is_in_damage = false;
@@ -62,42 +76,19 @@ impl ReplicaLogCursor<'_> {
     }
 }
 
-/// The cursors of all copies, which advance together.
-pub(super) struct LockstepLogReader<'l> {
-    pub copies: Vec<ReplicaLogCursor<'l>>,
-}
-
-impl<'l> LockstepLogReader<'l> {
-    pub fn new(copies: impl IntoIterator<Item = LogEntryIterator<'l>>) -> Result<Self, ReadError> {
-        let cursor = |items| {
-            let mut cursor = ReplicaLogCursor {
-                items,
-                upcoming: None,
-                latest: None,
-                damaged: 0,
-                first_damage: None,
-                is_in_damage: false,
-            };
-            cursor.read_ahead().map(|()| cursor)
-        };
-        Ok(Self {
-            copies: copies.into_iter().map(cursor).collect::<Result<_, _>>()?,
-        })
-    }
-
-    /// Moves to the next offset at which any copy has an entry, and returns it.
-    pub fn advance(&mut self) -> Result<Option<i64>, ReadError> {
-        let next = self
-            .copies
-            .iter()
-            .filter_map(|copy| Some(copy.upcoming.as_ref()?.offset))
-            .min();
-        for copy in &mut self.copies {
-            if let Some(entry) = copy.upcoming.take_if(|entry| Some(entry.offset) == next) {
-                copy.latest = Some(entry);
-                copy.read_ahead()?;
-            }
+/// Moves all `cursors` to the next offset at which any of them has an entry, and returns it.
+pub(super) fn advance_together(
+    cursors: &mut [ReplicaLogCursor<'_>],
+) -> Result<Option<i64>, ReadError> {
+    let next = cursors
+        .iter()
+        .filter_map(|cursor| Some(cursor.upcoming.as_ref()?.offset))
+        .min();
+    for cursor in cursors {
+        if let Some(entry) = cursor.upcoming.take_if(|entry| Some(entry.offset) == next) {
+            cursor.latest = Some(entry);
+            cursor.read_ahead()?;
         }
-        Ok(next)
     }
+    Ok(next)
 }

@@ -4,7 +4,7 @@
 //! used as a source.
 
 use super::identity::{first_conflict, group_of};
-use super::merge::LockstepLogReader;
+use super::merge::{ReplicaLogCursor, advance_together};
 use crate::broker::RecoveryOptions;
 use crate::broker::salvage::{LogCopy, LogEntry, LogGap, LogReplica as _};
 use crate::brokers;
@@ -34,6 +34,7 @@ pub(crate) fn plan_repair_from_replicas(
             continue;
         }
         let sources = salvager.log_copies(replica, options)?;
+        // Each replica fills only the gaps that the earlier ones have left.
         let repaired_so_far = edit::apply(store, &repair.edits)?;
         for (name, target) in salvager.log_copies(&repaired_so_far, options)? {
             let Some(source) = sources.get(&name) else {
@@ -82,14 +83,15 @@ fn fillable_gaps(
         .start
         .max(info.compacted_to)
         .max(source.replication_info().compacted_to);
-    let mut reader = LockstepLogReader::new([target.read_entries()?, source.read_entries()?])?;
+    let (target_items, source_items) = (target.read_entries()?, source.read_entries()?);
+    let mut cursors = [
+        ReplicaLogCursor::new(target_items)?,
+        ReplicaLogCursor::new(source_items)?,
+    ];
     let mut collector = GapCollector::new(budget);
     let mut ends_in_damage = false;
-    while let Some(offset) = reader.advance()? {
-        // The reader has one cursor for each log that it was given, so this always matches.
-        let [target_cursor, source_cursor] = reader.copies.as_slice() else {
-            break;
-        };
+    while let Some(offset) = advance_together(&mut cursors)? {
+        let [target_cursor, source_cursor] = &cursors;
         ends_in_damage = target_cursor.is_in_damage;
         let source_entry = source_cursor
             .entry_at(offset)

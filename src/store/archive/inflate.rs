@@ -338,8 +338,9 @@ impl ReadAt for DeflatedFile {
 
     fn read_exact_at(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError> {
         let len = buf.len();
+        let past_end = || past_end_error(offset, len, self.size);
         if offset.saturating_add(u64_of(len)) > self.size {
-            return Err(past_end_error(offset, len, self.size));
+            return Err(past_end());
         }
         // Damage in a .gz file was reported when it was opened, so the bytes before the damage can
         // be read. A zip entry may not have been verified, so any read of its damaged span fails.
@@ -352,13 +353,11 @@ impl ReadAt for DeflatedFile {
             {
                 return Err(damage.to_read_error(offset, len));
             }
-            if end > span.len {
-                return Err(past_end_error(offset, len, self.size));
-            }
-            // A span without bytes consists of zeros.
-            match span.bytes.as_ref().and_then(|bytes| bytes.get(start..end)) {
-                Some(bytes) => output.copy_from_slice(bytes),
-                None => output.fill(0),
+            match &span.bytes {
+                Some(bytes) => output.copy_from_slice(bytes.get(start..end).ok_or_else(past_end)?),
+                // A span without bytes consists of zeros.
+                None if end <= span.len => output.fill(0),
+                None => return Err(past_end()),
             }
             Ok(())
         })

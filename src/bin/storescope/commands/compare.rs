@@ -144,8 +144,8 @@ fn comparison_json(
         "files": difference.files,
         "steps": divergent_steps,
     });
-    if let (Json::Object(members), Some(logs)) = (&mut document, logs) {
-        members.insert("logs".to_owned(), json!(logs));
+    if let Some(logs) = logs {
+        document["logs"] = json!(logs);
     }
     document
 }

@@ -43,13 +43,11 @@ impl<'a> Target<'a> {
         let root = host_root(args, analysis, &layout)?;
         let mut directories = Vec::new();
         let mut steps = Vec::new();
+        let is_single_directory = !analysis.store().has_several_directories();
+        let only_folder = is_single_directory.then(|| folder_of_store(analysis));
         for planned in &layout.directories {
-            let folder = if analysis.store().has_several_directories() {
-                planned.folder.clone()
-            } else {
-                folder_of_store(analysis)
-            };
-            let directory = Directory::new(root.as_deref(), &folder, planned.files)?;
+            let folder = only_folder.as_ref().unwrap_or(&planned.folder);
+            let directory = Directory::new(root.as_deref(), folder, planned.files)?;
             steps.extend(directory.steps(root.as_deref(), planned)?);
             directories.push(directory);
         }
