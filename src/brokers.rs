@@ -556,8 +556,8 @@ fn settings_file_finding(conf: &BrokerConf, options: &RecoveryOptions) -> Findin
 }
 
 /// Returns the store in a saved analysis (capsule), with the findings that were recorded when the
-/// original store was opened. An unreadable capsule gives an empty store, with `findings` and the
-/// error.
+/// original store was opened. They replace `findings`. An unreadable capsule gives an empty store,
+/// with `findings` and the error.
 fn opened_store_from_capsule(
     capsule: Result<Capsule, ReadError>,
     input: &Store,

@@ -22,7 +22,8 @@ type StoreFinder<'f> = &'f dyn Fn(&Store) -> Vec<StorePath>;
 
 /// Expands the archives at the top level of the input. If an archive is the only file, its contents
 /// replace it; otherwise each archive becomes a folder. Archives in subfolders are expanded only if
-/// `find_stores` finds no store without them. `progress` reports progress in bytes.
+/// `find_stores` finds no store without them. Unwrapping stops after [`MAX_DEPTH`] archives that
+/// are nested in each other. `progress` reports progress in bytes.
 pub(super) fn expand_archives(
     input: Store,
     find_stores: StoreFinder<'_>,

@@ -146,7 +146,8 @@ impl SettingsSearch<'_> {
 
     /// Returns the files that could apply in the nearest folder above the input that has any. The
     /// user did not provide these files, so the farther away one is, the more it must show that it
-    /// is this store's.
+    /// is this store's. The files of the nearer folders, in which none applies, are added to
+    /// `passed_over`, up to the first shared folder.
     fn search_outside(&self, passed_over: &mut Vec<Candidate>) -> Vec<Candidate> {
         let surroundings = &self.input.surroundings;
         let host_path =

@@ -162,7 +162,7 @@ impl Table {
     }
 
     /// Reads and decompresses a block. Its trailer has one byte for the compression type, then a
-    /// checksum of the block and that byte.
+    /// checksum of the block and that byte. Only a CRC32C checksum is verified.
     fn read_block(&self, handle: BlockHandle, encoding: ValueEncoding) -> DatabaseResult<Block> {
         let len_with_trailer = handle.size.saturating_add(BLOCK_TRAILER_BYTES);
         if handle.offset.saturating_add(len_with_trailer) > self.file.size() {

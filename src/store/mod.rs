@@ -385,6 +385,9 @@ impl Store {
 
     /// Returns the subtree at `dir` as a store of its own, with paths relative to `dir`. It never
     /// has the precomputed results of this store.
+    ///
+    /// The empty path names this same store, which keeps everything else. A subfolder is a
+    /// different store, so it has no replicas, host settings, joined directories or surroundings.
     pub fn rooted_at(&self, dir: &StorePath) -> Store {
         if dir.as_str().is_empty() {
             return Store {
@@ -392,6 +395,12 @@ impl Store {
                 ..self.clone()
             };
         }
+        self.subfolder_as_store(dir)
+    }
+
+    /// Builds a new store from the entries below `dir`, with their owners and listing errors. It
+    /// has the disk usage of this store, and shares its record of failed reads.
+    fn subfolder_as_store(&self, dir: &StorePath) -> Store {
         let relative = |path: &StorePath| path.below(dir).map(StorePath::new);
         let mut subtree = Store {
             disk: self.disk,

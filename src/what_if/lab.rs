@@ -322,7 +322,8 @@ fn power_loss_edits(
 }
 
 /// Returns the edits that discard the unflushed pages of one file. `next_page_survives` is called
-/// once for each page, and returns true to keep it.
+/// once for each of the first [`MAX_PAGES`] pages, and returns true to keep it. Any later pages are
+/// always discarded.
 fn discard_unflushed_pages(
     unflushed: &UnflushedRange,
     store: &Store,
