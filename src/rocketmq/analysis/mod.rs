@@ -137,7 +137,7 @@ pub fn preview_from_listing(
     chosen.options.release = release.known;
     let progress = &mut |_| {};
     let mut broker = StartupContext::new(listed, &chosen.options, &layout, progress);
-    broker.last_exit_ok();
+    broker.check_clean_shutdown();
     let (trace, _) = broker.recorder.finish();
     Ok(StartupPreview::of(&trace, None, false))
 }

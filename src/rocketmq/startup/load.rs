@@ -82,7 +82,7 @@ impl StartupContext<'_> {
             self.read_delay_levels();
         }
         self.store_log.log_state_reached("LOAD_BEGIN");
-        let last_exit_ok = self.last_exit_ok();
+        let last_exit_ok = self.check_clean_shutdown();
         self.load_delay_config_before_log()?;
         self.load_log_and_queue_files()
             .inspect_err(|error| self.log_load_end_after_failure(error))?;
@@ -112,7 +112,7 @@ impl StartupContext<'_> {
     pub(crate) fn predict_first_scanned_file(&mut self) -> StartupResult<Option<usize>> {
         self.ensure_log_is_supported()?;
         self.read_config()?;
-        let mode = match self.last_exit_ok() {
+        let mode = match self.check_clean_shutdown() {
             true => RecoveryMode::Normal,
             false => RecoveryMode::Abnormal,
         };
@@ -229,17 +229,18 @@ impl StartupContext<'_> {
     /// Checks for `abort` and records the result as a step (`isTempFileExist`). Returns true if the
     /// file is absent, which means a clean shutdown. A copy of a running broker's store includes
     /// `abort`.
-    pub(crate) fn last_exit_ok(&mut self) -> bool {
+    pub(crate) fn check_clean_shutdown(&mut self) -> bool {
         let path = layout::abort_file();
-        let abort_exists = self.store.get(&path).is_some() || self.store.is_dir(&path);
+        let file_size = self.store.get(&path).map(|file| file.size());
+        // The broker tests only for existence, so a directory counts too.
+        let abort_exists = file_size.is_some() || self.store.is_dir(&path);
         self.observations.last_exit_ok = Some(!abort_exists);
         if self.rule_applies(&rules::ABORT_PRESENT, abort_exists) {
             self.store_log
                 .print_without_values(&lines::EXITED_ABNORMALLY);
-            let size = self.store.get(&path).map_or(0, |file| file.size());
             self.record_decision(
                 &rules::ABORT_PRESENT,
-                Some(Location::whole(&path, size)),
+                Some(Location::whole(&path, file_size.unwrap_or(0))),
                 facts! { path = &path },
             );
             return false;

@@ -100,6 +100,7 @@ impl QueueDefects {
 }
 
 /// Passes each lost message to `visit`, like [`losses`], and returns all defects of the queues.
+/// A recovery without stages has no recovered store to compare, so nothing is reported for it.
 pub(crate) fn scan_losses(
     input: &Store,
     recovery: &RecoveryResult,

@@ -278,7 +278,8 @@ pub(crate) fn log_start(store: &Store) -> i64 {
 }
 
 /// Visits the records and corrupt ranges of the file that begins at the log offset `start`, and
-/// returns the log offset at which the file ends.
+/// returns the log offset at which the file ends. A corrupt range extends to the next record, or
+/// else to the end of the file, including any padding.
 fn scan_file(
     store: &Store,
     path: &StorePath,

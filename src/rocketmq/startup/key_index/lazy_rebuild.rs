@@ -351,6 +351,7 @@ impl RebuiltIndexFile {
 
     /// Visits the key hash, physical offset and store time of each entry that startup added, in
     /// order. Ranges of commit log records that lie entirely outside `offsets` are skipped.
+    /// The records are validated again, and a range ends early at one that is rejected.
     pub fn for_each_added_entry(
         &self,
         offsets: &RangeInclusive<i64>,
@@ -391,15 +392,9 @@ impl RebuiltIndexFile {
 
     /// Generates the file by applying `IndexFile#putKey` to each added entry.
     fn generate(&self) -> Result<Rc<dyn ReadAt>, ReadError> {
-        // A store with only this file provides a copy-on-write view of it.
-        let path = StorePath::new("index");
-        let mut store = Store::new("");
-        store.insert(path.clone(), self.original_content.clone());
-        let mut disk = Overlay::over(&store);
-        let Some(file) = disk.find(&path) else {
-            // This cannot happen, because the file has just been inserted.
-            return Ok(self.original_content.clone());
-        };
+        // A scratch file provides a copy-on-write view of the original content.
+        let mut disk = Overlay::over(&Store::new(""));
+        let file = disk.add_scratch_file(StorePath::new("index"), self.original_content.clone());
         let active_rules = self.validator.options().rules;
         // This copy supplies each entry's number and time base. The file gets the final header,
         // which startup has already computed.

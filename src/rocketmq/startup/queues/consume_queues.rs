@@ -535,8 +535,8 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Truncates a queue at byte offset `end_offset` and deletes its later files
-    /// (`truncateDirtyFiles`).
+    /// Truncates a queue at byte offset `end_offset`, records its new end, and deletes its later
+    /// files (`truncateDirtyFiles`).
     fn truncate_queue_files(&mut self, queue_index: usize, end_offset: i64) {
         let rewinds = self.is_rule_enabled(&rules::QUEUE_CUT);
         let deletes_later_files = self.is_rule_enabled(&rules::QUEUE_FILE_BEHIND);
@@ -552,6 +552,8 @@ impl StartupContext<'_> {
                 }
             }
         }
+        // The recorded end is that of the last remaining file, so the later files leave the queue
+        // first. Their deletion follows that step in the trace.
         let later_files = if deletes_later_files {
             queue.files.take_files_after(end_offset)
         } else {

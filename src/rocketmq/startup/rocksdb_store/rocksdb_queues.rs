@@ -430,11 +430,12 @@ impl StartupContext<'_> {
     /// Computes each RocksDB queue's minimum offset, as a client request would, and attaches views
     /// that let the analysis read its entries as consume queue files.
     pub(crate) fn present_rocksdb_queues_as_files(&mut self) -> StartupResult {
+        let log_start = self.log.min_offset();
         for queue_index in self.queues.indices_in_broker_order() {
             let mut bounds = self.queue_bounds(queue_index);
             let read_entry =
                 |queue_offset| self.read_rocksdb_queue_entry(queue_index, queue_offset);
-            let first_unexpired = bounds.min_cq_offset(self.log.min_offset(), &read_entry)?;
+            let first_unexpired = bounds.min_cq_offset(log_start, &read_entry)?;
             // If a test disables the rule, the queue keeps its expired entries.
             let min_offset = if self.is_rule_enabled(&rules::ROCKSDB_MIN) {
                 first_unexpired
