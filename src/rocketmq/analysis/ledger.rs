@@ -248,7 +248,8 @@ fn classify_tail(
 ) -> Result<TailTotals, ReadError> {
     let size = file.size();
     let log_offset = |position| file_start.wrapping_add(long_of(position));
-    let written_end = end_of_data(file, from)?;
+    let in_file = |error: ReadError| error.in_file(path.as_str());
+    let written_end = end_of_data(file, from).map_err(in_file)?;
     let mut totals = TailTotals::default();
     let mut window = ReadWindow::scan(file);
     let mut summaries = RecordSummaries::of(file, from..written_end);
@@ -261,7 +262,7 @@ fn classify_tail(
         let class = match summary.and_then(|summary| intact_len(summary, offset)) {
             Some(len) => RecordClass::Intact { len },
             None => classify_with_dledger_header(&mut window, position, size, offset)
-                .map_err(|error| error.in_file(path.as_str()))?,
+                .map_err(in_file)?,
         };
         match class {
             RecordClass::Intact { len } => {
@@ -281,7 +282,8 @@ fn classify_tail(
                 in_unreadable_range = true;
                 let search_from = position.saturating_add(1);
                 let next =
-                    message::find_next_record(&mut window, search_from, written_end, file_start)?;
+                    message::find_next_record(&mut window, search_from, written_end, file_start)
+                        .map_err(in_file)?;
                 totals.unreadable_bytes = totals
                     .unreadable_bytes
                     .saturating_add(distance(position, next));

@@ -328,8 +328,9 @@ impl StartupContext<'_> {
         let mut unread_bytes = long_of(written.saturating_sub(start));
         let mut position = start;
         while unread_bytes > 0 {
-            let (result, texts) =
-                scanner.check_at(position, &self.dispatch_validation_options())?;
+            let (result, texts) = scanner
+                .check_at(position, &self.dispatch_validation_options())
+                .map_err(|error| error.in_file(path.as_str()))?;
             match result {
                 RecordCheckResult::Message(request) => {
                     let record = self.dispatch_record(&request, texts, file.file, position);
