@@ -254,9 +254,11 @@ impl StartupContext<'_> {
         };
         let last_index = state.end_index;
         self.report_election(&state);
-        self.update_committed_index(&mut state, last_index)?;
+        let update_result = self.update_committed_index(&mut state, last_index);
         let is_committed = state.committed_index == last_index;
+        // The analysis of a failed startup reads the state too, so it is put back in either case.
         self.dledger = Some(state);
+        update_result?;
 
         let dispatched_to = self.dispatch_committed_entries()?;
         let is_ready =
