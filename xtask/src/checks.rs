@@ -1,9 +1,8 @@
-//! `cargo xtask test`: runs all suites in order, even after a failure, and ends with one line of
+//! `cargo xtask test`: runs all suites, even after a failure, and ends with one line of
 //! totals.
 
 use crate::{
-    Result, lints, live, portability,
-    prerequisites::{self, ensure_wasm_target},
+    Result, lints, live, portability, prerequisites,
     tally::{CargoTestOutput, Tally},
     web_build::{self, Profile},
     workspace,
@@ -11,8 +10,9 @@ use crate::{
 use std::{
     env,
     io::{self, BufRead, BufReader, Write},
+    panic::resume_unwind,
     process::{Command, ExitCode, Stdio},
-    thread::{self, JoinHandle},
+    thread,
 };
 
 /// A group of checks that `--only` can select.
@@ -26,7 +26,7 @@ pub enum Suite {
 }
 
 impl Suite {
-    /// All suites, in the order in which they run.
+    /// All suites.
     pub const ALL: [Self; 5] = [
         Self::Fmt,
         Self::Native,
@@ -52,39 +52,9 @@ pub fn run(only: Option<Suite>) -> ExitCode {
     let (chosen, others): (Vec<_>, Vec<_>) = Suite::ALL
         .into_iter()
         .partition(|suite| only.is_none_or(|only| only == *suite));
-    let mut browser_tests = chosen.contains(&Suite::Browser).then(prepare_browser_tests);
     let mut sum = Tally::default();
     let mut failed = Vec::new();
-    for suite in chosen {
-        let tally = match suite {
-            Suite::Fmt => {
-                let mut all = check("formatting", check_format);
-                all += check("lint of the live trials' Java clients", live::lint);
-                all
-            }
-            Suite::Native => {
-                let mut all = run_tests("unit tests", library_tests);
-                all += run_tests("native tests", native_tests);
-                all += run_tests("documentation examples", doc_tests);
-                all += run_tests("xtask and CRC tests", task_tests);
-                all
-            }
-            Suite::Lint => {
-                let mut all = check("Clippy", lints::check_code);
-                all += check("API documentation", lints::check_documentation);
-                all
-            }
-            Suite::Portability => check("Clippy for Windows and macOS", portability::check),
-            Suite::Browser => run_tests("browser tests", || {
-                let prepared = browser_tests
-                    .take()
-                    .ok_or("the browser tests have already run")??;
-                let tests = prepared
-                    .join()
-                    .map_err(|_| "the thread that builds the browser tests panicked")?;
-                Ok(tests?)
-            }),
-        };
+    for (suite, tally) in run_suites(&chosen) {
         if tally.failed > 0 {
             failed.push(suite.name());
         }
@@ -109,15 +79,46 @@ pub fn run(only: Option<Suite>) -> ExitCode {
     }
 }
 
-/// Builds the page and the browser tests on another thread, while the other suites run. Compiling a
-/// large crate uses only one core for a minute or more, so the builds overlap well. An error is
-/// reported when the browser suite begins.
-fn prepare_browser_tests() -> Result<JoinHandle<std::result::Result<Command, String>>> {
-    // This comes before the thread starts, so that two rustup processes never install at once.
-    ensure_wasm_target()?;
-    // The error type is not `Send`, so the thread returns only the message.
-    let prepare = || browser_tests().map_err(|error| error.to_string());
-    Ok(thread::spawn(prepare))
+/// Runs the native tests on a second thread, because compiling or linting a large crate uses only
+/// one core. All tools are installed on this thread, so that two installers never run at once.
+fn run_suites(chosen: &[Suite]) -> Vec<(Suite, Tally)> {
+    let run = |suite, checks: fn() -> Tally| chosen.contains(&suite).then(|| (suite, checks()));
+    thread::scope(|scope| {
+        let native = scope.spawn(|| run(Suite::Native, test_natively));
+        let mut results = Vec::new();
+        results.extend(run(Suite::Fmt, check_style));
+        // The page is built before the lints, which would wait for the native build's lock.
+        let browser = chosen.contains(&Suite::Browser).then(build_browser_tests);
+        results.extend(run(Suite::Lint, lint));
+        results.extend(run(Suite::Portability, || {
+            check("Clippy for Windows and macOS", portability::check)
+        }));
+        results.extend(native.join().unwrap_or_else(|panic| resume_unwind(panic)));
+        if let Some(tests) = browser {
+            results.push((Suite::Browser, run_tests("browser tests", || tests)));
+        }
+        results
+    })
+}
+
+fn check_style() -> Tally {
+    let mut tally = check("formatting", check_format);
+    tally += check("lint of the live trials' Java clients", live::lint);
+    tally
+}
+
+fn test_natively() -> Tally {
+    let mut tally = run_tests("unit tests", library_tests);
+    tally += run_tests("native tests", native_tests);
+    tally += run_tests("documentation examples", doc_tests);
+    tally += run_tests("xtask and CRC tests", task_tests);
+    tally
+}
+
+fn lint() -> Tally {
+    let mut tally = check("Clippy", lints::check_code);
+    tally += check("API documentation", lints::check_documentation);
+    tally
 }
 
 /// Runs a step that counts as one passed or failed test.
@@ -184,7 +185,8 @@ fn task_tests() -> Result<Command> {
     Ok(cargo)
 }
 
-fn browser_tests() -> Result<Command> {
+/// Builds the page and its tests, and returns the command that runs them.
+fn build_browser_tests() -> Result<Command> {
     let browser = prerequisites::ensure_browser()?;
     let firefox = prerequisites::ensure_firefox()?;
     web_build::build(Profile::Debug)?;
