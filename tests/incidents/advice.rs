@@ -58,6 +58,17 @@ pub fn repair(store: &Scratch) -> (PathBuf, String) {
     (copy, printed)
 }
 
+/// Returns a copy with the first plan applied. Unlike the script, `repair` computes no checksums of
+/// a large store's unused space. `invariants` checks that both give the same files.
+pub fn repaired_copy(store: &Scratch) -> PathBuf {
+    let copy = store.store.with_file_name("copy");
+    let mut options = store.options.clone();
+    options.extend(["--copy".to_owned(), copy.display().to_string()]);
+    let output = crate::scratch::run("repair --plan 1", &store.store, &options);
+    assert!(output.status.success(), "{output:?}");
+    copy
+}
+
 pub fn read<const N: usize>(path: &Path, offset: u64) -> [u8; N] {
     let mut bytes = [0; N];
     let file = File::open(path).unwrap();
@@ -207,7 +218,7 @@ fn a_filler_keeps_the_queue_offset() {
     let offset = u64::from_be_bytes(last.unwrap()[..8].try_into().unwrap());
     let log = store.store.join(LOG);
     overwrite(&log, offset + 120, &[read::<1>(&log, offset + 120)[0] ^ 1]);
-    let copy = repair(&store).0.join(LOG);
+    let copy = repaired_copy(&store).join(LOG);
     assert_ne!(read::<200>(&copy, offset), read(&log, offset));
     assert_eq!(read::<8>(&copy, offset + 20), read(&log, offset + 20));
 }
@@ -241,7 +252,7 @@ fn the_first_plan_shifts_no_queue_offset() {
     let store = incident("rocketmq-4.9.7-killed").with("--broker rocketmq-4.9.7");
     let intact = ends(&store);
     let mut store = zero_middle_page(store);
-    store.store = repair(&store).0;
+    store.store = repaired_copy(&store);
     assert!(!intact.is_empty());
     assert_eq!(ends(&store), intact);
 }

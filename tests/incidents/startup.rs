@@ -1,7 +1,7 @@
 //! What stops a startup, or goes wrong after it, outside the log itself. Each comment says what the
 //! real broker did.
 
-use crate::advice::{action, incident, json, problems, repair};
+use crate::advice::{action, incident, json, problems, repair, repaired_copy};
 use crate::scratch::{Scratch, cases};
 use crate::settings::{assert_refused, assert_starts, finding, kafka};
 use std::fs::{self, File, Permissions};
@@ -74,7 +74,7 @@ fn lost_delay_offsets_are_written_from_the_log() {
         fs::write(store.store.join(name), "").unwrap();
     }
     assert_eq!(action(&store), "repair");
-    store.store = repair(&store).0;
+    store.store = repaired_copy(&store);
     assert_eq!(redelivered(&store), None);
     assert!(!problems(&store).join("\n").contains("delay-offset"));
 }

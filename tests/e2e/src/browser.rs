@@ -16,7 +16,9 @@ use std::{
 /// The longest wait for any condition. It is generous because the tests share their machine with
 /// builds.
 const TIMEOUT: Duration = Duration::from_secs(180);
-const POLL_INTERVAL: Duration = Duration::from_millis(30);
+/// Polling takes CPU time from the page, so the interval grows during a long wait.
+const MIN_POLL_INTERVAL: Duration = Duration::from_millis(30);
+const MAX_POLL_INTERVAL: Duration = Duration::from_millis(150);
 
 const DEFAULT_VIEWPORT: (u32, u32) = (1440, 900);
 
@@ -295,7 +297,7 @@ impl Browser {
                 )
                 .into());
             }
-            thread::sleep(POLL_INTERVAL);
+            thread::sleep((start.elapsed() / 8).clamp(MIN_POLL_INTERVAL, MAX_POLL_INTERVAL));
         }
     }
 
