@@ -20,9 +20,11 @@ use crate::rocketmq::format::timer::MAGIC_DELETE;
 use crate::rocketmq::startup::TIMER_TOPIC;
 use crate::sort::CollectBTree;
 use crate::store::{ReadError, ReadWindow, Store};
+use memchr::memmem::Finder;
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
+use std::sync::LazyLock;
 
 /// A scheduled message that may be lost or delivered twice, with its due time and location.
 #[derive(Clone, Debug)]
@@ -454,8 +456,10 @@ fn first_copy_offset(
 /// Returns a record's unique key if the timer wrote the record to deliver a message.
 #[inline]
 fn key_of_delivered_copy(topic: &[u8], raw_properties: &[u8]) -> Option<String> {
+    static DEQUEUE_TIME: LazyLock<Finder<'_>> =
+        LazyLock::new(|| Finder::new(b"TIMER_DEQUEUE_MS\x01"));
     // Most records are not copies, which this search shows faster than parsing does.
-    memchr::memmem::find(raw_properties, b"TIMER_DEQUEUE_MS\x01")?;
+    DEQUEUE_TIME.find(raw_properties)?;
     let properties = TimerProperties::parse(topic, raw_properties);
     if !properties.was_dequeued || properties.cancelled_key.is_some() {
         return None;
