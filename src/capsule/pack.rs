@@ -78,9 +78,7 @@ pub fn pack(
         }
     }
     // The verdict can contain names, so it is rendered after the redaction.
-    let mut rendered = evidence.outcome.clone();
-    crate::view_model::text::fill_sentences(&mut rendered);
-    manifest.verdict = rendered.end.sentence;
+    manifest.verdict = crate::view_model::text::verdict_sentence(&evidence.outcome);
     Ok(PackedCapsule {
         manifest,
         evidence,
@@ -167,7 +165,8 @@ type RangesByFile = BTreeMap<StorePath, Vec<Range<u64>>>;
 
 /// Chooses the byte ranges to save with an analysis. A small store is included completely. For a
 /// large store, the order of priority is: small files, the positions of recovery steps, findings
-/// and lost messages, and both ends of each file.
+/// and lost messages, and both ends of each file. A range that exceeds the remaining budget is
+/// skipped. Overlapping ranges are each charged in full, so the result may be below the limit.
 fn choose_included_byte_ranges(store: &Store, evidence: &Evidence) -> RangesByFile {
     let file_sizes = || store.files().map(|(path, file)| (path, file.size()));
     let mut ranges = RangesByFile::new();
@@ -180,9 +179,11 @@ fn choose_included_byte_ranges(store: &Store, evidence: &Evidence) -> RangesByFi
 
     let mut budget = MAX_INCLUDED_BYTES;
     let mut include_with_context = |path: &StorePath, range: Range<u64>| {
-        let size = store.get(path).map_or(0, |file| file.size());
+        let Some(file) = store.get(path) else {
+            return;
+        };
         let start = range.start.saturating_sub(CONTEXT_BYTES);
-        let end = range.end.saturating_add(CONTEXT_BYTES).min(size);
+        let end = range.end.saturating_add(CONTEXT_BYTES).min(file.size());
         let length = end.saturating_sub(start);
         if length > 0 && length <= budget {
             budget = budget.saturating_sub(length);

@@ -273,9 +273,9 @@ impl LossTable {
         }
         // Free the old buffer first, so that at most two exist at a time.
         self.filtered = None;
-        let mut buffer = LossBuffer::for_requested_rows(range.clone(), self.capacity);
+        let mut buffer = LossBuffer::for_requested_rows(range, self.capacity);
         self.each(filter, reread, &mut |loss| buffer.add(&loss))?;
-        let rows = buffer.rows(range).unwrap_or_default();
+        let rows = buffer.requested_rows();
         if is_unfiltered {
             self.all = buffer;
         } else {

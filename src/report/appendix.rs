@@ -240,7 +240,8 @@ fn write_byte_totals(report: &ReportContext<'_>, document: &mut Document) {
 }
 
 /// Lists the broker's named offsets and timestamps, such as processOffset, before and after
-/// recovery. Kafka has several per partition, so for Kafka only those that change are listed.
+/// recovery. Kafka has several per partition, so for Kafka only stored values that change are
+/// listed.
 fn write_offsets_before_and_after(report: &ReportContext<'_>, document: &mut Document) {
     let value_cell = |mark: &Mark, value: Option<i64>| match value {
         Some(time) if mark.is_time() => Sentence::plain(&report.language.time(time)),

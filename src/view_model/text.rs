@@ -21,9 +21,14 @@ use crate::recovery::{Fact, Finding, Outcome, Severity, Step};
 /// Stores the English text in the outcome's result and findings, so that a reader of the JSON
 /// output does not have to look up text keys.
 pub fn fill_sentences(outcome: &mut Outcome) {
-    let amounts = amounts(outcome, &final_store_state(outcome));
-    outcome.end.sentence = plain_text(&headline(outcome, &amounts, Language::English));
+    outcome.end.sentence = verdict_sentence(outcome);
     fill_finding_sentences(&mut outcome.findings);
+}
+
+/// Returns the verdict's headline as plain English text.
+pub(crate) fn verdict_sentence(outcome: &Outcome) -> String {
+    let amounts = amounts(outcome, &final_store_state(outcome));
+    plain_text(&headline(outcome, &amounts, Language::English))
 }
 
 /// Returns the outcome's JSON. For an edited store, the JSON starts with the member `edited`, a

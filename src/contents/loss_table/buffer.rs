@@ -85,11 +85,26 @@ impl LossBuffer {
         })
     }
 
+    /// Returns the requested rows, one per message. Those that exist are always buffered.
+    pub fn requested_rows(&self) -> LostRows {
+        let runs = self.decode_runs(self.requested.clone());
+        LostRows {
+            total: self.total,
+            rows: runs.flat_map(Loss::each).collect(),
+        }
+    }
+
     /// Like [`Self::rows`], but consecutive messages that were added as one [`Loss`] stay one item.
     pub fn runs(&self, rows: Range<u64>) -> Option<impl Iterator<Item = Loss>> {
-        let (from, to) = (rows.start, rows.end.min(self.total));
         let first = self.full.front().unwrap_or(&self.last);
-        let is_buffered = first.rows.start <= from && to <= self.last.rows.end;
+        let is_buffered =
+            first.rows.start <= rows.start && rows.end.min(self.total) <= self.last.rows.end;
+        is_buffered.then(|| self.decode_runs(rows))
+    }
+
+    /// Decodes the buffered part of `rows`.
+    fn decode_runs(&self, rows: Range<u64>) -> impl Iterator<Item = Loss> {
+        let (from, to) = (rows.start, rows.end.min(self.total));
         let full = self
             .full
             .iter()
@@ -101,12 +116,10 @@ impl LossBuffer {
             )
         });
         let all = full.chain(decode_block(self.last.rows.start, self.last.bytes.clone()));
-        let near = all.take_while(move |(row, _)| *row < to);
-        is_buffered.then(|| {
-            near.filter_map(move |(row, run)| {
+        all.take_while(move |(row, _)| *row < to)
+            .filter_map(move |(row, run)| {
                 run.part(from.saturating_sub(row)..to.saturating_sub(row))
             })
-        })
     }
 }
 

@@ -106,8 +106,9 @@ impl ExpectedLine<'_> {
     }
 }
 
-/// Compares the last startup in `log` with the lines that `outcome` predicts. Any other line is
-/// reported if it matches one of the `patterns` for past events, and is otherwise ignored.
+/// Compares the last startup in `log` with the lines that `outcome` predicts. A line of a predicted
+/// kind about another file or partition is reported as unexpected if a matched line follows it. Any
+/// other line is reported only if it matches one of the `patterns` for past events.
 pub fn compare_server_log(
     outcome: &Outcome,
     patterns: &[PastEventLogPattern],

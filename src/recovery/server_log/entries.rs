@@ -55,6 +55,15 @@ impl Entry {
         self.line_numbers.push(number);
     }
 
+    /// Returns the number in the file and the text of the line at `index`, which must exist. Every
+    /// visited entry has a line at 0, and one at `trace` if that is set.
+    pub fn line(&self, index: usize) -> (u64, &str) {
+        let numbers = self.line_numbers.iter().copied();
+        let line = numbers.zip(self.text.lines()).nth(index);
+        debug_assert!(line.is_some(), "the entry has no line {index}");
+        line.unwrap_or_default()
+    }
+
     /// Returns the stack trace alone.
     pub fn trace_alone(&self) -> Option<Self> {
         let start = self.trace?;

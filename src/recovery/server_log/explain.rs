@@ -353,10 +353,10 @@ impl<'c> LogScan<'c> {
 
     /// Creates an event without texts or facts, which quotes the line at `line_index` in `entry`.
     fn new_event(&self, entry: &Entry, line_index: usize, id: &str, impact: Impact) -> Event {
-        let text = entry.text.lines().nth(line_index).unwrap_or_default();
+        let (line_number, text) = entry.line(line_index);
         let line = ExplainedLine {
             file: self.file.to_owned(),
-            line: entry.line_numbers.get(line_index).copied().unwrap_or(0),
+            line: line_number,
             quote: shorten_quote(text),
             count: 1,
             id: id.to_owned(),

@@ -30,8 +30,9 @@ struct Attempt {
     is_signalled: bool,
 }
 
-/// Returns the interrupted recoveries. A single unfinished one counts only if the broker logged a
-/// signal, because it may still be running.
+/// Returns the recoveries that were interrupted since the last one that ended or failed by itself.
+/// A single unfinished one counts only if the broker logged a signal, because it may still be
+/// running.
 pub(crate) fn find_interrupted_recoveries(
     log: &str,
     markers: &RecoveryLogMarkers,

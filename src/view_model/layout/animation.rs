@@ -9,6 +9,7 @@ use crate::recovery::replay::trace::{LaneEnd, LaneMove};
 use crate::recovery::{Change, Outcome, Step};
 use crate::view_model::common::scale::{to_float, to_int};
 use crate::view_model::common::steps::{self, StepRow};
+use std::num::NonZeroUsize;
 
 /// How long a frame is shown while a bar grows, in milliseconds at normal speed.
 pub const GROWTH_MS: u32 = 70;
@@ -32,6 +33,9 @@ pub struct Frame {
 /// Returns the frames from the step `selected` to the end of the next row of the list. There are
 /// none after the last step.
 pub fn frames_after(outcome: &Outcome, rows: &[StepRow], selected: u32) -> Vec<Frame> {
+    let Some(row_count) = NonZeroUsize::new(rows.len()) else {
+        return Vec::new();
+    };
     let next_row =
         steps::row_index_of(rows, selected.saturating_add(1)).and_then(|index| rows.get(index));
     let Some(last_step) = next_row.map(StepRow::selected_step) else {
@@ -44,10 +48,7 @@ pub fn frames_after(outcome: &Outcome, rows: &[StepRow], selected: u32) -> Vec<F
         .map(|step| step.number)
         .collect();
     // All rows share one budget, so each row of a long recovery gets fewer frames.
-    let frame_count = FRAME_BUDGET
-        .checked_div(rows.len())
-        .unwrap_or(0)
-        .clamp(1, MAX_FRAMES_PER_ROW);
+    let frame_count = (FRAME_BUDGET / row_count).clamp(1, MAX_FRAMES_PER_ROW);
     let has_failure = row_steps.iter().any(|step| {
         matches!(
             step.kind,

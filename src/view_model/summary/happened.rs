@@ -65,17 +65,16 @@ pub fn recovery_work(outcome: &Outcome, language: Language) -> Sentence {
         (keys::HAPPENED_INDEX_REBUILT, counts.index_entries_rebuilt),
         (keys::HAPPENED_INDEX_LOST, counts.index_entries_lost),
     ];
-    let mut phrases = scan_and_log_end(outcome, language);
-    for (key, count) in changes {
-        if count > 0 {
-            phrases.push(language.plain(key, &facts! { n = count }));
-        }
-    }
-    if changes.iter().all(|(_, count)| *count == 0) {
-        phrases.push(language.text(keys::HAPPENED_NO_ENTRIES).to_owned());
-    }
+    let mut change_phrases = changes
+        .into_iter()
+        .filter(|(_, count)| *count > 0)
+        .map(|(key, count)| language.plain(key, &facts! { n = count }));
     // The template puts a conjunction before the last phrase.
-    let last = phrases.pop().unwrap_or_default();
+    let last = change_phrases
+        .next_back()
+        .unwrap_or_else(|| language.text(keys::HAPPENED_NO_ENTRIES).to_owned());
+    let mut phrases = scan_and_log_end(outcome, language);
+    phrases.extend(change_phrases);
     let leading = phrases.join(language.text(keys::HAPPENED_COMMA));
     let facts = facts! { first = Fact::word(leading), last = Fact::word(last) };
     language.sentence(keys::HAPPENED_WORK, &facts)

@@ -16,6 +16,7 @@ pub(super) fn plan_comparison_rows(context: &SummaryContext<'_>) -> Vec<PlanComp
         return Vec::new();
     }
     let labels = plan_labels(context);
+    let has_advised_plan = context.advised_plan().is_some();
     let mut rows = Vec::new();
     for (index, (plan, label)) in context.plans.iter().zip(labels).enumerate() {
         let is_best = index == 0;
@@ -32,7 +33,7 @@ pub(super) fn plan_comparison_rows(context: &SummaryContext<'_>) -> Vec<PlanComp
             label,
             lost,
             redelivered,
-            is_advised: is_best && context.advised_plan().is_some() && matches_action,
+            is_advised: is_best && has_advised_plan && matches_action,
             drawback: drawback(context, plan),
         });
     }
