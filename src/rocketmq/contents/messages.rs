@@ -48,9 +48,23 @@ const MAX_COMPRESSED_BYTES: u64 = 64 << 20;
 /// One item that the scan of a file yields.
 enum DumpItem<'w> {
     Message(DecodedMessage<'w>),
-    /// The scan of a file has ended. The fields are the reason, named as in the dumps of real
-    /// brokers, and the header values found there.
-    End(&'static str, Vec<(&'static str, i64)>),
+    End(EndMarker),
+}
+
+/// The bytes at which the messages of a file end.
+struct EndMarker {
+    /// The reason why they are not a message, named as in the dumps of real brokers.
+    reason: &'static str,
+    header_fields: Vec<(&'static str, i64)>,
+}
+
+impl EndMarker {
+    fn new(reason: &'static str, header_fields: Vec<(&'static str, i64)>) -> Self {
+        Self {
+            reason,
+            header_fields,
+        }
+    }
 }
 
 /// A message that was decoded successfully.
@@ -86,50 +100,56 @@ fn log_files(store: &Store) -> Vec<(StorePath, Rc<dyn ReadAt>)> {
         .collect()
 }
 
-/// Scans a file from the record at `from`. Returns the position at which to resume if `visit` stops
-/// the scan, and `None` at the end.
+/// The reason why the scan of a file stopped.
+enum ScanStop {
+    /// The visitor stopped the scan, which can resume at this position.
+    Interrupted(u64),
+    /// There is no message at this position.
+    NoMessage(u64, EndMarker),
+}
+
+/// Visits the consecutive messages of a file from the position `from` on, and skips DLedger's entry
+/// headers between them.
 fn scan_file(
     file: &dyn ReadAt,
     from: u64,
     block_size: usize,
     v6_hosts: bool,
-    mut visit: impl FnMut(u64, DumpItem<'_>) -> ControlFlow<()>,
-) -> Result<Option<u64>, ReadError> {
+    mut visit: impl FnMut(u64, DecodedMessage<'_>) -> ControlFlow<()>,
+) -> Result<ScanStop, ReadError> {
     let mut window = ReadWindow::with_block(file, block_size);
     let size = file.size();
     let mut position = from;
-    let end_item = loop {
+    let marker = loop {
         let remaining = size.saturating_sub(position);
         let header = window.bytes_at(position, dledger::HEADER)?;
         let Ok(frame) = message::parse_size_and_magic(&mut Cursor::new(header, remaining), &mut ())
         else {
-            break DumpItem::End("endOfFile", Vec::new());
+            break EndMarker::new("endOfFile", Vec::new());
         };
-        if let Some(end_item) = scan_end_for_invalid_frame(frame, remaining) {
+        if let Some(marker) = scan_end_for_invalid_frame(frame, remaining) {
             // DLedger's entry headers and padding are not messages, but they are not damage either.
             if dledger::parse_valid_entry_header(header).is_some() {
                 position = position.saturating_add(dledger::BODY_AT);
                 continue;
             }
             if dledger::is_filler(header, remaining) {
-                break DumpItem::End("blank", vec![("totalSize", long_of(remaining))]);
+                break EndMarker::new("blank", vec![("totalSize", long_of(remaining))]);
             }
-            break end_item;
+            break marker;
         }
         let total_size = pos_of(i64::from(frame.total_size));
         let bytes = window.bytes_at(position, usize_of(total_size))?;
         let Some(decoded) = decode(bytes, frame, v6_hosts) else {
-            break DumpItem::End("undecodable", size_and_magic_fields(frame));
+            break EndMarker::new("undecodable", size_and_magic_fields(frame));
         };
-        let flow = visit(position, DumpItem::Message(decoded));
+        let flow = visit(position, decoded);
         position = position.saturating_add(total_size);
         if flow.is_break() {
-            return Ok(Some(position));
+            return Ok(ScanStop::Interrupted(position));
         }
     };
-    // The scan of this file ends here, so the visitor's result is ignored.
-    let _ = visit(position, end_item);
-    Ok(None)
+    Ok(ScanStop::NoMessage(position, marker))
 }
 
 fn size_and_magic_fields(frame: Frame) -> Vec<(&'static str, i64)> {
@@ -139,11 +159,11 @@ fn size_and_magic_fields(frame: Frame) -> Vec<(&'static str, i64)> {
     ]
 }
 
-/// Returns the item that ends the scan if `frame` cannot begin a message.
-fn scan_end_for_invalid_frame(frame: Frame, left: u64) -> Option<DumpItem<'static>> {
+/// Returns the marker that ends the scan if `frame` cannot begin a message.
+fn scan_end_for_invalid_frame(frame: Frame, left: u64) -> Option<EndMarker> {
     let total = i64::from(frame.total_size);
     if frame.magic == message::BLANK_MAGIC {
-        return Some(DumpItem::End("blank", vec![("totalSize", total)]));
+        return Some(EndMarker::new("blank", vec![("totalSize", total)]));
     }
     let why = if !message::MessageVersion::is_message(frame.magic) {
         if total == 0 && frame.magic == 0 {
@@ -156,7 +176,7 @@ fn scan_end_for_invalid_frame(frame: Frame, left: u64) -> Option<DumpItem<'stati
     } else {
         return None;
     };
-    Some(DumpItem::End(why, size_and_magic_fields(frame)))
+    Some(EndMarker::new(why, size_and_magic_fields(frame)))
 }
 
 /// Decodes a message like `MessageDecoder.decode`. Returns `None` if a field extends past the
@@ -219,7 +239,9 @@ pub fn dump(
         scan_entire_file(&path, &*file, v6_hosts, |position, item| {
             emit_line(match item {
                 DumpItem::Message(decoded) => message_json(&decoded, name, position),
-                DumpItem::End(reason, fields) => end_of_file_json(reason, &fields, name, position),
+                DumpItem::End(marker) => {
+                    end_of_file_json(marker.reason, &marker.header_fields, name, position)
+                }
             });
         })?;
     }
@@ -255,11 +277,14 @@ fn scan_entire_file(
     mut visit: impl FnMut(u64, DumpItem<'_>),
 ) -> Result<(), ReadError> {
     let block_size = file.preferred_read_size();
-    scan_file(file, 0, block_size, v6_hosts, |position, item| {
-        visit(position, item);
+    let stop = scan_file(file, 0, block_size, v6_hosts, |position, decoded| {
+        visit(position, DumpItem::Message(decoded));
         ControlFlow::Continue(())
     })
     .map_err(|error| error.in_file(path.as_str()))?;
+    if let ScanStop::NoMessage(position, marker) = stop {
+        visit(position, DumpItem::End(marker));
+    }
     Ok(())
 }
 
@@ -414,7 +439,7 @@ impl MessageSearch<'_> {
 /// The reason why a run of consecutive messages has ended.
 enum RunEnd {
     /// The visitor has stopped the scan, which can resume at this position.
-    Stopped(Option<u64>),
+    Stopped(u64),
     /// The size field of the last message covers another message at `position`. `flow` is the
     /// visitor's answer to the last message.
     HiddenMessage {
@@ -489,7 +514,7 @@ impl<'f> LogFile<'f> {
     ) -> Result<Option<u64>, ReadError> {
         loop {
             let (next, flow) = match self.visit_consecutive_messages(from, recovered, &mut visit)? {
-                RunEnd::Stopped(resume_at) => return Ok(resume_at),
+                RunEnd::Stopped(resume_at) => return Ok(Some(resume_at)),
                 RunEnd::HiddenMessage { position, flow } => (Some(position), flow),
                 RunEnd::NoMessage(mut row) if recovered.reads_past_damage => {
                     let next = self.extend_to_next_message(&mut row)?;
@@ -513,17 +538,13 @@ impl<'f> LogFile<'f> {
     ) -> Result<RunEnd, ReadError> {
         // The callback can only stop the scan, so it leaves its reason or its read error here.
         let mut run_end = None;
-        let visit_item = |start: u64, item: DumpItem<'_>| {
-            let mut row = message_row(self.path, self.start_offset, start, &item, recovered);
-            let DumpItem::Message(decoded) = &item else {
-                run_end = Some(Ok(RunEnd::NoMessage(row)));
-                return ControlFlow::Break(());
-            };
-            let hidden = self.find_hidden_message(&row.place, decoded, recovered);
+        let visit_message = |start: u64, decoded: DecodedMessage<'_>| {
+            let mut row = self.message_row(start, &decoded, recovered);
+            let hidden = self.find_hidden_message(&row.place, &decoded, recovered);
             if let Ok(Some(position)) = hidden {
                 row.place.length = position.saturating_sub(start);
             }
-            let flow = visit(&row, Some(decoded));
+            let flow = visit(&row, Some(&decoded));
             run_end = match hidden {
                 Ok(None) => return flow,
                 Ok(Some(position)) => Some(Ok(RunEnd::HiddenMessage { position, flow })),
@@ -531,8 +552,57 @@ impl<'f> LogFile<'f> {
             };
             ControlFlow::Break(())
         };
-        let resume_at = scan_file(self.file, from, self.block_size, self.v6_hosts, visit_item)?;
-        run_end.unwrap_or(Ok(RunEnd::Stopped(resume_at)))
+        match scan_file(
+            self.file,
+            from,
+            self.block_size,
+            self.v6_hosts,
+            visit_message,
+        )? {
+            ScanStop::Interrupted(resume_at) => run_end.unwrap_or(Ok(RunEnd::Stopped(resume_at))),
+            ScanStop::NoMessage(position, marker) => Ok(RunEnd::NoMessage(
+                self.end_row(position, &marker, recovered),
+            )),
+        }
+    }
+
+    /// Returns the log offset of `position`, if the file's name gives its start.
+    fn log_offset(&self, position: u64) -> Option<i64> {
+        Some(self.start_offset?.saturating_add(long_of(position)))
+    }
+
+    fn message_row(
+        &self,
+        position: u64,
+        decoded: &DecodedMessage<'_>,
+        recovered: &RecoveredLogState,
+    ) -> MessageRow {
+        let log_offset = self.log_offset(position);
+        let len = pos_of(i64::from(decoded.frame.total_size));
+        MessageRow {
+            place: Location::before(self.path, position, len),
+            log_offset,
+            fate: recovered.fate(log_offset),
+            what: RowContent::Message(Box::new(message_of(decoded))),
+            wrong: message_defects(decoded, log_offset, recovered),
+        }
+    }
+
+    /// Returns the row for an end marker, which covers only the size and the magic.
+    fn end_row(
+        &self,
+        position: u64,
+        marker: &EndMarker,
+        recovered: &RecoveredLogState,
+    ) -> MessageRow {
+        let log_offset = self.log_offset(position);
+        MessageRow {
+            place: Location::before(self.path, position, message::FRAME_LEN),
+            log_offset,
+            fate: recovered.fate(log_offset),
+            what: RowContent::End(marker.reason.to_owned()),
+            wrong: Vec::new(),
+        }
     }
 
     /// Returns the position of a message that is hidden inside `decoded`, because the size field of
@@ -576,35 +646,6 @@ impl<'f> LogFile<'f> {
         row.what = RowContent::End(why.to_owned());
         row.wrong = vec![Explanation::new("gap", facts! {})];
         Ok(Some(next))
-    }
-}
-
-/// Returns the row for the message or end marker at `position`. `start_offset` is the log offset
-/// of the file, if its name gives one. An end marker covers only the size and the magic.
-fn message_row(
-    path: &StorePath,
-    start_offset: Option<i64>,
-    position: u64,
-    item: &DumpItem<'_>,
-    recovered: &RecoveredLogState,
-) -> MessageRow {
-    let log_offset =
-        start_offset.map(|start_offset| start_offset.saturating_add(long_of(position)));
-    let mut defects = Vec::new();
-    let (len, content) = match item {
-        DumpItem::Message(decoded) => {
-            defects = message_defects(decoded, log_offset, recovered);
-            let len = pos_of(i64::from(decoded.frame.total_size));
-            (len, RowContent::Message(Box::new(message_of(decoded))))
-        }
-        DumpItem::End(reason, _) => (message::FRAME_LEN, RowContent::End((*reason).to_owned())),
-    };
-    MessageRow {
-        place: Location::before(path, position, len),
-        log_offset,
-        fate: recovered.fate(log_offset),
-        what: content,
-        wrong: defects,
     }
 }
 
