@@ -94,13 +94,12 @@ impl<'s> IndexFile<'s> {
         if size == 0 {
             return Ok(None);
         }
-        if size < HEADER {
+        let Some(header) = index_file::read_header(path, data)? else {
             let facts = facts! { path = path, found = size };
             let location = Location::whole(path, size);
             findings.add(ids::INDEX_HEADER, Severity::Warning, location, facts);
             return Ok(None);
-        }
-        let header = index_file::read_header(path, data)?.unwrap_or_default();
+        };
         let count = i64::from(header.index_count);
         let mut file = Self {
             path: path.clone(),

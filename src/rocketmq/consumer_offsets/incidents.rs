@@ -479,16 +479,19 @@ fn report_offsets_above_maximum(
         .iter()
         .filter(|row| row.diff.is_some_and(|lag| lag < 0))
         .collect();
-    let Some(worst) = rows.iter().min_by_key(|row| row.diff) else {
+    let furthest_ahead = rows
+        .iter()
+        .filter_map(|row| Some((row, row.consumer_offset?, row.broker_offset?)))
+        .min_by_key(|(row, ..)| row.diff);
+    let Some((worst, committed_offset, max_offset)) = furthest_ahead else {
         return;
     };
-    // The lag is the difference of the two offsets, so a row that has a lag has both.
     let mut facts = facts! {
         group = Fact::group(worst.group.as_str()),
         queues = rows.len(),
         queue = queue_label(worst),
-        position = worst.consumer_offset.unwrap_or(0),
-        end = worst.broker_offset.unwrap_or(0),
+        position = committed_offset,
+        end = max_offset,
     };
     let redelivered = rows
         .iter()

@@ -187,9 +187,7 @@ impl<'r> RunningBroker<'r> {
         const MAX_PREFIX_BYTES: usize = 76;
         let mut buffer = [0; MAX_PREFIX_BYTES];
         let len = usize_of(pos_of(i64::from(size))).min(MAX_PREFIX_BYTES);
-        let Some(prefix) = buffer.get_mut(..len) else {
-            return Ok(None);
-        };
+        let (prefix, _) = buffer.split_at_mut(len);
         let reader = self.disk.reader(file.file);
         if reader.size() < position.saturating_add(num::u64_of(len)) {
             return Ok(None);
