@@ -37,7 +37,8 @@ pub(super) struct OffsetResets {
 }
 
 /// Finds the queues that had messages but restart at offset 0 in a trial startup: idle queues, and
-/// queues that have committed offsets but no files.
+/// queues that have committed offsets but no files. A fixed slave counts only the idle queues, and
+/// a store that does not load counts none.
 pub(super) fn count_offset_resets(
     trial: &SimulatedStartup<'_>,
     release: &Release,
@@ -54,16 +55,16 @@ pub(super) fn count_offset_resets(
     let Some(running) = RunningBroker::new(recovery, release) else {
         return Ok(OffsetResets::default());
     };
-    // The search for idle queues reads queue files, so RocksDB queues are presented as files.
-    let mut with_queue_files = original.clone();
-    if running.memory.in_rocksdb && !repairs.is_empty() {
-        for (path, entries) in rocksdb_queues::virtual_queue_files(original, settings)? {
-            with_queue_files.insert(path, entries);
-        }
-    }
     let is_empty_after_startup =
         |queue: &QueueKey| running.offset_range(&queue.topic, queue.id).max_offset == 0;
-    let mut restarted = find_idle_queues(&with_queue_files, is_empty_after_startup)?;
+    // The search for idle queues reads only queue files, so it needs another view of the RocksDB
+    // queues that a repair may have deleted.
+    let mut restarted = if running.memory.in_rocksdb && !repairs.is_empty() {
+        let store = with_rocksdb_queues_as_files(original, settings)?;
+        find_idle_queues(&store, is_empty_after_startup)?
+    } else {
+        find_idle_queues(original, is_empty_after_startup)?
+    };
     // A slave takes each queue offset from the master's messages, and never assigns one.
     if replication::is_fixed_slave(edited, options, settings) {
         return Ok(summarize_resets(&restarted));
@@ -81,6 +82,15 @@ pub(super) fn count_offset_resets(
         missing,
         ..summarize_resets(&restarted)
     })
+}
+
+/// Returns a copy of `original` that also has queue files for its queues in RocksDB.
+fn with_rocksdb_queues_as_files(original: &Store, settings: &Settings) -> Result<Store, ReadError> {
+    let mut store = original.clone();
+    for (path, entries) in rocksdb_queues::virtual_queue_files(original, settings)? {
+        store.insert(path, entries);
+    }
+    Ok(store)
 }
 
 /// Sums up the queues in `restarted`, which holds the offset at which each of them ended.

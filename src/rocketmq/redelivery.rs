@@ -197,7 +197,7 @@ impl QueueReader<'_> {
     }
 
     /// Returns the delayed messages that were due before the crash and that `delayOffset.json` does
-    /// not show as delivered.
+    /// not show as delivered. Reads at most [`MAX_READS_PER_QUEUE`] messages of each delay queue.
     fn due_delayed_messages(
         &mut self,
         delay_offsets: &BTreeMap<i32, i64>,

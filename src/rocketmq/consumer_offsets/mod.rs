@@ -369,7 +369,8 @@ fn topic_status_row(
 }
 
 /// Lists the offsets like `mqadmin consumerProgress`: all queues of every topic on which a group
-/// has committed an offset.
+/// has committed an offset. Only the first [`MAX_EMPTY_QUEUES`] configured queues, counted over all
+/// groups, are listed even if they have no committed offset.
 fn consumer_progress_rows(
     running: &RunningBroker<'_>,
     tables: &ConfigTables,

@@ -40,7 +40,8 @@ pub fn infer_slot_and_entry_counts(
 }
 
 /// Finds the slot and entry counts of an index file by trying every pair that matches its size.
-/// Returns `None` if no pair fits, or if the file is large, empty or unreadable.
+/// Returns `None` if no pair fits within a limited number of tests, or if the file is large, empty
+/// or unreadable.
 fn search_slot_and_entry_counts(file: &dyn ReadAt, header: &IndexHeader) -> Option<(i32, i32)> {
     /// The size of the largest index file whose slot count is searched for. Only test stores have
     /// other sizes than the default of 420 MB, and their files are small.
@@ -59,12 +60,16 @@ fn search_slot_and_entry_counts(file: &dyn ReadAt, header: &IndexHeader) -> Opti
     // The store records a failed read, which is reported later.
     file.read_exact_at(0, &mut bytes).ok()?;
 
+    // The entry size is a multiple of the slot size, so the same must hold for the body.
+    if !body_len.is_multiple_of(SLOT) {
+        return None;
+    }
     let max_entries = body_len / ENTRY;
     let mut tests_left = max_entries.saturating_mul(MAX_TESTS_PER_ENTRY);
     'pairs: for entries in (pos_of(index_count)..=max_entries).rev() {
         let slots_len = body_len.saturating_sub(entries.saturating_mul(ENTRY));
         let slots = slots_len / SLOT;
-        if slots == 0 || slots_len % SLOT != 0 {
+        if slots == 0 {
             continue;
         }
         // Entries are tested from the newest, which only one slot can hold, so nearly every wrong

@@ -4,7 +4,7 @@
 
 use super::create_padded_file;
 use crate::decode::java;
-use crate::decode::num::{long_of, pos_of, usize_of};
+use crate::decode::num::{java_rem, long_of, pos_of, usize_of};
 use crate::recovery::edit::Edit;
 use crate::recovery::result::plan::Repair;
 use crate::rocketmq::analysis::idle_queues::find_idle_queues;
@@ -44,15 +44,16 @@ pub(super) fn recreate_idle_queues(
     // The broker rounds the file size up to a multiple of the entry size.
     let configured_size = pos_of(settings.mapped_file_size_consume_queue.into());
     let entries_per_file = long_of(configured_size.div_ceil(UNIT_U64));
+    if entries_per_file == 0 {
+        return Ok(None);
+    }
     let bytes_of = |entries: i64| entries.saturating_mul(UNIT.into());
     let file_size = pos_of(bytes_of(entries_per_file));
     let mut edits = Vec::new();
     let mut budget = MAX_RECREATED_BYTES;
     for (queue, end_offset) in end_offsets.iter().filter(|(queue, _)| idle.contains(queue)) {
-        // The last file is the one with the queue's last entry. A file size of 0 allows no file.
-        let Some(last_index) = end_offset.saturating_sub(1).checked_rem(entries_per_file) else {
-            continue;
-        };
+        // The last file is the one with the queue's last entry.
+        let last_index = java_rem(end_offset.saturating_sub(1), entries_per_file);
         let entry_count = last_index.saturating_add(1);
         // A queue that is left out stays in the plan's note about queues that restart.
         if bytes_of(entry_count) > budget {

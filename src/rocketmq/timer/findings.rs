@@ -139,32 +139,41 @@ pub fn delivery_notes(
     activity: &TimerActivity,
     given_startup_time: Option<i64>,
 ) -> Vec<Finding> {
-    let info = |id, facts| Finding::new(id, Severity::Info, Some(wheel_location()), facts);
-    let TimerDeliveryPrediction { late, waiting, .. } = prediction;
     let mut findings = Vec::new();
     let unexamined = activity.reenqueued.unexamined_count;
     if unexamined > 0 {
         let facts = facts! { messages = unexamined, looked = MAX_MESSAGES_READ };
-        findings.push(info(ids::TIMER_MORE, facts));
+        findings.push(wheel_note(ids::TIMER_MORE, facts));
     }
     // Whether a message is late depends on the startup time, so nothing is claimed without one.
     if given_startup_time.is_some()
-        && let Some(first_due) = late.earliest_due
+        && let Some(first_due) = prediction.late.earliest_due
     {
-        let facts = facts! { messages = late.messages, first = first_due };
-        findings.push(info(ids::TIMER_LATE, facts));
+        let facts = facts! { messages = prediction.late.messages, first = first_due };
+        findings.push(wheel_note(ids::TIMER_LATE, facts));
     }
-    if let Some(first_due) = waiting.earliest_due {
-        // `until` is the latest startup time that still delivers the first message, because the
-        // timer skips slots that are too old.
-        let facts = facts! {
-            messages = waiting.messages,
-            first = first_due,
-            until = first_due.saturating_add(timer.wheel.max_lookback_ms()),
-            queue = Fact::word(TIMER_TOPIC),
-            offset = timer.curr_queue_offset,
-        };
-        findings.push(info(ids::TIMER_WAITS, facts));
-    }
+    findings.extend(waiting_messages_note(timer, prediction));
     findings
+}
+
+/// Builds the note about the messages that are still waiting, if there are any.
+fn waiting_messages_note(
+    timer: &TimerStore,
+    prediction: &TimerDeliveryPrediction,
+) -> Option<Finding> {
+    let first_due = prediction.waiting.earliest_due?;
+    // A later startup does not deliver the first message, because the timer skips old slots.
+    let latest_startup_time = first_due.saturating_add(timer.wheel.max_lookback_ms());
+    let facts = facts! {
+        messages = prediction.waiting.messages,
+        first = first_due,
+        until = latest_startup_time,
+        queue = Fact::word(TIMER_TOPIC),
+        offset = timer.curr_queue_offset,
+    };
+    Some(wheel_note(ids::TIMER_WAITS, facts))
+}
+
+fn wheel_note(id: &str, facts: Facts) -> Finding {
+    Finding::new(id, Severity::Info, Some(wheel_location()), facts)
 }

@@ -207,7 +207,7 @@ pub enum ScanMode {
 }
 
 /// Visits the valid records of one file with their offsets, and returns where and why the scan
-/// ended.
+/// ended. An incomplete record ends the scan in either mode.
 pub fn scan_file(
     log: &TimerLog,
     file: &MappedFile,
@@ -229,11 +229,13 @@ pub fn scan_file(
         if lookahead.take(MAGIC_AT).and_then(|_| lookahead.i32()) == Ok(BLANK_MAGIC) {
             break;
         }
-        match timer::parse_log_record(&mut cursor, &mut ()) {
-            Ok(record) if record.is_good() => visit(offset_of(position), &record),
-            // The end of the log is already known, so an invalid record before it is skipped.
-            Ok(_) if mode == ScanMode::Written => {}
-            _ => return Ok((offset_of(position), ScanEnd::Bad)),
+        let Ok(record) = timer::parse_log_record(&mut cursor, &mut ()) else {
+            return Ok((offset_of(position), ScanEnd::Bad));
+        };
+        if record.is_good() {
+            visit(offset_of(position), &record);
+        } else if mode == ScanMode::FindEnd {
+            return Ok((offset_of(position), ScanEnd::Bad));
         }
         position = position.saturating_add(LOG_RECORD);
     }
