@@ -539,7 +539,8 @@ impl LossCollector<'_, '_> {
 
     /// Reports the records of a batch with a valid checksum. The batch can still be undecodable, if
     /// it was written that way or its checksum was recomputed. `true_base` is the batch's real base
-    /// offset, if the stored one is wrong.
+    /// offset, if the stored one is wrong. A control batch is skipped, because applications never
+    /// receive its records.
     fn report_lost_batch_records(
         &mut self,
         offsets: RangeInclusive<i64>,
@@ -647,10 +648,7 @@ impl LossCollector<'_, '_> {
         path: &StorePath,
         batch: &LocatedBatchHeader,
     ) -> Result<DecodedRecords, ReadError> {
-        let segment = self.segments.iter().find(|segment| segment.path == *path);
-        let Some(InputSegment { file, .. }) = segment else {
-            return Ok(DecodedRecords::default());
-        };
+        let file = &InputSegment::at_path(self.segments, path)?.file;
         let mut batches =
             BatchReader::with_small_buffer(&**file, path, batch.position, batch.end())
                 .with_read_mode(self.broker.policy.read_mode);

@@ -28,6 +28,22 @@ pub(crate) struct InputSegment {
     pub file: Rc<dyn ReadAt>,
 }
 
+impl InputSegment {
+    /// Returns the segment at `path`, in which a scan of `segments` has found a batch.
+    pub(super) fn at_path<'s>(
+        segments: &'s [Self],
+        path: &StorePath,
+    ) -> Result<&'s Self, ReadError> {
+        let segment = segments.iter().find(|segment| segment.path == *path);
+        segment.ok_or_else(|| ReadError {
+            file: path.as_str().to_owned(),
+            offset: 0,
+            len: 0,
+            why: "the file is not one of the scanned segments".to_owned(),
+        })
+    }
+}
+
 /// A range of offsets that is known to have existed, with the evidence for it.
 #[derive(Clone, Debug)]
 pub(crate) struct KnownOffsetRange {

@@ -429,11 +429,7 @@ impl TransactionScan {
                 previous_path != path
                     || batch.position.saturating_sub(previous_batch_end) >= MARKER_BYTES
             });
-            // `runs` come from `segments`, so the segment is always found.
-            let Some(reader) = switch_to_segment(&mut current_reader, segments, path, read_mode)
-            else {
-                continue;
-            };
+            let reader = switch_to_segment(&mut current_reader, segments, path, read_mode)?;
             if has_room_for_marker {
                 scan.add_gap_before(range.first);
             }
@@ -503,20 +499,22 @@ impl TransactionScan {
     }
 }
 
-/// Returns `reader` after making it read the segment `path`, or `None` if there is no such segment.
+/// Returns `reader` after making it read the segment `path`.
 fn switch_to_segment<'r, 's>(
     reader: &'r mut Option<BatchReader<'s>>,
     segments: &'s [InputSegment],
     path: &StorePath,
     read_mode: SegmentReadMode,
-) -> Option<&'r mut BatchReader<'s>> {
-    if reader.as_ref().is_none_or(|reader| reader.path() != path) {
-        let InputSegment { path, file, .. } =
-            segments.iter().find(|segment| segment.path == *path)?;
-        let batches = BatchReader::with_small_buffer(&**file, path, 0, file.size());
-        *reader = Some(batches.with_read_mode(read_mode));
+) -> Result<&'r mut BatchReader<'s>, ReadError> {
+    reader.take_if(|reader| reader.path() != path);
+    match reader {
+        Some(reader) => Ok(reader),
+        None => {
+            let InputSegment { path, file, .. } = InputSegment::at_path(segments, path)?;
+            let batches = BatchReader::with_small_buffer(&**file, path, 0, file.size());
+            Ok(reader.insert(batches.with_read_mode(read_mode)))
+        }
     }
-    reader.as_mut()
 }
 
 /// Returns true if a control record is a COMMIT marker. Its key holds a version and the marker
