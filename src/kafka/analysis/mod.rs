@@ -157,7 +157,7 @@ impl LoadAnalysis {
             options,
             release,
             metadata,
-            ignored_settings,
+            ..
         } = *inputs;
         let store = broker.store;
         let mut end = classify_startup_result(load_result, broker.offline.as_ref());
@@ -177,34 +177,47 @@ impl LoadAnalysis {
             &metadata.replicas,
             metadata.replaced_records(),
         );
-
-        // The final sort is stable, so findings of equal severity stay in this order.
-        let has_started = end.kind == EndKind::Started;
-        let mut findings = broker.ignored_input_findings(ignored_settings);
-        if has_started {
-            findings.extend(broker.unvalidated_data_finding());
-        }
-        findings.extend(metadata.coverage_finding(store, torn_snapshot.is_some()));
-        findings.extend(torn_snapshot);
-        findings.extend(metadata::truncation_finding(&partitions));
-        findings.extend(log_below_recovery_point_finding(&partitions));
-        if has_started {
-            findings.extend(stray::stray_findings(broker, &strays));
-        }
-        findings.extend(input_findings(broker, inputs));
-        if has_started {
-            findings.extend(serving_findings(broker, &loaded, &partitions));
-        }
-        findings.stable_sort_by_key(|finding| finding.severity);
-        Self {
+        let mut analysis = Self {
             end,
             totals,
             partitions,
             marks,
             files,
             loaded,
-            findings,
+            findings: Vec::new(),
+        };
+        analysis.findings = analysis.collect_findings(broker, inputs, &strays, torn_snapshot);
+        analysis
+    }
+
+    /// Returns all findings, sorted by severity. Those of equal severity stay in the order in which
+    /// they are added here.
+    fn collect_findings(
+        &self,
+        broker: &StartupContext<'_>,
+        inputs: &StartupInputs<'_>,
+        strays: &BTreeMap<StorePath, stray::StrayReason>,
+        torn_snapshot: Option<Finding>,
+    ) -> Vec<Finding> {
+        let metadata = inputs.metadata;
+        let has_started = self.end.kind == EndKind::Started;
+        let mut findings = broker.ignored_input_findings(inputs.ignored_settings);
+        if has_started {
+            findings.extend(broker.unvalidated_data_finding());
         }
+        findings.extend(metadata.coverage_finding(broker.store, torn_snapshot.is_some()));
+        findings.extend(torn_snapshot);
+        findings.extend(metadata::truncation_finding(&self.partitions));
+        findings.extend(log_below_recovery_point_finding(&self.partitions));
+        if has_started {
+            findings.extend(stray::stray_findings(broker, strays));
+        }
+        findings.extend(input_findings(broker, inputs));
+        if has_started {
+            findings.extend(serving_findings(broker, &self.loaded, &self.partitions));
+        }
+        findings.stable_sort_by_key(|finding| finding.severity);
+        findings
     }
 
     /// Shuts the broker down if it has started, and completes `outcome` with this analysis and the

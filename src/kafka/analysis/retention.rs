@@ -305,6 +305,11 @@ fn expired_segments<'s>(
     retention: Retention,
     now_ms: i64,
 ) -> Vec<ExpiredSegment<'s>> {
+    let (max_age_ms, max_bytes) = if retention.deletes {
+        (retention.max_age_ms(), retention.max_bytes())
+    } else {
+        (None, None)
+    };
     let mut expired = Vec::new();
     let mut log_size = partition
         .segments
@@ -317,17 +322,14 @@ fn expired_segments<'s>(
         if next_base.is_none() && segment.size == 0 {
             break;
         }
-        let is_too_old = retention.deletes
-            && retention.max_age_ms().is_some_and(|max_age_ms| {
-                largest_timestamp(broker, segment)
-                    .is_some_and(|time| now_ms.saturating_sub(time) > max_age_ms)
-            });
+        let is_too_old = max_age_ms.is_some_and(|max_age_ms| {
+            largest_timestamp(broker, segment)
+                .is_some_and(|time| now_ms.saturating_sub(time) > max_age_ms)
+        });
         // A segment is deleted by size only if the rest of the log still reaches the limit.
         let remaining_size = log_size.saturating_sub(segment.size);
-        let is_log_too_large = retention.deletes
-            && retention
-                .max_bytes()
-                .is_some_and(|max_bytes| long_of(remaining_size) >= max_bytes);
+        let is_log_too_large =
+            max_bytes.is_some_and(|max_bytes| long_of(remaining_size) >= max_bytes);
         let is_before_log_start = next_base.is_some_and(|base| base <= partition.start);
         let reason = if is_too_old {
             DeletionReason::Age

@@ -276,9 +276,8 @@ impl LogLoader {
         broker: &mut StartupContext<'_>,
         offsets: &LoadedOffsets,
     ) -> StartupResult {
-        let base_offsets: Vec<i64> = self.segments.keys().copied().collect();
         self.producers
-            .remove_stray_snapshots(broker, &base_offsets)?;
+            .remove_stray_snapshots(broker, &self.segments)?;
         let replay = ProducerReplayParams {
             log_start: offsets.log_start,
             target_offset: offsets.log_end,
@@ -435,8 +434,8 @@ impl LogLoader {
         overflowing_offset: i64,
     ) -> StartupResult {
         // A segment that overflowed while its indexes were rebuilt is not part of the log yet.
-        let loaded_segment = self.segments.get(&base_offset).map(Box::as_ref).cloned();
-        let mut segment = match self.overflowed_segment.take().or(loaded_segment) {
+        let loaded_segment = || self.segments.get(&base_offset).map(Box::as_ref).cloned();
+        let mut segment = match self.overflowed_segment.take().or_else(loaded_segment) {
             Some(segment) => segment,
             None => self.open_segment(broker, base_offset, layout::NO_SUFFIX),
         };

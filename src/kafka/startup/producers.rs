@@ -5,6 +5,7 @@
 use super::batches::{
     BatchReader, LocatedBatchHeader, exception_for_record_error, read_small_file,
 };
+use super::segment::Segments;
 use super::{BrokerException, ExceptionDetails, StartupContext, StartupResult, fatal_exception_at};
 use crate::decode::num::{java_int, u64_of};
 use crate::facts;
@@ -723,7 +724,7 @@ impl ProducerState {
     pub fn remove_stray_snapshots(
         &mut self,
         broker: &mut StartupContext<'_>,
-        base_offsets: &[i64],
+        segments: &Segments,
     ) -> StartupResult {
         self.snapshots = list_producer_snapshots(broker, &self.dir)?;
         if !broker.is_rule_enabled(&rules::SNAPSHOT_STRAY) {
@@ -733,13 +734,9 @@ impl ProducerState {
             .snapshots
             .keys()
             .copied()
-            .filter(|offset| !base_offsets.contains(offset))
+            .filter(|offset| !segments.contains_key(offset))
             .collect();
-        stray_offsets.pop_if(|newest| {
-            base_offsets
-                .iter()
-                .all(|base_offset| *newest > *base_offset)
-        });
+        stray_offsets.pop_if(|newest| segments.keys().all(|base_offset| *newest > *base_offset));
         for offset in stray_offsets {
             self.delete_snapshot_and_record_step(broker, offset, &rules::SNAPSHOT_STRAY);
         }

@@ -28,8 +28,9 @@ pub(crate) struct ProducerReplayParams {
     pub before_segment_recovery: bool,
 }
 
-/// Reproduces `rebuildProducerState`: loads the newest snapshot and replays the batches up to
-/// `replay.target_offset`.
+/// Reproduces `rebuildProducerState`: loads the newest snapshot, replays the batches up to
+/// `replay.target_offset` and, in releases after 1.1, takes a snapshot there. A cleanly shut down
+/// log without snapshots is not replayed, and only has its snapshots written.
 pub(crate) fn rebuild_producers(
     broker: &mut StartupContext<'_>,
     dir: &StorePath,
