@@ -84,13 +84,19 @@ fn divide_steps<'s>(store: &'s Store, plan: &Plan) -> Result<Vec<PlannedDirector
     let steps: Vec<Edit> = plan.steps().cloned().collect();
     // A renamed file or folder stays in its directory, where its new name does not exist yet.
     let mut owners_after_rename: BTreeMap<StorePath, usize> = BTreeMap::new();
+    // Only a step on a shared file needs the repaired store, so it is built on first use.
+    let mut repaired_store: Option<Store> = None;
     for step in &steps {
         let Some(path) = step.path() else { continue };
         let top_name = top_level_name(path);
         // Each directory has its own version of these files, which the joined store shows as one.
         let is_checkpoint = CHECKPOINTS.contains(&top_name.as_str());
         if is_checkpoint || top_name.as_str() == layout::CLEAN_SHUTDOWN_FILE {
-            add_shared_file_steps(&mut directories, &edit::apply(store, &steps)?, path)?;
+            let repaired = match &repaired_store {
+                Some(repaired) => repaired,
+                None => &*repaired_store.insert(edit::apply(store, &steps)?),
+            };
+            add_shared_file_steps(&mut directories, repaired, path)?;
             continue;
         }
         let owner = owners_after_rename
