@@ -103,14 +103,20 @@ impl<'s> SegmentsToExport<'s> {
         })
     }
 
+    /// Opens the segment at `path`. Fails if it is not one of `self.segments`.
     fn open_segment(
         &self,
         path: &StorePath,
         read_mode: SegmentReadMode,
-    ) -> Option<BatchReader<'s>> {
-        let InputSegment { path, file, .. } =
-            self.segments.iter().find(|segment| segment.path == *path)?;
-        Some(BatchReader::new(&**file, path, 0, file.size()).with_read_mode(read_mode))
+    ) -> Result<BatchReader<'s>, ReadError> {
+        let segment = self.segments.iter().find(|segment| segment.path == *path);
+        let InputSegment { path, file, .. } = segment.ok_or_else(|| ReadError {
+            file: path.as_str().to_owned(),
+            offset: 0,
+            len: 0,
+            why: "not a segment of the exported partition".to_owned(),
+        })?;
+        Ok(BatchReader::new(&**file, path, 0, file.size()).with_read_mode(read_mode))
     }
 }
 
@@ -344,7 +350,8 @@ impl Exporter<'_> {
     }
 
     /// Exports the selected batches among `ranges`, except markers and aborted batches. Returns
-    /// what it skipped because of damage.
+    /// what it skipped because of damage. `ranges` must come from the segments of `source`. Offsets
+    /// that an earlier batch has exported are left out.
     fn export_ranges(
         &mut self,
         source: &SegmentsToExport<'_>,
@@ -353,7 +360,7 @@ impl Exporter<'_> {
     ) -> Result<SkippedRanges, ReadError> {
         // A damaged log can hold the same offsets twice.
         let mut exported = OffsetSet::default();
-        let mut reader: Option<BatchReader<'_>> = None;
+        let mut last_reader: Option<BatchReader<'_>> = None;
         let mut skipped = SkippedRanges::default();
         for range in ranges {
             let range = range?;
@@ -378,11 +385,10 @@ impl Exporter<'_> {
                 Some(TransactionOutcome::Unknown) => Some("unknown"),
                 Some(TransactionOutcome::Committed) | None => None,
             };
-            if reader.as_ref().is_none_or(|reader| reader.path() != path) {
-                reader = source.open_segment(path, self.read_mode);
-            }
-            // `ranges` come from the segments of `source`, so the segment is always found.
-            let Some(reader) = &mut reader else { continue };
+            let reader = match &mut last_reader {
+                Some(reader) if reader.path() == path => reader,
+                slot => slot.insert(source.open_segment(path, self.read_mode)?),
+            };
             let batch = BatchToExport {
                 header,
                 range: &range,
