@@ -164,7 +164,7 @@ pub(super) struct LossScanResult {
 }
 
 /// Reads every partition as a consumer would after startup, and passes every lost record to
-/// `visit`.
+/// `visit`. If the broker does not start, no consumer can read, so no loss is reported.
 pub(super) fn scan_losses(
     original: &Store,
     recovery: &RecoveryResult,

@@ -137,6 +137,8 @@ fn is_segment_named_by_offset(path: &StorePath) -> bool {
 }
 
 /// Returns a repair that corrects the file or folder at which startup fails, or else deletes it.
+/// A segment that is named by its offset is never deleted. Returns `None` if its rejected batch
+/// cannot be replaced, or if the path does not exist.
 fn repair_rejected_file(
     store: &Store,
     policy: &ReleaseBehavior,

@@ -319,7 +319,7 @@ fn recent_epoch_start_times(
 }
 
 /// Visits every offset commit in `__consumer_offsets`, including those that later ones have
-/// replaced.
+/// replaced. Damaged batches and records that cannot be decoded are skipped.
 fn for_each_offset_commit(
     store: &Store,
     options: &RecoveryOptions,
