@@ -110,6 +110,7 @@ impl WorkerPool {
         let blob = file
             .slice_with_f64_and_f64(task.part.start as f64, task.part.end as f64)
             .ok()?;
+        let scanner = task.look.serialize_for_worker();
         // Dropping the results closes their pipes, so an early return stops the started lanes.
         let mut results = ParallelScanResults {
             workers: self.clone(),
@@ -126,7 +127,7 @@ impl WorkerPool {
             // `first`, `first + every`, and so on.
             let job = js_object([
                 ("module", wasm_bindgen::module()),
-                ("look", task.look.serialize_for_worker().into()),
+                ("look", scanner.as_str().into()),
                 ("blob", blob.clone().into()),
                 ("stripe", (stripe_bytes as f64).into()),
                 ("first", lane.into()),

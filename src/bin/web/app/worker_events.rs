@@ -433,7 +433,7 @@ impl App {
     }
 
     /// Forwards the comparison worker's progress, reply or failure to the view that is waiting for
-    /// it.
+    /// it. A worker that has crashed is also terminated.
     fn on_comparison_event(&mut self, event: WorkerEvent) {
         let response = match event {
             WorkerEvent::Response(response) => *response,

@@ -90,6 +90,7 @@ async fn open_entries(
         }
     };
     let listed = entries.len();
+    let already_opened = opened_by_path.size() as usize;
     let mut paths = names.files.into_iter();
     let mut files = InputFiles::default();
     files.names.dirs = names.dirs;
@@ -99,7 +100,7 @@ async fn open_entries(
             files.push(path, &handle);
         }
         // The files in `opened_by_path` have been reported already, and progress must not go back.
-        let opened = files.handles.len().max(opened_by_path.size() as usize);
+        let opened = files.handles.len().max(already_opened);
         slicer
             .yield_if_due(FolderWalkProgress { listed, opened })
             .await;

@@ -243,7 +243,8 @@ impl BackgroundSimulationQueue {
         Some(self.plans.as_ref()?.as_ref().ok()?.as_slice())
     }
 
-    /// Sends the query for a job. `on_event` receives its progress and its result.
+    /// Sends the query for a job. `on_event` receives its progress and its result. Fails without
+    /// sending anything if the job needs a repair plan that is not available.
     fn send_job(
         &self,
         job: BackgroundJob,

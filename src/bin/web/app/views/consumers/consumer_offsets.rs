@@ -240,8 +240,8 @@ fn render_group_tables(offsets: &Offsets, filter: &str, language: Language) -> H
     }
 }
 
-/// Renders one row for each group and queue. Groups whose offset is affected by recovery come
-/// first.
+/// Renders one row for each group and queue, up to `MAX_ROWS`. Groups whose offset is affected by
+/// recovery come first.
 fn render_group_table(
     id: &'static str,
     groups: &[&GroupProgress],
@@ -385,7 +385,8 @@ fn render_dispatch_progress(offsets: &Offsets, language: Language) -> Html {
     }
 }
 
-/// Renders the offset range of each queue whose topic matches `filter`, with internal topics last.
+/// Renders the offset ranges of up to `MAX_ROWS` queues whose topic contains `filter`, with
+/// internal topics last. The heading counts all queues, whatever the filter.
 fn render_queue_table(offsets: &Offsets, filter: &str, language: Language) -> Html {
     let mut queues: Vec<&QueueEnds> = offsets
         .topics

@@ -216,7 +216,8 @@ impl LessonView {
     }
 
     /// Renders whether the answer was right, the explanation, and what to try next. Renders nothing
-    /// until the worker has sent the outcome, which determines the correct answer.
+    /// until the worker has sent the outcome, which determines the correct answer. Renders an error
+    /// instead if a query failed or the outcome has no answer.
     fn render_explanation(
         &self,
         lesson: &LessonContent,
@@ -224,7 +225,6 @@ impl LessonView {
         ctx: &Context<Self>,
     ) -> Html {
         let language = ctx.props().language;
-        let glossary = ctx.props().broker_glossary();
         if let Some(error) = &self.query_error {
             return html! { <p class="problem-inline" role="alert">{ error }</p> };
         }
@@ -238,6 +238,7 @@ impl LessonView {
             );
             return html! { <p class="problem-inline">{ sentence::render_sentence(&error) }</p> };
         };
+        let glossary = ctx.props().broker_glossary();
         let with_tooltips =
             |text| render_with_glossary_tooltips(&lesson_sentence(text, ctx), &glossary);
         html! {

@@ -119,7 +119,8 @@ fn render_diagram_header(view: &ViewProps, shows_table: &UseStateHandle<bool>) -
     }
 }
 
-/// Renders the diagram's data as a table with one row for each queue or partition.
+/// Renders the diagram's data as a table with one row for each queue or partition, up to
+/// `MAX_TABLE_ROWS`.
 fn render_diagram_table(input: &DiagramInput<'_>) -> Html {
     let table = diagram::result_table(input);
     let headings = table

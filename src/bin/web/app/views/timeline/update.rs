@@ -12,7 +12,9 @@ use storescope::view_model::navigation::route::{Navigation, View};
 use yew::prelude::*;
 
 impl TimelineView {
-    /// Applies a message, and returns true if the view must be rendered again.
+    /// Applies a message, and returns true if the view must be rendered again. A manual selection
+    /// stops playback first. An arm that does not return always renders the view. An arm that only
+    /// navigates need not, because the view is rendered when the new route arrives.
     pub(super) fn apply_message(&mut self, ctx: &Context<Self>, msg: TimelineMsg) -> bool {
         let loaded = &ctx.props().loaded;
         if msg.is_manual_selection() {
