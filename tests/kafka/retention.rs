@@ -154,3 +154,28 @@ fn restoring_an_old_directory_gives_a_retention_warning() {
     assert_eq!(told.severity, Severity::Warning);
     assert!(told.hazard.is_some());
 }
+
+/// Retention never deletes an empty active segment, but the partition still loses every record.
+#[test]
+fn an_empty_active_segment_does_not_hide_the_retention_warning() {
+    let case = support::kafka_archive::named(support::root(), "3.9.2", "clean-shutdown");
+    let mut store = support::store_of(case.unpacked);
+    let segments = store
+        .files()
+        .filter(|(path, _)| path.name().ends_with(".log"));
+    let partitions: BTreeSet<_> = segments.map(|(path, _)| path.parent()).collect();
+    for partition in partitions {
+        for extension in ["log", "index", "timeindex"] {
+            let path = partition.join(&format!("{:020}.{extension}", 1_000_000));
+            store.insert(path, Rc::new(Vec::new()));
+        }
+    }
+    let options = RecoveryOptions {
+        release: Some("kafka-3.9.2".to_owned()),
+        at: Some(WRITTEN + 8 * 24 * 3_600_000),
+        ..RecoveryOptions::default()
+    };
+    let findings = support::recover(&store, &options).outcome.findings;
+    let retention = findings.iter().find(|finding| finding.id == "k-retention");
+    assert_eq!(retention.unwrap().severity, Severity::Warning);
+}

@@ -60,7 +60,7 @@ struct RetentionDeletionTotals {
     bytes: u64,
     /// The timestamp of the newest deleted record.
     newest_timestamp: i64,
-    /// The first partition that loses all its segments because the entire broker was idle for
+    /// The first partition that loses all its records because the entire broker was idle for
     /// longer than the partition's retention time.
     first_emptied: Option<StorePath>,
     first_partition: Option<StorePath>,
@@ -90,7 +90,8 @@ pub(crate) fn predict_retention_deletions(
             .max_age_ms()
             .zip(idle_ms)
             .is_some_and(|(max_age_ms, idle_ms)| idle_ms > max_age_ms);
-        let is_emptied_by_idling = outlasted_retention && expired.len() == partition.segments.len();
+        let mut kept = partition.segments.values().skip(expired.len());
+        let is_emptied_by_idling = outlasted_retention && kept.all(|segment| segment.size == 0);
         totals.add_partition(&mut broker, partition, &expired, is_emptied_by_idling);
         for segment in expired {
             forecast
@@ -105,15 +106,15 @@ pub(crate) fn predict_retention_deletions(
     forecast
 }
 
-/// Returns the time since the newest record in the active segments, if any has a timestamp.
+/// Returns the time since the newest record of these partitions, if any has a timestamp.
 fn idle_time_ms<'p>(
     broker: &mut StartupContext<'_>,
     partitions: impl Iterator<Item = &'p ServedPartition>,
     now_ms: i64,
 ) -> Option<i64> {
     partitions
-        .filter_map(|log| log.segments.values().next_back())
-        .filter_map(|active| newest_record_timestamp(broker, active))
+        .filter_map(|log| log.segments.values().rfind(|segment| segment.size > 0))
+        .filter_map(|segment| newest_record_timestamp(broker, segment))
         .max()
         .map(|newest| now_ms.saturating_sub(newest))
 }
@@ -211,7 +212,7 @@ fn segment_blocking_retention(
 
 impl RetentionDeletionTotals {
     /// Adds the expired segments of a partition. `is_emptied_by_idling` is true if it loses all its
-    /// segments because the broker was idle.
+    /// records because the broker was idle.
     fn add_partition(
         &mut self,
         broker: &mut StartupContext<'_>,
