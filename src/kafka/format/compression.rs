@@ -234,6 +234,8 @@ fn skip_gzip_header(bytes: &[u8]) -> Option<&[u8]> {
 /// in zlib.
 fn inflate<'a>(bytes: &'a [u8], out: &mut Vec<u8>) -> Result<&'a [u8], &'static str> {
     const MIN_BUFFER_BYTES: usize = 4 << 10;
+    /// One more byte shows that the output exceeds the limit.
+    const MAX_BUFFER_BYTES: usize = MAX_OUTPUT_BYTES + 1;
     const FLAGS: u32 = TINFL_FLAG_USING_NON_WRAPPING_OUTPUT_BUF;
     let mut state = DecompressorOxide::new();
     let estimated_size = bytes.len().saturating_mul(2);
@@ -245,11 +247,15 @@ fn inflate<'a>(bytes: &'a [u8], out: &mut Vec<u8>) -> Result<&'a [u8], &'static 
             decompress(&mut state, input, &mut buffer, output_len, FLAGS);
         input = input.get(consumed..).unwrap_or(&[]);
         output_len = output_len.saturating_add(produced);
-        let exceeds_limit = out.len().saturating_add(output_len) > MAX_OUTPUT_BYTES;
+        if out.len().saturating_add(output_len) > MAX_OUTPUT_BYTES {
+            break Err(TOO_LARGE);
+        }
         match status {
             TINFLStatus::Done => break Ok(input),
-            TINFLStatus::HasMoreOutput if exceeds_limit => break Err(TOO_LARGE),
-            TINFLStatus::HasMoreOutput => buffer.resize(buffer.len().saturating_mul(2), 0),
+            TINFLStatus::HasMoreOutput => {
+                let doubled = buffer.len().saturating_mul(2);
+                buffer.resize(doubled.min(MAX_BUFFER_BYTES), 0);
+            }
             TINFLStatus::NeedsMoreInput | TINFLStatus::FailedCannotMakeProgress => {
                 break Err(GZIP_TRUNCATED);
             }
@@ -599,6 +605,14 @@ pub use crate::kafka::compat::format_compression::*;
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_short_gzip_member_cannot_exceed_the_output_limit() {
+        let member = miniz_oxide::deflate::compress_to_vec(b"abc", 1);
+        let mut out = vec![0; MAX_OUTPUT_BYTES - 3];
+        assert_eq!(inflate(&member, &mut out), Ok(&[][..]));
+        assert_eq!(inflate(&member, &mut out), Err(TOO_LARGE));
+    }
 
     /// These results were observed with Kafka's own classes: 2.8.2 and 3.1.2 ignore the extra
     /// bytes, and 3.6.2 and 3.9.2 reject them.

@@ -177,8 +177,23 @@ fn with_reader<T>(
     })
 }
 
+/// Returns how many bytes decompressing a batch produces, even if its records are invalid. For zstd
+/// this is an upper bound; any other stream is decompressed to measure it.
+pub(crate) fn decompressed_size(batch: &[u8]) -> u64 {
+    let attributes = BatchHeader::new(batch).attributes().unwrap_or(0);
+    match Codec::from_id(i64::from(attributes & batch::CODEC_MASK)) {
+        None | Some(Codec::None) => 0,
+        Some(Codec::Zstd) => zstd_expansion(batch),
+        Some(codec) => {
+            let payload = batch.get(batch::HEADER..).unwrap_or(&[]);
+            let output = decompress_stream(codec, payload, CodecChecks::NEWEST);
+            num::u64_of(output.bytes.len())
+        }
+    }
+}
+
 /// Returns how many bytes decompressing a zstd batch can produce at most, or 0 for any other batch.
-pub(crate) fn zstd_expansion(batch: &[u8]) -> u64 {
+fn zstd_expansion(batch: &[u8]) -> u64 {
     match BatchHeader::new(batch).attributes() {
         Ok(attributes) if attributes & batch::CODEC_MASK == batch::ZSTD => {
             let payload = batch.get(batch::HEADER..).unwrap_or(&[]);

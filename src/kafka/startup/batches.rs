@@ -526,7 +526,7 @@ fn decoding_cost(batch: &LocatedBatchHeader, bytes: &[u8], decoded: &DecodedReco
     let payload = payload_bytes(&decoded.records);
     // A batch that fails may yield no records, but decompressing it was work too.
     if batch.is_v2() && decoded.fault.is_some() {
-        return payload.saturating_add(record::zstd_expansion(bytes));
+        return payload.saturating_add(record::decompressed_size(bytes));
     }
     payload
 }
@@ -695,4 +695,32 @@ pub(crate) fn read_small_file(file: &dyn ReadAt) -> Result<Vec<u8>, ReadError> {
     let mut bytes = vec![0; usize_of(file.size().min(MAX_BYTES))];
     file.read_exact_at(0, &mut bytes)?;
     Ok(bytes)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_compressed_batch_without_valid_records_counts_against_the_budget() {
+        let payload = snap::raw::Encoder::new()
+            .compress_vec(&[0xff; 10_000])
+            .unwrap();
+        let mut bytes = [&[0; batch::HEADER], &payload[..]].concat();
+        let length = bytes.len() as u32 - 12;
+        bytes[8..12].copy_from_slice(&length.to_be_bytes());
+        // The batch has format v2, the codec snappy and one record.
+        (bytes[16], bytes[22], bytes[60]) = (2, 2, 1);
+        let path = StorePath::new("0.log");
+        let mut reader = BatchReader::new(&bytes, &path, 0, bytes.size());
+        let Ok(Some(batch)) = reader.next() else {
+            panic!("the header is valid")
+        };
+        assert!(
+            reader
+                .records(&batch)
+                .is_ok_and(|decoded| decoded.fault.is_some())
+        );
+        assert_eq!(reader.decoded_bytes, 10_000);
+    }
 }
