@@ -45,8 +45,10 @@ pub(crate) fn plan_repair_from_replicas(
             if ids.is_some_and(|(ours, theirs)| ours != theirs) {
                 continue;
             }
-            for gap in fillable_gaps(&*target, &**source, &mut budget)? {
+            for gap in fillable_gaps(&*target, &**source, budget)? {
                 if let Some(edits) = target.edits_to_fill_gap(&gap, replica)? {
+                    let bytes = gap.entries.iter().map(|entry| entry.place.length).sum();
+                    budget = budget.saturating_sub(bytes);
                     add_filled_gap(&mut repair, &gap, edits);
                 }
             }
@@ -70,12 +72,11 @@ fn add_filled_gap(repair: &mut Repair, gap: &LogGap, edits: Vec<Edit>) {
 }
 
 /// Returns the ranges of entries that `target` lacks and `source` can supply. The search stops
-/// where the two logs diverge, and the ranges total at most `budget` bytes. Their size is
-/// subtracted from `budget`.
+/// where the two logs diverge, and the ranges total at most `budget` bytes.
 fn fillable_gaps(
     target: &dyn LogCopy,
     source: &dyn LogCopy,
-    budget: &mut u64,
+    budget: u64,
 ) -> Result<Vec<LogGap>, ReadError> {
     let info = target.replication_info();
     // Retention or compaction may rightly have removed the entries before this offset.
@@ -119,8 +120,8 @@ fn fillable_gaps(
 }
 
 /// Groups consecutive missing entries into gaps, and keeps the gaps that fit into a budget.
-struct GapCollector<'b> {
-    budget: &'b mut u64,
+struct GapCollector {
+    budget: u64,
     gaps: Vec<LogGap>,
     current: LogGap,
     current_bytes: u64,
@@ -129,8 +130,8 @@ struct GapCollector<'b> {
     may_have_forked: bool,
 }
 
-impl<'b> GapCollector<'b> {
-    fn new(budget: &'b mut u64) -> Self {
+impl GapCollector {
+    fn new(budget: u64) -> Self {
         Self {
             budget,
             gaps: Vec::new(),
@@ -143,7 +144,7 @@ impl<'b> GapCollector<'b> {
 
     fn add_missing_entry(&mut self, entry: &LogEntry) {
         self.current_bytes = self.current_bytes.saturating_add(entry.place.length);
-        if self.current_bytes <= *self.budget {
+        if self.current_bytes <= self.budget {
             self.current.entries.push(entry.clone());
         }
     }
@@ -176,7 +177,7 @@ impl<'b> GapCollector<'b> {
             && !gap.entries.is_empty()
             && let Some(budget_left) = self.budget.checked_sub(bytes)
         {
-            *self.budget = budget_left;
+            self.budget = budget_left;
             gap.next = next.cloned();
             self.gaps.push(gap);
         }
