@@ -46,6 +46,8 @@ pub struct TimerDeliveryPrediction {
     pub late: CountAndEarliestDueTime,
     /// Messages that are not due yet.
     pub waiting: CountAndEarliestDueTime,
+    /// Messages without a timer log record that were not read because of [`MAX_MESSAGES_READ`].
+    pub unexamined_count: i64,
 }
 
 /// A number of messages and the earliest of their due times.
@@ -129,15 +131,18 @@ pub fn predict_message_deliveries(
     times: DeliveryTimes,
 ) -> Result<TimerDeliveryPrediction, ReadError> {
     let mut reader = MessageReader::new(running);
-    let unrecorded =
-        find_messages_without_timer_record(timer, running, timer_log, times.delivered_before)?;
+    let gaps = uncovered_queue_ranges(timer, running, timer_log)?;
+    let unrecorded = find_messages_without_timer_record(running, &gaps, times.delivered_before)?;
     let cancelled = collect_cancelled_keys(&mut reader, timer_log, activity, &unrecorded)?;
     let mut predictor = DeliveryPredictor {
         reader,
         cancelled,
         times,
         possibly_delivered: Vec::new(),
-        prediction: TimerDeliveryPrediction::default(),
+        prediction: TimerDeliveryPrediction {
+            unexamined_count: count_beyond_read_limit(&gaps),
+            ..TimerDeliveryPrediction::default()
+        },
     };
     let dequeues = count_dequeues_by_offset(&activity.dequeued);
     for (entry, count) in dequeues.values() {
@@ -345,21 +350,28 @@ fn collect_cancelled_keys(
     Ok(cancelled)
 }
 
-/// Finds scheduled messages that the timer has already read from its queue but that have no timer
-/// log record. Only messages due at or after `since` count. There are none unless the timer log is
-/// damaged or missing. At most [`MAX_MESSAGES_READ`] messages are read.
+/// Returns how many of the queue offsets in `gaps` come after the first [`MAX_MESSAGES_READ`].
+fn count_beyond_read_limit(gaps: &[Range<i64>]) -> i64 {
+    let lengths = gaps
+        .iter()
+        .map(|gap| gap.end.saturating_sub(gap.start).max(0));
+    let total = lengths.fold(0, i64::saturating_add);
+    total.saturating_sub(MAX_MESSAGES_READ).max(0)
+}
+
+/// Finds the scheduled messages in `gaps`, the queue offsets that a damaged or missing timer log
+/// does not cover. Only messages due at or after `since` count. At most [`MAX_MESSAGES_READ`]
+/// messages are read.
 fn find_messages_without_timer_record(
-    timer: &TimerStore,
     running: &RunningBroker<'_>,
-    timer_log: &TimerLogContents,
+    gaps: &[Range<i64>],
     since: i64,
 ) -> Result<Vec<TimerEntry>, ReadError> {
     const NO_FLAGS: i32 = 0;
-    let gaps = uncovered_queue_ranges(timer, running, timer_log)?;
     let mut reader = MessageReader::new(running);
     let mut unrecorded = Vec::new();
     let max_messages = usize_of(pos_of(MAX_MESSAGES_READ));
-    for queue_offset in gaps.into_iter().flatten().take(max_messages) {
+    for queue_offset in gaps.iter().cloned().flatten().take(max_messages) {
         if let Some(queue_entry) = running.unit(TIMER_TOPIC, TIMER_QUEUE, queue_offset)?
             && let Some(message) = reader.read(queue_entry)?
             && let Some(due) = message.due
@@ -492,4 +504,18 @@ fn first_file_with_copies(
         }
     }
     Ok(Some(scan_start))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_read_limit_applies_to_all_gaps_together() {
+        assert_eq!(count_beyond_read_limit(&[0..5, 10..20]), 0);
+        assert_eq!(
+            count_beyond_read_limit(&[0..5, 10..10 + MAX_MESSAGES_READ]),
+            5
+        );
+    }
 }

@@ -140,7 +140,10 @@ pub fn delivery_notes(
     given_startup_time: Option<i64>,
 ) -> Vec<Finding> {
     let mut findings = Vec::new();
-    let unexamined = activity.reenqueued.unexamined_count;
+    let unexamined = activity
+        .reenqueued
+        .unexamined_count
+        .saturating_add(prediction.unexamined_count);
     if unexamined > 0 {
         let facts = facts! { messages = unexamined, looked = MAX_MESSAGES_READ };
         findings.push(wheel_note(ids::TIMER_MORE, facts));
