@@ -92,7 +92,8 @@ pub struct ExportSummary {
     pub refetched: u64,
     /// Lost user messages that are not intact. They are counted only if lost messages are selected.
     pub destroyed: u64,
-    /// Selected messages that have a valid checksum, but could not be decompressed or decoded.
+    /// Selected messages that have a valid checksum, but could not be decompressed or decoded. For
+    /// a Kafka batch of which only a part is selected, this is an estimate.
     #[serde(default)]
     pub undecoded: u64,
     /// Damaged parts of the log that were skipped. They are counted only if all messages are

@@ -409,8 +409,8 @@ impl Exporter<'_> {
         (self.progress)(self.read_progress);
     }
 
-    /// Exports the selected records of one batch that are not `exported` yet, and counts those that
-    /// cannot be decoded.
+    /// Exports the selected records of one batch that are not `exported` yet. The offsets of
+    /// undecodable records are unknown, so all of them are counted if the last offset is pending.
     fn export_batch(
         &mut self,
         source: &SegmentsToExport<'_>,

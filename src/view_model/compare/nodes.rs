@@ -95,7 +95,8 @@ fn describe_takeover_cost(
 }
 
 /// Describes what the second node in `names` loses from its log by following the first node, or why
-/// it cannot follow. Returns `None` if it keeps its entire log.
+/// it cannot follow. A node without epochs gets a warning that the logs are not compared. Only
+/// [`SlaveTruncationAction::KeepsAll`] gives `None`.
 fn describe_cost_of_following(
     follower: SlaveTruncationAction,
     names: (&str, &str),
