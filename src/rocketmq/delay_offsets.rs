@@ -2,16 +2,16 @@
 //! that corrects the file.
 //!
 //! The broker delivers each delay level in order, and stores a delivered message again under its
-//! real topic with the same `UNIQ_KEY`. The right offset of a level is therefore the one after the
-//! last message that has such a copy. Finding it takes a scan of the log, so the scan is made only
-//! for levels whose stored offset is implausible.
+//! real topic with the same id and content. The right offset of a level is therefore the one after
+//! the last message that has such a copy. Finding it takes a scan of the log, so the scan is made
+//! only for levels whose stored offset is implausible.
 //!
 //! Source: `ScheduleMessageService#executeOnTimeUp`, `#correctDelayOffset` (since 4.9.2).
 
+use super::analysis::losses::identity::{MessageForm, WaitingMessages};
 use super::analysis::losses::records::{self, RecordDetail, ScanItem};
 use super::contents::running::RunningBroker;
 use super::early_delivery;
-use super::format::message::property_value;
 use super::format::{layout, topics};
 use super::options::Settings;
 use super::redelivery::are_delay_offsets_lost;
@@ -185,24 +185,23 @@ fn derive_delay_offsets_from_log(
     // A queue has no offset until the scan reaches its first message.
     let mut next_offsets: BTreeMap<i32, Option<i64>> =
         queue_ids.iter().map(|&id| (id, None)).collect_btree();
-    // Delivery stores a copy with the same `UNIQ_KEY` in the real topic. This map holds the queue
-    // id and offset of each delayed message whose copy has not been seen yet.
-    let mut waiting: BTreeMap<Vec<u8>, (i32, i64)> = BTreeMap::new();
+    // This holds the queue id and offset of each delayed message whose copy has not been seen yet.
+    let mut waiting = WaitingMessages::<(i32, i64)>::default();
     records::scan_log(original, RecordDetail::Fields, &mut |item| {
         let ScanItem::Record(record) = item else {
             return Ok(());
         };
-        let key = property_value(record.properties, "UNIQ_KEY");
         if record.is_in_topic(topics::SCHEDULE) {
             let (queue_id, offset) = (record.stored.queue_id, record.stored.queue_offset);
-            let Some(next_offset) = next_offsets.get_mut(&queue_id) else {
-                return Ok(());
-            };
-            next_offset.get_or_insert(offset);
-            if let Some(key) = key {
-                waiting.insert(key.to_vec(), (queue_id, offset));
+            if let Some(next_offset) = next_offsets.get_mut(&queue_id) {
+                next_offset.get_or_insert(offset);
             }
-        } else if let Some((queue_id, delivered)) = key.and_then(|key| waiting.remove(key))
+            // Other levels are tracked too, so that their copies are not credited to these.
+            if let Some(form) = MessageForm::of(&record) {
+                waiting.insert(form, record.offset, (queue_id, offset));
+            }
+        } else if let Some(form) = MessageForm::of(&record)
+            && let Some((queue_id, delivered)) = waiting.take_predecessor(&form)
             && let Some(Some(next_offset)) = next_offsets.get_mut(&queue_id)
         {
             *next_offset = delivered.saturating_add(1).max(*next_offset);

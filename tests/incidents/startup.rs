@@ -64,6 +64,20 @@ fn a_delay_offset_after_its_queue_is_set_to_the_last_delivery() {
     }
 }
 
+/// The fifth delayed message gets the id of the fourth, so that the log has no copy of it.
+#[test]
+fn a_delivery_is_not_credited_to_another_delayed_message_with_the_same_id() {
+    let store = store_of("rocketmq-delay-offset-beyond-its-queue", "4.9.7");
+    let path = store.store.join("commitlog/00000000000000000000");
+    let mut log = fs::read(&path).unwrap();
+    let [fourth, fifth] =
+        [4772, 5179].map(|at| at + memchr::memmem::find(&log[at..], b"UNIQ_KEY").unwrap());
+    log.copy_within(fourth..fourth + "UNIQ_KEY=".len() + 32, fifth);
+    fs::write(path, log).unwrap();
+    let ahead = finding(&json(&store, "check"), "delay-offset-ahead").unwrap();
+    assert_eq!(ahead["facts"]["right"], 4);
+}
+
 /// Without the file, the broker delivers every delayed message again.
 #[test]
 fn lost_delay_offsets_are_written_from_the_log() {

@@ -2,8 +2,9 @@
 //! decisions its filler records must replace.
 
 use crate::recovery::result::losses::Loss;
+use crate::rocketmq::analysis::losses::identity::{MessageForm, StagedKey, WaitingMessages};
 use crate::rocketmq::analysis::losses::records::Record;
-use crate::rocketmq::format::message::{self, Transaction, property_value};
+use crate::rocketmq::format::message::{self, Transaction};
 use crate::rocketmq::format::topics;
 use crate::sort::StableSort;
 use std::collections::BTreeMap;
@@ -81,9 +82,10 @@ impl<'l> LostMessagesWithoutLogOffset<'l> {
 /// them a second time.
 #[derive(Default)]
 pub(super) struct CommittedTransactions {
-    /// The queue offset of each undecided half message, by `UNIQ_KEY`.
-    halves: BTreeMap<Vec<u8>, i64>,
-    keys: BTreeMap<i64, Vec<u8>>,
+    /// The queue offset of each undecided half message.
+    halves: WaitingMessages<i64>,
+    /// The keys of `halves`, by queue offset.
+    keys: BTreeMap<i64, StagedKey>,
     /// The commit log offset of the committed message, by the queue offset of its half message.
     committed: BTreeMap<i64, i64>,
 }
@@ -92,7 +94,6 @@ impl CommittedTransactions {
     /// Tracks half messages, commits and op records. Must be called in log order for every intact
     /// record.
     pub fn observe(&mut self, record: &Record<'_>) {
-        let key = || property_value(record.properties, "UNIQ_KEY");
         if record.is_in_topic(topics::OP) {
             for offset in topics::parse_resolved_half_offsets(record.body()) {
                 self.committed.remove(&offset);
@@ -101,12 +102,16 @@ impl CommittedTransactions {
                     .and_then(|key| self.halves.remove(&key));
             }
         } else if record.is_in_topic(topics::HALF) {
-            if let Some(key) = key() {
-                self.halves.insert(key.to_vec(), record.stored.queue_offset);
-                self.keys.insert(record.stored.queue_offset, key.to_vec());
+            if let Some(form) = MessageForm::of(record) {
+                // A transaction check stores the half message again, which replaces the first.
+                self.halves.take_predecessor(&form);
+                let queue_offset = record.stored.queue_offset;
+                let key = self.halves.insert(form, record.offset, queue_offset);
+                self.keys.insert(queue_offset, key);
             }
         } else if message::transaction(record.stored.sys_flag) == Transaction::Commit
-            && let Some(half) = key().and_then(|key| self.halves.remove(key))
+            && let Some(form) = MessageForm::of(record)
+            && let Some(half) = self.halves.take_predecessor(&form)
         {
             self.committed.insert(half, record.offset);
         }
@@ -126,5 +131,47 @@ impl CommittedTransactions {
             .collect();
         self.committed.retain(|half, _| !halves.contains(half));
         halves
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::recovery::Location;
+    use crate::rocketmq::analysis::losses::records::StoredHeaderFields;
+    use crate::store::StorePath;
+
+    #[test]
+    fn a_commit_decides_the_half_message_with_its_content_among_those_with_its_id() {
+        const COMMIT: i32 = 8;
+        let records = [
+            (topics::HALF, 0, 111),
+            (topics::HALF, 0, 222),
+            ("Orders", COMMIT, 111),
+        ];
+        let mut transactions = CommittedTransactions::default();
+        for (offset, (topic, sys_flag, body_crc)) in (0..).zip(records) {
+            transactions.observe(&Record {
+                place: Location::whole(&StorePath::new("log"), 0),
+                offset,
+                size: 1,
+                bytes: &[],
+                stored: StoredHeaderFields {
+                    body_crc,
+                    queue_id: 0,
+                    queue_offset: offset,
+                    physical_offset: offset,
+                    sys_flag,
+                },
+                store_timestamp: None,
+                topic: Some(topic.as_bytes()),
+                properties: b"UNIQ_KEY\x01A\x02REAL_TOPIC\x01Orders\x02",
+                has_valid_lengths: true,
+                has_intact_body: true,
+                has_valid_ports: true,
+                body_crc,
+            });
+        }
+        assert_eq!(transactions.take_before(3, 3), [0]);
     }
 }
