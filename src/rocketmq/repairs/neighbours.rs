@@ -2,7 +2,7 @@
 //! decisions its filler records must replace.
 
 use crate::recovery::result::losses::Loss;
-use crate::rocketmq::analysis::losses::identity::{MessageForm, StagedKey, WaitingMessages};
+use crate::rocketmq::analysis::losses::identity::MessageForm;
 use crate::rocketmq::analysis::losses::records::Record;
 use crate::rocketmq::format::message::{self, Transaction};
 use crate::rocketmq::format::topics;
@@ -82,10 +82,11 @@ impl<'l> LostMessagesWithoutLogOffset<'l> {
 /// them a second time.
 #[derive(Default)]
 pub(super) struct CommittedTransactions {
-    /// The queue offset of each undecided half message.
-    halves: WaitingMessages<i64>,
+    /// The queue offset of each undecided half message, by [`MessageForm::id`]. A retried send or a
+    /// transaction check stores an equal half message, and the newest one is then committed.
+    halves: BTreeMap<u64, i64>,
     /// The keys of `halves`, by queue offset.
-    keys: BTreeMap<i64, StagedKey>,
+    keys: BTreeMap<i64, u64>,
     /// The commit log offset of the committed message, by the queue offset of its half message.
     committed: BTreeMap<i64, i64>,
 }
@@ -94,6 +95,7 @@ impl CommittedTransactions {
     /// Tracks half messages, commits and op records. Must be called in log order for every intact
     /// record.
     pub fn observe(&mut self, record: &Record<'_>) {
+        let key = || MessageForm::of(record).map(|form| form.id());
         if record.is_in_topic(topics::OP) {
             for offset in topics::parse_resolved_half_offsets(record.body()) {
                 self.committed.remove(&offset);
@@ -102,16 +104,12 @@ impl CommittedTransactions {
                     .and_then(|key| self.halves.remove(&key));
             }
         } else if record.is_in_topic(topics::HALF) {
-            if let Some(form) = MessageForm::of(record) {
-                // A transaction check stores the half message again, which replaces the first.
-                self.halves.take_predecessor(&form);
-                let queue_offset = record.stored.queue_offset;
-                let key = self.halves.insert(form, record.offset, queue_offset);
-                self.keys.insert(queue_offset, key);
+            if let Some(key) = key() {
+                self.halves.insert(key, record.stored.queue_offset);
+                self.keys.insert(record.stored.queue_offset, key);
             }
         } else if message::transaction(record.stored.sys_flag) == Transaction::Commit
-            && let Some(form) = MessageForm::of(record)
-            && let Some(half) = self.halves.take_predecessor(&form)
+            && let Some(half) = key().and_then(|key| self.halves.remove(&key))
         {
             self.committed.insert(half, record.offset);
         }
@@ -142,9 +140,10 @@ mod tests {
     use crate::store::StorePath;
 
     #[test]
-    fn a_commit_decides_the_half_message_with_its_content_among_those_with_its_id() {
+    fn a_commit_decides_the_newest_half_message_with_its_id_and_content() {
         const COMMIT: i32 = 8;
         let records = [
+            (topics::HALF, 0, 111),
             (topics::HALF, 0, 111),
             (topics::HALF, 0, 222),
             ("Orders", COMMIT, 111),
@@ -172,6 +171,6 @@ mod tests {
                 body_crc,
             });
         }
-        assert_eq!(transactions.take_before(3, 3), [0]);
+        assert_eq!(transactions.take_before(4, 4), [1]);
     }
 }
