@@ -32,7 +32,12 @@ const DATA_CAPACITY_BYTES: u64 = 64 << 20;
 /// The capacity for the bytes of files whose data does not fit. Every trial reads the same few
 /// ranges of these: the damage and the edits.
 const EXCERPT_CAPACITY_BYTES: u64 = 16 << 20;
-const SCAN_CAPACITY_BYTES: u64 = 128 << 20;
+/// The capacity for the output of scans, which a temporary file extends where there is one.
+const SCAN_CAPACITY_BYTES: u64 = if TEMP_FILE.is_some() {
+    80 << 20
+} else {
+    128 << 20
+};
 
 /// The remaining cache memory, in bytes, that the files of one store share. Nothing is evicted:
 /// every recovery reads the files in the same order, so eviction would drop each byte before its

@@ -1,8 +1,10 @@
 //! Keeps the output of recorded scans within a memory budget.
 //!
-//! Output is kept as it is while there is room, because every trial reads it again. After that the
-//! oldest output is compressed, which saves about three quarters, because topics and properties
-//! repeat from record to record. When that is not enough, further output goes to a temporary file.
+//! Output is kept as it is while there is room, because trials read it again. Further output goes
+//! to a temporary file. It is compressed, which saves about three quarters, because topics and
+//! properties repeat from record to record. Without such a file, the oldest output in memory is
+//! compressed to make room.
+//!
 //! Output that cannot be kept or read back costs only time, because the log is then scanned again.
 
 use super::MemoryBudget;
@@ -19,10 +21,13 @@ const RESULT_OVERHEAD_BYTES: u64 = 128;
 const MAX_SPILLED_BYTES: u64 = 1 << 30;
 /// The limit on the number of results in the temporary file, each of which takes a little memory.
 const MAX_SPILLED_RESULTS: u64 = 128 << 10;
+/// The memory for totals. A GiB of log with eight queues needs about 3 MiB.
+const MAX_TOTALS_BYTES: u64 = 24 << 20;
 
 /// The memory that the recorded scans of one store share.
 pub(super) struct ScanMemory {
     pub budget: MemoryBudget,
+    pub totals_budget: MemoryBudget,
     /// The output that has not been compressed yet, oldest first.
     plain: RefCell<VecDeque<RecordedNotes>>,
     /// `None` if the host has no temporary files, or if the file is full or has failed.
@@ -65,6 +70,7 @@ impl ScanMemory {
         });
         Self {
             budget: MemoryBudget(capacity.into()),
+            totals_budget: MemoryBudget(MAX_TOTALS_BYTES.into()),
             plain: RefCell::default(),
             spill: spill.into(),
         }
@@ -75,10 +81,10 @@ impl ScanMemory {
         let needed = u64_of(notes.len()).saturating_add(RESULT_OVERHEAD_BYTES);
         let mut plain = self.plain.borrow_mut();
         while !self.budget.try_reserve_bytes(needed) {
-            let Some(oldest) = plain.pop_front() else {
-                return self.spill(notes);
-            };
-            self.budget.release_bytes(oldest.compress());
+            if let Some(spilled) = self.spill(notes) {
+                return Some(spilled);
+            }
+            self.budget.release_bytes(plain.pop_front()?.compress());
         }
         let kept = RecordedNotes::new(StoredBytes::Plain(notes.into()));
         plain.push_back(kept.clone());
@@ -163,7 +169,7 @@ mod tests {
     }
 
     #[test]
-    fn output_is_compressed_to_make_room_and_then_goes_to_a_temporary_file_if_there_is_one() {
+    fn further_output_goes_to_a_temporary_file_or_else_is_compressed() {
         let in_memory = count_kept(None);
         assert!((50..200).contains(&in_memory), "{in_memory}");
         assert_eq!(count_kept(crate::store::TEMP_FILE), 1000);
