@@ -1,7 +1,7 @@
 //! The trait for positioned reads, which hides whether a file is in memory, on disk or a `Blob` in
 //! a browser.
 
-use super::stripes::{ScanTask, StripeResults};
+use super::stripes::{RecordTotals, ScanTask, StripeResults, TotalsKind};
 use crate::decode::num::{u64_of, usize_of};
 use serde::{Deserialize, Serialize};
 use std::ffi::OsStr;
@@ -25,6 +25,13 @@ pub trait ReadAt {
     /// no workers that are worth starting.
     fn start_parallel_scan(&self, task: ScanTask) -> Option<StripeResults> {
         self.crew(task)
+    }
+
+    /// Returns the totals of the range of records that starts at `offset`, if an earlier scan has
+    /// recorded such a range. It never reads the file.
+    #[doc(hidden)]
+    fn cached_totals_at(&self, _offset: u64, _kind: &TotalsKind) -> Option<Rc<dyn RecordTotals>> {
+        None
     }
 
     /// Returns the first offset at or after `offset` that may contain data, so that holes need not
@@ -177,6 +184,10 @@ impl ReadAt for Rc<dyn ReadAt> {
 
     fn start_parallel_scan(&self, task: ScanTask) -> Option<StripeResults> {
         (**self).start_parallel_scan(task)
+    }
+
+    fn cached_totals_at(&self, offset: u64, kind: &TotalsKind) -> Option<Rc<dyn RecordTotals>> {
+        (**self).cached_totals_at(offset, kind)
     }
 
     fn data_from(&self, offset: u64) -> Option<u64> {

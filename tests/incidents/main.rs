@@ -36,6 +36,7 @@ mod replicas;
 #[cfg(unix)]
 mod rocketmq_history;
 #[cfg(unix)]
+mod run_totals;
 mod salvage;
 mod scratch;
 mod screen;

@@ -8,7 +8,7 @@ use std::io::{BufWriter, Write};
 use std::path::Path;
 
 const LOG_MIB: u64 = 128;
-const QUEUES: u64 = 8;
+pub const QUEUES: u64 = 8;
 
 fn assert_passes(store: &Path, commands: &[&str], limit: f64) {
     for command in commands {
@@ -17,33 +17,59 @@ fn assert_passes(store: &Path, commands: &[&str], limit: f64) {
     }
 }
 
-fn message(number: u64, offset: u64) -> Vec<u8> {
-    let body = number.to_be_bytes().repeat(106);
-    let properties = format!("KEYS\x01k{number:09}\x02UNIQ_KEY\x01{number:032X}\x02");
-    let size = 97 + body.len() + properties.len();
-    let time = (1_798_200_000_000 + number).to_be_bytes();
-    let host = [127, 0, 0, 1, 0, 0, 42, 159];
-    [
-        &(size as u32).to_be_bytes()[..],
-        &0xdaa3_20a7u32.to_be_bytes(),
-        &(crc32fast::hash(&body) & 0x7fff_ffff).to_be_bytes(),
-        &((number % QUEUES) as u32).to_be_bytes(),
-        &[0; 4],
-        &(number / QUEUES).to_be_bytes(),
-        &offset.to_be_bytes(),
-        &[0; 4],
-        &time,
-        &host,
-        &time,
-        &host,
-        &[0; 12],
-        &(body.len() as u32).to_be_bytes(),
-        &body,
-        b"\x06Orders",
-        &(properties.len() as u16).to_be_bytes(),
-        properties.as_bytes(),
-    ]
-    .concat()
+/// The fields in which the tests' RocketMQ messages differ.
+pub struct Message {
+    pub queue: u32,
+    pub queue_offset: u64,
+    pub log_offset: u64,
+    pub sys_flag: u32,
+    pub time: u64,
+    pub body: Vec<u8>,
+    pub properties: String,
+}
+
+impl Message {
+    pub fn numbered(number: u64, log_offset: u64) -> Self {
+        Self {
+            queue: (number % QUEUES) as u32,
+            queue_offset: number / QUEUES,
+            log_offset,
+            sys_flag: 0,
+            time: 1_798_200_000_000 + number,
+            body: number.to_be_bytes().repeat(106),
+            properties: format!("KEYS\x01k{number:09}\x02UNIQ_KEY\x01{number:032X}\x02"),
+        }
+    }
+
+    pub fn encode(&self) -> Vec<u8> {
+        let Self {
+            body, properties, ..
+        } = self;
+        let size = 97 + body.len() + properties.len();
+        let time = self.time.to_be_bytes();
+        let host = [127, 0, 0, 1, 0, 0, 42, 159];
+        [
+            &(size as u32).to_be_bytes()[..],
+            &0xdaa3_20a7u32.to_be_bytes(),
+            &(crc32fast::hash(body) & 0x7fff_ffff).to_be_bytes(),
+            &self.queue.to_be_bytes(),
+            &[0; 4],
+            &self.queue_offset.to_be_bytes(),
+            &self.log_offset.to_be_bytes(),
+            &self.sys_flag.to_be_bytes(),
+            &time,
+            &host,
+            &time,
+            &host,
+            &[0; 12],
+            &(body.len() as u32).to_be_bytes(),
+            body,
+            b"\x06Orders",
+            &(properties.len() as u16).to_be_bytes(),
+            properties.as_bytes(),
+        ]
+        .concat()
+    }
 }
 
 /// Writes a store as `kill -9` leaves it, with default file sizes and no index.
@@ -60,7 +86,7 @@ fn write_rocketmq_store(store: &Path) {
     let mut queues: Vec<_> = (0..QUEUES).map(queue).collect();
     let (mut number, mut offset) = (0, 0u64);
     while offset < LOG_MIB << 20 {
-        let message = message(number, offset);
+        let message = Message::numbered(number, offset).encode();
         let entry = [&offset.to_be_bytes()[..], &message[..4], &[0; 8]].concat();
         log.write_all(&message).unwrap();
         queues[(number % QUEUES) as usize]

@@ -98,23 +98,18 @@ impl<R> PendingLogLines<R> {
     /// every message.
     #[inline]
     pub fn add(&mut self, row: &'static LogTemplate<R>, values: impl FnOnce() -> Facts) {
-        if !self.count_if_repeated(row) {
-            self.push_line(row, &values());
+        match self.repeat_counter(row) {
+            Some(repeats) => *repeats = repeats.saturating_add(1),
+            None => self.push_line(row, &values()),
         }
     }
 
-    /// If enough lines with this template are already kept, counts the line as a repeat and returns
-    /// true. Otherwise returns false.
-    fn count_if_repeated(&mut self, row: &'static LogTemplate<R>) -> bool {
-        let of_wording =
-            |(known, _): &&mut (&'static LogTemplate<R>, LogLine)| std::ptr::eq(*known, row);
-        let mut alike = self.lines.iter_mut().filter(of_wording);
-        let last = alike.nth(MAX_REPEATS.saturating_sub(1));
-        if let Some((_, last)) = last {
-            last.more = last.more.saturating_add(1);
-            return true;
-        }
-        false
+    /// Returns the count of further lines with this template, if enough of them are already kept.
+    pub(crate) fn repeat_counter(&mut self, row: &'static LogTemplate<R>) -> Option<&mut u64> {
+        let lines = self.lines.iter_mut();
+        let mut alike = lines.filter(|(known, _)| std::ptr::eq(*known, row));
+        let (_, last) = alike.nth(MAX_REPEATS.saturating_sub(1))?;
+        Some(&mut last.more)
     }
 
     fn push_line(&mut self, row: &'static LogTemplate<R>, values: &Facts) {

@@ -5,11 +5,12 @@
 
 use crate::broker::RecoveryResult;
 use crate::decode::Cursor;
-use crate::decode::num::{long_of, pos_of, usize_of};
+use crate::decode::num::{long_of, pos_of, u64_of, usize_of};
 use crate::recovery::Outcome;
+use crate::rocketmq::analysis::losses::entry_index::{ENTRY_BYTES, parse_message_entry};
 use crate::rocketmq::analysis::losses::{self, records};
 use crate::rocketmq::contents::running::BrokerStateAfterStartup;
-use crate::rocketmq::format::consume_queue::{self, UNIT_U64, Unit};
+use crate::rocketmq::format::consume_queue::UNIT_U64;
 use crate::rocketmq::format::message::{self, BLANK_MAGIC};
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
@@ -68,7 +69,7 @@ fn queued_bytes_by_log_file(
     outcome: &Outcome,
     log_files: &[(i64, StorePath)],
 ) -> Result<BTreeMap<i64, i64>, ReadError> {
-    let mut queued_bytes = log_files.iter().map(|(start, _)| (*start, 0)).collect();
+    let mut queued_bytes: Vec<_> = log_files.iter().map(|(start, _)| (*start, 0)).collect();
     let write_positions = losses::write_position_by_file(outcome);
     for (path, ..) in losses::queue_files(recovered) {
         if let (Some(file), Some(written)) = (recovered.get(&path), write_positions.get(&path)) {
@@ -76,29 +77,30 @@ fn queued_bytes_by_log_file(
                 .map_err(|error| error.in_file(path.as_str()))?;
         }
     }
-    Ok(queued_bytes)
+    Ok(queued_bytes.into_iter().collect())
 }
 
 /// Adds the message size in each entry of a queue file to the total in `queued_bytes` for the
-/// commit log file that the entry points into.
+/// commit log file that the entry points into. The totals are sorted by the file's start offset.
 fn sum_message_sizes_per_file(
     queue: &dyn ReadAt,
     written: u64,
-    queued_bytes: &mut BTreeMap<i64, i64>,
+    queued_bytes: &mut [(i64, i64)],
 ) -> Result<(), ReadError> {
     let mut window = ReadWindow::growing(queue);
-    for at in (0..written).step_by(usize_of(UNIT_U64)) {
-        let unit = consume_queue::parse_queue_entry(
-            &mut Cursor::whole(window.bytes_at(at, usize_of(UNIT_U64))?),
-            &mut (),
-        );
-        if let Some(unit) = unit
-            .ok()
-            .filter(|unit| unit.is_valid() && *unit != Unit::BLANK)
-            && let Some((_, bytes)) = queued_bytes.range_mut(..=unit.offset).next_back()
-        {
-            *bytes = bytes.saturating_add(unit.size.into());
+    let end = written.min(queue.size());
+    let mut position = 0u64;
+    while position.saturating_add(UNIT_U64) <= end {
+        let buffered = window.bytes_at(position, ENTRY_BYTES)?;
+        let left = usize_of(end.saturating_sub(position));
+        let (entries, _) = buffered.get(..left).unwrap_or(buffered).as_chunks();
+        for entry in entries.iter().filter_map(parse_message_entry) {
+            let files_before = queued_bytes.partition_point(|(start, _)| *start <= entry.offset);
+            if let Some([.., (_, bytes)]) = queued_bytes.get_mut(..files_before) {
+                *bytes = bytes.saturating_add(entry.size.into());
+            }
         }
+        position = position.saturating_add(u64_of(size_of_val(entries)));
     }
     Ok(())
 }

@@ -16,6 +16,7 @@ use crate::rocketmq::startup::record::summary::{
 };
 use crate::rocketmq::startup::recover::ScannedFile;
 use crate::store::find::end_of_data;
+use crate::store::stripes::RecordTotals as _;
 use crate::store::{ReadAt, ReadError, ReadWindow, StorePath};
 
 /// The byte totals of the log, with the ranges that are truncated or skipped.
@@ -210,9 +211,9 @@ impl TailTotals {
         ledger.update_total_message_count();
     }
 
-    fn add_message(&mut self, len: u64) {
+    fn add_messages(&mut self, count: u64, len: u64) {
         self.readable_bytes = self.readable_bytes.saturating_add(len);
-        self.messages = self.messages.saturating_add(1);
+        self.messages = self.messages.saturating_add(count);
     }
 
     /// Counts an unreadable range that begins with a record of the given class.
@@ -257,6 +258,12 @@ fn classify_tail(
     let mut in_unreadable_range = false;
     while position < written_end {
         let offset = log_offset(position);
+        if let Some(run) = summaries.run_at(position, offset) {
+            totals.add_messages(run.messages, run.record_bytes());
+            position = position.saturating_add(run.record_bytes());
+            in_unreadable_range = false;
+            continue;
+        }
         // A summary of the record, if there is one, saves reading it again.
         let summary = summaries.at(position);
         let class = match summary.and_then(|summary| intact_len(summary, offset)) {
@@ -266,7 +273,7 @@ fn classify_tail(
         };
         match class {
             RecordClass::Intact { len } => {
-                totals.add_message(len);
+                totals.add_messages(1, len);
                 position = position.saturating_add(len);
                 in_unreadable_range = false;
             }

@@ -130,7 +130,8 @@ fn survey_log<'l>(
     let mut commits = CommittedTransactions::default();
     let has_lost_ops = lost.iter().any(|loss| loss.topic == topics::OP);
     let mut upcoming = located.iter().peekable();
-    let damaged_ranges = find_damaged_ranges(store, with_property_crc, &mut |record| {
+    let needs_records = has_lost_ops || !unlocated.is_empty();
+    let mut observe = |record: &Record<'_>| {
         // Known messages must be passed in log order, so the lost ones before this record go first.
         while let Some((offset, loss)) = upcoming.next_if(|(offset, _)| **offset < record.offset) {
             let queue = QueueFields::of_loss(loss);
@@ -155,7 +156,12 @@ fn survey_log<'l>(
         if has_lost_ops {
             commits.observe(record);
         }
-    })?;
+    };
+    let damaged_ranges = find_damaged_ranges(
+        store,
+        with_property_crc,
+        needs_records.then_some(&mut observe),
+    )?;
     Ok(LogSurvey {
         damaged_ranges,
         unlocated: unlocated.into_ranges(),
@@ -229,11 +235,17 @@ fn create_missing_files(store: &Store) -> Vec<Edit> {
 fn find_damaged_ranges(
     store: &Store,
     with_property_crc: bool,
-    visit: &mut dyn FnMut(&Record<'_>),
+    mut visit: Option<&mut dyn FnMut(&Record<'_>)>,
 ) -> Result<Vec<DamagedRange>, ReadError> {
     let mut collector = DamageCollector {
         files: records::commit_log_files(store),
         ..DamageCollector::default()
+    };
+    let skips_runs = visit.is_none() && !with_property_crc;
+    let mut visit = |record: &Record<'_>| {
+        if let Some(visit) = &mut visit {
+            visit(record);
+        }
     };
     let detail = RecordDetail::BytesForRepair { with_property_crc };
     records::scan_log(store, detail, &mut |item| {
@@ -248,7 +260,7 @@ fn find_damaged_ranges(
                 if record.is_readable() && !record::is_rejected(&record, with_property_crc) =>
             {
                 visit(&record);
-                collector.add_intact(&record);
+                collector.add_intact(record.store_timestamp);
             }
             ScanItem::Record(record) => {
                 let restored =
@@ -262,6 +274,11 @@ fn find_damaged_ranges(
                 }
                 collector.add_damage(record.offset..record.end(), condition);
             }
+            ScanItem::Run { totals, skip } if skips_runs => {
+                *skip = true;
+                collector.add_intact(Some(totals.last_store_ms));
+            }
+            ScanItem::Run { .. } => {}
             ScanItem::Corrupt(range) => collector.add_damage(range, RecordCondition::DESTROYED),
         }
         Ok(())
@@ -308,9 +325,9 @@ impl DamageCollector {
         self.files.get(next_file.checked_sub(1)?)
     }
 
-    fn add_intact(&mut self, record: &Record<'_>) {
+    fn add_intact(&mut self, store_timestamp: Option<i64>) {
         self.needed_range_count = self.ranges.len();
-        self.store_timestamp = record.store_timestamp.unwrap_or(self.store_timestamp);
+        self.store_timestamp = store_timestamp.unwrap_or(self.store_timestamp);
     }
 
     /// Adds the log offsets of a damaged record as a separate range. A range that is too short for

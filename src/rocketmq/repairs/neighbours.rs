@@ -68,6 +68,11 @@ impl<'l> LostMessagesWithoutLogOffset<'l> {
         gaps.last = offset;
     }
 
+    /// Returns true if there is no such message.
+    pub fn is_empty(&self) -> bool {
+        self.queues.is_empty()
+    }
+
     /// Returns each lost message with the log range in which it must have been, sorted by the end
     /// of the range. Each queue's messages stay in order.
     pub fn into_ranges(self) -> Vec<(Range<i64>, &'l Loss)> {

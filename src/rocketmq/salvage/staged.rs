@@ -87,6 +87,7 @@ impl StagedMessages {
                 }
                 ScanItem::Record(record) => scanner.add_destroyed(record.offset..record.end()),
                 ScanItem::Corrupt(range) => scanner.add_destroyed(range),
+                ScanItem::Run { .. } => {}
             }
             Ok(())
         })?;

@@ -254,9 +254,20 @@ fn find_store_time_regression(
     // following every queue.
     let mut previous_ms = None;
     let mut steps_back = false;
-    for_each_intact_record(store, start, &mut |_, time_ms, _| {
-        steps_back |= previous_ms.is_some_and(|previous_ms| time_ms < previous_ms);
-        previous_ms = Some(time_ms);
+    records::scan_log_from(store, start, RecordDetail::Fields, &mut |item| {
+        let times = match item {
+            ScanItem::Record(record) => trusted_store_time(&record).map(|time| (time, time)),
+            ScanItem::Run { totals, skip } => {
+                *skip = true;
+                Some((totals.first_store_ms, totals.last_store_ms))
+            }
+            ScanItem::Corrupt(_) => None,
+        };
+        if let Some((first_ms, last_ms)) = times {
+            steps_back |= previous_ms.is_some_and(|previous_ms| first_ms < previous_ms);
+            previous_ms = Some(last_ms);
+        }
+        Ok(())
     })?;
     let has_records = previous_ms.is_some();
     let regression = if steps_back {
@@ -317,21 +328,25 @@ pub(super) fn for_each_intact_record(
     visit: &mut dyn FnMut(&Record<'_>, i64, bool),
 ) -> Result<(), ReadError> {
     let mut follows_damage = false;
-    records::scan_log_from(store, start, RecordDetail::Fields, &mut |piece| {
-        match piece {
-            ScanItem::Record(record) if message::is_repair_filler(record.stored.sys_flag) => {
-                follows_damage = true
-            }
-            ScanItem::Record(record)
-                if is_intact(&record)
-                    && record.stored.physical_offset == record.offset
-                    && let Some(time_ms) =
-                        record.store_timestamp.filter(|time_ms| *time_ms > 0) =>
-            {
-                visit(&record, time_ms, std::mem::take(&mut follows_damage));
-            }
-            _ => follows_damage = true,
+    records::scan_log_from(store, start, RecordDetail::Fields, &mut |item| {
+        match item {
+            ScanItem::Record(record) => match trusted_store_time(&record) {
+                Some(time_ms) => visit(&record, time_ms, std::mem::take(&mut follows_damage)),
+                None => follows_damage = true,
+            },
+            ScanItem::Corrupt(_) => follows_damage = true,
+            ScanItem::Run { .. } => {}
         }
         Ok(())
     })
+}
+
+/// Returns the store time of an intact record that a broker wrote at this offset.
+fn trusted_store_time(record: &Record<'_>) -> Option<i64> {
+    let is_trusted = is_intact(record)
+        && !message::is_repair_filler(record.stored.sys_flag)
+        && record.stored.physical_offset == record.offset;
+    record
+        .store_timestamp
+        .filter(|time_ms| is_trusted && *time_ms > 0)
 }

@@ -44,13 +44,19 @@ impl DispatchEffectsSinceLastStep {
     /// of its own. The count is attached to the next step.
     #[inline]
     pub fn count_rule_application(&mut self, rule: &'static Rule) {
+        self.count_rule_applications(rule, 1);
+    }
+
+    /// Like [`Self::count_rule_application`], for one or more occurrences.
+    #[inline]
+    pub fn count_rule_applications(&mut self, rule: &'static Rule, times: u64) {
         match self
             .tally
             .iter_mut()
             .find(|(known, _)| ptr::eq(*known, rule))
         {
-            Some((_, count)) => *count = count.saturating_add(1),
-            None => self.tally.push((rule, 1)),
+            Some((_, count)) => *count = count.saturating_add(times),
+            None => self.tally.push((rule, times)),
         }
     }
 
@@ -65,10 +71,10 @@ impl DispatchEffectsSinceLastStep {
         self.queued = self.queued.saturating_add(1);
     }
 
-    /// Counts one entry added to the index file at position `at`.
+    /// Counts entries added to the index file at position `at`.
     #[inline]
-    pub fn count_indexed(&mut self, at: usize) {
-        self.indexed = self.indexed.saturating_add(1);
+    pub fn count_indexed(&mut self, at: usize, entries: u64) {
+        self.indexed = self.indexed.saturating_add(entries);
         if self.index_files.last() != Some(&at) {
             self.index_files.push(at);
         }
@@ -283,13 +289,17 @@ impl StartupContext<'_> {
             self.mark_queues_unwritable(queue_index, request.commit_log_offset);
             return Ok(());
         }
-        // Only releases before 5.5 (fewer than six checkpoint fields) update
-        // `logicsMsgTimestamp` here. Later ones update it at the next queue flush, a second
-        // after startup.
-        if self.settings.release.policy().checkpoint_longs < FIELDS_WITH_LOGICS_OFFSET {
-            self.checkpoint.logics_msg_timestamp = request.store_timestamp;
-        }
+        self.note_queued_store_time(request.store_timestamp);
         Ok(())
+    }
+
+    /// Updates `logicsMsgTimestamp`, in releases before 5.5 (fewer than six checkpoint fields).
+    /// Later ones update it at the next queue flush, a second after startup.
+    #[inline]
+    pub(super) fn note_queued_store_time(&mut self, store_timestamp: i64) {
+        if self.settings.release.policy().checkpoint_longs < FIELDS_WITH_LOGICS_OFFSET {
+            self.checkpoint.logics_msg_timestamp = store_timestamp;
+        }
     }
 
     /// Handles a queue entry that cannot be written. The broker retries for thirty seconds and then

@@ -5,6 +5,7 @@
 //! nothing or, since 5.3.2, the messages past the end of the queues. It stops at the first invalid
 //! record, even if valid ones follow. That offset is `processOffset`.
 
+mod runs;
 mod steps;
 
 use super::common::mapped_file_queue::{MappedFile, WritePositionChange};
@@ -128,7 +129,7 @@ struct FileScan<'s> {
     /// The position of the next record.
     position: u64,
     scanned: ScannedFile,
-    run: ScannedMessagesSinceLastStep,
+    since_last_step: ScannedMessagesSinceLastStep,
 }
 
 /// The number of bytes between two progress reports.
@@ -291,7 +292,7 @@ impl StartupContext<'_> {
             options: validator.options(),
             position: 0,
             scanned: ScannedFile::empty(log_path, file.from),
-            run: ScannedMessagesSinceLastStep::default(),
+            since_last_step: ScannedMessagesSinceLastStep::default(),
         };
         let mut reported_bytes = 0u64;
         let end = loop {
@@ -305,7 +306,7 @@ impl StartupContext<'_> {
             }
         };
         let valid_len = scan.scanned.valid_len;
-        self.record_scanned_messages_step(file, &mut scan.run, valid_len);
+        self.record_scanned_messages_step(file, &mut scan.since_last_step, valid_len);
         scan.scanned.blank = matches!(end, FileScanEnd::Blank { .. });
         self.scan.files.push(scan.scanned);
         self.report_progress(size.saturating_sub(reported_bytes));
@@ -321,6 +322,12 @@ impl StartupContext<'_> {
         let block_end = scan.position.saturating_add(BLOCK_BYTES);
         while scan.position < block_end {
             let position = scan.position;
+            let log_offset = file.from.wrapping_add(long_of(position));
+            if let Some(run) = scan.scanner.summaries.run_at(position, log_offset)
+                && self.try_accept_run(scan, &run)
+            {
+                continue;
+            }
             // The broker's copy buffer may have grown for the previous record.
             scan.options.buffer = self.copy_buffer;
             let (result, texts) = scan
@@ -338,7 +345,7 @@ impl StartupContext<'_> {
                 let invalid = wrong_offset_field(request);
                 return Ok(Some(FileScanEnd::Bad { position, invalid }));
             }
-            self.scan.last_message_start = Some(file.from.wrapping_add(long_of(position)));
+            self.scan.last_message_start = Some(log_offset);
             scan.scanned.messages = scan.scanned.messages.saturating_add(1);
             let record = DispatchRecord {
                 request,
@@ -351,7 +358,7 @@ impl StartupContext<'_> {
             self.copy_buffer.grow_for(request.msg_size);
             self.count_format_features(request);
             self.dispatch_scanned_message_if_needed(&record, scan.mode)?;
-            self.record_valid_message(file, &mut scan.run, &record);
+            self.record_valid_message(file, &mut scan.since_last_step, &record);
             scan.position = position.saturating_add(record_len(request.msg_size));
             // Tests disable the rule `SCAN_ACCEPTED` to see its effect. No message then counts
             // towards the valid length of the file.
@@ -372,7 +379,7 @@ impl StartupContext<'_> {
         let request = record.request;
         match mode {
             RecoveryMode::Normal => {
-                if !self.is_past_queue_end(request) {
+                if !self.is_past_queue_end(request.commit_log_offset) {
                     return Ok(());
                 }
                 self.dispatched
@@ -408,11 +415,11 @@ impl StartupContext<'_> {
     /// Returns true if a message starts after the highest log offset that any queue reaches, so
     /// that recovery after a clean shutdown dispatches it. The first undispatched message starts
     /// exactly at that offset. The broker compares with `>`, so it skips that message permanently.
-    fn is_past_queue_end(&self, request: &DispatchRequest) -> bool {
+    fn is_past_queue_end(&self, log_offset: i64) -> bool {
         let dispatches_past_queues = self.settings.release.policy().normal_dispatch
             == NormalDispatch::BehindQueues
             && self.is_rule_enabled(&rules::SCAN_BEHIND_QUEUES);
-        dispatches_past_queues && request.commit_log_offset > self.observations.dispatch_from
+        dispatches_past_queues && log_offset > self.observations.dispatch_from
     }
 
     /// Returns the recovery rule that holds a message back from dispatch because it is past

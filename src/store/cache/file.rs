@@ -6,7 +6,7 @@ use super::scans::{ScanRecordings, ScanSource};
 use super::tail::{self, TrailingZerosTracker};
 use crate::decode::num::u64_of;
 use crate::store::find::end_of_data;
-use crate::store::stripes::{ScanTask, StripeResults};
+use crate::store::stripes::{RecordTotals, ScanTask, StripeResults, TotalsKind};
 use crate::store::{ReadAt, ReadError};
 use std::cell::{Cell, RefCell};
 use std::rc::{Rc, Weak};
@@ -112,6 +112,10 @@ impl ReadAt for CachedFile {
             return None;
         };
         Some(self.scans.replay_or_scan(source, task, &self.shared.scans))
+    }
+
+    fn cached_totals_at(&self, offset: u64, kind: &TotalsKind) -> Option<Rc<dyn RecordTotals>> {
+        self.scans.totals_at(offset, kind, &self.shared.scans)
     }
 
     fn data_from(&self, offset: u64) -> Option<u64> {

@@ -8,9 +8,10 @@ use super::scan_memory::{RecordedNotes, ScanMemory};
 use crate::decode::num::usize_of;
 use crate::store::ReadAt;
 use crate::store::stripes::{
-    RecordScanner, ScanTask, StripeResults, StripeScanState, VerifiedRecordRange,
+    RecordScanner, RecordTotals, ScanTask, StripeResults, StripeScanState, TotalsKind,
+    VerifiedRecordRange,
 };
-use std::cell::RefCell;
+use std::cell::{OnceCell, RefCell};
 use std::collections::{BTreeMap, HashMap};
 use std::ops::{Bound, Range};
 use std::rc::Rc;
@@ -22,6 +23,8 @@ struct RecordedResult {
     from: u64,
     records: Range<u64>,
     notes: RecordedNotes,
+    /// Computed from the notes on first use.
+    totals: OnceCell<Option<Rc<dyn RecordTotals>>>,
 }
 
 /// The recorded results of one scanner, by the offset at which each ends.
@@ -68,6 +71,33 @@ impl ScanRecordings {
             replay.live = Some(replay.start_scan());
         }
         Box::new(replay)
+    }
+
+    /// Returns the totals of the recorded range that starts at `offset`. There are none once their
+    /// share of `memory` is used up.
+    pub fn totals_at(
+        &self,
+        offset: u64,
+        kind: &TotalsKind,
+        memory: &ScanMemory,
+    ) -> Option<Rc<dyn RecordTotals>> {
+        let recordings = self.0.borrow();
+        let (_, recording) = recordings
+            .iter()
+            .find(|((scanner, _), _)| scanner == kind.scanner)?;
+        let recording = recording.borrow();
+        let mut later = recording.range((Bound::Excluded(offset), Bound::Unbounded));
+        let (_, result) = later
+            .next()
+            .filter(|(_, result)| result.records.start == offset)?;
+        let totals = result.totals.get_or_init(|| {
+            let totals = (kind.add_up)(&result.notes.to_vec()?)?;
+            let fits = memory
+                .totals_budget
+                .try_reserve_bytes(totals.memory_bytes());
+            fits.then_some(totals)
+        });
+        totals.clone()
     }
 }
 
@@ -133,6 +163,7 @@ impl ScanReplay {
                 from,
                 records: result.start..result.stop,
                 notes,
+                totals: OnceCell::new(),
             };
             self.recording.borrow_mut().insert(result.stop, recorded);
         }

@@ -11,14 +11,17 @@
 //! |---|---|
 //! | `walk` | Scans one stripe, from bytes that arrive in chunks of any size. |
 //! | `threads` | Distributes stripes to native threads. |
+//! | `totals` | Lets later scans skip the records that one scan has verified. |
 //!
 //! Each broker implements [`RecordScanner`] for its record format. The browser's workers are in
 //! `src/bin/reader`.
 
 mod threads;
+mod totals;
 mod walk;
 
 pub use threads::ScanThreadPool;
+pub use totals::{RecordTotals, TotalsKind};
 pub use walk::StripeScanState;
 
 use super::ReadAt;

@@ -5,15 +5,16 @@
 //! is.
 
 use crate::decode::Cursor;
-use crate::decode::num::{java_div, long_len, long_of, pos_of};
+use crate::decode::num::{java_div, long_len, long_of, pos_of, usize_of};
 use crate::recovery::Location;
 use crate::rocketmq::format::consume_queue::{self, UNIT, UNIT_U64, Unit};
+use crate::rocketmq::startup::record::run_totals::{EntrySequenceHash, QueueTotals};
 use crate::store::find::end_of_data_before;
 use crate::store::{ReadAt, ReadError, ReadWindow, StorePath};
 use std::ops::Range;
 
 #[expect(clippy::as_conversions, reason = "`TryFrom` is not const")]
-const ENTRY_BYTES: usize = UNIT as usize;
+pub const ENTRY_BYTES: usize = UNIT as usize;
 
 /// The entries of one queue, searchable by number and by log offset. An entry's number is its byte
 /// offset divided by 20.
@@ -166,6 +167,36 @@ impl<'s> QueueEntryLookup<'s> {
         Ok(None)
     }
 
+    /// Returns true if [`Self::number_of`] would find each of `messages` at its queue offset, in an
+    /// entry of the right size. The messages lie within `log_offsets`. It may return false for
+    /// entries that span two files.
+    pub fn has_entries_of(
+        &mut self,
+        messages: &QueueTotals,
+        log_offsets: &Range<i64>,
+    ) -> Result<bool, ReadError> {
+        let numbers = &messages.queue_offsets;
+        let is_searched_first = self
+            .ascending_runs
+            .iter()
+            .find(|run| run.first < log_offsets.end && log_offsets.start <= run.last)
+            .is_some_and(|run| {
+                run.numbers.start <= numbers.start && numbers.end <= run.numbers.end
+            });
+        if !is_searched_first {
+            return Ok(false);
+        }
+        let mut hash = EntrySequenceHash::default();
+        for bytes in self.read_entries(numbers.clone())? {
+            match parse_message_entry(bytes) {
+                Some(entry) => hash.push(entry),
+                None => return Ok(false),
+            }
+        }
+        self.next_expected = numbers.end;
+        Ok(hash == messages.entries)
+    }
+
     /// Finds by binary search the first entry in `numbers` that points to the log offset `offset`
     /// or later. Returns the end of `numbers` if there is none. The entries' log offsets must
     /// ascend.
@@ -222,18 +253,25 @@ impl<'s> QueueEntryLookup<'s> {
             .last_read
             .is_none_or(|(last_number, _)| last_number != number)
         {
-            self.last_read = self.read_entry(number)?.map(|entry| (number, entry));
+            let bytes = self.read_entries(number..number.saturating_add(1))?.first();
+            self.last_read = bytes
+                .and_then(parse_message_entry)
+                .map(|entry| (number, entry));
         }
         Ok(self.last_read.map(|(_, entry)| entry))
     }
 
-    fn read_entry(&mut self, number: i64) -> Result<Option<Unit>, ReadError> {
-        let Some((file_index, position)) = self.file_and_position_of(number) else {
-            return Ok(None);
+    /// Returns the entries with these numbers, as far as the file of the first one has them.
+    #[inline]
+    fn read_entries(&mut self, numbers: Range<i64>) -> Result<&[[u8; ENTRY_BYTES]], ReadError> {
+        let Some((file_index, position)) = self.file_and_position_of(numbers.start) else {
+            return Ok(&[]);
         };
         let Some(file) = self.files.get(file_index) else {
-            return Ok(None);
+            return Ok(&[]);
         };
+        let end = numbers.end.min(file.first.saturating_add(file.count));
+        let len = usize_of(entry_position(end.saturating_sub(numbers.start)));
         self.window
             .take_if(|(open_index, _)| *open_index != file_index);
         let (_, window) = self.window.get_or_insert_with(|| {
@@ -241,9 +279,9 @@ impl<'s> QueueEntryLookup<'s> {
             (file_index, window)
         });
         let bytes = window
-            .bytes_at(position, ENTRY_BYTES)
+            .bytes_at(position, len)
             .map_err(|error| error.in_file(file.path.as_str()))?;
-        Ok(bytes.first_chunk().and_then(parse_message_entry))
+        Ok(bytes.get(..len).unwrap_or(bytes).as_chunks().0)
     }
 
     /// Returns the file location of an entry.
@@ -272,7 +310,7 @@ fn entry_position(unit: i64) -> u64 {
 
 /// Returns the entry, unless it is blank or invalid.
 #[inline]
-fn parse_message_entry(bytes: &[u8; ENTRY_BYTES]) -> Option<Unit> {
+pub fn parse_message_entry(bytes: &[u8; ENTRY_BYTES]) -> Option<Unit> {
     let entry = consume_queue::parse_queue_entry(&mut Cursor::whole(bytes), &mut ()).ok()?;
     points_to_message(entry).then_some(entry)
 }

@@ -25,7 +25,14 @@ struct UserLoss {
 }
 
 impl UserLoss {
-    fn new(loss: Loss, form: Option<&MessageForm>, destination: &str, properties: &[u8]) -> Self {
+    /// `real_topic` is the topic that a staged message is on its way to.
+    fn new(
+        loss: Loss,
+        form: Option<&MessageForm>,
+        real_topic: Option<&str>,
+        properties: &[u8],
+    ) -> Self {
+        let destination = real_topic.unwrap_or(&loss.topic);
         let original_ids = match form {
             Some(form) if form.is_retry => possible_original_topics(properties, destination)
                 .map(|topic| form.id_in_topic(&topic))
@@ -44,6 +51,20 @@ impl UserLoss {
     }
 }
 
+/// A set of identities. Most logs have no retry to look up, so the hash table is filled on demand.
+#[derive(Default)]
+struct MessageIds {
+    indexed: HashSet<u64, FixedState>,
+    recent: Vec<u64>,
+}
+
+impl MessageIds {
+    fn contains(&mut self, id: u64) -> bool {
+        self.indexed.extend(std::mem::take(&mut self.recent));
+        self.indexed.contains(&id)
+    }
+}
+
 /// Classifies each lost record as a user message, broker bookkeeping or a rolled-back transaction,
 /// and passes it to a visitor.
 pub(super) struct LossClassifier<'v> {
@@ -55,7 +76,7 @@ pub(super) struct LossClassifier<'v> {
     /// records before the first damage are not read.
     decided: BTreeSet<i64>,
     /// The identities of the messages that were already reported as lost user messages.
-    listed: HashSet<u64, FixedState>,
+    listed: MessageIds,
     /// For each queue of the schedule topic, the offset up to which the broker has delivered it.
     delivered: BTreeMap<i32, i64>,
     visit: &'v mut dyn FnMut(Loss),
@@ -69,7 +90,7 @@ impl<'v> LossClassifier<'v> {
             staged: WaitingMessages::default(),
             half_messages: BTreeMap::new(),
             decided: BTreeSet::new(),
-            listed: HashSet::default(),
+            listed: MessageIds::default(),
             delivered,
             visit,
         }
@@ -81,11 +102,16 @@ impl<'v> LossClassifier<'v> {
         !self.half_messages.is_empty()
     }
 
+    /// Returns true if any further record may be the later copy of a lost message.
+    pub fn awaits_later_copies(&self) -> bool {
+        !self.staged.is_empty()
+    }
+
     /// If `record` is a later copy of a lost delayed, timer or half message, reports the lost
     /// original as internal rather than as a user message. Must be called for every record in log
     /// order, before [`Self::add`] is called for that record.
     pub fn supersede_pending_by_record(&mut self, record: &Record<'_>) {
-        if self.staged.is_empty() {
+        if !self.awaits_later_copies() {
             return;
         }
         let superseded = self.staged.take_recalled(record).unwrap_or_else(|| {
@@ -120,8 +146,7 @@ impl<'v> LossClassifier<'v> {
         } else {
             let properties = record.map_or(&[][..], |record| record.properties);
             let form = record.and_then(MessageForm::of);
-            let topic = loss.topic.clone();
-            self.emit_user_loss(UserLoss::new(loss, form.as_ref(), &topic, properties));
+            self.emit_user_loss(UserLoss::new(loss, form.as_ref(), None, properties));
         }
     }
 
@@ -150,7 +175,7 @@ impl<'v> LossClassifier<'v> {
         };
         let queue_offset = loss.slot.offset();
         let is_half = loss.topic == topics::HALF;
-        let pending = UserLoss::new(loss, Some(&form), &real_topic, properties);
+        let pending = UserLoss::new(loss, Some(&form), Some(&real_topic), properties);
         let key = self.staged.insert(form, record.offset, pending);
         if is_half {
             self.half_messages.insert(queue_offset, key);
@@ -184,10 +209,10 @@ impl<'v> LossClassifier<'v> {
     /// Emits the loss of a user message. A retry counts as internal if the original message is
     /// already listed.
     fn emit_user_loss(&mut self, lost: UserLoss) {
-        if lost.original_ids.iter().any(|id| self.listed.contains(id)) {
+        if lost.original_ids.iter().any(|id| self.listed.contains(*id)) {
             return self.emit(lost.loss, LossKind::Internal);
         }
-        self.listed.extend(lost.id);
+        self.listed.recent.extend(lost.id);
         self.emit(lost.loss, LossKind::User);
     }
 

@@ -19,7 +19,7 @@
 
 mod corrupt_ranges;
 mod deleted_topics;
-mod entry_index;
+pub(crate) mod entry_index;
 pub(crate) mod file_names;
 pub(crate) mod identity;
 mod kinds;
@@ -40,8 +40,10 @@ use crate::rocketmq::options::Settings;
 use crate::rocketmq::startup::metadata::config;
 use crate::rocketmq::startup::queues::special_queues::RocksDbAndBatchQueues;
 use crate::rocketmq::startup::record::dispatch_request::DispatchProperties;
+use crate::rocketmq::startup::record::run_totals::RunTotals;
 use crate::rocketmq::startup::rocksdb_store::rocksdb_queues;
 use crate::sort::{CollectBTree, StableSort};
+use crate::store::stripes::RecordTotals as _;
 use crate::store::{ReadError, ReadWindow, Store, StorePath};
 use corrupt_ranges::CorruptRanges;
 use deleted_topics::DeletedTopics;
@@ -257,6 +259,10 @@ pub fn misplaced(original: &Store) -> Result<Vec<MisplacedRecord>, ReadError> {
         let record = match item {
             ScanItem::Record(record) if record.belongs_in_queue() => record,
             ScanItem::Record(_) => return Ok(()),
+            ScanItem::Run { totals, skip } => {
+                *skip = queues.try_add_run(totals, &corrupt);
+                return Ok(());
+            }
             ScanItem::Corrupt(range) => {
                 corrupt.add(range);
                 return Ok(());
@@ -422,6 +428,12 @@ impl<'s> LossFinder<'_, 's> {
                     data_end = range.start;
                     self.corrupt.add(range);
                 }
+                ScanItem::Run { totals, skip } => {
+                    *skip = self.try_accept_served_run(queues, totals)?;
+                    if *skip {
+                        on_bytes_read(totals.record_bytes());
+                    }
+                }
                 ScanItem::Record(record) => {
                     self.read_transaction_decisions(&record)?;
                     self.report_record_if_lost(queues, &record)?;
@@ -455,6 +467,28 @@ impl<'s> LossFinder<'_, 's> {
             }
         }
         Ok(())
+    }
+
+    /// Assigns a run to its queues if the recovered broker serves all of it unchanged. Returns
+    /// false if its records must be examined one by one.
+    fn try_accept_served_run(
+        &mut self,
+        queues: &mut RecordQueueResolver<'s>,
+        run: &RunTotals,
+    ) -> Result<bool, ReadError> {
+        let offsets = &run.log_offsets;
+        let has_undelivered = self
+            .undelivered
+            .is_some_and(|undelivered| undelivered.range(offsets.clone()).next().is_some());
+        let is_accepted = offsets.end <= self.log_end
+            && !has_undelivered
+            && !self.classifier.awaits_later_copies()
+            && self.recovered_log.is_unmodified_in(offsets)
+            && queues.try_add_served_run(run, &self.corrupt)?;
+        if is_accepted {
+            self.unidentified_tail.clear();
+        }
+        Ok(is_accepted)
     }
 
     /// Assigns a record to its queue, and reports it unless the recovered broker serves it

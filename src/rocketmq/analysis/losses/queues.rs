@@ -10,6 +10,7 @@ use super::entry_index::QueueEntryLookup;
 use super::records::{MIN_RECORD_SIZE, Record, is_queue_id};
 use crate::rocketmq::format::layout::QueueKey;
 use crate::rocketmq::format::message;
+use crate::rocketmq::startup::record::run_totals::{QueueTotals, RunTotals};
 use crate::sort::StableSort;
 use crate::store::ReadError;
 use foldhash::fast::FixedState;
@@ -253,6 +254,62 @@ impl<'s> RecordQueueResolver<'s> {
         continues.then_some(index)
     }
 
+    /// Adds the messages of `run` to their queues. Returns false, and adds none, unless each is the
+    /// next message of its queue with no damage since the last one.
+    pub fn try_add_run(&mut self, run: &RunTotals, corrupt: &CorruptRanges) -> bool {
+        let continues_queues = run.queues.iter().all(|messages| {
+            let last = self.queue_of(messages).and_then(|queue| queue.runs.last());
+            last.is_some_and(|last| {
+                last.queue_offsets.end == messages.queue_offsets.start
+                    && corrupt.bytes_between(last.end_log_offset, run.log_offsets.end) == 0
+            })
+        });
+        if !continues_queues {
+            return false;
+        }
+        for messages in &run.queues {
+            if let Some(last) = self
+                .queue_of(messages)
+                .and_then(|queue| queue.runs.last_mut())
+            {
+                last.queue_offsets.end = messages.queue_offsets.end;
+                last.last_log_offset = messages.last_entry.offset;
+                last.end_log_offset = messages.last_entry.end();
+            }
+        }
+        true
+    }
+
+    /// Like [`Self::try_add_run`], but the recovered queues must also have the right entry at each
+    /// message's queue offset. Those entries are marked as verified.
+    pub fn try_add_served_run(
+        &mut self,
+        run: &RunTotals,
+        corrupt: &CorruptRanges,
+    ) -> Result<bool, ReadError> {
+        for messages in &run.queues {
+            let Some(queue) = self.queue_of(messages) else {
+                return Ok(false);
+            };
+            if !queue.recovered.has_entries_of(messages, &run.log_offsets)? {
+                return Ok(false);
+            }
+        }
+        if !self.try_add_run(run, corrupt) {
+            return Ok(false);
+        }
+        for messages in &run.queues {
+            if let Some(queue) = self.queue_of(messages) {
+                queue.mark_verified(messages.queue_offsets.clone());
+            }
+        }
+        Ok(true)
+    }
+
+    fn queue_of(&mut self, messages: &QueueTotals) -> Option<&mut QueueBeforeAndAfterRecovery<'s>> {
+        self.get(self.find_queue_index(&messages.topic, messages.id)?)
+    }
+
     /// Returns the queue index and the queue offset of a record. It weighs the record's header, the
     /// entries that point to it and the queue's previous record, the strongest evidence first.
     fn resolve_queue_and_offset(
@@ -423,15 +480,17 @@ impl QueueBeforeAndAfterRecovery<'_> {
     /// the valid message that it points to.
     pub fn verify_entry(&mut self, number: i64, size: i64) -> Result<(), ReadError> {
         let unit = self.recovered.entry(number)?;
-        if unit.is_none_or(|unit| i64::from(unit.size) != size) {
-            return Ok(());
-        }
-        let next = number.saturating_add(1);
-        match self.verified.last_mut() {
-            Some(run) if run.end == number => run.end = next,
-            _ => self.verified.push(number..next),
+        if unit.is_some_and(|unit| i64::from(unit.size) == size) {
+            self.mark_verified(number..number.saturating_add(1));
         }
         Ok(())
+    }
+
+    fn mark_verified(&mut self, numbers: Range<i64>) {
+        match self.verified.last_mut() {
+            Some(last) if last.end == numbers.start => last.end = numbers.end,
+            _ => self.verified.push(numbers),
+        }
     }
 
     /// Returns the numbers of the recovered queue entries that are not yet known to point to a

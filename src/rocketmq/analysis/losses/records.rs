@@ -21,10 +21,12 @@ use crate::rocketmq::format::message::{
 };
 use crate::rocketmq::format::{dledger, topics};
 use crate::rocketmq::startup::record::check_message::RecordCheckOptions;
+use crate::rocketmq::startup::record::run_totals::RunTotals;
 use crate::rocketmq::startup::record::summary::{
     RecordSummaries, RecordSummary, integrity_options,
 };
 use crate::sort::StableSort;
+use crate::store::stripes::RecordTotals as _;
 use crate::store::{ReadError, ReadWindow, Store, StorePath};
 use std::ops::Range;
 
@@ -45,6 +47,12 @@ pub enum ScanItem<'r> {
     /// A log range without a record: corrupt bytes, a missing file, unwritten space, or everything
     /// after the last file.
     Corrupt(Range<i64>),
+    /// Announces a run of ordinary records. They follow one by one, unless the visitor has what it
+    /// needs from the totals and sets `skip`.
+    Run {
+        totals: &'r RunTotals,
+        skip: &'r mut bool,
+    },
 }
 
 /// A record whose size and magic code are intact. Its other fields may be damaged.
@@ -303,12 +311,16 @@ fn scan_file(
         // `physicalOffset` field is correct.
         if let Some(summaries) = summaries.as_mut()
             && corrupt_from.is_none()
-            && let Some(summary) = summaries.at(position)
-            && detail.is_covered_by(summary)
+            && let Some(len) = visit_summarized(
+                summaries,
+                path,
+                position,
+                log_offset(position),
+                detail,
+                visit,
+            )?
         {
-            let record = Record::from_summary(summary, path, position, log_offset(position));
-            position = position.saturating_add(record.place.length);
-            visit(ScanItem::Record(record))?;
+            position = position.saturating_add(len);
             continue;
         }
         let candidate = RecordCandidate {
@@ -348,6 +360,37 @@ fn scan_file(
         visit(ScanItem::Corrupt(log_offset(from)..log_offset(size)))?;
     }
     Ok(log_offset(size))
+}
+
+/// Visits the run or the record at `position` without reading it. Returns its length, or `None` if
+/// the record must be read.
+#[inline(always)]
+fn visit_summarized(
+    summaries: &mut RecordSummaries<'_>,
+    path: &StorePath,
+    position: u64,
+    log_offset: i64,
+    detail: RecordDetail,
+    visit: &mut dyn FnMut(ScanItem<'_>) -> Result<(), ReadError>,
+) -> Result<Option<u64>, ReadError> {
+    if let Some(run) = summaries.run_at(position, log_offset) {
+        let mut is_skipped = false;
+        visit(ScanItem::Run {
+            totals: &run,
+            skip: &mut is_skipped,
+        })?;
+        if is_skipped {
+            return Ok(Some(run.record_bytes()));
+        }
+    }
+    let summary = summaries.at(position);
+    let Some(summary) = summary.filter(|summary| detail.is_covered_by(*summary)) else {
+        return Ok(None);
+    };
+    let record = Record::from_summary(summary, path, position, log_offset);
+    let len = record.place.length;
+    visit(ScanItem::Record(record))?;
+    Ok(Some(len))
 }
 
 /// Returns the length of DLedger's entry header or padding, if one begins at `candidate`.

@@ -9,6 +9,7 @@ use crate::rocketmq::format::layout::QueueKey;
 use crate::rocketmq::format::message;
 use crate::store::same_bytes::share_bytes;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
+use std::ops::Range;
 use std::rc::Rc;
 
 /// The commit log after recovery.
@@ -62,6 +63,18 @@ impl<'s> RecoveredLog<'s> {
             files: files.collect(),
             window: None,
         }
+    }
+
+    /// Returns true if these log offsets are in one file, and no write has touched them.
+    pub fn is_unmodified_in(&self, offsets: &Range<i64>) -> bool {
+        let first = self.file_at(offsets.start);
+        let Some(file) = first.and_then(|index| self.files.get(index)) else {
+            return false;
+        };
+        let positions = offsets.start.abs_diff(file.start)..offsets.end.abs_diff(file.start);
+        let is_shared = |input| share_bytes(input, file.data, &positions);
+        first == self.file_at(offsets.end.saturating_sub(1))
+            && file.data_in_input.as_ref().is_some_and(is_shared)
     }
 
     /// Returns true if the recovered log has the original body of an input record at the same

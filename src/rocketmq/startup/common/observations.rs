@@ -13,6 +13,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher as _, Hasher as _};
+use std::ops::RangeInclusive;
 
 /// The values and findings collected during a simulated startup.
 #[derive(Default)]
@@ -85,16 +86,22 @@ impl DispatchCounts {
     /// Counts the dispatched message at log offset `offset` under the current phase, `load()` or
     /// `start()`.
     pub fn count(&mut self, offset: i64) {
+        self.count_many(1, offset..=offset);
+    }
+
+    /// Like [`Self::count`], for messages from the first to the last of `offsets`.
+    #[inline]
+    pub fn count_many(&mut self, messages: u64, offsets: RangeInclusive<i64>) {
         let count = if self.started {
             &mut self.start
         } else {
             &mut self.load
         };
         if count.messages == 0 {
-            count.first = offset;
+            count.first = *offsets.start();
         }
-        count.messages = count.messages.saturating_add(1);
-        count.last = offset;
+        count.messages = count.messages.saturating_add(messages);
+        count.last = *offsets.end();
     }
 }
 

@@ -62,7 +62,7 @@ impl IndexFile {
     /// Remembers the file's end before an entry for `log_offset` is added, so that the next trace
     /// step can show the growth.
     #[inline]
-    fn save_end_before_change(&mut self, log_offset: i64) {
+    pub(super) fn save_end_before_change(&mut self, log_offset: i64) {
         if self.end_at_last_step.is_none() {
             self.end_at_last_step = Some(LaneEnd {
                 log_offset,
@@ -86,14 +86,14 @@ impl IndexFile {
 pub(crate) struct IndexService {
     pub files: Vec<IndexFile>,
     slot_count: i32,
-    max_index_count: i32,
+    pub(super) max_index_count: i32,
     created_file_count: u32,
     /// True if added entries are only counted, so that no key is hashed and no slot is read.
     pub counts_only: bool,
     /// The index files that crash recovery deleted. The analysis uses them to determine which
     /// entries are lost.
     destroyed: Vec<DeletedIndexFile>,
-    rebuilt_entries: u64,
+    pub(super) rebuilt_entries: u64,
     /// The subdirectory of `index/` at which loading failed. The broker tries to open everything in
     /// `index/` as a file.
     stopped_at: Option<StorePath>,
@@ -573,7 +573,7 @@ impl StartupContext<'_> {
             self.dispatched.count_rule_application(&rules::INDEX_TIME);
         }
         self.index.rebuilt_entries = self.index.rebuilt_entries.saturating_add(1);
-        self.dispatched.count_indexed(file_index);
+        self.dispatched.count_indexed(file_index, 1);
         file.save_end_before_change(log_offset);
         // Some releases count every entry as a newly used slot.
         let counts_every_entry = !self.settings.release.policy().counts_slots;

@@ -17,12 +17,21 @@ use crate::rocketmq::startup::record::dispatch_request::{
     DispatchProperties, DispatchRequest, KeyCount,
 };
 use crate::rocketmq::startup::record::log_scanner::{LogScanner, RecordValidator, record_len};
+use crate::rocketmq::startup::record::run_totals::RunTotals;
 use crate::store::overlay::{FileNo, Overlay};
+use crate::store::stripes::RecordTotals as _;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 use std::borrow::Cow;
 use std::cell::OnceCell;
 use std::ops::RangeInclusive;
 use std::rc::Rc;
+
+/// Where a record starts in the commit log's files.
+#[derive(Clone, Copy)]
+pub(crate) struct RecordPosition {
+    pub log_file: FileNo,
+    pub position: u64,
+}
 
 /// A valid commit log record that is being dispatched, with its file and position.
 pub(crate) struct DispatchRecord<'r> {
@@ -165,6 +174,28 @@ impl PendingIndexEntries {
                 offsets: offset..=offset,
             }),
         }
+    }
+
+    /// Registers the records of `run` with their `entries`. Returns false, and changes nothing,
+    /// unless the last registered record ends at `start`.
+    pub fn try_extend_by_run(
+        &mut self,
+        run: &RunTotals,
+        start: RecordPosition,
+        entries: u64,
+    ) -> bool {
+        let last = self
+            .runs
+            .last_mut()
+            .filter(|last| last.log_file == start.log_file && last.end_position == start.position);
+        let Some(last) = last else {
+            return false;
+        };
+        last.end_position = start.position.saturating_add(run.record_bytes());
+        last.entries = last.entries.saturating_add(entries);
+        let lowest = run.log_offsets.start.min(*last.offsets.start());
+        last.offsets = lowest..=run.last_log_offset.max(*last.offsets.end());
+        true
     }
 
     /// Frees the in-memory copy of the hash slots. Called when the index file is full, because no

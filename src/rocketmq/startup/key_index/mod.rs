@@ -6,6 +6,8 @@
 //! |---|---|
 //! | `lazy_rebuild` | Computes the bytes of a rebuilt index file on demand. |
 //! | `index_service` | Reproduces `IndexService` and `IndexFile`. |
+//! | `runs` | Indexes a run of ordinary records at once. |
 
 pub(crate) mod index_service;
 pub(crate) mod lazy_rebuild;
+mod runs;

@@ -78,6 +78,9 @@ impl RecordCheckOptions<'_> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BrokerCopyBufferSize(Option<i32>);
 
+/// The size of the longest record for which the broker's copy buffer grows.
+pub(super) const MAX_BUFFERED_RECORD: i32 = 1 << 20;
+
 impl BrokerCopyBufferSize {
     /// The broker allocates a new array for each record (up to 5.5.0).
     pub const PER_RECORD: Self = Self(None);
@@ -87,9 +90,8 @@ impl BrokerCopyBufferSize {
     /// Grows the reused array for a record of this size. A record above
     /// `maxCheckMessageReuseBufferSize` (1 MiB) gets its own array instead.
     pub fn grow_for(&mut self, record: i32) {
-        const LONGEST: i32 = 1 << 20;
         if let Some(len) = self.0.as_mut()
-            && record <= LONGEST
+            && record <= MAX_BUFFERED_RECORD
         {
             *len = record.max(*len);
         }

@@ -51,7 +51,7 @@ impl RecordValidator {
 
 /// Checks records of one file at ascending positions.
 pub(crate) struct LogScanner<'f> {
-    summaries: RecordSummaries,
+    pub summaries: RecordSummaries<'f>,
     pub window: ReadWindow<'f>,
     /// The position at which the broker's view of the file ends.
     end: u64,

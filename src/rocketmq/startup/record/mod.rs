@@ -8,6 +8,7 @@
 //! | [`dispatch_request`] | What dispatch needs to know about a valid record. |
 //! | [`reject`] | The reasons for which a record is invalid. |
 //! | [`check_message`] | Validates one record. |
+//! | `run_totals` | Adds up a run of ordinary records. |
 //! | `summary` | Summarizes a file's intact records, once for all versions. |
 //! | `log_scanner` | Validates the records of a file. |
 
@@ -16,4 +17,5 @@ pub mod delay_levels;
 pub mod dispatch_request;
 pub(crate) mod log_scanner;
 pub mod reject;
+pub(crate) mod run_totals;
 pub(crate) mod summary;

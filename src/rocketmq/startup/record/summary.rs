@@ -9,6 +9,7 @@ use super::check_message::{
 };
 use super::delay_levels::DelayLevels;
 use super::dispatch_request::{DispatchProperties, DispatchRequest, KeyCount};
+use super::run_totals::RunTotals;
 use crate::decode::Cursor;
 use crate::decode::crc::rocketmq_crc32;
 use crate::decode::num::{u32_bits, usize_of};
@@ -18,10 +19,13 @@ use crate::rocketmq::release::SupportedRelease;
 use crate::rocketmq::rules;
 use crate::store::ReadAt;
 use crate::store::stripes::{
-    ParallelScan, RecordScanner, ScanBuffer, ScanProgress, VerifiedRecordRange,
+    ParallelScan, RecordScanner, RecordTotals, ScanBuffer, ScanProgress, TotalsKind,
+    VerifiedRecordRange,
 };
 use bytemuck::{Pod, Zeroable};
+use std::any::Any;
 use std::ops::Range;
+use std::rc::Rc;
 
 /// Returns the options for checking whether bytes form an intact message, independently of any
 /// broker's settings.
@@ -82,6 +86,12 @@ impl<'s> RecordSummary<'s> {
         let len = usize::from(header.topic_len).saturating_add(header.properties_len.into());
         let texts = rest.get(..len)?;
         Some(Self { header, texts })
+    }
+
+    /// Returns the length of the summary itself.
+    #[inline(always)]
+    fn encoded_len(self) -> usize {
+        size_of::<SummaryHeader>().saturating_add(self.texts.len())
     }
 
     /// Returns the stored checksum of the body.
@@ -172,7 +182,7 @@ impl RecordScanner for IntactRecordScanner {
     }
 
     fn serialize_for_worker(&self) -> String {
-        "records".to_owned()
+        RUN_TOTALS.scanner.to_owned()
     }
 
     fn has_independent_records(&self) -> bool {
@@ -245,24 +255,66 @@ fn has_property_crc(record: &[u8], size: i32, properties: &[u8]) -> bool {
         && check_message::check_property_crc(record, size, properties, integrity_options()).is_ok()
 }
 
+const RUN_TOTALS: TotalsKind = TotalsKind {
+    scanner: "records",
+    add_up: add_up_summaries,
+};
+
+fn add_up_summaries(mut summaries: &[u8]) -> Option<Rc<dyn RecordTotals>> {
+    let records = std::iter::from_fn(|| {
+        let summary = RecordSummary::parse(summaries)?;
+        summaries = summaries.get(summary.encoded_len()..)?;
+        Some((summary.fields(), summary.texts))
+    });
+    Some(Rc::new(RunTotals::of(records)?))
+}
+
+/// After skipping this much, starting a new replay costs less than fetching the skipped summaries.
+const RESTART_DISTANCE_BYTES: u64 = 4 << 20;
+
 /// A cursor over the summaries of a file's intact records.
-pub(crate) struct RecordSummaries {
+pub(crate) struct RecordSummaries<'f> {
+    file: &'f dyn ReadAt,
+    /// The end of the part of the file that is summarized.
+    end: u64,
     scan: Option<ParallelScan>,
+    /// The length of the runs whose totals were returned since `scan` last advanced.
+    skipped_bytes: u64,
     /// The current range of records. Its start moves with the cursor.
     records: VerifiedRecordRange,
     /// The position of the cursor in the range's notes.
     note_at: usize,
 }
 
-impl RecordSummaries {
+impl<'f> RecordSummaries<'f> {
     /// Starts summarizing the records in `part` of a file. A file without a cache or workers has no
     /// summaries.
-    pub fn of(file: &dyn ReadAt, part: Range<u64>) -> Self {
+    pub fn of(file: &'f dyn ReadAt, part: Range<u64>) -> Self {
         Self {
+            file,
+            end: part.end,
+            skipped_bytes: 0,
             scan: ParallelScan::start_in_range(file, part, IntactRecordScanner),
             records: VerifiedRecordRange::default(),
             note_at: 0,
         }
+    }
+
+    /// Returns the totals of the run that starts at position `at` and at `log_offset`, if an
+    /// earlier scan has passed one. The caller may then continue at `at` or after the run.
+    #[inline(always)]
+    pub fn run_at(&mut self, at: u64, log_offset: i64) -> Option<Rc<RunTotals>> {
+        if at < self.records.stop {
+            return None;
+        }
+        let totals: Rc<dyn Any> = self.file.cached_totals_at(at, &RUN_TOTALS)?;
+        let run: Rc<RunTotals> = totals.downcast().ok()?;
+        let len = run.record_bytes();
+        if run.log_offsets.start != log_offset || at.saturating_add(len) > self.end {
+            return None;
+        }
+        self.skipped_bytes = self.skipped_bytes.saturating_add(len);
+        Some(run)
     }
 
     /// Returns the summary of the record at position `at`, if there is one. Each position must be
@@ -278,8 +330,7 @@ impl RecordSummaries {
     #[inline(always)]
     fn next(&mut self) -> Option<RecordSummary<'_>> {
         let summary = RecordSummary::parse(self.records.notes.get(self.note_at..)?)?;
-        let note_len = size_of::<SummaryHeader>().saturating_add(summary.texts.len());
-        self.note_at = self.note_at.saturating_add(note_len);
+        self.note_at = self.note_at.saturating_add(summary.encoded_len());
         self.records.start = self
             .records
             .start
@@ -290,6 +341,9 @@ impl RecordSummaries {
     /// Moves the cursor to the record at `at`. Returns `None` if no summarized record starts there.
     fn skip_to(&mut self, at: u64) -> Option<()> {
         if self.records.stop <= at {
+            if std::mem::take(&mut self.skipped_bytes) > RESTART_DISTANCE_BYTES {
+                *self = Self::of(self.file, at..self.end);
+            }
             self.records = self.scan.as_mut()?.range_around(at)?;
             self.note_at = 0;
         }

@@ -24,7 +24,7 @@ use crate::store::{ReadWindow, StorePath};
 
 /// The number of message bytes after which the scan starts a new trace step, so that playback can
 /// stop at many points in a large file.
-const RUN_BYTES: u64 = 64 << 20;
+pub(super) const STEP_BYTES: u64 = 64 << 20;
 
 impl StartupContext<'_> {
     /// Prints the broker's log line that shows `commitLogRecoverMaxNum`, the most commit log files
@@ -100,7 +100,7 @@ impl StartupContext<'_> {
         let end_offset = file.from.wrapping_add(long_of(next_position));
         let size = i64::from(request.msg_size);
         self.record_message_playback_step(Phase::Scan, end_offset.wrapping_sub(size), end_offset);
-        if next_position.saturating_sub(run.start_position) >= RUN_BYTES {
+        if next_position.saturating_sub(run.start_position) >= STEP_BYTES {
             self.record_scanned_messages_step(file, run, next_position);
         }
     }

@@ -61,6 +61,22 @@ impl SimulatedBrokerLog {
         }
     }
 
+    /// Returns true if printing `line` again would at most count it as a repeat.
+    pub fn only_counts(&mut self, line: &'static BrokerLogStatement) -> bool {
+        line.row(self.release).is_none_or(|row| {
+            self.transcript.is_none() && self.waiting.repeat_counter(row).is_some()
+        })
+    }
+
+    /// Prints a line `times` times, if [`Self::only_counts`] holds for it.
+    pub fn count_repeats(&mut self, line: &'static BrokerLogStatement, times: u64) {
+        if let Some(row) = line.row(self.release)
+            && let Some(repeats) = self.waiting.repeat_counter(row)
+        {
+            *repeats = repeats.saturating_add(times);
+        }
+    }
+
     /// Prints a line that has no values.
     pub fn print_without_values(&mut self, line: &'static BrokerLogStatement) {
         self.print(line, Facts::new);

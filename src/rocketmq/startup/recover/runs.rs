@@ -1,0 +1,96 @@
+//! Passes a run of ordinary records at once, where scanning them would only advance counters.
+//!
+//! The result is exactly that of the scan. A run in which anything else happens (a new queue entry,
+//! file, trace step or log line) is declined before any change, and scanned record by record.
+
+use super::steps::STEP_BYTES;
+use super::{FileScan, RecoveryMode};
+use crate::rocketmq::rules;
+use crate::rocketmq::startup::StartupContext;
+use crate::rocketmq::startup::common::store_log::lines;
+use crate::rocketmq::startup::key_index::lazy_rebuild::RecordPosition;
+use crate::rocketmq::startup::record::run_totals::{QueueTotals, RunTotals};
+use crate::store::stripes::RecordTotals as _;
+
+impl StartupContext<'_> {
+    /// Moves `scan` past `run` and returns true, or changes nothing and returns false.
+    pub(super) fn try_accept_run(&mut self, scan: &mut FileScan<'_>, run: &RunTotals) -> bool {
+        let end = scan.position.saturating_add(run.record_bytes());
+        let step = &mut scan.since_last_step;
+        let is_inside_step =
+            step.messages > 0 && end.saturating_sub(step.start_position) < STEP_BYTES;
+        if !is_inside_step || self.examines_each_record(scan.options.property_crc) {
+            return false;
+        }
+        let start = RecordPosition {
+            log_file: scan.file.file,
+            position: scan.position,
+        };
+        let is_dispatch_done = match scan.mode {
+            RecoveryMode::Normal => !self.is_past_queue_end(run.last_log_offset),
+            RecoveryMode::Abnormal => self.try_dispatch_queued_run(run, start),
+        };
+        if !is_dispatch_done {
+            return false;
+        }
+        self.scan.last_message_start = Some(run.last_log_offset);
+        self.scan.to_be_queued.merge(run.queue_entries);
+        self.copy_buffer.grow_for(run.largest_record);
+        step.messages = step.messages.saturating_add(run.messages);
+        step.last_store_timestamp = run.last_store_ms;
+        scan.scanned.messages = scan.scanned.messages.saturating_add(run.messages);
+        scan.scanned.valid_len = end;
+        scan.position = end;
+        true
+    }
+
+    /// Returns true if this startup needs more of a record than totals hold.
+    fn examines_each_record(&self, checks_property_crc: bool) -> bool {
+        checks_property_crc
+            || self.settings.duplication_enable
+            || self.settings.check_commit_log_offset_on_recover
+            || self.settings.without_rule.is_some()
+            || self.playback.is_some()
+    }
+
+    /// Dispatches a run whose messages are all in their queues and returns true, or changes nothing
+    /// and returns false.
+    fn try_dispatch_queued_run(&mut self, run: &RunTotals, start: RecordPosition) -> bool {
+        let is_confirmed =
+            !self.settings.waits_for_role() || run.log_offsets.end <= self.confirm_offset;
+        let only_counts_repeats = is_confirmed
+            && self.has_only_plain_queues()
+            && self.store_log.only_counts(&lines::REPEATED)
+            && run.queues.iter().all(|queue| self.is_already_queued(queue));
+        if !only_counts_repeats || !self.try_index_run(run, start) {
+            return false;
+        }
+        self.scan.last_dispatched_end = Some(run.log_offsets.end);
+        let offsets = run.log_offsets.start..=run.last_log_offset;
+        self.observations
+            .dispatched
+            .count_many(run.messages, offsets);
+        self.dispatched
+            .count_rule_applications(&rules::DISPATCH_REPEATED, run.messages);
+        self.store_log.count_repeats(&lines::REPEATED, run.messages);
+        self.note_queued_store_time(run.last_store_ms);
+        true
+    }
+
+    /// Returns true if all queues are writable files without an extension.
+    fn has_only_plain_queues(&self) -> bool {
+        self.queues_writable
+            && self.rocksdb.is_none()
+            && self.rocksdb_copy.is_none()
+            && self.special_queues.is_empty()
+            && !self.settings.consume_queue_ext
+    }
+
+    fn is_already_queued(&self, messages: &QueueTotals) -> bool {
+        let needed = self.max_physic_offset_for(messages.last_entry);
+        let index = self.queues.find(&messages.topic, messages.id);
+        let queue = index.and_then(|index| self.queues.get(index));
+        let reaches_last = queue.is_some_and(|queue| needed <= queue.max_physic_offset);
+        self.rule_applies(&rules::DISPATCH_REPEATED, reaches_last)
+    }
+}
