@@ -53,12 +53,13 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
             Err(exit_code) => exit_code,
         };
     }
-    let copy_size = match repaired_copy_size(analysis.opened(), plans) {
-        Ok(bytes) => bytes,
+    let hint = match apply_hint(analysis.opened(), plans, args.language) {
+        Ok(hint) => hint,
         Err(error) => return fail(&error.to_string()),
     };
-    let plan_lines = plan_lines(args, plans, unrepaired, copy_size);
-    let lines = with_summary(plan_lines, outcome, plans, &advice, args.language);
+    let mut lines = plan_lines(args, plans, unrepaired);
+    lines.extend(hint);
+    let lines = surround_with_summary(lines, outcome, plans, &advice, args.language);
     args.print_wrapped_text(lines, status)
 }
 
@@ -93,19 +94,29 @@ fn exit_status(outcome: &Outcome, unrepaired: &ExpectedPlanResult, advice: &Advi
     attention_status(!is_lossless || has_hazard || needs_action(advice) || outcome.is_limited())
 }
 
-/// Returns the number of bytes in a repaired copy, or `None` if no plan can be applied.
-fn repaired_copy_size(opened: &OpenedStore, plans: &[Plan]) -> Result<Option<u64>, ReadError> {
+/// Returns the line that says how to apply the best plan that needs no backup, and how large its
+/// copy is. Returns `None` if there is no repair to apply.
+fn apply_hint(
+    opened: &OpenedStore,
+    plans: &[Plan],
+    language: Language,
+) -> Result<Option<String>, ReadError> {
+    let Some(index) = plans.iter().position(|plan| !plan.needs_a_backup()) else {
+        return Ok(None);
+    };
     // A repair needs the store's bytes, which most capsules leave out.
     let is_complete = opened.has_all_bytes() && !opened.stores.is_empty();
-    if !is_complete || plan_text::best_repair(plans).is_none() {
+    if !is_complete || plans[index].is_unrepaired() {
         return Ok(None);
     }
-    sparse_copy_size(&opened.store).map(Some)
+    let copy_size = sparse_copy_size(&opened.store)?;
+    let facts = facts! { n = index + 1, bytes = copy_size };
+    Ok(Some(language.plain(keys::SCREEN_APPLY, &facts)))
 }
 
 /// Puts the summary and the severe risks before `plan_lines`, and the fastest plan and the basis of
 /// the result after them.
-fn with_summary(
+fn surround_with_summary(
     plan_lines: Vec<String>,
     outcome: &Outcome,
     plans: &[Plan],
@@ -173,16 +184,17 @@ fn plan_json(plan: &Plan, unrepaired: &ExpectedPlanResult) -> serde_json::Value 
 /// Returns the `expect` member of a plan in the output of `plan --json`.
 fn expected_result_json(plan: &Plan) -> serde_json::Value {
     let expect = &plan.expect;
-    // A null in the JSON means that the value was not computed.
+    // The side effects are null if they were not computed, or if the broker does not start.
     let effects = if expect.starts { expect.effects } else { None };
     let effect = |count: fn(&StartupSideEffects) -> u64| effects.as_ref().map(count);
+    let works_after_startup = expect.starts && plan.lacks.is_none();
     let shifted_offsets =
         effect(|effects| effects.offsets_shifted + effects.internal_offsets_shifted);
     serde_json::json!({
         "starts": expect.starts,
         "lost": expect.lost(),
         "blocking": expect.decoder_failures(),
-        "goesOn": expect.starts && plan.lacks.is_none(),
+        "goesOn": works_after_startup,
         "rebuilt": expect.rebuilt,
         "bytesRead": expect.bytes_read,
         "deliveredTwice": expect.delivered_twice,
@@ -216,13 +228,7 @@ fn sparse_copy_size(store: &Store) -> Result<u64, ReadError> {
 }
 
 /// Returns the repair plans as text, numbered as `--plan` expects.
-/// `copy_size` is the number of bytes in a repaired copy, or `None` if no plan can be applied.
-fn plan_lines(
-    args: &Args,
-    plans: &[Plan],
-    unrepaired: &ExpectedPlanResult,
-    copy_size: Option<u64>,
-) -> Vec<String> {
+fn plan_lines(args: &Args, plans: &[Plan], unrepaired: &ExpectedPlanResult) -> Vec<String> {
     let language = args.language;
     let mut lines = Vec::new();
     for (number, plan) in (1..).zip(plans) {
@@ -241,12 +247,6 @@ fn plan_lines(
             ));
         }
         lines.extend(remarks.iter().map(|remark| format!("     {remark}")));
-    }
-    if let Some(bytes) = copy_size
-        && let Some(index) = plans.iter().position(|plan| !plan.needs_a_backup())
-    {
-        let facts = facts! { n = index + 1, bytes = bytes };
-        lines.push(language.plain(keys::SCREEN_APPLY, &facts));
     }
     lines
 }
