@@ -12,7 +12,7 @@ use axum::middleware::{self, Next};
 use axum::response::{IntoResponse, Redirect, Response};
 use axum::routing::get;
 use axum::serve::ListenerExt;
-use futures_util::stream::SplitSink;
+use futures_util::stream::{SplitSink, SplitStream};
 use futures_util::{Sink, SinkExt, StreamExt};
 use std::env;
 use std::io;
@@ -23,7 +23,7 @@ use std::sync::Arc;
 use std::time::Duration;
 use storescope::broker::RecoveryOptions;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::process::{ChildStdin, ChildStdout, Command};
+use tokio::process::{Child, ChildStdin, ChildStdout, Command};
 use tokio::sync::{Mutex, mpsc};
 
 /// Binds a loopback port. With port 0 the operating system picks a free one.
@@ -41,7 +41,7 @@ struct ServerState {
 }
 
 /// Serves the page and its WebSockets below `/{token}/` until the process ends. `nodes` holds the
-/// paths of each store.
+/// paths of each store. Of `options`, only the host settings are used, for the first node.
 pub fn serve(
     listener: TcpListener,
     token: &str,
@@ -216,6 +216,18 @@ async fn send_pings(socket: &Mutex<impl Sink<Message> + Unpin>, interval: Durati
     }
 }
 
+/// Starts a child that answers requests about the store at `paths`. It is killed on drop.
+fn spawn_worker_process(paths: &[PathBuf], host_settings: &str) -> io::Result<Child> {
+    Command::new(own_executable())
+        .args(["open", "--reader", "--"])
+        .args(paths)
+        .env(HOST_SETTINGS_VARIABLE, host_settings)
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .kill_on_drop(true)
+        .spawn()
+}
+
 /// Relays frames between a worker's WebSocket and a new child process. When either side ends, so
 /// does the other.
 async fn relay_to_worker_process(
@@ -223,14 +235,7 @@ async fn relay_to_worker_process(
     paths: &[PathBuf],
     host_settings: &str,
 ) -> io::Result<()> {
-    let mut process = Command::new(own_executable())
-        .args(["open", "--reader", "--"])
-        .args(paths)
-        .env(HOST_SETTINGS_VARIABLE, host_settings)
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
-        .kill_on_drop(true)
-        .spawn()?;
+    let mut process = spawn_worker_process(paths, host_settings)?;
     let (Some(mut requests), Some(mut responses)) = (process.stdin.take(), process.stdout.take())
     else {
         unreachable!("the child was spawned with both pipes");
@@ -240,17 +245,8 @@ async fn relay_to_worker_process(
     // A busy child does not read its pipe. Requests queue here, so that the socket is still read
     // and a closed page is noticed.
     let (sender, mut queue) = mpsc::unbounded_channel();
-    let read_socket = async {
-        // A socket error means that the page is gone, so it ends the relay like a normal close.
-        while let Some(Ok(message)) = from_page.next().await {
-            if let Message::Binary(bytes) = message {
-                // Sending fails only if the child has ended, which is handled below.
-                let _ = sender.send(bytes);
-            }
-        }
-    };
     tokio::select! {
-        () = read_socket => return Ok(()),
+        () = queue_requests(&mut from_page, &sender) => return Ok(()),
         () = send_pings(&to_page, PING_INTERVAL) => return Ok(()),
         result = write_requests(&mut queue, &mut requests) => result?,
         result = forward_responses(&mut responses, &to_page) => result?,
@@ -259,6 +255,20 @@ async fn relay_to_worker_process(
     match process.wait().await? {
         status if status.success() => Ok(()),
         status => Err(io::Error::other(status.to_string())),
+    }
+}
+
+/// Queues the page's requests until it closes the socket. A socket error means that the page is
+/// gone, so it counts as a normal close.
+async fn queue_requests(
+    from_page: &mut SplitStream<WebSocket>,
+    queue: &mpsc::UnboundedSender<Bytes>,
+) {
+    while let Some(Ok(message)) = from_page.next().await {
+        if let Message::Binary(bytes) = message {
+            // Sending cannot fail, because the relay keeps the receiver until it ends.
+            let _ = queue.send(bytes);
+        }
     }
 }
 
