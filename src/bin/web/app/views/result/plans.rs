@@ -8,6 +8,7 @@ use crate::app::views::compare::run_progress::{BackgroundRunProps, render_run_pr
 use crate::app::views::widgets::form::input_value;
 use crate::app::views::widgets::term_tooltips::render_with_glossary_tooltips;
 use crate::app::views::{ViewProps, sentence};
+use std::num::NonZeroU64;
 use storescope::facts;
 use storescope::language::{Language, Sentence, keys};
 use storescope::recovery::Fact;
@@ -157,9 +158,9 @@ fn render_startup_time(disk_speed: &UseStateHandle<u64>, view: &ViewProps) -> Ht
         .map(|text| html! { <>{ sentence::render_sentence(text) }{ " " }</> });
     let speed_setter = disk_speed.setter();
     let oninput = move |event: InputEvent| {
-        // While the field is empty or invalid, the previous speed applies.
-        if let Ok(speed) = input_value(&event).parse() {
-            speed_setter.set(speed);
+        // While the field is empty, zero or invalid, the previous speed applies.
+        if let Ok(speed) = input_value(&event).parse::<NonZeroU64>() {
+            speed_setter.set(speed.get());
         }
     };
     html! {
