@@ -36,7 +36,7 @@ use std::collections::BTreeMap;
 const TOLERANCE_MS: i64 = 60_000;
 
 /// Adds a finding to the recovery outcome for each delay level whose offset in `delayOffset.json`
-/// is wrong.
+/// is wrong. Adds none if the broker does not start serving, or if the input lacks `config/`.
 pub(super) fn add_wrong_delay_offset_findings(
     original: &Store,
     recovery: &mut RecoveryResult,
@@ -200,7 +200,8 @@ fn derive_delay_offsets_from_log(
             if let Some(form) = MessageForm::of(&record) {
                 waiting.insert(form, record.offset, (queue_id, offset));
             }
-        } else if let Some(form) = MessageForm::of(&record)
+        } else if !waiting.is_empty()
+            && let Some(form) = MessageForm::of(&record)
             && let Some((queue_id, delivered)) = waiting.take_predecessor(&form)
             && let Some(Some(next_offset)) = next_offsets.get_mut(&queue_id)
         {
@@ -216,7 +217,8 @@ fn derive_delay_offsets_from_log(
 }
 
 /// Returns the repair that writes `delayOffset.json` with the correct offsets, as determined by
-/// [`add_wrong_delay_offset_findings`].
+/// [`add_wrong_delay_offset_findings`]. Returns `None` if no offset needs correcting, or if
+/// reading the file fails.
 pub(super) fn delay_offset_file_repair(
     store: &Store,
     outcome: &Outcome,

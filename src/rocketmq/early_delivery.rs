@@ -30,7 +30,7 @@ const TOLERANCE_MS: i64 = 60_000;
 
 /// Returns the number of messages that are delivered early if the broker starts at `startup_time`.
 /// Without a time, the broker is assumed to start right after its last write, which gives the
-/// highest number.
+/// highest number. Returns 0 if no entry lost its due time, or if the store does not load.
 pub(super) fn count_early_deliveries(
     store: &Store,
     recovery: &RecoveryResult,

@@ -56,7 +56,7 @@ pub(super) fn catalog() -> LogCatalog {
         record_lines(),
         log_end_lines(),
         recovery_progress_lines(),
-        lines_without_cause(),
+        symptom_and_noise_lines(),
     ];
     let simulated = lines::ALL.iter().flat_map(|(_, line)| line.templates());
     LogCatalog {
@@ -316,8 +316,9 @@ fn log_end_lines() -> Vec<KnownLine> {
     ]
 }
 
-/// Returns the known lines about the kind of shutdown, a missing commit log, and the rebuilding of
-/// queues and the index. The first match wins, so a special case precedes the general one.
+/// Returns the known lines about the kind of shutdown, a missing commit log, the rebuilding of
+/// queues and the index, and corrected delay offsets. The first match wins, so a special case
+/// precedes the general one.
 fn recovery_progress_lines() -> Vec<KnownLine> {
     vec![
         KnownLine::of_rule(&rules::ABORT_PRESENT, Harmless)
@@ -356,8 +357,9 @@ fn recovery_progress_lines() -> Vec<KnownLine> {
     ]
 }
 
-/// Returns the known lines that do not show a cause.
-fn lines_without_cause() -> Vec<KnownLine> {
+/// Returns the known lines that belong to no rule or finding: symptoms of a failed load, routine
+/// notices and network errors.
+fn symptom_and_noise_lines() -> Vec<KnownLine> {
     vec![
         KnownLine::new(UNKNOWN, Symptom)
             .add_text("load-failed")

@@ -142,6 +142,7 @@ pub(super) fn find_queues_without_files(
         if topics::is_internal(topic) || has_batch_queues {
             continue;
         }
+        // Consumers read only the queues that the topic table lists, so other offsets are stale.
         let Some(queue_counts) = tables.topics.get(topic) else {
             continue;
         };

@@ -164,7 +164,7 @@ const ROCKSDB_STORE_TYPE: &str = "defaultRocksDB";
 const STORE_TYPES: [&str; 2] = [FILE_STORE_TYPE, ROCKSDB_STORE_TYPE];
 
 impl Default for Settings {
-    /// The broker's own defaults, which all releases share.
+    /// Returns the broker's own defaults, with 4.9.8 as the release to simulate.
     fn default() -> Self {
         Self {
             mapped_file_size_commit_log: 1 << 30,
@@ -650,8 +650,8 @@ fn assumed_source(
     }
 }
 
-/// Enables the storage modes that the store has files for. Returns the keys of the displayed
-/// settings that it has set.
+/// Enables the storage modes that the store has files for, and sets the size of its extension
+/// files. Returns the keys of the displayed settings that it has set.
 fn infer_storage_modes(
     settings: &mut Settings,
     options: &RecoveryOptions,
@@ -672,9 +672,6 @@ fn infer_storage_modes(
     if layout::queues_are_in_rocksdb(layout) && !writes_twice {
         ROCKSDB_STORE_TYPE.clone_into(&mut settings.store_type);
         keys.push("storeType");
-    }
-    if let Some(compaction) = CompactionOptions::infer_from_files(store) {
-        settings.compaction = compaction;
     }
     if layout::dledger_dir(store).is_some() || layout::dledger_has_entries(store, layout) {
         settings.dledger_commit_log = true;
@@ -710,6 +707,9 @@ fn infer_file_sizes(settings: &mut Settings, store: &Store, layout: &Layout) -> 
     let is_timer_log = |role: &FileRole| *role == FileRole::Beside(AuxiliaryStore::TimerLog);
     if let Some(size) = most_common_file_size(store, layout, is_timer_log) {
         settings.timer.mapped_file_size_timer_log = size;
+    }
+    if let Some(compaction) = CompactionOptions::infer_from_files(store) {
+        settings.compaction = compaction;
     }
     let default_size = index_size(settings.max_hash_slot_num, settings.max_index_num);
     if let Some((slots, entries)) =

@@ -214,7 +214,8 @@ impl QueueReader<'_> {
                 let Some(entry) = running.unit(topics::SCHEDULE, queue.id, offset)? else {
                     break;
                 };
-                // In this topic an entry holds the due time in place of the tag's hash.
+                // In this topic an entry holds the due time in place of the tag's hash. One that
+                // holds a hash or an extension address is below any real time, so it counts as due.
                 let due_time = entry.tags_code;
                 if due_time > last_write {
                     break;

@@ -101,22 +101,22 @@ fn log_files(store: &Store) -> Vec<(StorePath, Rc<dyn ReadAt>)> {
 }
 
 /// The reason why the scan of a file stopped.
-enum ScanStop {
-    /// The visitor stopped the scan, which can resume at this position.
-    Interrupted(u64),
+enum ScanStop<B> {
+    /// The visitor stopped the scan with this value.
+    Interrupted(B),
     /// There is no message at this position.
     NoMessage(u64, EndMarker),
 }
 
 /// Visits the consecutive messages of a file from the position `from` on, and skips DLedger's entry
 /// headers between them.
-fn scan_file(
+fn scan_file<B>(
     file: &dyn ReadAt,
     from: u64,
     block_size: usize,
     v6_hosts: bool,
-    mut visit: impl FnMut(u64, DecodedMessage<'_>) -> ControlFlow<()>,
-) -> Result<ScanStop, ReadError> {
+    mut visit: impl FnMut(u64, DecodedMessage<'_>) -> ControlFlow<B>,
+) -> Result<ScanStop<B>, ReadError> {
     let mut window = ReadWindow::with_block(file, block_size);
     let size = file.size();
     let mut position = from;
@@ -143,11 +143,10 @@ fn scan_file(
         let Some(decoded) = decode(bytes, frame, v6_hosts) else {
             break EndMarker::new("undecodable", size_and_magic_fields(frame));
         };
-        let flow = visit(position, decoded);
-        position = position.saturating_add(total_size);
-        if flow.is_break() {
-            return Ok(ScanStop::Interrupted(position));
+        if let ControlFlow::Break(value) = visit(position, decoded) {
+            return Ok(ScanStop::Interrupted(value));
         }
+        position = position.saturating_add(total_size);
     };
     Ok(ScanStop::NoMessage(position, marker))
 }
@@ -189,8 +188,7 @@ fn decode(bytes: &[u8], frame: Frame, v6_hosts: bool) -> Option<DecodedMessage<'
     message::parse_size_and_magic(&mut cursor, &mut ()).ok()?;
     let head = message::parse_head_for_release(&mut cursor, None, true, v6_hosts, &mut ()).ok()?;
     let tail = message::parse_topic_and_properties(&mut cursor, version, None, &mut ()).ok()?;
-    let is_port = |host: Host<'_>| (0..=65_535).contains(&host.port());
-    (is_port(head.born_host) && is_port(head.store_host)).then_some(DecodedMessage {
+    head.has_valid_ports().then_some(DecodedMessage {
         bytes,
         frame,
         head,
@@ -218,10 +216,7 @@ fn decode_at<'w>(
 impl<'w> DecodedMessage<'w> {
     /// Returns the value of the last property with this name.
     fn property(&self, name: &str) -> Option<Cow<'w, str>> {
-        message::properties(self.tail.properties)
-            .filter(|(found, _)| *found == name.as_bytes())
-            .last()
-            .map(|(_, value)| message::decode_text(value))
+        message::property_value(self.tail.properties, name).map(message::decode_text)
     }
 }
 
@@ -279,7 +274,7 @@ fn scan_entire_file(
     let block_size = file.preferred_read_size();
     let stop = scan_file(file, 0, block_size, v6_hosts, |position, decoded| {
         visit(position, DumpItem::Message(decoded));
-        ControlFlow::Continue(())
+        ControlFlow::<()>::Continue(())
     })
     .map_err(|error| error.in_file(path.as_str()))?;
     if let ScanStop::NoMessage(position, marker) = stop {
@@ -345,6 +340,9 @@ fn message_id(host: Host<'_>, physical_offset: i64) -> String {
 /// Searches the log from the position `from` for messages that match `filter`. The search stops
 /// after about `budget` bytes, or when `on_match` returns false. `on_match` receives each match's
 /// position, the number of log bytes before it, and its table row.
+///
+/// Only a search that the budget stopped can always be resumed. If `on_match` stops it at the last
+/// row of a file, the result has no next position.
 pub fn search(
     context: BrowseContext<'_>,
     filter: &Filter,
@@ -536,21 +534,20 @@ impl<'f> LogFile<'f> {
         recovered: &RecoveredLogState,
         visit: &mut impl FnMut(&MessageRow, Option<&DecodedMessage<'_>>) -> ControlFlow<()>,
     ) -> Result<RunEnd, ReadError> {
-        // The callback can only stop the scan, so it leaves its reason or its read error here.
-        let mut run_end = None;
         let visit_message = |start: u64, decoded: DecodedMessage<'_>| {
             let mut row = self.message_row(start, &decoded, recovered);
             let hidden = self.find_hidden_message(&row.place, &decoded, recovered);
             if let Ok(Some(position)) = hidden {
                 row.place.length = position.saturating_sub(start);
             }
+            // The message itself has been read, so it is visited even if the search in it failed.
             let flow = visit(&row, Some(&decoded));
-            run_end = match hidden {
-                Ok(None) => return flow,
-                Ok(Some(position)) => Some(Ok(RunEnd::HiddenMessage { position, flow })),
-                Err(error) => Some(Err(error)),
-            };
-            ControlFlow::Break(())
+            ControlFlow::Break(match hidden {
+                Ok(None) if flow.is_continue() => return ControlFlow::Continue(()),
+                Ok(None) => Ok(RunEnd::Stopped(start.saturating_add(row.place.length))),
+                Ok(Some(position)) => Ok(RunEnd::HiddenMessage { position, flow }),
+                Err(error) => Err(error),
+            })
         };
         match scan_file(
             self.file,
@@ -559,7 +556,7 @@ impl<'f> LogFile<'f> {
             self.v6_hosts,
             visit_message,
         )? {
-            ScanStop::Interrupted(resume_at) => run_end.unwrap_or(Ok(RunEnd::Stopped(resume_at))),
+            ScanStop::Interrupted(run_end) => run_end,
             ScanStop::NoMessage(position, marker) => Ok(RunEnd::NoMessage(
                 self.end_row(position, &marker, recovered),
             )),
@@ -673,11 +670,13 @@ fn message_defects(
     log_offset: Option<i64>,
     recovered: &RecoveredLogState,
 ) -> Vec<Explanation> {
+    let verifies_checksums = recovered.sums;
     let options = RecordCheckOptions {
-        crc: recovered.sums,
+        crc: verifies_checksums,
         ..integrity_options()
     };
     let mut defects = Vec::new();
+    // `Err` only asks for more bytes, which a cursor over the complete record never does.
     if let Ok(RecordCheckResult::Bad(bad)) =
         check_message(&mut Cursor::whole(decoded.bytes), options)
     {
@@ -833,7 +832,8 @@ impl<'s> MessageReader<'s> {
 }
 
 /// Reads the fields, the properties and the body of the message at a location. A compressed body is
-/// decompressed, so the result is marked as compressed only if that fails.
+/// decompressed, so the result is marked as compressed only if that fails. At most 1 MiB of the
+/// body is returned. If the file is missing, the field tree says so and the rest is empty.
 pub fn read_message_details(
     store: &Store,
     location: &Location,

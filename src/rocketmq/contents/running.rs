@@ -144,10 +144,7 @@ impl<'r> RunningBroker<'r> {
     /// broker creates it on first use.
     pub fn offset_range(&self, topic: &str, queue_id: i32) -> LogEnds {
         let queue = self.queue(topic, queue_id);
-        queue.map_or_else(LogEnds::default, |queue| LogEnds {
-            min_offset: queue.min_offset_in_queue(),
-            max_offset: queue.max_offset_in_queue(),
-        })
+        queue.map_or_else(LogEnds::default, offset_range_of)
     }
 
     /// Returns the store time of the message at a queue offset (`getMessageStoreTimeStamp`).
@@ -155,9 +152,9 @@ impl<'r> RunningBroker<'r> {
         &self,
         topic: &str,
         queue_id: i32,
-        number: i64,
+        queue_offset: i64,
     ) -> Result<Option<i64>, ReadError> {
-        let Some(unit) = self.unit(topic, queue_id, number)? else {
+        let Some(unit) = self.unit(topic, queue_id, queue_offset)? else {
             return Ok(None);
         };
         let log = &self.memory.log;
@@ -206,9 +203,9 @@ impl<'r> RunningBroker<'r> {
         &self,
         topic: &str,
         queue_id: i32,
-        number: i64,
+        queue_offset: i64,
     ) -> Result<Option<i64>, ReadError> {
-        let unit = self.unit(topic, queue_id, number)?;
+        let unit = self.unit(topic, queue_id, queue_offset)?;
         Ok(unit
             .filter(|unit| self.locate_message(*unit).is_some())
             .map(|unit| unit.offset))
@@ -227,8 +224,8 @@ impl<'r> RunningBroker<'r> {
             return Ok(all);
         }
         let mut given = 0u64;
-        for number in offsets {
-            let unit = self.unit(topic, queue_id, number)?;
+        for queue_offset in offsets {
+            let unit = self.unit(topic, queue_id, queue_offset)?;
             let is_given =
                 unit.is_some_and(|unit| unit.size > 0 && self.locate_message(unit).is_some());
             given = given.saturating_add(u64::from(is_given));
@@ -259,7 +256,14 @@ impl<'r> RunningBroker<'r> {
 
     /// Simulates a consumer that pulls from the offset `from` and follows the broker's corrections.
     pub fn pull(&self, topic: &str, queue_id: i32, from: i64) -> Result<PullResult, ReadError> {
-        let ends = self.offset_range(topic, queue_id);
+        let Some(queue) = self.queue(topic, queue_id) else {
+            // The broker creates a missing queue on first use, so it is empty.
+            return Ok(PullResult {
+                outcome: PullOutcome::Waits(0),
+                first_reset: None,
+            });
+        };
+        let ends = offset_range_of(queue);
         let mut offset = from;
         let mut first_reset = None;
         let mut redirects = 0usize;
@@ -274,7 +278,7 @@ impl<'r> RunningBroker<'r> {
                 first_reset.get_or_insert(reset);
                 offset = new_offset;
             } else {
-                match self.first_message_in_file(topic, queue_id, offset)? {
+                match self.first_message_in_file(queue, offset)? {
                     QueueFileSearch::Message(offset) => break PullOutcome::Message(offset),
                     QueueFileSearch::ResumeAt(next_offset) => offset = next_offset,
                 }
@@ -303,14 +307,9 @@ impl<'r> RunningBroker<'r> {
     /// Searches one queue file for the first entry at or after `from` that yields a message.
     fn first_message_in_file(
         &self,
-        topic: &str,
-        queue_id: i32,
+        queue: &ConsumeQueue,
         from: i64,
     ) -> Result<QueueFileSearch, ReadError> {
-        let Some(queue) = self.queue(topic, queue_id) else {
-            // A missing queue is empty, so it ends at offset 0.
-            return Ok(QueueFileSearch::ResumeAt(0));
-        };
         let Some((file, start)) = locate_entry(queue, from) else {
             // No file has this entry, so the broker sends the consumer to the next queue file.
             return Ok(QueueFileSearch::ResumeAt(next_file_start(queue, from)));
@@ -348,9 +347,14 @@ impl<'r> RunningBroker<'r> {
 
     /// Returns the entry at a queue offset, unless it is below the minimum offset
     /// (`getIndexBuffer`).
-    pub fn unit(&self, topic: &str, queue_id: i32, number: i64) -> Result<Option<Unit>, ReadError> {
+    pub fn unit(
+        &self,
+        topic: &str,
+        queue_id: i32,
+        queue_offset: i64,
+    ) -> Result<Option<Unit>, ReadError> {
         let queue = self.queue(topic, queue_id);
-        self.read_queue_entry(queue.and_then(|queue| locate_entry(queue, number)))
+        self.read_queue_entry(queue.and_then(|queue| locate_entry(queue, queue_offset)))
     }
 
     /// Returns the entry at a queue offset even if it is below the minimum offset, as long as its
@@ -359,10 +363,10 @@ impl<'r> RunningBroker<'r> {
         &self,
         topic: &str,
         queue_id: i32,
-        number: i64,
+        queue_offset: i64,
     ) -> Result<Option<Unit>, ReadError> {
         let queue = self.queue(topic, queue_id);
-        self.read_queue_entry(queue.and_then(|queue| queue.locate_entry(number)))
+        self.read_queue_entry(queue.and_then(|queue| queue.locate_entry(queue_offset)))
     }
 
     fn read_queue_entry(
@@ -389,12 +393,19 @@ impl<'r> RunningBroker<'r> {
     }
 }
 
-fn locate_entry(queue: &ConsumeQueue, number: i64) -> Option<(&MappedFile, i32)> {
-    let offset = number.wrapping_mul(i64::from(UNIT));
-    if offset < queue.min_logic_offset {
+fn offset_range_of(queue: &ConsumeQueue) -> LogEnds {
+    LogEnds {
+        min_offset: queue.min_offset_in_queue(),
+        max_offset: queue.max_offset_in_queue(),
+    }
+}
+
+fn locate_entry(queue: &ConsumeQueue, queue_offset: i64) -> Option<(&MappedFile, i32)> {
+    let byte_offset = queue_offset.wrapping_mul(i64::from(UNIT));
+    if byte_offset < queue.min_logic_offset {
         return None;
     }
-    queue.locate_entry(number)
+    queue.locate_entry(queue_offset)
 }
 
 /// Returns the queue offset at which the file after that of `queue_offset` begins.

@@ -2,13 +2,13 @@
 
 use super::index_file::{ENTRY, HEADER, IndexHeader, SLOT, read_header};
 use super::layout::{FileRole, Layout};
-use crate::decode::num::{pos_of, usize_of};
+use crate::decode::num::{pos_of, u64_of, usize_of};
 use crate::sort::StableSort;
 use crate::store::{ReadAt, Store};
 
 /// Infers the slot and entry counts from the store's index files, by finding counts that put every
-/// entry in the slot of its hash. Returns `None` if a file has the default size or if no counts
-/// fit.
+/// entry in the slot of its hash. Returns `None` if a file has the default size, or if no counts
+/// fit any of the three fullest files.
 pub fn infer_slot_and_entry_counts(
     store: &Store,
     layout: &Layout,
@@ -46,20 +46,25 @@ fn search_slot_and_entry_counts(file: &dyn ReadAt, header: &IndexHeader) -> Opti
     /// The size of the largest index file whose slot count is searched for. Only test stores have
     /// other sizes than the default of 420 MB, and their files are small.
     const MAX_FILE_BYTES: u64 = 64 << 20;
-    /// A crafted file could make many pairs fail late. This limit keeps the search linear in the
-    /// size of the file.
-    const MAX_TESTS_PER_ENTRY: u64 = 8;
     let size = file.size();
-    let body_len = size.checked_sub(HEADER)?;
     // Entry 0 is never used, so a count below 2 means that there is no entry to test.
     let index_count = i64::from(header.index_count);
-    if index_count < 2 || size > MAX_FILE_BYTES {
+    if index_count < 2 || !(HEADER..=MAX_FILE_BYTES).contains(&size) {
         return None;
     }
     let mut bytes = vec![0; usize_of(size)];
     // The store records a failed read, which is reported later.
     file.read_exact_at(0, &mut bytes).ok()?;
+    find_fitting_counts(&bytes, index_count)
+}
 
+/// Returns the slot and entry counts with the fewest slots for which every entry of `file` fits.
+/// `index_count` is the number of the first unused entry.
+fn find_fitting_counts(file: &[u8], index_count: i64) -> Option<(i32, i32)> {
+    /// A crafted file could make many pairs fail late. This limit keeps the search linear in the
+    /// size of the file.
+    const MAX_TESTS_PER_ENTRY: u64 = 8;
+    let body_len = u64_of(file.len()).checked_sub(HEADER)?;
     // The entry size is a multiple of the slot size, so the same must hold for the body.
     if !body_len.is_multiple_of(SLOT) {
         return None;
@@ -79,7 +84,7 @@ fn search_slot_and_entry_counts(file: &dyn ReadAt, header: &IndexHeader) -> Opti
             if tests_left == 0 {
                 return None;
             }
-            if !entry_fits(&bytes, slots, number, index_count) {
+            if !entry_fits(file, slots, number, index_count) {
                 continue 'pairs;
             }
         }

@@ -77,13 +77,14 @@ pub fn extension_offset_from_tags_code(tags_code: i64) -> Option<i64> {
     (tags_code <= LAST_ADDRESS).then(|| tags_code.wrapping_sub(i64::MIN))
 }
 
-/// Parses one extension entry and reports each field to `fields`.
+/// Parses one extension entry and reports each field to `fields`. The cursor stops before the
+/// bitmap. For unwritten space and the end-of-file marker, `size` is below 1 and the other fields
+/// are 0.
 pub fn parse_extension_entry(
     cursor: &mut Cursor<'_>,
     fields: &mut impl Fields,
 ) -> Result<ExtUnit, CursorError> {
     let size = read_short(cursor, fields, "size")?;
-    // Unwritten space and the end-of-file marker have no further fields.
     if size < 1 {
         return Ok(ExtUnit {
             size,

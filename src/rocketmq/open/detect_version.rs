@@ -179,8 +179,7 @@ fn sample_newest_messages(store: &Store) -> Result<Vec<(MessageFeatures, Locatio
         let mut window = ReadWindow::for_point_reads(&**file);
         let mut position = 0u64;
         while samples.len() < SAMPLED_MESSAGES
-            && let Some((features, len)) =
-                read_message_features(&mut window, position, file.size())?
+            && let Some((features, len)) = read_message_features(&mut window, position)?
         {
             samples.push((features, Location::before(&path, position, FRAME_LEN)));
             position = position.saturating_add(len);
@@ -220,13 +219,12 @@ struct MessageFeatures {
 }
 
 /// Returns the features and the length of the message at `position`, or `None` if it does not
-/// decode.
+/// decode or if its fields do not add up to its size.
 fn read_message_features(
     window: &mut ReadWindow<'_>,
     position: u64,
-    file_size: u64,
 ) -> Result<Option<(MessageFeatures, u64)>, ReadError> {
-    let bytes_left = file_size.saturating_sub(position);
+    let bytes_left = window.file_size().saturating_sub(position);
     let mut frame_cursor = Cursor::new(window.bytes_at(position, usize_of(FRAME_LEN))?, bytes_left);
     let Ok(frame) = message::parse_size_and_magic(&mut frame_cursor, &mut ()) else {
         return Ok(None);

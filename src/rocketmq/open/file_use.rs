@@ -19,30 +19,31 @@ const OPENED_FOR_WRITING: [&str; 5] = [
 ];
 
 /// Returns the access that the broker needs to a file or folder
-/// ([`crate::broker::Broker::file_uses`]).
+/// ([`crate::broker::StoreDetector::required_permissions`]).
 ///
-/// `needs_index` is true for a version whose startup fails if an index file cannot be loaded.
+/// `index_must_load` is true for a version whose startup fails if an index file cannot be loaded.
 pub(crate) fn required_access(
     store: &Store,
     path: &StorePath,
-    needs_index: bool,
+    index_must_load: bool,
 ) -> RequiredFileAccess {
-    let name = path.name();
     let abort = store.get(&layout::abort_file());
-    let has_numeric_name = name.bytes().all(|byte| byte.is_ascii_digit());
     if path.as_str() == layout::ABORT && abort.is_some_and(|file| file.size() > 0) {
-        // Since 5.0 the broker writes its process id into `abort`.
+        // Since 5.0 the broker writes its process id into `abort`. Older ones leave it empty.
         return RequiredFileAccess::Written;
     }
     if let Some(access) = folder_access(store, path, abort.is_some()) {
         return access;
     }
-    if path.parent() == layout::index_dir() && !needs_index {
+    let name = path.name();
+    let folder = path.parent();
+    let has_numeric_name = name.bytes().all(|byte| byte.is_ascii_digit());
+    if folder == layout::index_dir() && !index_must_load {
         RequiredFileAccess::Optional
     } else if has_numeric_name || OPENED_FOR_WRITING.contains(&name) {
         // Log, queue and index files have numeric names.
         RequiredFileAccess::Written
-    } else if path.parent() == layout::config_dir() && name.contains(".json") {
+    } else if folder == layout::config_dir() && name.contains(".json") {
         // This includes the backups, whose names end in `.json.bak`.
         RequiredFileAccess::Saved
     } else {

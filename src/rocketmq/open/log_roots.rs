@@ -95,10 +95,10 @@ fn merge_into_log_dir(
             findings.push(finding);
         }
     }
-    if merged_folders
+    let uses_other_folders = merged_folders
         .iter()
-        .any(|path| *path != default_folder.as_str())
-    {
+        .any(|path| *path != default_folder.as_str());
+    if uses_other_folders {
         let facts = facts! {
             folders = Fact::text(merged_folders.join(", ")),
             count = merged_folders.len(),

@@ -55,6 +55,12 @@ const STRING_SETTINGS: [&str; 11] = [
     LOG_FOLDERS,
     NAME_SERVERS,
 ];
+/// The numeric settings that the broker raises to a minimum.
+const CLAMPED_SETTINGS: [&str; 3] = [
+    "diskMaxUsedSpaceRatio",
+    "diskSpaceCleanForciblyRatio",
+    "timerPrecisionMs",
+];
 const ROLES: [&str; 3] = ["ASYNC_MASTER", "SYNC_MASTER", "SLAVE"];
 
 /// A UTF-8 byte order mark, read as ISO-8859-1. Java makes it part of the first key.
@@ -114,9 +120,9 @@ fn current_setting_name(key: &str) -> &str {
     renamed.map_or(key, |(_, new)| new)
 }
 
-/// Returns `request` with its version set to the detected `release`, so that `broker.conf` is
-/// interpreted as that release would do. The request is unchanged if it already names a version or
-/// has no settings file.
+/// Returns `options` with the version set to the detected `release`, so that `broker.conf` is
+/// interpreted as that release would do. They are unchanged if they already name a version or
+/// have no settings file.
 pub(crate) fn with_detected_release<'a>(
     options: &'a RecoveryOptions,
     release: &Release,
@@ -159,20 +165,18 @@ pub(crate) fn resolve_effective_settings(
     let mut unrecognised_lines = Vec::new();
     let mut passed_through = BTreeMap::new();
     for (key, value) in &options.settings {
-        if options.is_set_by_config_file(key) {
-            if let Some(setting) = intended_setting(key) {
-                if reader.key_in_this_version(setting) == Some(key) {
-                    reader.read_line(setting, value);
-                } else {
-                    unrecognised_lines.push((key, setting, value));
-                }
-                continue;
+        let is_from_file = options.is_set_by_config_file(key);
+        if is_from_file && let Some(setting) = intended_setting(key) {
+            if reader.key_in_this_version(setting) == Some(key) {
+                reader.read_line(setting, value);
+            } else {
+                unrecognised_lines.push((key, setting, value));
             }
-            // Skip a malformed line or an invalid thread pool size. Such a line sets nothing, and a
-            // separate check reports that it stops the broker.
-            if has_malformed_unicode_escape(value) || is_nonpositive_pool_size(key, value) {
-                continue;
-            }
+            continue;
+        }
+        // Such a line sets nothing, and the preflight checks report it.
+        if is_from_file && line_stops_broker(key, value) {
+            continue;
         }
         // If both spellings of a setting are given, the old one sorts first and wins. The old one
         // must win, because a repair plan for an old broker version uses it.
@@ -188,6 +192,11 @@ pub(crate) fn resolve_effective_settings(
         }
     }
     reader.resolved
+}
+
+/// Returns true if a line of `broker.conf` is malformed or gives an invalid thread pool size.
+fn line_stops_broker(key: &str, value: &str) -> bool {
+    has_malformed_unicode_escape(value) || is_nonpositive_pool_size(key, value)
 }
 
 /// Interprets settings lines for one release and collects the findings.
@@ -244,9 +253,8 @@ impl<'o> SettingsReader<'o> {
             _ => java::parse_int(value).map(i64::from),
         };
         match parsed {
-            // The broker raises a non-positive ratio or timer precision to the allowed minimum.
-            // Store 1 here, which later code raises to the same minimum.
-            Some(..=0) if setting.ends_with("Ratio") || setting == "timerPrecisionMs" => {
+            // `Settings` takes only positive values, and raises 1 to the broker's minimum.
+            Some(..=0) if CLAMPED_SETTINGS.contains(&setting) => {
                 self.set(setting, &1);
             }
             // A size that is not positive cannot be simulated, so it limits the result.
@@ -258,7 +266,7 @@ impl<'o> SettingsReader<'o> {
             }
             Some(number) => self.set(setting, &number),
             None => {
-                self.use_default(setting, default);
+                self.override_inferred_size(setting, default);
                 // A value that fails only because of its spaces may still have meant the default.
                 let differs_from_default = java::parse_long(value.trim()) != Some(default);
                 self.report_bad_value(setting, default.to_string(), differs_from_default);
@@ -295,7 +303,7 @@ impl<'o> SettingsReader<'o> {
             return self.report(ids::CONF_KEY_TOO_NEW, false, facts);
         };
         if let Some(default) = default.filter(|_| was_effective) {
-            self.use_default(setting, default);
+            self.override_inferred_size(setting, default);
         }
         let matters = was_effective || key.eq_ignore_ascii_case(spelling);
         let facts =
@@ -313,7 +321,9 @@ impl<'o> SettingsReader<'o> {
             .insert(setting.to_owned(), value.to_string());
     }
 
-    fn use_default(&mut self, setting: &'static str, default: i64) {
+    /// Makes the default override a size that was inferred from the files. Other numeric settings
+    /// are never inferred, so they already have their default.
+    fn override_inferred_size(&mut self, setting: &'static str, default: i64) {
         if is_size_setting(setting) {
             self.set(setting, &default);
             self.resolved.defaulted.push(setting);

@@ -16,7 +16,7 @@
 
 use super::record::{self, PROPERTY_CRC_LEN};
 use crate::decode::crc::rocketmq_crc32;
-use crate::decode::num::{long_len, pos_of, usize_of};
+use crate::decode::num::{java_int, long_len, pos_of, usize_of};
 use crate::recovery::result::losses::Loss;
 use crate::rocketmq::analysis::losses::records::MIN_RECORD_SIZE;
 use crate::rocketmq::format::message::{FILLER_FLAG, MESSAGE_MAGIC, MESSAGE_MAGIC_V2};
@@ -192,13 +192,14 @@ impl Filler<'_> {
         let is_half = message.is_some_and(|message| message.topic == topics::HALF);
         let born_timestamp = if is_half { 0 } else { self.store_timestamp };
         // A filler is inside one log file, whose size the broker keeps in an `int`.
-        let encode_int = |number: i64| i32::try_from(number).unwrap_or(0).to_be_bytes();
+        let total_size = java_int(self.size);
+        let body_len = java_int(long_len(body.len()));
         let no_flag = [0; 4];
         let no_host = [0; 8];
         let never_consumed = [0; 4];
         let no_prepared_offset = [0; 8];
         let fields: [&[u8]; 15] = [
-            &encode_int(self.size),
+            &total_size.to_be_bytes(),
             &magic.to_be_bytes(),
             &rocketmq_crc32(body).to_be_bytes(),
             &queue_id.to_be_bytes(),
@@ -212,7 +213,7 @@ impl Filler<'_> {
             &no_host,
             &never_consumed,
             &no_prepared_offset,
-            &encode_int(long_len(body.len())),
+            &body_len.to_be_bytes(),
         ];
         fields.concat()
     }

@@ -40,7 +40,7 @@ pub(super) fn recreate_idle_queues(
     settings: &Settings,
 ) -> Result<Option<Repair>, ReadError> {
     let end_offsets = find_queues_without_files(store, release)?;
-    let idle = without_messages(store, end_offsets.keys().cloned())?;
+    let idle = queues_absent_from_log(store, end_offsets.keys().cloned())?;
     // The broker rounds the file size up to a multiple of the entry size.
     let configured_size = pos_of(settings.mapped_file_size_consume_queue.into());
     let entries_per_file = long_of(configured_size.div_ceil(UNIT_U64));
@@ -55,11 +55,12 @@ pub(super) fn recreate_idle_queues(
         // The last file is the one with the queue's last entry.
         let last_index = java_rem(end_offset.saturating_sub(1), entries_per_file);
         let entry_count = last_index.saturating_add(1);
+        let entry_bytes = bytes_of(entry_count);
         // A queue that is left out stays in the plan's note about queues that restart.
-        if bytes_of(entry_count) > budget {
+        if entry_bytes > budget {
             continue;
         }
-        budget = budget.saturating_sub(bytes_of(entry_count));
+        budget = budget.saturating_sub(entry_bytes);
         let file_start = bytes_of(end_offset.saturating_sub(entry_count));
         let path = queue.folder().join(&layout::file_name(file_start));
         let entries = EXPIRED_ENTRY
@@ -124,12 +125,12 @@ fn folders_to_keep(store: &Store, settings: &Settings) -> Result<BTreeSet<StoreP
     let can_stay =
         |queue: &QueueKey| size > UNIT && children(store, &queue.folder()).iter().all(is_loadable);
     // A queue that has lost its newest entries also looks idle, but the log has its messages.
-    let idle = without_messages(store, find_idle_queues(store, can_stay)?.into_keys())?;
+    let idle = queues_absent_from_log(store, find_idle_queues(store, can_stay)?.into_keys())?;
     Ok(idle.iter().map(QueueKey::folder).collect())
 }
 
 /// Returns those of `queues` that have no message in the log.
-fn without_messages(
+fn queues_absent_from_log(
     store: &Store,
     queues: impl Iterator<Item = QueueKey>,
 ) -> Result<BTreeSet<QueueKey>, ReadError> {

@@ -68,7 +68,7 @@ fn create_padded_file(path: StorePath, contents: Vec<u8>, length: u64) -> [Edit;
 }
 
 /// Returns the repairs that may save messages, the least invasive first. `lost` lists the messages
-/// that recovery of this store loses.
+/// that recovery of this store loses. A DLedger store has repairs of its own.
 pub fn propose_repairs(
     store: &Store,
     options: &RecoveryOptions,
@@ -128,9 +128,9 @@ fn commit_log_repair(
     let with_property_crc = settings.force_verify_prop_crc;
     let repair =
         bridge::restore_or_fill_damaged_ranges(store, lost, with_property_crc, offsets_per_op)?;
-    // Write no filler records on a master. Its slave still has the destroyed messages, and fillers
-    // would hide them permanently. If the slave's store was provided, a plan has already copied
-    // what it has.
+    // A master's slave still has the destroyed messages, and fillers would hide them permanently.
+    // Fillers are safe only if the slave's store was provided, because a plan has then already
+    // copied what it has.
     let writes_fillers = repair.id == BRIDGE;
     if writes_fillers && role == ReplicationRole::Source && store.replicas.is_empty() {
         return Ok(None);

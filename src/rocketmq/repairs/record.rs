@@ -51,7 +51,7 @@ pub(super) fn restore_record(
 ) -> Option<Vec<u8>> {
     let header = HeaderOffsets::of(bytes)?;
     let stored_crc = u32::from_be_bytes(read_field(bytes, BODY_CRC_AT)?);
-    let is_body = |body: &[u8]| match body {
+    let is_intact_body = |body: &[u8]| match body {
         // An empty body has the checksum 0, like zeroed bytes, so the record must also store its
         // real offset.
         [] => {
@@ -61,15 +61,18 @@ pub(super) fn restore_record(
     };
     let body_len_field = i32::from_be_bytes(read_field(bytes, header.body_len_at)?);
     let stored_body_len = usize_of(pos_of(body_len_field.into()));
-    let (body, topic) =
-        find_body_and_topic(bytes.get(header.body_at..)?, stored_body_len, is_body)?;
+    let (body, topic) = find_body_and_topic(
+        bytes.get(header.body_at..)?,
+        stored_body_len,
+        is_intact_body,
+    )?;
 
     let mut record = bytes.to_vec();
     restore_header(&mut record, &header, offset, topic.magic(), body)?;
     let topic_len_at = header.body_at.saturating_add(body.len());
     overwrite(&mut record, topic_len_at, &topic.encode_length()?);
     let properties_len_at = topic_len_at
-        .saturating_add(topic.width)
+        .saturating_add(topic.length_width)
         .saturating_add(topic.len);
     let properties_len = restore_properties(&mut record, properties_len_at)?;
     if with_property_crc {
@@ -252,7 +255,7 @@ fn read_field<const N: usize>(bytes: &[u8], at: usize) -> Option<[u8; N]> {
 fn find_body_and_topic(
     after_header: &[u8],
     body_len: usize,
-    is_body: impl Fn(&[u8]) -> bool,
+    is_intact_body: impl Fn(&[u8]) -> bool,
 ) -> Option<(&[u8], TopicField)> {
     let stored = after_header.split_at_checked(body_len);
     let stored = stored.and_then(|(body, rest)| {
@@ -262,11 +265,11 @@ fn find_body_and_topic(
                 .or_else(|| TopicField::from_stored_length(rest))?,
         ))
     });
-    stored.filter(|(body, _)| is_body(body)).or_else(|| {
+    stored.filter(|(body, _)| is_intact_body(body)).or_else(|| {
         (0..after_header.len()).find_map(|len| {
             let (body, rest) = after_header.split_at_checked(len)?;
             let topic = TopicField::from_properties_length(rest)?;
-            is_body(body).then_some((body, topic))
+            is_intact_body(body).then_some((body, topic))
         })
     })
 }
@@ -274,7 +277,7 @@ fn find_body_and_topic(
 #[derive(Clone, Copy)]
 struct TopicField {
     /// The size of the length field: one byte in version 1, and two in version 2.
-    width: usize,
+    length_width: usize,
     len: usize,
 }
 
@@ -311,14 +314,14 @@ impl TopicField {
                 .iter()
                 .fold(0usize, |sum, byte| (sum << 8) | usize::from(*byte));
             Some(Self {
-                width,
+                length_width: width,
                 len: len(text, stored)?,
             })
         })
     }
 
     fn magic(self) -> i32 {
-        if self.width == 1 {
+        if self.length_width == 1 {
             MESSAGE_MAGIC
         } else {
             MESSAGE_MAGIC_V2
@@ -327,7 +330,8 @@ impl TopicField {
 
     fn encode_length(self) -> Option<Vec<u8>> {
         let len = i16::try_from(self.len).ok()?.to_be_bytes();
-        Some(len.get(len.len().checked_sub(self.width)?..)?.to_vec())
+        let start = len.len().checked_sub(self.length_width)?;
+        Some(len.get(start..)?.to_vec())
     }
 }
 
