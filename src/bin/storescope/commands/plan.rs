@@ -276,16 +276,20 @@ fn choose_script_plan<'p>(
     if advice.action != AdvisedAction::Repair && !outcome.end.fails() {
         queue_note(&advice.sentence);
     }
-    if plan.is_unrepaired() && outcome.end.fails() {
+    if !plan.is_unrepaired() {
+        return Ok(plan);
+    }
+    // `--plan` may name the unrepaired plan although another one repairs the store.
+    if outcome.end.fails() && plan_text::best_repair(plans).is_none() {
         queue_note("there is no script, because no known repair lets the broker start");
+    } else {
+        queue_note("this plan changes no file, so there is no script");
+    }
+    if outcome.end.fails() {
         return Err(ExitCode::from(EXIT_NO_STARTUP));
     }
-    if plan.is_unrepaired() {
-        queue_note("this plan changes no file, so there is no script");
-        let may_lose_messages = unrepaired.lost() != Some(0);
-        return Err(ExitCode::from(attention_status(may_lose_messages)));
-    }
-    Ok(plan)
+    let may_lose_messages = unrepaired.lost() != Some(0);
+    Err(ExitCode::from(attention_status(may_lose_messages)))
 }
 
 /// Prints the shell script that applies `plan` to a copy of the store.
