@@ -291,7 +291,11 @@ async fn forward_responses(
     child: &mut ChildStdout,
     to_page: &Mutex<SplitSink<WebSocket, Message>>,
 ) -> io::Result<()> {
-    while let Ok(length) = child.read_u32_le().await {
+    loop {
+        let length = match child.read_u32_le().await {
+            Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => return Ok(()),
+            result => result?,
+        };
         let mut bytes = vec![0; usize::try_from(length).map_err(io::Error::other)?];
         child.read_exact(&mut bytes).await?;
         let message = Message::Binary(bytes.into());
@@ -302,7 +306,6 @@ async fn forward_responses(
             .await
             .map_err(io::Error::other)?;
     }
-    Ok(())
 }
 
 #[cfg(test)]
