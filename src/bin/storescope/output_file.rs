@@ -89,6 +89,8 @@ pub fn ensure_outside_stores(stores: &[PathBuf], path: &Path, kind: &str) -> Res
         // The input may be only part of a store, and an unexpected file anywhere in the store can
         // stop the broker from starting.
         let root = find_ancestor(store, is_store).unwrap_or_else(|| store.clone());
+        // An error of `contains_path` does not say which of its two paths is at fault.
+        fs::metadata(&root).map_err(|error| format!("{}: {error}", root.display()))?;
         let is_inside = disk::contains_path(&root, existing_path)
             .map_err(|error| format!("{}: {error}", folder.display()))?;
         if is_inside {
@@ -127,4 +129,19 @@ fn is_log_or_queue_folder(folder: &Path) -> bool {
     let entries = outline.list(&StorePath::new("")).unwrap_or_default();
     let is_position = |name: &str| name.len() == 20 && name.bytes().all(|c| c.is_ascii_digit());
     !entries.is_empty() && entries.iter().all(|entry| is_position(&entry.name))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_error_for_a_missing_store_names_the_store() {
+        let folder = tempfile::tempdir().unwrap();
+        let store = folder.path().join("absent");
+        let expected_prefix = format!("{}: ", store.display());
+        let output = folder.path().join("result.txt");
+        let error = ensure_outside_stores(&[store], &output, "file").unwrap_err();
+        assert!(error.starts_with(&expected_prefix), "{error}");
+    }
 }
