@@ -181,6 +181,13 @@ fn remove_tree(disk: &mut dyn Disk, folder: &Path) -> Result<()> {
     Ok(())
 }
 
+/// Fails unless the file system of `folder` has room for `bytes`.
+fn ensure_free_space(folder: &Path, bytes: u64) -> Result<()> {
+    let mut budget = SpaceBudget::default();
+    budget.add(folder, bytes.into())?;
+    budget.ensure_available()
+}
+
 /// Converts Unix milliseconds to the form of [`Attributes::modified`].
 fn seconds_and_nanoseconds(ms: i64) -> (i64, u32) {
     (ms.div_euclid(1000), ms.rem_euclid(1000) as u32 * 1_000_000)
@@ -197,40 +204,46 @@ fn write_nonzero_pages(disk: &mut dyn Disk, path: &Path, offset: u64, bytes: &[u
 }
 
 impl Tree {
-    /// Lists a store on disk. Symbolic links are followed, so that no write to the copy can reach
-    /// the original. `lost+found`, pipes, sockets and devices are left out.
+    /// Lists a store on disk, in the order in which its files are copied.
     fn of_directories(location: &StoreLocation) -> Result<Self> {
-        let root = &location.root;
         let mut tree = Self::default();
         for directory in &location.directories {
-            for folder in directory.ancestors() {
-                let host_path = folder.under(root);
-                let attributes = Attributes::of(&fs::metadata(&host_path).with_path(&host_path)?);
-                tree.folders.insert(folder, attributes);
-            }
-            let directory_path = directory.under(root);
-            let entries = WalkDir::new(&directory_path).follow_links(true).into_iter();
-            for entry in entries.filter_entry(|entry| entry.file_name() != LOST_AND_FOUND) {
-                let entry = entry.with_path(&directory_path)?;
-                let meta = current_metadata(&entry).with_path(&directory_path)?;
-                let path = RelativePath::below(root, entry.path())?;
-                let attributes = Attributes::of(&meta);
-                if meta.is_dir() {
-                    tree.folders.insert(path, attributes);
-                } else if meta.is_file() {
-                    tree.files.push(SourceFile {
-                        path,
-                        content: Content::OnDisk(entry.into_path()),
-                        attributes,
-                        size: allocated_size(&meta),
-                    });
-                }
-            }
+            tree.add_directory(&location.root, directory)?;
         }
-        // Reading a lock file releases its lock, so those files come last.
+        // On Unix, closing any handle of a lock file releases its lock, so those are copied last.
         tree.files
             .sort_by_key(|file| location.lock_files.contains(&file.path));
         Ok(tree)
+    }
+
+    /// Adds a directory with its contents and the folders above it. Symbolic links are followed, so
+    /// that no write to the copy can reach the original. `lost+found`, pipes, sockets and devices
+    /// are left out.
+    fn add_directory(&mut self, root: &Path, directory: &RelativePath) -> Result<()> {
+        for folder in directory.ancestors() {
+            let host_path = folder.under(root);
+            let attributes = Attributes::of(&fs::metadata(&host_path).with_path(&host_path)?);
+            self.folders.insert(folder, attributes);
+        }
+        let directory_path = directory.under(root);
+        let entries = WalkDir::new(&directory_path).follow_links(true).into_iter();
+        for entry in entries.filter_entry(|entry| entry.file_name() != LOST_AND_FOUND) {
+            let entry = entry.with_path(&directory_path)?;
+            let meta = current_metadata(&entry).with_path(&directory_path)?;
+            let path = RelativePath::below(root, entry.path())?;
+            let attributes = Attributes::of(&meta);
+            if meta.is_dir() {
+                self.folders.insert(path, attributes);
+            } else if meta.is_file() {
+                self.files.push(SourceFile {
+                    path,
+                    content: Content::OnDisk(entry.into_path()),
+                    attributes,
+                    size: allocated_size(&meta),
+                });
+            }
+        }
+        Ok(())
     }
 
     /// Lists a store in an archive. Its files keep their times, and belong to the user who makes
@@ -238,15 +251,13 @@ impl Tree {
     fn of_archive(directories: &[(RelativePath, &Store)]) -> Result<Self> {
         let mut tree = Self::default();
         for (directory, store) in directories {
-            let mut folders: Vec<_> = directory.ancestors().chain([directory.clone()]).collect();
-            for folder in store.dirs() {
-                folders.push(directory.join(folder.as_str())?);
+            for folder in directory.ancestors().chain([directory.clone()]) {
+                tree.folders.insert(folder, Attributes::default());
             }
-            tree.folders.extend(
-                folders
-                    .into_iter()
-                    .map(|path| (path, Attributes::default())),
-            );
+            for folder in store.dirs() {
+                let path = directory.join(folder.as_str())?;
+                tree.folders.insert(path, Attributes::default());
+            }
             for (path, file) in store.files() {
                 let source = PathBuf::from(path.as_str());
                 tree.files.push(SourceFile {
@@ -304,7 +315,7 @@ impl Tree {
         Ok(())
     }
 
-    /// Clones or copies each file. A reflink takes no space, so the free space is checked only at
+    /// Reflinks or copies each file. A reflink takes no space, so the free space is checked only at
     /// the first file that has to be copied.
     fn write_files(
         &self,
@@ -319,14 +330,13 @@ impl Tree {
             let path = file.path.under(root);
             // Whether reflinks work depends on the file systems of both files, so it is tried for
             // each.
-            if !file.content.try_to_share_blocks(disk, &path) {
+            if !file.content.try_reflink(disk, &path) {
                 if !is_space_checked {
-                    let mut budget = SpaceBudget::default();
-                    budget.add(root, i128::from(total_bytes - copied_bytes))?;
-                    budget.ensure_available()?;
+                    ensure_free_space(root, total_bytes - copied_bytes)?;
                     is_space_checked = true;
                 }
                 file.content.write(disk, &path, &mut |offset| {
+                    // The size leaves out holes, so an offset in a sparse file can exceed it.
                     let bytes = copied_bytes + offset.min(file.size);
                     progress(Progress {
                         bytes,
@@ -344,7 +354,7 @@ impl Tree {
 
 impl Content {
     /// Tries to create `path` as a reflink of the original, and returns true if that worked.
-    fn try_to_share_blocks(&self, disk: &mut dyn Disk, path: &Path) -> bool {
+    fn try_reflink(&self, disk: &mut dyn Disk, path: &Path) -> bool {
         match self {
             Self::OnDisk(source) => disk.perform(path, Operation::CloneFrom(source)).is_ok(),
             Self::Archived { .. } => false,

@@ -205,24 +205,21 @@ impl EditedTree<'_> {
             return Ok(true);
         }
         let real_path = host_path.canonicalize().with_path(&host_path)?;
-        let real_parent = path
-            .parent()
-            .under(self.root)
-            .canonicalize()
-            .with_path(&host_path)?;
+        let host_parent = path.parent().under(self.root);
+        let real_parent = host_parent.canonicalize().with_path(&host_path)?;
         // A link to the parent, to an entered folder, or to a folder above one of them is a cycle.
         let is_inside = |folder: &Path| folder.starts_with(&real_path);
         if is_inside(&real_parent) || entered_folders.iter().copied().any(is_inside) {
             return Err("this link leads to a folder above it; remove the link")
                 .with_path(&host_path);
         }
-        let child_ancestors = [entered_folders, &[real_path.as_path()]].concat();
+        let entered_folders = [entered_folders, &[real_path.as_path()]].concat();
         let mut is_removed = !host_path.is_symlink() && is_same_device(&real_path, &real_parent)?;
         for entry in fs::read_dir(&host_path).with_path(&host_path)? {
             let child = path.join(entry.with_path(&host_path)?.file_name())?;
             // `lost+found` belongs to the file system, so it stays, and so does its folder.
             let is_child_removed =
-                !child.is_lost_and_found() && self.mark_deleted(&child, &child_ancestors)?;
+                !child.is_lost_and_found() && self.mark_deleted(&child, &entered_folders)?;
             is_removed &= is_child_removed;
         }
         if is_removed {
@@ -260,32 +257,41 @@ impl EditedTree<'_> {
         files: &[FileChange],
         extra_folders: &[RelativePath],
     ) -> Result<Vec<FolderChange>> {
-        let is_folder = |path: &RelativePath| path.under(self.root).is_dir();
         let repaired_files = files
             .iter()
             .filter_map(|file| file.states.repaired.as_ref());
         let needed_folders: BTreeSet<_> = repaired_files
             .flat_map(|file| file.path.ancestors())
             .collect();
-        let created_folders = needed_folders.iter().filter(|path| !is_folder(path));
+        let created_folders = needed_folders
+            .iter()
+            .filter(|path| !path.under(self.root).is_dir());
         let mut affected_folders: BTreeSet<_> = extra_folders.iter().cloned().collect();
         for folder in created_folders.chain(&self.deleted_folders) {
             affected_folders.extend([folder.clone(), folder.parent()]);
         }
         let file_states = files.iter().flat_map(|file| file.states.iter());
         affected_folders.extend(file_states.map(|file| file.path.parent()));
-        let folder_change = |path: RelativePath| {
-            let attributes = existing_folder_attributes(self.root, &path)?;
-            // A deleted folder stays if a later step has put a file into it.
-            let is_deleted =
-                self.deleted_folders.contains(&path) && !needed_folders.contains(&path);
-            let states = States {
-                original: is_folder(&path).then_some(attributes),
-                repaired: (!is_deleted).then_some(attributes.without_time()),
-            };
-            Ok(FolderChange { path, states })
+        affected_folders
+            .into_iter()
+            .map(|path| self.folder_change(path, &needed_folders))
+            .collect()
+    }
+
+    /// Returns both states of one folder. `needed_folders` are those above the repaired files.
+    fn folder_change(
+        &self,
+        path: RelativePath,
+        needed_folders: &BTreeSet<RelativePath>,
+    ) -> Result<FolderChange> {
+        let attributes = existing_folder_attributes(self.root, &path)?;
+        // A deleted folder stays if a later step has put a file into it.
+        let is_deleted = self.deleted_folders.contains(&path) && !needed_folders.contains(&path);
+        let states = States {
+            original: path.under(self.root).is_dir().then_some(attributes),
+            repaired: (!is_deleted).then_some(attributes.without_time()),
         };
-        affected_folders.into_iter().map(folder_change).collect()
+        Ok(FolderChange { path, states })
     }
 }
 
@@ -398,7 +404,7 @@ impl Recorder<'_> {
     }
 
     /// Returns the state of a file after the repair, and saves the bytes that differ from
-    /// the original: the patched pages, and all data after the shared length.
+    /// the original. `change` must already have the original state, if there is one.
     fn repaired_state(
         &mut self,
         path: &RelativePath,
@@ -407,13 +413,7 @@ impl Recorder<'_> {
     ) -> Result<FileState> {
         let source_path = file.source.as_ref().map(|path| path.under(self.root));
         let source = source_path.as_deref().map(Input::open).transpose()?;
-        let mut data_ranges: Vec<_> = file.written_ranges().collect();
-        if let Some(source) = &source {
-            data_ranges.extend(source.data_ranges(change.shared_length..file.kept_length)?);
-        }
-        let tail = change.shared_length..file.length;
-        let tail_ranges = data_ranges.iter().filter_map(|range| overlap(range, &tail));
-        let unshared_ranges = merged(tail_ranges.chain(change.patches.iter().cloned()));
+        let unshared_ranges = unshared_data_ranges(file, source.as_ref(), change)?;
         let mut extents = Vec::new();
         for chunk in unshared_ranges.into_iter().flat_map(chunks) {
             let bytes = file.read(source.as_ref(), chunk.clone())?;
@@ -422,7 +422,7 @@ impl Recorder<'_> {
         // A changed file keeps its time, because the brokers' retention goes by it.
         let attributes = match &change.states.original {
             Some(original) => original.attributes,
-            None => self.attributes_in(path.parent())?,
+            None => self.new_file_attributes_in(path.parent())?,
         };
         Ok(FileState {
             path: path.clone(),
@@ -433,7 +433,7 @@ impl Recorder<'_> {
         })
     }
 
-    fn attributes_in(&mut self, folder: RelativePath) -> Result<Attributes> {
+    fn new_file_attributes_in(&mut self, folder: RelativePath) -> Result<Attributes> {
         if let Some(known) = self.new_file_attributes.get(&folder) {
             return Ok(*known);
         }
@@ -441,6 +441,23 @@ impl Recorder<'_> {
         self.new_file_attributes.insert(folder, attributes);
         Ok(attributes)
     }
+}
+
+/// Returns the ranges of a repaired file that must be saved: the patched pages, and all data after
+/// the shared length.
+fn unshared_data_ranges(
+    file: &EditedFile,
+    source: Option<&Input>,
+    change: &FileChange,
+) -> Result<Vec<Range<u64>>> {
+    let mut data_ranges: Vec<_> = file.written_ranges().collect();
+    if let Some(source) = source {
+        // This range is empty unless a rename is recorded as a rewrite, which shares no bytes.
+        data_ranges.extend(source.data_ranges(change.shared_length..file.kept_length)?);
+    }
+    let tail = change.shared_length..file.length;
+    let tail_ranges = data_ranges.iter().filter_map(|range| overlap(range, &tail));
+    Ok(merged(tail_ranges.chain(change.patches.iter().cloned())))
 }
 
 /// Returns the pages of the kept part of a file that the writes really change.

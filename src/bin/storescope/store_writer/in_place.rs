@@ -31,7 +31,8 @@ pub struct Repair<'a> {
 }
 
 impl Repair<'_> {
-    /// Writes a new undo file, and then changes the store.
+    /// Takes the broker's locks, writes a new undo file, and then changes the store. It fails first
+    /// if the store is not writable, has changed since the analysis, or lacks the space.
     pub fn run(&self, disk: &mut dyn Disk, undo_path: &Path) -> Result<UndoFile> {
         let StoreLocation {
             root,
@@ -122,10 +123,9 @@ fn move_to(
         return Err(foreign_change_error(undo, &difference));
     }
     if side == Side::Repaired {
-        // An earlier run may have stopped after it named the undo file, but before it synced that
-        // name.
-        let path = std::path::absolute(undo.path()).with_path(undo.path())?;
-        disk.run(path.parent().unwrap_or(&path), Operation::Sync)?;
+        // The undo file's name must survive a power failure before the store changes. It is synced
+        // here, so that this also happens when an interrupted repair is completed.
+        sync_parent_folder(disk, undo.path())?;
     }
     // An interrupted run leaves its temporary lock files, so this run must remove them.
     locks
@@ -141,6 +141,12 @@ fn move_to(
             undo.path().display()
         ))
     })
+}
+
+fn sync_parent_folder(disk: &mut dyn Disk, file: &Path) -> Result<()> {
+    let mut folder = std::path::absolute(file).with_path(file)?;
+    folder.pop();
+    disk.run(&folder, Operation::Sync)
 }
 
 /// Reads the files back, and fails unless they are in the state of `side`.

@@ -71,7 +71,7 @@ impl Locks {
         for lock in lock_files {
             let path = lock.under(root);
             match if_present(fs::symlink_metadata(&path)).with_path(&path)? {
-                // No broker can hold a folder.
+                // A folder in the place of the lock file cannot be locked, even by a broker.
                 Some(_) if path.is_dir() => {}
                 Some(_) => self.hold(&path, open_for_writing(&path), LockMode::Exclusive)?,
                 None if lock.parent().under(root).is_dir() => missing.push(lock),
@@ -80,19 +80,28 @@ impl Locks {
             }
         }
         for lock in missing {
-            let path = lock.under(root);
-            // If the process is killed and the file stays, the broker must still be able to open
-            // it.
-            let attributes = attributes_for_new_file(root, &lock.parent())?;
-            keeping_folder_time(disk, &path, Operation::CreateFile)?;
-            let attributes_result = disk.run(&path, Operation::SetAttributes(attributes));
-            self.hold(&path, open_for_writing(&path), LockMode::Exclusive)?;
-            // A failure to set the attributes is returned only after the file is registered, so
-            // that the file is removed again.
-            self.temporary.push(lock.clone());
-            attributes_result?;
+            self.create_and_hold(disk, root, lock)?;
         }
         Ok(())
+    }
+
+    /// Creates a temporary lock file, and takes its lock for writing.
+    fn create_and_hold(
+        &mut self,
+        disk: &mut dyn Disk,
+        root: &Path,
+        lock: &RelativePath,
+    ) -> Result<()> {
+        let path = lock.under(root);
+        // If the process is killed and the file stays, the broker must still be able to open it.
+        let attributes = attributes_for_new_file(root, &lock.parent())?;
+        keeping_folder_time(disk, &path, Operation::CreateFile)?;
+        let attributes_result = disk.run(&path, Operation::SetAttributes(attributes));
+        self.hold(&path, open_for_writing(&path), LockMode::Exclusive)?;
+        // A failure to set the attributes is returned only after the file is registered, so
+        // that the file is removed again.
+        self.temporary.push(lock.clone());
+        attributes_result
     }
 
     fn hold(&mut self, path: &Path, file: io::Result<File>, mode: LockMode) -> Result<()> {

@@ -1,7 +1,7 @@
 //! Checks permissions and free space before the first change, so that a repair that cannot finish
 //! does not begin.
 
-use super::changes::{Changes, FileState, Side};
+use super::changes::{Changes, FileChange, FileState, Side};
 use super::disk::open_for_writing;
 use super::error::{IoResultExt, Result, size};
 use std::collections::BTreeMap;
@@ -65,32 +65,11 @@ fn allocated_bytes(state: Option<&FileState>) -> i128 {
         .sum()
 }
 
-/// Fails unless this user can change every affected file and folder, and changing them affects
-/// nothing outside the store.
+/// Fails unless this user can change every affected file and folder, and no file whose content
+/// changes has another hard link.
 pub fn ensure_writable(root: &Path, changes: &Changes) -> Result<()> {
-    let access_error = |path: &Path, error: std::io::Error| {
-        format!(
-            "{} cannot be changed: {error}; run as the broker's user or as root, on a writable disk, or use --copy",
-            path.display()
-        )
-    };
     for file in &changes.files {
-        // A file that is created, deleted or only renamed needs only access to its folder.
-        let [Some(original), Some(repaired)] = Side::BOTH.map(|side| file.states.get(side)) else {
-            continue;
-        };
-        if !file.changes_content(original.length.max(repaired.length)) {
-            continue;
-        }
-        // After an interrupted rename, the file may be at either path.
-        let paths = [original, repaired].map(|state| state.path.under(root));
-        if let Some(path) = paths.iter().find(|path| path.is_file()) {
-            let handle = open_for_writing(path).map_err(|error| access_error(path, error))?;
-            if has_other_names(&handle.metadata().with_path(path)?) {
-                let why = "this file has another hard link, such as a backup, which would change too; replace the link with a copy, or use --copy";
-                return Err(why).with_path(path);
-            }
-        }
+        ensure_content_writable(root, file)?;
     }
     for folder in &changes.folders {
         let path = folder.path.under(root);
@@ -101,8 +80,36 @@ pub fn ensure_writable(root: &Path, changes: &Changes) -> Result<()> {
     Ok(())
 }
 
+/// Fails if the content of `file` changes, but it cannot be written or has another hard link.
+fn ensure_content_writable(root: &Path, file: &FileChange) -> Result<()> {
+    // A file that is created, deleted or only renamed needs only access to its folder.
+    let [Some(original), Some(repaired)] = Side::BOTH.map(|side| file.states.get(side)) else {
+        return Ok(());
+    };
+    if !file.changes_content(original.length.max(repaired.length)) {
+        return Ok(());
+    }
+    // After an interrupted rename, the file may be at either path.
+    let paths = [original, repaired].map(|state| state.path.under(root));
+    if let Some(path) = paths.iter().find(|path| path.is_file()) {
+        let handle = open_for_writing(path).map_err(|error| access_error(path, error))?;
+        if has_other_hard_links(&handle.metadata().with_path(path)?) {
+            let why = "this file has another hard link, such as a backup, which would change too; replace the link with a copy, or use --copy";
+            return Err(why).with_path(path);
+        }
+    }
+    Ok(())
+}
+
+fn access_error(path: &Path, error: std::io::Error) -> String {
+    format!(
+        "{} cannot be changed: {error}; run as the broker's user or as root, on a writable disk, or use --copy",
+        path.display()
+    )
+}
+
 #[cfg(unix)]
-use unix::{Device, check_folder_access, has_other_names, is_root};
+use unix::{Device, check_folder_access, has_other_hard_links, is_root};
 #[cfg(unix)]
 pub use unix::{allocated_size, device_of};
 
@@ -125,7 +132,7 @@ mod unix {
         meta.blocks() * 512
     }
 
-    pub fn has_other_names(meta: &Metadata) -> bool {
+    pub fn has_other_hard_links(meta: &Metadata) -> bool {
         meta.nlink() > 1
     }
 
@@ -140,7 +147,7 @@ mod unix {
 }
 
 #[cfg(not(unix))]
-use other::{Device, check_folder_access, has_other_names, is_root};
+use other::{Device, check_folder_access, has_other_hard_links, is_root};
 #[cfg(not(unix))]
 pub use other::{allocated_size, device_of};
 
@@ -167,7 +174,7 @@ mod other {
         meta.len()
     }
 
-    pub fn has_other_names(_: &Metadata) -> bool {
+    pub fn has_other_hard_links(_: &Metadata) -> bool {
         false
     }
 
