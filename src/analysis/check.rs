@@ -26,12 +26,14 @@ impl Analysis {
             .map_err(Clone::clone)
     }
 
-    /// Returns the [`Self::damage`] with the advice. Unless the advice is to start the broker,
-    /// there is at least one warning or error.
+    /// Returns the [`Self::damage`] with the advice, the findings on which it rests, and those from
+    /// opening the store. If the advice is to repair, configure or restore, there is at least one
+    /// warning or error.
     pub fn check(&self, progress: &mut dyn FnMut(Progress)) -> Result<CheckReport, BadRequest> {
         let mut report = self.damage(progress)?.clone();
         let outcome = self.outcome(progress)?;
-        // If the plans failed, the outcome has a finding that says why.
+        // The damage is reported even without plans. If a read failed for them, the outcome has a
+        // finding that says so.
         let plans = self.assessment(progress)?.plans.as_deref().unwrap_or(&[]);
         report
             .findings
@@ -97,6 +99,8 @@ fn reasons_for_advice(outcome: &Outcome, plans: &[Plan]) -> Vec<Finding> {
 }
 
 /// Says why the store should not be started as it is, for a store in which no file fails a check.
+/// The finding is an error at the first loss or at the last step of a failed startup, or a general
+/// warning if that location is unknown.
 fn consequence_of_startup(outcome: &Outcome, plans: &[Plan]) -> Option<Finding> {
     // `Unknown` needs no finding here. Either a finding already says what limits the advice, or an
     // earlier version of storescope saved the plans.

@@ -14,7 +14,8 @@ use crate::what_if::assessment::AssessmentScope;
 
 impl Analysis {
     /// Collects all answers for a report or a capsule, and sets the scope that those need. For a
-    /// large log, damage and file checksums are left out unless the scope is the entire log.
+    /// large log, damage and file checksums are left out unless the scope is the entire log. A
+    /// capsule that was made with the same options returns its saved answers.
     pub fn evidence(
         &mut self,
         progress: &mut dyn FnMut(Progress),
@@ -29,7 +30,7 @@ impl Analysis {
         // An answer that a failed read prevents is left out. The outcome is completed last, so that
         // its findings name every such read.
         let is_assessed = assessment.plans.is_ok();
-        let has_verdict = recovery.outcome.end.kind != EndKind::Unreadable;
+        let is_readable = recovery.outcome.end.kind != EndKind::Unreadable;
         let reads_entire_log = self.scope.whole_log || !recovery.outcome.has_large_log();
         let (damage, checksums) = if is_assessed && reads_entire_log {
             let damage = self.damage(progress)?.clone();
@@ -38,7 +39,7 @@ impl Analysis {
         } else {
             (None, None)
         };
-        let (consumer_offsets, plans) = if has_verdict {
+        let (consumer_offsets, plans) = if is_readable {
             let offsets = self.consumer_offsets(progress).ok().cloned();
             (offsets, assessment.plans.clone().ok())
         } else {

@@ -291,7 +291,8 @@ impl<'a> GivenOptions<'a> {
     }
 }
 
-/// Validates the arguments of one command. The error is a message about an invalid value.
+/// Validates the arguments of one command, reads the files that its options name, and queues a note
+/// for each option that has no effect. The error is a message about an invalid value.
 fn build_args(spec: &CommandSpec, matches: &ArgMatches) -> Result<Args, String> {
     let given = GivenOptions(options_in_argument_order(matches));
     if given.has("with") && spec.command != Command::Compare {
@@ -301,6 +302,7 @@ fn build_args(spec: &CommandSpec, matches: &ArgMatches) -> Result<Args, String> 
     note_ignored_options(spec, &given);
     let all_paths = path_arguments(matches);
     let mut stores = group_into_stores(spec.command, given.has("with"), &all_paths)?.into_iter();
+    // Only `open` can be called without a path.
     let paths = stores.next().unwrap_or_default();
     let other_stores: Vec<_> = stores.collect();
     let right = comparison_target(spec.command, &other_stores, right_options);
@@ -463,7 +465,8 @@ struct RecoveryOptionsBuilder {
 }
 
 impl RecoveryOptionsBuilder {
-    /// Applies one use of a store option. Any other option is ignored.
+    /// Applies one use of an option that describes or edits the store. The other options belong to
+    /// the command, and [`build_args`] reads them.
     fn apply_option(&mut self, option: &str, value: &str) -> Result<(), String> {
         let options = &mut self.options;
         match option {
@@ -491,12 +494,7 @@ impl RecoveryOptionsBuilder {
                     format!("--settings takes JSON, topic → setting → value: {error}")
                 })?;
             }
-            "conf" => {
-                let bytes = std::fs::read(value).map_err(|error| format!("{value}: {error}"))?;
-                let conf = brokers::read_conf(&StorePath::new(value), &bytes);
-                self.conf =
-                    Some(conf.ok_or_else(|| format!("{value} contains no settings for a broker"))?);
-            }
+            "conf" => self.conf = Some(read_conf_file(value)?),
             _ => {}
         }
         Ok(())
@@ -505,4 +503,11 @@ impl RecoveryOptionsBuilder {
     fn finish(self) -> RecoveryOptions {
         self.options.with_config(self.conf.as_ref())
     }
+}
+
+/// Reads the broker's settings file that `--conf` names.
+fn read_conf_file(path: &str) -> Result<BrokerConf, String> {
+    let bytes = std::fs::read(path).map_err(|error| format!("{path}: {error}"))?;
+    brokers::read_conf(&StorePath::new(path), &bytes)
+        .ok_or_else(|| format!("{path} contains no settings for a broker"))
 }

@@ -448,17 +448,18 @@ fn build_subcommand(spec: &CommandSpec) -> clap::Command {
             "Another directory of the same broker, or another node",
         ),
     };
-    let path = Arg::new("path")
-        .value_name(value_name)
+    let path_argument = |id: &'static str| {
+        Arg::new(id)
+            .value_name(value_name)
+            .value_parser(value_parser!(PathBuf))
+    };
+    let path = path_argument("path")
         .help(path_help)
-        .value_parser(value_parser!(PathBuf))
         .required(spec.command != Command::Open);
     // Further paths are a separate argument, so that options may come between the first path and
     // the others.
-    let others = Arg::new("others")
-        .value_name(value_name)
+    let others = path_argument("others")
         .help(others_help)
-        .value_parser(value_parser!(PathBuf))
         .action(ArgAction::Append);
     let options = OPTIONS.iter().map(|(name, value, help)| {
         let is_internal = help.is_empty();

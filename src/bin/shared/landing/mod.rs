@@ -155,18 +155,41 @@ fn render_sample_stores(
     }
 }
 
+/// A lesson as the course lists it.
+struct Lesson<'s> {
+    id: &'s str,
+    title: &'s str,
+    is_answered: bool,
+}
+
+impl<'s> Lesson<'s> {
+    /// Returns `None` if the sample is not a lesson.
+    fn of(sample: &'s Sample, language: Language) -> Option<Self> {
+        Some(Self {
+            id: &sample.id,
+            title: sample.lesson.as_ref()?.in_language(language),
+            is_answered: preferences::is_lesson_answered(&sample.id),
+        })
+    }
+}
+
 /// Renders the numbered lessons, the user's progress, and a button for the first lesson that is
-/// still open.
+/// not answered yet.
 fn render_course(samples: &[Sample], language: Language, on_sample: &Callback<String>) -> Html {
-    let lessons = || samples.iter().filter(|sample| sample.lesson.is_some());
-    let is_answered = |sample: &&Sample| preferences::is_lesson_answered(&sample.id);
-    let progress = facts! { done = lessons().filter(is_answered).count(), of = lessons().count() };
+    let lessons: Vec<_> = samples
+        .iter()
+        .filter_map(|sample| Lesson::of(sample, language))
+        .collect();
+    let answered_count = lessons.iter().filter(|lesson| lesson.is_answered).count();
+    let progress = facts! { done = answered_count, of = lessons.len() };
     let first_unanswered = (1usize..)
-        .zip(lessons())
-        .find(|(_, lesson)| !is_answered(lesson));
-    let links = lessons().filter_map(|sample| render_lesson_link(sample, language, on_sample));
+        .zip(&lessons)
+        .find(|(_, lesson)| !lesson.is_answered);
+    let links = lessons
+        .iter()
+        .map(|lesson| render_lesson_link(lesson, language, on_sample));
     let next_button = first_unanswered.map(|(number, lesson)| {
-        let id = lesson.id.clone();
+        let id = lesson.id.to_owned();
         html! {
             <button id="course-next" class="small" onclick={on_sample.reform(move |_| id.clone())}>
                 { language.plain(keys::FIRST_LESSON_OPEN, &facts! { number = number }) }
@@ -215,25 +238,23 @@ fn release_label(release: &str) -> String {
 }
 
 fn render_lesson_link(
-    sample: &Sample,
+    lesson: &Lesson<'_>,
     language: Language,
     on_sample: &Callback<String>,
-) -> Option<Html> {
-    let title = sample.lesson.as_ref()?.in_language(language).to_owned();
-    let id = sample.id.clone();
-    let is_answered = preferences::is_lesson_answered(&id);
-    let mark = is_answered.then(
+) -> Html {
+    let id = lesson.id.to_owned();
+    let mark = lesson.is_answered.then(
         || html! { <span aria-label={language.text(keys::FIRST_LESSON_TAKEN)}>{ " ✓" }</span> },
     );
-    Some(html! {
+    html! {
         <li>
             <button id={format!("sample-{id}")} class="lesson-link"
                     onclick={on_sample.reform(move |_| id.clone())}>
-                { title }
+                { lesson.title.to_owned() }
                 { mark }
             </button>
         </li>
-    })
+    }
 }
 
 /// Renders the language and theme buttons of the header.

@@ -29,7 +29,8 @@ pub fn run(args: &Args, analysis: Analysis) -> ExitCode {
         return args.print_result_lines([report.to_json()], status);
     }
     if let Some(advice) = &mut report.advice {
-        // If the plans failed, one of the findings says why.
+        // The report has the advice in English, so it is worded again in the user's language. If a
+        // read failed for the plans, one of the findings says so.
         let plans = analysis.plans(&mut drop).ok();
         advice.sentence = advice::sentence(&outcome, plans, args.language).to_string();
     }

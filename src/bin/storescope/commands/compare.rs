@@ -2,7 +2,7 @@
 //! logs.
 
 use crate::args::Args;
-use crate::exit::{fail, usage_error};
+use crate::exit::{attention_status, fail, usage_error};
 use crate::input::{self, report_unreadable};
 use crate::terminal::{self, EXIT_FAILED};
 use serde_json::{Value as Json, json};
@@ -39,7 +39,7 @@ fn print_comparison(args: &Args, sides: &ComparedSides) -> ExitCode {
     let ComparedSides { left, right, logs } = sides;
     let difference = difference(left, right);
     let lines = if args.json {
-        vec![comparison_json(&difference, left, right, logs.as_deref()).to_string()]
+        vec![comparison_json(&difference, sides).to_string()]
     } else {
         let mut lines = side_by_side::terminal_lines(&difference, left, right, args.language);
         for log in logs.iter().flatten() {
@@ -54,7 +54,7 @@ fn print_comparison(args: &Args, sides: &ComparedSides) -> ExitCode {
     let status = if is_unread(left) || is_unread(right) {
         EXIT_FAILED
     } else {
-        u8::from(!difference.verdict.is_empty() || logs_differ)
+        attention_status(!difference.verdict.is_empty() || logs_differ)
     };
     args.print_result_lines(lines, status)
 }
@@ -115,30 +115,16 @@ fn recover_side(analysis: &Analysis) -> Result<Outcome, String> {
 }
 
 /// Returns the output of `compare --json`. It has a `logs` member only if two stores were compared.
-fn comparison_json(
-    difference: &OutcomeDifference,
-    left: &Outcome,
-    right: &Outcome,
-    logs: Option<&[LogComparison]>,
-) -> Json {
-    let side = |outcome: &Outcome| {
-        json!({
-            "broker": outcome.broker,
-            "options": outcome.options,
-            "end": outcome.end,
-            "marks": outcome.marks,
-            "ledger": outcome.ledger,
-            "counts": outcome.counts,
-        })
-    };
+fn comparison_json(difference: &OutcomeDifference, sides: &ComparedSides) -> Json {
+    let ComparedSides { left, right, logs } = sides;
     let divergent_steps: Vec<Json> = side_by_side::divergent_steps(difference, left, right)
         .map(|step| divergent_step_json(&step))
         .collect();
     let mut document = json!({
         "schema": SCHEMA,
         "tool": left.tool,
-        "left": side(left),
-        "right": side(right),
+        "left": side_json(left),
+        "right": side_json(right),
         "same": difference.verdict.is_empty(),
         "verdict": difference.verdict,
         "files": difference.files,
@@ -148,6 +134,17 @@ fn comparison_json(
         document["logs"] = json!(logs);
     }
     document
+}
+
+fn side_json(outcome: &Outcome) -> Json {
+    json!({
+        "broker": outcome.broker,
+        "options": outcome.options,
+        "end": outcome.end,
+        "marks": outcome.marks,
+        "ledger": outcome.ledger,
+        "counts": outcome.counts,
+    })
 }
 
 fn divergent_step_json(divergent: &DivergentStep) -> Json {

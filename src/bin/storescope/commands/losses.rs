@@ -26,20 +26,19 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
     let mut output = args.result_writer(EXIT_OK);
     write_header(&mut output, args, outcome, format);
     let text_line = losses::line_formatter(args.language);
-    let mut write_loss = |loss: Loss| {
-        if !is_listed(&loss, args, format) {
-            return;
-        }
-        match format {
-            Some(ExportFormat::Csv) if args.excel => output.write_line(&spreadsheet_row(&loss)),
-            Some(format) => output.write_line(&format.row(&loss)),
-            None => output.write_line(&text_line(&loss)),
+    // The analysis reports consecutive losses as one run, but each message gets its own line.
+    let mut write_run = |run: Loss| {
+        for loss in run.each().filter(|loss| is_listed(loss, args, format)) {
+            match format {
+                Some(ExportFormat::Csv) if args.excel => output.write_line(&spreadsheet_row(&loss)),
+                Some(format) => output.write_line(&format.row(&loss)),
+                None => output.write_line(&text_line(&loss)),
+            }
         }
     };
-    // The analysis reports consecutive losses as one run, but each message gets its own line.
-    let write_run = &mut |run: Loss| run.each().for_each(&mut write_loss);
-    let count = match with_streaming_progress(args, |progress| analysis.losses(write_run, progress))
-    {
+    let result =
+        with_streaming_progress(args, |progress| analysis.losses(&mut write_run, progress));
+    let count = match result {
         Ok(count) => count,
         Err(error) => {
             // The rows so far are still printed, but an incomplete file is not kept.

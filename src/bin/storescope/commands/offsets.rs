@@ -24,18 +24,18 @@ use storescope::view_model::text;
 
 /// Prints the consumer offsets of one store.
 pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
-    let mut positions = match analysis.consumer_offsets(&mut drop) {
-        Ok(positions) => positions.clone(),
+    let mut offsets = match analysis.consumer_offsets(&mut drop) {
+        Ok(offsets) => offsets.clone(),
         Err(error) => return fail(&error.to_string()),
     };
-    text::fill_finding_sentences(&mut positions.findings);
-    let mut findings = positions.findings.iter();
+    text::fill_finding_sentences(&mut offsets.findings);
+    let mut findings = offsets.findings.iter();
     let needs_attention = findings.any(|finding| finding.severity != Severity::Info);
     let mut output = args.result_writer(EXIT_OK);
     if args.json {
-        output.write_line(&positions.to_json());
+        output.write_line(&offsets.to_json());
     } else {
-        for line in consumer_offsets::lines(&positions, args.language) {
+        for line in consumer_offsets::lines(&offsets, args.language) {
             output.write_line(&line);
         }
     }
@@ -45,7 +45,8 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
     output.finish(attention_status(needs_attention || outcome.is_limited()))
 }
 
-/// Compares two nodes. Each path is a store, or the saved output of `offsets --json`.
+/// Prints how the offsets of two nodes differ, and also their logs if both are stores. Each path is
+/// a store, or the saved output of `offsets --json`.
 pub fn compare_nodes(args: &Args, other_path: &Path) -> ExitCode {
     let paths = [args.path.as_path(), other_path];
     // A path may be a pipe, so each is read only once.
@@ -58,7 +59,7 @@ pub fn compare_nodes(args: &Args, other_path: &Path) -> ExitCode {
         Err(error) => return fail(&error),
     };
     // The comparison of the offsets is still useful if the messages cannot be read.
-    let logs = compare_messages(args, nodes).unwrap_or_else(|error| {
+    let logs = compare_logs(args, nodes).unwrap_or_else(|error| {
         queue_note(&format!(
             "the messages of the nodes were not compared: {error}"
         ));
@@ -66,17 +67,25 @@ pub fn compare_nodes(args: &Args, other_path: &Path) -> ExitCode {
     });
     let differing_logs = logs.as_ref().filter(|logs| logs.differs_in_content());
     let lines = if args.json {
-        let mut json = serde_json::json!(comparison);
-        if let Some(logs) = &logs {
-            json["replicas"] = storescope::view_model::compare::replicas::json(logs);
-        }
-        vec![json.to_string()]
+        vec![comparison_json(&comparison, logs.as_ref()).to_string()]
     } else {
         let [left, right] = paths.map(|path| path.display().to_string());
         comparison_lines(args, [&left, &right], &comparison, differing_logs)
     };
     let nodes_differ = !comparison.is_same() || differing_logs.is_some();
     args.print_result_lines(lines, attention_status(nodes_differ))
+}
+
+/// Returns the comparison of two nodes as JSON, with a `replicas` member if logs were compared.
+fn comparison_json(
+    offsets: &NodePairComparison,
+    logs: Option<&ReplicaComparison>,
+) -> serde_json::Value {
+    let mut json = serde_json::json!(offsets);
+    if let Some(logs) = logs {
+        json["replicas"] = storescope::view_model::compare::replicas::json(logs);
+    }
+    json
 }
 
 /// Returns the comparison of two nodes as text. If their messages differ, that result replaces the
@@ -121,10 +130,7 @@ fn compare_offsets(
 
 /// Compares the messages of the nodes. Returns `None` unless both are stores, because saved offsets
 /// hold no messages.
-fn compare_messages(
-    args: &Args,
-    listed: [ListedNode; 2],
-) -> Result<Option<ReplicaComparison>, String> {
+fn compare_logs(args: &Args, listed: [ListedNode; 2]) -> Result<Option<ReplicaComparison>, String> {
     let mut nodes = Vec::new();
     for (name, files) in listed {
         let node = input::open_listed(files, &args.options)?;

@@ -1,4 +1,4 @@
-//! The first step of `losses`, `plan` and `offsets`, which all build on a simulated recovery.
+//! The first step of the commands that build on a simulated recovery, such as `losses` and `plan`.
 
 use crate::args::{Args, Command};
 use crate::exit::usage_error;

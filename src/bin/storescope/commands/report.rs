@@ -44,8 +44,10 @@ fn analyse_and_write(
     let report_file = OutputFile::new_outside_stores(&args.paths, output)?;
     // A Markdown report links to an SVG file next to it. The extension is appended so that no other
     // report's file is overwritten.
-    let svg_file = (format == Format::Markdown)
-        .then(|| OutputFile::new_outside_stores(&args.paths, &output.with_added_extension("svg")))
+    let svg_path = (format == Format::Markdown).then(|| output.with_added_extension("svg"));
+    let svg_file = svg_path
+        .as_deref()
+        .map(|path| OutputFile::new_outside_stores(&args.paths, path))
         .transpose()?;
     let (evidence, outcome) = evidence_and_outcome(analysis).map_err(|error| error.to_string())?;
     note_ignored_input(args, &outcome);
@@ -61,7 +63,7 @@ fn analyse_and_write(
         made_ms: now_ms(),
         with_names: args.unredacted,
         words: args.author_notes.clone(),
-        picture: svg_file.is_some().then(|| svg_markdown_link_target(output)),
+        picture: svg_path.as_deref().map(markdown_link_target),
     };
     write_report(evidence, &options, &report_file, svg_file.as_ref())?;
     Ok(status)
@@ -93,8 +95,7 @@ pub fn evidence_and_outcome(
 
 /// Returns the Markdown link target of a report's picture. The angle brackets allow spaces in the
 /// name.
-fn svg_markdown_link_target(text: &Path) -> String {
-    let picture = text.with_added_extension("svg");
+fn markdown_link_target(picture: &Path) -> String {
     let name = picture.file_name().unwrap_or_default().to_string_lossy();
     format!("<{}>", name.replace(['<', '>'], ""))
 }

@@ -3,6 +3,7 @@
 
 use crate::args::Args;
 use crate::wrap;
+use std::iter;
 use storescope::decode::num::long_of;
 use storescope::facts;
 use storescope::language::{Language, keys, numbers};
@@ -21,7 +22,7 @@ const MAX_COLUMNS: usize = 100;
 const LABEL_COLUMNS: usize = 10;
 
 /// Returns the lines of the summary. `is_capsule` is true if the input is a saved analysis instead
-/// of a store, so that no repair script can be offered.
+/// of a store, so that neither `repair` nor `export` is suggested.
 pub fn summary_lines(
     args: &Args,
     outcome: &Outcome,
@@ -51,6 +52,7 @@ pub fn summary_lines(
             &footer,
         ];
         let text_lines: usize = sections.iter().map(|lines| lines.len()).sum();
+        // The warnings are one more section, so there is one blank line for each of these.
         let blank_lines = sections.iter().filter(|lines| !lines.is_empty()).count();
         warnings = screen.warning_lines(MAX_LINES.saturating_sub(text_lines + blank_lines));
         // At least one warning is shown, so the screen may still be too long. `join_sections` then
@@ -214,8 +216,9 @@ impl SummaryScreen {
     /// Returns a table of how many messages each of the best few plans loses and redelivers. It is
     /// empty if there are no plans to compare.
     fn plan_comparison_table(&self) -> Vec<String> {
-        const MAX_OPTIONS: usize = 4;
-        if self.summary.options.is_empty() {
+        const MAX_PLANS: usize = 4;
+        let plans = &self.summary.options;
+        if plans.is_empty() {
             return Vec::new();
         }
         let text = |key| self.language.text(key).to_owned();
@@ -225,20 +228,14 @@ impl SummaryScreen {
             text(keys::SCREEN_LOST),
             text(keys::SCREEN_REDELIVERED),
         ]];
-        for option in self.summary.options.iter().take(MAX_OPTIONS) {
+        for plan in plans.iter().take(MAX_PLANS) {
             rows.push([
-                option.explained_label(self.language).to_string(),
-                count_cell(option.lost),
-                count_cell(option.redelivered),
+                plan.explained_label(self.language).to_string(),
+                count_cell(plan.lost),
+                count_cell(plan.redelivered),
             ]);
         }
-        let heading = self.language.text(keys::SCREEN_OPTIONS);
-        let mut lines = Vec::new();
-        for (index, row) in align_columns(&rows).iter().enumerate() {
-            let label = if index == 0 { heading } else { "" };
-            lines.push(wrap::pad_to_width(label, LABEL_COLUMNS) + row);
-        }
-        lines
+        self.label_first_row(keys::SCREEN_OPTIONS, align_columns(&rows))
     }
 
     fn summary_count_table(&self) -> Vec<String> {
@@ -250,12 +247,19 @@ impl SummaryScreen {
             .iter()
             .map(|[name, count]| display_width(name) + display_width(count));
         let width = widths.max().unwrap_or(0) + 3;
-        let mut label = self.language.text(keys::SCREEN_AS_IT_IS);
-        let line = |[name, count]: &[String; 2]| {
-            let label = wrap::pad_to_width(std::mem::take(&mut label), LABEL_COLUMNS);
-            label + &wrap::pad_to_width(name, width - display_width(count)) + count
-        };
-        rows.iter().map(line).collect()
+        let lines = rows
+            .iter()
+            .map(|[name, count]| wrap::pad_to_width(name, width - display_width(count)) + count);
+        self.label_first_row(keys::SCREEN_AS_IT_IS, lines.collect())
+    }
+
+    /// Indents the rows of a table, with the translated label in the left column of the first one.
+    fn label_first_row(&self, label_key: &'static str, rows: Vec<String>) -> Vec<String> {
+        let labels = iter::once(self.language.text(label_key)).chain(iter::repeat(""));
+        labels
+            .zip(rows)
+            .map(|(label, row)| wrap::pad_to_width(label, LABEL_COLUMNS) + &row)
+            .collect()
     }
 
     /// Lists as many warnings as fit into the given number of lines, and at least one.

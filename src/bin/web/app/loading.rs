@@ -21,7 +21,8 @@ use storescope::view_model::navigation::route::{Route, StoreSource};
 use yew::prelude::*;
 
 impl App {
-    /// Cancels all running work and starts a new load. Returns the token that identifies it.
+    /// Cancels slow queries, the recovery and the comparison, closes the open store, and starts a
+    /// new load. Returns the token that identifies it.
     pub(super) fn begin_load(
         &mut self,
         ctx: &Context<Self>,
@@ -43,6 +44,7 @@ impl App {
             options,
             preview: None,
         });
+        // Progress appears only after a delay, so that it does not flash during a fast load.
         let link = ctx.link().clone();
         self.render_timer = Some(Timeout::new(PROGRESS_DELAY_MS, move || {
             link.send_message(AppMsg::LoadSlow(token))
@@ -166,8 +168,8 @@ impl App {
         }
     }
 
-    /// Sends the collected files to the workers and starts the recovery. Does nothing if another
-    /// load has replaced the one with this token.
+    /// Sends the collected files to the workers and starts the recovery, or ends the load if they
+    /// could not be collected. Does nothing if another load has replaced the one with this token.
     pub(super) fn on_files_ready(
         &mut self,
         token: u32,

@@ -15,7 +15,8 @@ use storescope::view_model::advice;
 /// The findings about a held lock. The files of a running broker show nothing about its next
 /// startup.
 const LOCK_FINDINGS: [&str; 2] = [ids::LOCK_HELD, ids::K_LOCK_HELD];
-const BEST_PLAN_NUMBER: usize = 1;
+/// Plans are numbered from 1, best first.
+pub const BEST_PLAN_NUMBER: usize = 1;
 
 /// The plan that `--plan` names, or else the advised one.
 pub struct Choice<'a> {

@@ -4,7 +4,7 @@
 //! which plan was chosen.
 
 use super::Result;
-use super::choice::Choice;
+use super::choice::{BEST_PLAN_NUMBER, Choice};
 use crate::args::Args;
 use crate::input::open_with_replicas;
 use crate::progress::with_read_progress;
@@ -14,9 +14,9 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 use storescope::language::{Language, keys};
 use storescope::recovery::edit::Edit;
-use storescope::recovery::ids;
 use storescope::recovery::result::advice::AdvisedAction;
 use storescope::recovery::result::plan::Plan;
+use storescope::recovery::{Outcome, ids};
 use storescope::view_model::advice;
 use storescope::view_model::results::plans as words;
 use storescope::{Analysis, facts};
@@ -112,34 +112,38 @@ impl Promise {
         let plans = analysis
             .plans(&mut drop)
             .map_err(|error| error.to_string())?;
+        Ok(self.verdict(&outcome, plans, args.language))
+    }
+
+    /// Compares the promise with the `outcome` and the `plans` of the repaired store.
+    fn verdict(&self, outcome: &Outcome, plans: &[Plan], language: Language) -> Verdict {
         // These files are already repaired, so the plan without repairs describes their startup.
         let lost = plans
             .iter()
             .find(|plan| plan.is_unrepaired() && plan.is_served())
             .and_then(|plan| plan.expect.user_lost());
-        let current_advice = || advice::sentence(&outcome, Some(plans), args.language).to_string();
+        let current_advice = || advice::sentence(outcome, Some(plans), language).to_string();
         let (Some(lost), Some(promised)) = (lost, self.user_lost) else {
             // Without both counts, nothing shows that the repaired store will serve its messages.
-            return Ok(Verdict::Broken(current_advice()));
+            return Verdict::Broken(current_advice());
         };
         if lost > promised {
             let facts = facts! { lost = lost, promised = promised };
-            let why = args.language.plain(keys::REPAIR_BROKEN_LOSES, &facts);
-            return Ok(Verdict::Broken(why));
+            return Verdict::Broken(language.plain(keys::REPAIR_BROKEN_LOSES, &facts));
         }
         // The counts assume that any problem outside the log, such as an invalid setting, is fixed.
         let is_startup_blocked = outcome.end.beside;
-        let is_incomplete = self.is_contradicted_by(AdvisedAction::of(&outcome, Some(plans)));
+        let is_incomplete = self.is_contradicted_by(AdvisedAction::of(outcome, Some(plans)));
         if is_startup_blocked || is_incomplete {
-            return Ok(Verdict::Broken(current_advice()));
+            return Verdict::Broken(current_advice());
         }
-        Ok(Verdict::Holds)
+        Verdict::Holds
     }
 
     /// Returns true if the action that is advised for the repaired store shows that the repair is
     /// incomplete.
     fn is_contradicted_by(&self, action: AdvisedAction) -> bool {
-        let is_best_plan = self.number == 1;
+        let is_best_plan = self.number == BEST_PLAN_NUMBER;
         match action {
             // A plan other than the best one may leave damage that the best one repairs.
             AdvisedAction::Repair => is_best_plan,

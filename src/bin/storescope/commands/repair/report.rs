@@ -1,11 +1,11 @@
 //! Prints the result of the `repair` command as text or JSON, and chooses its exit status.
 
-use super::choice::Choice;
+use super::choice::{BEST_PLAN_NUMBER, Choice};
 use super::promise::{Promise, Verdict};
 use super::settings::{PathSettings, Replacement};
 use super::target::Target;
 use crate::args::Args;
-use crate::exit::{EXIT_NEEDS_ATTENTION, attention_status};
+use crate::exit::{EXIT_NEEDS_ATTENTION, EXIT_OK, attention_status};
 use crate::store_writer::{Step, UndoFile};
 use crate::terminal::{queue_note, terminal_width};
 use crate::wrap::wrap_line;
@@ -31,6 +31,8 @@ pub struct Report<'a> {
     promise: &'a Promise,
     lines: Vec<String>,
     settings: serde_json::Map<String, serde_json::Value>,
+    /// True if files were written, and then found to be as intended.
+    is_verified: bool,
 }
 
 impl<'a> Report<'a> {
@@ -40,21 +42,22 @@ impl<'a> Report<'a> {
             promise,
             lines: Vec::new(),
             settings: serde_json::Map::new(),
+            is_verified: false,
         }
     }
 
     /// Prints the result for a plan that changes no file.
     pub fn print_unchanged(mut self, choice: &Choice<'_>) -> ExitCode {
         self.add_text(keys::REPAIR_NOTHING, facts! {});
-        if choice.number == 1 {
+        if choice.number == BEST_PLAN_NUMBER {
             self.add_sentence(&choice.advice);
         }
         let has_settings = !choice.plan.is_unrepaired();
         if has_settings {
-            self.add_settings(keys::REPAIR_SETTINGS, &[]);
+            self.add_plan_settings();
         }
         let is_done = choice.action == AdvisedAction::Start && choice.unsettled_premises.is_empty();
-        self.finish(None, attention_status(has_settings || !is_done))
+        self.finish(attention_status(has_settings || !is_done))
     }
 
     /// Prints what a plan would change.
@@ -71,7 +74,7 @@ impl<'a> Report<'a> {
         self.lines.push(String::new());
         self.add_steps(&target.steps);
         self.lines.push(String::new());
-        self.add_settings(keys::REPAIR_SETTINGS, &[]);
+        self.add_plan_settings();
         for sentence in plan_text::describe_caveats_and_side_effects(plan, language) {
             self.add_sentence(&sentence.to_string());
         }
@@ -85,7 +88,7 @@ impl<'a> Report<'a> {
         if let Some(text) = choice.unsettled_text(language) {
             self.warn(&text);
         }
-        self.finish(None, EXIT_NEEDS_ATTENTION)
+        self.finish(EXIT_NEEDS_ATTENTION)
     }
 
     /// Assesses the files that were written, and prints the verdict and the next steps.
@@ -107,7 +110,8 @@ impl<'a> Report<'a> {
             (Done::InPlace(_), false) => keys::REPAIR_NEXT_INSPECT,
         };
         self.add_text(next_step_key, facts! {});
-        self.finish(Some(is_verified), attention_status(!is_verified))
+        self.is_verified = is_verified;
+        self.finish(attention_status(!is_verified))
     }
 
     /// Verifies a repaired copy, and adds its path, the verdict and the settings that point to it.
@@ -132,7 +136,7 @@ impl<'a> Report<'a> {
         }
         let verdict = self.promise.verify(self.args, &self.args.paths);
         self.add_verdict(&verdict);
-        self.add_settings(keys::REPAIR_SETTINGS, &[]);
+        self.add_plan_settings();
         verdict
     }
 
@@ -163,7 +167,9 @@ impl<'a> Report<'a> {
                 facts! { names = Fact::word(names.join(", ")) },
             );
         }
-        self.finish(Some(true), 0)
+        // A revert succeeds only after it has read the files back.
+        self.is_verified = true;
+        self.finish(EXIT_OK)
     }
 
     /// Adds a line for each step. Consecutive writes to one file share a line.
@@ -196,6 +202,11 @@ impl<'a> Report<'a> {
             let change = self.args.language.plain(key, &facts);
             self.lines.push(format!("  {path}: {change}"));
         }
+    }
+
+    /// Adds the settings that the plan changes, for a store that stays at its path.
+    fn add_plan_settings(&mut self) {
+        self.add_settings(keys::REPAIR_SETTINGS, &[]);
     }
 
     fn add_path_settings(&mut self, paths: &PathSettings) {
@@ -260,8 +271,8 @@ impl<'a> Report<'a> {
         self.lines.push(line);
     }
 
-    /// `verified` is `None` if nothing was written.
-    fn finish(self, verified: Option<bool>, status: u8) -> ExitCode {
+    /// Prints the report as text or JSON.
+    fn finish(self, status: u8) -> ExitCode {
         if !self.args.json {
             return self.args.print_result_lines(self.lines, status);
         }
@@ -269,7 +280,7 @@ impl<'a> Report<'a> {
             "schema": SCHEMA,
             "steps": self.promise.steps,
             "settings": self.settings,
-            "verified": verified.unwrap_or(false),
+            "verified": self.is_verified,
         });
         self.args.print_result_lines([answer.to_string()], status)
     }

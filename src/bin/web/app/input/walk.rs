@@ -70,6 +70,7 @@ async fn open_through_handles(
 ) -> Map {
     let on_progress = on_progress.reform(move |opened| FolderWalkProgress { listed, opened });
     let opened = fs_handles::open_files(&parts.get(FOLDER_HANDLES_INDEX), on_progress).await;
+    // After a failure, `open_entries` opens the files instead, and reports any error.
     opened.unwrap_or_default()
 }
 
@@ -81,21 +82,16 @@ async fn open_entries(
     opened_by_path: &Map,
     slicer: &mut TimeSlicer,
 ) -> Result<InputFiles, String> {
-    let open = |entry: &FileSystemEntry| {
-        let file = opened_by_path.get(&entry.full_path().into());
-        if file.is_undefined() {
-            request_file_for_entry(entry.unchecked_ref()).into()
-        } else {
-            file
-        }
-    };
     let listed = entries.len();
     let already_opened = opened_by_path.size() as usize;
     let mut paths = names.files.into_iter();
     let mut files = InputFiles::default();
     files.names.dirs = names.dirs;
     for chunk in entries.chunks(CONCURRENT_REQUESTS) {
-        let handles = await_all(chunk.iter().map(open)).await?;
+        let requests = chunk
+            .iter()
+            .map(|entry| opened_or_requested_file(entry, opened_by_path));
+        let handles = await_all(requests).await?;
         for (handle, path) in handles.into_iter().zip(&mut paths) {
             files.push(path, &handle);
         }
@@ -106,6 +102,16 @@ async fn open_entries(
             .await;
     }
     Ok(files)
+}
+
+/// Returns the file of `entry` if `opened_by_path` has it, or else a promise of that file.
+fn opened_or_requested_file(entry: &FileSystemEntry, opened_by_path: &Map) -> JsValue {
+    let file = opened_by_path.get(&entry.full_path().into());
+    if file.is_undefined() {
+        request_file_for_entry(entry.unchecked_ref()).into()
+    } else {
+        file
+    }
 }
 
 /// Opens only the files that the preview of the result needs. Returns `None` if there are too many,
