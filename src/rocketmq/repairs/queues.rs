@@ -8,15 +8,13 @@
 
 use super::{create_padded_file, setting_edit};
 use crate::broker::RecoveryOptions;
-use crate::decode::Cursor;
-use crate::decode::num::usize_of;
 use crate::recovery::edit::{self, Edit};
 use crate::recovery::result::losses::{Loss, LossEvidence};
 use crate::recovery::result::plan::Repair;
 use crate::recovery::versions::release::ActiveRules;
 use crate::rocketmq::analysis;
 use crate::rocketmq::analysis::losses::records;
-use crate::rocketmq::format::consume_queue::{self, UNIT_U64, Unit};
+use crate::rocketmq::format::consume_queue::{UNIT_U64, Unit};
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
 use crate::rocketmq::ids;
 use crate::rocketmq::options::{EXTENSION, Settings};
@@ -139,18 +137,32 @@ fn queue_file_edits(store: &Store, original: &Store) -> Result<Option<Vec<Edit>>
     Ok(Some(edits))
 }
 
-fn replace_leading_blanks(units: &mut [u8], original_file: &dyn ReadAt) -> Result<(), ReadError> {
-    let is_blank = |unit: &[u8]| {
-        consume_queue::parse_queue_entry(&mut Cursor::whole(unit), &mut ())
-            .is_ok_and(|unit| unit == Unit::BLANK)
-    };
-    let mut at = 0;
-    for unit in units.chunks_exact_mut(usize_of(UNIT_U64)) {
-        if !is_blank(unit) || at >= original_file.size() {
+/// Overwrites the blanks at the start of `entries` with the entries that `original_file` has at the
+/// same positions, as far as those are complete.
+fn replace_leading_blanks(entries: &mut [u8], original_file: &dyn ReadAt) -> Result<(), ReadError> {
+    let blank = Unit::BLANK.to_bytes();
+    let mut position = 0u64;
+    for entry in entries.chunks_exact_mut(blank.len()) {
+        let end = position.saturating_add(UNIT_U64);
+        if *entry != blank || end > original_file.size() {
             break;
         }
-        original_file.read_exact_at(at, unit)?;
-        at = at.saturating_add(UNIT_U64);
+        original_file.read_exact_at(position, entry)?;
+        position = end;
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_blank_stays_if_the_original_entry_is_truncated() {
+        let blank = Unit::BLANK.to_bytes();
+        let mut entries = blank.repeat(2);
+        let original: Vec<u8> = vec![7; 30];
+        replace_leading_blanks(&mut entries, &original).unwrap();
+        assert_eq!(entries, [[7u8; 20], blank].concat());
+    }
 }
