@@ -594,7 +594,7 @@ pub fn resolve_options(
         let is_known = settings.set(key, value)?;
         // A feature that is not simulated makes no difference while it is off.
         let is_disabled_feature =
-            UNSIMULATED_SETTINGS.contains(&key.as_str()) && value.trim() != "true";
+            UNSIMULATED_SETTINGS.contains(&key.as_str()) && !effective.is_enabled(key);
         if !is_known && !is_disabled_feature {
             ignored.push(key.clone());
         }
@@ -769,6 +769,15 @@ mod tests {
         let mut settings = Settings::default();
         assert!(settings.set("mappedFileSizeConsumeQueue", "1001").unwrap());
         assert_eq!(settings.mapped_file_size_consume_queue, 1020);
+    }
+
+    #[test]
+    fn an_unsimulated_feature_is_reported_in_any_letter_case() {
+        let mut options = RecoveryOptions::default();
+        options.settings.insert("enableLmq".into(), "TRUE".into());
+        let store = Store::default();
+        let resolved = resolve_options(&options, &store, &Layout::of(&store)).unwrap();
+        assert_eq!(resolved.ignored, ["enableLmq"]);
     }
 
     #[test]

@@ -44,14 +44,14 @@ fn check_settings(options: &RecoveryOptions, release: &Release) -> Option<Findin
         None => options.is_set_by_config_file("brokerRole"),
     };
     let is_slave = settings.get("brokerRole") == Some("SLAVE");
-    let has_controller = settings.get("enableControllerMode") == Some("true");
+    let has_controller = settings.is_enabled("enableControllerMode");
     if is_slave && has_master_id && !has_controller {
         return Some(Finding::unmet_setting_dependency(
             "brokerRole=SLAVE",
             "brokerId > 0",
         ));
     }
-    let has_dledger = settings.get("enableDLegerCommitLog") == Some("true");
+    let has_dledger = settings.is_enabled("enableDLegerCommitLog");
     if has_controller && has_dledger && release.is_since("5.1.1") {
         return Some(Finding::unmet_setting_dependency(
             "enableControllerMode=true",

@@ -152,6 +152,12 @@ impl EffectiveSettings {
     pub fn get(&self, key: &str) -> Option<&str> {
         self.settings.get(key).map(String::as_str)
     }
+
+    /// Returns true if a setting is `true`, in any letter case.
+    pub fn is_enabled(&self, key: &str) -> bool {
+        self.get(key)
+            .is_some_and(|value| value.eq_ignore_ascii_case("true"))
+    }
 }
 
 /// Works out which settings take effect. `inferred` holds the sizes inferred from the store's
