@@ -63,11 +63,13 @@ const ROCKETMQ_FIELDS: &[FormField] = &[
 ];
 
 /// Lets the user describe a message, and choose how far the simulated broker gets with writing it.
+/// The form also has the button that empties the copy of the store.
 #[component]
 pub fn WriteMessagesForm(props: &ViewProps) -> Html {
     let language = props.language;
     let outcome = &props.loaded.outcome;
     let message = use_state(|| initial_message(props));
+    // Kafka stores records, whereas RocketMQ stores messages.
     let is_rocketmq = !outcome.broker.has_records();
     let extra_fields = if is_rocketmq { ROCKETMQ_FIELDS } else { &[] };
     let inputs = COMMON_FIELDS

@@ -61,13 +61,17 @@ pub fn render_full_banner(view: &ViewProps, summary: Option<&Summary>) -> Html {
 fn render_banner_details(summary: &Summary, view: &ViewProps) -> Html {
     let language = view.language;
     let basis = Basis::of(&view.loaded.outcome, view.repair_plans());
-    // A condition that does not affect the advice is listed with the assumptions.
-    let assumed_condition = unflushed_data_assumption(summary, &basis, view);
-    let (assumed_conditions, conditions): (Vec<_>, Vec<_>) = summary
-        .conditions
-        .iter()
-        .partition(|condition| Some(*condition) == assumed_condition.as_ref());
-    let assumptions = std::iter::once(&summary.basis).chain(assumed_conditions);
+    let unflushed_assumption = unflushed_data_assumption(summary, &basis, view);
+    let mut conditions = Vec::new();
+    let mut assumptions = vec![&summary.basis];
+    for condition in &summary.conditions {
+        // A condition that does not affect the advice is listed with the assumptions.
+        if Some(condition) == unflushed_assumption.as_ref() {
+            assumptions.push(condition);
+        } else {
+            conditions.push(condition);
+        }
+    }
     html! {
         <>
             <div class="branches">
@@ -84,7 +88,7 @@ fn render_banner_details(summary: &Summary, view: &ViewProps) -> Html {
             { render_release_prompt(view) }
             <details id="basis">
                 <summary>{ language.text(keys::BANNER_ASSUMPTIONS) }</summary>
-                { for assumptions.map(|assumption| html! {
+                { for assumptions.into_iter().map(|assumption| html! {
                     <p>{ sentence::render_sentence(assumption) }</p>
                 }) }
             </details>
@@ -244,9 +248,10 @@ fn render_release_prompt(view: &ViewProps) -> Html {
         background,
         ..
     } = view;
-    let differences = background
-        .all_release_differences(loaded)
-        .unwrap_or_default();
+    // The question waits until every group of releases has been simulated.
+    let Some(differences) = background.all_release_differences(loaded) else {
+        return html! {};
+    };
     let choices = release_chips::release_options(
         &loaded.outcome,
         &background.release_groups,

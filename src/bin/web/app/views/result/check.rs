@@ -40,7 +40,8 @@ impl Component for IntegrityCheckView {
         true
     }
 
-    /// Renders the totals and the findings, or a notice while the check is running.
+    /// Renders the totals, the findings and the comparison with the broker's log, or a notice while
+    /// the check is running.
     fn view(&self, ctx: &Context<Self>) -> Html {
         let language = ctx.props().language;
         let Some(report) = &self.report else {
@@ -119,7 +120,6 @@ pub fn render_finding(finding: &Finding, title: Option<String>, props: &ViewProp
         Severity::Info => ("info", keys::CHECK_INFO),
     };
     let text = language.finding(finding);
-    let step = related_step(finding, &props.loaded.outcome.trace.steps);
     html! {
         <li class={format!("finding {severity}")} data-finding={finding.id.clone()}>
             <span class={format!("badge severity-{severity}")}>
@@ -127,17 +127,10 @@ pub fn render_finding(finding: &Finding, title: Option<String>, props: &ViewProp
             </span>
             <div>
                 <p>
-                    { for title.map(|title| html! { <><b>{ title }</b><br /></> }) }
+                    if let Some(title) = title { <b>{ title }</b><br /> }
                     { sentence::render_sentence(&text) }
                 </p>
-                <p class="quiet">
-                    <code>{ &finding.id }</code>
-                    if finding.decisive { { " · " }{ language.text(keys::CHECK_DECISIVE) } }
-                    if let Some(step) = step { { " " }{ render_step_button(step, props) } }
-                    if let Some(location) = &finding.place {
-                        { " · " }{ render_byte_range(location) }
-                    }
-                </p>
+                { render_finding_details(finding, props) }
                 if let Some(location) = &finding.place {
                     { render_show_in_view_buttons(location, props) }
                 }
@@ -146,6 +139,19 @@ pub fn render_finding(finding: &Finding, title: Option<String>, props: &ViewProp
                 }
             </div>
         </li>
+    }
+}
+
+/// Renders the line with a finding's ID, whether it is decisive, its step and its byte range.
+fn render_finding_details(finding: &Finding, props: &ViewProps) -> Html {
+    let step = related_step(finding, &props.loaded.outcome.trace.steps);
+    html! {
+        <p class="quiet">
+            <code>{ &finding.id }</code>
+            if finding.decisive { { " · " }{ props.language.text(keys::CHECK_DECISIVE) } }
+            if let Some(step) = step { { " " }{ render_step_button(step, props) } }
+            if let Some(location) = &finding.place { { " · " }{ render_byte_range(location) } }
+        </p>
     }
 }
 

@@ -30,13 +30,18 @@ use storescope::view_model::results::reconcile::describe_unlisted_losses;
 use web_sys::Url;
 use yew::prelude::*;
 
-/// A user action or a worker reply. The `u32` in a reply identifies the filter that it belongs to,
-/// so that stale replies are ignored.
+/// A user action or a worker reply.
 pub enum Msg {
     Filter(String),
     /// The user has asked to scan a log that is too large to scan automatically.
     StartScan,
-    RowsLoaded(u32, u64, Result<LostRows, ReadError>),
+    RowsLoaded {
+        /// Identifies the filter that the rows belong to, so that stale replies are ignored.
+        search_id: u32,
+        /// The index of the page's first row.
+        from: u64,
+        page: Result<LostRows, ReadError>,
+    },
     TopicsLoaded(Vec<LostTopic>),
     Scrolled(ScrollState),
     MoveSelection(virtual_table::RowMove),
@@ -141,14 +146,11 @@ impl Component for LossesView {
                 self.request_losses(ctx);
             }
             Msg::TopicsLoaded(topics) => self.topics = topics,
-            Msg::RowsLoaded(search_id, ..) if search_id != self.search_id => return false,
-            Msg::RowsLoaded(_, _, Err(read_error)) => {
-                self.read_error = Some(read_error);
-                // Forget the cached rows and pending requests, so that the next scroll repeats the
-                // failed query.
-                self.cached_rows = RowCache::default();
-            }
-            Msg::RowsLoaded(_, from, Ok(page)) => return self.on_rows_loaded(ctx, from, page),
+            Msg::RowsLoaded { search_id, .. } if search_id != self.search_id => return false,
+            Msg::RowsLoaded { from, page, .. } => match page {
+                Ok(page) => return self.on_rows_loaded(ctx, from, page),
+                Err(read_error) => self.on_read_error(read_error),
+            },
             Msg::Scrolled(scroll) => {
                 self.scroll = scroll;
                 self.request_visible_rows(ctx);
@@ -213,6 +215,13 @@ impl LossesView {
         self.cached_rows.put(from, page.rows);
         self.request_visible_rows(ctx);
         had_error || has_new_total || shows_placeholders
+    }
+
+    /// Records a failed query for rows. It also forgets the cached rows and pending requests, so
+    /// that the next scroll repeats the query.
+    fn on_read_error(&mut self, read_error: ReadError) {
+        self.read_error = Some(read_error);
+        self.cached_rows = RowCache::default();
     }
 
     /// Renders the reason why there is no list, or the button that starts the scan.
@@ -285,14 +294,18 @@ impl LossesView {
     }
 
     fn request_rows(&self, ctx: &Context<Self>, from: u64, count: u64) {
-        let search = self.search_id;
+        let search_id = self.search_id;
         let filter = self.filter();
         let query = query::Losses {
             filter,
             from,
             count,
         };
-        send_query(ctx, query, move |rows| Msg::RowsLoaded(search, from, rows));
+        send_query(ctx, query, move |page| Msg::RowsLoaded {
+            search_id,
+            from,
+            page,
+        });
     }
 
     /// Asks the worker for a file of the losses that match the filter, and downloads it.
@@ -308,28 +321,18 @@ impl LossesView {
 
     /// Renders the filter field and its toggles, the number of matches, and the download button.
     fn render_toolbar(&self, count: &LossCount, ctx: &Context<Self>) -> Html {
-        let link = ctx.link();
-        let language = ctx.props().language;
-        let filter = ctx.props().route.filter(View::Losses).to_owned();
-        let onchange = link.callback(|event: Event| Msg::Filter(input_value(&event)));
-        let toggle =
-            |term: String, label: &str| render_filter_toggle(&[term], html! { label }, ctx.props());
-        let fate_toggles = LossFate::ALL
-            .into_iter()
-            .filter(|fate| count.count_for_fate(*fate) > 0)
-            .map(|fate| {
-                let term = format!("fate:{}", fate.as_str());
-                toggle(term, losses::loss_kind_label(fate, language))
-            });
+        let view = ctx.props();
+        let language = view.language;
+        let filter = view.route.filter(View::Losses).to_owned();
+        let onchange = ctx
+            .link()
+            .callback(|event: Event| Msg::Filter(input_value(&event)));
         html! {
             <div class="toolbar">
                 <input id="losses-filter" type="search" value={filter} {onchange}
                        spellcheck="false" placeholder={language.text(keys::LOSSES_FILTER_EXAMPLE)}
                        aria-label={language.text(keys::MESSAGES_FILTER)} />
-                { for fate_toggles }
-                if count.readable > 0 {
-                    { toggle("is:readable".to_owned(), language.text(keys::LOSSES_WHOLE)) }
-                }
+                { render_loss_toggles(count, view) }
                 <span id="losses-count" class="quiet" aria-live="polite"
                       data-rows={self.row_count.to_string()}>
                     { language.plain(keys::MESSAGES_FOUND, &facts! { n = self.row_count }) }
@@ -431,6 +434,24 @@ impl LossesView {
     }
 }
 
+/// Renders a filter toggle for each fate that occurs, and one for the readable messages if there
+/// are any.
+fn render_loss_toggles(count: &LossCount, view: &ViewProps) -> Html {
+    let mut toggles = Vec::new();
+    for fate in LossFate::ALL {
+        if count.count_for_fate(fate) > 0 {
+            let term = format!("fate:{}", fate.as_str());
+            let label = losses::loss_kind_label(fate, view.language);
+            toggles.push(render_filter_toggle(&[term], label.into(), view));
+        }
+    }
+    let readable_toggle = (count.readable > 0).then(|| {
+        let label = view.language.text(keys::LOSSES_WHOLE);
+        render_filter_toggle(&["is:readable".to_owned()], label.into(), view)
+    });
+    html! { <>{ for toggles }{ readable_toggle }</> }
+}
+
 /// Returns a lost message's keys and its unique key, separated by spaces.
 fn joined_keys(loss: &Loss) -> String {
     let keys: Vec<&str> = loss
@@ -524,12 +545,12 @@ fn render_side_effects(view: &ViewProps) -> Html {
     }
 }
 
-fn download_losses(address: &str, lines: ExportFormat) -> DownloadState {
-    let name = match lines {
+fn download_losses(url: &str, format: ExportFormat) -> DownloadState {
+    let name = match format {
         ExportFormat::Json => "lost-messages.jsonl",
         ExportFormat::Csv => "lost-messages.csv",
     };
-    match download::download_url(address, name).and_then(|()| Url::revoke_object_url(address)) {
+    match download::download_url(url, name).and_then(|()| Url::revoke_object_url(url)) {
         Ok(()) => DownloadState::Saved,
         Err(error) => DownloadState::Failed(js::error_message(&error)),
     }

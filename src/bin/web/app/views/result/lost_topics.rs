@@ -13,12 +13,16 @@ use yew::prelude::*;
 
 /// The topics after this many are folded.
 const MAX_UNFOLDED_TOPICS: usize = 10;
-const MAX_TOPICS: usize = 200;
+/// The maximum number of folded topics that get a button. The summary above them counts them all.
+const MAX_FOLDED_TOPICS: usize = 200;
 /// The maximum number of hours that are listed separately for a topic.
 const MAX_HOURS: usize = 12;
 
-/// Renders the lost user messages of each topic if `lists_user_messages` is true, or else its other
-/// lost records. `topics` counts both kinds together.
+/// Renders a filter button with the loss count of each topic, the toggle for internal records, and
+/// the hours of the topic that the filter selects.
+///
+/// The counts match the table below: they are of user messages if `lists_user_messages` is true,
+/// and otherwise of all other records. `topics` counts both kinds together.
 pub fn render_losses_by_topic(
     view: &ViewProps,
     topics: &[LostTopic],
@@ -32,27 +36,31 @@ pub fn render_losses_by_topic(
     } else {
         other_losses_by_topic(topics, &user_counts)
     };
-    let topic_button = |(topic, lost): &(&str, u64)| {
-        let label = html! { <>{ *topic }{ " " }<b>{ numbers::grouped(long_of(*lost)) }</b></> };
-        render_filter_toggle(&[topic_term(topic)], label, view)
-    };
     let (unfolded, folded) = counts.split_at(counts.len().min(MAX_UNFOLDED_TOPICS));
     html! {
         <div class="lost-topics" id="lost-topics" role="group"
              aria-label={language.text(keys::LOSSES_TOPICS)}>
-            { for unfolded.iter().map(topic_button) }
+            { for topic_buttons(unfolded, view) }
             { render_internal_records_toggle(view) }
             if !folded.is_empty() {
                 <details>
                     <summary>
                         { language.plain(keys::DIAGRAM_MORE, &facts! { n = folded.len() }) }
                     </summary>
-                    <div>{ for folded.iter().take(MAX_TOPICS).map(topic_button) }</div>
+                    <div>{ for topic_buttons(folded, view).take(MAX_FOLDED_TOPICS) }</div>
                 </details>
             }
             { render_hours_of_filtered_topic(&counts, topics, view) }
         </div>
     }
+}
+
+/// Returns a filter button for each topic, labelled with its name and its number of losses.
+fn topic_buttons(counts: &[(&str, u64)], view: &ViewProps) -> impl Iterator<Item = Html> {
+    counts.iter().map(move |&(topic, lost)| {
+        let label = html! { <>{ topic }{ " " }<b>{ numbers::grouped(long_of(lost)) }</b></> };
+        render_filter_toggle(&[topic_term(topic)], label, view)
+    })
 }
 
 /// Renders the button that switches to the lost internal records, if user messages are lost too.

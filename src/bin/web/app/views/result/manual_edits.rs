@@ -19,10 +19,10 @@ use yew::prelude::*;
 
 /// An edit of the form, or its submission.
 pub enum Msg {
-    Toggle(String),
-    Delete(String),
-    Release(Option<String>),
-    Settings(String),
+    ToggleRepair(String),
+    SetPathToDelete(String),
+    SetRelease(Option<String>),
+    SetSettings(String),
     Run,
 }
 
@@ -30,8 +30,8 @@ pub enum Msg {
 #[derive(Default)]
 pub struct ManualEditsForm {
     /// The ids of the selected repairs.
-    chosen: BTreeSet<String>,
-    deleted: String,
+    selected_repairs: BTreeSet<String>,
+    path_to_delete: String,
     release: Option<String>,
     /// Space-separated `name=value` pairs.
     settings: String,
@@ -53,14 +53,14 @@ impl Component for ManualEditsForm {
 
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         match msg {
-            Msg::Toggle(id) => {
-                if !self.chosen.remove(&id) {
-                    self.chosen.insert(id);
+            Msg::ToggleRepair(id) => {
+                if !self.selected_repairs.remove(&id) {
+                    self.selected_repairs.insert(id);
                 }
             }
-            Msg::Delete(path) => self.deleted = path,
-            Msg::Release(release) => self.release = release,
-            Msg::Settings(settings) => self.settings = settings,
+            Msg::SetPathToDelete(path) => self.path_to_delete = path,
+            Msg::SetRelease(release) => self.release = release,
+            Msg::SetSettings(settings) => self.settings = settings,
             Msg::Run => {
                 let what_if = self.build_simulation_request(&ctx.props().view);
                 ctx.props()
@@ -110,12 +110,12 @@ impl Component for ManualEditsForm {
 
 impl ManualEditsForm {
     fn build_simulation_request(&self, view: &ViewProps) -> WhatIf {
-        let remedies = view.background.repairs.iter().flatten();
-        let remedies = remedies.flat_map(|remedies| remedies.iter());
-        let chosen = remedies.filter(|remedy| self.chosen.contains(&remedy.id));
-        let mut edits: Vec<Edit> = chosen.flat_map(|remedy| remedy.edits.clone()).collect();
-        if !self.deleted.trim().is_empty() {
-            edits.push(Edit::delete(StorePath::new(self.deleted.trim())));
+        let repairs = view.background.repairs.iter().flatten();
+        let repairs = repairs.flat_map(|repairs| repairs.iter());
+        let selected = repairs.filter(|repair| self.selected_repairs.contains(&repair.id));
+        let mut edits: Vec<Edit> = selected.flat_map(|repair| repair.edits.clone()).collect();
+        if !self.path_to_delete.trim().is_empty() {
+            edits.push(Edit::delete(StorePath::new(self.path_to_delete.trim())));
         }
         let settings = self.settings.split_whitespace();
         edits.extend(
@@ -145,7 +145,7 @@ impl ManualEditsForm {
             Msg::Run
         });
         let on_settings_input =
-            link.callback(|event: InputEvent| Msg::Settings(input_value(&event)));
+            link.callback(|event: InputEvent| Msg::SetSettings(input_value(&event)));
         let is_running = matches!(
             props.view.background.running,
             Some(BackgroundJob::WhatIf(_))
@@ -159,7 +159,7 @@ impl ManualEditsForm {
                         { language.text(keys::SETTINGS_RELEASE) }
                         <ReleasePicker id="by-hand-release" loaded={loaded.clone()}
                             chosen={self.release.clone()} {language}
-                            choose={link.callback(Msg::Release)} />
+                            choose={link.callback(Msg::SetRelease)} />
                     </label>
                     <label>
                         { language.text(keys::BY_HAND_SETTINGS) }
@@ -185,14 +185,14 @@ impl ManualEditsForm {
         let view = &ctx.props().view;
         let oninput = ctx
             .link()
-            .callback(|event: InputEvent| Msg::Delete(input_value(&event)));
+            .callback(|event: InputEvent| Msg::SetPathToDelete(input_value(&event)));
         let files = view.loaded.outcome.files.iter().take(MAX_SUGGESTED_PATHS);
         let suggestions =
             files.map(|file| html! { <option value={file.path.as_str().to_owned()} /> });
         html! {
             <label>
                 { view.language.text(keys::BY_HAND_DELETE) }
-                <input id="by-hand-delete" list="by-hand-paths" value={self.deleted.clone()}
+                <input id="by-hand-delete" list="by-hand-paths" value={self.path_to_delete.clone()}
                        spellcheck="false" {oninput} />
                 <datalist id="by-hand-paths">{ for suggestions }</datalist>
             </label>
@@ -201,12 +201,14 @@ impl ManualEditsForm {
 
     fn render_repair_checkbox(&self, repair: &Repair, ctx: &Context<Self>) -> Html {
         let id = repair.id.clone();
-        let onchange = ctx.link().callback(move |_: Event| Msg::Toggle(id.clone()));
+        let onchange = ctx
+            .link()
+            .callback(move |_: Event| Msg::ToggleRepair(id.clone()));
         let instruction = plan_text::repair_instruction(repair, ctx.props().view.language);
         html! {
             <label>
                 <input type="checkbox" data-remedy={repair.id.clone()}
-                       checked={self.chosen.contains(&repair.id)} {onchange} />
+                       checked={self.selected_repairs.contains(&repair.id)} {onchange} />
                 { instruction.to_string() }
             </label>
         }

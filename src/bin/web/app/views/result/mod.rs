@@ -71,14 +71,14 @@ fn ResultDiagram(view: &ViewProps) -> Html {
     let is_measured = width > 0.0;
     let drawing = (is_measured && !*shows_table)
         .then(|| diagram::draw_result(&input, *expanded_groups, width));
-    let on_command = Callback::from(move |command| {
-        if let DiagramClickAction::Toggle(group) = command {
+    let on_click = Callback::from(move |action| {
+        if let DiagramClickAction::Toggle(group) = action {
             expanded_groups.set(expanded_groups.toggled(group));
         }
     });
     let glossary = view.broker_glossary();
     let interaction = DiagramInteraction {
-        on_command: Some(&on_command),
+        on_command: Some(&on_click),
         terms: Some(&glossary),
     };
     html! {
@@ -127,11 +127,11 @@ fn render_diagram_table(input: &DiagramInput<'_>) -> Html {
         .headings
         .iter()
         .map(|heading| html! { <th scope="col">{ *heading }</th> });
-    let rows = table.rows.iter().take(MAX_TABLE_ROWS).filter_map(|row| {
-        let (name, values) = row.split_first()?;
-        let cells = values.iter().map(|value| html! { <td>{ value }</td> });
-        Some(html! { <tr><th scope="row">{ name }</th>{ for cells }</tr> })
-    });
+    let rows = table
+        .rows
+        .iter()
+        .take(MAX_TABLE_ROWS)
+        .map(|row| render_table_row(row));
     let hidden_count = table.rows.len().saturating_sub(MAX_TABLE_ROWS);
     html! {
         <div class="table-area" tabindex="0" role="region" aria-labelledby="diagram-head">
@@ -146,4 +146,13 @@ fn render_diagram_table(input: &DiagramInput<'_>) -> Html {
             }
         </div>
     }
+}
+
+/// Renders a row whose first cell, the name of the queue or partition, is its heading.
+fn render_table_row(row: &[String]) -> Html {
+    let cells = row.iter().enumerate().map(|(column, text)| match column {
+        0 => html! { <th scope="row">{ text }</th> },
+        _ => html! { <td>{ text }</td> },
+    });
+    html! { <tr>{ for cells }</tr> }
 }

@@ -46,7 +46,8 @@ fn use_open_script(props: &BackgroundRunProps) -> UseStateHandle<Option<usize>> 
     open_script
 }
 
-/// Lists the repair plans, or offers to search for them, above the form for the user's own edits.
+/// Lists the repair plans, or offers to search for them. Below them are the explanation of the
+/// startup time and the form for the user's own edits.
 #[component]
 pub fn PlansView(props: &BackgroundRunProps) -> Html {
     let ViewProps {
@@ -117,12 +118,14 @@ fn render_plan_list(
         retention_findings,
         view.language,
     );
+    let best_repair = plan_text::best_repair(plans);
     let cards = plans.iter().enumerate().map(|(index, plan)| {
         let option = summary.options.iter().find(|option| option.plan == index);
         let card = PlanCard {
             index,
             plan,
             title: option.map(|option| &option.label),
+            is_best_repair: best_repair == Some(plan),
             unrepaired: &unrepaired.expect,
             plans,
             disk_speed,
@@ -130,18 +133,6 @@ fn render_plan_list(
         card.render(open_script, props)
     });
     html! { <ol id="plans" data-plans={plan_count}>{ for cards }</ol> }
-}
-
-/// The data for rendering one plan.
-struct PlanCard<'p> {
-    index: usize,
-    plan: &'p Plan,
-    /// The plan's name in the summary. It is `None` for the only plan, which is to start the store
-    /// as it is.
-    title: Option<&'p Sentence>,
-    unrepaired: &'p ExpectedPlanResult,
-    plans: &'p PtrEqRc<Vec<Plan>>,
-    disk_speed: u64,
 }
 
 /// Renders why startup takes as long as it does, what would shorten it, and the field for the
@@ -175,6 +166,20 @@ fn render_startup_time(disk_speed: &UseStateHandle<u64>, view: &ViewProps) -> Ht
     }
 }
 
+/// The data for rendering one plan.
+struct PlanCard<'p> {
+    index: usize,
+    plan: &'p Plan,
+    /// The plan's name in the summary. It is `None` for the only plan, which is to start the store
+    /// as it is.
+    title: Option<&'p Sentence>,
+    /// True for the best plan that needs no backup, unless that plan changes nothing.
+    is_best_repair: bool,
+    unrepaired: &'p ExpectedPlanResult,
+    plans: &'p PtrEqRc<Vec<Plan>>,
+    disk_speed: u64,
+}
+
 impl PlanCard<'_> {
     /// Renders the plan's result, instructions and costs, and the buttons that carry it out.
     fn render(
@@ -184,9 +189,8 @@ impl PlanCard<'_> {
     ) -> Html {
         let view = &props.view;
         let plan = self.plan;
-        let is_best_repair = plan_text::best_repair(self.plans) == Some(plan);
         // The best repair needs no backup, so a plan that restores one may still rank above it.
-        let is_advised = is_best_repair && self.index == BEST_PLAN;
+        let is_advised = self.is_best_repair && self.index == BEST_PLAN;
         let repair_ids: Vec<&str> = plan
             .remedies
             .iter()
@@ -194,19 +198,19 @@ impl PlanCard<'_> {
             .collect();
         let lost = plan.expect.lost().map(|lost| lost.to_string());
         html! {
-            <li class={classes!("card", "plan", is_best_repair.then_some("best"))}
+            <li class={classes!("card", "plan", self.is_best_repair.then_some("best"))}
                 data-plan={self.index.to_string()} data-lost={lost}
                 data-remedies={repair_ids.join(" ")}>
                 { self.render_heading(view.language) }
                 { self.render_instructions_and_result(view) }
-                { self.render_costs(is_best_repair, view) }
+                { self.render_costs(view) }
                 if !plan.log.is_empty() { { self.render_expected_log(view.language) } }
                 if is_advised { { render_repair_command(view) } }
                 if has_script(plan, view) {
                     <div class="row">
                         { self.render_timeline_button(view) }
                         { self.render_script_button(open_script, props) }
-                        { self.render_archive_button(props) }
+                        { self.render_archive_control(props) }
                     </div>
                     if **open_script == Some(self.index) { { self.render_script(props) } }
                 }
@@ -278,7 +282,7 @@ impl PlanCard<'_> {
     }
 
     /// Renders the plan's caveats, side effects and startup time, if it has any.
-    fn render_costs(&self, is_best_repair: bool, view: &ViewProps) -> Html {
+    fn render_costs(&self, view: &ViewProps) -> Html {
         let plan = self.plan;
         let language = view.language;
         let mut costs = plan_text::describe_caveats_and_side_effects(plan, language);
@@ -292,7 +296,7 @@ impl PlanCard<'_> {
         }
         html! {
             if !costs.is_empty() {
-                <details open={is_best_repair || self.index == BEST_PLAN}>
+                <details open={self.is_best_repair || self.index == BEST_PLAN}>
                     <summary>{ language.text(keys::PLANS_COSTS) }</summary>
                     <ul class="costs">{ render_list_items(&costs, view) }</ul>
                 </details>
@@ -324,40 +328,42 @@ impl PlanCard<'_> {
         }
     }
 
-    /// Renders the button that builds the repaired store as an archive, and then its download link.
-    fn render_archive_button(&self, props: &BackgroundRunProps) -> Html {
+    /// Renders the button that builds the repaired store as an archive. The progress replaces it
+    /// during the build, and the download link or the error afterwards.
+    fn render_archive_control(&self, props: &BackgroundRunProps) -> Html {
         let ViewProps {
             language,
             background,
             ..
         } = &props.view;
         let index = self.index;
-        let build_archive = props.enqueue_on_click(BackgroundJob::Archive(index));
+        let job = BackgroundJob::Archive(index);
         match background.archives.get(&index) {
-            Some(Ok(url)) => html! {
-                <>
-                    <a class="button small" data-save={index.to_string()} href={url.clone()}
-                       download="storescope-store.tar">
-                        { language.text(keys::PLANS_ARCHIVE_SAVE) }
-                    </a>
-                    <span class="quiet" data-chown="">
-                        { sentence::render_sentence(
-                            &language.sentence(keys::PLANS_ARCHIVE_OWNER, &facts! {}),
-                        ) }
-                    </span>
-                </>
-            },
+            Some(Ok(url)) => self.render_archive_link(url, *language),
             Some(Err(error)) => {
                 html! { <span class="problem-inline" role="alert">{ error }</span> }
             }
-            None if background.is_pending(&BackgroundJob::Archive(index)) => {
-                render_run_progress(props)
-            }
+            None if background.is_pending(&job) => render_run_progress(props),
             None => html! {
-                <button class="small" data-archive={index.to_string()} onclick={build_archive}>
+                <button class="small" data-archive={index.to_string()}
+                        onclick={props.enqueue_on_click(job)}>
                     { language.text(keys::PLANS_ARCHIVE) }
                 </button>
             },
+        }
+    }
+
+    /// Renders the link that downloads the archive, and the note on the owner of its files.
+    fn render_archive_link(&self, url: &str, language: Language) -> Html {
+        let owner_note = language.sentence(keys::PLANS_ARCHIVE_OWNER, &facts! {});
+        html! {
+            <>
+                <a class="button small" data-save={self.index.to_string()} href={url.to_owned()}
+                   download="storescope-store.tar">
+                    { language.text(keys::PLANS_ARCHIVE_SAVE) }
+                </a>
+                <span class="quiet" data-chown="">{ sentence::render_sentence(&owner_note) }</span>
+            </>
         }
     }
 

@@ -8,7 +8,7 @@ use storescope::broker::RecoveryOptions;
 use storescope::contents::replicas::ReplicaComparison;
 use storescope::contents::rows::Explanation;
 use storescope::facts;
-use storescope::language::keys;
+use storescope::language::{Language, keys};
 use storescope::view_model::compare::{nodes, replicas};
 use yew::prelude::*;
 
@@ -85,8 +85,6 @@ fn render_comparison_card(
 ) -> Html {
     let language = view.language;
     let advice = replicas::replica_advice(comparison, language);
-    let (headings, rows) = replicas::table(comparison, language);
-    let hidden_count = rows.len().saturating_sub(MAX_ROWS);
     let leader = advice
         .leader
         .and_then(|leader| comparison.nodes.get(leader))
@@ -103,17 +101,20 @@ fn render_comparison_card(
             <div class="words">
                 <h2 id="replicas-head">{ sentence::render_sentence(&advice.headline) }</h2>
                 if !advice.steps.is_empty() { <ol>{ for steps }</ol> }
-                if !rows.is_empty() { { render_replica_table(&headings, &rows) } }
-                if hidden_count > 0 {
-                    <p>{ language.plain(keys::REPLICAS_MORE_ROWS, &facts! { n = hidden_count }) }</p>
-                }
+                { render_replica_table(comparison, language) }
                 { store_buttons }
             </div>
         </section>
     }
 }
 
-fn render_replica_table(headings: &[&'static str], rows: &[Vec<String>]) -> Html {
+/// Renders the first `MAX_ROWS` rows of the comparison, if it has any, and the number of the rest.
+fn render_replica_table(comparison: &ReplicaComparison, language: Language) -> Html {
+    let (headings, rows) = replicas::table(comparison, language);
+    if rows.is_empty() {
+        return html! {};
+    }
+    let hidden_count = rows.len().saturating_sub(MAX_ROWS);
     let heading_cells = headings
         .iter()
         .map(|heading| html! { <th scope="col">{ *heading }</th> });
@@ -122,9 +123,14 @@ fn render_replica_table(headings: &[&'static str], rows: &[Vec<String>]) -> Html
         html! { <tr>{ for cells }</tr> }
     });
     html! {
-        <table id="replica-table">
-            <thead><tr>{ for heading_cells }</tr></thead>
-            <tbody>{ for table_rows }</tbody>
-        </table>
+        <>
+            <table id="replica-table">
+                <thead><tr>{ for heading_cells }</tr></thead>
+                <tbody>{ for table_rows }</tbody>
+            </table>
+            if hidden_count > 0 {
+                <p>{ language.plain(keys::REPLICAS_MORE_ROWS, &facts! { n = hidden_count }) }</p>
+            }
+        </>
     }
 }
