@@ -62,6 +62,23 @@ enum CopyButton {
     Report,
 }
 
+/// The kinds of file in which the analysis can be saved.
+#[derive(Clone, Copy)]
+enum CapsuleFormat {
+    Zip,
+    /// A single file that also contains the page that shows the analysis.
+    Html,
+}
+
+impl CapsuleFormat {
+    fn file_name(self) -> &'static str {
+        match self {
+            Self::Zip => CAPSULE_ZIP_FILE,
+            Self::Html => CAPSULE_HTML_FILE,
+        }
+    }
+}
+
 /// The Export dialog. It stays mounted while closed, so that it keeps the author's notes.
 #[component]
 pub fn ExportDialog(props: &ExportProps) -> Html {
@@ -149,21 +166,22 @@ fn render_report_section(exporter: &Exporter, notes: &UseStateHandle<AuthorNotes
     }
 }
 
-/// Renders the buttons that export the analysis as a file, as a page, or inside a link.
+/// Renders the buttons that export the analysis as a file, as a page, or inside a link. After a
+/// redacted export, another button saves the table of the replaced names.
 fn render_capsule_section(exporter: &Exporter) -> Html {
     let language = exporter.language;
     let disabled = exporter.is_waiting();
-    let save_as = |file_name| exporter.on_click(move |exporter| exporter.save_capsule(file_name));
+    let save_as = |format| exporter.on_click(move |exporter| exporter.save_capsule(format));
     let copy_link = exporter.on_click(Exporter::copy_capsule_link);
     html! {
         <section>
             <h3>{ language.text(keys::EXPORT_CAPSULE) }</h3>
             <p>{ language.text(keys::EXPORT_CAPSULE_HOLDS) }</p>
             <div class="row">
-                <button id="capsule-save" {disabled} onclick={save_as(CAPSULE_ZIP_FILE)}>
+                <button id="capsule-save" {disabled} onclick={save_as(CapsuleFormat::Zip)}>
                     { language.text(keys::CAPSULE_SAVE) }
                 </button>
-                <button id="capsule-page" {disabled} onclick={save_as(CAPSULE_HTML_FILE)}>
+                <button id="capsule-page" {disabled} onclick={save_as(CapsuleFormat::Html)}>
                     { language.text(keys::CAPSULE_PAGE) }
                 </button>
                 // A link always holds a capsule with redacted names.
@@ -256,8 +274,8 @@ impl Exporter {
             });
     }
 
-    /// Downloads the exported analysis. The HTML file also contains the page that shows it.
-    fn save_capsule(&self, file_name: &'static str) {
+    /// Downloads the exported analysis.
+    fn save_capsule(&self, format: CapsuleFormat) {
         let Self {
             status,
             queries,
@@ -266,14 +284,14 @@ impl Exporter {
         } = self.clone();
         status.set(ExportStatus::Waiting);
         wasm_bindgen_futures::spawn_local(async move {
-            let page = match file_name {
-                CAPSULE_HTML_FILE => fetch::fetch_text("alone.html").await.map(Some),
-                _ => Ok(None),
+            let page = match format {
+                CapsuleFormat::Html => fetch::fetch_text("alone.html").await.map(Some),
+                CapsuleFormat::Zip => Ok(None),
             };
             match page {
                 Ok(page) => {
                     queries.send(query::ExportCapsule { with_names, page }, move |capsule| {
-                        status.set(download_exported_analysis(capsule, file_name));
+                        status.set(download_exported_analysis(capsule, format.file_name()));
                     })
                 }
                 Err(error) => status.set(ExportStatus::Failed(error)),

@@ -29,22 +29,21 @@ enum ExportScope {
     All,
 }
 
-/// Saves the lost messages, or all messages, that match an optional filter.
+/// The form that saves the lost messages, or all messages, that match an optional filter.
 #[component]
 pub fn MessageExportForm(view: &ViewProps) -> Html {
     let status = use_state(|| MessageExportStatus::Idle);
     let filter_input = use_node_ref();
     let language = view.language;
-    let save = |scope: ExportScope| {
+    let on_export = {
         let status = status.clone();
         let filter_input = filter_input.clone();
         let view = view.clone();
-        move |_: MouseEvent| {
-            let filter = filter_input
-                .cast::<HtmlInputElement>()
-                .map(|input| input.value());
-            export_messages(scope, &filter.unwrap_or_default(), &status, &view);
-        }
+        Callback::from(move |scope: ExportScope| {
+            if let Some(input) = filter_input.cast::<HtmlInputElement>() {
+                export_messages(scope, &input.value(), &status, &view);
+            }
+        })
     };
     let is_busy = *status == MessageExportStatus::Exporting;
     html! {
@@ -53,13 +52,14 @@ pub fn MessageExportForm(view: &ViewProps) -> Html {
             <p>{ language.text(keys::EXPORT_MESSAGES_HOLDS) }</p>
             <div class="row">
                 <button id={SAVE_LOST_BUTTON_ID} disabled={is_busy}
-                        onclick={save(ExportScope::Lost)}>
+                        onclick={on_export.reform(|_| ExportScope::Lost)}>
                     { language.text(keys::EXPORT_MESSAGES_LOST) }
                 </button>
-                <button id="messages-all" disabled={is_busy} onclick={save(ExportScope::All)}>
+                <button id="messages-all" disabled={is_busy}
+                        onclick={on_export.reform(|_| ExportScope::All)}>
                     { language.text(keys::EXPORT_MESSAGES_ALL) }
                 </button>
-                <input id="export-messages-filter" ref={filter_input.clone()} type="text"
+                <input id="export-messages-filter" ref={filter_input} type="text"
                        placeholder="topic:orders"
                        aria-label={language.text(keys::EXPORT_MESSAGES_FILTER)} />
             </div>

@@ -27,12 +27,9 @@ pub struct FileActions {
     pub reverse: Callback<()>,
 }
 
-/// Renders the kinds of file of an incomplete input, and what the latest drop did.
-pub fn render_inventory_notice(
-    view: &ViewProps,
-    actions: &FileActions,
-    set_dialog: &Callback<Option<Dialog>>,
-) -> Html {
+/// Renders the kinds of file of an incomplete input, what the latest drop did, and the button that
+/// adds files. Renders nothing unless the input can be completed or a drop can be reversed.
+pub fn render_inventory_notice(view: &ViewProps, actions: &FileActions) -> Html {
     let outcome = &view.loaded.outcome;
     let language = view.language;
     let can_be_completed = actions.add.is_some() && Inventory::is_partial(outcome);
@@ -41,18 +38,10 @@ pub fn render_inventory_notice(
     }
     // After files were added, the kinds are shown even if the input is now complete.
     let shows_kinds = can_be_completed || actions.latest_drop == Some(DropAction::Add);
-    let inventory = shows_kinds.then(|| Inventory::of(outcome));
-    let open_dialog = set_dialog.reform(|_: MouseEvent| Some(Dialog::Files));
+    let open_dialog = view.open_dialog.reform(|_: MouseEvent| Dialog::Files);
     html! {
         <div class="notice" id="inventory" role="note">
-            if let Some(inventory) = &inventory {
-                <ul class="kinds">
-                    { for inventory.kinds.iter().map(|kind| render_file_kind(kind, view)) }
-                    if !inventory.unrecognised.is_empty() {
-                        <li data-state="unplaced">{ unrecognised_label(inventory, language) }</li>
-                    }
-                </ul>
-            }
+            if shows_kinds { { render_file_kinds(&Inventory::of(outcome), view) } }
             { render_latest_drop(actions, language) }
             if shows_kinds {
                 <button id="inventory-add" class="small" aria-haspopup="dialog"
@@ -61,6 +50,18 @@ pub fn render_inventory_notice(
                 </button>
             }
         </div>
+    }
+}
+
+/// Lists the kinds of file, and then the number of unrecognised files if there are any.
+fn render_file_kinds(inventory: &Inventory, view: &ViewProps) -> Html {
+    html! {
+        <ul class="kinds">
+            { for inventory.kinds.iter().map(|kind| render_file_kind(kind, view)) }
+            if !inventory.unrecognised.is_empty() {
+                <li data-state="unplaced">{ unrecognised_label(inventory, view.language) }</li>
+            }
+        </ul>
     }
 }
 
@@ -136,7 +137,8 @@ pub fn render_inventory_table(
     }
 }
 
-/// Renders the dialog with the inventory of the open store.
+/// Renders the dialog with the inventory of the open store, its first unrecognised files, and the
+/// file pickers if files can be added.
 pub fn render_files_dialog(
     view: &ViewProps,
     actions: &FileActions,

@@ -109,7 +109,8 @@ impl Component for LandingPageRecoveryDemo {
         true
     }
 
-    /// Renders the player, the diagram at the current step, and that step's sentence as a caption.
+    /// Renders the player, the diagram at the current step, its caption, and the button that opens
+    /// the sample in full.
     fn view(&self, ctx: &Context<Self>) -> Html {
         let LandingExampleProps {
             loaded,
@@ -121,8 +122,7 @@ impl Component for LandingPageRecoveryDemo {
         let step = self.step.unwrap_or(loaded.step_count());
         let caption_step = self.step.unwrap_or(loaded.verdict_data.deciding);
         let caption = steps::step(&loaded.outcome.trace, caption_step)
-            .map(|step| steps::sentence(step, language))
-            .unwrap_or_default();
+            .map(|step| sentence::render_sentence(&steps::sentence(step, language)));
         let context = StepRenderContext {
             loaded,
             before: &self.store_state,
@@ -140,7 +140,7 @@ impl Component for LandingPageRecoveryDemo {
                 <h2 id="picture-head">{ language.text(keys::FIRST_PICTURE) }</h2>
                 { self.render_player(step, ctx) }
                 <div ref={self.node.clone()}>{ diagram }</div>
-                <p class="caption">{ sentence::render_sentence(&caption) }</p>
+                <p class="caption">{ caption }</p>
                 <button id="open-picture" onclick={on_open.reform(|_| ())}>
                     { language.text(keys::FIRST_PICTURE_OPEN) }
                 </button>

@@ -20,7 +20,8 @@ const MAX_FINDINGS: usize = 5;
 /// The findings that say the same as the inventory.
 const INVENTORY_FINDING_IDS: [&str; 3] = ["not-a-store", "loose-placed", "loose-unplaced"];
 
-/// Renders the findings, the file pickers and the first files of the input.
+/// Renders why the input is not a store, its inventory if it has one, and its first files. The
+/// buttons pick other files, reverse the latest drop, or start over.
 pub fn render_no_store_screen(
     input: &InputWithoutStore,
     actions: &FileActions,

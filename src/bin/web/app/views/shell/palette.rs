@@ -5,7 +5,7 @@ use crate::app::views::widgets::form::input_value;
 use crate::app::views::widgets::scroll::scroll_within_container;
 use gloo::timers::callback::Timeout;
 use storescope::language::keys;
-use storescope::view_model::navigation::palette::{PaletteAction, PaletteSearch};
+use storescope::view_model::navigation::palette::{PaletteAction, PaletteEntry, PaletteSearch};
 use storescope::view_model::navigation::route::View;
 use yew::prelude::*;
 
@@ -55,14 +55,14 @@ impl Component for CommandPalette {
             Msg::Query(query) => {
                 self.search = start_search(ctx, &query);
                 self.selected_index = 0;
-                self.schedule_search_slice(ctx);
+                self.schedule_next_batch(ctx);
             }
             Msg::ContinueSearch => {
                 let view = &ctx.props().view;
                 let count_before = self.search.entries.len();
                 self.search
                     .search_next_batch(&view.loaded.outcome, view.language);
-                self.schedule_search_slice(ctx);
+                self.schedule_next_batch(ctx);
                 let found_more = self.search.entries.len() > count_before;
                 return found_more || !self.is_searching();
             }
@@ -93,19 +93,11 @@ impl Component for CommandPalette {
         let language = ctx.props().view.language;
         let oninput = link.callback(|event: InputEvent| Msg::Query(input_value(&event)));
         let label = language.text(keys::PALETTE_HEAD);
-        let option_id = |index: usize| format!("palette-{index}");
         let entries = &self.search.entries;
-        let options = entries.iter().enumerate().map(|(index, entry)| {
-            let is_selected = index == self.selected_index;
-            html! {
-                <li id={option_id(index)} role="option" aria-selected={is_selected.to_string()}
-                    class={classes!(is_selected.then_some("on"))}
-                    onclick={link.callback(move |_| Msg::Choose(index))}>
-                    <span>{ &entry.label }</span>
-                    <span class="quiet">{ &entry.hint }</span>
-                </li>
-            }
-        });
+        let options = entries
+            .iter()
+            .enumerate()
+            .map(|(index, entry)| self.render_entry(index, entry, ctx));
         html! {
             <div class="veil veil-top">
                 <section class="card palette" id="palette" role="dialog" aria-modal="true"
@@ -130,6 +122,19 @@ impl Component for CommandPalette {
 }
 
 impl CommandPalette {
+    /// Renders one match as an option of the list. A click runs its action.
+    fn render_entry(&self, index: usize, entry: &PaletteEntry, ctx: &Context<Self>) -> Html {
+        let is_selected = index == self.selected_index;
+        html! {
+            <li id={option_id(index)} role="option" aria-selected={is_selected.to_string()}
+                class={classes!(is_selected.then_some("on"))}
+                onclick={ctx.link().callback(move |_| Msg::Choose(index))}>
+                <span>{ &entry.label }</span>
+                <span class="quiet">{ &entry.hint }</span>
+            </li>
+        }
+    }
+
     /// Handles the keys that select and run an entry. Returns false for any other key.
     fn on_key(&mut self, ctx: &Context<Self>, event: &KeyboardEvent) -> bool {
         let last = self.search.entries.len().saturating_sub(1);
@@ -145,19 +150,23 @@ impl CommandPalette {
         true
     }
 
-    /// Schedules the next slice of the search, after the browser has had a chance to render and
+    /// Schedules the next batch of the search, after the browser has had a chance to render and
     /// handle input.
-    fn schedule_search_slice(&mut self, ctx: &Context<Self>) {
+    fn schedule_next_batch(&mut self, ctx: &Context<Self>) {
         let link = ctx.link().clone();
-        let is_over = self.search.is_finished(&ctx.props().view.loaded.outcome);
+        let is_finished = self.search.is_finished(&ctx.props().view.loaded.outcome);
         self.search_timer =
-            (!is_over).then(|| Timeout::new(0, move || link.send_message(Msg::ContinueSearch)));
+            (!is_finished).then(|| Timeout::new(0, move || link.send_message(Msg::ContinueSearch)));
     }
 
-    /// Returns true while another slice of the search is scheduled.
+    /// Returns true while another batch of the search is scheduled.
     fn is_searching(&self) -> bool {
         self.search_timer.is_some()
     }
+}
+
+fn option_id(index: usize) -> String {
+    format!("palette-{index}")
 }
 
 fn start_search(ctx: &Context<CommandPalette>, query: &str) -> PaletteSearch {

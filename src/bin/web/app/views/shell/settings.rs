@@ -220,6 +220,15 @@ impl Setting<'_> {
         value_source_label(source, language).to_owned()
     }
 
+    /// Labels the simulated value as a default, unless it comes from the configuration file.
+    fn unchanged_label(&self, language: Language) -> String {
+        let value = self.simulated_value.to_owned();
+        if self.is_in_conf {
+            return value;
+        }
+        language.plain(keys::SETTINGS_VALUE_NONE, &facts! { value = value })
+    }
+
     /// Renders the choice between `true`, `false` and no override.
     fn render_flag_selector(&self, ctx: &Context<SettingsDialog>) -> Html {
         let language = ctx.props().view.language;
@@ -227,15 +236,6 @@ impl Setting<'_> {
         let onchange = ctx
             .link()
             .callback(move |event: Event| Msg::SetValue(key.clone(), select_value(&event)));
-        // A value from the configuration file is not labelled as a default.
-        let unchanged_label = if self.is_in_conf {
-            self.simulated_value.to_owned()
-        } else {
-            language.plain(
-                keys::SETTINGS_VALUE_NONE,
-                &facts! { value = self.simulated_value.to_owned() },
-            )
-        };
         let flags = ["true", "false"].map(|value| {
             let selected = self.entered_value == Some(value);
             html! { <option {value} {selected}>{ value }</option> }
@@ -243,7 +243,7 @@ impl Setting<'_> {
         html! {
             <select id={self.control_id()} {onchange}>
                 if self.entered_value.is_none() {
-                    <option value="" selected=true>{ unchanged_label }</option>
+                    <option value="" selected=true>{ self.unchanged_label(language) }</option>
                 } else {
                     <option value="">{ language.text(keys::SETTINGS_UNSET) }</option>
                 }

@@ -7,12 +7,13 @@ use storescope::view_model::navigation::route::View;
 use storescope::view_model::navigation::sections::PageSection;
 use yew::prelude::*;
 
-/// Renders the tabs of the section that contains `shown`, or nothing if it has only one view.
+/// Renders the tabs of the section that contains `shown`. Renders nothing if no section contains
+/// it, or if the section has only one view.
 pub fn render_view_tabs(props: &ViewProps, shown: View) -> Html {
-    let views: Vec<View> = PageSection::containing(shown)
-        .into_iter()
-        .flat_map(|section| props.loaded.available_views_in_section(section))
-        .collect();
+    let Some(section) = PageSection::containing(shown) else {
+        return html! {};
+    };
+    let views: Vec<View> = props.loaded.available_views_in_section(section).collect();
     if views.len() < 2 {
         return html! {};
     }
@@ -21,9 +22,9 @@ pub fn render_view_tabs(props: &ViewProps, shown: View) -> Html {
             <button data-view={view.id()} aria-current={(view == shown).then_some("page")}
                     onclick={props.navigate_on_click(props.route.in_view(view))}>
                 { props.broker_specific_text(view.title()) }
-                { item_count(view, props).map(|count| html! {
+                if let Some(count) = item_count(view, props) {
                     <span>{ numbers::grouped(count) }</span>
-                }) }
+                }
             </button>
         }
     };

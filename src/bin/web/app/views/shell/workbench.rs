@@ -39,7 +39,7 @@ use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
 use storescope::contents::consumer_offsets::ConsumerOffsets;
 use storescope::facts;
-use storescope::language::keys;
+use storescope::language::{Language, keys};
 use storescope::view_model::common::scale;
 use storescope::view_model::layout::timeline;
 use storescope::view_model::navigation::palette::PaletteAction;
@@ -70,14 +70,32 @@ pub enum Msg {
     CloseDialog,
     RunAction(PaletteAction),
     Copy(String),
-    NothingToCopy,
-    Copied(String),
-    CopyRefused,
+    ReportCopy(CopyOutcome),
     HideToast,
     Key(KeyboardEvent),
     Background(BackgroundRunMsg),
     RequestOffsets,
     OffsetsLoaded(Result<PtrEqRc<ConsumerOffsets>, String>),
+}
+
+/// The result of a request to copy to the clipboard.
+pub enum CopyOutcome {
+    Copied(String),
+    NothingToCopy,
+    Refused,
+}
+
+impl CopyOutcome {
+    fn toast_text(&self, language: Language) -> String {
+        match self {
+            Self::Copied(text) => {
+                let facts = facts! { text = shorten_for_toast(text) };
+                language.plain(keys::COPIED_WHAT, &facts)
+            }
+            Self::NothingToCopy => language.text(keys::COPIED_NONE).to_owned(),
+            Self::Refused => language.text(keys::COPIED_REFUSED).to_owned(),
+        }
+    }
 }
 
 /// A modal dialog.
@@ -184,20 +202,19 @@ impl Component for OpenStoreScreen {
 
     /// Applies a message, and returns true if the screen must be rendered again.
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
-        let props = &ctx.props().view;
-        let language = props.language;
+        let props = ctx.props();
         match msg {
             Msg::ShowView(view) => {
-                props.navigate_to(props.route.in_view(view));
+                props.view.navigate_to(props.view.route.in_view(view));
                 false
             }
             Msg::ToggleDialog(dialog) => {
-                let is_open = ctx.props().dialog == Some(dialog);
-                ctx.props().set_dialog.emit((!is_open).then_some(dialog));
+                let is_open = props.dialog == Some(dialog);
+                props.set_dialog.emit((!is_open).then_some(dialog));
                 false
             }
             Msg::CloseDialog => {
-                ctx.props().set_dialog.emit(None);
+                props.set_dialog.emit(None);
                 false
             }
             // Shortcuts are disabled while a dialog is open, so wait until the palette has closed.
@@ -213,17 +230,8 @@ impl Component for OpenStoreScreen {
                 ctx.link().send_future(copy_and_report(text));
                 false
             }
-            Msg::NothingToCopy => {
-                self.show_toast(ctx, language.text(keys::COPIED_NONE).to_owned());
-                true
-            }
-            Msg::CopyRefused => {
-                self.show_toast(ctx, language.text(keys::COPIED_REFUSED).to_owned());
-                true
-            }
-            Msg::Copied(text) => {
-                let facts = facts! { text = shorten_for_toast(&text) };
-                self.show_toast(ctx, language.plain(keys::COPIED_WHAT, &facts));
+            Msg::ReportCopy(outcome) => {
+                self.show_toast(ctx, outcome.toast_text(props.view.language));
                 true
             }
             Msg::HideToast => self.toast.take().is_some(),
@@ -237,7 +245,7 @@ impl Component for OpenStoreScreen {
                 true
             }
             Msg::Key(event) => {
-                if let Some(msg) = action_for_key(&event, ctx.props()) {
+                if let Some(msg) = action_for_key(&event, props) {
                     event.prevent_default();
                     ctx.link().send_message(msg);
                 }
@@ -254,7 +262,6 @@ impl Component for OpenStoreScreen {
             files,
             verification_progress,
             dialog,
-            set_dialog,
             ..
         } = ctx.props();
         let is_export_open = matches!(dialog, Some(Dialog::Export | Dialog::ExportLostMessages));
@@ -262,7 +269,7 @@ impl Component for OpenStoreScreen {
             <>
                 <main class="workbench" data-shown={current_view.id()}>
                     { render_notices(&props, *verification_progress) }
-                    { inventory::render_inventory_notice(&props, files, set_dialog) }
+                    { inventory::render_inventory_notice(&props, files) }
                     { render_view_tabs(&props, current_view) }
                     { self.render_current_view(ctx, props.clone(), current_view) }
                 </main>
@@ -270,10 +277,7 @@ impl Component for OpenStoreScreen {
                 <ExportDialog view={props} is_open={is_export_open}
                     close={ctx.link().callback(|()| Msg::CloseDialog)} />
                 <TermTooltip language={ctx.props().view.language} />
-                <div id="said" class={classes!("said", self.toast.is_some().then_some("on"))}
-                     role="status">
-                    { self.toast.as_ref().map_or("", |(text, _)| text.as_str()).to_owned() }
-                </div>
+                { self.render_toast() }
             </>
         }
     }
@@ -282,9 +286,9 @@ impl Component for OpenStoreScreen {
 /// Copies a text to the clipboard, and returns the message that reports the result.
 async fn copy_and_report(text: String) -> Msg {
     if clipboard::copy_to_clipboard(&text).await {
-        Msg::Copied(text)
+        Msg::ReportCopy(CopyOutcome::Copied(text))
     } else {
-        Msg::CopyRefused
+        Msg::ReportCopy(CopyOutcome::Refused)
     }
 }
 
@@ -363,7 +367,7 @@ impl OpenStoreScreen {
         }
     }
 
-    /// Renders the component of `view`.
+    /// Renders the component of `view`, after a hidden heading if it needs one.
     fn render_current_view(&self, ctx: &Context<Self>, props: ViewProps, view: View) -> Html {
         let run_props = || BackgroundRunProps {
             view: props.clone(),
@@ -398,6 +402,13 @@ impl OpenStoreScreen {
                 { content }
             </>
         }
+    }
+
+    /// Renders the toast's live region, which stays in the document while it is empty.
+    fn render_toast(&self) -> Html {
+        let class = classes!("said", self.toast.is_some().then_some("on"));
+        let text = self.toast.as_ref().map_or("", |(text, _)| text.as_str());
+        html! { <div id="said" {class} role="status">{ text }</div> }
     }
 
     fn show_toast(&mut self, ctx: &Context<Self>, text: String) {
@@ -449,11 +460,16 @@ fn action_for_key(event: &KeyboardEvent, props: &OpenStoreScreenProps) -> Option
             Some(Msg::ToggleDialog(Dialog::Help))
         }
         _ if props.dialog.is_some() => None,
-        "c" => Some(clipboard::value_to_copy().map_or(Msg::NothingToCopy, Msg::Copy)),
-        "C" => Some(clipboard::row_to_copy().map_or(Msg::NothingToCopy, Msg::Copy)),
+        "c" => Some(copy_action(clipboard::value_to_copy())),
+        "C" => Some(copy_action(clipboard::row_to_copy())),
         "s" if props.view.loaded.has_file_contents() => Some(Msg::ToggleDialog(Dialog::Settings)),
         other => view_for_digit(other, &props.view).map(Msg::ShowView),
     }
+}
+
+/// Returns the action that copies `text`, or that says that there is nothing to copy.
+fn copy_action(text: Option<String>) -> Msg {
+    text.map_or(Msg::ReportCopy(CopyOutcome::NothingToCopy), Msg::Copy)
 }
 
 /// Returns the first view of the section that a digit selects. Sections are counted from 1.
