@@ -12,6 +12,7 @@ use crate::app::views::widgets::view_links::render_show_in_view_buttons;
 use crate::app::views::{ViewProps, icons, sentence};
 use storescope::capsule::describe_read_error;
 use storescope::contents::InspectedBytes;
+use storescope::decode::FieldRow;
 use storescope::decode::num::long_of;
 use storescope::facts;
 use storescope::language::{Language, keys, numbers};
@@ -30,22 +31,23 @@ pub fn render_byte_panel(
     sender: &TimelineSender,
 ) -> Html {
     let language = props.language;
-    let notice = |text: &str| html! { <p class="quiet say">{ text }</p> };
     // The latest request may still be for the previous selection.
     let reply = request
         .filter(|request| Some(&request.location) == location)
         .and_then(|request| request.inspected.as_ref());
-    let content = match (location, reply) {
-        (None, _) => notice(language.text(keys::BYTES_NONE)),
-        (Some(location), _) if location.image == StoreSnapshotPoint::Missing => {
+    let content = match location {
+        None => render_notice(language.text(keys::BYTES_NONE)),
+        Some(location) if location.image == StoreSnapshotPoint::Missing => {
             render_missing_file(location, language)
         }
-        (Some(_), None) => notice(language.text(keys::BYTES_WAITING)),
-        (Some(_), Some(Err(error))) => {
-            let reason = describe_read_error(error, language);
-            notice(&language.plain(keys::BYTES_ERROR, &facts! { why = reason }))
-        }
-        (Some(_), Some(Ok(inspected))) => render_bytes(inspected, selected_field, language, sender),
+        Some(_) => match reply {
+            None => render_notice(language.text(keys::BYTES_WAITING)),
+            Some(Ok(inspected)) => render_bytes(inspected, selected_field, language, sender),
+            Some(Err(error)) => {
+                let reason = describe_read_error(error, language);
+                render_notice(&language.plain(keys::BYTES_ERROR, &facts! { why = reason }))
+            }
+        },
     };
     let view_buttons = location.map(|location| render_show_in_view_buttons(location, props));
     html! { <div class="bytes" id="bytes" data-own-keys="true">{ view_buttons }{ content }</div> }
@@ -61,6 +63,10 @@ pub fn scroll_to_selected_field() {
             scroll_within_container(&chosen);
         }
     }
+}
+
+fn render_notice(text: &str) -> Html {
+    html! { <p class="quiet say">{ text }</p> }
 }
 
 fn render_missing_file(location: &Location, language: Language) -> Html {
@@ -84,7 +90,7 @@ fn render_bytes(
         <>
             { render_page_heading(inspected, selected_field, language, sender) }
             if inspected.bytes.is_empty() {
-                <p class="quiet say">{ language.text(keys::BYTES_EMPTY) }</p>
+                { render_notice(language.text(keys::BYTES_EMPTY)) }
             } else {
                 <div class="hex" tabindex="0" aria-label={language.text(keys::BYTES_BYTES)}>
                     { for hex_rows }
@@ -182,37 +188,44 @@ fn render_fields(
     language: Language,
     sender: &TimelineSender,
 ) -> Html {
-    let rows = inspected
-        .fields
-        .rows
-        .iter()
-        .enumerate()
-        .map(|(index, field)| {
-            let is_selected = selected_field == Some(index);
-            let onclick = if is_selected {
-                sender.callback(|_| TimelineMsg::SelectField(None))
-            } else {
-                select_field_on_click(index, field.start, inspected, sender)
-            };
-            let class = classes!(
-                is_selected.then_some("on"),
-                invalid_value_class(&field.value)
-            );
-            let start = numbers::offset(long_of(field.start));
-            html! {
-                <tr {class} data-field={field.name.clone()}>
-                    <th scope="row">
-                        <button class={classes!("plain", field_colour_class(index))}
-                                aria-pressed={is_selected.to_string()}
-                                title={format!("{start} + {}", field.len)} {onclick}>
-                            { &field.name }
-                        </button>
-                    </th>
-                    <td>{ format_field_value(&field.value, language) }</td>
-                </tr>
-            }
-        });
-    html! { <table class="fields" aria-label={language.text(keys::BYTES_FIELDS)}>{ for rows }</table> }
+    let fields = &inspected.fields.rows;
+    let rows = fields.iter().enumerate().map(|(index, field)| {
+        let is_selected = selected_field == Some(index);
+        let onclick = if is_selected {
+            sender.callback(|_| TimelineMsg::SelectField(None))
+        } else {
+            select_field_on_click(index, field.start, inspected, sender)
+        };
+        render_field_row(field, index, is_selected, onclick, language)
+    });
+    let label = language.text(keys::BYTES_FIELDS);
+    html! { <table class="fields" aria-label={label}>{ for rows }</table> }
+}
+
+/// Renders a field's name as a button in the colour of its bytes, and the field's value.
+fn render_field_row(
+    field: &FieldRow,
+    index: usize,
+    is_selected: bool,
+    onclick: Callback<MouseEvent>,
+    language: Language,
+) -> Html {
+    let class = classes!(
+        is_selected.then_some("on"),
+        invalid_value_class(&field.value)
+    );
+    let byte_range = format!("{} + {}", numbers::offset(long_of(field.start)), field.len);
+    html! {
+        <tr {class} data-field={field.name.clone()}>
+            <th scope="row">
+                <button class={classes!("plain", field_colour_class(index))}
+                        aria-pressed={is_selected.to_string()} title={byte_range} {onclick}>
+                    { &field.name }
+                </button>
+            </th>
+            <td>{ format_field_value(&field.value, language) }</td>
+        </tr>
+    }
 }
 
 /// Returns a click handler that selects a field. If the field starts outside the visible bytes, the

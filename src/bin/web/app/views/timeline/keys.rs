@@ -8,8 +8,8 @@ use web_sys::KeyboardEvent;
 /// The share of the visible range by which one key press pans the diagram.
 const PAN_SHARE: f64 = 0.25;
 
-/// Returns the timeline action for a key. Navigation keys are ignored inside an element with the
-/// `data-own-keys` attribute, because such an element handles them itself.
+/// Returns the timeline action for a key, unless a dialog is open. Navigation keys are ignored
+/// inside an element with the `data-own-keys` attribute, which handles them itself.
 pub(super) fn action_for_key(event: &KeyboardEvent) -> Option<TimelineMsg> {
     if !is_shortcut_key(event) || is_dialog_open() {
         return None;
@@ -42,15 +42,22 @@ pub(super) fn action_for_key(event: &KeyboardEvent) -> Option<TimelineMsg> {
 
 /// Returns the timeline action for an arrow key, a paging key, Home or End.
 fn action_for_navigation_key(event: &KeyboardEvent) -> Option<TimelineMsg> {
-    Some(match event.key().as_str() {
-        "ArrowRight" if event.shift_key() => TimelineMsg::Zoom(ZoomCommand::Pan(PAN_SHARE)),
-        "ArrowLeft" if event.shift_key() => TimelineMsg::Zoom(ZoomCommand::Pan(-PAN_SHARE)),
-        "PageDown" => TimelineMsg::Move(StepMove::NextDecision),
-        "PageUp" => TimelineMsg::Move(StepMove::PreviousDecision),
-        "ArrowDown" | "ArrowRight" => TimelineMsg::Move(StepMove::Next),
-        "ArrowUp" | "ArrowLeft" => TimelineMsg::Move(StepMove::Previous),
-        "Home" => TimelineMsg::Move(StepMove::First),
-        "End" => TimelineMsg::Move(StepMove::Last),
+    match event.key().as_str() {
+        "ArrowRight" if event.shift_key() => Some(TimelineMsg::Zoom(ZoomCommand::Pan(PAN_SHARE))),
+        "ArrowLeft" if event.shift_key() => Some(TimelineMsg::Zoom(ZoomCommand::Pan(-PAN_SHARE))),
+        key => step_move_for_key(key).map(TimelineMsg::Move),
+    }
+}
+
+/// Returns how an arrow key, a paging key, Home or End moves through the steps.
+pub(super) fn step_move_for_key(key: &str) -> Option<StepMove> {
+    Some(match key {
+        "ArrowDown" | "ArrowRight" => StepMove::Next,
+        "ArrowUp" | "ArrowLeft" => StepMove::Previous,
+        "PageDown" => StepMove::NextDecision,
+        "PageUp" => StepMove::PreviousDecision,
+        "Home" => StepMove::First,
+        "End" => StepMove::Last,
         _ => return None,
     })
 }

@@ -7,7 +7,7 @@ use crate::app::views::timeline::messages::{TimelineMsg, TimelineSender, ZoomedR
 use crate::app::views::widgets::byte_fields::field_colour_class;
 use crate::app::views::widgets::legend::fill_for_tone;
 use crate::app::views::widgets::svg::pixels;
-use storescope::broker::RecordKind;
+use storescope::broker::{LogRecordSpan, RecordKind};
 use storescope::language::Language;
 use storescope::view_model::common::scale::Scale;
 use storescope::view_model::layout::close_up;
@@ -41,8 +41,8 @@ pub fn render_zoomed_records_and_bytes(
     }
 }
 
-/// Draws a box for each record in the log row, which has the given top and height. A click on a box
-/// selects its record.
+/// Draws a box for each record in the log row, which has the given top and height. Draws nothing
+/// while the records are loading, or if they could not be read.
 fn render_records(
     context: &StepRenderContext<'_>,
     zoomed: &ZoomedRecordsAndBytes,
@@ -56,28 +56,39 @@ fn render_records(
     let boxes = close_up::record_boxes(records, scale, &context.scan_state());
     let render_box = |record_box: &RecordBox| {
         let record = records.get(record_box.record)?;
-        let location = record.place.clone();
-        let onclick =
-            sender.callback(move |_: MouseEvent| TimelineMsg::SelectRecord(location.clone()));
-        let x = NAME_COLUMN_WIDTH + record_box.x;
-        Some(html! {
-            <g class={classes!("record", format!("record-{}", record_box.tone.id()))}
-               data-offset={record.log_offset.to_string()} {onclick}>
-                <title>{ magnifier::record_tooltip(record, context.language) }</title>
-                <rect fill={fill_for_tone(record_box.tone)} x={pixels(x)}
-                      y={pixels(y)}
-                      width={pixels(record_box.width - BOX_GAP)}
-                      height={pixels(height)} />
-                if let Some(label) = box_label(record_box, record.kind, context.language) {
-                    <text x={pixels(x + LABEL_INDENT)}
-                          y={pixels(y + LABEL_BASELINE)}>
-                        { label }
-                    </text>
-                }
-            </g>
-        })
+        Some(render_record_box(
+            record_box,
+            record,
+            (y, height),
+            context.language,
+            sender,
+        ))
     };
     boxes.iter().filter_map(render_box).collect()
+}
+
+/// Draws one record in the log row, which has the given top and height. A click selects the record.
+fn render_record_box(
+    record_box: &RecordBox,
+    record: &LogRecordSpan,
+    (y, height): (f64, f64),
+    language: Language,
+    sender: &TimelineSender,
+) -> Html {
+    let location = record.place.clone();
+    let onclick = sender.callback(move |_: MouseEvent| TimelineMsg::SelectRecord(location.clone()));
+    let x = NAME_COLUMN_WIDTH + record_box.x;
+    html! {
+        <g class={classes!("record", format!("record-{}", record_box.tone.id()))}
+           data-offset={record.log_offset.to_string()} {onclick}>
+            <title>{ magnifier::record_tooltip(record, language) }</title>
+            <rect fill={fill_for_tone(record_box.tone)} x={pixels(x)} y={pixels(y)}
+                  width={pixels(record_box.width - BOX_GAP)} height={pixels(height)} />
+            if let Some(label) = box_label(record_box, record.kind, language) {
+                <text x={pixels(x + LABEL_INDENT)} y={pixels(y + LABEL_BASELINE)}>{ label }</text>
+            }
+        </g>
+    }
 }
 
 /// Returns a message's own label, or the kind of any other record if the box is wide enough.

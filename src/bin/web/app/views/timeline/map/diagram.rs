@@ -53,10 +53,10 @@ impl LogDiagramOptions<'_> {
     }
 }
 
-/// Renders the diagram of the log and its queues at the selected step, and highlights `location`.
+/// Renders the diagram of the log and its queues at the selected step, and marks `highlighted`.
 pub fn render_log_diagram(
     context: &StepRenderContext<'_>,
-    location: Option<&Location>,
+    highlighted: Option<&Location>,
     options: &LogDiagramOptions<'_>,
 ) -> Html {
     let input = context.loaded.diagram_input(context.language);
@@ -65,7 +65,7 @@ pub fn render_log_diagram(
         before: context.before,
         now: context.after,
         step: context.step,
-        chosen: MapSelection::new(&context.loaded.replay, location),
+        chosen: MapSelection::new(&context.loaded.replay, highlighted),
         window: options.window,
         queues: controls.map_or(&context.loaded.layout.queues, |controls| controls.queues),
         choice: controls.map(|controls| controls.queue_filter),

@@ -25,7 +25,7 @@ const NOTICE_MARGIN: f64 = 12.0;
 /// The space in pixels between the left edge of a box and its label.
 const LABEL_INDENT: f64 = 6.0;
 
-/// Renders the records, or a message while they are loading or missing.
+/// Renders the records, or a message while they are loading, missing or unreadable.
 pub fn render_nearby_records_strip(
     context: &StepRenderContext<'_>,
     request: Option<&RecordsRequest>,
@@ -33,15 +33,20 @@ pub fn render_nearby_records_strip(
     on_select: &Callback<Location>,
 ) -> Html {
     let language = context.language;
-    let reply = request.and_then(|request| Some((request.around, request.records.as_ref()?)));
-    let content = match reply {
-        None => render_notice(language.text(keys::BYTES_WAITING), context.width),
-        Some((_, Err(error))) => {
+    let content = match request {
+        Some(RecordsRequest {
+            around,
+            records: Some(Ok(records)),
+        }) => render_record_boxes(context, records, *around, selected, on_select),
+        Some(RecordsRequest {
+            records: Some(Err(error)),
+            ..
+        }) => {
             let facts = facts! { why = describe_read_error(error, language) };
             render_notice(&language.plain(keys::ZOOM_ERROR, &facts), context.width)
         }
-        Some((around, Ok(records))) => {
-            render_record_boxes(context, records, around, selected, on_select)
+        Some(RecordsRequest { records: None, .. }) | None => {
+            render_notice(language.text(keys::BYTES_WAITING), context.width)
         }
     };
     let frame_width = (context.width - NAME_COLUMN_WIDTH - FRAME_MARGIN).max(1.0);
@@ -92,18 +97,18 @@ fn render_record_boxes(
     boxes.iter().filter_map(render_box).collect()
 }
 
-/// Returns the start offset of the record that contains the requested offset.
-fn focused_record_start(fetched: &RecordsRequest) -> i64 {
-    let records = fetched
-        .records
-        .as_ref()
-        .and_then(|records| records.as_ref().ok());
-    let starts = records
-        .into_iter()
-        .flatten()
-        .map(|record| record.log_offset);
-    let before = starts.filter(|start| *start <= fetched.around);
-    before.max().unwrap_or(fetched.around)
+/// Returns the offset of the last fetched record that starts at or before the requested offset, or
+/// else the requested offset itself.
+fn focused_record_start(request: &RecordsRequest) -> i64 {
+    let Some(Ok(records)) = &request.records else {
+        return request.around;
+    };
+    records
+        .iter()
+        .map(|record| record.log_offset)
+        .filter(|start| *start <= request.around)
+        .max()
+        .unwrap_or(request.around)
 }
 
 /// Draws one record as a button that selects it. Without a selection, the record on which the strip

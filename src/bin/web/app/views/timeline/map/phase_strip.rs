@@ -2,6 +2,7 @@
 //! dragging on it selects a step.
 
 use crate::app::views::StepRenderContext;
+use crate::app::views::timeline::keys::step_move_for_key;
 use crate::app::views::timeline::messages::{TimelineMsg, TimelineSender};
 use std::rc::Rc;
 use storescope::language::{Language, keys};
@@ -10,7 +11,6 @@ use storescope::view_model::common::glossary::Glossary;
 use storescope::view_model::common::steps;
 use storescope::view_model::diagram::svg::text_width;
 use storescope::view_model::layout::phase_strip;
-use storescope::view_model::layout::selection::StepMove;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, PointerEvent};
 use yew::prelude::*;
@@ -72,13 +72,7 @@ pub fn render_startup_phase_slider(
     let step = steps::step(&context.loaded.outcome.trace, context.step);
     let phase = step.map(|step| language.text(steps::phase_key("phase", step.phase)));
     let position = context.describe_step_position();
-    let onpointerdown = sender.callback(|event: PointerEvent| {
-        // Capturing the pointer lets the drag continue outside the slider.
-        if let Some(element) = closest_target_ancestor(&event, "#strip") {
-            capture_pointer(&element, &event);
-        }
-        TimelineMsg::Scrub(event)
-    });
+    let onpointerdown = sender.callback(start_drag);
     let onpointermove = sender.batch_callback(|event: PointerEvent| {
         is_primary_button_held(&event).then_some(TimelineMsg::Scrub(event))
     });
@@ -102,17 +96,17 @@ pub fn render_startup_phase_slider(
     }
 }
 
+/// Selects the step under the pointer, and lets the drag continue outside the slider.
+fn start_drag(event: PointerEvent) -> TimelineMsg {
+    if let Some(slider) = closest_target_ancestor(&event, "#strip") {
+        capture_pointer(&slider, &event);
+    }
+    TimelineMsg::Scrub(event)
+}
+
 /// Handles the keys that move the slider, and ignores all others.
 fn move_slider_on_key(event: &KeyboardEvent) -> Option<TimelineMsg> {
-    let step_move = match event.key().as_str() {
-        "ArrowRight" | "ArrowDown" => StepMove::Next,
-        "ArrowLeft" | "ArrowUp" => StepMove::Previous,
-        "Home" => StepMove::First,
-        "End" => StepMove::Last,
-        "PageDown" => StepMove::NextDecision,
-        "PageUp" => StepMove::PreviousDecision,
-        _ => return None,
-    };
+    let step_move = step_move_for_key(&event.key())?;
     event.prevent_default();
     Some(TimelineMsg::Move(step_move))
 }

@@ -40,12 +40,19 @@ pub enum Msg {
     Counted((i64, i64), Result<SearchProgress, ReadError>),
 }
 
+/// The position of the crosshair, in pixels.
+#[derive(Clone, Copy)]
+struct Crosshair {
+    /// The distance from the left end of the tracks.
+    x: f64,
+    /// The distance from the top of the tracks, below which the readout appears.
+    y: f64,
+}
+
 /// The crosshair with its readout, the selected range, and the bar with that range's counts.
 #[derive(Default)]
 pub struct Probe {
-    /// The crosshair's distance in pixels from the left end of the tracks, and that of its readout
-    /// from their top.
-    crosshair: Option<(f64, f64)>,
+    crosshair: Option<Crosshair>,
     /// The position at which a selection began, while the user is extending it.
     drag_start_x: Option<f64>,
     /// The latest reply, with the offset that it is for.
@@ -70,7 +77,7 @@ const KEYBOARD_Y: f64 = 70.0;
 /// The distance in pixels between the pointer and the readout below it.
 const READOUT_OFFSET: f64 = 14.0;
 /// The minimum width of the selected range in pixels, so that it stays visible.
-const MIN_SHADE_WIDTH: f64 = 2.0;
+const MIN_SELECTION_WIDTH: f64 = 2.0;
 /// The value of `PointerEvent::button` for the primary button.
 const PRIMARY_BUTTON: i16 = 0;
 /// The number of bytes that one query reads, so that the worker can answer other queries in
@@ -127,8 +134,9 @@ impl Component for Probe {
     /// Renders the selected range and the crosshair on top of the tracks, and the range's bar.
     fn view(&self, ctx: &Context<Self>) -> Html {
         let ProbeProps { view, scale, .. } = ctx.props();
-        let offset = self.crosshair.map(|(x, _)| scale.offset(x));
+        let offset = self.crosshair_offset(scale);
         let lines = offset.map(|offset| self.readout_lines(view, offset));
+        // The counts are reset only after a render, so they may still be for the previous range.
         let counts = self
             .counts
             .as_ref()
@@ -145,9 +153,9 @@ impl Component for Probe {
                     // The page's security policy forbids inline styles, so the parts are
                     // positioned by SVG attributes.
                     <svg aria-hidden="true">
-                        { self.render_shade(view.route.range, scale) }
-                        if let (Some((x, y)), Some(lines)) = (self.crosshair, lines) {
-                            { self.render_crosshair(x, y, lines, scale) }
+                        { self.render_selection(view.route.range, scale) }
+                        if let (Some(crosshair), Some(lines)) = (self.crosshair, lines) {
+                            { self.render_crosshair(crosshair, lines, scale) }
                         }
                     </svg>
                 </div>
@@ -168,8 +176,14 @@ fn readout_left(x: f64, width: f64) -> f64 {
 }
 
 impl Probe {
-    /// Draws the crosshair at `x`, and next to it a readout with these lines.
-    fn render_crosshair(&self, x: f64, y: f64, lines: Vec<String>, scale: &Scale) -> Html {
+    /// Returns the log offset under the crosshair, if it is shown.
+    fn crosshair_offset(&self, scale: &Scale) -> Option<i64> {
+        self.crosshair.map(|crosshair| scale.offset(crosshair.x))
+    }
+
+    /// Draws the crosshair, and next to it a readout with these lines.
+    fn render_crosshair(&self, crosshair: Crosshair, lines: Vec<String>, scale: &Scale) -> Html {
+        let Crosshair { x, y } = crosshair;
         let offset = scale.offset(x);
         let paragraphs = lines
             .into_iter()
@@ -190,12 +204,12 @@ impl Probe {
     }
 
     /// Shades the range that is being dragged, or else the selected one, if it is visible.
-    fn render_shade(&self, selected: Option<(i64, i64)>, scale: &Scale) -> Option<Html> {
+    fn render_selection(&self, selected: Option<(i64, i64)>, scale: &Scale) -> Option<Html> {
         let (from, to) = self.dragged_range(scale).or(selected)?;
         if !scale.overlaps(from, to) {
             return None;
         }
-        let (x, width) = scale.pixel_extent(from, to, MIN_SHADE_WIDTH);
+        let (x, width) = scale.pixel_extent(from, to, MIN_SELECTION_WIDTH);
         Some(html! {
             <rect class="shade" x={pixels(x)} y={pixels(AXIS_HEIGHT)} width={pixels(width)} />
         })
@@ -207,7 +221,8 @@ impl Probe {
         self.drag_start_x = None;
     }
 
-    /// Moves the crosshair with the pointer, and selects a range when the user drags.
+    /// Moves the crosshair with the pointer, and selects a range when the user drags. A click
+    /// without a drag clears the selected range.
     fn on_pointer(&mut self, ctx: &Context<Self>, event: &PointerEvent) {
         let ProbeProps { area, scale, .. } = ctx.props();
         let Some(area) = area.cast::<Element>() else {
@@ -218,8 +233,10 @@ impl Probe {
         let y = f64::from(event.client_y()) - bounds.top();
         let is_on_tracks = x >= 0.0;
         let is_dragging = self.drag_start_x.is_some();
-        self.crosshair = (is_on_tracks || is_dragging)
-            .then(|| (x.clamp(0.0, scale.width), y.clamp(0.0, bounds.height())));
+        self.crosshair = (is_on_tracks || is_dragging).then(|| Crosshair {
+            x: x.clamp(0.0, scale.width),
+            y: y.clamp(0.0, bounds.height()),
+        });
         // A drag with Shift pans the timeline instead.
         let can_select = is_on_tracks && event.button() == PRIMARY_BUTTON && !event.shift_key();
         match event.type_().as_str() {
@@ -240,7 +257,7 @@ impl Probe {
 
     fn on_key(&mut self, ctx: &Context<Self>, event: &KeyboardEvent) {
         let ProbeProps { view, scale, .. } = ctx.props();
-        let from = self.crosshair.map_or(0.0, |(x, _)| x);
+        let from = self.crosshair.map_or(0.0, |crosshair| crosshair.x);
         let to = match event.key().as_str() {
             "ArrowRight" => from + scale.width / KEY_STEPS,
             "ArrowLeft" => from - scale.width / KEY_STEPS,
@@ -250,7 +267,10 @@ impl Probe {
             _ => return,
         };
         event.prevent_default();
-        self.crosshair = Some((to.clamp(0.0, scale.width), KEYBOARD_Y));
+        self.crosshair = Some(Crosshair {
+            x: to.clamp(0.0, scale.width),
+            y: KEYBOARD_Y,
+        });
         self.drag_start_x = event.shift_key().then(|| self.drag_start_x.unwrap_or(from));
         if self.drag_start_x.is_some() {
             select_range(view, self.dragged_range(scale));
@@ -258,7 +278,8 @@ impl Probe {
     }
 
     fn dragged_range(&self, scale: &Scale) -> Option<(i64, i64)> {
-        let (anchor, (x, _)) = self.drag_start_x.zip(self.crosshair)?;
+        let anchor = self.drag_start_x?;
+        let x = self.crosshair?.x;
         let range = (scale.offset(anchor.min(x)), scale.offset(anchor.max(x)));
         ((anchor - x).abs() >= MIN_DRAG_PIXELS && range.0 < range.1).then_some(range)
     }
@@ -297,7 +318,7 @@ impl Probe {
         {
             request_count(ctx, counts.range, category);
             self.is_waiting = true;
-        } else if let Some(offset) = self.crosshair.map(|(x, _)| scale.offset(x))
+        } else if let Some(offset) = self.crosshair_offset(scale)
             && self.reply_for(offset).is_none()
         {
             request_row_at(ctx, offset);

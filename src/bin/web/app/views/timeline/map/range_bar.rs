@@ -57,7 +57,6 @@ impl RangeCounts {
 pub fn render_range_bar(view: &ViewProps, range: (i64, i64), counts: Option<&RangeCounts>) -> Html {
     let outcome = &view.loaded.outcome;
     let language = view.language;
-    let route = &view.route;
     let (from, to) = range;
     let describe = |offset| readout::describe_offset(outcome, offset, language);
     let heading = language.sentence(
@@ -65,13 +64,6 @@ pub fn render_range_bar(view: &ViewProps, range: (i64, i64), counts: Option<&Ran
         &facts! { from = describe(from), to = describe(to), bytes = to.saturating_sub(from) },
     );
     let [kept, truncated, damaged] = counts.map(RangeCounts::as_attributes).unwrap_or_default();
-    let button = |id: &'static str, key: &str, target: Route| {
-        html! {
-            <button {id} class="small" onclick={view.navigate_on_click(target)}>
-                { view.broker_specific_text(key) }
-            </button>
-        }
-    };
     html! {
         <div id="range" class="range-bar" data-from={from.to_string()} data-to={to.to_string()}
              data-kept={kept} data-truncated={truncated} data-damaged={damaged}>
@@ -81,16 +73,31 @@ pub fn render_range_bar(view: &ViewProps, range: (i64, i64), counts: Option<&Ran
                     <p>{ sentence::render_sentence(&describe_counts(counts, view)) }</p>
                 }
             </div>
-            if view.loaded.has_view(View::Messages) {
-                { button(
-                    "range-messages",
-                    keys::RANGE_MESSAGES,
-                    route.in_filtered(View::Messages, readout::filter_text(range)),
-                ) }
-            }
+            { render_range_buttons(view, range) }
+        </div>
+    }
+}
+
+/// Renders the buttons that list the range's messages, zoom to the range, and clear it.
+fn render_range_buttons(view: &ViewProps, range: (i64, i64)) -> Html {
+    let route = &view.route;
+    let button = |id: &'static str, key: &str, target: Route| {
+        html! {
+            <button {id} class="small" onclick={view.navigate_on_click(target)}>
+                { view.broker_specific_text(key) }
+            </button>
+        }
+    };
+    let messages_route = view
+        .loaded
+        .has_view(View::Messages)
+        .then(|| route.in_filtered(View::Messages, readout::filter_text(range)));
+    html! {
+        <>
+            { messages_route.map(|target| button("range-messages", keys::RANGE_MESSAGES, target)) }
             { button("range-zoom", keys::RANGE_ZOOM, Route { zoom: Some(range), ..route.clone() }) }
             { button("range-clear", keys::RANGE_CLEAR, Route { range: None, ..route.clone() }) }
-        </div>
+        </>
     }
 }
 

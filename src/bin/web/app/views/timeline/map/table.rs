@@ -44,31 +44,42 @@ pub fn render_log_diagram_as_table(context: &StepRenderContext<'_>, is_visible: 
         keys::TABLE_TITLE,
         &facts! { step = context.step, of = context.step_count() },
     );
-    let offset_row = |line| render_offset_row(line, language);
-    let file_row = |line| html! { <FileRow {line} {language} /> };
-    let queue_row = |line| html! { <QueueOrIndexRow {line} {language} /> };
+    let file_count = table.all_files;
+    let queue_count = table.all_lanes;
+    let offset_rows = table
+        .marks
+        .iter()
+        .map(|line| render_offset_row(line, language));
+    let file_rows = table
+        .files
+        .into_iter()
+        .map(|line| html! { <FileRow {line} {language} /> });
+    let queue_rows = table
+        .lanes
+        .into_iter()
+        .map(|line| html! { <QueueOrIndexRow {line} {language} /> });
     // Each list of rows has its own fragment. Otherwise one added row would make Yew recreate the
     // headings above it.
     html! {
         <div class={classes!("table-area", (!is_visible).then_some("visually-hidden"))}
              tabindex={is_visible.then_some("0")} data-own-keys={is_visible.then_some("true")}>
             <table id="map-table" data-step={context.step.to_string()}
-                   data-files={table.all_files.to_string()}
-                   data-lanes={table.all_lanes.to_string()}>
+                   data-files={file_count.to_string()}
+                   data-lanes={queue_count.to_string()}>
                 <caption>{ caption }</caption>
                 <tbody>
                     { render_headings(keys::TABLE_MARKS, &OFFSET_COLUMNS, language) }
-                    <>{ for table.marks.iter().map(offset_row) }</>
+                    <>{ for offset_rows }</>
                 </tbody>
                 <tbody>
                     { render_headings(keys::TABLE_FILES, &FILE_COLUMNS, language) }
-                    <>{ for table.files.into_iter().map(file_row) }</>
-                    { render_omitted_row_count(table.all_files.saturating_sub(max_rows), language) }
+                    <>{ for file_rows }</>
+                    { render_omitted_row_count(file_count.saturating_sub(max_rows), language) }
                 </tbody>
                 <tbody>
                     { render_headings(keys::TABLE_LANES, &QUEUE_COLUMNS, language) }
-                    <>{ for table.lanes.into_iter().map(queue_row) }</>
-                    { render_omitted_row_count(table.all_lanes.saturating_sub(max_rows), language) }
+                    <>{ for queue_rows }</>
+                    { render_omitted_row_count(queue_count.saturating_sub(max_rows), language) }
                 </tbody>
             </table>
         </div>

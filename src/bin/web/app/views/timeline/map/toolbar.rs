@@ -27,6 +27,10 @@ impl DiagramToolbar<'_> {
     pub fn render(&self, context: &StepRenderContext<'_>, sender: &TimelineSender) -> Html {
         let language = context.language;
         let shows_diagram = !self.shows_table;
+        let has_several_queues = context.loaded.layout.queues.len() > 1;
+        // Only RocketMQ rebuilds its queues from the log, so only its consumer offsets can be drawn
+        // on the log's offset axis.
+        let can_draw_consumers = context.loaded.outcome.broker.rebuilds_entries;
         let toggle_key = if self.shows_table {
             keys::TABLE_HIDE
         } else {
@@ -36,12 +40,11 @@ impl DiagramToolbar<'_> {
             <div class="map-tools" role="group" aria-label={language.text(keys::ZOOM_LABEL)}>
                 if shows_diagram { { self.render_zoom_controls(language, sender) } }
                 <div class="grow"></div>
-                if shows_diagram && context.loaded.layout.queues.len() > 1 {
-                    { self.render_queue_controls(context, sender) }
+                if shows_diagram && has_several_queues {
+                    { self.render_name_filter(context, sender) }
+                    { self.render_sort_selector(context, sender) }
                 }
-                // Offer the consumer groups' offsets only for RocketMQ, because only its queues can
-                // be drawn on the log's offset axis.
-                if shows_diagram && context.loaded.outcome.broker.rebuilds_entries {
+                if shows_diagram && can_draw_consumers {
                     <button id="map-groups" class="small"
                             aria-pressed={self.shows_consumers.to_string()}
                             title={language.text(keys::MAP_GROUPS_TITLE)}
@@ -58,36 +61,39 @@ impl DiagramToolbar<'_> {
         }
     }
 
-    /// Renders the zoom buttons and the visible range.
+    /// Renders the zoom buttons and the visible range. The buttons that zoom out are disabled until
+    /// the user has zoomed in.
     fn render_zoom_controls(&self, language: Language, sender: &TimelineSender) -> Html {
-        let button = |id: &'static str, label_key, icon: Html, command: ZoomCommand| {
-            let needs_zoomed_range = matches!(command, ZoomCommand::Out | ZoomCommand::Fit);
-            let is_enabled = self.window.is_some() || !needs_zoomed_range;
-            let onclick = is_enabled.then(|| sender.callback(move |_| TimelineMsg::Zoom(command)));
-            render_icon_button(id, language.text(label_key), icon, onclick)
-        };
-        let range_label = match self.window {
-            None => self
-                .partition
-                .unwrap_or(language.text(keys::ZOOM_ALL))
-                .to_owned(),
-            Some((from, to)) => language.plain(
-                keys::ZOOM_WINDOW,
-                &facts! { from = from, to = to, bytes = to.saturating_sub(from) },
-            ),
-        };
+        let zoom = |command| sender.callback(move |_: MouseEvent| TimelineMsg::Zoom(command));
+        let is_zoomed = self.window.is_some();
+        let zoom_in = Some(zoom(ZoomCommand::In));
+        let zoom_out = is_zoomed.then(|| zoom(ZoomCommand::Out));
+        let zoom_to_step = Some(zoom(ZoomCommand::Step));
+        let zoom_to_fit = is_zoomed.then(|| zoom(ZoomCommand::Fit));
+        let button =
+            |id, key, icon, onclick| render_icon_button(id, language.text(key), icon, onclick);
         html! {
             <>
-                { button("zoom-in", keys::ZOOM_IN, icons::zoom_in_icon(), ZoomCommand::In) }
-                { button("zoom-out", keys::ZOOM_OUT, icons::zoom_out_icon(), ZoomCommand::Out) }
-                { button("zoom-step", keys::ZOOM_STEP, icons::deciding_step_icon(), ZoomCommand::Step) }
-                { button("zoom-fit", keys::ZOOM_FIT, icons::zoom_to_fit(), ZoomCommand::Fit) }
-                <span id="window" class="quiet"
-                      data-from={self.window.map(|(from, _)| from.to_string())}
-                      data-to={self.window.map(|(_, to)| to.to_string())}>
-                    { range_label }
-                </span>
+                { button("zoom-in", keys::ZOOM_IN, icons::zoom_in_icon(), zoom_in) }
+                { button("zoom-out", keys::ZOOM_OUT, icons::zoom_out_icon(), zoom_out) }
+                { button("zoom-step", keys::ZOOM_STEP, icons::deciding_step_icon(), zoom_to_step) }
+                { button("zoom-fit", keys::ZOOM_FIT, icons::zoom_to_fit(), zoom_to_fit) }
+                { self.render_visible_range(language) }
             </>
+        }
+    }
+
+    /// Says what the diagram shows: the zoomed range, a partition or the entire log.
+    fn render_visible_range(&self, language: Language) -> Html {
+        let Some((from, to)) = self.window else {
+            let label = self.partition.unwrap_or(language.text(keys::ZOOM_ALL));
+            return html! { <span id="window" class="quiet">{ label }</span> };
+        };
+        let facts = facts! { from = from, to = to, bytes = to.saturating_sub(from) };
+        html! {
+            <span id="window" class="quiet" data-from={from.to_string()} data-to={to.to_string()}>
+                { language.plain(keys::ZOOM_WINDOW, &facts) }
+            </span>
         }
     }
 
@@ -105,44 +111,44 @@ impl DiagramToolbar<'_> {
         })
     }
 
-    /// Renders the controls that filter and sort the queues.
-    fn render_queue_controls(
-        &self,
-        context: &StepRenderContext<'_>,
-        sender: &TimelineSender,
-    ) -> Html {
+    /// Renders the field that filters the queues by name.
+    fn render_name_filter(&self, context: &StepRenderContext<'_>, sender: &TimelineSender) -> Html {
         let language = context.language;
         let outcome = &context.loaded.outcome;
         let oninput = self.edit_filter(sender, |filter, event: InputEvent| {
             let text = input_value(&event);
             filter.words = text.split_whitespace().map(str::to_owned).collect();
         });
-        let onchange = self.edit_filter(sender, |filter, event: Event| {
-            filter.sort = QueueSortOrder::from_id(&select_value(&event)).unwrap_or_default();
-        });
         let queue_count = long_len(context.loaded.layout.queues.len());
         let placeholder = language.plain(
             &broker_specific_text_key(outcome, keys::LANES_FILTER, language),
             &facts! { n = numbers::grouped(queue_count) },
         );
-        let sort_options = QueueSortOrder::ALL.iter().map(|sort| {
-            html! {
-                <option value={sort.id()} selected={*sort == self.queue_filter.sort}>
-                    { language.find(&format!("sort.{}", sort.id())).unwrap_or("") }
-                </option>
+        let label = broker_text(outcome, keys::LANES_FILTER_LABEL, language);
+        html! {
+            <input id="lane-filter" type="search" value={self.queue_filter.words.join(" ")}
+                   {placeholder} aria-label={label} {oninput} />
+        }
+    }
+
+    /// Renders the selector for the order of the queues.
+    fn render_sort_selector(
+        &self,
+        context: &StepRenderContext<'_>,
+        sender: &TimelineSender,
+    ) -> Html {
+        let language = context.language;
+        let onchange = self.edit_filter(sender, |filter, event: Event| {
+            if let Some(sort) = QueueSortOrder::from_id(&select_value(&event)) {
+                filter.sort = sort;
             }
         });
-        html! {
-            <>
-                <input id="lane-filter" type="search" value={self.queue_filter.words.join(" ")}
-                       {placeholder}
-                       aria-label={broker_text(outcome, keys::LANES_FILTER_LABEL, language)}
-                       {oninput} />
-                <select id="lane-sort" aria-label={broker_text(outcome, keys::LANES_SORT, language)}
-                        {onchange}>
-                    { for sort_options }
-                </select>
-            </>
-        }
+        let options = QueueSortOrder::ALL.map(|sort| {
+            let name = language.find(&format!("sort.{}", sort.id()));
+            let selected = sort == self.queue_filter.sort;
+            html! { <option value={sort.id()} {selected}>{ name }</option> }
+        });
+        let label = broker_text(&context.loaded.outcome, keys::LANES_SORT, language);
+        html! { <select id="lane-sort" aria-label={label} {onchange}>{ for options }</select> }
     }
 }
