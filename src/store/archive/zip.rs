@@ -179,7 +179,7 @@ impl EntryOpener<'_> {
         if entry.is_dir || path.as_str().is_empty() {
             listing.insert_dir(path);
         } else if entry.is_link {
-            match self.link_target(entry) {
+            match self.link_target(entry)? {
                 Some(target) => listing.insert_symlink(path, &target)?,
                 None => listing.record_dangling_link(path),
             }
@@ -191,10 +191,18 @@ impl EntryOpener<'_> {
         Ok(())
     }
 
-    fn link_target(&self, entry: &DirectoryEntry) -> Option<String> {
-        let content = self.open_entry(entry, Checksum::Skip).ok()?;
-        let target = read_up_to(&*content, 0, MAX_NAME_BYTES).ok()?;
-        Some(text::decode_path(&target))
+    /// Returns the target of a symbolic link, or `None` if its entry cannot be decoded.
+    fn link_target(&self, entry: &DirectoryEntry) -> Result<Option<String>, ReadError> {
+        let Ok(content) = self.open_entry(entry, Checksum::Skip) else {
+            return self.failed_read.take().map_or(Ok(None), Err);
+        };
+        match read_up_to(&*content, 0, MAX_NAME_BYTES) {
+            Ok(target) => Ok(Some(text::decode_path(&target))),
+            Err(error) if entry.method == CompressionMethod::STORE => Err(error),
+            // A compressed entry reports damage as a read error, and one damaged link must not make
+            // the entire archive unreadable.
+            Err(_) => Ok(None),
+        }
     }
 
     /// Adds a file to `listing`. An entry that cannot be opened is listed as unreadable, unless the
@@ -283,5 +291,55 @@ impl EntryOpener<'_> {
             start,
             size,
         })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::store::archive::{Limits, open};
+    use std::io::Write;
+
+    const TARGET: &[u8] = b"commitlog";
+
+    /// An archive that fails the read of exactly the link's target.
+    struct UnreadableTarget(Vec<u8>);
+
+    impl ReadAt for UnreadableTarget {
+        fn size(&self) -> u64 {
+            self.0.size()
+        }
+
+        fn read_exact_at(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError> {
+            self.0.read_exact_at(offset, buf)?;
+            if *buf == *TARGET {
+                return Err(ReadError {
+                    file: String::new(),
+                    offset,
+                    len: 0,
+                    why: "bad sector".to_owned(),
+                });
+            }
+            Ok(())
+        }
+    }
+
+    #[test]
+    fn a_failed_read_of_a_link_is_not_a_dangling_link() {
+        let mut zip = rawzip::ZipArchiveWriter::new(Vec::new());
+        let (mut entry, config) = zip
+            .new_file("link")
+            .compression_method(CompressionMethod::STORE)
+            .unix_permissions(0o120_777)
+            .start()
+            .unwrap();
+        let mut writer = config.wrap(&mut entry);
+        writer.write_all(TARGET).unwrap();
+        let descriptor = writer.finish().unwrap().1;
+        entry.finish(descriptor).unwrap();
+        let file = Rc::new(UnreadableTarget(zip.finish().unwrap()));
+
+        let opened = open("store.zip", file, Limits::default(), &mut |_, _| {});
+        assert!(matches!(opened, Err(ArchiveError::Unreadable(_))));
     }
 }
