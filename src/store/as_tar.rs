@@ -11,8 +11,8 @@ use tar::{Builder, EntryType, Header};
 const READ_BYTES: usize = 1 << 20;
 
 /// Writes all files and folders of a store to `output`. They get the modification time `now_s`, in
-/// Unix seconds, so that retention does not delete them. `progress` receives the number of bytes
-/// written.
+/// Unix seconds, so that retention does not delete them. `progress` receives the number of bytes of
+/// file content copied so far, without headers and padding.
 pub fn write_tar(
     store: &Store,
     now_s: u64,
@@ -24,17 +24,17 @@ pub fn write_tar(
         let mut header = new_header(EntryType::Directory, 0, now_s);
         archive.append_data(&mut header, format!("{dir}/"), io::empty())?;
     }
-    let mut bytes_written = 0u64;
+    let mut bytes_copied = 0u64;
     for (path, file) in store.files() {
         let mut header = new_header(EntryType::Regular, file.size(), now_s);
         let reader = ProgressReader {
             file: file.as_ref(),
             offset: 0,
-            progress: &mut |offset| progress(bytes_written.saturating_add(offset)),
+            progress: &mut |offset| progress(bytes_copied.saturating_add(offset)),
         };
         let content = BufReader::with_capacity(READ_BYTES, reader);
         archive.append_data(&mut header, path.as_str(), content)?;
-        bytes_written = bytes_written.saturating_add(file.size());
+        bytes_copied = bytes_copied.saturating_add(file.size());
     }
     archive.finish()
 }

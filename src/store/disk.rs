@@ -258,14 +258,20 @@ enum WalkEntry {
     Unreadable(io::Error),
 }
 
+impl WalkEntry {
+    fn rejected(reason: &str) -> Self {
+        Self::Unreadable(io::Error::other(reason))
+    }
+}
+
 /// The maximum number of symbolic links to one folder that are followed. A real store has one or
 /// two. Without a limit, the walk would never finish on folders that link to each other.
 const MAX_LINKS_PER_FOLDER: u32 = 8;
 
-/// Visits every file and folder below `root`, and continues after any that cannot be read.
+/// Visits every file and folder below `root`, and continues after any that cannot be read. It
+/// follows up to [`MAX_LINKS_PER_FOLDER`] symbolic links to each folder.
 fn walk_tree(root: &Path, mut visit: impl FnMut(&Path, WalkEntry)) {
-    let unreadable = |reason| WalkEntry::Unreadable(io::Error::other(reason));
-    let mut link_counts = HashMap::new();
+    let mut link_counts: HashMap<FileId, u32> = HashMap::new();
     let mut entries = WalkDir::new(root)
         .min_depth(1)
         .follow_links(true)
@@ -279,20 +285,18 @@ fn walk_tree(root: &Path, mut visit: impl FnMut(&Path, WalkEntry)) {
                 continue;
             }
         };
-        let classified = match current_metadata(&entry) {
-            Ok(meta) if meta.is_dir() => {
-                if count_link(&mut link_counts, &entry, &meta) > MAX_LINKS_PER_FOLDER {
-                    entries.skip_current_dir();
-                    unreadable("too many symbolic links point to it")
-                } else {
-                    WalkEntry::Folder(meta)
-                }
+        let mut classified = classify_entry(&entry);
+        if let WalkEntry::Folder(meta) = &classified
+            && entry.path_is_symlink()
+            && let Ok(folder) = FileId::new(entry.path(), meta)
+        {
+            let link_count = link_counts.entry(folder).or_default();
+            *link_count = link_count.saturating_add(1);
+            if *link_count > MAX_LINKS_PER_FOLDER {
+                entries.skip_current_dir();
+                classified = WalkEntry::rejected("too many symbolic links point to it");
             }
-            Ok(meta) if meta.is_file() => WalkEntry::File(meta),
-            // Opening a special file could block or have side effects.
-            Ok(_) => unreadable("it is a pipe, a socket or a device, not a regular file"),
-            Err(error) => WalkEntry::Unreadable(error),
-        };
+        }
         visit(entry.path(), classified);
     }
 }
@@ -305,21 +309,14 @@ fn entry_for_error(path: &Path, error: walkdir::Error) -> WalkEntry {
     }
 }
 
-/// Counts `entry` if it is a symbolic link, and returns the number of links to its folder so far.
-/// Returns 0 for any other entry.
-fn count_link(
-    counts: &mut HashMap<FileId, u32>,
-    entry: &walkdir::DirEntry,
-    meta: &Metadata,
-) -> u32 {
-    if entry.path_is_symlink()
-        && let Ok(id) = FileId::new(entry.path(), meta)
-    {
-        let count = counts.entry(id).or_default();
-        *count = count.saturating_add(1);
-        return *count;
+fn classify_entry(entry: &walkdir::DirEntry) -> WalkEntry {
+    match current_metadata(entry) {
+        Ok(meta) if meta.is_dir() => WalkEntry::Folder(meta),
+        Ok(meta) if meta.is_file() => WalkEntry::File(meta),
+        // Opening a special file could block or have side effects.
+        Ok(_) => WalkEntry::rejected("it is a pipe, a socket or a device, not a regular file"),
+        Err(error) => WalkEntry::Unreadable(error),
     }
-    0
 }
 
 /// Converts a host path to a path relative to the store's root.

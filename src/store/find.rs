@@ -69,8 +69,8 @@ const BLOCK: u64 = 1 << 20;
 pub fn end_of_data_before(file: &dyn ReadAt, from: u64, mut end: u64) -> Result<u64, ReadError> {
     /// The smallest range that is worth a parallel scan.
     const MIN_PARALLEL_BYTES: u64 = 12 * BLOCK;
-    let mut zeros_read = 0;
-    let mut tries_parallel_scan = false;
+    let mut zeros_read = 0u64;
+    let mut can_scan_in_parallel = true;
     loop {
         if end.saturating_sub(from) > BLOCK {
             end = trailing_hole_start(file, from, end);
@@ -79,20 +79,23 @@ pub fn end_of_data_before(file: &dyn ReadAt, from: u64, mut end: u64) -> Result<
             return Ok(from);
         }
 
-        let parallel_start = end
-            .saturating_sub(MIN_PARALLEL_BYTES.max(zeros_read))
-            .max(from);
-        let is_first_range = zeros_read == 0;
-        let (start, data_end) = if tries_parallel_scan
-            && let Some(data_end) = find_end_in_parallel(file, parallel_start..end)
-        {
-            (parallel_start, data_end)
-        } else {
-            // Parallel scans begin after the first block, and are not tried again once one fails.
-            tries_parallel_scan = is_first_range;
-            let start = end.saturating_sub(BLOCK).max(from);
-            (start, find_end_sequentially(file, start..end)?)
-        };
+        // Parallel scans begin after the first block, and are not tried again once one fails.
+        if zeros_read > 0 && can_scan_in_parallel {
+            let len = MIN_PARALLEL_BYTES.max(zeros_read);
+            let start = end.saturating_sub(len).max(from);
+            match find_end_in_parallel(file, start..end) {
+                Some(data_end) if data_end > start => return Ok(data_end),
+                Some(_) => {
+                    zeros_read = zeros_read.saturating_add(end.saturating_sub(start));
+                    end = start;
+                    continue;
+                }
+                None => can_scan_in_parallel = false,
+            }
+        }
+
+        let start = end.saturating_sub(BLOCK).max(from);
+        let data_end = find_end_sequentially(file, start..end)?;
         if data_end > start {
             return Ok(data_end);
         }

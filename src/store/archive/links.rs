@@ -69,7 +69,7 @@ impl ArchiveListing {
     }
 
     /// Makes the file or folder `target` also available under the path `link`. Returns false if
-    /// `target` is not in the archive.
+    /// `target` is the archive's root, or is not listed yet.
     fn copy_link_target(
         &mut self,
         target: &StorePath,

@@ -38,7 +38,8 @@ fn max_window_bytes(storage: &PageStorage) -> u64 {
 }
 
 /// Decompresses all frames of a Zstandard file, and returns the data up to any damage. `progress`
-/// receives the compressed bytes read and their total.
+/// receives the compressed bytes read and their total. A frame whose window does not fit in memory
+/// makes the file unsupported ([`ArchiveError::Foreign`]).
 pub(super) fn decompress_zstd(
     source: Rc<dyn ReadAt>,
     storage: Rc<PageStorage>,
@@ -111,18 +112,19 @@ pub(super) fn decompress_xz(
     progress: &mut dyn FnMut(u64, u64),
 ) -> Result<(RandomAccessStreamBuffer, Option<ArchiveDamage>), ArchiveError> {
     let size = source.size();
-    let window_kib = u32::try_from(max_window_bytes(&storage) / 1024).unwrap_or(u32::MAX);
+    let memory_limit_kib = u32::try_from(max_window_bytes(&storage) / 1024).unwrap_or(u32::MAX);
     let mut input = BufferedReader::new(source);
     let mut output = RandomAccessStreamBuffer::new(storage);
     let allow_multiple_streams = true;
     let mut decoder =
-        lzma_rust2::XzReader::new_mem_limit(&mut input, allow_multiple_streams, window_kib);
+        lzma_rust2::XzReader::new_mem_limit(&mut input, allow_multiple_streams, memory_limit_kib);
     let decode_result = output.append(&mut decoder, &mut |decoder, _| {
         progress(decoder.inner().buffer_offset(), size);
     })?;
     drop(decoder);
     let damage_reason = match decode_result {
         Ok(()) => None,
+        // The file needs more memory than this host allows, so it is unsupported, not damaged.
         Err(error) if error.kind() == io::ErrorKind::OutOfMemory => {
             return Err(ArchiveError::Foreign {
                 packer: "xz with a large dictionary",

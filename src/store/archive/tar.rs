@@ -41,12 +41,6 @@ pub(super) fn list_entries(
     file: Rc<dyn ReadAt>,
     listing: &mut ArchiveListing,
 ) -> Result<Option<ArchiveDamage>, ArchiveError> {
-    let damage_at = |offset: u64, reason: &str| {
-        Some(ArchiveDamage {
-            offset,
-            why: reason.to_owned(),
-        })
-    };
     let headers = BufferedReader::new(file.clone());
     let mut extended = ExtendedHeader::default();
     let mut offset = 0u64;
@@ -55,7 +49,7 @@ pub(super) fn list_entries(
         let Some(block) = buffered.get(..usize_of(BLOCK)) else {
             // The closing zero blocks are missing. That is the only sign of a copy that was
             // interrupted exactly between two entries.
-            return Ok(damage_at(file.size(), "the archive's end is missing"));
+            return Ok(Some(damage_at(file.size(), "the archive's end is missing")));
         };
         if is_zeros(block) {
             // The search may refill the buffer, which must not be borrowed then.
@@ -67,20 +61,29 @@ pub(super) fn list_entries(
             continue;
         }
         if !is_header(block) {
-            return Ok(damage_at(offset, "a header does not match its checksum"));
+            let reason = "a header does not match its checksum";
+            return Ok(Some(damage_at(offset, reason)));
         }
         let entry = match TarEntry::parse(offset, Header::from_byte_slice(block), &extended) {
             Ok(entry) => entry,
-            Err(reason) => return Ok(damage_at(offset, &reason)),
+            Err(reason) => return Ok(Some(damage_at(offset, &reason))),
         };
         offset = match process_entry(&file, &entry, &mut extended, listing) {
             Ok(next_header) => next_header,
-            Err(EntryError::Damaged(reason)) => return Ok(damage_at(offset, reason)),
+            Err(EntryError::Damaged(reason)) => return Ok(Some(damage_at(offset, reason))),
             Err(EntryError::Fatal(error)) => return Err(error),
         };
         if offset > file.size() {
-            return Ok(damage_at(file.size(), "the archive ends inside this file"));
+            let reason = "the archive ends inside this file";
+            return Ok(Some(damage_at(file.size(), reason)));
         }
+    }
+}
+
+fn damage_at(offset: u64, reason: &str) -> ArchiveDamage {
+    ArchiveDamage {
+        offset,
+        why: reason.to_owned(),
     }
 }
 
@@ -92,6 +95,7 @@ fn process_entry(
     extended: &mut ExtendedHeader,
     listing: &mut ArchiveListing,
 ) -> Result<u64, EntryError> {
+    // Every header is charged the fixed cost of an entry, which limits the number of headers.
     listing.charge_memory(0)?;
     match entry.kind {
         EntryType::XHeader | EntryType::GNULongName | EntryType::GNULongLink => {
@@ -194,6 +198,23 @@ struct PaxSparse {
     map: Vec<u64>,
 }
 
+impl PaxSparse {
+    /// Returns the extents that the header lists. A final offset without a length is ignored.
+    fn map_entries(&self) -> Vec<SparseMapEntry> {
+        let (pairs, _) = self.map.as_chunks();
+        pairs
+            .iter()
+            .map(|&[offset, len]| SparseMapEntry { offset, len })
+            .collect()
+    }
+}
+
+/// A range of a sparse file that holds data, as the archive claims it.
+struct SparseMapEntry {
+    offset: u64,
+    len: u64,
+}
+
 impl ExtendedHeader {
     /// Reads the values of an extension header: a GNU long name or link, or PAX records.
     fn read_extension(&mut self, file: &Rc<dyn ReadAt>, entry: &TarEntry) -> Result<(), ReadError> {
@@ -220,15 +241,16 @@ impl ExtendedHeader {
     /// Stores the value of one PAX record. Unknown keys are ignored, and a size or time that is not
     /// a number counts as absent.
     fn apply_pax_record(&mut self, record: &PaxExtension<'_>) {
-        let name = || Some(decode_name(record.value_bytes()));
+        let Ok(key) = record.key() else { return };
+        let bytes = record.value_bytes();
+        // Names may be any bytes. Other values are numbers, and an empty one fails to parse.
         let value = record.value().unwrap_or_default();
-        let number = || value.parse::<u64>().ok();
-        match record.key().unwrap_or_default() {
+        match key {
             // For a sparse file, `path` is a placeholder and `GNU.sparse.name` has the real name.
-            "path" if self.sparse.is_none() => self.name = name(),
-            "GNU.sparse.name" => self.name = name(),
-            "linkpath" => self.link = name(),
-            "size" => self.len = number(),
+            "path" if self.sparse.is_none() => self.name = Some(decode_name(bytes)),
+            "GNU.sparse.name" => self.name = Some(decode_name(bytes)),
+            "linkpath" => self.link = Some(decode_name(bytes)),
+            "size" => self.len = value.parse().ok(),
             "mtime" => {
                 let (seconds, _fraction) = value.split_once('.').unwrap_or((value, ""));
                 self.modified_s = seconds.parse().ok();
@@ -241,10 +263,12 @@ impl ExtendedHeader {
                     .map(|digits| digits.parse().unwrap_or(u64::MAX));
                 self.sparse_mut().map.extend(numbers);
             }
-            "GNU.sparse.major" => self.sparse_mut().has_map_before_data = number() == Some(1),
+            "GNU.sparse.major" => {
+                self.sparse_mut().has_map_before_data = value.parse::<u64>() == Ok(1);
+            }
             "GNU.sparse.realsize" | "GNU.sparse.size" => {
                 // With a size of zero, `build_sparse_file` ends the file at its last extent.
-                self.sparse_mut().real_size = number().unwrap_or(0)
+                self.sparse_mut().real_size = value.parse().unwrap_or(0);
             }
             _ => {}
         }
@@ -284,6 +308,7 @@ fn add_entry(
     extended: ExtendedHeader,
     listing: &mut ArchiveListing,
 ) -> Result<u64, EntryError> {
+    // Even a skipped entry is opened, because a GNU sparse map moves the next header.
     let (content, next_header) = open_content(file, entry, extended.sparse.as_ref(), listing)?;
 
     let Some(path) = listing.validate_and_charge_entry_path(&entry.name)? else {
@@ -364,16 +389,16 @@ fn open_regular_file(
             size: entry.len,
         })));
     };
-    let content = if sparse.has_map_before_data {
-        read_pax_sparse(file, entry, sparse.real_size, listing)?
-    } else if sparse.map.is_empty() {
-        let size = sparse.real_size;
+    let size = sparse.real_size;
+    // Every known version has a map, either before the data or in the header.
+    if !sparse.has_map_before_data && sparse.map.is_empty() {
         return Ok(EntryContent::UnknownSparseFormat { size });
+    }
+    let content = if sparse.has_map_before_data {
+        read_pax_sparse(file, entry, size, listing)?
     } else {
-        let (pairs, _) = sparse.map.as_chunks();
-        let map: Vec<_> = pairs.iter().map(|&[offset, len]| (offset, len)).collect();
         let data = entry.start..entry.start.saturating_add(entry.len);
-        build_sparse_file(file, data, &map, sparse.real_size)?
+        build_sparse_file(file, data, &sparse.map_entries(), size)?
     };
     Ok(EntryContent::File(Rc::new(content)))
 }
@@ -430,14 +455,14 @@ fn read_gnu_sparse(
 
 /// Appends the offset and length of each used slot to `map`.
 fn append_gnu_extents(
-    map: &mut Vec<(u64, u64)>,
+    map: &mut Vec<SparseMapEntry>,
     slots: &[GnuSparseHeader],
     listing: &mut ArchiveListing,
 ) -> Result<(), EntryError> {
     for slot in slots.iter().filter(|slot| !slot.is_empty()) {
         let offset = slot.offset().map_err(|_| INVALID_GNU_MAP)?;
         let len = slot.length().map_err(|_| INVALID_GNU_MAP)?;
-        map.push((offset, len));
+        map.push(SparseMapEntry { offset, len });
     }
     Ok(listing.charge_memory(size_of_val(slots))?)
 }
@@ -459,7 +484,7 @@ fn read_pax_sparse(
     for _ in 0..extent_count {
         let offset = take_decimal_line(&mut rest).ok_or(INVALID_MAP)?;
         let len = take_decimal_line(&mut rest).ok_or(INVALID_MAP)?;
-        map.push((offset, len));
+        map.push(SparseMapEntry { offset, len });
     }
     listing.charge_memory(map.len().saturating_mul(size_of::<SparseExtent>()))?;
     let map_bytes = u64_of(bytes.len().saturating_sub(rest.len())).next_multiple_of(BLOCK);
@@ -477,17 +502,17 @@ fn take_decimal_line(bytes: &mut &[u8]) -> Option<u64> {
 
 /// Builds a sparse file from the offset and length of each extent. The extents are stored
 /// consecutively in the archive range `data`. The file is longer than `size` if its last extent
-/// ends after that.
+/// ends after that. Fails if the extents are not ascending and disjoint, or do not fit in `data`.
 fn build_sparse_file(
     file: &Rc<dyn ReadAt>,
     data: Range<u64>,
-    map: &[(u64, u64)],
+    map: &[SparseMapEntry],
     size: u64,
 ) -> Result<SparseFile, EntryError> {
     let mut extents = Vec::new();
     let mut archive_offset = data.start;
     let mut last_end = 0u64;
-    for &(offset, len) in map {
+    for &SparseMapEntry { offset, len } in map {
         last_end = match offset.checked_add(len) {
             Some(end) if offset >= last_end => end,
             _ => return Err(EntryError::Damaged("the extents of a sparse file overlap")),

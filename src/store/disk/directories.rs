@@ -95,7 +95,8 @@ fn list_folders_above(directories: &[PathBuf], nearby: NearbyFiles) -> Vec<Folde
         {
             if !seen.contains(&folder) {
                 seen.push(folder);
-                folders.push(list_folder_above(folder, level == 1, nearby));
+                let is_parent = level == 1;
+                folders.push(list_folder_above(folder, is_parent, nearby));
             }
         }
     }
@@ -103,13 +104,13 @@ fn list_folders_above(directories: &[PathBuf], nearby: NearbyFiles) -> Vec<Folde
 }
 
 /// Lists the wanted files and the subfolders of a folder that contains the input, and judges
-/// whether unrelated programs share that folder.
+/// whether unrelated programs share that folder. Wanted files in `nearby.subfolders` are included.
 fn list_folder_above(folder: &Path, is_parent: bool, nearby: NearbyFiles) -> FolderAbove {
     let mut entries = Store::new("");
     let handles = Arc::<FileHandleCache>::default();
-    let mut entry_count = 0usize;
-    for entry in readable_entries(folder) {
-        entry_count = entry_count.saturating_add(1);
+    let listing: Vec<_> = readable_entries(folder).collect();
+    let is_crowded = listing.len() > MAX_OWN_ENTRIES;
+    for entry in listing {
         let path = StorePath::new("").join(&escape_name(&entry.file_name()));
         if is_wanted_file(&entry, nearby) {
             add_file(&mut entries, path, &entry.path(), &handles);
@@ -131,7 +132,7 @@ fn list_folder_above(folder: &Path, is_parent: bool, nearby: NearbyFiles) -> Fol
     FolderAbove {
         path: folder.to_string_lossy().into_owned(),
         is_parent,
-        is_shared: is_public || is_home || is_root || entry_count > MAX_OWN_ENTRIES,
+        is_shared: is_public || is_home || is_root || is_crowded,
         is_public,
         entries,
     }
