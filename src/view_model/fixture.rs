@@ -24,6 +24,7 @@ pub const TRUNCATION_OFFSET: i64 = 3000;
 /// The index of the queue `Order/1` in `StoreMap::lanes`. That queue has an entry that points past
 /// the end of the valid log.
 pub const ORDER_1: usize = 2;
+const COMMIT_LOG: usize = 0;
 const ORDER_0: usize = 1;
 const PAY_10: usize = 3;
 const PAY_2: usize = 4;
@@ -138,7 +139,7 @@ pub fn crashed_outcome() -> Outcome {
 fn store_map() -> StoreMap {
     let log_file = |start: i64, size| MapFile {
         path: StorePath::new(&format!("commitlog/{start:020}")),
-        lane: 0,
+        lane: COMMIT_LOG,
         start,
         size,
     };
@@ -239,7 +240,8 @@ fn scan_steps() -> Vec<Step> {
     ]
 }
 
-/// Returns the steps that truncate the log and the queue that is ahead of it.
+/// Returns the steps that set processOffset, truncate the log and the queue that is ahead of it,
+/// and finish reput.
 fn steps_after_scan() -> Vec<Step> {
     let truncation =
         |number, rule, change| step(number, Phase::Truncate, rule, facts! {}, vec![change]);

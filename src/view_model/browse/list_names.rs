@@ -9,7 +9,9 @@ use crate::recovery::replay::map::{LaneKind, StoreStateAtStep};
 pub struct QueueOrIndexSummary<'o> {
     pub name: &'o str,
     pub entries: Option<i64>,
+    /// The number of entries that recovery truncates, or 0 if `entries` is unknown.
     pub cut: i64,
+    /// The number of entries that recovery rebuilds, or 0 if `entries` is unknown.
     pub rebuilt: i64,
 }
 

@@ -9,6 +9,7 @@ use crate::recovery::replay::trace::StoreSnapshotPoint;
 pub struct ListRoute {
     /// The name of a queue or an index file.
     pub list: Option<String>,
+    /// The stage of recovery at which the store is shown.
     pub image: Option<StoreSnapshotPoint>,
     /// The queue offset from which a consumer's pull is simulated.
     pub offset: Option<i64>,
@@ -30,7 +31,8 @@ pub const SNAPSHOT_IDS: [(&str, StoreSnapshotPoint); 3] = [
 ];
 
 impl ListRoute {
-    /// Parses the state from a URL. Unknown terms are ignored.
+    /// Parses the state from a URL. Unknown terms are ignored, and an invalid snapshot or offset
+    /// leaves its field unset.
     pub fn parse(text: &str) -> Self {
         let mut route = Self::default();
         for term in split_terms(text) {

@@ -53,7 +53,7 @@ pub fn fields_for_broker(outcome: &Outcome) -> FilterFields {
 pub fn parse(text: &str, names: FilterFields) -> ParsedMessageFilter {
     let mut parsed = ParsedMessageFilter::default();
     for word in split_terms(text) {
-        let read = match word.split_once(':') {
+        let is_valid = match word.split_once(':') {
             Some((name, value)) if names.contains(&name) => {
                 set_field(&mut parsed.filter, name, value).is_some()
             }
@@ -62,7 +62,7 @@ pub fn parse(text: &str, names: FilterFields) -> ParsedMessageFilter {
                 true
             }
         };
-        if !read {
+        if !is_valid {
             parsed.unknown.push(word);
         }
     }
@@ -70,7 +70,8 @@ pub fn parse(text: &str, names: FilterFields) -> ParsedMessageFilter {
 }
 
 /// Applies the term `name:value` to a filter. Returns `None` if the name is unknown or the
-/// value is invalid.
+/// value is empty or invalid. Properties and headers accumulate, and any other term replaces an
+/// earlier one for the same field.
 fn set_field(filter: &mut Filter, name: &str, value: &str) -> Option<()> {
     if value.is_empty() {
         return None;
@@ -83,11 +84,11 @@ fn set_field(filter: &mut Filter, name: &str, value: &str) -> Option<()> {
         "tag" => filter.tag = pattern(),
         "value" => filter.value = pattern(),
         "codec" => filter.codec = pattern(),
-        "producer" => filter.producer = Some(parse_range(value, parse_number)?),
-        "queue" | "partition" => filter.queue = Some(parse_range(value, parse_number)?),
-        "offset" => filter.queue_offset = Some(parse_range(value, parse_number)?),
-        "physical" => filter.log_offset = Some(parse_range(value, parse_number)?),
-        "at" => filter.stands_at = Some(parse_range(value, parse_number)?),
+        "producer" => filter.producer = Some(parse_range(value)?),
+        "queue" | "partition" => filter.queue = Some(parse_range(value)?),
+        "offset" => filter.queue_offset = Some(parse_range(value)?),
+        "physical" => filter.log_offset = Some(parse_range(value)?),
+        "at" => filter.stands_at = Some(parse_range(value)?),
         "time" => filter.store_ms = Some(parse_time_range(value)?),
         "prop" | "header" => filter.properties.push(match value.split_once('=') {
             Some((property, wanted)) => (property.to_owned(), Some(TextPattern::new(wanted))),
@@ -143,16 +144,16 @@ pub fn format_term(name: &str, value: &str) -> String {
 }
 
 /// Parses an inclusive range: `a..b`, `a..`, `..b` or `a`.
-fn parse_range(text: &str, read: impl Fn(&str) -> Option<i64>) -> Option<RangeInclusive<i64>> {
+fn parse_range(text: &str) -> Option<RangeInclusive<i64>> {
     let Some((from, to)) = text.split_once("..") else {
-        let only = read(text)?;
+        let only = parse_number(text)?;
         return Some(only..=only);
     };
     let end = |text: &str, open| {
         if text.is_empty() {
             Some(open)
         } else {
-            read(text)
+            parse_number(text)
         }
     };
     Some(end(from, i64::MIN)?..=end(to, i64::MAX)?)

@@ -139,10 +139,16 @@ pub struct OffsetMarker {
     pub x: Option<f64>,
 }
 
+/// A segment file of a partition.
+struct Segment<'o> {
+    base_offset: i64,
+    file_name: &'o str,
+}
+
 /// Lays out a partition's segments and offsets. The base offset of each segment comes from its file
 /// name.
 pub fn drawing(outcome: &Outcome, partition: &PartitionFate, width: f64) -> PartitionDrawing {
-    let segments = segments_with_base_offsets(outcome, partition);
+    let segments = segments_of(outcome, partition);
     let named_offsets = [
         ("logStartOffset", partition.log_start),
         ("recoveryPoint", partition.recovery_point),
@@ -150,12 +156,12 @@ pub fn drawing(outcome: &Outcome, partition: &PartitionFate, width: f64) -> Part
         ("logEndOffset", partition.log_end),
     ];
     // The axis runs from the first segment to the highest offset before or after recovery.
-    let axis_start = segments.first().map_or(0, |(base, _)| *base);
+    let axis_start = segments.first().map_or(0, |segment| segment.base_offset);
     let axis_end = named_offsets
         .iter()
         .flat_map(|(_, offsets)| [offsets.before, offsets.after])
         .flatten()
-        .chain(segments.iter().map(|(base, _)| *base))
+        .chain(segments.iter().map(|segment| segment.base_offset))
         .fold(axis_start, i64::max);
     let scale = Scale::new(axis_start, axis_end, width);
 
@@ -180,34 +186,37 @@ pub fn drawing(outcome: &Outcome, partition: &PartitionFate, width: f64) -> Part
     }
 }
 
-/// Returns a bar for each segment, given by base offset and path. Each segment ends where the next
-/// one begins, and the last one at `log_end`.
+/// Returns a bar for each segment. Each segment ends where the next one begins, and the last one
+/// at `log_end`.
 fn segment_bars(
     partition: &PartitionFate,
-    segments: &[(i64, &StorePath)],
+    segments: &[Segment<'_>],
     log_end: i64,
     scale: &Scale,
 ) -> Vec<Bar> {
-    let next_bases = segments.iter().skip(1).map(|(base, _)| *base);
+    let next_bases = segments.iter().skip(1).map(|segment| segment.base_offset);
     let mut bars = Vec::new();
-    for ((base, path), end) in segments.iter().zip(next_bases.chain([log_end])) {
+    for (segment, end) in segments.iter().zip(next_bases.chain([log_end])) {
         let tone = segment_tone(partition, end);
-        bars.push(segment_bar(scale, (*base, end), tone, path.name()));
+        let offsets = (segment.base_offset, end);
+        bars.push(segment_bar(scale, offsets, tone, segment.file_name));
     }
     bars
 }
 
-fn segments_with_base_offsets<'o>(
-    outcome: &'o Outcome,
-    partition: &PartitionFate,
-) -> Vec<(i64, &'o StorePath)> {
+fn segments_of<'o>(outcome: &'o Outcome, partition: &PartitionFate) -> Vec<Segment<'o>> {
     let base_offset = |path: &StorePath| path.name().split('.').next()?.parse::<i64>().ok();
     outcome
         .map
         .files
         .iter()
         .filter(|file| file.path.parent().as_str() == partition.name)
-        .filter_map(|file| Some((base_offset(&file.path)?, &file.path)))
+        .filter_map(|file| {
+            Some(Segment {
+                base_offset: base_offset(&file.path)?,
+                file_name: file.path.name(),
+            })
+        })
         .collect()
 }
 

@@ -106,7 +106,8 @@ pub fn visible_rows(
 /// Returns the first visible row when the table is scrolled to its end, so that the last row is
 /// fully visible despite the header.
 fn last_top_row(rows: u64, row_height: f64, height: f64) -> f64 {
-    (to_float(long_of(rows)) - (height / row_height).floor() + 3.0).max(1.0)
+    const SPARE_ROWS: f64 = 3.0;
+    (to_float(long_of(rows)) - (height / row_height).floor() + SPARE_ROWS).max(1.0)
 }
 
 /// Returns the scroll position that puts a row one third of the way down the viewport.

@@ -217,8 +217,8 @@ impl DesignComparisonColumn {
     }
 
     /// Returns the values for the placeholders in an answer's text: the values recorded by all
-    /// steps up to `step`, and the totals of the recovery. Of two values with the same name, the
-    /// later one is used.
+    /// steps up to `step`, how often recovery applies its rule, and the totals of the recovery. Of
+    /// two values with the same name, the later one is used.
     fn template_values_up_to_step(&self, step: &Step) -> Facts {
         let steps = &self.outcome.trace.steps;
         let mut facts = Facts::new();
@@ -228,14 +228,18 @@ impl DesignComparisonColumn {
         {
             facts.extend(earlier.facts.clone());
         }
-        let truncated = self
-            .loss_by_offset
-            .values()
-            .filter(|fate| **fate == LossFate::Cut)
-            .count();
+        let times_applied = steps.iter().filter(|other| other.rule == step.rule).count();
+        facts.extend(facts! { fired = times_applied });
+        facts.extend(self.recovery_totals());
+        facts
+    }
+
+    /// Returns the message and entry counts of the entire recovery, by placeholder name.
+    fn recovery_totals(&self) -> Facts {
+        let fates = self.loss_by_offset.values();
+        let truncated = fates.filter(|fate| **fate == LossFate::Cut).count();
         let counts = &self.outcome.counts;
-        facts.extend(facts! {
-            fired = steps.iter().filter(|other| other.rule == step.rule).count(),
+        facts! {
             before = self.first_scanned_offset,
             read = self.next_offset.saturating_sub(self.first_scanned_offset),
             next = self.next_offset,
@@ -247,8 +251,7 @@ impl DesignComparisonColumn {
             unqueued = counts.queue_entries_cut,
             indexed = counts.index_entries_rebuilt,
             unindexed = counts.index_entries_lost,
-        });
-        facts
+        }
     }
 }
 

@@ -12,27 +12,33 @@ use crate::view_model::results::consumer_offsets;
 /// served store from a local folder of the same name.
 pub const SERVED_STORE_SUFFIX: &str = " (storescope open)";
 
+/// The display names of the node that would take over, and of the other one.
+#[derive(Clone, Copy)]
+struct NodeNames<'n> {
+    leader: &'n str,
+    follower: &'n str,
+}
+
 /// Describes the cost of continuing with each node, and then gives the advice. `names` are the
 /// display names of the two nodes.
 pub fn sentences(pair: &NodePairComparison, names: [&str; 2], language: Language) -> Vec<Sentence> {
-    let [left, right] = names;
-    let followers = [(&pair.left, (left, right)), (&pair.right, (right, left))];
-    let followers = followers
-        .into_iter()
-        .filter_map(|(one, names)| describe_cost_of_following(one.follower?, names, language));
+    let candidates = takeover_candidates(pair, names);
+    let followers = candidates.iter().filter_map(|candidate| {
+        describe_cost_of_following(candidate.node.follower?, candidate.names, language)
+    });
     if pair.is_same() {
         let same = language.sentence(keys::NODES_SAME, &facts! {});
         return [same].into_iter().chain(followers).collect();
     }
-    let mut output = vec![
-        describe_takeover_cost(&pair.left, (left, right), language),
-        describe_takeover_cost(&pair.right, (right, left), language),
-    ];
+    let mut output: Vec<_> = candidates
+        .iter()
+        .map(|candidate| describe_takeover_cost(candidate.node, candidate.names, language))
+        .collect();
     output.extend(followers);
     if pair.forked() > 0 {
         output.push(language.sentence(keys::NODES_FORKED, &facts! { queues = pair.forked() }));
     }
-    output.extend(advise_takeover(pair, names, language));
+    output.extend(advise_takeover(pair, &candidates, language));
     output
 }
 
@@ -65,13 +71,13 @@ pub fn lines(pair: &NodePairComparison, names: [&str; 2], language: Language) ->
     output.chain(queues).chain(groups).collect()
 }
 
-fn node_name_facts((this, other): (&str, &str)) -> Facts {
-    facts! { this = Fact::text(this), other = Fact::text(other) }
+fn node_name_facts(names: NodeNames<'_>) -> Facts {
+    facts! { this = Fact::text(names.leader), other = Fact::text(names.follower) }
 }
 
 fn describe_takeover_cost(
     survivor: &FailoverResult,
-    names: (&str, &str),
+    names: NodeNames<'_>,
     language: Language,
 ) -> Sentence {
     let mut facts = node_name_facts(names);
@@ -94,16 +100,16 @@ fn describe_takeover_cost(
     sentence
 }
 
-/// Describes what the second node in `names` loses from its log by following the first node, or why
-/// it cannot follow. A node without epochs gets a warning that the logs are not compared. Only
+/// Describes what the follower loses from its log by following the leader, or why it cannot follow.
+/// A node without epochs gets a warning that the logs are not compared. Only
 /// [`SlaveTruncationAction::KeepsAll`] gives `None`.
 fn describe_cost_of_following(
-    follower: SlaveTruncationAction,
-    names: (&str, &str),
+    action: SlaveTruncationAction,
+    names: NodeNames<'_>,
     language: Language,
 ) -> Option<Sentence> {
     let mut facts = node_name_facts(names);
-    let key = match follower {
+    let key = match action {
         SlaveTruncationAction::KeepsAll => return None,
         SlaveTruncationAction::Cuts { offset, bytes } => {
             facts.extend(facts! { offset = offset, bytes = bytes });
@@ -127,48 +133,59 @@ fn describe_cost_of_following(
 struct TakeoverCandidate<'p> {
     node: &'p FailoverResult,
     other: &'p FailoverResult,
-    /// The display names of `node` and `other`.
-    names: (&'p str, &'p str),
+    names: NodeNames<'p>,
+}
+
+/// Returns the left and then the right node as a candidate.
+fn takeover_candidates<'p>(
+    pair: &'p NodePairComparison,
+    [left, right]: [&'p str; 2],
+) -> [TakeoverCandidate<'p>; 2] {
+    [
+        TakeoverCandidate {
+            node: &pair.left,
+            other: &pair.right,
+            names: NodeNames {
+                leader: left,
+                follower: right,
+            },
+        },
+        TakeoverCandidate {
+            node: &pair.right,
+            other: &pair.left,
+            names: NodeNames {
+                leader: right,
+                follower: left,
+            },
+        },
+    ]
 }
 
 /// Says which of two nodes should take over, and what to do about its consumer offsets. If each has
 /// messages that the other lacks, it says that instead. Returns `None` if neither qualifies.
 fn advise_takeover(
     pair: &NodePairComparison,
-    [left, right]: [&str; 2],
+    candidates: &[TakeoverCandidate<'_>; 2],
     language: Language,
 ) -> Option<Sentence> {
-    let advise = |key, names| Some(language.sentence(key, &node_name_facts(names)));
     let both_lose_messages = pair.left.lost > 0 && pair.right.lost > 0;
     if pair.forked() > 0 || both_lose_messages {
-        return advise(keys::NODES_BOTH_WRITTEN, (left, right));
+        let [left, _] = candidates;
+        return Some(language.sentence(keys::NODES_BOTH_WRITTEN, &node_name_facts(left.names)));
     }
-    let candidates = [
-        TakeoverCandidate {
-            node: &pair.left,
-            other: &pair.right,
-            names: (left, right),
-        },
-        TakeoverCandidate {
-            node: &pair.right,
-            other: &pair.left,
-            names: (right, left),
-        },
-    ];
     // A node of which only the consumer offset file was given has no log to continue with.
-    let stores = candidates
+    let lossless: Vec<_> = candidates
         .iter()
-        .filter(|candidate| !candidate.node.is_file);
-    if let Some(complete) = stores.clone().find(|candidate| candidate.node.has_all()) {
-        return advise(keys::NODES_TAKE, complete.names);
+        .filter(|candidate| !candidate.node.is_file && candidate.node.lost == 0)
+        .collect();
+    if let Some(complete) = lossless.iter().find(|candidate| candidate.node.has_all()) {
+        return Some(language.sentence(keys::NODES_TAKE, &node_name_facts(complete.names)));
     }
-    // Otherwise choose a node that has all messages, preferably one that can get all consumer
-    // offsets from the other node.
-    let mut lossless = stores.filter(|candidate| candidate.node.lost == 0);
+    // Prefer a node that can get all consumer offsets from the other node.
     let chosen = lossless
-        .clone()
+        .iter()
         .find(|candidate| !candidate.other.loses_offsets())
-        .or_else(|| lossless.next())?;
+        .or(lossless.first())?;
     Some(advise_on_lagging_offsets(chosen, language))
 }
 

@@ -69,13 +69,16 @@ pub fn release_options(
     }
     let mut options = Vec::new();
     for group in offered {
+        let Some(oldest) = group.first() else {
+            continue;
+        };
         let fallback_key = if is_simulated(group) {
             keys::ASK_OWN
         } else {
             keys::ASK_SAME
         };
         options.push(ReleaseOption {
-            release: group.first().cloned().unwrap_or_default(),
+            release: oldest.clone(),
             names: group.join(", "),
             what: describe_main_difference(differences_of(group, others), language)
                 .unwrap_or_else(|| language.text(fallback_key).to_owned()),
@@ -115,51 +118,59 @@ pub fn chips<'o>(
     others: &[ReleaseDifferences<'o>],
     language: Language,
 ) -> Vec<ReleaseChip> {
-    let all_releases: Vec<&String> = release_groups.iter().flatten().collect();
-    let all_agree = others.iter().all(|other| other.differs.is_empty());
-    let mut chips = Vec::new();
-    for (differences, mut groups) in group_by_differences(others) {
-        let is_same = differences.is_empty();
-        // The releases that agree get a chip only if no release disagrees.
-        if is_same && !all_agree {
-            continue;
-        }
-        // All of these releases reach the same verdict, so the first one represents them.
-        let Some(release) = groups.first().and_then(|group| group.first()).cloned() else {
-            continue;
-        };
-        if is_same {
-            // The releases that were simulated agree too.
-            let simulated = release_groups
-                .iter()
-                .find(|group| is_simulated_with_any_release(outcome, group));
-            groups.extend(simulated.map(Vec::as_slice));
-        }
-        let names = format_version_ranges(&all_releases, |name| {
-            groups.iter().any(|group| group.contains(name))
-        });
-        chips.push(ReleaseChip {
-            text: release_difference_label(differences, names, language),
-            is_same,
-            tone: if is_same { Tone::Plain } else { Tone::Warn },
-            release,
-        });
+    let mut verdicts = group_by_differences(others);
+    if let [only] = verdicts.as_mut_slice()
+        && only.differences.is_empty()
+    {
+        // All releases agree, so the chip also names those that were simulated.
+        let simulated = release_groups
+            .iter()
+            .find(|group| is_simulated_with_any_release(outcome, group));
+        only.releases.extend(simulated.into_iter().flatten());
+    } else {
+        verdicts.retain(|verdict| !verdict.differences.is_empty());
     }
-    chips
+    let all_releases: Vec<&String> = release_groups.iter().flatten().collect();
+    verdicts
+        .iter()
+        .filter_map(|verdict| verdict.chip(&all_releases, language))
+        .collect()
 }
 
-/// Returns each distinct list of differences with the groups of releases that have it.
-fn group_by_differences<'o>(
-    others: &[ReleaseDifferences<'o>],
-) -> Vec<(&'o [ComparedVerdictField], Vec<&'o [String]>)> {
-    let mut verdicts: Vec<(&[ComparedVerdictField], Vec<&[String]>)> = Vec::new();
+/// The releases that reach one verdict, and how it differs from the one that is shown.
+struct SharedVerdict<'o> {
+    differences: &'o [ComparedVerdictField],
+    releases: Vec<&'o String>,
+}
+
+impl SharedVerdict<'_> {
+    /// Returns a chip that links to the first of the releases, or `None` if there are none.
+    fn chip(&self, all_releases: &[&String], language: Language) -> Option<ReleaseChip> {
+        let release = *self.releases.first()?;
+        let names = format_version_ranges(all_releases, |name| self.releases.contains(&name));
+        let is_same = self.differences.is_empty();
+        Some(ReleaseChip {
+            text: release_difference_label(self.differences, names, language),
+            is_same,
+            tone: if is_same { Tone::Plain } else { Tone::Warn },
+            release: release.clone(),
+        })
+    }
+}
+
+/// Returns each distinct list of differences with the releases that have it.
+fn group_by_differences<'o>(others: &[ReleaseDifferences<'o>]) -> Vec<SharedVerdict<'o>> {
+    let mut verdicts: Vec<SharedVerdict<'o>> = Vec::new();
     for other in others {
         match verdicts
             .iter_mut()
-            .find(|(differences, _)| *differences == other.differs)
+            .find(|verdict| verdict.differences == other.differs)
         {
-            Some((_, groups)) => groups.push(other.releases),
-            None => verdicts.push((other.differs, vec![other.releases])),
+            Some(verdict) => verdict.releases.extend(other.releases),
+            None => verdicts.push(SharedVerdict {
+                differences: other.differs,
+                releases: other.releases.iter().collect(),
+            }),
         }
     }
     verdicts

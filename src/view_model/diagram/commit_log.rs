@@ -226,7 +226,8 @@ fn index_row(timeline: &Timeline, track: &RowGeometry) -> Option<Element> {
 }
 
 /// Writes how many entries recovery has rebuilt and truncated in `state`: beside the heading of the
-/// queues, and on the index row.
+/// queues, and on the index row, which gets only the rebuilt count. There are no labels if the
+/// store has no queues, or its broker does not rebuild entries.
 pub(super) fn entry_count_labels(
     input: &DiagramInput<'_>,
     state: &StoreStateAtStep,
@@ -241,6 +242,7 @@ pub(super) fn entry_count_labels(
         (keys::DIAGRAM_REBUILT, state.of_queues.rebuilt),
         (keys::DIAGRAM_TRUNCATED, state.of_queues.cut),
     ];
+    // The heading of the queues has the same horizontal extent as the index row.
     let queue_track = RowGeometry {
         band: QUEUES_HEADING,
         ..*index_track

@@ -134,7 +134,7 @@ fn slanted_edge(x: f64) -> Element {
 
 /// Draws a vertical line at processOffset down to `bottom`, labelled with its value. If recovery
 /// has not set processOffset yet, the line is dotted and its label names the step that will set the
-/// offset.
+/// offset. Returns `None` if the timeline has neither line.
 pub(super) fn process_offset_line(
     input: &DiagramInput<'_>,
     timeline: &Timeline,
@@ -150,15 +150,11 @@ pub(super) fn process_offset_line(
         (None, Some((line, step))) => (line, Some(*step)),
         (None, None) => return None,
     };
-    let name = format!("{} {}", line.name, line.value);
-    let label = match pending_step {
-        Some(step) => input
-            .language
-            .plain(keys::MAP_COMING, &facts! { name = name, step = step }),
-        None => name,
-    };
+    let mut label = format!("{} {}", line.name, line.value);
     let mut class = String::from("process-offset");
-    if pending_step.is_some() {
+    if let Some(step) = pending_step {
+        let facts = facts! { name = label, step = step };
+        label = input.language.plain(keys::MAP_COMING, &facts);
         class.push_str(" coming");
     }
     let truncates_data = !input.outcome.map.dirty.is_empty();

@@ -118,7 +118,8 @@ impl<'p> PartitionWithLosses<'p> {
         spans
     }
 
-    /// Returns the ranges that recovery skips, verifies and truncates, in painting order.
+    /// Returns the ranges that recovery skips, verifies and truncates, in painting order. A range
+    /// may be empty or reversed. There are none if the log end offset is unknown.
     fn log_layers(&self) -> Vec<PaintedRange> {
         let (Some(fate), Some(end)) = (self.fate, self.log_end_offset()) else {
             return Vec::new();
@@ -144,7 +145,7 @@ impl<'p> PartitionWithLosses<'p> {
             layer(verified_from, end, Paint::Verified),
         ];
         if fate.cut_bytes() > 0 {
-            let stored_end = stored_or_recovered(fate.log_end).unwrap_or(end);
+            let stored_end = fate.log_end.before.unwrap_or(end);
             layers.push(layer(end, stored_end, Paint::Loss(LossClass::Truncated)));
         }
         layers
@@ -432,7 +433,7 @@ fn draw_row(
             let partition = PartitionWithLosses::new(input, member);
             let is_loading = step.is_some_and(|step| partition.is_loading_at(step));
             let class = if is_loading { "queue chosen" } else { "queue" };
-            (class, partition_row(input, &partition, step, track))
+            (class, draw_single_partition(input, &partition, step, track))
         }
         None => ("queue", draw_collapsed_partitions(input, row, step, track)),
     };
@@ -484,7 +485,7 @@ fn marker_legend(input: &DiagramInput<'_>, mut x: f64, right: f64) -> Vec<Elemen
 
 /// Draws one partition on its own scale: its bars, checkpoint markers, and start and end offsets.
 /// With `step`, the parts that recovery has not reached at that step are greyed out.
-fn partition_row(
+fn draw_single_partition(
     input: &DiagramInput<'_>,
     partition: &PartitionWithLosses<'_>,
     step: Option<u32>,

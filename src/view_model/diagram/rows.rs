@@ -61,7 +61,8 @@ pub(super) struct DiagramRow<'d> {
 
 impl<'d> DiagramRow<'d> {
     /// Returns the rows of a diagram that has space for `capacity` user topics or partitions. The
-    /// others are collapsed into groups.
+    /// others form one group, and the internal ones another. An expanded group's row comes before
+    /// the rows of its first [`MAX_EXPANDED_ROWS`] members.
     pub fn visible_rows(
         data: &'d DiagramData,
         expanded: ExpandedRowGroups,
@@ -176,9 +177,7 @@ impl<'d> DiagramRow<'d> {
         state: &StoreStateAtStep,
         track: &RowGeometry,
     ) -> Vec<Element> {
-        let middle = track.band.y + BAR_HEIGHT / 2.0;
-        let centre_line = format!("M{} {middle:.1}h{:.1}", track.left, track.scale.width);
-        let mut elements = vec![path("lane-line", centre_line)];
+        let mut elements = vec![centre_line(track)];
         let name = self.name(input);
         let truncated = Paint::Loss(LossClass::Truncated);
         // Each layer is drawn over the ones before it.
@@ -245,6 +244,13 @@ impl<'d> DiagramRow<'d> {
         }
         Some(total)
     }
+}
+
+/// Draws the horizontal line through the middle of a queue's or a topic's row.
+pub(super) fn centre_line(track: &RowGeometry) -> Element {
+    let middle = track.band.y + track.band.height / 2.0;
+    let line = format!("M{} {middle:.1}h{:.1}", track.left, track.scale.width);
+    path("lane-line", line)
 }
 
 /// Draws the triangle before a group's label. It points down if the group is open, or else right.

@@ -4,7 +4,7 @@ use super::commit_log::{self, CHECKPOINT_LABEL_HEIGHT, QUEUES_HEADING};
 use super::frame::{self, LOG_BAND};
 use super::log_row::{RowGeometry, commit_log_loss_ranges, row_name, size_and_state_label};
 use super::paint::Paint;
-use super::rows::{BAR_HEIGHT, DiagramRow, INDENT, ROW_PITCH, label_text};
+use super::rows::{BAR_HEIGHT, DiagramRow, INDENT, ROW_PITCH, centre_line, label_text};
 use super::svg::{Element, VerticalExtent, group, path, rect, text};
 use super::{CollapsibleRowGroup, Diagram, DiagramClickAction, DiagramInput, ExpandedRowGroups};
 use crate::facts;
@@ -30,7 +30,7 @@ const MAX_UNGROUPED_QUEUES: usize = 24;
 const TOPIC_ROWS: usize = 6;
 const QUEUE_ROWS: usize = 8;
 const COMPACT_ROWS: usize = 4;
-const UNFOLDED_ROWS: usize = 400;
+const EXPANDED_ROWS: usize = 400;
 const QUEUE_BAR_HEIGHT: f64 = 9.0;
 const QUEUE_PITCH: f64 = 15.0;
 /// The minimum width in pixels at which the label of a deleted file also says "deleted".
@@ -70,7 +70,7 @@ impl StepDiagramOptions<'_> {
         if !self.has_controls() {
             COMPACT_ROWS
         } else if self.folds.is_open(CollapsibleRowGroup::More) {
-            UNFOLDED_ROWS
+            EXPANDED_ROWS
         } else {
             QUEUE_ROWS
         }
@@ -166,6 +166,7 @@ fn step_timeline(
     };
     let mut timeline = timeline::lay_out_store_map(&options, scale, input.data.losses.last_time);
     if !view.previews_process_offset {
+        // This hides the line at the offset that a later step assigns to processOffset.
         timeline.coming = None;
     }
     let is_kafka = input.outcome.broker.has_records();
@@ -383,7 +384,7 @@ fn queue_rows(
         let element = group(class, [queue_name(row, view.choice, track.band, language)])
             .with_attribute("data-lane", &row.name)
             .with_children(queue_bars(row, &track))
-            .with_children(reader_markers(view, row, &track, language))
+            .with_children(resume_point_markers(view, row, &track, language))
             .with_children(changed_range_frame(row, track.band));
         elements.push(element);
         y += QUEUE_PITCH;
@@ -400,9 +401,7 @@ fn queue_rows(
 
 /// Draws a queue's centre line and its entries.
 fn queue_bars(row: &LaneRow, track: &RowGeometry) -> Vec<Element> {
-    let middle = track.band.y + track.band.height / 2.0;
-    let centre_line = format!("M{NAMES_WIDTH} {middle:.1}h{:.1}", track.scale.width);
-    let mut elements = vec![path("lane-line", centre_line)];
+    let mut elements = vec![centre_line(track)];
     elements.extend(row.bars.iter().map(|bar| {
         Paint::from_entry_tone(bar.tone)
             .draw_bar((NAMES_WIDTH + bar.x, bar.width), track.band)
@@ -412,7 +411,7 @@ fn queue_bars(row: &LaneRow, track: &RowGeometry) -> Vec<Element> {
 }
 
 /// Draws a triangle at each visible offset at which consumer groups resume in a queue.
-fn reader_markers(
+fn resume_point_markers(
     view: &StepDiagramOptions<'_>,
     row: &LaneRow,
     track: &RowGeometry,

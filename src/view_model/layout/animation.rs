@@ -30,8 +30,8 @@ pub struct Frame {
     pub duration_ms: u32,
 }
 
-/// Returns the frames from the step `selected` to the end of the next row of the list. There are
-/// none after the last step.
+/// Returns the frames that follow the step `selected`, up to the end of the row that holds the next
+/// step. A row without animated steps has only its final frame. There are none after the last step.
 pub fn frames_after(outcome: &Outcome, rows: &[StepRow], selected: u32) -> Vec<Frame> {
     let Some(row_count) = NonZeroUsize::new(rows.len()) else {
         return Vec::new();
@@ -42,9 +42,9 @@ pub fn frames_after(outcome: &Outcome, rows: &[StepRow], selected: u32) -> Vec<F
         return Vec::new();
     };
     let row_steps = outcome.trace.between(selected, last_step);
-    let growing_steps: Vec<u32> = row_steps
+    let animated_steps: Vec<u32> = row_steps
         .iter()
-        .filter(|step| grows(outcome, step))
+        .filter(|step| is_animated(outcome, step))
         .map(|step| step.number)
         .collect();
     // All rows share one budget, so each row of a long recovery gets fewer frames.
@@ -55,14 +55,14 @@ pub fn frames_after(outcome: &Outcome, rows: &[StepRow], selected: u32) -> Vec<F
             StepKind::Reject | StepKind::Refuse | StepKind::Hang
         )
     });
-    let is_routine = !has_failure && growing_steps.is_empty();
+    let is_routine = !has_failure && animated_steps.is_empty();
     let final_frame = Frame {
         step: last_step,
         share: None,
         duration_ms: if is_routine { ROUTINE_MS } else { RESULT_MS },
     };
     (1..frame_count)
-        .filter_map(|index| growth_frame(&growing_steps, index, frame_count))
+        .filter_map(|index| growth_frame(&animated_steps, index, frame_count))
         .chain([final_frame])
         .collect()
 }
@@ -80,7 +80,7 @@ fn growth_frame(steps: &[u32], index: usize, frame_count: usize) -> Option<Frame
 }
 
 /// Returns true if the step scans the log, truncates data in it, or truncates or rebuilds entries.
-fn grows(outcome: &Outcome, step: &Step) -> bool {
+fn is_animated(outcome: &Outcome, step: &Step) -> bool {
     step.changes.iter().any(|change| match change {
         Change::Verified { .. } => true,
         Change::Lane { how, .. } => *how != LaneMove::Read,

@@ -12,7 +12,7 @@ use crate::view_model::common::scale::Scale;
 pub const MAX_RECORD_WINDOW: i64 = 256 << 10;
 pub const MAX_BYTE_WINDOW: i64 = 256;
 
-/// Places records on the axis. Records that are too narrow to see are left out.
+/// Places records on the axis. Records that are outside it or too narrow to see are left out.
 pub fn record_boxes(
     records: &[LogRecordSpan],
     scale: &Scale,
