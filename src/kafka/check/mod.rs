@@ -16,7 +16,7 @@ use super::format::snapshot;
 use super::rules;
 use super::startup::batches::{BatchReader, LocatedBatchHeader, read_small_file};
 use crate::decode::Cursor;
-use crate::decode::num::{pos_of, u64_of, usize_of};
+use crate::decode::num::{u64_of, usize_of};
 use crate::facts;
 use crate::kafka::ids;
 use crate::recovery::finding_collector::FindingCollector;
@@ -72,7 +72,10 @@ fn is_segment(path: &StorePath) -> bool {
 }
 
 /// Returns true if a batch begins at `position`, and an index entry for it may hold `offset`.
-fn is_valid_index_entry(batches: &[BatchSpan], offset: i64, position: u64) -> bool {
+fn is_valid_index_entry(batches: &[BatchSpan], offset: i64, position: i32) -> bool {
+    let Ok(position) = u64::try_from(position) else {
+        return false;
+    };
     let index = batches.binary_search_by_key(&position, |batch| batch.position);
     let Some(batch) = index.ok().and_then(|index| batches.get(index)) else {
         return false;
@@ -324,7 +327,7 @@ impl IntegrityCheck<'_> {
             let (relative_offset, log_position) =
                 decode_offset_entry(entry).unwrap_or(INCOMPLETE_ENTRY);
             let offset = base_offset.wrapping_add(relative_offset.into());
-            if !is_valid_index_entry(batches, offset, pos_of(log_position.into())) {
+            if !is_valid_index_entry(batches, offset, log_position) {
                 let entry_position = u64_of(slot).saturating_mul(OFFSET_ENTRY);
                 let location = Location::before(path, entry_position, u64_of(entry.len()));
                 let facts = facts! {
@@ -360,5 +363,21 @@ impl IntegrityCheck<'_> {
                 }
             }
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn index_entry_with_a_negative_position_is_invalid() {
+        let batches = [BatchSpan {
+            position: 0,
+            first_offset: 0,
+            last_offset: 4,
+        }];
+        assert!(is_valid_index_entry(&batches, 4, 0));
+        assert!(!is_valid_index_entry(&batches, 4, -1));
     }
 }
