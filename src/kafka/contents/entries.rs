@@ -265,7 +265,7 @@ fn index_entry_column_values(
             }
         }
         // A partition's table mixes the entries of its offset and time indexes.
-        Some(entry) if list.kind == LaneKind::Queue => {
+        Some(entry) if matches!(list.kind, LaneKind::Queue | LaneKind::Log) => {
             put_partition_columns(entry, &location.file, put)
         }
         Some(entry) => put_index_file_columns(entry, put),
@@ -482,3 +482,30 @@ impl SegmentBatchLookup<'_> {
 
 #[doc(hidden)]
 pub use crate::kafka::compat::contents_entries::*;
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn partition_rows_match_the_columns_in_either_lane() {
+        let entry = IndexEntry::Offset {
+            offset: 4,
+            position: 100,
+        };
+        let path = StorePath::new("orders-0/00000000000000000000.index");
+        let location = Location::before(&path, 0, 8);
+        for kind in [LaneKind::Queue, LaneKind::Log] {
+            let list = QueueOrIndexEntryList {
+                kind,
+                name: "orders-0".to_owned(),
+                image: StoreSnapshotPoint::Before,
+                columns: PARTITION_COLUMNS.map(str::to_owned).to_vec(),
+                pieces: Vec::new(),
+            };
+            let fields = index_entry_column_values(&list, Some(&entry), &location);
+            let names: Vec<String> = fields.rows.into_iter().map(|row| row.name).collect();
+            assert_eq!(names, list.columns);
+        }
+    }
+}
