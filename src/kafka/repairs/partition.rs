@@ -41,6 +41,9 @@ pub(super) fn repair_partition(
 
 /// Adds the edits that fill the holes in `repaired` with fillers and with the markers that
 /// `history` lacks. Each marker belongs to the first hole that has free offsets and ends after it.
+///
+/// Filling any hole sets `has_lost_data`. If the partition has transactions, the offset indexes of
+/// the changed segments are deleted too.
 fn fill_holes(
     store: &Store,
     read_mode: SegmentReadMode,
@@ -62,8 +65,7 @@ fn fill_holes(
         }
         repaired.edits.extend(edits);
     }
-    // Delete the offset index of each changed segment. The broker then recovers the segment and
-    // rebuilds its transaction index.
+    // Without its offset index the broker recovers a segment, which rebuilds the transaction index.
     if has_transactions {
         let indexes = changed_segments
             .into_iter()
@@ -75,6 +77,7 @@ fn fill_holes(
 
 fn existing_offset_index(store: &Store, segment: &StorePath) -> Option<StorePath> {
     let base = layout::offset_from_name(segment.name()).ok()?;
-    let index = layout::segment_file_path(&segment.parent(), base, layout::INDEX, "");
+    let index =
+        layout::segment_file_path(&segment.parent(), base, layout::INDEX, layout::NO_SUFFIX);
     store.get(&index).is_some().then_some(index)
 }

@@ -28,6 +28,7 @@ use crate::kafka::startup::{BrokerException, none_if_thrown};
 use crate::recovery::edit::{Edit, HexBytes};
 use crate::store::find::end_of_data;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
+use std::iter::Peekable;
 use std::ops::Range;
 
 /// The result of repairing a partition's segments.
@@ -113,31 +114,7 @@ fn repair_between_batches(
         SegmentRepairer::new(read_mode, segments.first().map_or(0, |first| first.base));
     for (index, segment) in segments.iter().enumerate() {
         let next_segment_base = segments.get(index.saturating_add(1)).map(|next| next.base);
-        repairer.next_offset = repairer.next_offset.max(segment.base);
-        let mut position = 0;
-        while let Some(batch) = readable.next_if(|batch| batch.path == segment.path) {
-            let next_base = readable
-                .peek()
-                .map(|next| next.first_offset)
-                .or(next_segment_base);
-            // A batch that does not fit is repaired as part of the range before the next one.
-            if !batch.fits_between_neighbours(repairer.next_offset, next_base) {
-                continue;
-            }
-            repairer.leader_epoch = batch.leader_epoch.unwrap_or(repairer.leader_epoch);
-            repairer.repair_range(segment, position..batch.position, Some(batch.first_offset))?;
-            repairer.accept_batch(segment, &batch, next_base)?;
-            position = batch.end;
-        }
-        let end = repairer.repair_range(segment, position..segment.file.size(), None)?;
-        // Lost transaction markers can be appended to the end of any segment.
-        repairer.holes.push(MissingBatchRange {
-            path: segment.path.clone(),
-            position: end,
-            size: None,
-            offsets: repairer.next_offset..next_segment_base.unwrap_or(i64::MAX),
-            leader_epoch: repairer.leader_epoch,
-        });
+        repairer.repair_segment(segment, &mut readable, next_segment_base)?;
     }
     Ok(repairer.finish())
 }
@@ -172,9 +149,12 @@ impl ReadableBatch {
         })
     }
 
-    fn fits_between_neighbours(&self, next: i64, following: Option<i64>) -> bool {
-        let is_before = || following.is_none_or(|following| following > self.last_offset);
-        self.first_offset == next || self.first_offset > next && is_before()
+    /// Returns true if the batch begins at `expected_offset`, or begins later and ends before
+    /// `next_base`.
+    fn fits_between_neighbours(&self, expected_offset: i64, next_base: Option<i64>) -> bool {
+        let ends_before_next = next_base.is_none_or(|base| self.last_offset < base);
+        self.first_offset == expected_offset
+            || (self.first_offset > expected_offset && ends_before_next)
     }
 }
 
@@ -217,6 +197,42 @@ impl SegmentRepairer {
             has_lost_data: self.has_lost_data,
             log_end: self.next_offset,
         }
+    }
+
+    /// Repairs one segment, and lists its end as a hole. It consumes the segment's batches from the
+    /// front of `readable`.
+    fn repair_segment(
+        &mut self,
+        segment: &InputSegment,
+        readable: &mut Peekable<impl Iterator<Item = ReadableBatch>>,
+        next_segment_base: Option<i64>,
+    ) -> Result<(), ReadError> {
+        self.next_offset = self.next_offset.max(segment.base);
+        let mut position = 0;
+        while let Some(batch) = readable.next_if(|batch| batch.path == segment.path) {
+            let next_base = readable
+                .peek()
+                .map(|next| next.first_offset)
+                .or(next_segment_base);
+            // A batch that does not fit is repaired as part of the range before the next one.
+            if !batch.fits_between_neighbours(self.next_offset, next_base) {
+                continue;
+            }
+            self.leader_epoch = batch.leader_epoch.unwrap_or(self.leader_epoch);
+            self.repair_range(segment, position..batch.position, Some(batch.first_offset))?;
+            self.accept_batch(segment, &batch, next_base)?;
+            position = batch.end;
+        }
+        let end = self.repair_range(segment, position..segment.file.size(), None)?;
+        // Lost transaction markers can be appended to the end of any segment.
+        self.holes.push(MissingBatchRange {
+            path: segment.path.clone(),
+            position: end,
+            size: None,
+            offsets: self.next_offset..next_segment_base.unwrap_or(i64::MAX),
+            leader_epoch: self.leader_epoch,
+        });
+        Ok(())
     }
 
     /// Corrects the offsets of a readable batch if necessary, and expects the offset after it next.
@@ -280,7 +296,7 @@ impl SegmentRepairer {
     }
 
     /// Corrects minor damage in the batch at the start of a byte range. Returns the batch's end if
-    /// it succeeds.
+    /// it succeeds, or if the batch is the filler of an earlier repair, which needs no edit.
     fn restore_batch(
         &mut self,
         segment: &InputSegment,
@@ -420,10 +436,14 @@ fn find_correctable_batch(
     let in_file = |error: ReadError| error.in_file(segment.path.as_str());
     let mut window = ReadWindow::for_point_reads(&*segment.file);
     let header = window.bytes_at(range.start, HEADER).map_err(in_file)?;
-    let stored_length = u64::from(u32_at(header, LENGTH).unwrap_or(0));
+    let Some(stored_length) = u32_at(header, LENGTH) else {
+        return Ok(None);
+    };
+    let stored_size = u64::from(stored_length).saturating_add(LOG_OVERHEAD);
     let available = range.end.saturating_sub(range.start);
     // If the length field is what is damaged, the batch may fill the entire range.
-    for size in [stored_length.saturating_add(LOG_OVERHEAD), available] {
+    let fallback_size = (available != stored_size).then_some(available);
+    for size in std::iter::once(stored_size).chain(fallback_size) {
         if !(MIN_MESSAGE_BYTES..=available.min(MAX_BATCH_BYTES)).contains(&size) {
             continue;
         }
@@ -445,9 +465,12 @@ fn correct_batch_by_checksum(
     path: &StorePath,
     read_mode: SegmentReadMode,
 ) -> Result<Option<CorrectedBatch>, ReadError> {
-    let stored_magic = old_bytes.get(MAGIC).copied().unwrap_or(0);
-    // The magic may be the damaged byte, so every format version is tried after the stored one.
-    for magic in std::iter::once(stored_magic).chain((0..=MAGIC_V2).rev()) {
+    let Some(&stored_magic) = old_bytes.get(MAGIC) else {
+        return Ok(None);
+    };
+    // The magic may be the damaged byte, so the other format versions are tried too.
+    let other_magics = (0..=MAGIC_V2).rev().filter(|magic| *magic != stored_magic);
+    for magic in std::iter::once(stored_magic).chain(other_magics) {
         let mut bytes = old_bytes.to_vec();
         overwrite_at(&mut bytes, LENGTH, &length_field(old_bytes));
         overwrite_at(&mut bytes, MAGIC, &[magic]);
@@ -501,12 +524,14 @@ fn correct_single_byte(batch: &mut [u8], magic: u8) -> bool {
     if correction.is_none() && covered.len() <= MAX_BYTE_CORRECTION_SIZE {
         correction = locate_single_corrupt_byte(polynomial, difference, covered.len());
     }
-    if let Some((index, flipped_bits)) = correction
-        && let Some(byte) = covered.get_mut(index)
-    {
-        *byte ^= flipped_bits;
-    }
-    correction.is_some()
+    let Some((index, flipped_bits)) = correction else {
+        return false;
+    };
+    let Some(byte) = covered.get_mut(index) else {
+        return false;
+    };
+    *byte ^= flipped_bits;
+    true
 }
 
 fn u32_at(bytes: &[u8], position: usize) -> Option<u32> {
@@ -527,6 +552,7 @@ pub(super) fn is_decodable(
 
 /// Counts the batches that contain one of the ascending file `positions` and that a consumer
 /// cannot get past. The batches are read again because a repair may have moved their boundaries.
+/// A batch with an invalid length counts once, for all positions in and after it.
 pub(super) fn count_blocking_batches_in_file(
     file: &dyn ReadAt,
     path: &StorePath,
@@ -572,6 +598,8 @@ pub(super) fn first_batch_base_offset(
 }
 
 /// Returns the edits that replace the intact batch at `position` with a filler that consumers skip.
+/// There are none if no intact batch is there, or if `path` is not among the partition's
+/// [`input_segments`], for example because a `.swap` segment replaces it.
 pub(super) fn replace_batch_with_filler(
     store: &Store,
     read_mode: SegmentReadMode,

@@ -308,11 +308,12 @@ impl Exporter<'_> {
         if name.mark == DirSuffix::Stray {
             return self.export_segments(&SegmentsToExport::out_of_service(name, &segments));
         }
-        let lost_offsets = offsets.lost.as_ref().and_then(|lost| lost.get(dir));
-        let exports_only_lost = offsets.lost.is_some();
-        if exports_only_lost && lost_offsets.is_none() {
-            return Ok(());
-        }
+        let lost_offsets = match &offsets.lost {
+            // Only lost records are wanted, and this partition has none.
+            Some(lost) if !lost.contains_key(dir) => return Ok(()),
+            Some(lost) => lost.get(dir),
+            None => None,
+        };
         let committed_range = offsets.committed.get(dir.as_str());
         self.export_segments(&SegmentsToExport {
             name,
@@ -428,52 +429,61 @@ impl Exporter<'_> {
             self.summary.undecoded = self.summary.undecoded.saturating_add(missing);
         }
         let shift = batch.offset_correction();
-        for mut record in decoded.records {
+        let mut records = decoded.records;
+        records.retain_mut(|record| {
             record.offset = record.offset.wrapping_add(shift);
-            let is_wanted =
-                is_pending(record.offset) && source.selects_any(record.offset, record.offset);
-            if is_wanted && self.passes_filter(source, reader, header, &record)? {
-                self.write_record_json(source, reader.path(), batch, &record);
-            }
+            is_pending(record.offset) && source.selects_any(record.offset, record.offset)
+        });
+        self.apply_filter(source.name, reader, header, &mut records)?;
+        for record in records {
+            self.write_record_json(source, reader.path(), batch, &record);
         }
         Ok(())
     }
 
-    /// Returns true if there is no filter, or if the record matches it as it would when browsing.
-    fn passes_filter(
+    /// Removes the `records` of `batch` that the filter, if there is one, would hide when browsing.
+    fn apply_filter(
         &self,
-        source: &SegmentsToExport<'_>,
+        name: &PartitionDirName,
         reader: &mut BatchReader<'_>,
         batch: &LocatedBatchHeader,
-        record: &Record,
-    ) -> Result<bool, ReadError> {
+        records: &mut Vec<Record>,
+    ) -> Result<(), ReadError> {
         let Some(filter) = self.filter else {
-            return Ok(true);
+            return Ok(());
         };
+        if records.is_empty() {
+            return Ok(());
+        }
+        let summary = batch_summary(reader, batch)?;
         let log_offset = self
             .diagram
             .segment_start_position(reader.path())
             .map(|start| start.saturating_add(long_of(batch.position)));
-        let row = MessageRow {
-            place: Location::before(reader.path(), batch.position, batch.size),
-            log_offset,
-            fate: self.recovered.fate(log_offset),
-            what: RowContent::Record(Box::new(BatchRecord {
-                topic: source.name.topic.clone(),
-                partition: Some(source.name.partition),
-                offset: record.offset,
-                time_ms: Some(record.timestamp),
-                batch: batch_summary(reader, batch)?,
-                ..BatchRecord::default()
-            })),
-            wrong: Vec::new(),
-        };
-        let bytes = RecordBytes {
-            key: record.key.as_deref(),
-            value: record.value.as_deref(),
-            headers: &record.headers,
-        };
-        Ok(filter.matches_record(&row, bytes))
+        let fate = self.recovered.fate(log_offset);
+        records.retain(|record| {
+            let row = MessageRow {
+                place: Location::before(reader.path(), batch.position, batch.size),
+                log_offset,
+                fate,
+                what: RowContent::Record(Box::new(BatchRecord {
+                    topic: name.topic.clone(),
+                    partition: Some(name.partition),
+                    offset: record.offset,
+                    time_ms: Some(record.timestamp),
+                    batch: summary.clone(),
+                    ..BatchRecord::default()
+                })),
+                wrong: Vec::new(),
+            };
+            let bytes = RecordBytes {
+                key: record.key.as_deref(),
+                value: record.value.as_deref(),
+                headers: &record.headers,
+            };
+            filter.matches_record(&row, bytes)
+        });
+        Ok(())
     }
 
     /// Writes one record as a line of JSON, and counts it in the summary. A record that cannot be

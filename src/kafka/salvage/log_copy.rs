@@ -124,13 +124,14 @@ impl LogReplica for PartitionReplica {
         let runs = scan_known_offsets(&self.segments, self.read_mode, &mut drop)?.into_iter();
         Ok(Box::new(
             runs.flat_map(|run| run.ranges(&self.segments, self.read_mode))
-                .map(|range| range.map(to_log_item)),
+                .map(|range| range.map(to_entry_or_damage)),
         ))
     }
 
     /// Returns the edits that copy the batches missing in `gap` from the replica `source`. The
     /// offset and time indexes of each changed segment are deleted, which makes startup rebuild all
-    /// three indexes. Returns `None` if the batches do not fit into this node's segments.
+    /// three indexes. Returns `None` if the batches do not fit into this node's segments, or if
+    /// `source` lacks one of their files.
     fn edits_to_fill_gap(
         &self,
         gap: &LogGap,
@@ -147,32 +148,33 @@ impl LogReplica for PartitionReplica {
                 .next
                 .as_ref()
                 .filter(|next| next.place.file == segment.path);
-            match next_in_segment {
-                Some(next) if !fits_before(gap, end, next) => return Ok(None),
-                // No intact batch follows in this segment, so the bytes after the copy are damage.
-                None if segment.file.size() > end => edits.push(Edit::Truncate {
+            if next_in_segment.is_some_and(|next| !fits_before(gap, end, next)) {
+                return Ok(None);
+            }
+            // If no intact batch follows in this segment, the bytes after the copy are damage.
+            if next_in_segment.is_none() && segment.file.size() > end {
+                edits.push(Edit::Truncate {
                     path: segment.path.clone(),
                     length: end,
-                }),
-                _ => {}
+                });
             }
             edits.push(Edit::Write {
                 path: segment.path.clone(),
                 offset: write.position,
                 bytes: HexBytes(write.bytes),
             });
-            for extension in [layout::INDEX, layout::TIME_INDEX] {
-                let index = layout::segment_file_path(
-                    &segment.path.parent(),
-                    segment.base,
-                    extension,
-                    layout::NO_SUFFIX,
-                );
-                edits.push(Edit::delete(index));
-            }
+            edits.extend(index_paths(segment).map(Edit::delete));
         }
         Ok(Some(edits))
     }
+}
+
+/// Returns the paths of a segment's offset index and time index.
+fn index_paths(segment: &InputSegment) -> [StorePath; 2] {
+    let dir = segment.path.parent();
+    [layout::INDEX, layout::TIME_INDEX].map(|extension| {
+        layout::segment_file_path(&dir, segment.base, extension, layout::NO_SUFFIX)
+    })
 }
 
 /// Batches from another replica, and the position in a segment where they belong.
@@ -245,7 +247,7 @@ fn location_end(place: &Location) -> u64 {
 
 /// Converts a range of offsets to the form in which replicas are compared. A range counts as
 /// damage unless an intact batch states its offsets. A field that the header lacks counts as 0.
-fn to_log_item(range: KnownOffsetRange) -> LogEntryOrDamage {
+fn to_entry_or_damage(range: KnownOffsetRange) -> LogEntryOrDamage {
     let OffsetEvidence::Batch(path, batch) = &range.evidence else {
         return LogEntryOrDamage::Damage;
     };

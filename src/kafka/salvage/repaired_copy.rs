@@ -36,7 +36,7 @@ pub(super) fn copy_layout<'s>(
     };
     let configured = ConfiguredDirectories::from_options(options);
     let mut settings = match &configured {
-        Some(configured) => configured.new_log_dirs(&directories, input_path),
+        Some(configured) => configured.log_dirs_changes(&directories, input_path),
         None => inferred_log_dirs(store, &directories)?,
     };
     if let Some(metadata_index) = copied_metadata_directory(&directories, configured, input_path) {
@@ -84,17 +84,15 @@ fn divide_steps<'s>(store: &'s Store, plan: &Plan) -> Result<Vec<PlannedDirector
     let steps: Vec<Edit> = plan.steps().cloned().collect();
     // A renamed file or folder stays in its directory, where its new name does not exist yet.
     let mut owners_after_rename: BTreeMap<StorePath, usize> = BTreeMap::new();
-    // Only a step on a shared file needs the repaired store, so it is built on first use.
     let mut repaired_store: Option<Store> = None;
     for step in &steps {
         let Some(path) = step.path() else { continue };
         let top_name = top_level_name(path);
-        // Each directory has its own version of these files, which the joined store shows as one.
-        let is_checkpoint = CHECKPOINTS.contains(&top_name.as_str());
-        if is_checkpoint || top_name.as_str() == layout::CLEAN_SHUTDOWN_FILE {
-            let repaired = match &repaired_store {
+        if is_shared_file(&top_name) {
+            // Only these steps need the repaired store, so it is built on first use.
+            let repaired = match &mut repaired_store {
                 Some(repaired) => repaired,
-                None => &*repaired_store.insert(edit::apply(store, &steps)?),
+                slot => slot.insert(edit::apply(store, &steps)?),
             };
             add_shared_file_steps(&mut directories, repaired, path)?;
             continue;
@@ -112,6 +110,20 @@ fn divide_steps<'s>(store: &'s Store, plan: &Plan) -> Result<Vec<PlannedDirector
     }
     mark_directories_to_copy(&mut directories);
     Ok(directories)
+}
+
+/// Returns true for a file of which each directory has its own version, and which the joined store
+/// shows as one.
+fn is_shared_file(name: &StorePath) -> bool {
+    CHECKPOINTS.contains(&name.as_str()) || name.as_str() == layout::CLEAN_SHUTDOWN_FILE
+}
+
+fn copied_indexes(directories: &[PlannedDirectory<'_>]) -> Vec<usize> {
+    directories
+        .iter()
+        .enumerate()
+        .filter_map(|(index, directory)| directory.is_copied.then_some(index))
+        .collect()
 }
 
 /// Marks the directories that have steps. A plan that changes only settings copies all of them, so
@@ -150,21 +162,21 @@ fn shared_file_step(
 ) -> Result<Option<Edit>, ReadError> {
     let has_own_file = directory.get(path).is_some();
     let delete_own_file = || has_own_file.then(|| Edit::delete(path.clone()));
+    let own_checkpoint = read_offset_checkpoint(directory, path);
     let Some(file) = repaired.get(path) else {
         // The joined store also lacks a checkpoint that has no entries.
-        let is_empty =
-            read_offset_checkpoint(directory, path).is_some_and(|entries| entries.is_empty());
+        let is_empty = own_checkpoint.is_some_and(|entries| entries.is_empty());
         if is_empty && CHECKPOINTS.contains(&path.as_str()) {
             return Ok(None);
         }
         return Ok(delete_own_file());
     };
-    let own_entries_in = |store: &Store| {
-        read_offset_checkpoint(store, path).map(|entries| entries_of(directory, entries))
-    };
-    match (own_entries_in(directory), own_entries_in(repaired)) {
+    let old_entries = own_checkpoint.map(|entries| entries_of(directory, entries));
+    let new_entries =
+        read_offset_checkpoint(repaired, path).map(|entries| entries_of(directory, entries));
+    match (old_entries, new_entries) {
         (Some(old), Some(new)) if old == new => Ok(None),
-        // The directory's own file is missing or corrupt, and it needs no entries.
+        // The directory's own file cannot be read as a checkpoint, and it needs no entries.
         (None, Some(new)) if new.is_empty() => Ok(delete_own_file()),
         // A directory that only holds the metadata log gets no new file.
         _ if !has_own_file && !is_log_dir(directory) => Ok(None),
@@ -246,25 +258,23 @@ fn inferred_log_dirs(
     store: &Store,
     directories: &[PlannedDirectory<'_>],
 ) -> Result<Vec<PathSetting>, ReadError> {
-    let all = || directories.iter().enumerate();
-    let data = || all().filter(|(_, directory)| is_log_dir(directory.files));
-    let mut replaced: Vec<usize> = all()
-        .filter_map(|(index, directory)| directory.is_copied.then_some(index))
+    let copied = copied_indexes(directories);
+    let log_dirs: Vec<usize> = directories
+        .iter()
+        .enumerate()
+        .filter_map(|(index, directory)| is_log_dir(directory.files).then_some(index))
         .collect();
-    let mut settings = Vec::new();
-    if data().next().is_some()
-        && data().all(|(_, directory)| directory.is_copied)
-        && has_every_assigned_partition(store)?
-    {
-        settings.push(PathSetting::Value {
-            name: LOG_DIRS.to_owned(),
-            entries: data().map(|(index, _)| copy_of(index)).collect(),
-            is_inferred: true,
-        });
-        replaced.clear();
+    let is_complete = !log_dirs.is_empty()
+        && log_dirs.iter().all(|index| copied.contains(index))
+        && has_every_assigned_partition(store)?;
+    if !is_complete {
+        return Ok(copied.into_iter().map(replace_entry).collect());
     }
-    settings.extend(replaced.into_iter().map(replace_entry));
-    Ok(settings)
+    Ok(vec![PathSetting::Value {
+        name: LOG_DIRS.to_owned(),
+        entries: log_dirs.into_iter().map(copy_of).collect(),
+        is_inferred: true,
+    }])
 }
 
 /// Returns true if the store has, or once had, every partition that the metadata log assigns to
@@ -332,17 +342,13 @@ impl<'r> ConfiguredDirectories<'r> {
     /// Returns the change to `log.dirs` that replaces each copied directory and keeps the others.
     /// If a copied directory matches no configured path, it returns one replacement per directory
     /// instead.
-    fn new_log_dirs(
+    fn log_dirs_changes(
         &self,
         directories: &[PlannedDirectory<'_>],
         input_path: Option<&str>,
     ) -> Vec<PathSetting> {
         let matched = self.match_directories(directories, input_path);
-        let copied: Vec<usize> = directories
-            .iter()
-            .enumerate()
-            .filter_map(|(index, directory)| directory.is_copied.then_some(index))
-            .collect();
+        let copied = copied_indexes(directories);
         if !copied.iter().all(|index| matched.contains(&Some(*index))) {
             return copied.into_iter().map(replace_entry).collect();
         }

@@ -102,14 +102,14 @@ pub(super) fn earlier_truncation_findings(
         findings.extend(deleted_segments_finding(store, dir, read_mode)?);
         epochs.insert(dir.as_str(), LeaderEpochs::read(store, dir)?);
     }
-    findings.extend(commits_past_truncations(store, options, &epochs)?);
+    findings.extend(reused_offset_findings(store, options, &epochs)?);
     findings.truncate(MAX_LISTED);
     Ok(findings)
 }
 
 /// Reports each partition in which a group committed an offset that was later truncated and
 /// assigned again. The module's documentation describes the evidence.
-fn commits_past_truncations(
+fn reused_offset_findings(
     store: &Store,
     options: &RecoveryOptions,
     epochs: &BTreeMap<&str, LeaderEpochs>,
@@ -122,14 +122,13 @@ fn commits_past_truncations(
         previous_commits: BTreeMap::new(),
         evidence: BTreeMap::new(),
     };
-    for_each_offset_commit(
-        store,
-        options,
-        &mut |commit| match epochs.get(commit.partition.as_str()) {
-            Some(partition_epochs) => search.add_commit(commit, partition_epochs),
-            None => Ok(()),
-        },
-    )?;
+    for_each_offset_commit(store, options, &mut |commit| {
+        // A group also commits offsets for partitions that are not on this node.
+        let Some(partition_epochs) = epochs.get(commit.partition.as_str()) else {
+            return Ok(());
+        };
+        search.add_commit(commit, partition_epochs)
+    })?;
     Ok(search
         .evidence
         .into_iter()
@@ -175,13 +174,14 @@ impl TruncationSearch<'_> {
             {
                 self.add_evidence(commit, end, current);
             }
-        } else if let Some(previous) = previous
+            return Ok(());
+        }
+        // With a single epoch, the only sign is a committed offset that went back.
+        if let Some(previous) = previous
             && previous.offset > offset
+            && let Some(end) = self.first_offset_rewritten_after(previous, &commit.partition)?
         {
-            // With a single epoch, the only sign is a committed offset that went back.
-            if let Some(end) = self.first_offset_rewritten_after(previous, &commit.partition)? {
-                self.add_evidence(commit, end, previous);
-            }
+            self.add_evidence(commit, end, previous);
         }
         Ok(())
     }
@@ -342,7 +342,7 @@ fn for_each_offset_commit(
             if batch.is_control() || none_if_thrown(batches.ensure_valid(&batch))?.is_none() {
                 continue;
             }
-            // The coordinator is this partition's leader, so it ends with the batch's epoch.
+            // The coordinator is this partition's leader, so a newer epoch means a new coordinator.
             let is_from_earlier_coordinator = batch
                 .header
                 .leader_epoch()

@@ -90,8 +90,8 @@ fn partition_dir(message: &SimulatedMessageSpec) -> StorePath {
     StorePath::new(&format!("{}-{}", message.topic, message.queue))
 }
 
-/// Appends a batch to the partition's last segment. Returns the new store and the new log end
-/// offset, or `None` if the batch cannot be encoded.
+/// Appends a batch to the partition's last segment, which is created if there is none. Returns the
+/// new store and the new log end offset, or `None` if the batch cannot be encoded.
 fn append_batch(
     store: &Store,
     message: &SimulatedMessageSpec,
