@@ -37,7 +37,8 @@ pub enum OutcomeChunk {
 
 impl OutcomeChunk {
     /// Sends a recovery result in chunks. The result without its lists ([`Self::Head`]) comes
-    /// first, and the data for the store diagram comes before the recovery steps.
+    /// first, and the data for the store diagram comes before the recovery steps. The steps are
+    /// sent without the broker's log lines.
     pub fn split(outcome: &Outcome, send: &mut dyn FnMut(OutcomeChunk)) {
         let mut head = outcome.clone();
         let trace = take(&mut head.trace);

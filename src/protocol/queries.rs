@@ -188,9 +188,11 @@ impl Question {
         }
     }
 
-    /// Returns the stage of the store (before or after recovery) that the question needs. The page
-    /// uses the stage to choose a worker, because only the worker that ran the recovery has the
-    /// recovered files.
+    /// Returns the stage of the store that a worker must have to answer the question.
+    ///
+    /// The page uses the stage to choose a worker. Only the worker that ran the recovery has the
+    /// recovered files, so a question that needs any other state of that worker also returns
+    /// [`StoreSnapshotPoint::AfterReput`].
     pub fn required_snapshot(&self) -> StoreSnapshotPoint {
         match self {
             Self::Records { .. }

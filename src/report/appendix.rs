@@ -248,11 +248,11 @@ fn write_offsets_before_and_after(report: &ReportContext<'_>, document: &mut Doc
         Some(offset) => Sentence::plain(&numbers::offset(offset)),
         None => optional_count_cell(None),
     };
-    let lists_unchanged = report.outcome.partitions.is_empty();
+    let has_partitions = !report.outcome.partitions.is_empty();
     let mut rows = Vec::new();
     for (mark, values) in &report.outcome.marks {
         let is_changed = values.before.is_some() && values.before != values.after;
-        if is_changed || lists_unchanged {
+        if is_changed || !has_partitions {
             rows.push([
                 monospace(&mark.0),
                 value_cell(mark, values.before),

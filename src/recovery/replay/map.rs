@@ -194,7 +194,7 @@ impl StoreStateAtStep {
     }
 
     /// Applies one change to the state. Changes must come in the order of the trace, because they
-    /// refer to files and lanes by index. A change to a file that the state lacks is ignored.
+    /// refer to files and lanes by index. A change to one that the state lacks is ignored.
     pub fn apply(&mut self, change: &Change) {
         match change {
             Change::Wrote { file, to, .. } => {

@@ -57,48 +57,54 @@ enum NumberRole {
 /// The characters after which a number is a standalone value.
 const VALUE_PREFIXES: [char; 5] = ['=', '(', '[', ',', ':'];
 
-/// Matches the rest of one word. In `expected`, `$STORE` matches any text and `#` any number.
-/// `role` applies to a number at the start of `expected`.
-fn word_matches(
-    expected: &str,
-    actual: &str,
-    tolerance: LineMatchTolerance,
-    role: NumberRole,
-) -> bool {
-    let continues_as_name =
-        |expected, actual| word_matches(expected, actual, tolerance, NumberRole::PartOfName);
-    if let Some(after_store) = expected.strip_prefix("$STORE") {
-        let mut suffixes = (0..=actual.len()).filter_map(|start| actual.get(start..));
-        return suffixes.any(|suffix| continues_as_name(after_store, suffix));
-    }
-    let Some(first) = expected.chars().next() else {
-        return actual.is_empty();
-    };
-
-    let number_may_differ = match tolerance {
-        LineMatchTolerance::Exact => false,
-        LineMatchTolerance::Values => role == NumberRole::Value,
-        LineMatchTolerance::Subject => true,
-    };
-    if first == '#' || (first.is_ascii_digit() && number_may_differ) {
-        let after_number = expected.strip_prefix('#').unwrap_or(skip_digits(expected));
-        return actual.starts_with(|c: char| c.is_ascii_digit())
-            && continues_as_name(after_number, skip_digits(actual));
-    }
-
-    let next_role = if VALUE_PREFIXES.contains(&first) {
-        NumberRole::Value
-    } else {
-        NumberRole::PartOfName
-    };
-    match (expected.strip_prefix(first), actual.strip_prefix(first)) {
-        (Some(expected), Some(actual)) => word_matches(expected, actual, tolerance, next_role),
-        _ => false,
+impl LineMatchTolerance {
+    fn allows_other_number(self, role: NumberRole) -> bool {
+        match self {
+            Self::Exact => false,
+            Self::Values => role == NumberRole::Value,
+            Self::Subject => true,
+        }
     }
 }
 
-fn skip_digits(text: &str) -> &str {
-    text.trim_start_matches(|c: char| c.is_ascii_digit())
+/// Matches the rest of one word. In `expected`, `$STORE` matches any text and `#` any number.
+/// `role` applies to a number at the start of `expected`.
+fn word_matches(
+    mut expected: &str,
+    mut actual: &str,
+    tolerance: LineMatchTolerance,
+    mut role: NumberRole,
+) -> bool {
+    while let Some(first) = expected.chars().next() {
+        if let Some(after_store) = expected.strip_prefix("$STORE") {
+            let mut suffixes = (0..=actual.len()).filter_map(|start| actual.get(start..));
+            return suffixes
+                .any(|rest| word_matches(after_store, rest, tolerance, NumberRole::PartOfName));
+        }
+        let remainders = match first {
+            '#' => expected.strip_prefix('#').zip(strip_number(actual)),
+            '0'..='9' if tolerance.allows_other_number(role) => {
+                strip_number(expected).zip(strip_number(actual))
+            }
+            _ => expected.strip_prefix(first).zip(actual.strip_prefix(first)),
+        };
+        let Some(remainders) = remainders else {
+            return false;
+        };
+        (expected, actual) = remainders;
+        role = if VALUE_PREFIXES.contains(&first) {
+            NumberRole::Value
+        } else {
+            NumberRole::PartOfName
+        };
+    }
+    actual.is_empty()
+}
+
+/// Returns `text` without its leading digits, or `None` if it has none.
+fn strip_number(text: &str) -> Option<&str> {
+    let rest = text.trim_start_matches(|c: char| c.is_ascii_digit());
+    (rest.len() < text.len()).then_some(rest)
 }
 
 /// Returns the values of a template's `{name}` placeholders in a log message, or `None` if the

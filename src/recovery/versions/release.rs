@@ -284,6 +284,8 @@ pub struct DetectedVersion<K> {
 
 impl<K: ReleaseRuleSet> DetectedVersion<K> {
     /// Determines the releases that are consistent with the version hints found in the files.
+    /// Where hints contradict each other, a lower bound wins over an upper one. If no hint excludes
+    /// a release, the newest one is assumed.
     pub fn from_hints(mut hints: Vec<VersionHint>) -> Self {
         // Lower bounds come first, because a feature that is present is better evidence than one
         // that is absent.

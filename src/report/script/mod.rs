@@ -71,7 +71,10 @@ pub fn script(
 ) -> Script {
     let no_files = Store::default();
     let layout = CopyLayout::of_one_directory(&no_files, plan);
-    let files = inputs.iter().map(|input| (input.clone(), input.length));
+    let files = inputs.iter().map(|input| ListedFile {
+        input: input.clone(),
+        data_length: input.length,
+    });
     render(plan, as_it_is, store, &layout, &[files.collect()], language)
 }
 
@@ -90,8 +93,9 @@ pub fn script_for_layout(
         let inputs = checksum_files(directory.files, progress)?;
         let mut listing = FileListing::new();
         for (input, (path, file)) in inputs.into_iter().zip(directory.files.files()) {
-            let end = end_of_data(&**file, 0).map_err(|error| error.in_file(path.as_str()))?;
-            listing.push((input, end));
+            let data_length =
+                end_of_data(&**file, 0).map_err(|error| error.in_file(path.as_str()))?;
+            listing.push(ListedFile { input, data_length });
         }
         listings.push(listing);
     }
@@ -100,8 +104,15 @@ pub fn script_for_layout(
     ))
 }
 
-/// The files of a directory, each with its length without trailing zeros.
-type FileListing = Vec<(InputFile, u64)>;
+/// A file that the script copies and verifies.
+struct ListedFile {
+    input: InputFile,
+    /// The length after which the file has only zeros.
+    data_length: u64,
+}
+
+/// The files of one directory.
+type FileListing = Vec<ListedFile>;
 
 /// Renders the script of a plan. `listings` has one element for each copied directory, in the
 /// layout's order. `check`, `unchanged` and `ready` are functions in `prelude.sh`.
@@ -168,7 +179,7 @@ fn contains_user_data(plan: &Plan, layout: &CopyLayout<'_>, listings: &[FileList
         PathSetting::Value { entries, .. } => entries.len() > 1,
         PathSetting::ReplaceEntry { .. } => false,
     };
-    let mut files = listings.iter().flatten().map(|(input, _)| &input.path);
+    let mut files = listings.iter().flatten().map(|file| &file.input.path);
     let mut folders = layout
         .copied()
         .flat_map(|(_, directory)| directory.files.dirs());
@@ -215,21 +226,21 @@ fn append_copy_commands(
     let folders = folders_to_create(directory, listing);
     let files: Vec<_> = listing
         .iter()
-        .filter(|(input, _)| !is_lost_and_found(&input.path))
+        .filter(|file| !is_lost_and_found(&file.input.path))
         .collect();
-    let data_lengths = files.iter().map(|(_, data_length)| *data_length);
+    let data_lengths = files.iter().map(|file| file.data_length);
     let needed_mib = disk_space_mib(folders.len(), data_lengths);
     let name = shell_quote(directory.folder.as_str());
     append_line(text, &format!("\nbegin {name} {needed_mib}"));
     for folder in &folders {
         append_line(text, &format!("folder {}", shell_quote(folder.as_str())));
     }
-    for (input, data_length) in &files {
-        append_file_copy_command(text, input, *data_length);
+    for file in &files {
+        append_file_copy_command(text, file);
     }
     let data_files = files
         .iter()
-        .filter(|(input, _)| !is_configuration(input.path.name()));
+        .filter(|file| !is_configuration(file.input.path.name()));
     append_line(text, &format!("no_more_than {}\n", data_files.count()));
 }
 
@@ -252,7 +263,7 @@ fn folders_to_create(
     let parent = |path: &StorePath| (!path.as_str().is_empty()).then(|| path.parent());
     let ancestors = listing
         .iter()
-        .flat_map(|(input, _)| std::iter::successors(parent(&input.path), parent));
+        .flat_map(|file| std::iter::successors(parent(&file.input.path), parent));
     directory
         .files
         .dirs()
@@ -264,7 +275,8 @@ fn folders_to_create(
 
 /// Adds the command that copies and verifies one file. A name with control characters is also
 /// passed in a printable form.
-fn append_file_copy_command(text: &mut String, input: &InputFile, data_length: u64) {
+fn append_file_copy_command(text: &mut String, file: &ListedFile) {
+    let ListedFile { input, data_length } = file;
     let name = input.path.as_str();
     let _ = write!(
         text,
@@ -292,7 +304,7 @@ fn is_configuration(name: &str) -> bool {
 }
 
 /// Adds commands that print how to start the broker on the copy. Each setting has its own line, to
-/// be pasted into the configuration.
+/// be pasted into the configuration. The plan's caveats and the log lines to expect follow.
 fn append_startup_instructions(
     text: &mut String,
     plan: &Plan,
@@ -327,7 +339,8 @@ fn append_setting(text: &mut String, setting: &str, value: &str) {
     append_say(text, &Sentence::plain(&format!("{setting}={value}")));
 }
 
-/// Adds commands that print the settings that point the broker to the copy.
+/// Adds commands that print the settings that point the broker to the copy. `say` and `replacement`
+/// are functions in `prelude.sh`.
 fn append_path_settings(text: &mut String, layout: &CopyLayout<'_>, language: Language) {
     let mut last_explained = None;
     for setting in &layout.settings {
@@ -399,6 +412,7 @@ fn append_line(text: &mut String, line: &str) {
 /// Appends the shell commands that apply one edit. `folder` and `create` are functions in
 /// `prelude.sh`.
 fn append_edit_commands(text: &mut String, edit: &Edit) {
+    // The prefix keeps a name that begins with `-` from being read as an option.
     let quote = |path: &StorePath| shell_quote(&format!("./{path}"));
     match edit {
         Edit::Delete { path } => {

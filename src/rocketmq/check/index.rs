@@ -82,7 +82,8 @@ struct IndexFile<'s> {
 }
 
 impl<'s> IndexFile<'s> {
-    /// Opens an index file and checks its header. Returns `None` if the file has no entries.
+    /// Opens an index file and checks its header. Returns `None` if the file has no complete header
+    /// or no entries. Both cases are reported, unless the file has no bytes at all.
     fn load(
         path: &StorePath,
         data: &'s dyn ReadAt,
@@ -190,6 +191,15 @@ impl<'s> IndexFile<'s> {
             facts! { path = &self.path, number = number, found = actual, expected = expected },
         );
     }
+
+    /// Returns the hash slot of an entry. The broker never stores a negative hash, so such an entry
+    /// has no slot.
+    fn slot_of(&self, entry: IndexEntry) -> Option<usize> {
+        let hash = u64::try_from(entry.key_hash).ok()?;
+        hash.checked_rem(pos_of(i64::from(self.slot_count)))
+            .map(usize_of)
+    }
+
     /// Returns the position of an entry in the file.
     fn entry_at(&self, number: i64) -> u64 {
         index_file::entry_at(self.slot_count, number)
@@ -338,7 +348,8 @@ impl<'s> IndexChecker<'s> {
         }))
     }
 
-    /// Consumes an entry and checks its link in the hash chain.
+    /// Advances past `entry`, which [`Self::peek`] returned, and makes it the newest of its slot.
+    /// Reports it if it has no slot, or does not link to the slot's previous entry.
     fn consume_entry(
         &mut self,
         context: &mut CheckContext<'_>,
@@ -351,12 +362,8 @@ impl<'s> IndexChecker<'s> {
         let number = self.next_entry;
         self.next_entry = number.saturating_add(1);
         context.totals.entries = context.totals.entries.saturating_add(1);
-        // The broker never stores a negative hash, so such an entry has no slot.
-        let slot = u64::try_from(entry.key_hash)
-            .ok()
-            .and_then(|hash| hash.checked_rem(pos_of(i64::from(file.slot_count))));
-        let newest_in_slot = slot.and_then(|slot| self.newest_by_slot.get_mut(usize_of(slot)));
-        let Some(newest_in_slot) = newest_in_slot else {
+        let slot = file.slot_of(entry);
+        let Some(newest_in_slot) = slot.and_then(|slot| self.newest_by_slot.get_mut(slot)) else {
             let facts = facts! { path = &file.path, number = number };
             let location = file.entry_location(number);
             findings.add(ids::ENTRY_GARBAGE, Severity::Error, location, facts);
@@ -505,18 +512,19 @@ impl<'s> IndexChecker<'s> {
             number = self.next_entry,
             offset = entry.phy_offset,
         };
-        let points_to_current = entry.phy_offset == current.offset;
-        let (id, severity) =
-            if points_to_current && message::is_repair_filler(current.request.sys_flag) {
+        let (id, severity) = if entry.phy_offset == current.offset {
+            // A repair replaces a damaged message with a filler, which lacks that message's keys.
+            if message::is_repair_filler(current.request.sys_flag) {
                 (ids::ENTRY_STAND_IN, Severity::Error)
-            } else if points_to_current {
-                (ids::ENTRY_WRONG_KEY, Severity::Error)
-            } else if entry.phy_offset < self.last_matched_offset {
-                facts.insert("before".into(), self.last_matched_offset.into());
-                (ids::ENTRY_OUT_OF_ORDER, Severity::Warning)
             } else {
-                (ids::ENTRY_DANGLING, Severity::Error)
-            };
+                (ids::ENTRY_WRONG_KEY, Severity::Error)
+            }
+        } else if entry.phy_offset < self.last_matched_offset {
+            facts.insert("before".into(), self.last_matched_offset.into());
+            (ids::ENTRY_OUT_OF_ORDER, Severity::Warning)
+        } else {
+            (ids::ENTRY_DANGLING, Severity::Error)
+        };
         findings.add(id, severity, file.entry_location(self.next_entry), facts);
     }
 
