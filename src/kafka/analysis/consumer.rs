@@ -237,15 +237,16 @@ impl From<BrokerException> for ConsumerError {
 
 /// Reads a partition from its log start offset to its end, as a consumer does. `intact` holds the
 /// offsets of intact batches. A damaged header can claim an arbitrarily large offset, so after many
-/// empty fetches the consumer jumps to the next intact offset.
+/// fetches without progress the consumer jumps to the next intact offset, or stops if there is
+/// none. The offsets that it jumps over count as neither delivered nor blocked.
 pub(crate) fn consume_partition(
     broker: &mut StartupContext<'_>,
     log: &mut ServedPartition,
     intact: &OffsetSet,
 ) -> Result<DeliveredOffsets, ReadError> {
-    const MAX_EMPTY_FETCHES: u32 = 4096;
+    const MAX_STUCK_FETCHES: u32 = 4096;
     let mut consumer = SimulatedConsumer::starting_at(log.start);
-    let mut empty_fetches = 0u32;
+    let mut stuck_fetches = 0u32;
     // Decreasing offsets can send the consumer back, so visited offsets are tracked to avoid a
     // loop.
     let mut visited = OffsetSet::default();
@@ -257,7 +258,7 @@ pub(crate) fn consume_partition(
         }
         // After any progress the consumer fetches again, even if this fetch ended in an error.
         if consumer.next_offset != fetch_offset {
-            empty_fetches = 0;
+            stuck_fetches = 0;
             continue;
         }
         // The consumer is stuck, so it skips the blocked offsets as an operator would.
@@ -265,8 +266,8 @@ pub(crate) fn consume_partition(
         consumer.delivered.blocked.add(fetch_offset, last_blocked);
         visited.add(fetch_offset, last_blocked);
         consumer.next_offset = last_blocked.saturating_add(1);
-        empty_fetches = empty_fetches.saturating_add(1);
-        if empty_fetches > MAX_EMPTY_FETCHES {
+        stuck_fetches = stuck_fetches.saturating_add(1);
+        if stuck_fetches > MAX_STUCK_FETCHES {
             match intact.first_at_or_after(consumer.next_offset) {
                 Some(next) => consumer.next_offset = next,
                 None => break,
@@ -545,7 +546,7 @@ impl SimulatedConsumer {
         self.needs_decompression |= is_compressed(&batch.header);
         let decoded = batches.decode_records_until_error(batch)?;
         // A real consumer decompresses this batch, but it exceeds storescope's limit, so the result
-        // is unknown.
+        // is unknown. The exception for this fault is a read error, which ends the simulation.
         if let Some(fault @ RecordError::TooLarge) = decoded.fault {
             return Err(exception_for_record_error(fault, batches.path(), batch.position).into());
         }

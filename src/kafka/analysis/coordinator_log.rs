@@ -31,6 +31,34 @@ pub(crate) struct TransactionDecision {
 }
 
 impl TransactionDecision {
+    fn ongoing(started_ms: i64) -> Self {
+        Self {
+            partitions: Vec::new(),
+            started_ms,
+            decided_ms: i64::MAX,
+            commit: None,
+            is_complete: false,
+        }
+    }
+
+    /// Applies the next record of this transaction. A record that lists no partitions leaves the
+    /// known ones in place.
+    fn update(&mut self, record: TransactionRecord) {
+        if !record.partitions.is_empty() {
+            self.partitions = record.partitions;
+        }
+        if let TransactionStatus::Prepared { commit } | TransactionStatus::Complete { commit } =
+            record.status
+        {
+            self.commit = Some(commit);
+            self.decided_ms = self.decided_ms.min(record.updated_ms);
+        }
+        self.is_complete = matches!(
+            record.status,
+            TransactionStatus::Complete { .. } | TransactionStatus::Idle
+        );
+    }
+
     /// Returns true if the transaction includes the partition.
     pub fn includes_partition(&self, name: &PartitionDirName) -> bool {
         self.partitions
@@ -80,10 +108,9 @@ impl<'s> TransactionCoordinatorLog<'s> {
     /// Returns the coordinator's record of the transaction that contains a batch with the timestamp
     /// `time_ms`.
     ///
-    /// The transaction is looked up by two times. `time_ms` counts only if it falls within a
-    /// transaction, because producers may set any timestamp. `previous_marker_ms` is the time of
-    /// the producer's last marker before the batch, and counts only if the coordinator's log goes
-    /// back that far. Returns `None` if the two lookups disagree on commit or abort.
+    /// The transaction is looked up both by `time_ms` and by `previous_marker_ms`, the time of the
+    /// producer's last marker before the batch. Returns `None` if neither lookup finds it, or if
+    /// they disagree on the outcome.
     pub fn find(
         &self,
         producer: i64,
@@ -92,25 +119,43 @@ impl<'s> TransactionCoordinatorLog<'s> {
         previous_marker_ms: Option<i64>,
     ) -> Result<Option<&TransactionDecision>, ReadError> {
         let transactions = self.transactions_of(producer)?.unwrap_or_default();
-        let in_partition = || {
-            transactions
-                .iter()
-                .filter(|decision| decision.includes_partition(partition))
-        };
-        let by_time = in_partition()
-            .find(|decision| decision.decided_ms >= time_ms)
-            .filter(|decision| decision.was_ongoing_at(time_ms));
-        let by_marker = match previous_marker_ms {
-            Some(marker_ms) if in_partition().any(|decision| decision.decided_ms <= marker_ms) => {
-                in_partition().find(|decision| decision.decided_ms > marker_ms)
-            }
-            _ => None,
-        };
+        let in_partition = transactions
+            .iter()
+            .filter(|decision| decision.includes_partition(partition));
+        let by_time = transaction_ongoing_at(in_partition.clone(), time_ms);
+        let by_marker = previous_marker_ms
+            .and_then(|marker_ms| transaction_after_marker(in_partition, marker_ms));
         Ok(match (by_time, by_marker) {
             (Some(by_time), Some(by_marker)) if by_time.commit != by_marker.commit => None,
             _ => by_time.or(by_marker),
         })
     }
+}
+
+/// Returns the first transaction that was not decided before `time_ms`, if it was ongoing then.
+/// Producers may set any timestamp, so one outside that transaction proves nothing.
+fn transaction_ongoing_at<'t>(
+    mut transactions: impl Iterator<Item = &'t TransactionDecision>,
+    time_ms: i64,
+) -> Option<&'t TransactionDecision> {
+    transactions
+        .find(|decision| decision.decided_ms >= time_ms)
+        .filter(|decision| decision.was_ongoing_at(time_ms))
+}
+
+/// Returns the first transaction that was still undecided at `marker_ms`. Returns `None` if the
+/// coordinator's log does not go back that far, because it may then lack the transaction.
+fn transaction_after_marker<'t>(
+    mut transactions: impl Iterator<Item = &'t TransactionDecision> + Clone,
+    marker_ms: i64,
+) -> Option<&'t TransactionDecision> {
+    let reaches_marker = transactions
+        .clone()
+        .any(|decision| decision.decided_ms <= marker_ms);
+    if !reaches_marker {
+        return None;
+    }
+    transactions.find(|decision| decision.decided_ms > marker_ms)
 }
 
 /// Returns the transactions of each producer, from the intact batches of `__transaction_state`.
@@ -154,33 +199,16 @@ fn apply_transaction_state_record(
     decisions: &mut Vec<TransactionDecision>,
     record: TransactionRecord,
 ) {
-    // All records of one transaction have the same start time. If an incomplete transaction is
-    // followed by a record with another start time, the records that completed it are lost.
+    // All records of one transaction have the same start time.
     let current =
         decisions.pop_if(|last| !last.is_complete && last.started_ms == record.started_ms);
+    // A producer has one transaction at a time, so the previous one has ended by now, even if the
+    // records that completed it are lost.
     if let Some(previous) = decisions.last_mut() {
         previous.is_complete = true;
         previous.decided_ms = previous.decided_ms.min(record.updated_ms);
     }
-    let mut decision = current.unwrap_or(TransactionDecision {
-        partitions: Vec::new(),
-        started_ms: record.started_ms,
-        decided_ms: i64::MAX,
-        commit: None,
-        is_complete: false,
-    });
-    if !record.partitions.is_empty() {
-        decision.partitions = record.partitions;
-    }
-    if let TransactionStatus::Prepared { commit } | TransactionStatus::Complete { commit } =
-        record.status
-    {
-        decision.commit = Some(commit);
-        decision.decided_ms = decision.decided_ms.min(record.updated_ms);
-    }
-    decision.is_complete = matches!(
-        record.status,
-        TransactionStatus::Complete { .. } | TransactionStatus::Idle
-    );
+    let mut decision = current.unwrap_or_else(|| TransactionDecision::ongoing(record.started_ms));
+    decision.update(record);
     decisions.push(decision);
 }

@@ -25,9 +25,9 @@ pub(crate) fn hanging_transaction_findings(
     partitions: &[ServedPartition],
     fates: &[PartitionFate],
 ) -> Result<Vec<Finding>, ReadError> {
-    let log_before = TransactionCoordinatorLog::new(original);
+    let coordinator_before = TransactionCoordinatorLog::new(original);
     let served = without_stray_only_copies(recovered, partitions);
-    let log_after = TransactionCoordinatorLog::new(&served);
+    let coordinator_after = TransactionCoordinatorLog::new(&served);
     let mut findings = Vec::new();
     for log in partitions {
         if log.open_transactions.is_empty()
@@ -37,7 +37,7 @@ pub(crate) fn hanging_transaction_findings(
             continue;
         }
         for transaction in &log.open_transactions {
-            if is_transaction_hanging(transaction, log, &log_before, &log_after)? {
+            if is_transaction_hanging(transaction, log, &coordinator_before, &coordinator_after)? {
                 findings.push(hanging_transaction_finding(transaction, log));
             }
         }
@@ -70,6 +70,8 @@ fn is_missing_marker_conclusive(log: &ServedPartition, fates: &[PartitionFate]) 
     }
 }
 
+/// Returns true if the coordinator will write no marker for `open`. `before` and `after` are its
+/// log in the input and after startup.
 fn is_transaction_hanging(
     open: &OpenTransaction,
     log: &ServedPartition,

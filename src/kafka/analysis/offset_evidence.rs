@@ -143,6 +143,7 @@ pub(crate) struct DestroyedRange {
 }
 
 /// What the segments of a partition show to have existed.
+#[derive(Default)]
 pub(crate) struct ScannedOffsets {
     /// The known offsets, in log order.
     pub runs: Vec<ConsecutiveBatches>,
@@ -154,7 +155,7 @@ pub(crate) struct ScannedOffsets {
 struct OffsetScanner {
     runs: Vec<ConsecutiveBatches>,
     /// The next expected offset.
-    expected_offset: Option<i64>,
+    expected_offset: i64,
     /// True if data may be missing since the last intact batch.
     may_have_gap: bool,
     /// The most recent damaged bytes of this segment, unless an intact batch has followed them.
@@ -186,7 +187,13 @@ pub(crate) fn scan_offsets(
     read_mode: SegmentReadMode,
     read: &mut dyn FnMut(u64),
 ) -> Result<ScannedOffsets, ReadError> {
-    let mut scanner = OffsetScanner::default();
+    let Some(first_segment) = segments.first() else {
+        return Ok(ScannedOffsets::default());
+    };
+    let mut scanner = OffsetScanner {
+        expected_offset: first_segment.base,
+        ..OffsetScanner::default()
+    };
     for (number, segment) in segments.iter().enumerate() {
         let next_segment = segments.get(number.saturating_add(1));
         scanner.next_segment_base = next_segment.map(|segment| segment.base);
@@ -330,14 +337,14 @@ impl OffsetScanner {
                 continue;
             };
             position = intact.batch.end();
-            let expected = self.expected_offset.unwrap_or(*base);
-            if intact.base == expected {
+            if intact.base == self.expected_offset {
                 self.add_intact_batch(path, intact);
-            } else if intact.batch.is_filler_before(expected) {
+            } else if intact.batch.is_filler_before(self.expected_offset) {
+                // This filler from a repair has no offset of its own, so it is not recorded.
                 self.follows_repair = true;
             } else {
                 let following_base = readers.base_offset_at(position)?.or(self.next_segment_base);
-                self.add_batch_with_unexpected_offset(path, intact, expected, following_base);
+                self.add_batch_with_unexpected_offset(path, intact, following_base);
             }
         }
         // The broker trims a segment when it starts the next one, so zeros at the end of an older
@@ -360,9 +367,10 @@ impl OffsetScanner {
     }
 
     /// Advances the expected offset to `offset`. Skipped offsets are recorded as a gap if damage or
-    /// a missing file can explain them.
+    /// a missing file can explain them, and are attributed to any unexplained bytes. Offsets that
+    /// are skipped between intact batches mark the log as compacted.
     fn advance_to(&mut self, offset: i64) {
-        let expected = *self.expected_offset.get_or_insert(offset);
+        let expected = self.expected_offset;
         if offset <= expected {
             return;
         }
@@ -388,16 +396,14 @@ impl OffsetScanner {
         }
         // Only compaction or a repair leaves a gap between adjacent intact batches.
         self.is_compacted |= !self.may_have_gap && !self.follows_repair;
-        self.expected_offset = Some(offset);
+        self.expected_offset = offset;
     }
 
     fn add_intact_batch(&mut self, path: &StorePath, intact: IntactBatch) {
         self.follows_repair = intact.batch.is_written_by_repair();
         self.is_compacted |= intact.batch.is_compacted() && !self.follows_repair;
         self.unexplained_bytes = None;
-        self.expected_offset = self
-            .expected_offset
-            .max(Some(intact.last.saturating_add(1)));
+        self.expected_offset = self.expected_offset.max(intact.last.saturating_add(1));
         self.may_have_gap = false;
         self.last_damage = None;
         match self.runs.last_mut() {
@@ -415,14 +421,15 @@ impl OffsetScanner {
 
     /// Handles an intact batch with an unexpected base offset, a field that the checksum does not
     /// cover. An out-of-order batch is assigned the offsets that its neighbours leave unused, if
-    /// their count matches exactly.
+    /// their count matches exactly. `following_base` is the base offset of the intact batch
+    /// directly after it, or else of the next segment.
     fn add_batch_with_unexpected_offset(
         &mut self,
         path: &StorePath,
         intact: IntactBatch,
-        expected: i64,
         following_base: Option<i64>,
     ) {
+        let expected = self.expected_offset;
         let is_in_order =
             intact.base >= expected && following_base.is_none_or(|base| base > intact.last);
         if is_in_order {
@@ -439,7 +446,7 @@ impl OffsetScanner {
                     last: following_base.saturating_sub(1),
                     evidence: OffsetEvidence::Neighbours(path.clone(), intact.batch),
                 });
-                self.expected_offset = Some(following_base);
+                self.expected_offset = following_base;
                 return;
             }
             // The neighbours leave more offsets unused than the batch has, as in a compacted log.
@@ -459,8 +466,8 @@ impl OffsetScanner {
         readers: &mut SegmentReaders<'_>,
         position: u64,
     ) -> Result<u64, ReadError> {
-        let InputSegment { base, path, file } = readers.segment;
-        let expected = self.expected_offset.unwrap_or(*base);
+        let InputSegment { path, file, .. } = readers.segment;
+        let expected = self.expected_offset;
         let header = readers.header_at(position)?;
         let damage_end = match &header {
             Some(header) if readers.is_length_trusted(header)? => header.end(),
@@ -489,7 +496,7 @@ impl OffsetScanner {
                 last,
                 evidence: OffsetEvidence::Header(damaged),
             });
-            self.expected_offset = Some(last.saturating_add(1));
+            self.expected_offset = last.saturating_add(1);
         }
         Ok(damage_end)
     }

@@ -17,7 +17,7 @@ use crate::sort::CollectBTree;
 use crate::store::StorePath;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Returns the findings about missing files for all loaded partitions.
+/// Returns the findings about missing files for all partitions that startup tried to load.
 pub(crate) fn missing_file_findings(broker: &StartupContext<'_>) -> Vec<Finding> {
     let first_unstable_offsets: BTreeMap<&StorePath, i64> = broker
         .logs
@@ -72,6 +72,7 @@ struct PartitionFiles<'b, 's> {
 }
 
 impl<'b, 's> PartitionFiles<'b, 's> {
+    /// Returns `None` if `dir` is not a partition, is marked for deletion, or has no segment.
     fn new(broker: &'b StartupContext<'s>, dir: &'b StorePath) -> Option<Self> {
         let name = layout::parse_dir_name(dir.as_str(), &layout::DirSuffix::ALL);
         let name = name.filter(|name| name.mark != layout::DirSuffix::Delete)?;

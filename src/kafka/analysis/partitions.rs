@@ -14,6 +14,7 @@ use crate::kafka::release::Release;
 use crate::kafka::startup::StartupContext;
 use crate::kafka::startup::batches;
 use crate::kafka::startup::load_log::PartitionLog;
+use crate::kafka::startup::log_dir::parse_offset_checkpoint;
 use crate::kafka::startup::observations::CheckpointOffsets;
 use crate::kafka::startup::observations::{LoadFailure, PartitionLoadOutcome};
 use crate::recovery::result::outcome::BeforeAfter;
@@ -42,7 +43,9 @@ impl StartupContext<'_> {
             .collect_btree();
         let logs = self.loaded_logs();
         // A malformed checkpoint gives no offsets. `corrupt_late_checkpoint_findings` reports it.
-        let high_watermarks = self.late_checkpoint(layout::REPLICATION_OFFSETS).flatten();
+        let high_watermarks = self
+            .read_late_checkpoint(layout::REPLICATION_OFFSETS)
+            .and_then(|bytes| parse_offset_checkpoint(&bytes, &self.policy).ok());
         let folders: BTreeSet<&StorePath> = totals
             .by_partition
             .keys()
@@ -112,7 +115,7 @@ impl StartupContext<'_> {
             },
             log_end: BeforeAfter {
                 // The log once reached to the last intact batch in the truncated data.
-                before: log.map(|log| totals.readable_end.unwrap_or(i64::MIN).max(log.log_end)),
+                before: log.map(|log| totals.readable_end.unwrap_or(log.log_end).max(log.log_end)),
                 after: log.map(|log| log.log_end),
             },
             // A load that recorded no step has an empty range.
@@ -146,12 +149,16 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Returns the entries of a checkpoint that the broker reads only after loading: `None` if the
-    /// file is absent or cannot be read, and `Some(None)` if it is malformed.
-    fn late_checkpoint(&self, name: &str) -> Option<Option<CheckpointOffsets>> {
+    /// Returns the bytes of a checkpoint that the broker reads only after loading, or `None` if the
+    /// file is absent or cannot be read.
+    fn read_late_checkpoint(&self, name: &str) -> Option<Vec<u8>> {
         let file = self.store.get(&StorePath::new(name))?;
-        let bytes = batches::read_small_file(&**file).ok()?;
-        Some(crate::kafka::startup::log_dir::parse_offset_checkpoint(&bytes, &self.policy).ok())
+        batches::read_small_file(&**file).ok()
+    }
+
+    fn is_late_checkpoint_malformed(&self, name: &str) -> bool {
+        self.read_late_checkpoint(name)
+            .is_some_and(|bytes| parse_offset_checkpoint(&bytes, &self.policy).is_err())
     }
 
     /// Reports the malformed checkpoints that the broker reads after loading, in a full log
@@ -176,7 +183,7 @@ impl StartupContext<'_> {
         LATE_CHECKPOINTS
             .into_iter()
             .filter(|(_, name)| !(is_cleaner_off && *name == layout::CLEANER_OFFSETS))
-            .filter(|(_, name)| self.late_checkpoint(name) == Some(None))
+            .filter(|(_, name)| self.is_late_checkpoint_malformed(name))
             .map(|(id, name)| {
                 let place = Location::whole(&StorePath::new(name), 0);
                 Finding::startup_blocker(id, Some(place), facts! {})

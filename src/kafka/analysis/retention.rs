@@ -58,7 +58,7 @@ struct RetentionDeletionTotals {
     partitions: usize,
     segments: usize,
     bytes: u64,
-    /// The timestamp of the newest deleted record.
+    /// The timestamp of the newest deleted record, or 0 if none is known.
     newest_timestamp: i64,
     /// The first partition that loses all its records because the entire broker was idle for
     /// longer than the partition's retention time.
@@ -66,7 +66,8 @@ struct RetentionDeletionTotals {
     first_partition: Option<StorePath>,
 }
 
-/// Returns the files that retention deletes if it runs at `now_ms`, in Unix milliseconds.
+/// Returns the files that retention deletes if it runs at `now_ms`, in Unix milliseconds, and a
+/// finding that totals them. The forecast is empty if the broker has not loaded its logs.
 pub(crate) fn predict_retention_deletions(
     original: &Store,
     recovery: &RecoveryResult,
@@ -81,17 +82,14 @@ pub(crate) fn predict_retention_deletions(
     let partitions = loaded.partitions.iter().filter(|log| {
         !log.is_stray && !matches!(log.name.mark, DirSuffix::Delete | DirSuffix::Stray)
     });
-    let idle_ms = idle_time_ms(&mut broker, partitions.clone(), now_ms);
+    let idle_ms = last_write_timestamp(&mut broker, partitions.clone())
+        .map(|last_write| now_ms.saturating_sub(last_write));
     let mut totals = RetentionDeletionTotals::default();
     for partition in partitions {
         let retention = loaded.settings.retention(&partition.name.topic);
         let expired = expired_segments(&mut broker, partition, retention, now_ms);
-        let outlasted_retention = retention
-            .max_age_ms()
-            .zip(idle_ms)
-            .is_some_and(|(max_age_ms, idle_ms)| idle_ms > max_age_ms);
-        let mut kept = partition.segments.values().skip(expired.len());
-        let is_emptied_by_idling = outlasted_retention && kept.all(|segment| segment.size == 0);
+        let is_emptied_by_idling =
+            exceeds_retention_time(idle_ms, retention) && loses_all_records(partition, &expired);
         totals.add_partition(&mut broker, partition, &expired, is_emptied_by_idling);
         for segment in expired {
             forecast
@@ -106,17 +104,28 @@ pub(crate) fn predict_retention_deletions(
     forecast
 }
 
-/// Returns the time since the newest record of these partitions, if any has a timestamp.
-fn idle_time_ms<'p>(
+/// Returns true if the broker is known to have been idle for longer than the retention time.
+fn exceeds_retention_time(idle_ms: Option<i64>, retention: Retention) -> bool {
+    idle_ms
+        .zip(retention.max_age_ms())
+        .is_some_and(|(idle_ms, max_age_ms)| idle_ms > max_age_ms)
+}
+
+/// Returns true if only empty segments follow `expired`, the oldest segments of `partition`.
+fn loses_all_records(partition: &ServedPartition, expired: &[ExpiredSegment<'_>]) -> bool {
+    let mut kept = partition.segments.values().skip(expired.len());
+    kept.all(|segment| segment.size == 0)
+}
+
+/// Returns the newest record timestamp in the last non-empty segments of these partitions.
+fn last_write_timestamp<'p>(
     broker: &mut StartupContext<'_>,
     partitions: impl Iterator<Item = &'p ServedPartition>,
-    now_ms: i64,
 ) -> Option<i64> {
     partitions
         .filter_map(|log| log.segments.values().rfind(|segment| segment.size > 0))
         .filter_map(|segment| newest_record_timestamp(broker, segment))
         .max()
-        .map(|newest| now_ms.saturating_sub(newest))
 }
 
 /// Returns the broker's memory and its files directly after loading.
@@ -220,23 +229,24 @@ impl RetentionDeletionTotals {
         expired: &[ExpiredSegment<'_>],
         is_emptied_by_idling: bool,
     ) {
-        // Segments before the log start offset are already invisible to consumers, so they are not
-        // counted.
-        let visible: Vec<&LogSegment> = expired
+        // Segments that are deleted only because they precede the log start offset are not
+        // counted, since consumers already cannot read them.
+        let counted: Vec<&LogSegment> = expired
             .iter()
             .filter(|expired| expired.reason != DeletionReason::Useless)
             .map(|expired| expired.segment)
             .collect();
-        let Some(newest) = visible.last() else {
+        let Some(newest) = counted.last() else {
             return;
         };
         self.partitions = self.partitions.saturating_add(1);
-        self.segments = self.segments.saturating_add(visible.len());
-        for segment in &visible {
+        self.segments = self.segments.saturating_add(counted.len());
+        for segment in &counted {
             self.bytes = self.bytes.saturating_add(segment.size);
         }
-        let newest_timestamp = largest_timestamp(broker, newest).unwrap_or(0);
-        self.newest_timestamp = self.newest_timestamp.max(newest_timestamp);
+        if let Some(timestamp) = largest_timestamp(broker, newest) {
+            self.newest_timestamp = self.newest_timestamp.max(timestamp);
+        }
         self.first_partition
             .get_or_insert_with(|| partition.dir.clone());
         if is_emptied_by_idling {
@@ -274,17 +284,11 @@ pub(crate) fn newest_user_record_time(original: &Store, started: &RecoveryResult
     let loaded = started.memory.downcast_ref::<LoadedBroker>()?;
     let progress = &mut |_| {};
     let mut broker = loaded.context_for_reading(original, &started.stages.first()?.after, progress);
-    let partitions = loaded.partitions.iter();
-    partitions
-        .filter(|partition| !layout::INTERNAL_TOPICS.contains(&partition.name.topic.as_str()))
-        .filter_map(|partition| {
-            partition
-                .segments
-                .values()
-                .rfind(|segment| segment.size > 0)
-        })
-        .filter_map(|segment| newest_record_timestamp(&mut broker, segment))
-        .max()
+    let user_partitions = loaded
+        .partitions
+        .iter()
+        .filter(|partition| !layout::INTERNAL_TOPICS.contains(&partition.name.topic.as_str()));
+    last_write_timestamp(&mut broker, user_partitions)
 }
 
 /// Returns the topics in the log cleaner's checkpoint. With ZooKeeper, nothing else in the

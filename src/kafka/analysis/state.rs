@@ -324,7 +324,7 @@ impl StartupContext<'_> {
         let segments: Vec<Value> = log
             .segments
             .values()
-            .map(|segment| self.segment_json((**segment).clone()))
+            .map(|segment| self.segment_json(segment))
             .collect();
         let epochs: Vec<Value> = log
             .epochs
@@ -361,9 +361,10 @@ impl StartupContext<'_> {
         dump
     }
 
-    /// Returns the state of a segment and the entries of its indexes. This takes a copy of the
-    /// segment, because reading the indexes opens them.
-    fn segment_json(&mut self, mut segment: LogSegment) -> Value {
+    /// Returns the state of a segment and the entries of its indexes.
+    fn segment_json(&mut self, segment: &LogSegment) -> Value {
+        // Reading the indexes opens them, which must not change the loaded segment.
+        let mut segment = segment.clone();
         let next_offset = segment.read_next_offset(self).map(Value::from);
         let max_timestamp = segment
             .max_timestamp(self)
@@ -461,15 +462,15 @@ impl StartupContext<'_> {
     fn recovered_and_rebuilt_segments(&self, dir: &StorePath) -> (Vec<i64>, Vec<i64>) {
         let mut recovered = Vec::new();
         let mut rebuilt = Vec::new();
-        for (walked, (walk, indexes)) in &self.observations.walks {
+        for (log_dir, (recovered_bases, rebuilt_bases)) in &self.observations.walks {
             let marks = [DirSuffix::Delete, DirSuffix::Future, DirSuffix::Stray];
-            let named =
-                layout::parse_dir_name(walked.as_str(), &marks).map(|name| name.topic_partition());
-            if named.as_deref() == Some(dir.as_str()) {
-                recovered.extend(walk);
+            let partition =
+                layout::parse_dir_name(log_dir.as_str(), &marks).map(|name| name.topic_partition());
+            if partition.as_deref() == Some(dir.as_str()) {
+                recovered.extend(recovered_bases);
             }
-            if walked == dir {
-                rebuilt.extend(indexes);
+            if log_dir == dir {
+                rebuilt.extend(rebuilt_bases);
             }
         }
         (recovered, rebuilt)

@@ -136,9 +136,9 @@ impl TransactionHistory {
         (batch.offset <= span.last).then_some(span.outcome)
     }
 
-    /// Determines whether each of a producer's batch sequences committed or aborted, and records
-    /// the missing markers. This works backwards, because a sequence that is not directly followed
-    /// by a marker shares the outcome of the next sequence.
+    /// Determines whether each of a producer's spans committed or aborted, and records the missing
+    /// markers. This works backwards, because a span's outcome depends on the producer's next
+    /// marker or span.
     fn resolve_outcomes(
         &mut self,
         events: &ProducerEvents,
@@ -146,13 +146,12 @@ impl TransactionHistory {
         evidence: &TransactionOutcomeEvidence<'_>,
     ) -> Result<(), ReadError> {
         let mut next_outcome = TransactionOutcome::Open;
-        let mut gaps_end = scan.gaps.len();
-        for (index_from_end, (gaps_start, event)) in events.timeline.iter().rev().enumerate() {
-            let is_last_event = index_from_end == 0;
-            // These gaps are between this event and the producer's next one.
-            let gaps = scan.gaps.get(*gaps_start..gaps_end).unwrap_or_default();
-            gaps_end = *gaps_start;
-            let span = match event {
+        let mut next_entry = None;
+        for entry in events.timeline.iter().rev() {
+            let is_last_event = next_entry.is_none();
+            let gaps = scan.gaps_between(entry, next_entry);
+            next_entry = Some(entry);
+            let span = match &entry.event {
                 ProducerEvent::Marker { commit, .. } => {
                     next_outcome = TransactionOutcome::from_commit(*commit);
                     continue;
@@ -160,6 +159,7 @@ impl TransactionHistory {
                 ProducerEvent::Span(span) => span,
             };
             let inferred = if gaps.is_empty() && !is_last_event {
+                // Adjacent spans are merged, so the next event is the marker of this one.
                 InferredOutcome::with_marker(next_outcome)
             } else {
                 evidence.infer_outcome(span, gaps, next_outcome)?
@@ -267,6 +267,7 @@ impl TransactionOutcomeEvidence<'_> {
         gaps: &[OffsetGap],
         next_outcome: TransactionOutcome,
     ) -> Result<InferredOutcome, ReadError> {
+        // The last offset of an index entry is that of the ABORT marker, so it is excluded.
         let contains_span =
             |txn: &AbortedTxn| (txn.first_offset..txn.last_offset).contains(&span.last);
         if self.aborts_of(span.producer).any(contains_span) {
@@ -285,6 +286,7 @@ impl TransactionOutcomeEvidence<'_> {
                     had_marker: decision.is_complete,
                 });
             }
+            // The coordinator has the transaction as ongoing, and no later event has ended it.
             if !decision.is_complete && next_outcome == TransactionOutcome::Open {
                 return Ok(InferredOutcome::OPEN);
             }
@@ -354,11 +356,17 @@ enum ProducerEvent {
     Marker { commit: bool, time_ms: i64 },
 }
 
+struct TimelineEntry {
+    /// The number of the scan's gaps that precede the event in the log.
+    gaps_before: usize,
+    event: ProducerEvent,
+}
+
 #[derive(Default)]
 struct ProducerEvents {
-    /// The producer's batch sequences and markers in log order, each with the number of damaged
-    /// ranges before it.
-    timeline: Vec<(usize, ProducerEvent)>,
+    /// The producer's spans and markers in log order.
+    timeline: Vec<TimelineEntry>,
+    /// The coordinator's epoch in the producer's last marker, or 0 if that is unknown.
     coordinator_epoch: i32,
 }
 
@@ -369,21 +377,29 @@ impl ProducerEvents {
         let adjacent_event = self
             .timeline
             .last_mut()
-            .filter(|(gaps, _)| *gaps == gaps_before);
+            .filter(|entry| entry.gaps_before == gaps_before)
+            .map(|entry| &mut entry.event);
         match adjacent_event {
-            Some((_, ProducerEvent::Span(previous))) => {
+            Some(ProducerEvent::Span(previous)) => {
                 previous.last = span.last;
                 previous.epoch = span.epoch;
                 previous.time_ms = span.time_ms;
                 previous.records = previous.records.saturating_add(span.records);
                 return;
             }
-            Some((_, ProducerEvent::Marker { time_ms, .. })) => {
-                span.previous_marker_ms = Some(*time_ms)
-            }
+            Some(ProducerEvent::Marker { time_ms, .. }) => span.previous_marker_ms = Some(*time_ms),
             None => {}
         }
-        self.timeline.push((gaps_before, ProducerEvent::Span(span)));
+        let event = ProducerEvent::Span(span);
+        self.timeline.push(TimelineEntry { gaps_before, event });
+    }
+
+    /// Appends the marker in the control `record`, which has `gaps_before` gaps before it.
+    fn add_marker(&mut self, gaps_before: usize, record: &Record, time_ms: i64) {
+        self.coordinator_epoch = marker_coordinator_epoch(record).unwrap_or(0);
+        let commit = is_commit_marker(record);
+        let event = ProducerEvent::Marker { commit, time_ms };
+        self.timeline.push(TimelineEntry { gaps_before, event });
     }
 }
 
@@ -443,6 +459,14 @@ impl TransactionScan {
         Ok(scan)
     }
 
+    /// Returns the gaps from `entry` to the same producer's `next` one, or to the end of the log.
+    fn gaps_between(&self, entry: &TimelineEntry, next: Option<&TimelineEntry>) -> &[OffsetGap] {
+        let end = next.map_or(self.gaps.len(), |next| next.gaps_before);
+        let gaps = self.gaps.get(entry.gaps_before..end);
+        debug_assert!(gaps.is_some(), "gaps and events are appended in log order");
+        gaps.unwrap_or_default()
+    }
+
     /// Records the offsets between the last intact batch and `offset` as a gap, unless all of them
     /// are known to have held data.
     fn add_gap_before(&mut self, offset: i64) {
@@ -456,7 +480,7 @@ impl TransactionScan {
     }
 
     /// Adds a transactional batch with the offsets `first..=last` to its producer's events. A batch
-    /// with an incomplete header is ignored.
+    /// with an incomplete header is ignored, and so is a control batch without a readable record.
     fn add_batch(
         &mut self,
         reader: &mut BatchReader<'_>,
@@ -477,10 +501,7 @@ impl TransactionScan {
         let events = self.producers.entry(producer).or_default();
         if batch.is_control() {
             if let Some(record) = decode_batch_records(reader, batch)?.records.first() {
-                let commit = is_commit_marker(record);
-                let marker = ProducerEvent::Marker { commit, time_ms };
-                events.coordinator_epoch = marker_coordinator_epoch(record).unwrap_or(0);
-                events.timeline.push((gaps_before, marker));
+                events.add_marker(gaps_before, record, time_ms);
             }
             return Ok(());
         }
