@@ -38,8 +38,9 @@ pub(super) struct OffsetCommit {
     pub committed_at: i64,
     /// The commit's own expiry time, which releases up to 2.0 store.
     expires_at: Option<i64>,
-    /// The offset of the commit's record in `__consumer_offsets`.
-    pub record_offset: i64,
+    /// The offset in `__consumer_offsets` that decides which of two commits is newer: that of the
+    /// commit's record from 4.0, and of its batch's first record up to 3.9.
+    pub ordering_offset: i64,
 }
 
 impl OffsetCommit {
@@ -174,7 +175,7 @@ impl CoordinatorState {
         }
         for (commit_key, commit) in pending_commits {
             let current = self.commits.get(&commit_key);
-            if current.is_none_or(|current| current.record_offset < commit.record_offset) {
+            if current.is_none_or(|current| current.ordering_offset < commit.ordering_offset) {
                 self.commits.insert(commit_key, commit);
             }
         }
@@ -212,6 +213,7 @@ impl CoordinatorState {
             ("GroupMetadata" | "ConsumerGroupMetadata" | "StreamsGroupMetadata", None) => {
                 self.groups.remove(&group);
             }
+            // The simulation keeps no state for the other records.
             _ => {}
         }
         Ok(())
@@ -376,7 +378,7 @@ fn parse_commit_key(group: String, key: &Members) -> Result<CommitKey, RejectedR
     })
 }
 
-fn parse_commit(members: &Members, record_offset: i64) -> OffsetCommit {
+fn parse_commit(members: &Members, ordering_offset: i64) -> OffsetCommit {
     const NONE: i64 = -1;
     let number = |name| schema::number(members, name);
     let epoch = number("leaderEpoch").and_then(|epoch| i32::try_from(epoch).ok());
@@ -385,7 +387,7 @@ fn parse_commit(members: &Members, record_offset: i64) -> OffsetCommit {
         leader_epoch: epoch.filter(|epoch| *epoch >= 0),
         committed_at: number("commitTimestamp").unwrap_or(NONE),
         expires_at: number("expireTimestamp").filter(|end| *end != NONE),
-        record_offset,
+        ordering_offset,
     }
 }
 

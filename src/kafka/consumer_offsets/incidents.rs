@@ -198,8 +198,8 @@ pub(super) fn report_out_of_range_commits(findings: &mut FindingCollector, rows:
     }
 }
 
-/// Reports hanging transactions: those that have been open for longer than the coordinator allows
-/// any transaction to be.
+/// Reports each partition whose oldest open transaction hangs: its producer has written nothing
+/// there for longer than the coordinator lets a transaction last by default.
 pub(super) fn report_hanging_transactions<'l>(
     findings: &mut FindingCollector,
     logs: impl Iterator<Item = &'l ServedPartition>,
@@ -222,15 +222,15 @@ pub(super) fn report_hanging_transactions<'l>(
         }
         let name = &log.name;
         let mut facts = facts! {
-        queue = partition_name_argument(&name.topic, name.partition),
-        topic = Fact::topic(name.topic.clone()),
-        offset = transaction.first_offset,
-        // Pass the numbers as text, so that they are printed without digit separators and can
-        // be pasted into a command or a search.
-        partition = Fact::word(name.partition.to_string()),
-        start = Fact::word(transaction.first_offset.to_string()),
-        producer = Fact::word(transaction.producer.to_string()),
-        since = transaction.last_timestamp,
+            queue = partition_name_argument(&name.topic, name.partition),
+            topic = Fact::topic(name.topic.clone()),
+            offset = transaction.first_offset,
+            // Pass the numbers as text, so that they are printed without digit separators and can
+            // be pasted into a command or a search.
+            partition = Fact::word(name.partition.to_string()),
+            start = Fact::word(transaction.first_offset.to_string()),
+            producer = Fact::word(transaction.producer.to_string()),
+            since = transaction.last_timestamp,
         };
         // A transaction in `__consumer_offsets` blocks offset commits and not messages.
         let id = if name.topic == layout::GROUPS_TOPIC {

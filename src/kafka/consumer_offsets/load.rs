@@ -13,7 +13,7 @@ use crate::kafka::release::GroupCoordinatorBehavior;
 use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader, exception_for_record_error};
 use crate::kafka::startup::{BrokerException, StartupContext};
 use crate::recovery::Location;
-use crate::store::{ReadError, StorePath};
+use crate::store::ReadError;
 use std::collections::BTreeSet;
 
 /// The default of `offsets.load.buffer.size`.
@@ -70,14 +70,18 @@ pub(super) fn load_as_coordinator(
     log: &mut ServedPartition,
 ) -> Result<(CoordinatorState, Option<CoordinatorFailure>), ReadError> {
     let behavior = broker.policy.coordinator;
-    let mut state = CoordinatorState::new(behavior);
     // The broker creates an empty partition in the place of a stray one.
     if log.is_stray_only_copy() {
-        return Ok((state, None));
+        return Ok((CoordinatorState::new(behavior), None));
     }
-    let mut last_batch = None;
-    let Err(error) = replay_log_into_coordinator(&mut state, &mut last_batch, broker, log) else {
-        return Ok((state, None));
+    let mut loader = CoordinatorLoader {
+        state: CoordinatorState::new(behavior),
+        save_points: CoordinatorSavePoints::INITIAL,
+        next_offset: log.start,
+        last_batch: None,
+    };
+    let Err(error) = loader.replay_log(broker, log) else {
+        return Ok((loader.state, None));
     };
     // An I/O error is ours. Any other error is one that the real coordinator would have too.
     let (location, reason) = match error {
@@ -85,12 +89,14 @@ pub(super) fn load_as_coordinator(
         LoadError::Exception(
             BrokerException::Corrupt(details) | BrokerException::Fatal(details),
         ) => (details.place, "a batch that cannot be read"),
-        LoadError::Exception(_) => (last_batch, "a segment that cannot be read"),
-        LoadError::Rejected(RejectedRecord(reason)) => (last_batch, reason),
+        LoadError::Exception(_) => (loader.last_batch, "a segment that cannot be read"),
+        LoadError::Rejected(RejectedRecord(reason)) => (loader.last_batch, reason),
     };
-    if !behavior.keeps_commits_before_damage() {
-        state = CoordinatorState::new(behavior);
-    }
+    let state = if behavior.keeps_commits_before_damage() {
+        loader.state
+    } else {
+        CoordinatorState::new(behavior)
+    };
     Ok((state, Some(CoordinatorFailure { location, reason })))
 }
 
@@ -111,47 +117,68 @@ impl From<RejectedRecord> for LoadError {
     }
 }
 
-/// Fetches the log from its start to its end and applies each batch to `state`. `last_batch` ends
-/// up at the last batch that was read, also on an error.
-fn replay_log_into_coordinator(
-    state: &mut CoordinatorState,
-    last_batch: &mut Option<Location>,
-    broker: &mut StartupContext<'_>,
-    log: &mut ServedPartition,
-) -> Result<(), LoadError> {
-    let mut next_offset = log.start;
-    let log_end = log.end;
-    let mut save_points = CoordinatorSavePoints::INITIAL;
-    let mut fetched_offsets = BTreeSet::new();
-    while next_offset < log_end {
-        // Decreasing offsets would make the real coordinator loop forever.
-        if !fetched_offsets.insert(next_offset) {
-            return Err(RejectedRecord("an offset that leads back to an earlier one").into());
+/// The progress of a coordinator that loads one partition.
+struct CoordinatorLoader {
+    state: CoordinatorState,
+    save_points: CoordinatorSavePoints,
+    next_offset: i64,
+    /// The last batch that was read, at which a failure is reported.
+    last_batch: Option<Location>,
+}
+
+impl CoordinatorLoader {
+    /// Fetches the rest of the log and applies each batch to the state.
+    fn replay_log(
+        &mut self,
+        broker: &mut StartupContext<'_>,
+        log: &mut ServedPartition,
+    ) -> Result<(), LoadError> {
+        let mut fetched_offsets = BTreeSet::new();
+        while self.next_offset < log.end {
+            // Decreasing offsets would make the real coordinator loop forever.
+            if !fetched_offsets.insert(self.next_offset) {
+                return Err(RejectedRecord("an offset that leads back to an earlier one").into());
+            }
+            let Some(response) = fetch(broker, log, self.next_offset, LOAD_BUFFER_BYTES)? else {
+                // Releases before 0.11 throw a `ClassCastException` if a fetch returns nothing.
+                if broker.policy.read_mode.is_legacy() {
+                    return Err(RejectedRecord("no record reaches the log end offset").into());
+                }
+                return Ok(());
+            };
+            let mut batches = response.batches(&broker.policy);
+            while let Some(batch) = batches.next()? {
+                self.replay_batch(&mut batches, &batch, log.end)?;
+            }
+            validate_incomplete_batch(&mut batches, response.end)?;
         }
-        let Some(response) = fetch(broker, log, next_offset, LOAD_BUFFER_BYTES)? else {
-            // Releases before 0.11 throw a `ClassCastException` if a fetch returns nothing.
-            if broker.policy.read_mode.is_legacy() {
-                return Err(RejectedRecord("no record reaches the log end offset").into());
-            }
-            return Ok(());
-        };
-        let path = &response.path;
-        let mut batches = response.batches(&broker.policy);
-        while let Some(batch) = batches.next()? {
-            *last_batch = Some(Location::before(path, batch.position, batch.size));
-            if !batch.has_known_magic() {
-                return Err(UNKNOWN_MAGIC.into());
-            }
-            decode_and_apply(state, &mut batches, &batch, path)?;
-            next_offset = batch.last_offset(path)?.wrapping_add(1);
-            // Only a 4.x coordinator saves its state while loading.
-            if state.behavior == GroupCoordinatorBehavior::Shards {
-                save_points.record_loaded_batch(next_offset, log_end)?;
-            }
-        }
-        validate_incomplete_batch(&mut batches, response.end)?;
+        Ok(())
     }
-    Ok(())
+
+    /// Decodes a batch, applies it to the state, and advances past it.
+    fn replay_batch(
+        &mut self,
+        batches: &mut BatchReader<'_>,
+        batch: &LocatedBatchHeader,
+        log_end: i64,
+    ) -> Result<(), LoadError> {
+        self.last_batch = Some(Location::before(batches.path(), batch.position, batch.size));
+        if !batch.has_known_magic() {
+            return Err(UNKNOWN_MAGIC.into());
+        }
+        let decoded = batches.records(batch)?;
+        if let Some(fault) = decoded.fault {
+            return Err(exception_for_record_error(fault, batches.path(), batch.position).into());
+        }
+        self.state.apply_batch(batch, &decoded.records)?;
+        self.next_offset = batch.last_offset(batches.path())?.wrapping_add(1);
+        // Only a 4.x coordinator saves its state while loading.
+        if self.state.behavior == GroupCoordinatorBehavior::Shards {
+            self.save_points
+                .record_loaded_batch(self.next_offset, log_end)?;
+        }
+        Ok(())
+    }
 }
 
 const UNKNOWN_MAGIC: RejectedRecord = RejectedRecord("a batch with an unknown magic");
@@ -173,19 +200,6 @@ fn validate_incomplete_batch(
         return Err(RejectedRecord("a message that is too short").into());
     }
     Ok(())
-}
-
-fn decode_and_apply(
-    state: &mut CoordinatorState,
-    batches: &mut BatchReader<'_>,
-    batch: &LocatedBatchHeader,
-    path: &StorePath,
-) -> Result<(), LoadError> {
-    let decoded = batches.records(batch)?;
-    if let Some(fault) = decoded.fault {
-        return Err(exception_for_record_error(fault, path, batch.position).into());
-    }
-    Ok(state.apply_batch(batch, &decoded.records)?)
 }
 
 /// Replays every intact batch of the unmodified segments, including those after damage.

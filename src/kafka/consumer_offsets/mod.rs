@@ -97,8 +97,8 @@ fn merge_findings(
     findings
 }
 
-/// Returns the lowest and the highest offset that groups have committed for each partition. It
-/// reads every intact batch of `__consumer_offsets`, including those that startup truncates.
+/// Returns, for each partition, the lowest and the highest of the groups' latest committed offsets.
+/// It reads every intact batch of `__consumer_offsets`, including those that startup truncates.
 pub(crate) fn committed_offset_ranges(
     original: &Store,
     options: &RecoveryOptions,
@@ -246,11 +246,7 @@ impl<'s> ConsumerOffsetAnalysis<'s> {
         incidents::report_remote_groups(&mut self.findings, &offsets_logs);
         let mut rows = Vec::new();
         for mut log in offsets_logs {
-            let dir = log.dir.clone();
-            let segments = input_segments
-                .iter()
-                .filter(|segment| segment.path.parent() == dir);
-            let partition_rows = self.rows_for_offsets_partition(&mut log, segments)?;
+            let partition_rows = self.rows_for_offsets_partition(&mut log, input_segments)?;
             incidents::report_lost_or_expiring_commits(
                 &mut self.findings,
                 &log.dir,
@@ -266,18 +262,22 @@ impl<'s> ConsumerOffsetAnalysis<'s> {
 
     /// Returns the rows of the groups in one partition of `__consumer_offsets`: one for each
     /// partition that a group has committed, had committed in `input_segments`, or subscribes to.
-    fn rows_for_offsets_partition<'d>(
+    /// Also adds a finding if the coordinator fails to load the partition.
+    fn rows_for_offsets_partition(
         &mut self,
         log: &mut ServedPartition,
-        input_segments: impl Iterator<Item = &'d SegmentFile<'d>>,
+        input_segments: &[SegmentFile<'_>],
     ) -> Result<Vec<GroupProgress>, ReadError> {
         let behavior = self.broker.policy.coordinator;
         let (state, failure) = load::load_as_coordinator(&mut self.broker, log)?;
-        // The input is replayed only to find lost commits, so skip that if none can be lost.
+        // The input is replayed only to find the commits that a failed load or a truncation loses.
         let may_lose_commits =
             failure.is_some() || self.truncated_partitions.contains(log.dir.as_str());
         let input_state = if may_lose_commits {
-            load::replay_intact_batches(input_segments, behavior)?
+            let segments = input_segments
+                .iter()
+                .filter(|segment| segment.path.parent() == log.dir);
+            load::replay_intact_batches(segments, behavior)?
         } else {
             CoordinatorState::new(behavior)
         };
@@ -300,7 +300,7 @@ impl<'s> ConsumerOffsetAnalysis<'s> {
             let commit = state.commits().get(&key);
             // A commit in the input is lost if the coordinator loaded only an older one or none.
             let lost_commit = input_commits.get(&key).filter(|input| {
-                commit.is_none_or(|commit| commit.record_offset < input.record_offset)
+                commit.is_none_or(|commit| commit.ordering_offset < input.ordering_offset)
             });
             let mut row = self.group_progress_row(&key, commit, lost_commit)?;
             row.next = self.effective_next_delivery(row.next, &key, serving_state);
