@@ -116,8 +116,10 @@ impl IntegrityCheck<'_> {
     fn check_all_files(&mut self) -> Result<(), ReadError> {
         for (path, file) in self.store.files() {
             if is_segment(path) {
-                let batches = self.check_segment(path, &**file)?;
-                self.check_indexes(path, &batches)?;
+                // A segment whose name is not an offset is still checked, as if it began at 0.
+                let base_offset = layout::offset_from_name(path.name()).unwrap_or(0);
+                let batches = self.check_segment(path, &**file, base_offset)?;
+                self.check_indexes(&path.parent(), base_offset, &batches)?;
             } else if path.as_str().ends_with(layout::SNAPSHOT) {
                 let bytes = read_small_file(&**file)?;
                 if let Err(bad) = snapshot::read(&bytes) {
@@ -137,10 +139,11 @@ impl IntegrityCheck<'_> {
         &mut self,
         path: &StorePath,
         file: &dyn ReadAt,
+        base_offset: i64,
     ) -> Result<Vec<BatchSpan>, ReadError> {
         const PROGRESS_INTERVAL_BYTES: u64 = 4 << 20;
         let mut spans = Vec::new();
-        let mut expected_offset = layout::offset_from_name(path.name()).unwrap_or(0);
+        let mut expected_offset = base_offset;
         let mut unreported_bytes = 0u64;
         let mut finder = IntactBatchFinder::new(file, path);
         let mut batches = BatchReader::new(file, path, 0, file.size());
@@ -193,7 +196,8 @@ impl IntegrityCheck<'_> {
     }
 
     /// Checks a batch's checksum and records, and that it does not begin below `expected_offset`.
-    /// Returns `None` if the checksum is wrong or the header is too incomplete to read records.
+    /// Returns `None` if the header is incomplete or the checksum is wrong. Any other batch is
+    /// added to the totals.
     fn check_batch(
         &mut self,
         path: &StorePath,
@@ -218,6 +222,7 @@ impl IntegrityCheck<'_> {
             self.report_error(ids::K_CHECKSUM, location(), batch_facts());
             return Ok(None);
         }
+        // Decoding throws nothing but read errors. Invalid records are returned as `fault`.
         let Some(decoded) = none_if_thrown(batches.records(batch))? else {
             return Ok(None);
         };
@@ -267,13 +272,12 @@ impl IntegrityCheck<'_> {
     /// have no time index, and a segment without aborted transactions has no transaction index.
     fn check_indexes(
         &mut self,
-        log_path: &StorePath,
+        dir: &StorePath,
+        base_offset: i64,
         batches: &[BatchSpan],
     ) -> Result<(), ReadError> {
-        let base_offset = layout::offset_from_name(log_path.name()).unwrap_or(0);
-        let dir = log_path.parent();
         let index_path =
-            |extension| layout::segment_file_path(&dir, base_offset, extension, layout::NO_SUFFIX);
+            |extension| layout::segment_file_path(dir, base_offset, extension, layout::NO_SUFFIX);
         let path = index_path(layout::INDEX);
         if let Some(file) = self.store.get(&path) {
             self.check_offset_index(&path, &read_small_file(&**file)?, base_offset, batches);
@@ -308,8 +312,8 @@ impl IntegrityCheck<'_> {
         }
     }
 
-    /// Checks that each entry holds a batch's position and a matching offset. Trailing zeros are
-    /// free space.
+    /// Checks that each entry holds a batch's position and a matching offset. The first entry of
+    /// only zeros begins the free space, which is not checked.
     fn check_offset_index(
         &mut self,
         path: &StorePath,

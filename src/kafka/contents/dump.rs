@@ -130,41 +130,29 @@ fn batch_json(
     put("pos", batch.position.into());
     put("size", batch.size.into());
     put("magic", batch.magic.into());
+    let is_legacy_release = batches.is_legacy();
     // Releases before 0.11 have no base offset field, so the stored offset is used. Decompressing
     // the message to find its first offset could throw, and the other fields would then not be
     // dumped.
-    let base_offset = if batches.is_legacy() {
+    let base_offset = if is_legacy_release {
         Some(batch.offset)
     } else {
         none_if_thrown(batches.base_offset(batch))?
     };
-    let bytes = batches.bytes(batch)?.to_vec();
-    let has_all_fields = match base_offset {
-        Some(base_offset) => {
-            put("base", base_offset.into());
-            emit_format_fields(batches, batch, &bytes, &mut put).is_some()
+    let has_unknown_codec = batches.has_unknown_zstd(batch);
+    let bytes = batches.bytes(batch)?;
+    let emitted = base_offset.and_then(|base_offset| {
+        put("base", base_offset.into());
+        if batch.is_v2() {
+            emit_v2_batch_fields(batch, bytes, has_unknown_codec, &mut put)
+        } else {
+            emit_legacy_message_fields(batch, bytes, is_legacy_release, &mut put)
         }
-        None => false,
-    };
-    if !has_all_fields {
+    });
+    if emitted.is_none() {
         put("error", "exception".into());
     }
     Ok(Json::Object(members))
-}
-
-/// Passes the fields that depend on the batch's format to `put`. Stops and returns `None` at the
-/// first field for which Kafka would throw.
-fn emit_format_fields(
-    batches: &BatchReader<'_>,
-    batch: &LocatedBatchHeader,
-    bytes: &[u8],
-    put: &mut impl FnMut(&str, Json),
-) -> Option<()> {
-    if batch.is_v2() {
-        emit_v2_batch_fields(batch, bytes, batches.has_unknown_zstd(batch), put)
-    } else {
-        emit_legacy_message_fields(batch, bytes, batches.is_legacy(), put)
-    }
 }
 
 fn timestamp_type_name(attributes: i16) -> &'static str {

@@ -104,7 +104,8 @@ fn partition_index_paths(store: &Store, dir: &StorePath) -> Vec<StorePath> {
 }
 
 /// Passes each index entry of `list` to `visit` as a table row, in order, until `visit` returns
-/// false.
+/// false. The first argument of `visit` counts the rows from 0. Each row has the result of checking
+/// its entry against the log. Files that are not in `store` are skipped.
 pub fn for_each_entry(
     store: &Store,
     recovered: &RecoveredLogState,

@@ -71,10 +71,12 @@ fn batch_fields(
 ) -> Result<FieldTree, ReadError> {
     /// The number of bytes to decode if there is no usable batch length.
     const DAMAGED_BATCH_BYTES: u64 = 4096;
-    let (batch, start) = batch_containing_byte(file, path, scan_start, position)?;
-    let size = batch
-        .as_ref()
-        .map_or(DAMAGED_BATCH_BYTES, |batch| batch.size);
+    let mut scan = BatchReader::new(file, path, scan_start, file.size());
+    let batch = batch_containing_byte(&mut scan, position)?;
+    let (start, size) = match &batch {
+        Some(batch) => (batch.position, batch.size),
+        None => (scan.position().min(position), DAMAGED_BATCH_BYTES),
+    };
     let header = header_fields(&read_up_to(file, start, size)?, start);
     let mut tree = header.tree;
     let batch = match batch {
@@ -155,26 +157,18 @@ fn flag_crc_mismatch(tree: &mut FieldTree, stored: u32, computed: u32) {
     }
 }
 
-/// Returns the batch that contains byte `offset` and its position, reading forward from `from`. If
-/// reading stops earlier, returns no batch and the position at which it stopped.
+/// Reads forward to the batch that contains the byte at `position`. Returns `None` if damage or the
+/// end of the file stops `batches` earlier.
 fn batch_containing_byte(
-    file: &dyn ReadAt,
-    path: &StorePath,
-    from: u64,
-    offset: u64,
-) -> Result<(Option<LocatedBatchHeader>, u64), ReadError> {
-    let mut batches = BatchReader::new(file, path, from, file.size());
-    loop {
-        match batches.next() {
-            Ok(Some(batch)) if batch.end() > offset => {
-                let at = batch.position;
-                return Ok((Some(batch), at));
-            }
-            Ok(Some(_)) => {}
-            Err(BrokerException::Read(error)) => return Err(error),
-            Ok(None) | Err(_) => return Ok((None, batches.position().min(offset))),
+    batches: &mut BatchReader<'_>,
+    position: u64,
+) -> Result<Option<LocatedBatchHeader>, ReadError> {
+    while let Some(batch) = none_if_thrown(batches.next())?.flatten() {
+        if batch.end() > position {
+            return Ok(Some(batch));
         }
     }
+    Ok(None)
 }
 
 /// Decodes the index entry that contains the byte at `position`.
@@ -211,10 +205,10 @@ fn read_up_to(file: &dyn ReadAt, start: u64, max_len: u64) -> Result<Vec<u8>, Re
     Ok(bytes)
 }
 
-/// Returns the lines of a text file as fields.
+/// Returns the lines in the first 64 KiB of a text file as fields.
 fn text_lines_as_fields(file: &dyn ReadAt) -> Result<FieldTree, ReadError> {
-    let mut bytes = vec![0; usize_of(file.size().min(64 << 10))];
-    file.read_exact_at(0, &mut bytes)?;
+    const MAX_TEXT_BYTES: u64 = 64 << 10;
+    let bytes = read_up_to(file, 0, MAX_TEXT_BYTES)?;
     let mut tree = FieldTree::new("text", 0);
     let mut at = 0u64;
     for (index, line) in bytes.split_inclusive(|byte| *byte == b'\n').enumerate() {
@@ -232,7 +226,8 @@ fn text_lines_as_fields(file: &dyn ReadAt) -> Result<FieldTree, ReadError> {
 }
 
 /// Returns the batches within `radius` bytes of `center`, which is a byte position in the
-/// concatenation of all segment files.
+/// concatenation of all segment files. Bytes after the last batch that can be located in a segment
+/// are returned as one span.
 pub fn records(
     store: &Store,
     outcome: &Outcome,

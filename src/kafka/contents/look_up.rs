@@ -59,9 +59,32 @@ pub fn fetch(
         FetchFrom::Time(time) => tracer.fetch_by_timestamp(&segments, time)?,
     };
     Ok(FetchResponse {
-        status: status.to_owned(),
+        status: status.name().to_owned(),
         steps: tracer.steps,
     })
+}
+
+/// How a fetch ends.
+#[derive(Clone, Copy)]
+enum FetchStatus {
+    Found,
+    AtLogEnd,
+    OffsetOutOfRange,
+    NoRecords,
+    NoTimeIndex,
+}
+
+impl FetchStatus {
+    /// Returns the name under which a [`FetchResponse`] reports the status.
+    fn name(self) -> &'static str {
+        match self {
+            Self::Found => "FOUND",
+            Self::AtLogEnd => "AT_THE_END",
+            Self::OffsetOutOfRange => "OFFSET_OUT_OF_RANGE",
+            Self::NoRecords => "NO_RECORDS",
+            Self::NoTimeIndex => "NO_TIME_INDEX",
+        }
+    }
 }
 
 /// A segment of the fetched partition.
@@ -99,23 +122,23 @@ impl FetchTracer<'_> {
     }
 
     /// Reproduces `UnifiedLog.read`: begins in the last segment whose base offset is at or below
-    /// `offset`, and continues until a segment has a batch. Returns the status of the fetch.
+    /// `offset`, and continues until a segment has a batch.
     fn fetch_by_offset(
         &mut self,
         segments: &[Segment<'_>],
         offset: i64,
-    ) -> Result<&'static str, ReadError> {
+    ) -> Result<FetchStatus, ReadError> {
         if let Some((start, end)) = self.log_bounds {
             self.add_step("bounds", facts! { start = start, end = end }, None);
             if offset < start || offset > end {
-                return Ok("OFFSET_OUT_OF_RANGE");
+                return Ok(FetchStatus::OffsetOutOfRange);
             }
             if offset == end {
-                return Ok("AT_THE_END");
+                return Ok(FetchStatus::AtLogEnd);
             }
         }
         let Some(first) = segments.iter().rposition(|segment| segment.base <= offset) else {
-            return Ok("OFFSET_OUT_OF_RANGE");
+            return Ok(FetchStatus::OffsetOutOfRange);
         };
         for (index, Segment { base, log }) in segments.iter().enumerate().skip(first) {
             let id = if index == first {
@@ -127,10 +150,10 @@ impl FetchTracer<'_> {
             self.add_step(id, facts, Some(Location::before(log.path, 0, 0)));
             let from = self.indexed_position(*base, log.path, offset)?;
             if self.scan_for_offset(log, from, offset)? {
-                return Ok("FOUND");
+                return Ok(FetchStatus::Found);
             }
         }
-        Ok("NO_RECORDS")
+        Ok(FetchStatus::NoRecords)
     }
 
     /// Opens an index as a running broker has it mapped, limited to the written entries.
@@ -279,13 +302,14 @@ impl FetchTracer<'_> {
 
     /// Reproduces `fetchOffsetByTimestamp`: picks the first segment whose largest timestamp is at
     /// least `time`, searches its time index and offset index, and then scans batches and records.
+    /// If that finds no record, the search continues in the later segments.
     fn fetch_by_timestamp(
         &mut self,
         segments: &[Segment<'_>],
         time: i64,
-    ) -> Result<&'static str, ReadError> {
+    ) -> Result<FetchStatus, ReadError> {
         if !self.policy.has_time_index() {
-            return Ok("NO_TIME_INDEX");
+            return Ok(FetchStatus::NoTimeIndex);
         }
         for segment in segments {
             let index = self.open_index(segment.base, segment.log.path, MappedIndexKind::Time)?;
@@ -306,10 +330,10 @@ impl FetchTracer<'_> {
             let offset = indexed_offset.map_or(segment.base, |offset| offset.max(segment.base));
             let from = self.indexed_position(segment.base, segment.log.path, offset)?;
             if self.scan_for_timestamp(&segment.log, from, time)? {
-                return Ok("FOUND");
+                return Ok(FetchStatus::Found);
             }
         }
-        Ok("NO_RECORDS")
+        Ok(FetchStatus::NoRecords)
     }
 
     /// Adds the step that compares a segment's largest timestamp with the requested `time`.
@@ -356,15 +380,19 @@ impl FetchTracer<'_> {
         Ok(Some(offset))
     }
 
-    /// Reproduces `FileRecords.searchForTimestamp`. Returns true if a record is found.
+    /// Reproduces `FileRecords.searchForTimestamp`: traces a scan from position `from` for the
+    /// first record at or after both `time` and the log start offset. Returns false if damage or
+    /// the end of the segment comes first.
     fn scan_for_timestamp(
         &mut self,
         log: &SegmentFile<'_>,
         from: u64,
         time: i64,
     ) -> Result<bool, ReadError> {
-        let log_start = self.log_bounds.map_or(i64::MIN, |(start, _)| start);
-        let is_wanted = |record: &Record| record.timestamp >= time && record.offset >= log_start;
+        let log_start = self.log_bounds.map(|(start, _)| start);
+        let is_wanted = |record: &Record| {
+            record.timestamp >= time && log_start.is_none_or(|start| record.offset >= start)
+        };
         let mut batches = log.batches(from);
         let mut skipped = 0u64;
         let matching_batch = loop {
