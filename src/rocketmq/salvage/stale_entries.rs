@@ -37,6 +37,7 @@ struct QueueEntry<'s> {
     position: u64,
 }
 
+/// The path of a consume queue file, its queue, and the byte offset in the queue where it starts.
 type QueueFile = (StorePath, QueueKey, i64);
 
 /// Reports the queue entries that survived an earlier log truncation and now point into new
@@ -180,8 +181,10 @@ fn find_suspect_entries<'s>(
         .collect();
     let log_files = records::commit_log_files(store);
     let mut suspects = Vec::new();
+    // All queues share this buffer, because a new one for each queue causes many page faults.
+    let mut entries = Vec::new();
     for file in last_files.into_values() {
-        let mut entries = Vec::new();
+        entries.clear();
         for_each_entry(store, file, &mut |entry| entries.push(entry))?;
         // Either entry of a descending pair can be the wrong one, and so can the entry before them.
         let out_of_order = entries
