@@ -108,18 +108,21 @@ impl Block {
     }
 }
 
+/// Returns the position at which a block's entries end and its restarts begin.
 fn end_of_entries(bytes: &[u8]) -> Option<usize> {
-    let (rest, number) = bytes.split_last_chunk::<4>()?;
-    let number = u32::from_le_bytes(*number);
-    let restarts = usize_of(u64::from(number & 0x7fff_ffff)).checked_mul(4)?;
+    const HAS_HASH_INDEX: u32 = 1 << 31;
+    let (rest, footer) = bytes.split_last_chunk::<4>()?;
+    let footer = u32::from_le_bytes(*footer);
+    let restart_count = usize_of(u64::from(footer & !HAS_HASH_INDEX));
+    let restarts_len = restart_count.checked_mul(size_of::<u32>())?;
     let mut end = rest.len();
-    if number >> 31 == 1 {
+    if footer & HAS_HASH_INDEX != 0 {
         let (rest, buckets) = rest.split_last_chunk::<2>()?;
         end = rest
             .len()
             .checked_sub(usize::from(u16::from_le_bytes(*buckets)))?;
     }
-    end.checked_sub(restarts)
+    end.checked_sub(restarts_len)
 }
 
 /// Appends a key that consists of the first `shared_len` bytes of the `previous` key and `suffix`.

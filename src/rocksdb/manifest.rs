@@ -55,6 +55,7 @@ struct VersionEdit {
     has_next_file: bool,
     has_last_sequence: bool,
     deleted_tables: Vec<u64>,
+    /// The file number and the size of each new table.
     new_tables: Vec<(u64, u64)>,
     /// The number of edits that remain in this edit's atomic group. The group applies only when it
     /// is complete.
@@ -143,12 +144,12 @@ impl Manifest {
             family.log_number = family.log_number.max(number);
         }
         // Remove before adding, because a table that moves to another level is in both lists.
-        let all_there = edit
+        let had_deleted_tables = edit
             .deleted_tables
             .iter()
             .all(|number| family.tables.remove(number).is_some());
         family.tables.extend(edit.new_tables);
-        all_there
+        had_deleted_tables
     }
 }
 

@@ -16,7 +16,7 @@
 use super::block::{self, Block, ValueEncoding};
 use super::varint::{SliceReader, masked_crc};
 use super::{DamageKind, DatabaseError, DatabaseResult, damaged_file_error};
-use crate::decode::num::usize_of;
+use crate::decode::num::{u64_of, usize_of};
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -36,7 +36,7 @@ struct IndexEntry {
     /// A key that separates this block from the next: at least the last key of this block, and at
     /// most the first key of the next.
     separator: Vec<u8>,
-    place: BlockHandle,
+    handle: BlockHandle,
 }
 
 #[derive(Clone, Copy, Default)]
@@ -60,15 +60,19 @@ pub struct KeyVersion<'b> {
     pub value: Option<&'b [u8]>,
 }
 
-/// The last [`FOOTER_BYTES`] bytes of a table file.
-type Footer = [u8; 53];
+/// The fields of a table's footer that are needed to read its blocks.
+struct Footer {
+    checksum_type: u8,
+    metaindex: BlockHandle,
+    index: BlockHandle,
+}
 
 /// The compression type `kBZip2Compression`, which has no decoder here.
 const BZIP2: u8 = 3;
 
 /// The checksum type `kCRC32c`. Other checksums are not verified.
 const CRC32C: u8 = 1;
-const FOOTER_BYTES: u64 = 53;
+const FOOTER_BYTES: usize = 53;
 const MAGIC: u64 = 0x88e2_41b7_85f4_cff7;
 /// The size of a block's trailer, which holds the compression type and the checksum.
 const BLOCK_TRAILER_BYTES: u64 = 5;
@@ -81,26 +85,27 @@ impl Table {
         let Some(file) = store.get(&path).cloned() else {
             return damaged_file_error(&path, DamageKind::Missing);
         };
-        if file.size() != size || size < FOOTER_BYTES {
+        let footer_len = u64_of(FOOTER_BYTES);
+        if file.size() != size || size < footer_len {
             return damaged_file_error(&path, DamageKind::Length);
         }
-        let mut footer = [0; size_of::<Footer>()];
-        file.read_exact_at(size.saturating_sub(FOOTER_BYTES), &mut footer)
+        let mut footer_bytes = [0; FOOTER_BYTES];
+        file.read_exact_at(size.saturating_sub(footer_len), &mut footer_bytes)
             .map_err(|error| error.in_file(path.as_str()))?;
-        let Some((checksum_type, metaindex_handle, index_handle)) = read_footer(&footer) else {
+        let Some(footer) = Footer::decode(&footer_bytes) else {
             return damaged_file_error(&path, DamageKind::Form);
         };
         let mut table = Self {
             path,
             file,
-            has_crc: checksum_type == CRC32C,
+            has_crc: footer.checksum_type == CRC32C,
             index: Vec::new(),
             range_tombstones: Vec::new(),
             cached_block: RefCell::default(),
         };
-        let metaindex = table.read_block(metaindex_handle, ValueEncoding::BehindTheirLength)?;
+        let metaindex = table.read_block(footer.metaindex, ValueEncoding::BehindTheirLength)?;
         let properties = table.read_meta_block(&metaindex, b"rocksdb.properties")?;
-        table.index = table.read_index_block(index_handle, &properties)?;
+        table.index = table.read_index_block(footer.index, &properties)?;
         table.range_tombstones = table.read_range_tombstones(&metaindex)?;
         Ok(table)
     }
@@ -209,7 +214,7 @@ impl Table {
         let Some(entry) = self.index.get(number) else {
             return Ok(None);
         };
-        let block = Rc::new(self.read_block(entry.place, ValueEncoding::BehindTheirLength)?);
+        let block = Rc::new(self.read_block(entry.handle, ValueEncoding::BehindTheirLength)?);
         *self.cached_block.borrow_mut() = Some((number, block.clone()));
         Ok(Some(block))
     }
@@ -309,7 +314,7 @@ impl IndexEntry {
         let separator_len = entry.key.len().checked_sub(trailer_len)?;
         Some(Self {
             separator: entry.key.get(..separator_len)?.to_vec(),
-            place: BlockHandle::decode(&mut SliceReader(entry.value))?,
+            handle: BlockHandle::decode(&mut SliceReader(entry.value))?,
         })
     }
 }
@@ -323,18 +328,23 @@ impl BlockHandle {
     }
 }
 
-/// Returns the checksum type and the handles of the metaindex block and the index block.
-fn read_footer(footer: &Footer) -> Option<(u8, BlockHandle, BlockHandle)> {
-    let mut bytes = SliceReader(footer);
-    let checksum = bytes.byte()?;
-    let mut places = SliceReader(bytes.take(40)?);
-    let version = bytes.u32()?;
-    let is_known = bytes.u64()? == MAGIC && (2..=5).contains(&version);
-    is_known.then_some((
-        checksum,
-        BlockHandle::decode(&mut places)?,
-        BlockHandle::decode(&mut places)?,
-    ))
+impl Footer {
+    /// Returns `None` if the footer is malformed, or has an unknown magic number or version.
+    fn decode(bytes: &[u8; FOOTER_BYTES]) -> Option<Self> {
+        const PADDED_HANDLES_BYTES: usize = 40;
+        let mut reader = SliceReader(bytes);
+        let checksum_type = reader.byte()?;
+        let mut handles = SliceReader(reader.take(PADDED_HANDLES_BYTES)?);
+        let version = reader.u32()?;
+        if reader.u64()? != MAGIC || !(2..=5).contains(&version) {
+            return None;
+        }
+        Some(Self {
+            checksum_type,
+            metaindex: BlockHandle::decode(&mut handles)?,
+            index: BlockHandle::decode(&mut handles)?,
+        })
+    }
 }
 
 #[doc(hidden)]

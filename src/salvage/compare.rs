@@ -456,14 +456,14 @@ impl CopiesComparison {
         };
         replica.record_file_of(entry);
         let node = replica.node;
-        // The twin is the same entry in the nearest earlier copy that has it.
+        // The bytes are compared with those of the nearest earlier copy that has the entry.
         let mut earlier_copies = self.replicas.iter().zip(cursors).take(index);
-        let twin = earlier_copies.rfind(|(_, cursor)| cursor.has_entry(entry));
-        let is_counted = twin.is_some();
-        if let Some((twin_replica, cursor)) = twin
-            && let Some(twin_entry) = cursor.entry_at(entry.offset)
+        let earlier_copy = earlier_copies.rfind(|(_, cursor)| cursor.has_entry(entry));
+        let is_counted = earlier_copy.is_some();
+        if let Some((earlier, cursor)) = earlier_copy
+            && let Some(same_entry) = cursor.entry_at(entry.offset)
         {
-            self.compare_bytes((twin_replica.node, node), twin_entry, entry);
+            self.compare_bytes((earlier.node, node), same_entry, entry);
         }
         if entry.offset >= compacted_to {
             self.record_copies_lacking(node, entry, is_counted, cursors);
@@ -575,6 +575,18 @@ impl CopiesComparison {
         })
     }
 
+    /// Returns the state of this log on `node`, relative to the leader's copy.
+    fn status_of(&self, node: usize, leader: &ReplicaStats) -> ReplicaLogStatus {
+        match self.replicas.iter().find(|replica| replica.node == node) {
+            Some(replica) => compare_replica_with_leader(replica, leader),
+            // A node without a copy of this log has nothing to catch up on.
+            None => ReplicaLogStatus {
+                catches_up: true,
+                ..ReplicaLogStatus::default()
+            },
+        }
+    }
+
     /// Chooses the leader and summarizes the comparison, or returns `None` if all copies are empty.
     /// `worse_copies` counts, for each node, the logs of which another node has a better copy.
     fn to_compared_log(&self, name: &str, worse_copies: &[usize]) -> Option<ComparedLog> {
@@ -586,15 +598,6 @@ impl CopiesComparison {
             let tie_break = (worse_copies.get(replica.node), replica.node);
             (self.leader_rank(replica), Reverse(tie_break))
         })?;
-        let status_of =
-            |node: usize| match self.replicas.iter().find(|replica| replica.node == node) {
-                Some(replica) => compare_replica_with_leader(replica, leader),
-                // A node without a copy of this log has nothing to catch up on.
-                None => ReplicaLogStatus {
-                    catches_up: true,
-                    ..ReplicaLogStatus::default()
-                },
-            };
         let node_count = worse_copies.len();
         Some(ComparedLog {
             name: name.to_owned(),
@@ -606,7 +609,9 @@ impl CopiesComparison {
                 .collect(),
             leader: leader.node,
             diverges_at: self.diverges_at,
-            nodes: (0..node_count).map(status_of).collect(),
+            nodes: (0..node_count)
+                .map(|node| self.status_of(node, leader))
+                .collect(),
             elected: leader.info.is_elected,
             metadata: leader.info.is_metadata,
             altered: self.altered.count,

@@ -102,8 +102,7 @@ fn fillable_gaps(
             if overlapping.is_some_and(|entry| !entry.is_filler) {
                 // The logs have diverged, so discard the current gap: its entries may already
                 // belong to the other node's different history.
-                collector.discard_gap();
-                break;
+                return Ok(collector.finish());
             }
             collector.add_missing_entry(missing);
         } else if let Some(entry) = target_cursor.entry_at(offset) {
@@ -160,10 +159,6 @@ impl GapCollector {
         self.end_gap(Some(entry));
     }
 
-    fn discard_gap(&mut self) {
-        self.current.entries.clear();
-    }
-
     /// Ends the current gap before the entry `next`, or at the end of the log. The gap is dropped
     /// if the logs may have forked, or if it exceeds the budget.
     fn end_gap(&mut self, next: Option<&LogEntry>) {
@@ -183,7 +178,7 @@ impl GapCollector {
         }
     }
 
-    /// Returns the gaps, or none if no common entry shows that the two logs share a history.
+    /// Returns the ended gaps, or none if no common entry shows that the logs share a history.
     fn finish(self) -> Vec<LogGap> {
         if self.has_common_entry {
             self.gaps

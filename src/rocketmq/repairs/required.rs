@@ -196,8 +196,8 @@ fn repair_for_existing_file(
             ids::REPAIR_REBUILD_QUEUES,
             Edit::delete(layout::consume_queue_dir()),
         ),
-        // An empty or misnamed file is deleted alone. The queues are then rebuilt only if messages
-        // would be lost otherwise.
+        // An empty or misnamed file, or one of another kind, is deleted alone. The queues are then
+        // rebuilt only if messages would be lost otherwise.
         _ => (ids::REPAIR_FILE_AWAY, Edit::delete(path)),
     };
     Repair::new(id, vec![edit])
@@ -242,8 +242,8 @@ fn is_inside_log_file(layout: &Layout, offset: i64, file_size: i32) -> bool {
 /// with the queues, because the old entries would otherwise point to the extension data of new
 /// messages.
 fn extension_file_repair(store: &Store, layout: &Layout, settings: &Settings) -> Repair {
-    let is_one = |role: &FileRole| *role == FileRole::Beside(AuxiliaryStore::QueueExtension);
-    match options::most_common_file_size(store, layout, is_one) {
+    let is_extension = |role: &FileRole| *role == FileRole::Beside(AuxiliaryStore::QueueExtension);
+    match options::most_common_file_size(store, layout, is_extension) {
         Some(usual) if usual != settings.mapped_file_size_consume_queue_ext => Repair::new(
             ids::REPAIR_AS_FILES_ARE,
             vec![setting_edit(options::EXTENSION_SIZE, usual)],

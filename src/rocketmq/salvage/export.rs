@@ -447,20 +447,21 @@ impl Exporter<'_> {
             was_delivered,
         } = self.schedule_of(record, &state.stored_topic);
         let was_due = due_ms.is_some_and(|due_ms| due_ms <= self.staged.last_write_ms);
-        let is_before_damage = self
-            .staged
-            .destroyed_ranges
-            .iter()
-            .any(|range| range.end > record.offset);
         // Recovery rebuilds the key index. After a restart, only the broker's delivery progress
         // shows that a delivered copy once existed.
-        state.has_destroyed_copy = is_before_damage
+        state.has_destroyed_copy = self.is_before_damage(record)
             && was_due
             && (was_delivered || self.has_indexed_destroyed_copy(record, &state.real_topic)?);
         if !state.has_destroyed_copy {
             state.deliver_at = due_ms;
         }
         Ok(state)
+    }
+
+    /// Returns true if a destroyed range follows `record`, and so may have held a copy of it.
+    fn is_before_damage(&self, record: &Record<'_>) -> bool {
+        let destroyed = &self.staged.destroyed_ranges;
+        destroyed.iter().any(|range| range.end > record.offset)
     }
 
     /// Returns the schedule of a delayed or timer message.

@@ -28,8 +28,7 @@ pub(super) struct ReplicaCommitLog {
     /// The epochs from this node's epoch file, which exists only in controller mode.
     epochs: Epochs,
     /// Records from this offset on were truncated earlier, and are no longer part of the log.
-    /// It is `i64::MAX` if there are no such records.
-    survivors_from: i64,
+    survivors_from: Option<i64>,
 }
 
 impl ReplicaCommitLog {
@@ -56,7 +55,7 @@ impl ReplicaCommitLog {
                 ..LogReplicationInfo::default()
             },
             epochs,
-            survivors_from: truncation.map_or(i64::MAX, |truncation| truncation.survivors_from),
+            survivors_from: truncation.map(|truncation| truncation.survivors_from),
             store: store.clone(),
             files,
         })
@@ -211,7 +210,8 @@ impl FileReader<'_> {
             let position = self.position;
             let remaining = size.saturating_sub(position);
             let offset = self.start.saturating_add(long_of(position));
-            if remaining < message::FRAME_LEN || offset >= self.log.survivors_from {
+            let was_truncated = self.log.survivors_from.is_some_and(|from| offset >= from);
+            if remaining < message::FRAME_LEN || was_truncated {
                 return Ok(None);
             }
             // Move to the end of the file first, so that a read error below ends the iteration
@@ -254,7 +254,7 @@ impl FileReader<'_> {
         let is_zeros = frame.is_some_and(|frame| frame.magic == 0 && frame.total_size == 0);
         let is_unwritten = is_zeros && self.position >= size;
         let next_offset = self.start.saturating_add(long_of(self.position));
-        let is_end = is_unwritten || next_offset == self.log.survivors_from;
+        let is_end = is_unwritten || self.log.survivors_from == Some(next_offset);
         Ok((!is_end).then_some(LogEntryOrDamage::Damage))
     }
 }

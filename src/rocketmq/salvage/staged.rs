@@ -74,9 +74,11 @@ impl StagedMessages {
         let mut meter = ProgressMeter::new(store, progress);
         records::scan_log(store, RecordDetail::Fields, &mut |item| {
             match item {
-                ScanItem::Record(record)
-                    if is_intact(&record) && !message::is_repair_filler(record.stored.sys_flag) =>
-                {
+                ScanItem::Corrupt(range) => scanner.add_destroyed(range),
+                ScanItem::Record(record) if is_destroyed(&record) => {
+                    scanner.add_destroyed(record.offset..record.end());
+                }
+                ScanItem::Record(record) => {
                     meter.add(&record);
                     if let Some(truncation) = truncation
                         && truncation.survivors_from == record.offset
@@ -85,13 +87,17 @@ impl StagedMessages {
                     }
                     scanner.add_record(store, &record)?;
                 }
-                ScanItem::Record(record) => scanner.add_destroyed(record.offset..record.end()),
-                ScanItem::Corrupt(range) => scanner.add_destroyed(range),
             }
             Ok(())
         })?;
         Ok(scanner.result)
     }
+}
+
+/// Returns true if a record is damaged, or is a filler that a repair wrote over damaged messages.
+#[inline]
+fn is_destroyed(record: &Record<'_>) -> bool {
+    !is_intact(record) || message::is_repair_filler(record.stored.sys_flag)
 }
 
 impl StagedMessageScanner {

@@ -27,7 +27,7 @@ pub const MAX_MESSAGES_READ: i64 = 200_000;
 /// The offset with which a slot's linked list of timer log records ends.
 const NO_RECORD: i64 = -1;
 /// The magic of a timer log record that has no flags (`MAGIC_DEFAULT`).
-const MAGIC_DEFAULT: i32 = 1;
+pub(super) const MAGIC_DEFAULT: i32 = 1;
 
 /// A message's entry in a slot of the timer wheel.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

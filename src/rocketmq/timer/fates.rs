@@ -7,7 +7,8 @@
 //! may have been delivered. After a crash, that is about the last second of the log.
 
 use super::deliver::{
-    DequeuedMessages, MAX_MESSAGES_READ, ReenqueuedMessages, TimerActivity, TimerEntry,
+    DequeuedMessages, MAGIC_DEFAULT, MAX_MESSAGES_READ, ReenqueuedMessages, TimerActivity,
+    TimerEntry,
 };
 use super::log::{ScanMode, scan_file};
 use super::messages::{MessageReader, TIMER_QUEUE, TimerProperties};
@@ -367,7 +368,6 @@ fn find_messages_without_timer_record(
     gaps: &[Range<i64>],
     since: i64,
 ) -> Result<Vec<TimerEntry>, ReadError> {
-    const NO_FLAGS: i32 = 0;
     let mut reader = MessageReader::new(running);
     let mut unrecorded = Vec::new();
     let max_messages = usize_of(pos_of(MAX_MESSAGES_READ));
@@ -377,12 +377,10 @@ fn find_messages_without_timer_record(
             && let Some(due) = message.due
             && due >= since
         {
-            let is_cancellation = message.properties.cancelled_key.is_some();
-            let magic = if is_cancellation {
-                MAGIC_DELETE
-            } else {
-                NO_FLAGS
-            };
+            let mut magic = MAGIC_DEFAULT;
+            if message.properties.cancelled_key.is_some() {
+                magic |= MAGIC_DELETE;
+            }
             unrecorded.push(TimerEntry {
                 slot_time: due,
                 queue_entry,

@@ -1,7 +1,7 @@
 //! The timer log (`TimerLog`), which has a record for each scheduled message. The records of a slot
 //! form a linked list, newest first.
 
-use crate::decode::num::{java_int, java_rem, long_of, pos_of, usize_of};
+use crate::decode::num::{java_int, java_rem, long_len, long_of, pos_of, usize_of};
 use crate::decode::{Cursor, java};
 use crate::rocketmq::format::layout;
 use crate::rocketmq::format::timer::{self, BLANK_MAGIC, LOG_RECORD, TimerLogRecord};
@@ -102,14 +102,15 @@ impl TimerLog {
 
     /// Reads a record's `offsetPy` and `sizePy` fields, which start at `offset`.
     pub fn read_message_pointer(&self, offset: i64) -> Result<Option<(i64, i32)>, ReadError> {
-        let Some(file) = self.files.find(offset, false) else {
+        let Some(file) = self.files.file_containing(offset) else {
             return Ok(None);
         };
         let position = self.files.position_of(offset);
-        if position < 0 || position.saturating_add(12) > file.wrote {
+        let mut bytes = [0; size_of::<i64>() + size_of::<i32>()];
+        let end = position.saturating_add(java_int(long_len(bytes.len())));
+        if position < 0 || end > file.wrote {
             return Ok(None);
         }
-        let mut bytes = [0; 12];
         let reader = self.disk.reader(file.file);
         reader.read_exact_at(pos_of(position.into()), &mut bytes)?;
         let mut cursor = Cursor::whole(&bytes);

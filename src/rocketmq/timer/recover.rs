@@ -10,7 +10,6 @@ use super::messages::{MessageReader, TIMER_QUEUE};
 use super::wheel::TimerWheel;
 use crate::contents::consumer_offsets::LogEnds;
 use crate::decode::Cursor;
-use crate::decode::num::pos_of;
 use crate::rocketmq::contents::running::RunningBroker;
 use crate::rocketmq::format::consume_queue::Unit;
 use crate::rocketmq::format::layout;
@@ -145,8 +144,8 @@ pub(crate) fn read_checkpoint(disk: &Overlay) -> Result<TimerCheckpoint, ReadErr
         let reader = disk.reader(file);
         let len =
             usize::try_from(disk.size(file)).map_or(bytes.len(), |size| size.min(bytes.len()));
-        if let Some(there) = bytes.get_mut(..len) {
-            reader.read_exact_at(0, there)?;
+        if let Some(stored) = bytes.get_mut(..len) {
+            reader.read_exact_at(0, stored)?;
         }
     }
     // The bytes that a short file lacks stay zero, because the broker extends the file with zeros
@@ -247,5 +246,5 @@ pub fn has_timer_files(disk: &Overlay) -> bool {
         || !disk.names_in(&super::log::timer_log_dir()).is_empty()
         || disk
             .find(&checkpoint_file())
-            .is_some_and(|file| disk.size(file) > pos_of(0))
+            .is_some_and(|file| disk.size(file) > 0)
 }

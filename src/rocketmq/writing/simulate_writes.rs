@@ -22,6 +22,7 @@ use crate::rocketmq::format::checkpoint::{self, Checkpoint, parse_checkpoint};
 use crate::rocketmq::format::consume_queue::UNIT;
 use crate::rocketmq::format::layout::{self, FileRole, Layout, QueueKey};
 use crate::rocketmq::format::message::{Host, RecordHeaderAndBody};
+use crate::rocketmq::format::topics;
 use crate::rocketmq::open::detect_version::detect_version;
 use crate::rocketmq::release::Release;
 use crate::rocketmq::startup;
@@ -129,7 +130,16 @@ fn dispatch_appended_messages(
     options: &RecoveryOptions,
 ) -> Result<Option<Store>, BadRequest> {
     let (release, _) = Release::choose(Some("rocketmq-4.9.3"), store, detect_version)?;
-    let recovery = simulate_startup(store, options, release, false, None, &mut |_| {})?;
+    let with_state = false;
+    let without_rule = None;
+    let recovery = simulate_startup(
+        store,
+        options,
+        release,
+        with_state,
+        without_rule,
+        &mut |_| {},
+    )?;
     Ok(final_store(&recovery))
 }
 
@@ -280,28 +290,28 @@ fn log_write_edit(at: i64, size: i64, bytes: Vec<u8>) -> Edit {
 /// queue (`TransactionalMessageBridge`).
 fn storage_topic_and_queue(message: &SimulatedMessageSpec) -> (String, i32) {
     if message.half {
-        ("RMQ_SYS_TRANS_HALF_TOPIC".to_owned(), 0)
+        (topics::HALF.to_owned(), 0)
     } else if message.delay > 0 {
         let level = i32::from(message.delay);
-        ("SCHEDULE_TOPIC_XXXX".to_owned(), level.saturating_sub(1))
+        (topics::SCHEDULE.to_owned(), level.saturating_sub(1))
     } else {
         (message.topic.clone(), message.queue)
     }
 }
 
 /// Serializes the properties of a message (`MessageDecoder.messageProperties2String`).
-fn encode_properties(message: &SimulatedMessageSpec, number: i64) -> String {
-    let id = format!("0A0000020000000000000000{number:08X}");
+fn encode_properties(message: &SimulatedMessageSpec, queue_offset: i64) -> String {
+    let id = format!("0A0000020000000000000000{queue_offset:08X}");
     let delay = message.delay.to_string();
     let queue = message.queue.to_string();
-    let is_moved = message.half || message.delay > 0;
+    let is_staged = message.half || message.delay > 0;
     let all = [
         ("KEYS", message.keys.as_str(), true),
         ("UNIQ_KEY", id.as_str(), true),
         ("TRAN_MSG", "true", message.half),
         ("DELAY", delay.as_str(), message.delay > 0),
-        ("REAL_TOPIC", message.topic.as_str(), is_moved),
-        ("REAL_QID", queue.as_str(), is_moved),
+        ("REAL_TOPIC", message.topic.as_str(), is_staged),
+        ("REAL_QID", queue.as_str(), is_staged),
         ("TAGS", message.tag.as_str(), true),
     ];
     let set = all
@@ -318,10 +328,10 @@ fn next_queue_offset(store: &Store, layout: &Layout, queue: &QueueKey) -> Result
     let mut end = 0;
     for (path, role) in layout.files() {
         if let FileRole::Queue {
-            queue: of,
+            queue: file_queue,
             start: Some(start),
         } = role
-            && of == queue
+            && file_queue == queue
             && let Some(file) = store.get(path)
         {
             let data = long_of(end_of_data(&**file, 0)?);

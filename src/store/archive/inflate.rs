@@ -69,20 +69,17 @@ impl SeekIndex {
 
     /// Returns the closest decoder state from which decompression can reach a span (2 MiB of
     /// output), with the index of the span at which that decoder resumes.
-    fn nearest_decoder(&self, (file, number): SpanKey) -> Option<(usize, ResumableInflater)> {
+    fn nearest_decoder(&self, (file, target): SpanKey) -> Option<(usize, ResumableInflater)> {
         let saved_decoders = self.saved_decoders.borrow();
-        let start = saved_decoders.range((file, 0)..=(file, number)).next_back();
-        let mut parked_decoders = self.parked_decoders.borrow_mut();
-        let is_nearer = |((of, at), _): &(SpanKey, ResumableInflater)| {
-            *of == file && *at <= number && start.is_none_or(|((_, start), _)| start <= at)
-        };
-        match parked_decoders.iter().position(is_nearer) {
-            Some(at) => {
-                let ((_, at), decoder) = parked_decoders.remove(at);
-                Some((at, decoder))
-            }
-            None => start.map(|((_, at), decoder)| (*at, ResumableInflater::clone(decoder))),
+        let saved = saved_decoders.range((file, 0)..=(file, target)).next_back();
+        let saved_span = saved.map_or(0, |((_, span), _)| *span);
+        let nearer_keys = (file, saved_span)..=(file, target);
+        let mut parked = self.parked_decoders.borrow_mut();
+        if let Some(index) = parked.iter().position(|(key, _)| nearer_keys.contains(key)) {
+            let ((_, span), decoder) = parked.remove(index);
+            return Some((span, decoder));
         }
+        saved.map(|(_, decoder)| (saved_span, ResumableInflater::clone(decoder)))
     }
 
     /// Saves the decoder state at the start of a span (2 MiB of output). When too many states are
@@ -380,8 +377,6 @@ struct ResumableInflater {
     inflate: InflateState,
     /// The offset of the next compressed byte.
     input_offset: u64,
-    /// The number of bytes decoded so far.
-    out: u64,
     /// The checksum of the current gzip member so far.
     crc: crc32fast::Hasher,
     member_bytes: u32,
@@ -433,7 +428,6 @@ impl ResumableInflater {
         Self {
             inflate: InflateState::new(DataFormat::Raw),
             input_offset,
-            out: 0,
             crc: crc32fast::Hasher::new(),
             member_bytes: 0,
             stage: match container {
@@ -525,10 +519,9 @@ impl ResumableInflater {
         Ok(filled)
     }
 
-    /// Adds decoded bytes to the checksum and the lengths.
+    /// Adds decoded bytes to the checksum and the length.
     fn count_output(&mut self, bytes: &[u8]) {
         self.crc.update(bytes);
-        self.out = self.out.saturating_add(u64_of(bytes.len()));
         // A gzip trailer stores the length modulo 2^32.
         let len = u32::try_from(bytes.len()).unwrap_or(u32::MAX);
         self.member_bytes = self.member_bytes.wrapping_add(len);
