@@ -186,12 +186,7 @@ fn find_suspect_entries<'s>(
     for file in last_files.into_values() {
         entries.clear();
         for_each_entry(store, file, &mut |entry| entries.push(entry))?;
-        // Either entry of a descending pair can be the wrong one, and so can the entry before them.
-        let out_of_order = entries
-            .windows(3)
-            .filter(|run| matches!(run, [_, entry, next] if entry.log_offset >= next.log_offset))
-            .flatten()
-            .take(MAX_SUSPECTS);
+        let out_of_order = out_of_order_entries(&entries).take(MAX_SUSPECTS);
         let tail_start = first_trailing_wrong_entry(store, &log_files, &entries)?;
         let tail = entries.iter().skip(tail_start).take(MIN_STALE_ENTRIES);
         for entry in out_of_order.chain(tail) {
@@ -201,6 +196,19 @@ fn find_suspect_entries<'s>(
         }
     }
     Ok(suspects)
+}
+
+/// Yields each pair of neighbours whose log offsets do not ascend, preceded by the entry before the
+/// pair if there is one. Any of these can be the wrong one.
+fn out_of_order_entries<'e, 's>(
+    entries: &'e [QueueEntry<'s>],
+) -> impl Iterator<Item = &'e QueueEntry<'s>> {
+    let first_pair = entries.get(..2);
+    first_pair
+        .into_iter()
+        .chain(entries.windows(3))
+        .filter(|run| matches!(run, [.., entry, next] if entry.log_offset >= next.log_offset))
+        .flatten()
 }
 
 /// Returns the index of the first of the trailing entries that point to a wrong message, or
@@ -291,4 +299,29 @@ fn stale_entries_finding(first: &QueueEntry<'_>, count: u64) -> Finding {
         Some(Location::before(first.path, first.position, UNIT_U64)),
         facts,
     )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_first_two_entries_can_be_out_of_order() {
+        let queue = QueueKey {
+            topic: "orders".to_owned(),
+            id: 0,
+        };
+        let path = StorePath::new("queue");
+        let entries = [500, 100, 200, 300, 900, 400].map(|log_offset| QueueEntry {
+            queue: &queue,
+            queue_offset: 0,
+            log_offset,
+            path: &path,
+            position: 0,
+        });
+        let found: Vec<i64> = out_of_order_entries(&entries)
+            .map(|entry| entry.log_offset)
+            .collect();
+        assert_eq!(found, [500, 100, 300, 900, 400]);
+    }
 }
