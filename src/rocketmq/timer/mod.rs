@@ -48,8 +48,8 @@ struct TimerOutcome {
     findings: Vec<Finding>,
     /// The state of `TimerMessageStore` after its `load()`, as JSON with the broker's field names.
     state: Value,
-    /// The write position of each timer log file.
-    write_positions: BTreeMap<StorePath, u64>,
+    /// The write position of each timer log file, or `None` if the log fails to load.
+    write_positions: Option<BTreeMap<StorePath, u64>>,
     /// The commit log offsets of the messages that will never be delivered.
     undelivered: BTreeSet<i64>,
 }
@@ -91,7 +91,9 @@ fn add_to_recovery(recovery: &mut RecoveryResult, timer: TimerOutcome) {
     }
     let outcome = &mut recovery.outcome;
     outcome.findings.extend(timer.findings);
-    record_timer_file_changes(outcome.files_mut(), &timer.write_positions);
+    if let Some(write_positions) = &timer.write_positions {
+        record_timer_file_changes(outcome.files_mut(), write_positions);
+    }
     if let Some(state) = &mut outcome.state
         && let Some(Value::Object(members)) = state.get_mut("afterLoad")
     {
@@ -131,7 +133,7 @@ fn recover_and_predict_deliveries(
         outcome.findings.push(finding);
         return Ok(outcome);
     }
-    outcome.write_positions = timer.log.write_positions();
+    outcome.write_positions = Some(timer.log.write_positions());
     outcome.state = state_dump(&timer);
     // The timer's progress is in `config/timercheck`. Without it, every delivered message would
     // seem to be delivered again.
