@@ -495,7 +495,8 @@ fn first_file_with_copies(
             continue;
         };
         let mut window = ReadWindow::for_point_reads(&**file);
-        let first_record = records::read_record_at(&mut window, &path, file_start, file_start)?;
+        let first_record = records::read_record_at(&mut window, &path, file_start, file_start)
+            .map_err(|error| error.in_file(path.as_str()))?;
         let store_time = first_record.and_then(|record| record.store_timestamp);
         if file_start <= first_offset || store_time.is_some_and(|time| time <= first_due) {
             scan_start = file_start;

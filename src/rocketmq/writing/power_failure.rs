@@ -56,16 +56,17 @@ pub fn unflushed_ranges(
         let Some(file) = store.get(path) else {
             continue;
         };
+        let in_file = |error: ReadError| error.in_file(path.as_str());
         let from = match role {
             FileRole::CommitLog { start: Some(start) } if is_log_unflushed => {
                 pos_of(log_offset.saturating_sub(*start)).min(file.size())
             }
             FileRole::Queue { .. } if is_queue_unflushed => {
-                first_entry_position_from_offset(&**file, log_offset)?
+                first_entry_position_from_offset(&**file, log_offset).map_err(in_file)?
             }
             _ => continue,
         };
-        let to = end_of_data(&**file, from)?;
+        let to = end_of_data(&**file, from).map_err(in_file)?;
         if from < to {
             ranges.push(UnflushedRange {
                 file: path.clone(),
@@ -92,12 +93,14 @@ fn store_time_of(record: &FieldTree) -> Option<i64> {
 
 /// Reads the checkpoint. A missing or short file gives all zeros.
 fn read_checkpoint(store: &Store) -> Result<Checkpoint, ReadError> {
-    let Some(file) = store.get(&layout::checkpoint_file()) else {
+    let path = layout::checkpoint_file();
+    let Some(file) = store.get(&path) else {
         return Ok(Checkpoint::default());
     };
     let mut bytes = [0; 48];
     if file.size() >= 48 {
-        file.read_exact_at(0, &mut bytes)?;
+        file.read_exact_at(0, &mut bytes)
+            .map_err(|error| error.in_file(path.as_str()))?;
     }
     Ok(parse_checkpoint(&mut Cursor::whole(&bytes), &mut ()).unwrap_or_default())
 }
