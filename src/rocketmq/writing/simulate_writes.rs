@@ -37,9 +37,10 @@ pub fn empty_store_edits(store: &Store) -> Vec<Edit> {
     // The new log file is as large as the old ones, or one page if there are none.
     let log_file_size = layout
         .files()
-        .find(|(_, role)| matches!(role, FileRole::CommitLog { .. }))
-        .and_then(|(path, _)| store.get(path))
-        .map_or(PAGE_SIZE, |file| file.size());
+        .filter(|(_, role)| matches!(role, FileRole::CommitLog { start: Some(_) }))
+        .filter_map(|(path, _)| Some(store.get(path)?.size()))
+        .find(|size| *size > 0)
+        .unwrap_or(PAGE_SIZE);
     let mut edits = Vec::new();
     for dir in [
         layout::commit_log_dir(),
@@ -383,3 +384,20 @@ fn checkpoint_edit(
 
 #[doc(hidden)]
 pub use crate::rocketmq::compat::writing_simulate_writes::*;
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::rc::Rc;
+
+    #[test]
+    fn stray_and_empty_files_do_not_set_the_log_file_size() {
+        let dir = layout::commit_log_dir();
+        let path = dir.join(&layout::file_name(0));
+        let mut store = Store::new("store");
+        store.insert(dir.join(".DS_Store"), Rc::new(vec![0u8; 7]));
+        store.insert(path.clone(), Rc::new(Vec::<u8>::new()));
+        store.insert(dir.join(&layout::file_name(512)), Rc::new(vec![0u8; 512]));
+        assert!(empty_store_edits(&store).contains(&Edit::Truncate { path, length: 512 }));
+    }
+}
