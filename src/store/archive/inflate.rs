@@ -165,7 +165,7 @@ pub(super) struct DeflatedFile {
     size: u64,
     number: u64,
     seek_index: Rc<SeekIndex>,
-    /// For each span (2 MiB of output), true if the span is complete and contains only zeros.
+    /// For each span (2 MiB of output), true if the span is complete, intact and all zeros.
     is_zero_span: RefCell<Vec<bool>>,
 }
 
@@ -272,7 +272,7 @@ impl DeflatedFile {
         let key = self.span_key(index);
         self.seek_index.save_decoder(key, decoder);
         let span = self.decode_span(index, decoder)?;
-        let is_zeros = span.bytes.is_none() && span.len == SPAN_BYTES;
+        let is_zeros = span.bytes.is_none() && !span.is_last();
         if !is_zeros {
             self.seek_index.cache_span(key, span.clone());
         }
@@ -281,6 +281,22 @@ impl DeflatedFile {
             zeros.push(is_zeros);
         }
         Ok(span)
+    }
+
+    /// Returns the buffer size for a span that starts `remaining` bytes before the declared end.
+    /// The last span gets a spare byte, which makes the decoder continue to the end of the data and
+    /// verify the checksum there.
+    fn span_buffer_len(&self, remaining: usize) -> usize {
+        let has_spare_byte = match self.container {
+            DeflateContainer::Raw { .. } => remaining <= SPAN_BYTES,
+            // A .gz file was verified when it was opened, so a full span needs no spare byte.
+            DeflateContainer::Gzip => remaining < SPAN_BYTES,
+        };
+        if has_spare_byte {
+            remaining.saturating_add(1)
+        } else {
+            SPAN_BYTES
+        }
     }
 
     /// Decompresses the 2 MiB span at `index`. `decoder` must be positioned at its start. Damage
@@ -293,9 +309,7 @@ impl DeflatedFile {
         let source = &self.seek_index.compressed;
         let span_start = u64_of(index).saturating_mul(u64_of(SPAN_BYTES));
         let declared_remaining = usize_of(self.size.saturating_sub(span_start));
-        // The buffer has one spare byte, which makes the decoder continue to the end of the data
-        // and verify the checksum there.
-        let mut bytes = vec![0; SPAN_BYTES.min(declared_remaining.saturating_add(1))];
+        let mut bytes = vec![0; self.span_buffer_len(declared_remaining)];
         let mut filled = 0usize;
         let mut damage = None;
         while let Some(output) = unfilled_part(&mut bytes, filled) {
@@ -604,5 +618,23 @@ mod tests {
         assert!(seek_index.saved_decoders.borrow().len() <= MAX_SAVED_DECODERS);
         assert_eq!(seek_index.nearest_decoder((7, 1001)).unwrap().0, 1000);
         assert!(seek_index.nearest_decoder((8, 1001)).is_none());
+    }
+
+    #[test]
+    fn a_zip_entry_that_fills_its_last_span_is_verified() {
+        let zeros = vec![0u8; SPAN_BYTES];
+        let open = |crc| {
+            let deflated = miniz_oxide::deflate::compress_to_vec(&zeros, 1);
+            let range = 0..u64_of(deflated.len());
+            let seek_index = SeekIndex::new(Rc::new(deflated));
+            let container = DeflateContainer::Raw { crc };
+            DeflatedFile::new(range, container, u64_of(SPAN_BYTES), seek_index)
+        };
+        let crc = crc32fast::hash(&zeros);
+        assert!(open(crc).read_exact_at(0, &mut [0]).is_ok());
+        let damaged = open(!crc);
+        assert!(damaged.read_exact_at(0, &mut [0]).is_err());
+        // The second read is served from the cache.
+        assert!(damaged.read_exact_at(0, &mut [0]).is_err());
     }
 }
