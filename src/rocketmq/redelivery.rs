@@ -11,6 +11,7 @@
 use super::analysis::losses::records::{self, Record};
 use super::consumer_offsets::tables;
 use super::contents::running::RunningBroker;
+use super::format::consume_queue::Unit;
 use super::format::message::{self, property_value};
 use super::format::{layout, topics};
 use super::release::Release;
@@ -171,10 +172,15 @@ struct QueueReader<'r> {
 
 impl QueueReader<'_> {
     fn read(&mut self, topic: &str, id: i32, offset: i64) -> Result<Option<Record<'_>>, ReadError> {
-        let unit = self.running.unit(topic, id, offset)?;
-        let Some((unit, (file, _))) =
-            unit.and_then(|unit| Some((unit, self.running.locate_message(unit)?)))
-        else {
+        match self.running.unit(topic, id, offset)? {
+            Some(entry) => self.read_message_of(entry),
+            None => Ok(None),
+        }
+    }
+
+    /// Reads the message that a queue entry points to, if the log still has it.
+    fn read_message_of(&mut self, entry: Unit) -> Result<Option<Record<'_>>, ReadError> {
+        let Some((file, _)) = self.running.locate_message(entry) else {
             return Ok(None);
         };
         let disk = self.running.disk;
@@ -182,7 +188,7 @@ impl QueueReader<'_> {
             self.window.of(disk, file.file),
             &disk.path(file.file),
             file.from,
-            unit.offset,
+            entry.offset,
         )
     }
 
@@ -220,7 +226,7 @@ impl QueueReader<'_> {
                 if due_time > last_write {
                     break;
                 }
-                if let Some(record) = self.read(topics::SCHEDULE, queue.id, offset)? {
+                if let Some(record) = self.read_message_of(entry)? {
                     pending.extend(DelayedOrHalfMessage::from_record(&record, due_time));
                 }
             }
