@@ -172,10 +172,9 @@ pub(super) fn check_log<'s>(
         findings,
         last_message_end: None,
     };
-    let mut remaining_files = files.iter().peekable();
-    while let Some(file) = remaining_files.next() {
+    for (number, file) in files.iter().enumerate() {
         checker.check_size(file);
-        if let Some(next) = remaining_files.peek() {
+        if let Some(next) = files.get(number.saturating_add(1)) {
             checker.check_adjacency(file, next);
         }
         checker
@@ -370,7 +369,7 @@ impl LogChecker<'_, '_> {
         }
         self.queues
             .check_queue_position(message, queue_entry, self.findings);
-        self.check_header(message);
+        self.check_unchecksummed_fields(message);
         self.count_checksummed_bytes(message);
         self.index
             .check_message_entries(self.context, message, self.findings)?;
@@ -427,7 +426,8 @@ impl LogChecker<'_, '_> {
             && offset >= self.queues.queued_log_end()
     }
 
-    /// Reports an invalid range that reaches the end of the file, and the stale messages in it.
+    /// Reports an invalid range that reaches the end of the file, and the stale messages in it. The
+    /// leftovers of an earlier truncation are reported as information only.
     fn report_invalid_tail(
         &mut self,
         file: &LogFile,
@@ -525,7 +525,7 @@ impl LogChecker<'_, '_> {
 
     /// Checks the header fields and the properties for plausibility, because the checksum covers
     /// only the body.
-    fn check_header(&mut self, message: &LogMessage<'_>) {
+    fn check_unchecksummed_fields(&mut self, message: &LogMessage<'_>) {
         let request = message.request;
         if request.commit_log_offset != message.offset {
             self.findings.add(

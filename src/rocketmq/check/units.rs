@@ -53,10 +53,10 @@ struct CheckedQueue<'s> {
     key: QueueKey,
     files: Vec<QueueFile<'s>>,
     window: Option<(usize, ReadWindow<'s>)>,
-    /// The half-open ranges of entries that matched their message, in the order of the scan.
-    matched: Vec<(i64, i64)>,
+    /// The ranges of entries that matched their message, in the order of the scan.
+    matched: Vec<Range<i64>>,
     /// The queue offset of the last message seen for this queue.
-    last: Option<i64>,
+    last_queue_offset: Option<i64>,
     lag: Option<QueueLag>,
 }
 
@@ -179,9 +179,8 @@ impl<'s> QueueChecker<'s> {
         }
     }
 
-    /// Adds a queue without files, and returns its index. `last` is the queue offset of its last
-    /// message so far.
-    fn add_queue(&mut self, key: QueueKey, last: Option<i64>) -> usize {
+    /// Adds a queue without files, and returns its index.
+    fn add_queue(&mut self, key: QueueKey, last_queue_offset: Option<i64>) -> usize {
         let index = self.queues.len();
         let topic_queues = self.by_topic.entry(key.topic.clone()).or_default();
         topic_queues.push((key.id, index));
@@ -190,7 +189,7 @@ impl<'s> QueueChecker<'s> {
             files: Vec::new(),
             window: None,
             matched: Vec::new(),
-            last,
+            last_queue_offset,
             lag: None,
         });
         index
@@ -213,7 +212,7 @@ impl<'s> QueueChecker<'s> {
     }
 
     /// Returns whether a message's queue entry points to the message. A matching entry is marked as
-    /// matched, and its tags code is checked.
+    /// matched, ends the queue's lag, and has its tags code checked.
     pub fn match_entry(
         &mut self,
         store: &Store,
@@ -354,7 +353,7 @@ impl<'s> CheckedQueue<'s> {
     /// Reports a message whose queue offset does not follow that of the queue's previous message.
     fn check_offset_sequence(&mut self, message: &LogMessage<'_>, findings: &mut FindingCollector) {
         let queue_offset = message.request.queue_offset;
-        let Some(previous) = self.last.replace(queue_offset) else {
+        let Some(previous) = self.last_queue_offset.replace(queue_offset) else {
             return;
         };
         let expected = previous.saturating_add(1);
@@ -387,7 +386,7 @@ impl<'s> CheckedQueue<'s> {
             && self
                 .matched
                 .last()
-                .is_none_or(|(_, end)| *end <= request.queue_offset);
+                .is_none_or(|range| range.end <= request.queue_offset);
         entry.size == request.msg_size
             && (entry.offset == message.offset || points_to_stored_offset)
     }
@@ -395,7 +394,7 @@ impl<'s> CheckedQueue<'s> {
     /// Handles a message without a queue entry. It is reported if it precedes the queue's first
     /// file, and counts as lag if it follows the last matched entry.
     fn note_missing_entry(&mut self, message: &LogMessage<'_>, findings: &mut FindingCollector) {
-        let Some(first_file) = self.files.first() else {
+        let (Some(first_file), Some(last_file)) = (self.files.first(), self.files.last()) else {
             // A queue without files has already been reported as missing.
             return;
         };
@@ -413,23 +412,27 @@ impl<'s> CheckedQueue<'s> {
             );
             return;
         }
-        if !self.is_after_last_match(queue_offset) {
+        if queue_offset < self.end_of_last_match() {
             // The entries in a gap are examined after the scan of the log.
             return;
         }
-        match &mut self.lag {
-            Some(lag) => lag.message_count = lag.message_count.saturating_add(1),
-            None => {
-                self.lag = Some(QueueLag {
-                    message_count: 1,
-                    first_log_offset: message.offset,
-                    location: self.location_after_last_match(),
-                });
-            }
+        if let Some(lag) = &mut self.lag {
+            lag.message_count = lag.message_count.saturating_add(1);
+            return;
         }
+        let location = match self.entry_location(self.end_of_last_match()) {
+            Some(entry) => Location::before(&entry.file, entry.offset, 0),
+            None => Location::before(&last_file.path, last_file.data.size(), 0),
+        };
+        self.lag = Some(QueueLag {
+            message_count: 1,
+            first_log_offset: message.offset,
+            location,
+        });
     }
 
-    /// Reports files of the wrong size, and gaps between files.
+    /// Reports files of the wrong size, and files that do not begin where the previous one should
+    /// end.
     fn check_sizes_and_gaps(&self, context: &CheckContext<'_>, findings: &mut FindingCollector) {
         let expected_size = i64::from(context.settings.mapped_file_size_consume_queue);
         for (index, file) in self.files.iter().enumerate() {
@@ -460,56 +463,56 @@ impl<'s> CheckedQueue<'s> {
     }
 
     /// Returns the index of the file that contains an entry, and the entry's position in that file.
-    fn file_and_position_of(&self, number: i64) -> Option<(usize, u64)> {
-        let pos = number.checked_mul(long_of(UNIT_U64))?;
-        let at = self
+    fn file_and_position_of(&self, queue_offset: i64) -> Option<(usize, u64)> {
+        let byte_offset = queue_offset.checked_mul(long_of(UNIT_U64))?;
+        let index = self
             .files
-            .partition_point(|file| file.start <= pos)
+            .partition_point(|file| file.start <= byte_offset)
             .checked_sub(1)?;
-        let file = self.files.get(at)?;
-        let inside = pos_of(pos.saturating_sub(file.start));
-        (inside.saturating_add(UNIT_U64) <= file.data.size()).then_some((at, inside))
+        let file = self.files.get(index)?;
+        let position = pos_of(byte_offset.saturating_sub(file.start));
+        (position.saturating_add(UNIT_U64) <= file.data.size()).then_some((index, position))
     }
 
     fn read_queue_entry(
         &mut self,
-        number: i64,
+        queue_offset: i64,
         queue_count: usize,
     ) -> Result<Option<Unit>, ReadError> {
-        let Some((at, inside)) = self.file_and_position_of(number) else {
+        let Some((index, position)) = self.file_and_position_of(queue_offset) else {
             return Ok(None);
         };
-        let Some(file) = self.files.get(at) else {
+        let Some(file) = self.files.get(index) else {
             return Ok(None);
         };
         let data = file.data;
         let window = match &mut self.window {
-            Some((of, window)) if *of == at => window,
+            Some((open_index, window)) if *open_index == index => window,
             slot => {
                 let fresh = ReadWindow::with_share_of_memory_budget(data, queue_count);
-                &mut slot.insert((at, fresh)).1
+                &mut slot.insert((index, fresh)).1
             }
         };
         let bytes = window
-            .bytes_at(inside, usize_of(UNIT_U64))
+            .bytes_at(position, usize_of(UNIT_U64))
             .map_err(|error| error.in_file(file.path.as_str()))?;
         Ok(consume_queue::parse_queue_entry(&mut Cursor::whole(bytes), &mut ()).ok())
     }
 
-    fn entry_location(&self, number: i64) -> Option<Location> {
-        let (at, inside) = self.file_and_position_of(number)?;
-        let file = self.files.get(at)?;
-        Some(Location::before(&file.path, inside, UNIT_U64))
+    fn entry_location(&self, queue_offset: i64) -> Option<Location> {
+        let (index, position) = self.file_and_position_of(queue_offset)?;
+        let file = self.files.get(index)?;
+        Some(Location::before(&file.path, position, UNIT_U64))
     }
 
-    fn mark_matched(&mut self, number: i64) {
-        let next = number.saturating_add(1);
-        if let Some((_, to)) = self.matched.last_mut()
-            && *to == number
+    fn mark_matched(&mut self, queue_offset: i64) {
+        let next = queue_offset.saturating_add(1);
+        if let Some(range) = self.matched.last_mut()
+            && range.end == queue_offset
         {
-            *to = next;
+            range.end = next;
         } else if self.matched.len() < MAX_MATCHED_RANGES {
-            self.matched.push((number, next));
+            self.matched.push(queue_offset..next);
         }
     }
 
@@ -582,36 +585,24 @@ impl<'s> CheckedQueue<'s> {
         }
     }
 
-    /// Returns true if `number` is after the last entry that matched a message.
-    fn is_after_last_match(&self, number: i64) -> bool {
-        let end = self.matched.last().map_or(0, |(_, to)| *to);
-        number >= end
-    }
-
-    /// Returns the location just after the last entry that matched a message.
-    fn location_after_last_match(&self) -> Location {
-        let end = self.matched.last().map_or(0, |(_, to)| *to);
-        let last = self.files.last();
-        self.entry_location(end).map_or_else(
-            || {
-                let path = last.map_or_else(|| StorePath::new(""), |file| file.path.clone());
-                Location::before(&path, last.map_or(0, |file| file.data.size()), 0)
-            },
-            |place| Location::before(&place.file, place.offset, 0),
-        )
+    /// Returns the queue offset after the last entry that matched a message, or 0 if none did.
+    fn end_of_last_match(&self) -> i64 {
+        self.matched.last().map_or(0, |range| range.end)
     }
 
     /// Returns the log offset at which the message of the last plausible entry ends.
     fn last_message_end(&self, log_end: i64) -> Result<Option<i64>, ReadError> {
-        self.find_from_end(|_, unit| {
-            let sensible = unit.size > 0 && unit.offset >= 0 && unit.end() <= log_end;
-            (sensible && unit != Unit::BLANK).then(|| unit.end())
+        self.find_from_end(|_, entry| {
+            let is_plausible = entry.is_valid() && entry.end() <= log_end;
+            (is_plausible && entry != Unit::BLANK).then(|| entry.end())
         })
     }
 
     /// Returns one more than the number of the last entry that is not all zeros.
     fn end_of_written_entries(&self) -> Result<i64, ReadError> {
-        let last = self.find_from_end(|number, unit| (unit != NEVER_WRITTEN).then_some(number))?;
+        let last = self.find_from_end(|queue_offset, entry| {
+            (entry != NEVER_WRITTEN).then_some(queue_offset)
+        })?;
         Ok(last.map_or(0, |last| last.saturating_add(1)))
     }
 
@@ -632,12 +623,13 @@ impl<'s> CheckedQueue<'s> {
         Ok(None)
     }
 
-    fn matched_range_end(&self, number: i64) -> Option<i64> {
-        let at = self
+    /// Returns the end of the matched range that contains an entry. The ranges must be sorted.
+    fn matched_range_end(&self, queue_offset: i64) -> Option<i64> {
+        let index = self
             .matched
-            .partition_point(|(from, _)| *from <= number)
+            .partition_point(|range| range.start <= queue_offset)
             .checked_sub(1)?;
-        let (_, to) = self.matched.get(at)?;
-        (number < *to).then_some(*to)
+        let range = self.matched.get(index)?;
+        (queue_offset < range.end).then_some(range.end)
     }
 }

@@ -20,7 +20,8 @@ use std::collections::{BTreeMap, BTreeSet};
 const FLUSH_INTERVAL_MS: i64 = 10_000;
 
 /// Reports delayed messages that were delivered and will be delivered again. `last_write` is the
-/// store time of the last message.
+/// store time of the last message. Only queues whose stored progress is older than
+/// [`FLUSH_INTERVAL_MS`] count, because any crash can lose that much.
 pub fn delayed_redelivery_finding(
     original: &Store,
     running: &RunningBroker<'_>,
@@ -116,7 +117,7 @@ fn overdue_delay_queue_offsets(
     delivered: &BTreeMap<i32, i64>,
     last_write: i64,
 ) -> Result<BTreeMap<i32, i64>, ReadError> {
-    let mut from = BTreeMap::new();
+    let mut resume_offsets = BTreeMap::new();
     for queue in running
         .queues()
         .filter(|queue| queue.topic == SCHEDULE_TOPIC)
@@ -128,8 +129,8 @@ fn overdue_delay_queue_offsets(
         // In delay queues the tags code holds the delivery time.
         let unit = running.unit(SCHEDULE_TOPIC, queue.id, next)?;
         if unit.is_some_and(|unit| unit.tags_code.saturating_add(FLUSH_INTERVAL_MS) < last_write) {
-            from.insert(queue.id, next);
+            resume_offsets.insert(queue.id, next);
         }
     }
-    Ok(from)
+    Ok(resume_offsets)
 }

@@ -106,7 +106,7 @@ fn committed_offset_findings(
     // so the topics cannot be checked.
     if has_config_file(original, layout::TOPICS) || has_config_file(original, layout::GROUPS) {
         report_missing_topics(files, tables, &offsets.topics, &mut findings);
-        report_queues_beyond_read_count(tables, &offsets.topics, &mut findings);
+        report_hidden_queues(tables, &offsets.topics, &mut findings);
     }
     report_unflushed_offsets(original, tables, &location, &mut findings);
     report_stale_offsets(offsets, &location, &mut findings);
@@ -172,10 +172,12 @@ fn report_offsets_backup_used(
     if !uses_backup {
         return Ok(());
     }
-    let Some(corrupt_file) = original.get(&path) else {
+    let (Some(corrupt_file), Some(text)) =
+        (original.get(&path), config::read_text(original, &path)?)
+    else {
+        // Only the backup exists, so there are no newer offsets to compare it with.
         return Ok(());
     };
-    let text = config::read_text(original, &path)?.unwrap_or_default();
     let salvaged = tables::parse_committed_offsets(&fastjson::salvage(&text));
     let messages = record_redeliveries(running, &salvaged, &mut offsets.groups)?;
     let id = match messages {
@@ -330,7 +332,7 @@ fn report_missing_topics(
 
 /// Reports unconsumed messages in queues that consumers do not read, because the topic's
 /// `readQueueNums` is too low.
-fn report_queues_beyond_read_count(
+fn report_hidden_queues(
     tables: &ConfigTables,
     queues: &[QueueEnds],
     findings: &mut FindingCollector,
@@ -400,28 +402,33 @@ fn report_stale_offsets(
     location: &Location,
     findings: &mut FindingCollector,
 ) {
-    // The names of retry and dead-letter topics begin with a percent sign.
-    let rows = offsets
-        .groups
-        .iter()
-        .filter(|row| !row.topic.starts_with('%'));
-    let last_read_time = rows.clone().filter_map(|row| row.last_time).max();
-    let lagging_rows = rows.filter(|row| row.diff.is_some_and(|lag| lag > 0));
-    let last_write_time = lagging_rows
-        .clone()
-        .filter_map(|row| queue_of_row(&offsets.topics, row)?.last_update)
-        .max();
+    let mut last_read_time = None;
+    let mut last_write_time = None;
+    let mut total_lag = 0i64;
+    for row in &offsets.groups {
+        // Retry, dead-letter and light message queue topics begin with a percent sign.
+        if row.topic.starts_with('%') {
+            continue;
+        }
+        last_read_time = last_read_time.max(row.last_time);
+        if let Some(lag) = row.diff
+            && lag > 0
+        {
+            let write_time = queue_of_row(&offsets.topics, row).and_then(|queue| queue.last_update);
+            last_write_time = last_write_time.max(write_time);
+            total_lag = total_lag.saturating_add(lag);
+        }
+    }
     if let (Some(read), Some(written)) = (last_read_time, last_write_time)
         && written.saturating_sub(read) > MAX_NORMAL_LAG_MS
     {
-        let lag = lagging_rows
-            .filter_map(|row| row.diff)
-            .fold(0, i64::saturating_add);
+        let facts =
+            facts! { path = &location.file, read = read, written = written, messages = total_lag };
         findings.add(
             ids::POSITIONS_OLD,
             Severity::Warning,
             location.clone(),
-            facts! { path = &location.file, read = read, written = written, messages = lag },
+            facts,
         );
     }
 }
@@ -513,7 +520,8 @@ fn queue_label(row: &GroupProgress) -> Fact {
 }
 
 /// Reports messages that were missing from their queues for longer than a crash explains. Consumers
-/// could not read them before startup.
+/// could not read them before startup. The finding blames a changed `storeType` if the store
+/// suggests one, and otherwise a stalled dispatcher.
 fn stalled_dispatch_finding(
     original: &Store,
     outcome: &Outcome,

@@ -52,9 +52,9 @@ use retention::UnreadMessageRetention;
 use std::collections::BTreeSet;
 use tables::ConfigTables;
 
-/// The maximum number of listed queues that have neither a file nor a committed offset. The limit
-/// is needed because a topic's configuration can claim any number of queues.
-const MAX_EMPTY_QUEUES: usize = 100_000;
+/// The maximum number of queues that a table takes from the topic configuration, which can claim
+/// any number of them. Queues that are known from other files are listed regardless.
+const MAX_CONFIGURED_QUEUES: usize = 100_000;
 
 /// The time that a finding gives for a message whose store time cannot be read.
 const UNKNOWN_TIME: i64 = 0;
@@ -330,14 +330,14 @@ fn topic_status_rows(
 ) -> Result<Vec<QueueEnds>, ReadError> {
     let mut queues: BTreeSet<(&str, i32)> = BTreeSet::new();
     let mut seen_topics: BTreeSet<&str> = BTreeSet::new();
-    let mut empty_queue_budget = MAX_EMPTY_QUEUES;
+    let mut queue_budget = MAX_CONFIGURED_QUEUES;
     for key in running.queues() {
         queues.insert((&key.topic, key.id));
         if seen_topics.insert(&key.topic)
             && let Some(counts) = tables.topics.get(&key.topic)
         {
-            let configured_ids = (0..counts.listed).take(empty_queue_budget);
-            empty_queue_budget = empty_queue_budget.saturating_sub(configured_ids.len());
+            let configured_ids = (0..counts.listed).take(queue_budget);
+            queue_budget = queue_budget.saturating_sub(configured_ids.len());
             queues.extend(configured_ids.map(|id| (key.topic.as_str(), id)));
         }
     }
@@ -369,19 +369,19 @@ fn topic_status_row(
 }
 
 /// Lists the offsets like `mqadmin consumerProgress`: all queues of every topic on which a group
-/// has committed an offset. Only the first [`MAX_EMPTY_QUEUES`] configured queues, counted over all
-/// groups, are listed even if they have no committed offset.
+/// has committed an offset. The topic configuration contributes at most
+/// [`MAX_CONFIGURED_QUEUES`] rows over all groups.
 fn consumer_progress_rows(
     running: &RunningBroker<'_>,
     tables: &ConfigTables,
     release: &Release,
 ) -> Result<Vec<GroupProgress>, ReadError> {
     let mut rows = Vec::new();
-    let mut empty_queue_budget = MAX_EMPTY_QUEUES;
+    let mut queue_budget = MAX_CONFIGURED_QUEUES;
     for ((group, topic), committed_offsets) in &tables.positions {
         let read_queue_count = tables.topics.get(topic).map_or(0, |counts| counts.read);
-        let configured_ids = (0..read_queue_count).take(empty_queue_budget);
-        empty_queue_budget = empty_queue_budget.saturating_sub(configured_ids.len());
+        let configured_ids = (0..read_queue_count).take(queue_budget);
+        queue_budget = queue_budget.saturating_sub(configured_ids.len());
         let queue_ids: BTreeSet<i32> = configured_ids
             .chain(committed_offsets.keys().copied())
             .collect_btree();

@@ -136,9 +136,10 @@ const IN_MEMORY_PERCENT: i64 = 40;
 /// The least memory that a broker's machine is assumed to have.
 const MIN_MEMORY_BYTES: i64 = 1 << 30;
 
-/// Returns where a group without a committed offset starts. The group starts at 0 if the broker
-/// considers the queue's first message to be in memory. Otherwise the client's `consumeFromWhere`
-/// decides. The result has no offset if the files alone do not determine it.
+/// Returns where a group without a committed offset starts. A retry topic is read from its
+/// beginning. In any other topic the group starts at 0 if the broker considers the queue's first
+/// message to be in memory, and otherwise the client's `consumeFromWhere` decides. The result has
+/// no offset if the files alone do not determine it.
 fn resume_without_offset(
     running: &RunningBroker<'_>,
     release: &Release,
@@ -151,33 +152,33 @@ fn resume_without_offset(
     }
     let mut facts = facts! { min = range.min_offset, end = range.max_offset };
     let first_log_offset = running.log_offset(topic, queue_id, 0)?;
-    // A client reads its retry topic from the beginning.
-    let (start_offset, reason) = if topic.starts_with(RETRY_PREFIX) {
-        (Some(range.min_offset), "new-on-retry")
-    } else if range.min_offset > 0 {
-        (None, "client-decides")
-    } else if release.is_since("5.0.0") {
+    if topic.starts_with(RETRY_PREFIX) {
+        return Ok(NextDelivery {
+            why: Explanation::new("new-on-retry", facts),
+            ..resume_from_committed_offset(running, topic, queue_id, range.min_offset)?
+        });
+    }
+    if range.min_offset > 0 {
+        return Ok(new_next_delivery(None, "client-decides", facts));
+    }
+    if release.is_since("5.0.0") {
         // 5.x asks the operating system whether the message is in the page cache, which the files
         // cannot show.
-        match first_log_offset {
-            Some(_) => (None, "cache-decides"),
-            None => (None, "client-decides"),
-        }
-    } else if let Some(needed_memory) =
-        first_log_offset.map(|offset| memory_to_cache(running, offset))
+        let reason = match first_log_offset {
+            Some(_) => "cache-decides",
+            None => "client-decides",
+        };
+        return Ok(new_next_delivery(None, reason, facts));
+    }
+    if let Some(needed_memory) = first_log_offset.map(|offset| memory_to_cache(running, offset))
         && needed_memory > MIN_MEMORY_BYTES
     {
         facts.extend(facts! { memory = Fact::from(needed_memory) });
-        (None, "memory-decides")
-    } else {
-        (Some(0), "new-from-start")
-    };
-    let Some(start_offset) = start_offset else {
-        return Ok(new_next_delivery(None, reason, facts));
-    };
+        return Ok(new_next_delivery(None, "memory-decides", facts));
+    }
     Ok(NextDelivery {
-        why: Explanation::new(reason, facts),
-        ..resume_from_committed_offset(running, topic, queue_id, start_offset)?
+        why: Explanation::new("new-from-start", facts),
+        ..resume_from_committed_offset(running, topic, queue_id, 0)?
     })
 }
 

@@ -8,14 +8,16 @@ use crate::decode::{Cursor, CursorError, FieldTree, Fields, Value, java};
 use crate::recovery::Location;
 use crate::recovery::replay::map::MapFile;
 use crate::recovery::result::outcome::Outcome;
-use crate::rocketmq::format::auxiliary::AuxiliaryStore;
+use crate::rocketmq::format::auxiliary::{AuxiliaryStore, is_dledger_data};
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
 use crate::rocketmq::format::message::{self, RecordParseError};
 use crate::rocketmq::format::{batch_queue, dledger, queue_ext, timer};
 use crate::rocketmq::format::{checkpoint, consume_queue, index_file};
 use crate::rocketmq::options::{self, Settings};
 use crate::rocketmq::startup::LOG_LANE;
-use crate::rocketmq::startup::record::check_message::{NeedMore, RecordCheckResult, check_message};
+use crate::rocketmq::startup::record::check_message::{InvalidRecord, RecordCheckResult};
+use crate::rocketmq::startup::record::log_scanner::read_and_check_unless;
+use crate::rocketmq::startup::record::reject::RejectReason;
 use crate::rocketmq::startup::record::summary::integrity_options;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 use std::rc::Rc;
@@ -47,7 +49,7 @@ pub fn fields(
     let tree = match Layout::of(store).role(path) {
         // Only DLedger keeps the commit log in another folder.
         FileRole::CommitLog { .. } if path.parent() != layout::commit_log_dir() => {
-            decode_auxiliary_file_record(file, AuxiliaryStore::DLedger, path, position)
+            auxiliary_file_fields(file, AuxiliaryStore::DLedger, path, position)
         }
         FileRole::CommitLog { start } => message_fields(file, start.unwrap_or(0), position),
         FileRole::Queue { .. } => queue_entry_fields(file, position),
@@ -59,7 +61,7 @@ pub fn fields(
             "checkpoint",
             checkpoint::parse_checkpoint,
         ),
-        FileRole::Beside(kind) => decode_auxiliary_file_record(file, kind, path, position),
+        FileRole::Beside(kind) => auxiliary_file_fields(file, kind, path, position),
         _ => Ok(FieldTree::new("", position)),
     };
     tree.map_err(|error| error.in_file(path.as_str()))
@@ -67,7 +69,7 @@ pub fn fields(
 
 /// Decodes the record at a position of an auxiliary file, such as a batch queue or a timer file.
 /// The tree is empty for a kind of file that has no decoder.
-fn decode_auxiliary_file_record(
+fn auxiliary_file_fields(
     file: &dyn ReadAt,
     kind: AuxiliaryStore,
     path: &StorePath,
@@ -83,9 +85,7 @@ fn decode_auxiliary_file_record(
         ),
         AuxiliaryStore::QueueExtension => extension_entry_fields(file, position),
         // Only the files in DLedger's `data` folder hold entries with messages.
-        AuxiliaryStore::DLedger if path.as_str().contains("/data/") => {
-            dledger_fields(file, position)
-        }
+        AuxiliaryStore::DLedger if is_dledger_data(path) => dledger_fields(file, position),
         AuxiliaryStore::TimerWheel => {
             decode_fixed_size_entry(file, position, timer::SLOT, "timer slot", timer::parse_slot)
         }
@@ -206,6 +206,8 @@ fn decode_fields<T, E>(
 }
 
 /// Decodes the message that contains `position`, which may be inside one of its fields.
+/// `file_start`, the log offset of the file, shortens the search for the message. It may be 0 if
+/// the file's name gives no offset.
 fn message_fields(
     file: &dyn ReadAt,
     file_start: i64,
@@ -267,7 +269,8 @@ fn read_message(cursor: &mut Cursor<'_>, tree: &mut FieldTree) -> Result<(), Rec
 
 /// Returns the start of the record that contains `position`, or `position` itself if the scan
 /// fails earlier. The scan begins at a nearby message if possible, and otherwise at the front of
-/// the file. `file_start` is the log offset of the file.
+/// the file. A DLedger header counts as part of the message after it, so the result can exceed
+/// `position`. `file_start` is the log offset of the file.
 fn find_message_start(file: &dyn ReadAt, file_start: i64, position: u64) -> Result<u64, ReadError> {
     let mut start = nearest_message_start(file, file_start, position)?.unwrap_or(0);
     // A scan from the front of the file can be long, so it uses large reads.
@@ -301,7 +304,8 @@ fn find_message_start(file: &dyn ReadAt, file_start: i64, position: u64) -> Resu
 
 /// Searches backwards from `position` for the nearest message with a correct `physicalOffset`
 /// field. A scan can safely begin at that message, instead of reading up to a gigabyte from the
-/// front of the file. `file_start` is the log offset of the file.
+/// front of the file. `file_start` is the log offset of the file. Returns `None` if there is no
+/// such message within 16 MiB.
 pub(super) fn nearest_message_start(
     file: &dyn ReadAt,
     file_start: i64,
@@ -359,9 +363,7 @@ fn index_fields(
         let len = usize_of(index_file::HEADER);
         return decode_fields(file, 0, len, "index header", index_file::parse_header);
     }
-    let entries_start = pos_of(i64::from(settings.max_hash_slot_num))
-        .saturating_mul(index_file::SLOT)
-        .saturating_add(index_file::HEADER);
+    let entries_start = index_file::entry_at(settings.max_hash_slot_num, 0);
     if position < entries_start {
         return decode_fixed_size_entry(file, position, index_file::SLOT, "slot", parse_hash_slot);
     }
@@ -408,7 +410,7 @@ pub fn records(
             position = position.saturating_add(dledger::BODY_AT);
         }
         let ClassifiedBytes { kind, len, label } =
-            record_at(&mut window, position, file.size()).map_err(in_file)?;
+            classify_bytes_at(&mut window, position).map_err(in_file)?;
         spans.push(LogRecordSpan {
             place: Location::before(&log_file.path, position, len),
             log_offset: log_file.start.saturating_add(long_of(position)),
@@ -456,43 +458,48 @@ impl ClassifiedBytes {
 }
 
 /// Classifies the bytes at `position` with the broker's own record check.
-fn record_at(
+fn classify_bytes_at(
     window: &mut ReadWindow<'_>,
     position: u64,
-    file_size: u64,
 ) -> Result<ClassifiedBytes, ReadError> {
     let options = integrity_options();
-    let remaining = file_size.saturating_sub(position);
-    let mut read_len = FIRST_READ_BYTES;
-    loop {
-        let bytes = window.bytes_at(position, read_len)?;
-        match check_message(&mut Cursor::new(bytes, remaining), options) {
-            Err(NeedMore(needed)) => {
-                let claimed_size = pos_of(i64::from(Cursor::whole(bytes).i32().unwrap_or(0)));
-                // A corrupt field length can ask for the rest of the file. The check would reject
-                // the record after that read, because its fields exceed its size.
-                if needed > MAX_DECODED_BYTES && u64_of(needed) > claimed_size {
-                    return Ok(classify_rejected(bytes, claimed_size, remaining));
-                }
-                read_len = needed;
-            }
-            Ok(RecordCheckResult::Message(message)) => {
-                let topic = message.topic(bytes);
-                return Ok(ClassifiedBytes {
-                    kind: RecordKind::Message,
-                    len: pos_of(i64::from(message.msg_size)),
-                    label: format!("{topic}/{} #{}", message.queue_id, message.queue_offset),
-                });
-            }
-            Ok(RecordCheckResult::Blank) => {
-                return Ok(ClassifiedBytes::unlabelled(RecordKind::Blank, remaining));
-            }
-            Ok(RecordCheckResult::Bad(bad)) => {
-                let claimed_size = pos_of(i64::from(bad.claimed));
-                return Ok(classify_rejected(bytes, claimed_size, remaining));
+    let remaining = window.file_size().saturating_sub(position);
+    let (result, bytes) = read_and_check_unless(
+        window,
+        position,
+        remaining,
+        &options,
+        reject_oversized_fields,
+    )?;
+    Ok(match result {
+        RecordCheckResult::Message(message) => {
+            let topic = message.topic(bytes);
+            ClassifiedBytes {
+                kind: RecordKind::Message,
+                len: pos_of(i64::from(message.msg_size)),
+                label: format!("{topic}/{} #{}", message.queue_id, message.queue_offset),
             }
         }
+        RecordCheckResult::Blank => ClassifiedBytes::unlabelled(RecordKind::Blank, remaining),
+        RecordCheckResult::Bad(bad) => {
+            classify_rejected(bytes, pos_of(i64::from(bad.claimed)), remaining)
+        }
+    })
+}
+
+/// Rejects a record whose fields need a huge read that exceeds its own size. A corrupt field length
+/// can ask for the rest of the file, and the check would reject the record after that read.
+fn reject_oversized_fields(bytes: &[u8], needed: usize) -> Option<RecordCheckResult> {
+    let claimed = Cursor::whole(bytes).i32().ok()?;
+    if needed <= MAX_DECODED_BYTES || u64_of(needed) <= pos_of(i64::from(claimed)) {
+        return None;
     }
+    Some(RecordCheckResult::Bad(InvalidRecord {
+        reject: RejectReason::HugeSize { stored: claimed },
+        stopped_at: 0,
+        size: None,
+        claimed,
+    }))
 }
 
 /// Classifies bytes that the record check rejects: DLedger's padding, a damaged message, a run of

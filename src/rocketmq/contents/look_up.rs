@@ -13,7 +13,7 @@ use crate::contents::rows::{
     KeyQueryResult, PullRequest, PullResponse, PulledEntry, RecoveredLogState, RowFate,
 };
 use crate::decode::num::{java_rem, long_of, pos_of, usize_of};
-use crate::decode::{Cursor, Value, java};
+use crate::decode::{Cursor, java};
 use crate::facts;
 use crate::recovery::Location;
 use crate::recovery::replay::trace::StoreSnapshotPoint;
@@ -81,7 +81,8 @@ struct KeySearch<'s> {
 }
 
 impl KeySearch<'_> {
-    /// Searches the next older index file, and returns what the broker does with it.
+    /// Searches the next older index file, and returns what the broker does with it. The search
+    /// finishes once it has enough matches, or older files cannot hold any.
     fn search_file(
         &mut self,
         path: &StorePath,
@@ -123,7 +124,7 @@ impl KeySearch<'_> {
         self.matched_offsets.stable_sort();
         self.matched_offsets
             .iter()
-            .map(|&offset| read_query_result(offset, self.query, &mut self.log, self.snapshot))
+            .map(|&offset| read_match(offset, self.query, &mut self.log, self.snapshot))
             .collect()
     }
 
@@ -275,7 +276,7 @@ impl KeySearch<'_> {
 
 /// Reads the message that the broker returns for an offset, and checks its key. The broker compares
 /// only key hashes, and leaves it to the client to compare the keys.
-fn read_query_result(
+fn read_match(
     offset: i64,
     query: &KeyQuery,
     log: &mut MessageReader<'_>,
@@ -374,12 +375,11 @@ fn pull_entries(
         && response.units.len() < MAX_ENTRIES_PER_PULL
         && message_count < max_messages
     {
-        let Some(row) = queue.read_entry_row(offset, log)? else {
+        let Some((entry, row)) = queue.read_entry_with_row(offset, log)? else {
             return Ok(("OFFSET_FOUND_NULL", offset));
         };
-        let stored_code = int_field(&row, "tagsCode");
-        let resolved = extension::resolve_tags_code(queue.store, queue.name, stored_code)?;
-        let outcome = selector.select(&row, resolved.tags_code());
+        let resolved = extension::resolve_tags_code(queue.store, queue.name, entry.tags_code)?;
+        let outcome = selector.select(entry.offset, &row, resolved.tags_code());
         // The status is final once a message has been found.
         if message_count == 0
             && let Some(new_status) = outcome.pull_status()
@@ -433,14 +433,6 @@ fn subscription_tag_codes(tags: &str) -> Vec<(String, i64)> {
         .collect()
 }
 
-fn int_field(row: &EntryRow, name: &str) -> i64 {
-    let field = row.fields.rows.iter().find(|field| field.name == name);
-    match field.map(|field| &field.value) {
-        Some(Value::Int(value)) => *value,
-        _ => 0,
-    }
-}
-
 /// What a pull does with one queue entry.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum EntryOutcome {
@@ -486,10 +478,9 @@ struct EntrySelector<'r> {
 }
 
 impl EntrySelector<'_> {
-    /// Returns what the pull does with the next entry. An entry whose `tags_code` is unknown passes
-    /// the filter.
-    fn select(&mut self, row: &EntryRow, tags_code: Option<i64>) -> EntryOutcome {
-        let offset = int_field(row, "offset");
+    /// Returns what the pull does with the next entry, which points to the log offset `offset`. An
+    /// entry whose `tags_code` is unknown passes the filter.
+    fn select(&mut self, offset: i64, row: &EntryRow, tags_code: Option<i64>) -> EntryOutcome {
         if self.skip_below.is_some_and(|end| offset < end) {
             return EntryOutcome::Skipped;
         }
@@ -560,16 +551,22 @@ impl<'s> QueueReader<'s> {
         }))
     }
 
-    fn read_entry_row(
+    /// Reads the entry `number` with its table row, or returns `None` if no file holds all of it.
+    fn read_entry_with_row(
         &self,
         number: i64,
         log: &mut MessageReader<'_>,
-    ) -> Result<Option<EntryRow>, ReadError> {
-        let Some((place, bytes)) = self.entry_bytes(number)? else {
+    ) -> Result<Option<(consume_queue::Unit, EntryRow)>, ReadError> {
+        let Some((location, bytes)) = self.entry_bytes(number)? else {
             return Ok(None);
         };
-        let mut cursor = Cursor::whole(&bytes);
-        entries::queue_entry_row(&mut cursor, number, &place, self.name, log).map(Some)
+        let Ok(entry) = consume_queue::parse_queue_entry(&mut Cursor::whole(&bytes), &mut ())
+        else {
+            return Ok(None);
+        };
+        let cursor = &mut Cursor::whole(&bytes);
+        let row = entries::queue_entry_row(cursor, number, &location, self.name, log)?;
+        Ok(Some((entry, row)))
     }
 
     /// Returns the queue's minimum and maximum offsets (`getMinOffsetInQueue`,
@@ -582,7 +579,9 @@ impl<'s> QueueReader<'s> {
         let max = last.first.saturating_add(long_of(last.count));
         let mut min = first.first;
         let end = first.first.saturating_add(long_of(first.count));
-        while let (Some(log_start), true) = (min_log_offset, min < end) {
+        while let Some(log_start) = min_log_offset
+            && min < end
+        {
             match self.read_queue_entry(min)? {
                 Some(unit) if unit.offset < log_start || unit == consume_queue::Unit::BLANK => {
                     min = min.saturating_add(1);

@@ -67,7 +67,8 @@ impl CheckedQueue<'_> {
         findings: &mut FindingCollector,
     ) -> Result<(), ReadError> {
         // `matched_range_end` uses a binary search.
-        self.matched.stable_sort();
+        self.matched
+            .stable_sort_by_key(|range| (range.start, range.end));
         // Copy the file extents, because reading an entry borrows the queue mutably.
         let extents: Vec<(i64, u64)> = self
             .files
@@ -207,7 +208,7 @@ impl CheckedQueue<'_> {
             (ids::UNIT_FILLER, Severity::Warning)
         } else if entry.offset == 0 && entry.size == 0 {
             (ids::UNIT_EMPTY, Severity::Warning)
-        } else if entry.size <= 0 || entry.offset < 0 {
+        } else if !entry.is_valid() {
             (ids::UNIT_GARBAGE, Severity::Error)
         } else if entry.offset >= scan.log_range.end {
             (ids::UNIT_AHEAD, Severity::Error)
@@ -273,7 +274,8 @@ impl MessageIdentity {
     }
 }
 
-/// Reads the message that begins at a log offset, without checking its body checksum.
+/// Reads the message that begins at a log offset, without verifying its checksums. Returns `None`
+/// if no message begins there.
 fn message_at(
     context: &CheckContext<'_>,
     offset: i64,
