@@ -127,15 +127,25 @@ impl CheckedQueue<'_> {
                 scan.classified_count = scan.classified_count.saturating_add(1);
                 self.report_unmatched_entry(context, queue_offset, entry, scan, findings)?;
             } else {
-                let remaining = pos_of(queue_offsets.end.saturating_sub(queue_offset));
-                scan.unclassified.add(queue_offset, remaining);
-                break;
+                queue_offsets.start = self.unmatched_run_end(queue_offset..queue_offsets.end);
+                let run_len = pos_of(queue_offsets.start.saturating_sub(queue_offset));
+                scan.unclassified.add(queue_offset, run_len);
             }
             if is_plausible {
                 scan.previous_entry = Some(entry);
             }
         }
         Ok(expired)
+    }
+
+    /// Returns where the unmatched entries at the front of `queue_offsets` end.
+    fn unmatched_run_end(&self, queue_offsets: Range<i64>) -> i64 {
+        let next = self
+            .matched
+            .partition_point(|range| range.start <= queue_offsets.start);
+        self.matched.get(next).map_or(queue_offsets.end, |range| {
+            range.start.min(queue_offsets.end)
+        })
     }
 
     fn report_expired_entries(
@@ -330,4 +340,64 @@ fn log_file_and_position(store: &Store, offset: i64) -> Option<(StorePath, &dyn 
             .contains(&offset)
             .then(|| (path, &**file, pos_of(offset.saturating_sub(start))))
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::QueueFile;
+    use super::*;
+    use crate::recovery::{Finding, Progress};
+    use crate::rocketmq::startup::record::delay_levels::DelayLevels;
+
+    const GARBAGE: Unit = Unit {
+        offset: -1,
+        size: -1,
+        tags_code: 0,
+    };
+
+    /// Checks a queue of one file, in which the entries at `matched` have matched their messages.
+    fn check_queue(entries: &[Unit], matched: Range<i64>) -> Vec<Finding> {
+        let data: Vec<u8> = entries.iter().flat_map(|entry| entry.to_bytes()).collect();
+        let key = layout::QueueKey {
+            topic: "TopicA".to_owned(),
+            id: 0,
+        };
+        let path = key.folder().join(&layout::file_name(0));
+        let mut queue = CheckedQueue {
+            key,
+            files: vec![QueueFile {
+                path,
+                start: 0,
+                data: &data,
+            }],
+            window: None,
+            matched: vec![matched],
+            last_queue_offset: None,
+            lag: None,
+        };
+        let mut context = CheckContext {
+            store: &Store::new("store"),
+            settings: Default::default(),
+            delays: DelayLevels::parse_until_error("1s"),
+            stopped_cleanly: true,
+            progress: Progress { bytes: 0, of: 0 },
+            on_progress: &mut |_| {},
+            totals: Default::default(),
+        };
+        let mut findings = FindingCollector::default();
+        queue
+            .check_unmatched_entries(&mut context, 0..0, 1, &mut findings)
+            .unwrap();
+        findings.finish()
+    }
+
+    #[test]
+    fn matched_entries_after_the_limit_are_not_counted() {
+        let findings = check_queue(&[GARBAGE; 1100], 1010..1095);
+        let counted = findings
+            .iter()
+            .find(|finding| finding.id == ids::UNITS_NOT_TOLD_APART)
+            .unwrap();
+        assert_eq!(counted.facts.get("units").unwrap().as_number(), Some(15));
+    }
 }
