@@ -120,6 +120,10 @@ impl CheckedQueue<'_> {
             let Some(entry) = self.read_queue_entry(queue_offset, scan.queue_count)? else {
                 break;
             };
+            // Blanks pad the front of a queue that does not begin at 0.
+            if entry == Unit::BLANK && scan.previous_entry.is_none() {
+                continue;
+            }
             let is_plausible = entry != Unit::BLANK && entry.size > 0;
             if is_plausible && (0..scan.log_range.start).contains(&entry.offset) {
                 expired.add(queue_offset, 1);
@@ -201,7 +205,7 @@ impl CheckedQueue<'_> {
     }
 
     /// Classifies an unmatched entry, first by its own fields and then by what it points to.
-    /// Returns `None` for padding, and for a correct entry that the log scan did not record.
+    /// Returns `None` for a correct entry that the log scan did not record.
     fn find_defect(
         &self,
         context: &CheckContext<'_>,
@@ -209,10 +213,6 @@ impl CheckedQueue<'_> {
         entry: Unit,
         scan: &UnmatchedScan,
     ) -> Result<Option<EntryDefect>, ReadError> {
-        // Blanks pad the front of a queue that does not begin at 0.
-        if entry == Unit::BLANK && scan.previous_entry.is_none() {
-            return Ok(None);
-        }
         let overlaps = |other: Unit| entry.offset < other.end() && other.offset < entry.end();
         let (finding_id, severity) = if entry == Unit::BLANK {
             (ids::UNIT_FILLER, Severity::Warning)
@@ -389,6 +389,17 @@ mod tests {
             .check_unmatched_entries(&mut context, 0..0, 1, &mut findings)
             .unwrap();
         findings.finish()
+    }
+
+    #[test]
+    fn leading_padding_does_not_count_towards_the_limit() {
+        let mut entries = vec![Unit::BLANK; 1100];
+        entries.push(Unit {
+            offset: 0,
+            size: 100,
+            tags_code: 0,
+        });
+        assert!(check_queue(&entries, 1100..1101).is_empty());
     }
 
     #[test]
