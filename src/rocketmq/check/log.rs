@@ -11,7 +11,7 @@ use super::index::IndexChecker;
 use super::units::{QueueChecker, QueueEntryPresence};
 use super::{CheckContext, LogMessage};
 use crate::decode::Cursor;
-use crate::decode::num::{long_of, pos_of, u64_of};
+use crate::decode::num::{long_of, pos_of, u64_of, usize_of};
 use crate::facts;
 use crate::recovery::finding_collector::FindingCollector;
 use crate::recovery::{Fact, Facts, Location, Severity};
@@ -202,7 +202,10 @@ fn log_files(context: &CheckContext<'_>, layout: &Layout) -> Result<Vec<LogFile>
     let mut log_continues = false;
     for file in files.iter_mut().rev() {
         file.is_log_tail = !log_continues;
-        log_continues |= begins_with_a_record(context, &file.path)?;
+        if let Some(data) = context.store.get(&file.path) {
+            log_continues |=
+                begins_with_a_record(&**data).map_err(|error| error.in_file(file.path.as_str()))?;
+        }
     }
     Ok(files)
 }
@@ -625,13 +628,16 @@ fn topic_location(message: &LogMessage<'_>) -> Location {
     message.field_location(position, topic_len)
 }
 
-fn begins_with_a_record(context: &CheckContext<'_>, path: &StorePath) -> Result<bool, ReadError> {
-    let Some(data) = context.store.get(path).filter(|data| data.size() >= 8) else {
+/// Returns true if a log file begins with a message, a blank record or a DLedger entry.
+fn begins_with_a_record(data: &dyn ReadAt) -> Result<bool, ReadError> {
+    if data.size() < message::FRAME_LEN {
         return Ok(false);
-    };
-    let mut bytes = [0; 8];
-    data.read_exact_at(0, &mut bytes)
-        .map_err(|error| error.in_file(path.as_str()))?;
+    }
+    let mut bytes = vec![0; usize_of(data.size()).min(dledger::HEADER)];
+    data.read_exact_at(0, &mut bytes)?;
+    if dledger::parse_valid_entry_header(&bytes).is_some() {
+        return Ok(true);
+    }
     let frame = message::parse_size_and_magic(&mut Cursor::whole(&bytes), &mut ());
     Ok(frame.is_ok_and(|frame| {
         frame.magic == message::BLANK_MAGIC || message::MessageVersion::is_message(frame.magic)
@@ -714,5 +720,19 @@ fn describe_rejection(reject: &RejectReason) -> (&'static str, Facts) {
         RejectReason::DupInfo { .. }
         | RejectReason::OffsetField { .. }
         | RejectReason::NothingWritten => (ids::LOG_ZEROS, Facts::new()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_dledger_entry_shows_that_the_log_continues() {
+        let mut file = [dledger::MAGIC, 48].map(i32::to_be_bytes).concat();
+        file.resize(100, 0);
+        assert!(begins_with_a_record(&file).unwrap());
+        file.fill(0);
+        assert!(!begins_with_a_record(&file).unwrap());
     }
 }
