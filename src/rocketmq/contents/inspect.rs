@@ -402,13 +402,7 @@ pub fn records(
     let mut window = ReadWindow::with_block(file, READ_BLOCK_BYTES);
     let mut spans = Vec::new();
     while position < end {
-        // DLedger's header is skipped, so that the span covers only the message after it.
-        let header = window
-            .bytes_at(position, dledger::HEADER)
-            .map_err(in_file)?;
-        if dledger::parse_valid_entry_header(header).is_some() {
-            position = position.saturating_add(dledger::BODY_AT);
-        }
+        position = skip_dledger_headers(&mut window, position).map_err(in_file)?;
         let ClassifiedBytes { kind, len, label } =
             classify_bytes_at(&mut window, position).map_err(in_file)?;
         spans.push(LogRecordSpan {
@@ -420,6 +414,15 @@ pub fn records(
         position = position.saturating_add(len.max(1));
     }
     Ok(spans)
+}
+
+/// Returns the position after any DLedger headers at `position`. Headers are adjacent if an entry
+/// has no body.
+fn skip_dledger_headers(window: &mut ReadWindow<'_>, mut position: u64) -> Result<u64, ReadError> {
+    while dledger::parse_valid_entry_header(window.bytes_at(position, dledger::HEADER)?).is_some() {
+        position = position.saturating_add(dledger::BODY_AT);
+    }
+    Ok(position)
 }
 
 /// Returns the first log file of `store` that contains `log_offset`, with its contents.
@@ -532,3 +535,18 @@ pub fn settings_of(store: &Store, options: &crate::broker::RecoveryOptions) -> S
 
 #[doc(hidden)]
 pub use crate::rocketmq::compat::contents_inspect::*;
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn adjacent_dledger_headers_are_all_skipped() {
+        let mut empty_entry = [dledger::MAGIC, 48].map(i32::to_be_bytes).concat();
+        empty_entry.resize(dledger::HEADER, 0);
+        let mut file = empty_entry.repeat(2);
+        file.resize(200, 0);
+        let mut window = ReadWindow::for_point_reads(&file);
+        assert_eq!(skip_dledger_headers(&mut window, 0).unwrap(), 96);
+    }
+}
