@@ -507,7 +507,7 @@ fn report_offsets_above_maximum(
     if redelivered > 0 {
         facts.insert("messages".into(), redelivered.into());
     }
-    let id = if is_reset_to_zero(worst) {
+    let id = if is_reset_to_zero(worst) && redelivered > 0 {
         ids::POSITIONS_BEYOND_AGAIN
     } else {
         ids::POSITIONS_BEYOND
