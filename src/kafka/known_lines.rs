@@ -164,14 +164,15 @@ fn setting_lines() -> Vec<KnownLine> {
     ]
 }
 
-/// Returns the lines about conflicting ids in `meta.properties`, and about duplicate partitions.
+/// Returns the lines about a missing, invalid or conflicting `meta.properties`, and about
+/// duplicate partitions.
 fn identity_lines() -> Vec<KnownLine> {
-    let id_mismatch = |id, patterns: &[&str]| {
+    let rejected_ids = |id, patterns: &[&str]| {
         let line = KnownLine::new(id, Fails).add_text(id);
         line.matching(patterns).needs(IDENTITY_FILES)
     };
     vec![
-        id_mismatch(
+        rejected_ids(
             ids::K_IDS_NODE,
             &[
                 "Stored node id * doesn't match previous node id",
@@ -179,11 +180,11 @@ fn identity_lines() -> Vec<KnownLine> {
                 "doesn't match stored broker.id",
             ],
         ),
-        id_mismatch(
+        rejected_ids(
             ids::K_OTHER_CLUSTER,
             &["Invalid cluster.id in:", "doesn't match stored clusterId"],
         ),
-        id_mismatch(
+        rejected_ids(
             ids::K_IDS_UNREADABLE,
             &[
                 "Error: * ID not found in",

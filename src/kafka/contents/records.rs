@@ -21,7 +21,7 @@ use crate::contents::rows::{
 use crate::decode::num::{long_len, long_of, u64_of};
 use crate::decode::{FieldRow, FieldTree, Value, hex};
 use crate::facts;
-use crate::kafka::format::batch::{CONTROL, NO_PRODUCER_ID, TRANSACTIONAL};
+use crate::kafka::format::batch::{CONTROL, NO_PRODUCER_EPOCH, NO_PRODUCER_ID, TRANSACTIONAL};
 use crate::kafka::format::layout;
 use crate::kafka::format::layout::DirSuffix;
 use crate::kafka::format::record::{DecodedRecords, Record};
@@ -35,6 +35,9 @@ use crate::store::{ReadAt, ReadError, Store, StorePath};
 /// Passes the rows that match `filter` to `on_match`, beginning at `from`. Stops after about
 /// `budget` bytes or when `on_match` returns false. `on_match` receives the position of the row's
 /// batch, the number of log bytes before it, and the row.
+///
+/// A scan resumes only between batches, so it skips the rest of a batch in which `on_match`
+/// returned false.
 pub fn search(
     store: &Store,
     options: &RecoveryOptions,
@@ -305,9 +308,8 @@ pub(crate) fn batch_summary(
     batches: &mut BatchReader<'_>,
     batch: &LocatedBatchHeader,
 ) -> Result<Batch, ReadError> {
-    const NO_PRODUCER_EPOCH: i16 = -1;
-    // Releases before 0.11 have no base offset field, and decompressing a message to find its first
-    // offset could throw.
+    // The stored offset serves as the base for releases before 0.11, which have no base offset, and
+    // for a wrapper that cannot be decompressed.
     let base = if batches.is_legacy() {
         None
     } else {
@@ -394,8 +396,8 @@ pub fn open(
     })
 }
 
-/// Returns the details of the record at `location`, or of the first record of the batch there.
-/// Returns `None` if no record can be decoded at that location.
+/// Returns the details of the record at `location`. If the location is in a batch but in none of
+/// its decodable records, the first record is used. Returns `None` if there is no such record.
 fn record_details(
     segment: &SegmentFile<'_>,
     location: &Location,
@@ -413,9 +415,10 @@ fn record_details(
     let Some((record, record_location)) = selected.or(records.first()) else {
         return Ok(None);
     };
-    let batch_bytes = none_if_thrown(batches.bytes(&batch))?.unwrap_or_default();
     let mut fields = fields_of_record(segment.path, &batch, record, record_location);
-    append_batch_header(&mut fields, batch_bytes, batch.position);
+    if let Some(batch_bytes) = none_if_thrown(batches.bytes(&batch))? {
+        append_batch_header(&mut fields, batch_bytes, batch.position);
+    }
     Ok(Some(MessageDetails {
         heading: Some(format!("{} #{}", segment.path.parent(), record.offset)),
         fields,

@@ -58,6 +58,7 @@ impl<'s> SegmentLookup<'s> {
             known: self.known,
             image: self.image,
             path: segment.path,
+            base_offset: base,
             start: self.axis.segment_start_position(segment.path),
             batches: segment.random_access_reader(),
             current: None,
@@ -72,6 +73,7 @@ pub(crate) struct SegmentBatchLookup<'s> {
     known: &'s RecoveredLogState,
     image: StoreSnapshotPoint,
     pub path: &'s StorePath,
+    base_offset: i64,
     /// The segment's byte position in the concatenation of all segment files.
     start: Option<i64>,
     batches: BatchReader<'s>,
@@ -145,11 +147,14 @@ impl SegmentBatchLookup<'_> {
 
     /// Finds the position of the last index entry at or below `offset` by binary search. Before the
     /// first entry, that is the start of the segment. Returns `None` if the index is missing or
-    /// ends within an entry that the search needs.
+    /// ends within an entry that the search needs. The position is not verified against the log.
     fn indexed_position(&self, offset: i64) -> Result<Option<u64>, ReadError> {
-        let base = layout::offset_from_name(self.path.name()).unwrap_or(0);
-        let path =
-            layout::segment_file_path(&self.path.parent(), base, layout::INDEX, layout::NO_SUFFIX);
+        let path = layout::segment_file_path(
+            &self.path.parent(),
+            self.base_offset,
+            layout::INDEX,
+            layout::NO_SUFFIX,
+        );
         let Some(file) = self.store.get(&path) else {
             return Ok(None);
         };
@@ -165,7 +170,7 @@ impl SegmentBatchLookup<'_> {
             let mut bytes = [0; OFFSET_ENTRY_LEN];
             file.read_exact_at(entry_start, &mut bytes)
                 .map_err(|error| error.in_file(path.as_str()))?;
-            let entry = IndexEntry::read(IndexFileKind::Offsets, base, &bytes);
+            let entry = IndexEntry::read(IndexFileKind::Offsets, self.base_offset, &bytes);
             if let Some(IndexEntry::Offset {
                 offset: indexed_offset,
                 position,

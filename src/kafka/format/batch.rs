@@ -247,6 +247,9 @@ pub const NO_SEQUENCE: i32 = -1;
 /// The producer id of a batch whose producer is not idempotent.
 pub(crate) const NO_PRODUCER_ID: i64 = -1;
 
+/// The producer epoch of a batch whose producer is not idempotent.
+pub(crate) const NO_PRODUCER_EPOCH: i16 = -1;
+
 /// The leader epoch of a batch that has none.
 pub(crate) const NO_LEADER_EPOCH: i32 = -1;
 

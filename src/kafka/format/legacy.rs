@@ -101,6 +101,14 @@ impl<'a> LegacyMessage<'a> {
             .map(i64::from_be_bytes)
     }
 
+    /// Returns the timestamp if the broker, and not the producer, has set it.
+    fn log_append_time(&self) -> Option<i64> {
+        if i16::from(self.attributes()?) & batch::LOG_APPEND_TIME == 0 {
+            return None;
+        }
+        self.timestamp()
+    }
+
     /// Returns the compression codec, or `None` if it is unknown.
     pub fn codec(&self) -> Option<Codec> {
         Codec::from_id(i64::from(self.attributes()? & 0x07))
@@ -259,7 +267,7 @@ impl WrapperDecodingMode {
 }
 
 /// Decodes a top-level message into records: the message itself or, for a wrapper, its inner
-/// messages.
+/// messages. `max_size` limits the size of each inner message, and not that of `message`.
 pub fn records(
     message: LegacyMessage<'_>,
     offset: i64,
@@ -377,7 +385,8 @@ fn decompress_inner_messages(
     mode: WrapperDecodingMode,
     max_size: i32,
 ) -> Result<InnerMessages, RecordError> {
-    let magic = wrapper.magic().unwrap_or(0);
+    // The magic precedes the attributes, so a wrapper without it has no codec either.
+    let magic = wrapper.magic().ok_or(UNKNOWN_CODEC)?;
     let checks = CodecChecks {
         // Producers of v0 messages wrote a wrong lz4 header checksum.
         lz4_header: magic != 0,
@@ -395,7 +404,7 @@ fn decompress_inner_messages(
         return Err(error);
     }
 
-    let mut inner = split_inner_messages(&stream.bytes, wrapper.magic(), inner_mode, max_size)?;
+    let mut inner = split_inner_messages(&stream.bytes, magic, inner_mode, max_size)?;
     // The messages precede the point at which the stream breaks, so their error comes first.
     if let Some(error) = inner.fault.or(stream_error) {
         return InnerMessages::partial_if_lazy(inner.messages, error, inner_mode);
@@ -441,7 +450,7 @@ fn compressed_value(
 /// limit always rejects the entire set.
 fn split_inner_messages(
     mut rest: &[u8],
-    wrapper_magic: Option<i8>,
+    wrapper_magic: i8,
     mode: WrapperDecodingMode,
     max_size: i32,
 ) -> Result<InnerMessages, RecordError> {
@@ -464,7 +473,7 @@ fn split_inner_messages(
         let Some((bytes, after_message)) = after_size.split_at_checked(length) else {
             break;
         };
-        if mode.requires_one_magic() && LegacyMessage::new(bytes).magic() != wrapper_magic {
+        if mode.requires_one_magic() && LegacyMessage::new(bytes).magic() != Some(wrapper_magic) {
             let error = RecordError::Throws("an inner message of another magic");
             return InnerMessages::partial_if_lazy(messages, error, mode);
         }
@@ -523,12 +532,7 @@ fn inner_messages_to_records(
     messages: &[(i64, OwnedMessage)],
     mode: WrapperDecodingMode,
 ) -> DecodedRecords {
-    let attributes = i16::from(wrapper.attributes().unwrap_or(0));
-    let append_time = if attributes & batch::LOG_APPEND_TIME != 0 {
-        wrapper.timestamp()
-    } else {
-        None
-    };
+    let append_time = wrapper.log_append_time();
     let mut decoded = DecodedRecords::default();
     for (offset, owned_message) in messages {
         let message = owned_message.as_message().with_wrapper_mode(mode);

@@ -85,6 +85,7 @@ pub(crate) fn decode_transaction_record(value: &[u8]) -> Option<TransactionRecor
     };
     let members = schema::read_struct(&mut cursor, VALUE, version).ok()?;
     let mut partitions = Vec::new();
+    // The list is nullable, and null means no partitions.
     for topic in schema::get_list_field(&members, "topics").unwrap_or_default() {
         let SchemaValue::Struct(topic) = topic else {
             return None;

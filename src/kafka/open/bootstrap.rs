@@ -70,7 +70,8 @@ pub fn find_bootstrap_error(
         .map(|level| BootstrapError::Level(*level)))
 }
 
-/// Returns every level of `metadata.version` in the file, or `None` if a record cannot be read.
+/// Returns every level of `metadata.version` in the file, or `None` if a record cannot be decoded
+/// or is a control record that the broker rejects.
 fn metadata_version_levels(batches: &mut BatchReader<'_>) -> StartupResult<Option<Vec<i64>>> {
     let mut levels = Vec::new();
     while let Some(batch) = batches.next()? {
@@ -85,12 +86,11 @@ fn metadata_version_levels(batches: &mut BatchReader<'_>) -> StartupResult<Optio
             continue;
         }
         for record in &decoded.records {
-            let value = record.value.as_deref().unwrap_or_default();
             let Some(MetadataRecord {
                 name,
                 members: Some(fields),
                 ..
-            }) = metadata_record::read(value)
+            }) = record.value.as_deref().and_then(metadata_record::read)
             else {
                 return Ok(None);
             };

@@ -199,11 +199,13 @@ impl ClusterImage {
         self.topics.keys().map(String::as_str).collect()
     }
 
-    /// Applies a metadata record. Record types that the analysis does not need are ignored.
+    /// Applies a metadata record. It is ignored if its fields could not be decoded, or if the
+    /// analysis does not need its type.
     fn apply_record(&mut self, record: &MetadataRecord) {
         let Some(fields) = &record.members else {
             return;
         };
+        // Only mandatory fields are read this way, which every decoded record has.
         let number = |name| schema::number(fields, name).unwrap_or(0);
         match record.name {
             "TopicRecord" => self.create_topic(fields),
@@ -256,6 +258,7 @@ impl ClusterImage {
     }
 
     /// Applies a `PartitionRecord` or a `PartitionChangeRecord`, creating the partition if needed.
+    /// A record for an unknown topic only sets `has_dangling_record`.
     fn upsert_partition(&mut self, fields: &Members) {
         let Some(topic) = self.topics.get_mut(&topic_id_field(fields)) else {
             self.has_dangling_record = true;
@@ -392,8 +395,9 @@ impl MetadataReplay {
         Ok(())
     }
 
-    /// Replays a segment or a snapshot. Stops at damage unless `skips_damage` is set, and returns
-    /// the position reached.
+    /// Replays a segment or a snapshot, and returns the position reached. A corrupt batch is
+    /// recorded as a gap, and an incomplete one marks a segment as torn. Either ends the replay of
+    /// the file unless `skips_damage` is set.
     fn replay_file(
         &mut self,
         store: &Store,

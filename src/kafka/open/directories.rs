@@ -46,33 +46,24 @@ pub(crate) fn main_directory_if_mergeable<'f>(
     };
     let main_ids = node_and_cluster(main)?;
     let mut seen_partitions = BTreeSet::new();
+    let mut shutdown_states = BTreeSet::new();
     for folder in folders {
         if node_and_cluster(folder)? != main_ids {
             return None;
         }
-        for name in partition_folder_names(input, folder) {
+        let partitions = partition_folder_names(input, folder);
+        // A directory that holds only the metadata log never has a clean shutdown file.
+        if partitions.iter().any(|name| name != layout::METADATA_DIR) {
+            let shutdown_file = folder.join(layout::CLEAN_SHUTDOWN_FILE);
+            shutdown_states.insert(input.get(&shutdown_file).is_some());
+        }
+        for name in partitions {
             if !seen_partitions.insert(name) {
                 return None;
             }
         }
     }
-    agree_on_clean_shutdown(input, folders).then_some(main)
-}
-
-/// Returns true if all of the log directories have a clean shutdown file, or none has. A directory
-/// that holds only the metadata log never has that file, so it is left out.
-fn agree_on_clean_shutdown(input: &Store, folders: &[StorePath]) -> bool {
-    let mut has_clean = false;
-    let mut has_unclean = false;
-    for folder in folders {
-        let partitions = partition_folder_names(input, folder);
-        if partitions.iter().any(|name| name != layout::METADATA_DIR) {
-            let shutdown_file = input.get(&folder.join(layout::CLEAN_SHUTDOWN_FILE));
-            has_clean |= shutdown_file.is_some();
-            has_unclean |= shutdown_file.is_none();
-        }
-    }
-    !(has_clean && has_unclean)
+    (shutdown_states.len() <= 1).then_some(main)
 }
 
 /// Merges a broker's log directories into one: the files of `main`, plus the partitions and

@@ -203,9 +203,9 @@ pub(crate) fn is_empty_directory(store: &Store) -> bool {
 }
 
 /// Reports a log directory in the input whose ids conflict with those of `folder`. Such a conflict
-/// stops the broker from starting. An input with several metadata logs is not checked, because it
-/// comes from several nodes. A differing cluster id is reported by
-/// [`cluster::other_cluster_finding`] instead.
+/// stops the broker from starting, as does a missing `meta.properties`. Only an input with exactly
+/// one metadata log is checked, because any other may come from ZooKeeper or from several nodes. A
+/// differing cluster id is reported by [`cluster::other_cluster_finding`] instead.
 pub fn conflicting_dir_ids_finding(input: &Store, folder: &StorePath) -> Option<Finding> {
     let marker_files = [layout::META_PROPERTIES, layout::RECOVERY_POINTS];
     let log_dirs: BTreeSet<StorePath> = input

@@ -61,11 +61,9 @@ impl NodeReplicationState {
         let node_id = read_node_id(store);
         let is_other_node = |id: &i64| node_id.is_some_and(|node_id| node_id != *id);
         let voters = read_voters(store, image);
-        let roles = options.settings.get("process.roles");
-        let is_broker_only = roles.is_some_and(|roles| roles.trim() == "broker");
-        let has_other_controllers = is_broker_only || voters.iter().any(is_other_node);
+        let has_other_controllers = is_broker_only(options) || voters.iter().any(is_other_node);
 
-        // The metadata is of use only if this node can be found in it.
+        // The metadata is of use only if this node's id is known.
         let usable_image = if node_id.is_some() { image } else { None };
         let is_only_broker =
             usable_image.is_some_and(|image| !image.registered.keys().any(is_other_node));
@@ -74,7 +72,7 @@ impl NodeReplicationState {
 
         let mut partitions = BTreeMap::new();
         let mut assigned = Vec::new();
-        if let (Some(image), Some(node_id)) = (image, node_id) {
+        if let (Some(image), Some(node_id)) = (usable_image, node_id) {
             for (topic, _, partition, assignment) in image.partitions() {
                 let name = format!("{topic}-{partition}");
                 if assignment.replicas.contains(&node_id) {
@@ -159,6 +157,12 @@ impl NodeReplicationState {
     pub fn is_single_node(&self) -> bool {
         self.is_single_node
     }
+}
+
+/// Returns true if the settings make this node a KRaft broker that is not also a controller.
+pub(crate) fn is_broker_only(options: &RecoveryOptions) -> bool {
+    let roles = options.settings.get("process.roles");
+    roles.is_some_and(|roles| roles.trim() == "broker")
 }
 
 /// Returns the ids of the controllers from `quorum-state`, or else from the metadata log.

@@ -45,9 +45,9 @@ pub fn find(input: &Store) -> Option<BrokerConf> {
     // is in use.
     let has_roles = |conf: &BrokerConf| conf.settings.contains_key("process.roles");
     let mut metas = input.files().map(|(path, _)| path);
-    let without =
+    let uses_kraft =
         metas.any(|path| path.name() == META_PROPERTIES && is_kraft_meta_properties(input, path));
-    let fits = found.iter().position(|conf| has_roles(conf) == without);
+    let fits = found.iter().position(|conf| has_roles(conf) == uses_kraft);
     (!found.is_empty()).then(|| found.swap_remove(fits.unwrap_or(0)))
 }
 
@@ -63,8 +63,8 @@ pub fn read(file: StorePath, bytes: &dyn ReadAt) -> Option<BrokerConf> {
     })
 }
 
-/// Reads the settings that affect startup from the file at `path`. Returns `None` unless one of its
-/// keys satisfies `is_broker_key`.
+/// Reads the settings that affect startup from the file at `path`. Returns `None` if the file is
+/// unreadable, too large or `meta.properties`, or if none of its keys satisfies `is_broker_key`.
 fn read_broker_config(
     path: StorePath,
     file: &dyn ReadAt,

@@ -104,6 +104,7 @@ fn encode_next_filler(
 ) -> Option<Vec<u8>> {
     let size = unfilled.next_filler_size();
     let last_free_offset = hole.offsets.end.saturating_sub(1);
+    // Once the free offsets are used up, the filler repeats the offset before the next batch.
     let first_offset = unfilled.next_offset.min(last_free_offset);
     // Each filler takes one offset, and the final one takes all that remain.
     let last_offset = if size == unfilled.size {
@@ -114,7 +115,8 @@ fn encode_next_filler(
     let segment_base = layout::offset_from_name(hole.path.name()).unwrap_or(0);
     let fits_empty_batch = size >= HEADER_U64 && last_offset >= segment_base;
     if fits_empty_batch && !read_mode.is_legacy() {
-        // No follower accepts a repeated offset. `is_filler_before` knows it by its missing epoch.
+        // No follower accepts a repeated offset, so such a filler needs no leader epoch. The
+        // missing epoch lets `is_filler_before` tell it from a batch with a corrupt offset.
         let repeats_offset = first_offset < unfilled.next_offset;
         let epoch = if repeats_offset {
             batch::NO_LEADER_EPOCH
@@ -178,15 +180,15 @@ fn place_markers(
     } else {
         spare_bytes
     };
-    let encoded: Vec<u8> = placed
-        .into_iter()
-        .filter_map(|(marker, offset)| {
-            let is_last = offset.saturating_add(1) == next_offset;
-            let size = MARKER_BYTES.saturating_add(if is_last { last_padding } else { 0 });
-            encode_transaction_marker(marker, offset, hole.leader_epoch, size)
-        })
-        .flatten()
-        .collect();
+    let mut encoded = Vec::new();
+    for (marker, offset) in placed {
+        let is_last = offset.saturating_add(1) == next_offset;
+        let size = MARKER_BYTES.saturating_add(if is_last { last_padding } else { 0 });
+        // Only a last marker that is padded beyond the 2 GiB of a batch cannot be encoded.
+        if let Some(bytes) = encode_transaction_marker(marker, offset, hole.leader_epoch, size) {
+            encoded.extend(bytes);
+        }
+    }
     let unfilled = UnfilledRange {
         position: hole.position.saturating_add(u64_of(encoded.len())),
         size: spare_bytes.saturating_sub(last_padding),
@@ -227,6 +229,7 @@ fn encode_transaction_marker(
 }
 
 /// Returns a batch of exactly `size` bytes, by calling `encode` with the right amount of padding.
+/// Returns `None` if the batch is larger even without padding, or cannot be encoded.
 ///
 /// Padding alone cannot reach every size, because a varint length grows by a byte at certain
 /// values. In that case the first record's length gets a redundant byte, which Kafka's varint
@@ -237,6 +240,7 @@ pub(super) fn encode_batch_padded_to_size(
 ) -> Option<Vec<u8>> {
     let size = usize_of(size);
     let max_padding = size.checked_sub(encode(0)?.len())?;
+    // Padding lengthens the varints by only a few bytes, so this search takes only a few steps.
     let mut bytes = (0..=max_padding)
         .rev()
         .filter_map(encode)
@@ -279,9 +283,9 @@ fn empty_batch(
 ) -> Vec<u8> {
     const CRC_PLACEHOLDER: u32 = 0;
     const NO_ATTRIBUTES: i16 = 0;
-    const NO_PRODUCER_EPOCH: i16 = -1;
     const RECORD_COUNT: i32 = 0;
     let base_and_max_timestamp = [batch::NO_TIMESTAMP.to_be_bytes(); 2];
+    // A batch whose offsets span more than the field can hold covers only its first offset.
     let last_offset_delta = i32::try_from(last_offset.saturating_sub(first_offset)).unwrap_or(0);
     let mut header = Vec::with_capacity(HEADER);
     header.extend(first_offset.to_be_bytes());
@@ -293,7 +297,7 @@ fn empty_batch(
     header.extend(last_offset_delta.to_be_bytes());
     header.extend(base_and_max_timestamp.as_flattened());
     header.extend(batch::NO_PRODUCER_ID.to_be_bytes());
-    header.extend(NO_PRODUCER_EPOCH.to_be_bytes());
+    header.extend(batch::NO_PRODUCER_EPOCH.to_be_bytes());
     header.extend(batch::NO_SEQUENCE.to_be_bytes());
     header.extend(RECORD_COUNT.to_be_bytes());
     let mut new_bytes = old_bytes.to_vec();

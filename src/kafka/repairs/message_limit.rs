@@ -41,14 +41,10 @@ pub(super) fn raise_message_size_limit(
             continue;
         };
         let config = resolved.settings.segment_config(&name.topic, policy);
-        let limit = config.largest_message.map_or(i64::MAX, i64::from);
-        // A topic's own limit overrides the broker's, so that is the one to raise.
-        let topic_settings = options.topics.get(&name.topic).unwrap_or(&options.settings);
-        let setting = if topic_settings.contains_key(TOPIC_LIMIT_KEY) {
-            TOPIC_LIMIT_KEY
-        } else {
-            BROKER_LIMIT_KEY
+        let Some(limit) = config.largest_message.map(i64::from) else {
+            continue;
         };
+        let setting = limit_setting_to_raise(options, &name.topic);
         for segment in input_segments(store, policy.read_mode, &dir)? {
             if let Some(size) = largest_message_above(limit, &segment, policy.read_mode)? {
                 let needed = needed_limits.entry(setting).or_default();
@@ -64,6 +60,17 @@ pub(super) fn raise_message_size_limit(
         })
         .collect();
     Ok((!edits.is_empty()).then(|| Repair::new(ids::REPAIR_MESSAGE_LIMIT_RAISED, edits)))
+}
+
+/// Returns the topic-level name of the limit if the user has set it under that name, for `topic` or
+/// as the default of a topic without overrides. Otherwise returns the broker-level name.
+fn limit_setting_to_raise(options: &RecoveryOptions, topic: &str) -> &'static str {
+    let settings = options.topics.get(topic).unwrap_or(&options.settings);
+    if settings.contains_key(TOPIC_LIMIT_KEY) {
+        TOPIC_LIMIT_KEY
+    } else {
+        BROKER_LIMIT_KEY
+    }
 }
 
 /// Returns the size of the largest valid message in `segment` that exceeds `limit`.

@@ -50,7 +50,7 @@ const PRODUCER_ID_BLOCK: i64 = 1000;
 const TOPIC_RESOURCE: u8 = 2;
 
 /// Returns a repair of the metadata log, if it is damaged and the repaired log replays without
-/// errors.
+/// errors. A torn tail needs no repair unless records can be rebuilt in its place.
 pub(super) fn repair_metadata_log(
     store: &Store,
     read_mode: SegmentReadMode,
@@ -330,6 +330,28 @@ fn rebuild_lost_records(
     let Some(node) = read_node_id(store).and_then(|node| i32::try_from(node).ok()) else {
         return Ok(Vec::new());
     };
+    let folders = scan_partition_folders(store, read_mode, &image)?;
+    let mut records = encode_lost_topics(store, folders.lost_topics, node);
+    if folders.highest_producer >= image.next_producer_id {
+        records.push(producer_ids_record(&image, node, folders.highest_producer));
+    }
+    Ok(records)
+}
+
+/// The metadata that can be recovered from the partition folders.
+struct FolderEvidence {
+    lost_topics: LostTopics,
+    /// The highest producer id in any partition, or [`NO_PRODUCER_ID`].
+    highest_producer: i64,
+}
+
+/// Scans the served partitions that have a `partition.metadata`. A topic is lost if `image` has
+/// neither the topic nor its deletion.
+fn scan_partition_folders(
+    store: &Store,
+    read_mode: SegmentReadMode,
+    image: &ClusterImage,
+) -> Result<FolderEvidence, ReadError> {
     let known_ids = image.topic_ids();
     let mut lost_topics = LostTopics::new();
     let mut highest_producer = NO_PRODUCER_ID;
@@ -357,11 +379,10 @@ fn rebuild_lost_records(
             epochs.insert(name.partition, epoch);
         }
     }
-    let mut records = encode_lost_topics(store, lost_topics, node);
-    if highest_producer >= image.next_producer_id {
-        records.push(producer_ids_record(&image, node, highest_producer));
-    }
-    Ok(records)
+    Ok(FolderEvidence {
+        lost_topics,
+        highest_producer,
+    })
 }
 
 /// The leader epoch of each partition, by topic name and id and then by partition number.

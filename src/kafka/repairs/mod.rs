@@ -23,7 +23,7 @@ use super::format::layout::{self, DirSuffix};
 use super::open::cluster::is_kraft_meta_properties;
 use super::open::cluster_image::ClusterImage;
 use super::open::directories::{CHECKPOINTS, merged_checkpoint_lines};
-use super::open::replicas::NodeReplicationState;
+use super::open::replicas::{NodeReplicationState, is_broker_only};
 use super::release::ReleaseBehavior;
 use super::startup::batches::read_small_file;
 use crate::broker::RecoveryOptions;
@@ -88,7 +88,8 @@ fn delete_dispensable_snapshots(
 }
 
 /// Returns a repair for the file or folder that stops startup. Only the first failure is addressed,
-/// because it may have caused the later ones.
+/// because it may have caused the later ones. If no step fails at a file, this returns the result
+/// of [`repair_for_loaded_broker`].
 pub(super) fn repair_for_failed_startup(
     store: &Store,
     options: &RecoveryOptions,
@@ -118,8 +119,8 @@ pub(super) fn repair_for_failed_startup(
         .filter(|step| step.kind == StepKind::Rebuild)
         .filter_map(|step| step.place.as_ref())
         .any(|rebuilt| rebuilt.file == *path);
-    let replicas = NodeReplicationState::read(store, options);
     if is_segment_named_by_offset(path) || was_rebuilt {
+        let replicas = NodeReplicationState::read(store, options);
         if replicas.partition_replication(&path.parent()) == ReplicationRole::Follower {
             return Ok(refetch::truncate_before_segment(store, path));
         }
@@ -152,26 +153,19 @@ fn repair_rejected_file(
     if store.get(&path).is_none() {
         return Ok(None);
     }
+    if is_segment_named_by_offset(&path) {
+        // The batch has a valid checksum, but the broker still cannot read it.
+        let edits =
+            segments::replace_batch_with_filler(store, policy.read_mode, &path, location.offset)?;
+        return Ok((!edits.is_empty()).then(|| Repair::new(ids::REPAIR_BATCH_EMPTIED, edits)));
+    }
     let (id, edits) = match layout::file_role(&path) {
-        "segment" if is_segment_named_by_offset(&path) => {
-            // The batch has a valid checksum, but the broker still cannot read it.
-            let edits = segments::replace_batch_with_filler(
-                store,
-                policy.read_mode,
-                &path,
-                location.offset,
-            )?;
-            if edits.is_empty() {
-                return Ok(None);
-            }
-            (ids::REPAIR_BATCH_EMPTIED, edits)
-        }
         "segment" if let Some(edit) = rename_to_canonical_segment_name(store, policy, &path)? => {
             (ids::REPAIR_NAME_RIGHT, vec![edit])
         }
         "index" | "timeIndex" | "txnIndex" => {
-            let siblings =
-                index_files(store).filter(|index| segment_stem(index) == segment_stem(&path));
+            let stem = segment_stem(&path);
+            let siblings = index_files(store).filter(|index| segment_stem(index) == stem);
             let edits = siblings.cloned().map(Edit::delete);
             (ids::REPAIR_REBUILD_INDEX, edits.collect())
         }
@@ -194,9 +188,8 @@ fn repair_rejected_file(
 /// again. Returns `None` for a controller, whose log may be the only copy and determines how it
 /// votes.
 fn delete_metadata_log_for_refetch(options: &RecoveryOptions) -> Option<Repair> {
-    let is_broker = options.settings.get("process.roles")?.trim() == "broker";
     let edits = vec![Edit::delete(StorePath::new(layout::METADATA_DIR))];
-    is_broker.then(|| Repair::new(ids::REPAIR_REBUILD_METADATA, edits))
+    is_broker_only(options).then(|| Repair::new(ids::REPAIR_REBUILD_METADATA, edits))
 }
 
 /// The ids of the repairs that overwrite lost records with filler batches. The repaired log then
