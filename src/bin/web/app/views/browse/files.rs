@@ -245,8 +245,12 @@ pub fn render_file_options(
     }
 }
 
-/// The summary of a recovery without some files, or the reason why it failed.
-type DeletionResult = Result<Box<OutcomeSummary>, String>;
+/// The state of a simulated recovery without some files.
+enum Simulation {
+    NotRequested,
+    Running,
+    Finished(Result<Box<OutcomeSummary>, String>),
+}
 
 #[derive(PartialEq, Properties)]
 struct SimulateDeletionButtonProps {
@@ -255,13 +259,13 @@ struct SimulateDeletionButtonProps {
 }
 
 /// A button that simulates recovery without the given files, and then shows how the result changes.
+/// It is hidden for an exported analysis that omits the files.
 #[component]
 fn SimulateDeletionButton(props: &SimulateDeletionButtonProps) -> Html {
     let ViewProps {
         loaded, language, ..
     } = &props.view;
-    let is_requested = use_state(|| false);
-    let summary = use_state(|| None::<DeletionResult>);
+    let simulation = use_state(|| Simulation::NotRequested);
     if !loaded.has_file_contents() {
         return html! {};
     }
@@ -272,41 +276,41 @@ fn SimulateDeletionButton(props: &SimulateDeletionButtonProps) -> Html {
         keys::FILES_WITHOUT_ALL
     };
     let label = language.plain(key, &facts! { n = file_count });
-    if !*is_requested {
-        let onclick = simulate_deletion_on_click(props, is_requested.setter(), summary.setter());
-        return html! {
-            <p>
-                <button class="small" data-without={file_count.to_string()} {onclick}>
-                    { label }
-                </button>
-            </p>
-        };
-    }
-    let description = describe_deletion((*summary).as_ref(), *language);
+    let description = match &*simulation {
+        Simulation::NotRequested => {
+            let onclick = simulate_deletion_on_click(props, simulation.setter());
+            return html! {
+                <p>
+                    <button class="small" data-without={file_count.to_string()} {onclick}>
+                        { label }
+                    </button>
+                </p>
+            };
+        }
+        Simulation::Running => language.text(keys::FILES_WITHOUT_RUNNING).to_owned(),
+        Simulation::Finished(Ok(summary)) => describe_deletion(summary, *language),
+        Simulation::Finished(Err(error)) => error.clone(),
+    };
+    let is_finished = matches!(*simulation, Simulation::Finished(_));
     html! {
-        <p data-without={file_count.to_string()} data-known={summary.is_some().to_string()}>
+        <p data-without={file_count.to_string()} data-known={is_finished.to_string()}>
             <b>{ label }</b>{ " " }{ description }
         </p>
     }
 }
 
-/// Says how a deletion changes the recovery. `result` is `None` while it is being simulated.
-fn describe_deletion(result: Option<&DeletionResult>, language: Language) -> String {
-    match result {
-        Some(Ok(summary)) if summary.differs.is_empty() => {
-            language.text(keys::FILES_WITHOUT_SAME).to_owned()
-        }
-        Some(Ok(summary)) => side_by_side::describe_differences(&summary.differs, language),
-        Some(Err(error)) => error.clone(),
-        None => language.text(keys::FILES_WITHOUT_RUNNING).to_owned(),
+/// Says how a deletion changes the recovery.
+fn describe_deletion(summary: &OutcomeSummary, language: Language) -> String {
+    if summary.differs.is_empty() {
+        return language.text(keys::FILES_WITHOUT_SAME).to_owned();
     }
+    side_by_side::describe_differences(&summary.differs, language)
 }
 
-/// Returns a click handler that starts the simulation and stores its result in `summary`.
+/// Returns a click handler that starts the simulation and keeps its state up to date.
 fn simulate_deletion_on_click(
     props: &SimulateDeletionButtonProps,
-    is_requested: UseStateSetter<bool>,
-    summary: UseStateSetter<Option<DeletionResult>>,
+    simulation: UseStateSetter<Simulation>,
 ) -> Callback<MouseEvent> {
     let queries = props.view.queries.clone();
     let what_if = WhatIf {
@@ -314,11 +318,11 @@ fn simulate_deletion_on_click(
         edits: props.files.iter().cloned().map(Edit::delete).collect(),
     };
     Callback::from(move |_| {
-        is_requested.set(true);
-        let summary = summary.clone();
+        simulation.set(Simulation::Running);
+        let simulation = simulation.clone();
         let what_if = what_if.clone();
         queries.send(query::SummarizeWhatIf { what_if }, move |reply| {
-            summary.set(Some(reply))
+            simulation.set(Simulation::Finished(reply))
         });
     })
 }

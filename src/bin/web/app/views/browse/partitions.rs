@@ -81,7 +81,7 @@ impl Component for PartitionsView {
                 self.scroll = scroll;
                 return true;
             }
-            Msg::MoveSelection(step) => self.move_selection(step, props),
+            Msg::MoveSelection(row_move) => self.move_selection(row_move, props),
             Msg::Select(name) => select_partition(props, &name),
             Msg::ToggleVerdict(verdict) => {
                 let mut filter = current_filter(props);
@@ -125,17 +125,18 @@ impl Component for PartitionsView {
 impl PartitionsView {
     fn scroll_to_selected(&self, props: &ViewProps) {
         let rows = filtered_partitions(props);
-        if let Some(at) = selected_partition(props).and_then(|chosen| row_index(&rows, chosen)) {
+        if let Some(at) = selected_partition(props).and_then(|selected| row_index(&rows, selected))
+        {
             virtual_table::scroll_to_row(&self.node, at, rows.len() as u64);
         }
     }
 
     /// Selects another row for a key press, and scrolls to it.
-    fn move_selection(&self, step: RowMove, props: &ViewProps) {
+    fn move_selection(&self, row_move: RowMove, props: &ViewProps) {
         let rows = filtered_partitions(props);
         let row_count = rows.len() as u64;
         let current = selected_partition(props).and_then(|selected| row_index(&rows, selected));
-        if let Some(target) = step.target_row(current, row_count)
+        if let Some(target) = row_move.target_row(current, row_count)
             && let Some(partition) = rows.get(target as usize)
         {
             select_partition(props, &partition.name);
@@ -150,12 +151,11 @@ impl PartitionsView {
         let language = props.language;
         let selected_name = selected_partition(props).map(|partition| &partition.name);
         let visible = self.scroll.visible_rows(rows.len() as u64);
-        let first = usize::try_from(visible.first).unwrap_or(usize::MAX);
-        let count = usize::try_from(visible.count).unwrap_or(usize::MAX);
-        let rendered_rows =
-            rows.iter().skip(first).take(count).map(|partition| {
-                render_row(partition, selected_name == Some(&partition.name), ctx)
-            });
+        let rendered_rows = rows
+            .iter()
+            .skip(visible.first as usize)
+            .take(visible.count as usize)
+            .map(|partition| render_row(partition, selected_name == Some(&partition.name), ctx));
         let columns = COLUMNS.map(|(class, key)| TableColumn::new(class, language.text(key)));
         let table = VirtualTable {
             id: "partitions",
@@ -229,10 +229,10 @@ fn current_filter(props: &ViewProps) -> PartitionFilter {
     PartitionFilter::parse(props.route.filter(View::Partitions))
 }
 
-fn set_filter(props: &ViewProps, choice: &PartitionFilter) {
+fn set_filter(props: &ViewProps, filter: &PartitionFilter) {
     props
         .on_navigate
-        .emit(Navigation::Filter(View::Partitions, choice.to_string()));
+        .emit(Navigation::Filter(View::Partitions, filter.to_string()));
 }
 
 fn select_partition(props: &ViewProps, name: &str) {
@@ -242,13 +242,13 @@ fn select_partition(props: &ViewProps, name: &str) {
 
 /// Returns the partitions that match the filter.
 fn filtered_partitions(props: &ViewProps) -> Vec<&PartitionFate> {
-    let choice = current_filter(props);
+    let filter = current_filter(props);
     let all = props.loaded.outcome.partitions.iter();
-    all.filter(|partition| choice.matches(partition)).collect()
+    all.filter(|partition| filter.matches(partition)).collect()
 }
 
-fn row_index(rows: &[&PartitionFate], chosen: &PartitionFate) -> Option<u64> {
-    let at = rows.iter().position(|row| row.name == chosen.name)?;
+fn row_index(rows: &[&PartitionFate], selected: &PartitionFate) -> Option<u64> {
+    let at = rows.iter().position(|row| row.name == selected.name)?;
     Some(at as u64)
 }
 

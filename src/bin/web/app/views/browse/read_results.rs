@@ -5,7 +5,7 @@ use crate::app::views::widgets::table_head::render_table_head;
 use crate::app::views::{ViewProps, sentence};
 use storescope::contents::rows::{
     Explanation, FetchResponse, HashChainEntry, IndexFileSearch, KeyMatch, KeyQueryResult,
-    PullResponse, RowFate, TargetMessage,
+    PullResponse, PulledEntry, RowFate, TargetMessage,
 };
 use storescope::decode::num::long_of;
 use storescope::decode::{FieldTree, Value};
@@ -132,18 +132,15 @@ fn header_time(header: &FieldTree, field_name: &str, language: Language) -> Stri
 
 /// Renders the entries of a hash chain, each with the reason why the lookup takes or skips it.
 fn render_chain_entries(chain: &[HashChainEntry], language: Language) -> Html {
-    let rows = chain.iter().map(|link| {
-        let message = link
-            .entry
-            .target
-            .as_ref()
-            .map(|target| target.label.clone());
+    let rows = chain.iter().map(|visited| {
+        let entry = &visited.entry;
+        let message_label = entry.target.as_ref().map_or("", |message| &message.label);
         html! {
-            <tr class={classes!(link.taken.then_some("taken"))}>
-                <td class="number">{ numbers::offset(link.entry.number) }</td>
-                <td>{ language.time(link.time_ms) }</td>
-                <td>{ message.unwrap_or_default() }</td>
-                <td>{ render_reason("chain", &link.why, language) }</td>
+            <tr class={classes!(visited.taken.then_some("taken"))}>
+                <td class="number">{ numbers::offset(entry.number) }</td>
+                <td>{ language.time(visited.time_ms) }</td>
+                <td>{ message_label }</td>
+                <td>{ render_reason("chain", &visited.why, language) }</td>
             </tr>
         }
     });
@@ -166,7 +163,7 @@ pub fn render_pull_result(pull: &PullResponse, props: &ViewProps) -> Html {
     let language = props.language;
     let entries = &pull.units;
     let tag_codes = &pull.codes;
-    let returned_count = entries.iter().filter(|entry| entry.taken).count();
+    let returned_count = entries.iter().filter(|pulled| pulled.taken).count();
     let bounds = facts! { min = pull.min_offset, max = pull.max_offset, next = pull.next_offset };
     html! {
         <div id="pulled" data-status={pull.status.clone()} data-taken={returned_count.to_string()}>
@@ -180,19 +177,24 @@ pub fn render_pull_result(pull: &PullResponse, props: &ViewProps) -> Html {
                 </p>
             }
             <ol class="found-list">
-                { for entries.iter().map(|pulled| html! {
-                    <li data-taken={pulled.taken.to_string()}>
-                        <span class="no">{ describe_entry_position(pulled.entry.number) }</span>
-                        if let Some(target) = &pulled.entry.target {
-                            { render_message_link(target, props) }
-                        }
-                        <span class={classes!((!pulled.taken).then_some("quiet"))}>
-                            { render_reason("pulled", &pulled.why, language) }
-                        </span>
-                    </li>
-                }) }
+                { for entries.iter().map(|pulled| render_pulled_entry(pulled, props)) }
             </ol>
         </div>
+    }
+}
+
+/// Renders one queue entry, with the reason why the pull returns or skips it.
+fn render_pulled_entry(pulled: &PulledEntry, props: &ViewProps) -> Html {
+    html! {
+        <li data-taken={pulled.taken.to_string()}>
+            <span class="no">{ describe_entry_position(pulled.entry.number) }</span>
+            if let Some(target) = &pulled.entry.target {
+                { render_message_link(target, props) }
+            }
+            <span class={classes!((!pulled.taken).then_some("quiet"))}>
+                { render_reason("pulled", &pulled.why, props.language) }
+            </span>
+        </li>
     }
 }
 

@@ -88,6 +88,22 @@ pub enum BackgroundJobResult {
     WhatIf(Box<WhatIf>, ComparisonResult),
 }
 
+/// A group of releases that recover identically, and its comparison with the shown recovery.
+pub struct ReleaseGroup<'a> {
+    pub releases: &'a [String],
+    /// The full name of the release that is simulated for the group.
+    pub representative: String,
+    /// `None` until the simulation has finished.
+    pub result: Option<&'a ComparisonResult>,
+}
+
+impl<'a> ReleaseGroup<'a> {
+    /// Returns the comparison, if the simulation has succeeded.
+    pub fn comparison(&self) -> Option<&'a RecoveryComparison> {
+        self.result?.as_deref().ok()
+    }
+}
+
 /// The error for a job that needs a repair plan which has not been found.
 struct MissingPlan;
 
@@ -178,9 +194,7 @@ impl BackgroundSimulationQueue {
             BackgroundJobResult::ReleaseGroups(groups) => {
                 self.release_groups = groups;
                 for release in self.releases_to_run(loaded) {
-                    if !matches!(self.by_release.get(&release), Some(Ok(_))) {
-                        self.enqueue(BackgroundJob::Release(release));
-                    }
+                    self.enqueue(BackgroundJob::Release(release));
                 }
             }
             BackgroundJobResult::Release(release, comparison) => {
@@ -296,38 +310,31 @@ impl BackgroundSimulationQueue {
 
     /// Returns the groups of releases that recover identically, except the group of the shown
     /// release.
-    fn other_release_groups<'o>(
+    pub fn other_release_groups<'o>(
         &'o self,
         loaded: &'o LoadedStore,
-    ) -> impl Iterator<Item = &'o Vec<String>> {
-        let is_other = |group: &&Vec<String>| {
-            !release_chips::is_simulated_with_any_release(&loaded.outcome, group)
-        };
-        self.release_groups.iter().filter(is_other)
+    ) -> impl Iterator<Item = ReleaseGroup<'o>> {
+        let outcome = &loaded.outcome;
+        self.release_groups
+            .iter()
+            .filter(|releases| !release_chips::is_simulated_with_any_release(outcome, releases))
+            .filter_map(|releases| {
+                let representative = outcome.broker.release_option(releases.first()?);
+                let result = self.by_release.get(&representative);
+                Some(ReleaseGroup {
+                    releases,
+                    representative,
+                    result,
+                })
+            })
     }
 
+    /// Returns one release of each other group that has not been simulated successfully.
     fn releases_to_run(&self, loaded: &LoadedStore) -> Vec<String> {
-        let broker = &loaded.outcome.broker;
-        let firsts = self
-            .other_release_groups(loaded)
-            .filter_map(|group| group.first());
-        firsts
-            .map(|release| broker.release_option(release))
+        self.other_release_groups(loaded)
+            .filter(|group| group.comparison().is_none())
+            .map(|group| group.representative)
             .collect()
-    }
-
-    /// Yields one tuple for each group of releases that recover identically: the group, the release
-    /// that is simulated to represent it, and the result if it is ready. The group of the shown
-    /// release is skipped.
-    pub fn release_group_results<'o>(
-        &'o self,
-        loaded: &'o LoadedStore,
-    ) -> impl Iterator<Item = (&'o Vec<String>, String, Option<&'o ComparisonResult>)> {
-        self.other_release_groups(loaded).filter_map(|group| {
-            let release = loaded.outcome.broker.release_option(group.first()?);
-            let result = self.by_release.get(&release);
-            Some((group, release, result))
-        })
     }
 
     /// Returns how each other group of releases differs from the shown recovery, or `None` until
@@ -339,15 +346,14 @@ impl BackgroundSimulationQueue {
         if self.release_groups.is_empty() {
             return None;
         }
-        let other =
-            |(releases, _, result): (&'o Vec<String>, String, Option<&'o ComparisonResult>)| {
-                let comparison = result?.as_ref().ok()?;
+        self.other_release_groups(loaded)
+            .map(|group| {
                 Some(ReleaseDifferences {
-                    releases,
-                    differs: &comparison.differs,
+                    releases: group.releases,
+                    differs: &group.comparison()?.differs,
                 })
-            };
-        self.release_group_results(loaded).map(other).collect()
+            })
+            .collect()
     }
 }
 

@@ -1,8 +1,6 @@
 //! Compares the shown recovery with the recovery of the same store by another release.
 
-use super::background_runs::{
-    BackgroundJob, BackgroundRunMsg, BackgroundSimulationQueue, ComparisonResult,
-};
+use super::background_runs::{BackgroundJob, BackgroundRunMsg, ComparisonResult, ReleaseGroup};
 use super::other_store::render_store_comparison;
 use super::run_progress::{BackgroundRunProps, render_run_progress};
 use super::side_by_side_table::{ComparedRecovery, render_side_by_side};
@@ -13,7 +11,7 @@ use crate::app::views::widgets::release_picker::{self, selected_release};
 use crate::app::views::widgets::table_head::render_table_head;
 use storescope::facts;
 use storescope::language::{Language, keys};
-use storescope::view_model::compare::side_by_side::{self, RecoveryComparison};
+use storescope::view_model::compare::side_by_side;
 use storescope::view_model::navigation::route::{Navigation, View};
 use yew::prelude::*;
 
@@ -22,9 +20,8 @@ use yew::prelude::*;
 #[component]
 pub fn ReleaseComparison(props: &BackgroundRunProps) -> Html {
     let view = &props.view;
-    let background = &view.background;
     let requested = use_requested_release(props);
-    let chosen = requested.or_else(|| default_release_to_compare(background, view));
+    let chosen = requested.or_else(|| default_release_to_compare(view));
     let lead = view.language.sentence(
         keys::BESIDE_LEAD,
         &facts! { release = current_release_label(view) },
@@ -36,7 +33,7 @@ pub fn ReleaseComparison(props: &BackgroundRunProps) -> Html {
                 <div class="toolbar">
                     { render_release_selector(chosen.as_deref(), view) }
                     { render_run_progress(props) }
-                    { render_run_all_button(props) }
+                    { render_idle_controls(props) }
                 </div>
             }
             { render_release_groups(chosen.as_deref(), view) }
@@ -113,19 +110,19 @@ fn current_release_label(view: &ViewProps) -> String {
 }
 
 /// Returns the default release to compare with: the first whose result differs, or else the newest
-/// that has finished.
-fn default_release_to_compare(
-    background: &BackgroundSimulationQueue,
-    view: &ViewProps,
-) -> Option<String> {
-    let known: Vec<(String, &RecoveryComparison)> = background
-        .release_group_results(&view.loaded)
-        .filter_map(|(_, release, known)| Some((release, &**known?.as_ref().ok()?)))
-        .collect();
-    let differs = known
-        .iter()
-        .find(|(_, comparison)| !comparison.differs.is_empty());
-    differs.or(known.last()).map(|(release, _)| release.clone())
+/// that has been simulated successfully.
+fn default_release_to_compare(view: &ViewProps) -> Option<String> {
+    let mut newest = None;
+    for group in view.background.other_release_groups(&view.loaded) {
+        let Some(comparison) = group.comparison() else {
+            continue;
+        };
+        if !comparison.differs.is_empty() {
+            return Some(group.representative);
+        }
+        newest = Some(group.representative);
+    }
+    newest
 }
 
 /// Returns a click handler that compares the shown release with `release`.
@@ -172,7 +169,7 @@ fn render_release_selector(chosen: Option<&str>, view: &ViewProps) -> Html {
 
 /// Renders the button that compares all releases, until they have all been compared, and a note if
 /// the comparison failed or was cancelled. Renders nothing while a job is running.
-fn render_run_all_button(props: &BackgroundRunProps) -> Html {
+fn render_idle_controls(props: &BackgroundRunProps) -> Html {
     let ViewProps {
         loaded,
         language,
@@ -202,9 +199,9 @@ fn render_run_all_button(props: &BackgroundRunProps) -> Html {
 /// Renders one row for each other group of releases that recover identically, with its main
 /// difference from the shown recovery.
 fn render_release_groups(chosen: Option<&str>, view: &ViewProps) -> Html {
-    let results = view.background.release_group_results(&view.loaded);
-    let rows: Vec<Html> = results
-        .map(|(group, release, result)| render_release_group(group, &release, result, chosen, view))
+    let groups = view.background.other_release_groups(&view.loaded);
+    let rows: Vec<Html> = groups
+        .map(|group| render_release_group(&group, chosen, view))
         .collect();
     if rows.is_empty() {
         return html! {};
@@ -217,29 +214,23 @@ fn render_release_groups(chosen: Option<&str>, view: &ViewProps) -> Html {
     }
 }
 
-/// Renders the row of a group of releases, for which `release` is simulated.
-fn render_release_group(
-    group: &[String],
-    release: &str,
-    result: Option<&ComparisonResult>,
-    chosen: Option<&str>,
-    view: &ViewProps,
-) -> Html {
+/// Renders the row of a group of releases. A click compares it with the shown release.
+fn render_release_group(group: &ReleaseGroup<'_>, chosen: Option<&str>, view: &ViewProps) -> Html {
+    let release = group.representative.as_str();
     let is_selected = chosen == Some(release);
-    let difference_count = match result {
-        Some(Ok(comparison)) => Some(comparison.differs.len().to_string()),
-        Some(Err(_)) | None => None,
-    };
+    let difference_count = group
+        .comparison()
+        .map(|comparison| comparison.differs.len().to_string());
     html! {
         <tr class={is_selected.then_some("on")} data-release={release.to_owned()}
             data-differs={difference_count}>
             <th scope="row">
                 <button class="plain" aria-pressed={is_selected.to_string()}
                         onclick={compare_click_handler(release, view)}>
-                    { group.join(", ") }
+                    { group.releases.join(", ") }
                 </button>
             </th>
-            <td>{ describe_result(result, view.language) }</td>
+            <td>{ describe_result(group.result, view.language) }</td>
         </tr>
     }
 }

@@ -186,26 +186,33 @@ impl<Q: Query> SecondStoreComparison<Q> {
             keys::NODES_BESIDE,
             &facts! { name = node_label(shown.name()) },
         );
-        let render_node = |(index, node): (usize, &InputFiles)| {
-            let is_chosen = self.chosen_node == Some(index);
-            let choose = ctx.link().callback(move |_| Msg::ChooseNode(index));
-            let fragment = Route::new(StoreSource::Own(node.names.name.clone())).fragment();
-            html! {
-                <li>
-                    <button class="node" aria-pressed={is_chosen.to_string()} onclick={choose}>
-                        { node_label(&node.names.name) }
-                    </button>
-                    if is_chosen {
-                        { " " }<a href={format!("#{fragment}")}>{ language.text(keys::NODES_OPEN) }</a>
-                    }
-                </li>
-            }
-        };
+        let buttons = self
+            .nodes
+            .iter()
+            .enumerate()
+            .map(|(index, node)| self.render_node_button(index, &node.names.name, ctx));
         html! {
             <>
                 <p class="say">{ sentence::render_sentence(&heading) }</p>
-                <ul class="nodes">{ for self.nodes.iter().enumerate().map(render_node) }</ul>
+                <ul class="nodes">{ for buttons }</ul>
             </>
+        }
+    }
+
+    fn render_node_button(&self, index: usize, name: &str, ctx: &Context<Self>) -> Html {
+        let language = ctx.props().language;
+        let is_chosen = self.chosen_node == Some(index);
+        let choose = ctx.link().callback(move |_| Msg::ChooseNode(index));
+        let fragment = Route::new(StoreSource::Own(name.to_owned())).fragment();
+        html! {
+            <li>
+                <button class="node" aria-pressed={is_chosen.to_string()} onclick={choose}>
+                    { node_label(name) }
+                </button>
+                if is_chosen {
+                    { " " }<a href={format!("#{fragment}")}>{ language.text(keys::NODES_OPEN) }</a>
+                }
+            </li>
         }
     }
 

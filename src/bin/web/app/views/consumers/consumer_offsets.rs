@@ -46,6 +46,9 @@ const MAX_ROWS: usize = 300;
 /// stay visible.
 const MAX_EXPANDED_GROUPS: usize = 8;
 
+/// The offset range of each queue, by topic and queue id.
+type EndsByQueue<'a> = BTreeMap<(&'a str, i32), &'a QueueEnds>;
+
 /// The component of the Consumers view.
 #[component]
 pub fn ConsumerOffsetsView(props: &ViewProps) -> Html {
@@ -224,16 +227,21 @@ fn render_group_tables(offsets: &Offsets, filter: &str, language: Language) -> H
         .filter(|row| row.group.contains(filter) || row.topic.contains(filter));
     let (internal, user): (Vec<_>, Vec<_>) =
         matching.partition(|row| is_internal_topic(&row.topic));
+    let queue_ends: EndsByQueue<'_> = offsets
+        .topics
+        .iter()
+        .map(|ends| ((ends.topic.as_str(), ends.queue_id), ends))
+        .collect();
     html! {
         <>
             { render_legend(language) }
-            { render_group_table("positions-groups", &user, offsets, language) }
+            { render_group_table("positions-groups", &user, &queue_ends, language) }
             if !internal.is_empty() {
                 <details open={user.is_empty()}>
                     <summary>
                         { language.plain(keys::POSITIONS_INTERNAL, &facts! { n = internal.len() }) }
                     </summary>
-                    { render_group_table("positions-internal", &internal, offsets, language) }
+                    { render_group_table("positions-internal", &internal, &queue_ends, language) }
                 </details>
             }
         </>
@@ -245,14 +253,9 @@ fn render_group_tables(offsets: &Offsets, filter: &str, language: Language) -> H
 fn render_group_table(
     id: &'static str,
     groups: &[&GroupProgress],
-    offsets: &Offsets,
+    queue_ends: &EndsByQueue<'_>,
     language: Language,
 ) -> Html {
-    let ends_by_queue: BTreeMap<(&str, i32), &QueueEnds> = offsets
-        .topics
-        .iter()
-        .map(|ends| ((ends.topic.as_str(), ends.queue_id), ends))
-        .collect();
     let (affected, unaffected): (Vec<&GroupProgress>, Vec<_>) = groups
         .iter()
         .partition(|group| consumer_offsets::resumes_off_committed_offset(group));
@@ -261,7 +264,7 @@ fn render_group_table(
         .chain(unaffected)
         .take(MAX_ROWS)
         .map(|group| {
-            let ends = ends_by_queue.get(&(group.topic.as_str(), group.queue_id));
+            let ends = queue_ends.get(&(group.topic.as_str(), group.queue_id));
             render_group_row(group, ends.copied(), language)
         });
     let hidden_count = groups.len().saturating_sub(MAX_ROWS);

@@ -78,7 +78,7 @@ pub struct DamageSimulatorView {
     read_error: Option<ReadError>,
     selected_field: Option<String>,
     typed_value: Option<String>,
-    swap_partner: Option<String>,
+    swap_partner: Option<StorePath>,
 }
 
 /// The number of bytes on each side of a location in which records are fetched.
@@ -170,7 +170,7 @@ impl Component for DamageSimulatorView {
                 self.typed_value = None;
             }
             Msg::ValueTyped(value) => self.typed_value = Some(value),
-            Msg::SelectSwapPartner(file) => self.swap_partner = Some(file),
+            Msg::SelectSwapPartner(file) => self.swap_partner = Some(StorePath::new(&file)),
             Msg::Apply(action) => {
                 props.navigate_to(route_with_pinned_release(props).with_lab_action(action));
                 return false;
@@ -193,7 +193,7 @@ impl Component for DamageSimulatorView {
                     { self.render_damage_buttons(ctx) }
                     { self.render_location_form(ctx) }
                 </div>
-                { self.render_side_pane(ctx) }
+                { render_side_pane(ctx) }
             </div>
         }
     }
@@ -479,14 +479,14 @@ impl DamageSimulatorView {
         let siblings = sibling_paths(files, &file);
         let chosen = self
             .swap_partner
-            .as_deref()
+            .as_ref()
             .filter(|path| siblings.contains(path));
         let Some(partner) = chosen.or(siblings.first().copied()) else {
             return html! {};
         };
         let action = SimulatedWriteOrFault::Swap {
             file,
-            with: StorePath::new(partner),
+            with: partner.clone(),
         };
         let onchange = link.callback(|event: Event| Msg::SelectSwapPartner(select_value(&event)));
         html! {
@@ -497,8 +497,8 @@ impl DamageSimulatorView {
                 </button>
                 <select id="lab-with" aria-label={props.language.text(keys::LAB_SWAP)} {onchange}>
                     { for siblings.iter().map(|other| html! {
-                        <option value={(*other).to_owned()} selected={*other == partner}>
-                            { short_name(StorePath::new(other).name()) }
+                        <option value={other.as_str().to_owned()} selected={*other == partner}>
+                            { short_name(other.name()) }
                         </option>
                     }) }
                 </select>
@@ -557,49 +557,55 @@ impl DamageSimulatorView {
             }
         }
     }
+}
 
-    /// Renders the side pane: the applied actions with buttons to remove, undo and redo them, the
-    /// actions that need no selected location, and a link to the timeline.
-    fn render_side_pane(&self, ctx: &Context<Self>) -> Html {
-        let props = ctx.props();
-        let route = &props.route;
-        let language = props.language;
-        let outcome = &props.loaded.outcome;
-        let route_button = |id: &'static str, key: &'static str, target: Option<Route>| {
-            let disabled = target.is_none();
-            let onclick = target.map(|target| props.navigate_on_click(target));
-            html! {
-                <button class="small" {id} {disabled} {onclick}>{ language.text(key) }</button>
-            }
-        };
-        let shutdown_toggle = lab::toggle_shutdown_marker_action(outcome);
-        let timeline_route = Route {
-            place: None,
-            ..route.in_view(View::Recovery)
-        };
-        html! {
-            <aside class="lab-side" aria-labelledby="lab-happened">
-                <h2 id="lab-happened">{ language.text(keys::LAB_HAPPENED) }</h2>
-                { render_applied_actions(props) }
-                <div class="row">
-                    { route_button("lab-undo", keys::LAB_UNDO, route.undone()) }
-                    { route_button("lab-redo", keys::LAB_REDO, route.redone()) }
-                </div>
-                { for shutdown_toggle.map(|action| render_damage_button(action, ctx)) }
-                <WriteMessagesForm ..props.clone() />
-                { route_button("lab-steps", keys::LAB_SEE_STEPS, Some(timeline_route)) }
-            </aside>
-        }
+/// Renders the side pane: the applied actions with buttons to remove, undo and redo them, the
+/// actions that need no selected location, and a link to the timeline.
+fn render_side_pane(ctx: &Context<DamageSimulatorView>) -> Html {
+    let props = ctx.props();
+    let route = &props.route;
+    let language = props.language;
+    let outcome = &props.loaded.outcome;
+    let shutdown_toggle = lab::toggle_shutdown_marker_action(outcome);
+    let timeline_route = Route {
+        place: None,
+        ..route.in_view(View::Recovery)
+    };
+    html! {
+        <aside class="lab-side" aria-labelledby="lab-happened">
+            <h2 id="lab-happened">{ language.text(keys::LAB_HAPPENED) }</h2>
+            { render_applied_actions(props) }
+            <div class="row">
+                { render_route_button("lab-undo", keys::LAB_UNDO, route.undone(), props) }
+                { render_route_button("lab-redo", keys::LAB_REDO, route.redone(), props) }
+            </div>
+            { for shutdown_toggle.map(|action| render_damage_button(action, ctx)) }
+            <WriteMessagesForm ..props.clone() />
+            { render_route_button("lab-steps", keys::LAB_SEE_STEPS, Some(timeline_route), props) }
+        </aside>
+    }
+}
+
+/// Renders a button that navigates to `target`. It is disabled if there is no target.
+fn render_route_button(
+    id: &'static str,
+    label_key: &'static str,
+    target: Option<Route>,
+    props: &ViewProps,
+) -> Html {
+    let disabled = target.is_none();
+    let onclick = target.map(|target| props.navigate_on_click(target));
+    html! {
+        <button class="small" {id} {disabled} {onclick}>{ props.language.text(label_key) }</button>
     }
 }
 
 /// Returns the other files of the drop-down list that are in the folder of `file`.
-fn sibling_paths<'f>(files: &[&'f StorePath], file: &StorePath) -> Vec<&'f str> {
+fn sibling_paths<'f>(files: &[&'f StorePath], file: &StorePath) -> Vec<&'f StorePath> {
     file_rows::files_listed_in_menu(files, Some(file))
         .iter()
         .copied()
         .filter(|&other| other.parent() == file.parent() && other != file)
-        .map(StorePath::as_str)
         .collect()
 }
 

@@ -469,10 +469,20 @@ impl MessagesView {
             Some((opened_location, details)) if opened_location == location => details,
             _ => return notice(language.text(keys::BYTES_WAITING)),
         };
-        let message = match details {
-            Ok(message) => message,
-            Err(error) => return notice(&describe_read_error(error, language)),
-        };
+        match details {
+            Ok(message) => self.render_message(message, location, ctx),
+            Err(error) => notice(&describe_read_error(error, language)),
+        }
+    }
+
+    /// Renders a message's heading and badges, the tab buttons, and the selected tab.
+    fn render_message(
+        &self,
+        message: &MessageDetails,
+        location: &Location,
+        ctx: &Context<Self>,
+    ) -> Html {
+        let props = ctx.props();
         let heading = message
             .heading
             .clone()
@@ -483,7 +493,7 @@ impl MessagesView {
                  data-place={format!("{}@{}", location.file, location.offset)}>
                 <h2>{ heading }</h2>
                 if let Some(row) = self.selected_row_containing(location) {
-                    { render_row_badges(row, language) }
+                    { render_row_badges(row, props.language) }
                 }
                 { render_show_in_view_buttons(location, props) }
                 <div role="tablist" class="tabs">{ for tab_buttons }</div>

@@ -42,7 +42,8 @@ pub fn render_zoomed_records_and_bytes(
 }
 
 /// Draws a box for each record in the log row, which has the given top and height. Draws nothing
-/// while the records are loading, or if they could not be read.
+/// while the records are loading, or if they could not be read. The timeline's `query_error`
+/// reports a failed read.
 fn render_records(
     context: &StepRenderContext<'_>,
     zoomed: &ZoomedRecordsAndBytes,
