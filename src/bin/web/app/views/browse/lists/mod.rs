@@ -69,7 +69,9 @@ pub struct QueueOrIndexView {
     cached_rows: RowCache<EntryRow>,
     scroll: ScrollState,
     selected_row: Option<u64>,
+    /// A selected row whose location is unknown until the row has been fetched.
     pending_row: Option<u64>,
+    /// The row to scroll to after the next render.
     row_to_reveal: Option<u64>,
     /// The row that the search for the next invalid entry has reached, or `None` if no search is
     /// running.
@@ -122,6 +124,7 @@ impl Component for QueueOrIndexView {
             if is_other_list {
                 self.reload_list(ctx);
             }
+            self.run_key_lookup_or_read(ctx);
         }
         if route.place != old.route.place {
             self.sync_selection(ctx);
@@ -294,6 +297,7 @@ impl QueueOrIndexView {
         self.list = None;
         self.cached_rows = RowCache::default();
         self.selected_row = None;
+        self.pending_row = None;
         self.error = None;
         self.invalid_entry_search_row = None;
         self.has_no_invalid_entry = false;

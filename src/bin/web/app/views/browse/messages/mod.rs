@@ -275,6 +275,7 @@ impl MessagesView {
         };
         self.cached_rows = RowCache::default();
         self.selected_row = None;
+        self.pending_row = None;
         self.error = None;
         self.is_stopped = false;
         if let Some(element) = self.node.cast::<Element>() {
