@@ -99,6 +99,9 @@ impl Component for HexView {
     }
 
     fn changed(&mut self, ctx: &Context<Self>, old: &ViewProps) -> bool {
+        if selected_file(ctx.props()) != selected_file(old) {
+            self.abandon_search();
+        }
         if ctx.props().route.place != old.route.place {
             self.selected_field = None;
             // Do not scroll if the new location is already visible.
@@ -137,7 +140,10 @@ impl Component for HexView {
                 props.select(byte_location(&StorePath::new(&path), 0));
                 return false;
             }
-            Msg::NeedleTyped(text) => self.set_needle(text),
+            Msg::NeedleTyped(text) => {
+                self.needle = text;
+                self.abandon_search();
+            }
             Msg::Search => return self.start_search(ctx),
             Msg::SearchResult(search_id, _) if search_id != self.search_id => return false,
             Msg::SearchResult(_, result) => self.on_search_result(ctx, result),
@@ -183,10 +189,9 @@ impl HexView {
         let Some(Ok(inspected)) = &self.inspected else {
             return None;
         };
-        let new = new.route.place.as_ref()?;
-        let old = old.route.place.as_ref()?;
-        let is_same_file = new.file == old.file && new.image == old.image;
-        (is_same_file && page_range(inspected).contains(&new.offset)).then_some(inspected.from)
+        let offset = new.route.place.as_ref()?.offset;
+        let is_same_file = selected_file(new) == selected_file(old);
+        (is_same_file && page_range(inspected).contains(&offset)).then_some(inspected.from)
     }
 
     /// Starts searching after the selected byte. Returns false if no file is selected.
@@ -204,9 +209,8 @@ impl HexView {
         true
     }
 
-    /// Changes the text to search for, and abandons any running search.
-    fn set_needle(&mut self, needle: String) {
-        self.needle = needle;
+    /// Stops any running search, and clears the error of the previous one.
+    fn abandon_search(&mut self) {
         self.search_error = None;
         // A new id makes the reply to a running search stale.
         self.search_id = self.search_id.wrapping_add(1);
@@ -495,6 +499,12 @@ fn byte_count(run: &byte_rows::ByteRun) -> u64 {
     (run.hex.len() as u64 + 1) / 3
 }
 
+/// Returns the selected file, and the snapshot in which it is shown.
+fn selected_file(props: &ViewProps) -> Option<(&StorePath, StoreSnapshotPoint)> {
+    let location = props.route.place.as_ref()?;
+    Some((&location.file, location.image))
+}
+
 /// Moves the selection within the selected file.
 fn select_bytes(props: &ViewProps, offset: u64, length: u64) {
     if let Some(selected) = &props.route.place {
@@ -554,7 +564,7 @@ fn turn_page_on_key(event: &KeyboardEvent, pages: AdjacentPages) -> Option<Msg> 
 /// few bytes of a field.
 fn overlaps_short_selection(bytes: Range<u64>, selection: &Location) -> bool {
     selection.length <= MAX_HIGHLIGHTED_BYTES
-        && bytes.start < selection.offset + selection.length.max(1)
+        && bytes.start < selection.offset.saturating_add(selection.length.max(1))
         && selection.offset < bytes.end
 }
 
