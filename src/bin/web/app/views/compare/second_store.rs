@@ -144,7 +144,7 @@ impl<Q: Query> SecondStoreComparison<Q> {
             }
             Response::Answered { answer, .. } => match Q::reply_from(answer) {
                 Some(reply) => self.finish(Ok(Rc::new(reply))),
-                None => self.result = None,
+                None => self.finish(Err("the worker answered another query".to_owned())),
             },
             Response::Failed { why } | Response::Died { why } => self.finish(Err(why)),
             _ => return false,
