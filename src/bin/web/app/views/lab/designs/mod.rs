@@ -39,6 +39,15 @@ pub struct DesignComparisonProps {
     pub on_navigate: Callback<Navigation>,
 }
 
+impl DesignComparisonProps {
+    /// Returns the number of the current question. A number in the URL that belongs to no question
+    /// selects none.
+    fn question_number(&self) -> Option<u32> {
+        self.step
+            .filter(|number| (1..=LAST_QUESTION).contains(number))
+    }
+}
+
 /// A worker event or an action of the playback controls. The `usize` is the index of one of the two
 /// brokers.
 pub enum Msg {
@@ -106,7 +115,7 @@ impl Component for BrokerDesignComparisonView {
             }
             Msg::Key(event) => {
                 if is_shortcut_key(&event)
-                    && let Some(step) = question_for_key(&event, ctx.props().step)
+                    && let Some(step) = question_for_key(&event, ctx.props().question_number())
                 {
                     event.prevent_default();
                     link.send_message(Msg::SelectQuestion(step));
@@ -177,7 +186,7 @@ impl BrokerDesignComparisonView {
     /// Shows the next question, or the first if the last one is shown. Playback continues until it
     /// reaches the last question.
     fn play_next_question(&mut self, ctx: &Context<Self>) {
-        let next = next_question(ctx.props().step).unwrap_or(1);
+        let next = next_question(ctx.props().question_number()).unwrap_or(1);
         ctx.props().on_navigate.emit(Navigation::Step(next));
         let link = ctx.link().clone();
         self.playback_timer = (next < LAST_QUESTION)
@@ -207,7 +216,8 @@ impl BrokerDesignComparisonView {
 
     /// Renders the back, play and forward buttons, and the number of the current question.
     fn render_question_playback_controls(&self, ctx: &Context<Self>) -> Html {
-        let DesignComparisonProps { step, language, .. } = *ctx.props();
+        let language = ctx.props().language;
+        let step = ctx.props().question_number();
         let toggle_playback = ctx.link().callback(|_| Msg::TogglePlayback);
         let step_button = |id: &'static str, key, icon: Html, target: Option<u32>| {
             let onclick =
