@@ -44,7 +44,8 @@ pub struct LessonView {
     /// The outcome as JSON, in which the lesson looks up the correct answer. It is `None` until the
     /// worker replies.
     outcome: Option<Value>,
-    consumer_offsets: Value,
+    /// The consumer offsets as JSON. They are requested only if the lesson needs them.
+    consumer_offsets: Option<Value>,
     query_error: Option<String>,
     /// True right after an answer, so that the explanation is scrolled into view on a small screen.
     should_reveal_explanation: bool,
@@ -92,7 +93,7 @@ impl Component for LessonView {
             _width_observer: None,
             initial_map: loaded.outcome.map.as_found(&loaded.outcome.trace),
             outcome: None,
-            consumer_offsets: Value::Null,
+            consumer_offsets: None,
             query_error: None,
             should_reveal_explanation: false,
         }
@@ -116,7 +117,7 @@ impl Component for LessonView {
         match msg {
             Msg::Width(width) => self.width = width,
             Msg::Outcome(outcome) => self.outcome = Some(outcome),
-            Msg::ConsumerOffsets(consumer_offsets) => self.consumer_offsets = consumer_offsets,
+            Msg::ConsumerOffsets(offsets) => self.consumer_offsets = Some(offsets),
             Msg::QueryFailed(error) => self.query_error = Some(error),
             Msg::Answer(answered) => {
                 self.should_reveal_explanation = answered.is_some();
@@ -216,7 +217,7 @@ impl LessonView {
     }
 
     /// Renders whether the answer was right, the explanation, and what to try next. Renders nothing
-    /// until the worker has sent the outcome, which determines the correct answer. Renders an error
+    /// until the worker has sent the data that determines the correct answer. Renders an error
     /// instead if a query failed or the outcome has no answer.
     fn render_explanation(
         &self,
@@ -231,7 +232,12 @@ impl LessonView {
         let Some(outcome) = &self.outcome else {
             return html! {};
         };
-        let Some(answer) = lesson.correct_answer(outcome, &self.consumer_offsets) else {
+        let consumer_offsets = match &self.consumer_offsets {
+            Some(offsets) => offsets,
+            None if lesson.needs_consumer_offsets() => return html! {},
+            None => &Value::Null,
+        };
+        let Some(answer) = lesson.correct_answer(outcome, consumer_offsets) else {
             let error = language.sentence(
                 keys::LESSON_NO_ANSWER,
                 &facts! { path = lesson.answer.clone() },
