@@ -2,6 +2,7 @@
 //! that filters the table.
 
 use crate::app::views::ViewProps;
+use crate::app::views::widgets::list_notes::render_hidden_count;
 use storescope::contents::loss_table::LostTopic;
 use storescope::decode::num::long_of;
 use storescope::facts;
@@ -13,7 +14,7 @@ use yew::prelude::*;
 
 /// The topics after this many are folded.
 const MAX_UNFOLDED_TOPICS: usize = 10;
-/// The maximum number of folded topics that get a button. The summary above them counts them all.
+/// The maximum number of folded topics that get a button. A note counts the rest.
 const MAX_FOLDED_TOPICS: usize = 200;
 /// The maximum number of hours that are listed separately for a topic.
 const MAX_HOURS: usize = 12;
@@ -37,6 +38,7 @@ pub fn render_losses_by_topic(
         other_losses_by_topic(topics, &user_counts)
     };
     let (unfolded, folded) = counts.split_at(counts.len().min(MAX_UNFOLDED_TOPICS));
+    let hidden_count = folded.len().saturating_sub(MAX_FOLDED_TOPICS);
     html! {
         <div class="lost-topics" id="lost-topics" role="group"
              aria-label={language.text(keys::LOSSES_TOPICS)}>
@@ -48,6 +50,7 @@ pub fn render_losses_by_topic(
                         { language.plain(keys::DIAGRAM_MORE, &facts! { n = folded.len() }) }
                     </summary>
                     <div>{ for topic_buttons(folded, view).take(MAX_FOLDED_TOPICS) }</div>
+                    { render_hidden_count(keys::BESIDE_MORE, hidden_count, language) }
                 </details>
             }
             { render_hours_of_filtered_topic(&counts, topics, view) }
