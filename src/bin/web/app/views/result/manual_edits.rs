@@ -40,6 +40,10 @@ pub struct ManualEditsForm {
 /// The number of paths that the field suggests. Any other path can be typed.
 const MAX_SUGGESTED_PATHS: usize = 300;
 
+/// The syntax of the settings field: `name=value` pairs separated by whitespace. For any other
+/// text, the browser shows an error and does not submit the form.
+const SETTINGS_PATTERN: &str = r"\s*([^\s=]+=\S*(\s+|$))*";
+
 impl Component for ManualEditsForm {
     type Message = Msg;
     type Properties = BackgroundRunProps;
@@ -117,6 +121,7 @@ impl ManualEditsForm {
         if !self.path_to_delete.trim().is_empty() {
             edits.push(Edit::delete(StorePath::new(self.path_to_delete.trim())));
         }
+        // `SETTINGS_PATTERN` ensures that every pair of a submitted form has an equals sign.
         let settings = self.settings.split_whitespace();
         edits.extend(
             settings
@@ -164,8 +169,8 @@ impl ManualEditsForm {
                     <label>
                         { language.text(keys::BY_HAND_SETTINGS) }
                         <input id="by-hand-settings" value={self.settings.clone()}
-                               spellcheck="false" placeholder="name=value"
-                               oninput={on_settings_input} />
+                               spellcheck="false" placeholder="name=value" title="name=value"
+                               pattern={SETTINGS_PATTERN} oninput={on_settings_input} />
                     </label>
                     <p class="row">
                         <button type="submit" class="small primary" id="by-hand-run">
