@@ -349,13 +349,19 @@ fn download_exported_analysis(
 
 /// Renders the button that saves the table from replacement names to real names. The table is for
 /// the author and is never part of the redacted export.
-fn render_save_name_mapping_button(status: &ExportStatus, language: Language) -> Html {
-    let ExportStatus::Capsule(Some(names)) = status else {
+fn render_save_name_mapping_button(
+    status: &UseStateHandle<ExportStatus>,
+    language: Language,
+) -> Html {
+    let ExportStatus::Capsule(Some(names)) = &**status else {
         return html! {};
     };
     let names = names.clone();
+    let status = status.setter();
     let onclick = move |_: MouseEvent| {
-        let _ = download::download_text(&names, ALIAS_TABLE_FILE);
+        if let Err(error) = download::download_text(&names, ALIAS_TABLE_FILE) {
+            status.set(ExportStatus::Failed(js::error_message(&error)));
+        }
     };
     html! { <button id="capsule-names" {onclick}>{ language.text(keys::CAPSULE_NAMES) }</button> }
 }
