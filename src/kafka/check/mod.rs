@@ -144,7 +144,7 @@ impl IntegrityCheck<'_> {
         const PROGRESS_INTERVAL_BYTES: u64 = 4 << 20;
         let mut spans = Vec::new();
         let mut expected_offset = base_offset;
-        let mut unreported_bytes = 0u64;
+        let mut reported_position = 0;
         let mut finder = IntactBatchFinder::new(file, path);
         let mut batches = BatchReader::new(file, path, 0, file.size());
         while batches.position() < file.size() {
@@ -158,12 +158,13 @@ impl IntegrityCheck<'_> {
                 expected_offset = span.last_offset.wrapping_add(1);
                 spans.push(span);
             }
-            unreported_bytes = unreported_bytes.saturating_add(batch.size);
+            let unreported_bytes = batch.end().saturating_sub(reported_position);
             if unreported_bytes >= PROGRESS_INTERVAL_BYTES {
-                self.report_progress(std::mem::take(&mut unreported_bytes));
+                self.report_progress(unreported_bytes);
+                reported_position = batch.end();
             }
         }
-        self.report_progress(unreported_bytes);
+        self.report_progress(file.size().saturating_sub(reported_position));
         Ok(spans)
     }
 
@@ -383,5 +384,21 @@ mod tests {
         }];
         assert!(is_valid_index_entry(&batches, 4, 0));
         assert!(!is_valid_index_entry(&batches, 4, -1));
+    }
+
+    #[test]
+    fn progress_includes_bytes_that_are_not_a_batch() {
+        let store = Store::new("logs");
+        let mut check = IntegrityCheck {
+            store: &store,
+            progress: &mut |_| {},
+            read: Progress { bytes: 0, of: 100 },
+            totals: CheckTotals::default(),
+            findings: FindingCollector::default(),
+        };
+        let path = StorePath::new("t-0/00000000000000000000.log");
+        let zeros = vec![0u8; 100];
+        check.check_segment(&path, &zeros, 0).unwrap();
+        assert_eq!(check.read.bytes, 100);
     }
 }
