@@ -229,8 +229,7 @@ impl RetentionDeletionTotals {
         expired: &[ExpiredSegment<'_>],
         is_emptied_by_idling: bool,
     ) {
-        // Segments that are deleted only because they precede the log start offset are not
-        // counted, since consumers already cannot read them.
+        // Segments before the log start offset are not counted, since consumers cannot read them.
         let counted: Vec<&LogSegment> = expired
             .iter()
             .filter(|expired| expired.reason != DeletionReason::Useless)
@@ -336,12 +335,13 @@ fn expired_segments<'s>(
         let is_log_too_large =
             max_bytes.is_some_and(|max_bytes| long_of(remaining_size) >= max_bytes);
         let is_before_log_start = next_base.is_some_and(|base| base <= partition.start);
-        let reason = if is_too_old {
+        // The log start comes first, because no higher limit would keep a segment before it.
+        let reason = if is_before_log_start {
+            DeletionReason::Useless
+        } else if is_too_old {
             DeletionReason::Age
         } else if is_log_too_large {
             DeletionReason::Size
-        } else if is_before_log_start {
-            DeletionReason::Useless
         } else {
             break;
         };
@@ -359,7 +359,8 @@ fn largest_timestamp(broker: &mut StartupContext<'_>, segment: &LogSegment) -> O
 }
 
 /// Returns the timestamp of the segment's newest record, or `None` if its records have no
-/// timestamps.
+/// timestamps or its time index cannot be loaded. The store records a failed read, so one
+/// unreadable index does not prevent the forecast for the other segments.
 fn newest_record_timestamp(broker: &mut StartupContext<'_>, segment: &LogSegment) -> Option<i64> {
     if !broker.policy.has_time_index() {
         return None;
