@@ -393,9 +393,14 @@ pub(super) fn truncated_segments(
     dir: &StorePath,
 ) -> Result<Vec<InputSegment>, ReadError> {
     let suffix = [layout::LOG, layout::DELETED].concat();
+    let mut entries = store.list(dir).unwrap_or_default();
+    entries.retain(|entry| entry.name.ends_with(&suffix));
+    if entries.is_empty() {
+        return Ok(Vec::new());
+    }
+    let epochs = LeaderEpochs::read(store, dir)?;
     let mut truncated = Vec::new();
-    let entries = store.list(dir).unwrap_or_default();
-    for entry in entries.iter().filter(|entry| entry.name.ends_with(&suffix)) {
+    for entry in entries {
         let path = dir.join(&entry.name);
         let (Ok(base), Some(file)) = (layout::offset_from_name(&entry.name), store.get(&path))
         else {
@@ -406,7 +411,7 @@ pub(super) fn truncated_segments(
             path,
             file: file.clone(),
         };
-        if begins_after_its_epoch(store, &segment)? {
+        if begins_after_its_epoch(&segment, &epochs)? {
             truncated.push(segment);
         }
     }
@@ -416,11 +421,13 @@ pub(super) fn truncated_segments(
 
 /// Returns true if the partition's leader epochs say that the epoch of the segment's first batch
 /// ended at or before the segment's base offset. A damaged or legacy batch may state no epoch.
-fn begins_after_its_epoch(store: &Store, segment: &InputSegment) -> Result<bool, ReadError> {
+fn begins_after_its_epoch(
+    segment: &InputSegment,
+    epochs: &LeaderEpochs,
+) -> Result<bool, ReadError> {
     let InputSegment { base, path, file } = segment;
     let mut batches = BatchReader::with_small_buffer(&**file, path, 0, file.size());
     let first_batch = none_if_thrown(batches.next())?.flatten();
-    let epochs = LeaderEpochs::read(store, &path.parent())?;
     let epoch_end = first_batch
         .filter(|batch| batch.is_v2())
         .and_then(|batch| batch.header.leader_epoch().ok())
