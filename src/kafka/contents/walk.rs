@@ -141,7 +141,9 @@ pub(crate) fn next_batch_ignoring_size_limit(
     match batches.next() {
         Err(BrokerException::Corrupt(failure)) if failure.rule.id == rules::CHECK_LARGEST.id => {
             match batches.next_of_any_size()? {
-                Some(batch) if batches.ensure_valid(&batch).is_ok() => Ok(Some(batch)),
+                Some(batch) if none_if_thrown(batches.ensure_valid(&batch))?.is_some() => {
+                    Ok(Some(batch))
+                }
                 _ => Err(BrokerException::Corrupt(failure)),
             }
         }
