@@ -48,7 +48,9 @@ pub(crate) fn of_settings(
         .flat_map(|list| list.split(','))
         .map(str::to_owned)
         .collect();
-    let settings_use_kraft = settings.contains_key("process.roles");
+    let settings_use_kraft = settings
+        .get("process.roles")
+        .is_some_and(|roles| !roles.trim().is_empty());
     // KRaft writes version 1 of `meta.properties`.
     let directory_uses_kraft = stored_property("version").map(|version| version == "1");
     SettingsEvidence {
@@ -59,5 +61,25 @@ pub(crate) fn of_settings(
         is_for_other_mode: directory_uses_kraft
             .is_some_and(|is_kraft| is_kraft != settings_use_kraft),
         is_slave: false,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn empty_roles_select_zookeeper_mode() {
+        let folder = StorePath::new("data");
+        let mut input = Store::new("input");
+        input.insert(
+            folder.join(META_PROPERTIES),
+            std::rc::Rc::new(b"version=0".to_vec()),
+        );
+        for (roles, is_kraft) in [("", false), ("broker", true)] {
+            let settings = BTreeMap::from([("process.roles".to_owned(), roles.to_owned())]);
+            let evidence = of_settings(&settings, &input, &folder);
+            assert_eq!(evidence.is_for_other_mode, is_kraft);
+        }
     }
 }

@@ -43,7 +43,10 @@ pub fn find(input: &Store) -> Option<BrokerConf> {
         .collect();
     // A distribution has one file for ZooKeeper and one for KRaft. The log directories show which
     // is in use.
-    let has_roles = |conf: &BrokerConf| conf.settings.contains_key("process.roles");
+    let has_roles = |conf: &BrokerConf| {
+        let roles = conf.settings.get("process.roles");
+        roles.is_some_and(|roles| !roles.trim().is_empty())
+    };
     let mut metas = input.files().map(|(path, _)| path);
     let uses_kraft =
         metas.any(|path| path.name() == META_PROPERTIES && is_kraft_meta_properties(input, path));
