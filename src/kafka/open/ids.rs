@@ -255,11 +255,14 @@ fn has_metadata_log(input: &Store, folder: &StorePath) -> bool {
 
 /// Validates the `meta.properties` of `folders` as the log directories of one broker.
 fn find_error_in_directories(input: &Store, folders: &[&StorePath]) -> Option<MetaPropertiesError> {
-    let read_file = |folder: &&StorePath| {
-        let file = input.get(&folder.join(layout::META_PROPERTIES))?;
-        read_small_file(&**file).ok()
-    };
-    let contents: Vec<_> = folders.iter().map(read_file).collect();
+    let mut contents = Vec::new();
+    for folder in folders {
+        contents.push(match input.get(&folder.join(layout::META_PROPERTIES)) {
+            // A failed read says nothing about the ids, so it must not count as a missing file.
+            Some(file) => Some(read_small_file(&**file).ok()?),
+            None => None,
+        });
+    }
     let mut dirs: Vec<_> = folders
         .iter()
         .zip(&contents)
@@ -323,3 +326,33 @@ fn parse_uuid(text: &str) -> Result<u128, &'static str> {
 
 #[doc(hidden)]
 pub use crate::kafka::compat::open_ids::*;
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_failed_read_is_not_a_missing_file() {
+        use crate::store::{ReadAt, ReadError};
+        struct FailingFile;
+        impl ReadAt for FailingFile {
+            fn size(&self) -> u64 {
+                1
+            }
+            fn read_exact_at(&self, _: u64, _: &mut [u8]) -> Result<(), ReadError> {
+                Err(ReadError::unsupported("this file", "reading"))
+            }
+        }
+        let folder = StorePath::new("data");
+        let mut input = Store::new("input");
+        assert_eq!(
+            find_error_in_directories(&input, &[&folder]),
+            Some(MetaPropertiesError::Missing)
+        );
+        input.insert(
+            folder.join(layout::META_PROPERTIES),
+            std::rc::Rc::new(FailingFile),
+        );
+        assert_eq!(find_error_in_directories(&input, &[&folder]), None);
+    }
+}
