@@ -9,7 +9,7 @@ use crate::decode::num::u64_of;
 use crate::kafka::contents::next_batch::IntactBatchFinder;
 use crate::kafka::format::layout::{self, SnapshotState};
 use crate::kafka::format::metadata_record::{self, MetadataRecord};
-use crate::kafka::format::record::Record;
+use crate::kafka::format::record::{DecodedRecords, Record};
 use crate::kafka::format::schema::{self, Members, SchemaValue};
 use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
 use crate::kafka::startup::{BrokerException, StartupResult};
@@ -223,7 +223,11 @@ impl ClusterImage {
                 self.registered
                     .insert(number("brokerId"), number("brokerEpoch"));
             }
-            "BrokerRegistrationChangeRecord" | "UnregisterBrokerRecord" => {
+            "UnregisterBrokerRecord" => {
+                let registered_epoch = self.registered.remove(&number("brokerId"));
+                self.has_dangling_record |= registered_epoch != Some(number("brokerEpoch"));
+            }
+            "BrokerRegistrationChangeRecord" => {
                 let registered_epoch = self.registered.get(&number("brokerId"));
                 self.has_dangling_record |= registered_epoch != Some(&number("brokerEpoch"));
             }
@@ -469,7 +473,10 @@ impl MetadataReplay {
         batch: &LocatedBatchHeader,
         source: ReplaySource,
     ) -> StartupResult {
-        let records = batches.records(batch)?.records;
+        let DecodedRecords { records, fault } = batches.records(batch)?;
+        if fault.is_some() {
+            self.record_first_gap(batches.path(), batch.position);
+        }
         for record in records
             .iter()
             .filter(|record| !source.is_already_replayed(record.offset))
@@ -551,5 +558,20 @@ mod tests {
             assert_eq!(image.has_dangling_record, fails);
             assert_eq!(image.removed_topic_ids.is_empty(), fails);
         }
+    }
+
+    #[test]
+    fn an_unregistered_broker_is_removed() {
+        let mut image = ClusterImage::default();
+        image.registered.insert(2, 7);
+        let record = [
+            &[1, 1, 0][..],
+            &2i32.to_be_bytes(),
+            &7i64.to_be_bytes(),
+            &[0],
+        ]
+        .concat();
+        image.apply_record(&metadata_record::read(&record).unwrap());
+        assert!(image.registered.is_empty() && !image.has_dangling_record);
     }
 }
