@@ -94,6 +94,8 @@ impl PaletteSearch {
         if !query.is_empty() {
             search.search_next_batch(outcome, language);
             if views.contains(&View::Messages) {
+                // The message search is offered even if the other matches fill the list.
+                search.entries.truncate(MAX_ENTRIES - 1);
                 search
                     .entries
                     .push(message_search_entry(query, outcome, language));
@@ -288,5 +290,26 @@ mod tests {
         );
         let command = Language::English.text("palette.next-decision");
         assert_eq!(actions_for(command)[0], PaletteAction::Key("n"));
+    }
+
+    #[test]
+    fn a_full_list_still_offers_the_message_search() {
+        let mut outcome = fixture::crashed_outcome();
+        let stop = steps::step(&outcome.trace, fixture::STEP_STOP)
+            .unwrap()
+            .clone();
+        *outcome.steps_mut() = (1..=100)
+            .map(|number| Step {
+                number,
+                ..stop.clone()
+            })
+            .collect();
+        let search =
+            PaletteSearch::begin("body crc", &outcome, &[View::Messages], Language::English);
+        assert_eq!(search.entries.len(), MAX_ENTRIES);
+        assert_eq!(
+            search.entries.last().unwrap().act,
+            PaletteAction::Filter(View::Messages, "body crc".to_owned())
+        );
     }
 }
