@@ -137,27 +137,25 @@ fn relative_width(record: &LogRecordSpan) -> f64 {
 /// Divides the width `available` in proportion to `weights`, but gives each box at least its
 /// minimum in `min_widths`.
 fn distribute_width(weights: &[f64], min_widths: &[f64], available: f64) -> Vec<f64> {
-    let sum: f64 = weights.iter().sum();
-    let is_narrow = |weight: &f64, least: &f64| weight / sum * available <= *least;
-    let pairs = || weights.iter().zip(min_widths);
-    let wide: f64 = pairs()
-        .filter(|(weight, least)| !is_narrow(weight, least))
-        .map(|(weight, _)| weight)
-        .sum();
-    let taken: f64 = pairs()
-        .filter(|(weight, least)| is_narrow(weight, least))
-        .map(|(_, least)| least)
-        .sum();
-    let left = (available - taken).max(0.0);
-    pairs()
-        .map(|(weight, least)| {
-            if is_narrow(weight, least) {
-                *least
-            } else {
-                weight / wide * left
+    let mut widths = min_widths.to_vec();
+    let mut flexible: Vec<(f64, &mut f64)> = weights.iter().copied().zip(&mut widths).collect();
+    let mut remaining = available;
+    // A box that stays at its minimum leaves less for the others, so their shares are recomputed.
+    loop {
+        let total_weight: f64 = flexible.iter().map(|(weight, _)| weight).sum();
+        let share = |weight: f64| weight / total_weight * remaining;
+        let too_narrow = flexible
+            .iter()
+            .position(|(weight, min_width)| share(*weight) <= **min_width);
+        let Some(index) = too_narrow else {
+            for (weight, width) in flexible {
+                *width = share(weight);
             }
-        })
-        .collect()
+            return widths;
+        };
+        let (_, min_width) = flexible.remove(index);
+        remaining -= *min_width;
+    }
 }
 
 /// Returns the colour of a record. A message is shown as verified once recovery has read it. It is
@@ -297,5 +295,11 @@ mod tests {
             .collect();
         let boxes = lay_out_magnified_records(&records, 2050, &scan_state, 900.0);
         assert_eq!((boxes.len(), boxes[0].record), (9, 16));
+    }
+
+    #[test]
+    fn widening_one_box_keeps_the_others_at_their_minimum() {
+        let widths = distribute_width(&[1.0, 10.0, 89.0], &[30.0, 9.0, 9.0], 100.0);
+        assert_eq!(widths, [30.0, 9.0, 61.0]);
     }
 }
