@@ -267,13 +267,17 @@ fn encode_field(row: &FieldRow, value: &str) -> Option<EncodedField> {
         }
         Value::Text(_) | Value::Bytes(_) => return None,
     };
+    encode_number(number, usize_of(row.len)).map(EncodedField::Number)
+}
+
+/// Returns `number` as `width` big-endian bytes, if it fits as a signed or an unsigned value.
+fn encode_number(number: i64, width: usize) -> Option<Vec<u8>> {
     let bytes = number.to_be_bytes();
-    let (front, bytes) = bytes.split_at_checked(bytes.len().checked_sub(usize_of(row.len))?)?;
-    let is_sign = |byte: &u8| *byte == 0 || *byte == 0xff;
-    front
-        .iter()
-        .all(is_sign)
-        .then(|| EncodedField::Number(bytes.to_vec()))
+    let (excess, field) = bytes.split_at_checked(bytes.len().checked_sub(width)?)?;
+    let has_sign_bit = field.first()?.cast_signed() < 0;
+    let fits_unsigned = excess.iter().all(|byte| *byte == 0);
+    let fits_negative = has_sign_bit && excess.iter().all(|byte| *byte == 0xff);
+    (fits_unsigned || fits_negative).then(|| field.to_vec())
 }
 
 fn replace_line(
@@ -363,3 +367,18 @@ fn discard_unflushed_pages(
 
 #[doc(hidden)]
 pub use crate::what_if::compat::lab::*;
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_number_that_does_not_fit_its_field_is_rejected() {
+        assert_eq!(encode_number(255, 1), Some(vec![0xff]));
+        assert_eq!(encode_number(-128, 1), Some(vec![0x80]));
+        assert_eq!(encode_number(-1, 8), Some(vec![0xff; 8]));
+        for number in [256, -129, 0xff00] {
+            assert_eq!(encode_number(number, 1), None, "{number}");
+        }
+    }
+}
