@@ -25,8 +25,8 @@ pub(crate) mod surroundings;
 mod window;
 mod written_page;
 
-pub(crate) use read_at::read_range;
 pub use read_at::{MemoryFileWithMtime, ReadAt, ReadError};
+pub(crate) use read_at::{read_at_most, read_range};
 pub(crate) use scratch::{ScratchFile, TEMP_FILE, TempFileFactory};
 pub use surroundings::NearbyFiles;
 pub use window::{PAGE, ReadWindow};

@@ -237,6 +237,11 @@ impl ReadAt for Vec<u8> {
     }
 }
 
+/// Reads `len` bytes at `offset`, or fewer if the file ends first.
+pub(crate) fn read_at_most(file: &dyn ReadAt, offset: u64, len: u64) -> Result<Vec<u8>, ReadError> {
+    read_range(file, offset..file.size().min(offset.saturating_add(len)))
+}
+
 /// Reads a range of a file into a new buffer.
 pub(crate) fn read_range(file: &dyn ReadAt, range: Range<u64>) -> Result<Vec<u8>, ReadError> {
     let mut bytes = vec![0; crate::decode::num::usize_of(range.end.saturating_sub(range.start))];

@@ -9,13 +9,15 @@ use crate::recovery::result::damage::{DamageKind, MAX_BYTES_FOR_BIT, NamedDamage
 use crate::recovery::result::losses::{Loss, LossEvidence, Slot};
 use crate::recovery::{Fact, Location, Outcome, Step};
 use crate::store::find::{end_of_data, is_zeros};
-use crate::store::{ReadAt, ReadError, Store, StorePath, read_range};
+use crate::store::{ReadAt, ReadError, Store, StorePath, read_at_most};
 use std::ops::Range;
 
 /// A disk loses whole sectors, so a shorter run of zeros is more likely part of a message.
 const SECTOR: u64 = 512;
 /// The number of zeros by which intact data next to a zeroed sector may lengthen the run.
 const ADJACENT_ZEROS: u64 = 64;
+/// The size that is assumed for a record without a valid header.
+const ASSUMED_RECORD_BYTES: u64 = 64;
 /// A complete record can end in this many zeros of its own.
 const MAX_TRAILING_ZEROS: u64 = 8;
 /// The number of rejected records that are inspected, besides those in a partition that loses
@@ -60,10 +62,10 @@ pub(super) fn name_damage(
 
 /// Returns true if `file` is in the directory of a partition that has one of `losses`.
 fn partition_has_loss(file: &StorePath, losses: &[Loss]) -> bool {
-    let directory = |loss: &Loss| format!("{}-{}", loss.topic, loss.slot.queue_number());
+    let directory = file.parent();
     losses
         .iter()
-        .any(|loss| directory(loss) == file.parent().as_str())
+        .any(|loss| directory.as_str() == format!("{}-{}", loss.topic, loss.slot.queue_number()))
 }
 
 /// The file and offset at which the record of a step or a loss begins.
@@ -144,7 +146,7 @@ fn diagnose(
     }
 
     // Without a valid header, only the first bytes are known to belong to this record.
-    let size = record.size.unwrap_or(ADJACENT_ZEROS);
+    let size = record.size.unwrap_or(ASSUMED_RECORD_BYTES);
     let end = start.saturating_add(size);
     let last_nonzero = bytes.iter().rposition(|byte| *byte != 0);
     let data_len = last_nonzero.map_or(0, |index| u64_of(index).saturating_add(1));
@@ -170,11 +172,6 @@ fn is_partly_written(record: Range<u64>, data_end: u64, file_size: u64) -> bool 
     let is_fully_read = record.end.saturating_sub(record.start) <= MAX_INSPECTED_BYTES;
     let ends_in_zeros = is_fully_read && record.end.saturating_sub(data_end) > MAX_TRAILING_ZEROS;
     data_end > record.start && (record.end > file_size || ends_in_zeros)
-}
-
-/// Reads `len` bytes, or fewer if the file ends before.
-fn read_at_most(file: &dyn ReadAt, offset: u64, len: u64) -> Result<Vec<u8>, ReadError> {
-    read_range(file, offset..file.size().min(offset.saturating_add(len)))
 }
 
 /// Returns true if a later file of the same log begins with data.

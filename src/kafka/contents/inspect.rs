@@ -8,7 +8,7 @@ use super::index_file::IndexFileKind;
 use super::record_fields::{self, InternalRecordKind};
 use super::walk::{legacy_message, none_if_thrown};
 use crate::broker::{LogRecordSpan, RecordKind};
-use crate::decode::num::{long_len, long_of, pos_of, u64_of, usize_of};
+use crate::decode::num::{long_len, long_of, pos_of, u64_of};
 use crate::decode::{Cursor, FieldRow, FieldTree, Value};
 use crate::kafka::format::batch::{self, BatchHeader};
 use crate::kafka::format::layout;
@@ -19,7 +19,7 @@ use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader, read_small
 use crate::recovery::replay::map::MapFile;
 use crate::recovery::{Location, Outcome};
 use crate::store::find::end_of_data;
-use crate::store::{ReadAt, ReadError, Store, StorePath};
+use crate::store::{ReadAt, ReadError, Store, StorePath, read_at_most};
 use std::ops::RangeInclusive;
 
 /// The position of the magic byte, which is the same in a batch and in a legacy message.
@@ -77,7 +77,7 @@ fn batch_fields(
         Some(batch) => (batch.position, batch.size),
         None => (scan.position().min(position), DAMAGED_BATCH_BYTES),
     };
-    let header = header_fields(&read_up_to(file, start, size)?, start);
+    let header = header_fields(&read_at_most(file, start, size)?, start);
     let mut tree = header.tree;
     let batch = match batch {
         Some(batch) if header.is_complete => batch,
@@ -179,7 +179,7 @@ fn index_entry_fields(
 ) -> Result<FieldTree, ReadError> {
     let entry_size = kind.entry_size();
     let start = position.saturating_sub(position.checked_rem(entry_size).unwrap_or(0));
-    let bytes = read_up_to(file, start, entry_size)?;
+    let bytes = read_at_most(file, start, entry_size)?;
     let title = match kind {
         IndexFileKind::Offsets => "offset index entry",
         IndexFileKind::Times => "time index entry",
@@ -198,17 +198,10 @@ fn index_entry_fields(
     Ok(tree)
 }
 
-/// Reads `max_len` bytes from `start`, or fewer if the file ends first.
-fn read_up_to(file: &dyn ReadAt, start: u64, max_len: u64) -> Result<Vec<u8>, ReadError> {
-    let mut bytes = vec![0; usize_of(file.size().saturating_sub(start).min(max_len))];
-    file.read_exact_at(start, &mut bytes)?;
-    Ok(bytes)
-}
-
 /// Returns the lines in the first 64 KiB of a text file as fields.
 fn text_lines_as_fields(file: &dyn ReadAt) -> Result<FieldTree, ReadError> {
     const MAX_TEXT_BYTES: u64 = 64 << 10;
-    let bytes = read_up_to(file, 0, MAX_TEXT_BYTES)?;
+    let bytes = read_at_most(file, 0, MAX_TEXT_BYTES)?;
     let mut tree = FieldTree::new("text", 0);
     let mut at = 0u64;
     for (index, line) in bytes.split_inclusive(|byte| *byte == b'\n').enumerate() {

@@ -31,7 +31,7 @@ use crate::rocketmq::startup::record::reject::RejectReason;
 use crate::rocketmq::startup::record::summary::integrity_options;
 use crate::sort::CollectBTree;
 use crate::store::find::{self, end_of_data};
-use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
+use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath, read_at_most};
 use serde_json::{Map, Value as Json, json};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -899,13 +899,6 @@ fn read_decompressed_body(
         size,
         at: None,
     }))
-}
-
-/// Reads `len` bytes at `start`, or fewer if the file ends earlier.
-fn read_at_most(file: &dyn ReadAt, start: u64, len: u64) -> Result<Vec<u8>, ReadError> {
-    let mut bytes = vec![0; usize_of(len.min(file.size().saturating_sub(start)))];
-    file.read_exact_at(start, &mut bytes)?;
-    Ok(bytes)
 }
 
 fn owned_properties(bytes: &[u8]) -> Vec<(String, String)> {

@@ -542,10 +542,7 @@ fn read_by_blocks<E>(
 
 /// Reads up to `len` bytes at `offset`, or fewer if the file ends first.
 fn read_up_to(file: &dyn ReadAt, offset: u64, len: usize) -> Result<Vec<u8>, ReadError> {
-    let left = usize_of(file.size().saturating_sub(offset));
-    let mut bytes = vec![0; len.min(left)];
-    file.read_exact_at(offset, &mut bytes)?;
-    Ok(bytes)
+    super::read_at_most(file, offset, u64_of(len))
 }
 
 /// Returns true if the `len` bytes at `start` are within the file.
