@@ -103,7 +103,6 @@ const EXCEPTIONS: &[(&str, &[(&str, &str)])] = &[
         &[
             ("bin/storescope/commands/check", "plans"),
             ("brokers/archives", "open_archive"),
-            ("store/archive/zip", "read_up_to"),
             ("what_if/mod", "count_losses"),
             ("store/disk", "open"),
         ],
