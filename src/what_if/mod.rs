@@ -154,10 +154,7 @@ pub fn options_with_setting_edits(options: &RecoveryOptions, edits: &[Edit]) -> 
     let mut options = options.clone();
     for edit in edits {
         if let Edit::Set { setting, value } = edit {
-            options.settings.insert(setting.clone(), value.clone());
-            if let Some(keys) = &mut options.file_settings {
-                keys.remove(setting);
-            }
+            options.override_setting(setting, value);
             for topic in options.topics.values_mut() {
                 if let Some(own) = topic.get_mut(setting) {
                     own.clone_from(value);
@@ -219,16 +216,18 @@ impl OtherVersions {
         outcome: &Outcome,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<(), SimulationError> {
+        let trial_options = options.for_trial();
         let mut remaining = group.iter();
         while let Some(release) = remaining.next() {
             let version = outcome.broker.release_option(release);
-            let scenario = WhatIf::with_release(&options.for_trial(), version.clone());
+            let scenario = WhatIf::with_release(&trial_options, version.clone());
             let mut recovery = scenario.recover(store, progress)?;
             text::fill_sentences(&mut recovery.outcome);
 
             let fails_early_check = recovery.outcome.end.beside && !outcome.end.beside;
             let mut releases = vec![(*release).to_owned()];
             if !fails_early_check {
+                // This startup covers the rest of the group, which ends the loop.
                 releases.extend(remaining.by_ref().map(|&name| name.to_owned()));
             }
             self.candidates.push(AlternativeReleases {

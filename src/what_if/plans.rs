@@ -17,7 +17,6 @@ use crate::recovery::result::losses::{Loss, LossCount};
 use crate::recovery::result::plan::{ExpectedPlanResult, FROM_BACKUP, MUST_LEAD, Plan, Repair};
 use crate::recovery::{Finding, Severity, ids};
 use crate::salvage;
-use crate::sort::StableSort;
 use crate::store::find::end_of_data;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeSet;
@@ -82,8 +81,8 @@ pub struct RepairScriptDirectory<'s> {
     pub plan: Plan,
 }
 
-/// Returns the directory that a plan changes. It is an error if the plan changes several;
-/// [`salvage::copy_layout`] covers that too.
+/// Returns the directory that a plan changes. It is an error if the store was joined from several
+/// directories and the plan's edits do not single out one; [`salvage::copy_layout`] covers that.
 pub fn repair_script_directory<'s>(
     store: &'s Store,
     options: &RecoveryOptions,
@@ -365,8 +364,9 @@ impl PlanSearch<'_> {
     }
 
     /// Extends `base` with the repairs that the broker needs in order to serve clients, and then
-    /// tries optional repairs. Each plan with repairs is added to `candidates`. `damaged` is
-    /// updated to the losses that remain after the last required repair.
+    /// tries optional repairs. The extended plan, if it has any repair, and each combination are
+    /// added to `candidates`. `damaged` is updated to the unreadable messages that are still lost
+    /// after the last required repair.
     pub(super) fn search_repairs(
         &mut self,
         mut base: SimulatedPlan,
@@ -453,8 +453,8 @@ impl PlanSearch<'_> {
     }
 
     /// Simulates the plan under the other possible broker versions, and records those under which
-    /// it loses more messages or does not start. This is done only for a plan that cannot otherwise
-    /// be improved. `recovery` is the plan's startup under the chosen version.
+    /// it loses more than the `unavoidable_losses` or does not start. This is done only for a plan
+    /// that cannot otherwise be improved. `recovery` is its startup under the chosen version.
     fn try_other_versions(
         &mut self,
         plan: &mut Plan,
@@ -490,8 +490,8 @@ impl PlanSearch<'_> {
         Ok(())
     }
 
-    /// Looks for a variant of `best` whose startup reads less of the log and is no worse in any
-    /// other respect. Returns the variant that reads the least.
+    /// Looks for a variant of `best` whose startup reads less of the log, does no avoidable harm,
+    /// and is no worse in any other respect. Returns the variant that reads the least.
     fn find_faster_plan(&mut self, best: &Plan) -> Result<Option<Plan>, SimulationError> {
         let broker = self.simulator.broker;
         let (edited, options) = self.simulator.apply_repairs(&best.remedies)?;
@@ -520,15 +520,12 @@ impl PlanSearch<'_> {
 
             // A plan does not record how much a second crash truncates, so simulate `best` again,
             // but only for the first variant that gets this far.
-            let truncation_limit = match truncated_under_best {
-                Some(bytes) => bytes,
-                None => {
-                    let best_recovery = self.simulator.recover(&edited, &options)?;
-                    let best_crash = self.simulator.simulate_second_crash(best, &best_recovery)?;
-                    *truncated_under_best.insert(best_crash.truncated_bytes)
-                }
-            };
-            if crash.truncated_bytes <= truncation_limit {
+            if truncated_under_best.is_none() {
+                let best_recovery = self.simulator.recover(&edited, &options)?;
+                let best_crash = self.simulator.simulate_second_crash(best, &best_recovery)?;
+                truncated_under_best = Some(best_crash.truncated_bytes);
+            }
+            if truncated_under_best.is_some_and(|limit| crash.truncated_bytes <= limit) {
                 fastest = Some(plan);
             }
         }
@@ -585,19 +582,43 @@ fn edits_same_file(step: &Edit, shortcut: &Repair) -> bool {
     step.path().is_some() && shortcut.edits.iter().any(|edit| edit.path() == step.path())
 }
 
-/// Yields every non-empty subset of `remedies`, small ones first.
-fn subsets(remedies: &[Repair]) -> impl Iterator<Item = Vec<&Repair>> {
-    let all = 1u32.checked_shl(u32::try_from(remedies.len()).unwrap_or(31));
-    let mut choices: Vec<u32> = (1..all.unwrap_or(1)).collect();
-    choices.stable_sort_by_key(|choice| choice.count_ones());
-    choices.into_iter().map(|choice| {
-        let numbered = remedies.iter().enumerate();
-        let taken = numbered.filter(move |(no, _)| {
-            choice & 1u32.wrapping_shl(u32::try_from(*no).unwrap_or(31)) != 0
-        });
-        taken.map(|(_, remedy)| remedy).collect()
-    })
+/// Yields every non-empty subset of `repairs`, small ones first.
+fn subsets(repairs: &[Repair]) -> impl Iterator<Item = Vec<&Repair>> {
+    (1..=repairs.len()).flat_map(move |size| subsets_of_size(repairs, size))
+}
+
+/// Returns the subsets with `size` repairs, ordered by their last repair.
+fn subsets_of_size(repairs: &[Repair], size: usize) -> Vec<Vec<&Repair>> {
+    let Some(size_without_last) = size.checked_sub(1) else {
+        return vec![Vec::new()];
+    };
+    let Some((last, earlier)) = repairs.split_last() else {
+        return Vec::new();
+    };
+    let mut subsets = subsets_of_size(earlier, size);
+    for mut subset in subsets_of_size(earlier, size_without_last) {
+        subset.push(last);
+        subsets.push(subset);
+    }
+    subsets
 }
 
 #[doc(hidden)]
 pub use crate::what_if::compat::plans::*;
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn subsets_are_ordered_by_size_and_then_by_their_last_repair() {
+        let repairs = ["a", "b", "c", "d"].map(|id| Repair::new(id, Vec::new()));
+        let names: Vec<String> = subsets(&repairs)
+            .map(|subset| subset.iter().map(|repair| repair.id.as_str()).collect())
+            .collect();
+        assert_eq!(
+            names.join(" "),
+            "a b c d ab ac bc ad bd cd abc abd acd bcd abcd"
+        );
+    }
+}

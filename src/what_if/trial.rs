@@ -287,7 +287,8 @@ impl PlanSimulator<'_> {
     }
 
     /// Simulates a crash directly after `recovery`, the startup under `plan`, and returns what the
-    /// second recovery truncates and loses.
+    /// second recovery truncates and loses. The cost is zero if the broker does not serve clients
+    /// under `plan`, or must first fetch its metadata.
     pub fn simulate_second_crash(
         &mut self,
         plan: &Plan,
@@ -363,14 +364,12 @@ fn total_log_bytes(outcome: &Outcome, store: &Store) -> u64 {
 fn first_distinct_log_warnings(outcome: &Outcome) -> Vec<LogLine> {
     const MAX_WARNINGS: usize = 8;
     let lines = outcome.trace.steps.iter().flat_map(|step| &step.log);
-    let mut warnings: Vec<LogLine> = Vec::new();
-    for line in lines.filter(|line| line.level != LogLevel::Info) {
-        // Lines of one kind differ only in their numbers.
-        let kind = |line: &LogLine| line.text.replace(|c: char| c.is_ascii_digit(), "");
-        if warnings.len() < MAX_WARNINGS && !warnings.iter().any(|known| kind(known) == kind(line))
-        {
-            warnings.push(line.clone());
-        }
-    }
-    warnings
+    // Lines of one kind differ only in their numbers.
+    let kind = |line: &LogLine| line.text.replace(|c: char| c.is_ascii_digit(), "");
+    let mut seen_kinds = BTreeSet::new();
+    lines
+        .filter(|line| line.level != LogLevel::Info && seen_kinds.insert(kind(line)))
+        .take(MAX_WARNINGS)
+        .cloned()
+        .collect()
 }

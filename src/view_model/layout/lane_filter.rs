@@ -88,11 +88,18 @@ impl QueueRowFilter {
         self.pins.iter().any(|pin| pin == name)
     }
 
-    fn matches_name(&self, name: &str) -> bool {
-        let name = name.to_lowercase();
-        self.words
+    /// Returns the queues that are pinned, or whose name contains every word, ignoring case.
+    fn matching_queues(&self, queues: &[(usize, String)]) -> Vec<(usize, String)> {
+        let words: Vec<String> = self.words.iter().map(|word| word.to_lowercase()).collect();
+        let matches = |name: &str| {
+            let name = name.to_lowercase();
+            words.iter().all(|word| name.contains(word))
+        };
+        queues
             .iter()
-            .all(|word| name.contains(&word.to_lowercase()))
+            .filter(|(_, name)| self.is_pinned(name) || matches(name))
+            .cloned()
+            .collect()
     }
 
     /// Filters and sorts `queues`, which must be in the order [`QueueSortOrder::Most`]. The sort
@@ -102,11 +109,7 @@ impl QueueRowFilter {
         queues: &[(usize, String)],
         final_state: &StoreStateAtStep,
     ) -> Vec<(usize, String)> {
-        let mut rows: Vec<(usize, String)> = queues
-            .iter()
-            .filter(|(_, name)| self.is_pinned(name) || self.matches_name(name))
-            .cloned()
-            .collect();
+        let mut rows = self.matching_queues(queues);
         let state_of = |index: &usize| final_state.lanes.get(*index);
         match self.sort {
             QueueSortOrder::Most => {}

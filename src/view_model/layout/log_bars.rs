@@ -26,6 +26,29 @@ pub struct LogRegion {
     pub tone: Tone,
 }
 
+impl LogRegion {
+    /// Returns true for a lost or verified region. It must be visible however small it is, so it
+    /// gets a minimum width and is drawn over its neighbours.
+    fn is_emphasized(self) -> bool {
+        matches!(self.tone, Tone::Lost | Tone::Verified)
+    }
+
+    fn untitled_bar(self, scale: &Scale) -> Bar {
+        let min_width = if self.is_emphasized() {
+            MIN_BAR_WIDTH
+        } else {
+            0.0
+        };
+        let (x, width) = scale.pixel_extent(self.from, self.to, min_width);
+        Bar {
+            x,
+            width,
+            tone: self.tone,
+            title: String::new(),
+        }
+    }
+}
+
 /// The parts of the log that recovery has read up to a step.
 pub struct ScanCoverage<'m> {
     read: &'m ScannedRanges,
@@ -366,36 +389,19 @@ fn push_or_merge_box(
     boxes.push(next.with_gap_and_bars(titled_bars.collect()));
 }
 
-/// Converts ranges to bars. Tooltips are added later, because with thousands of narrow files most
-/// bars are merged and need no tooltip.
+/// Converts the visible regions to bars, in drawing order. Tooltips are added later, because with
+/// thousands of narrow files most bars are merged and need no tooltip.
 fn region_bars(regions: &[LogRegion], scale: &Scale) -> impl Iterator<Item = (LogRegion, Bar)> {
     const MIN_VISIBLE_WIDTH: f64 = 0.05;
-    // Lost and verified ranges may be tiny, so they are drawn last, over their wider neighbours.
-    let is_on_top = |region: &LogRegion| matches!(region.tone, Tone::Lost | Tone::Verified);
-    let background = regions
-        .iter()
-        .copied()
-        .filter(move |region| !is_on_top(region));
-    let foreground = regions.iter().copied().filter(is_on_top);
-    background.chain(foreground).filter_map(move |region| {
-        let min_width = if is_on_top(&region) {
-            MIN_BAR_WIDTH
-        } else {
-            0.0
-        };
-        let (x, width) = scale.pixel_extent(region.from, region.to, min_width);
-        // Drop bars that are too narrow to see, unless the bar is the file's only one. Many such
-        // tiny files together can fill a pixel.
-        let is_wide_enough = width > MIN_VISIBLE_WIDTH || regions.len() == 1;
-        let is_in_view = region.from < scale.to && region.to > scale.from;
-        let bar = Bar {
-            x,
-            width,
-            tone: region.tone,
-            title: String::new(),
-        };
-        (is_in_view && is_wide_enough).then_some((region, bar))
-    })
+    // A file's only bar is kept however narrow it is, because many tiny files can fill a pixel.
+    let is_only_region = regions.len() == 1;
+    let background = regions.iter().filter(|region| !region.is_emphasized());
+    let foreground = regions.iter().filter(|region| region.is_emphasized());
+    background
+        .chain(foreground)
+        .filter(|region| region.from < scale.to && region.to > scale.from)
+        .map(|region| (*region, region.untitled_bar(scale)))
+        .filter(move |(_, bar)| is_only_region || bar.width > MIN_VISIBLE_WIDTH)
 }
 
 fn merge_bar(bars: &mut Vec<Bar>, bar: Bar, title: impl FnOnce() -> String) {

@@ -463,17 +463,22 @@ fn checkpoint_markers(
 
 /// Estimates the log offset at a time by interpolating between the two nearest known messages.
 fn offset_at_time(clock: &[(i64, i64)], time: i64) -> Option<i64> {
-    let after = clock.partition_point(|(_, at)| *at <= time);
-    let Some((offset, at)) = after.checked_sub(1).and_then(|before| clock.get(before)) else {
-        return clock.first().map(|(offset, _)| *offset);
-    };
-    let Some((next_offset, next_at)) = clock.get(after) else {
-        return Some(*offset);
-    };
-    let span = scale::to_float(next_at.saturating_sub(*at)).max(1.0);
-    let part = scale::to_float(time.saturating_sub(*at)) / span;
-    let way = scale::to_int(part * scale::to_float(next_offset.saturating_sub(*offset)));
-    Some(offset.saturating_add(way))
+    let index = clock.partition_point(|&(_, known_time)| known_time <= time);
+    let (earlier, later) = clock.split_at_checked(index)?;
+    match (earlier.last(), later.first()) {
+        (Some(&(from, start_ms)), Some(&(to, end_ms))) => {
+            Some(interpolate((start_ms, from), (end_ms, to), time))
+        }
+        (Some(&(offset, _)), None) | (None, Some(&(offset, _))) => Some(offset),
+        (None, None) => None,
+    }
+}
+
+/// Returns the value at `x` of the straight line through two points.
+fn interpolate((x0, y0): (i64, i64), (x1, y1): (i64, i64), x: i64) -> i64 {
+    let distance = |from: i64, to: i64| scale::to_float(to.saturating_sub(from));
+    let fraction = distance(x0, x) / distance(x0, x1).max(1.0);
+    y0.saturating_add(scale::to_int(fraction * distance(y0, y1)))
 }
 
 /// Returns ticks for round times, each at the offset that was being written at that time. `clock`
@@ -502,7 +507,7 @@ fn clock_ticks(
         }
     }
     if ticks.is_empty() {
-        // The range contains no round time, so label its start.
+        // No round time is in view, so label the first visible time.
         ticks.push(ClockTick {
             x: scale.x(from),
             time_ms: start_ms,
@@ -574,14 +579,11 @@ fn time_tick_interval(length_ms: i64, part_count: f64) -> i64 {
 /// messages.
 fn time_at_offset(clock: &[(i64, i64)], offset: i64) -> Option<i64> {
     let after = clock.partition_point(|(at, _)| *at <= offset);
-    let (before, time) = clock.get(after.checked_sub(1)?)?;
-    let Some((next, next_time)) = clock.get(after) else {
-        return Some(*time);
-    };
-    let span = scale::to_float(next.saturating_sub(*before)).max(1.0);
-    let part = scale::to_float(offset.saturating_sub(*before)) / span;
-    let way = scale::to_int(part * scale::to_float(next_time.saturating_sub(*time)));
-    Some(time.saturating_add(way))
+    let &(previous_offset, previous_ms) = clock.get(after.checked_sub(1)?)?;
+    Some(match clock.get(after) {
+        Some(&next) => interpolate((previous_offset, previous_ms), next, offset),
+        None => previous_ms,
+    })
 }
 
 fn region_tooltip(

@@ -281,7 +281,8 @@ pub struct SuggestedLabAction {
 }
 
 /// Returns the faults that the crash lab can simulate at a location in a file. `fields` are the
-/// fields of the record there, if they are known.
+/// fields of the record there, if they are known. A file that is not in the input has no faults,
+/// and at a location after its end, a file can only be deleted.
 pub fn lab_actions_at_location(
     outcome: &Outcome,
     location: &Location,

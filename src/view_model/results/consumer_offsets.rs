@@ -337,14 +337,15 @@ pub fn ruler(group: &GroupProgress, ends: Option<&QueueEnds>) -> Option<Consumer
     };
     let again = group.next.again.as_ref().map(offset_range);
     let skipped = group.next.skipped.as_ref().map(offset_range);
+    // A committed offset or a span can be outside the queue, so the drawing may extend beyond it.
     let mut offsets = vec![ends.min_offset, ends.max_offset];
     offsets.extend(group.consumer_offset);
     offsets.extend(group.next.offset);
     for (from, to) in again.into_iter().chain(skipped) {
         offsets.extend([from, to]);
     }
-    let first = offsets.iter().copied().fold(ends.min_offset, i64::min);
-    let last = offsets.iter().copied().fold(ends.max_offset, i64::max);
+    let first = *offsets.iter().min()?;
+    let last = *offsets.iter().max()?;
     let scale = |offset| thousandths(offset, first, last);
     let scale_range = |(from, to)| (scale(from), scale(to));
     Some(ConsumerOffsetDrawing {

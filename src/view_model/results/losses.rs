@@ -188,7 +188,8 @@ pub fn describe_counts_by_loss_kind(count: &LossCount, language: Language) -> St
 }
 
 /// Describes the number of lost user messages. Internal and aborted records are mentioned
-/// separately. `count` must include at least one loss.
+/// separately, unless a replica sends all lost user messages again. `count` must include at least
+/// one loss.
 fn describe_user_losses(count: &LossCount, broker: &BrokerUsed, language: Language) -> Sentence {
     let user_lost = count.lost_user_messages();
     let refetched = count.refetched_user_messages();
@@ -226,6 +227,14 @@ fn describe_user_losses(count: &LossCount, broker: &BrokerUsed, language: Langua
         .filter(|(_, applies)| *applies)
         .map(|(key, _)| describe(key))
         .fold(describe(opening_key), Sentence::then)
+}
+
+/// Counts the lost internal and aborted records that no replica sends again.
+pub(crate) fn permanently_lost_other_records(count: LossCount) -> u64 {
+    count
+        .lost()
+        .saturating_sub(count.lost_user_messages())
+        .saturating_sub(count.refetched_other)
 }
 
 /// Returns the key of the text that says how many of the lost messages are still intact.

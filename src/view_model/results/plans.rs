@@ -156,10 +156,7 @@ fn describe_user_result(
 fn describe_other_losses(expect: &ExpectedPlanResult, language: Language) -> Vec<Sentence> {
     let count = expect.losses.unwrap_or_default();
     let mut sentences = Vec::new();
-    let others = count
-        .lost()
-        .saturating_sub(count.lost_user_messages())
-        .saturating_sub(count.refetched_other);
+    let others = losses::permanently_lost_other_records(count);
     if others > 0 {
         sentences.push(language.sentence(keys::LOSSES_OTHERS, &facts! { others = others }));
     }
@@ -183,6 +180,13 @@ fn describe_counts(counts: &[(&str, u64)], language: Language) -> Vec<Sentence> 
     positive
         .map(|(key, count)| language.sentence(key, &facts! { n = *count }))
         .collect()
+}
+
+/// Counts what blocks consumers: the locations at which their decoder fails, and the stuck
+/// transactions.
+pub(crate) fn count_consumer_blockers(expect: &ExpectedPlanResult) -> u64 {
+    let transactions = expect.effects.unwrap_or_default().transactions_stuck;
+    expect.decoder_failures().saturating_add(transactions)
 }
 
 /// Describes the effects of a plan that block consumers or deliver aborted records to them.
@@ -292,16 +296,11 @@ pub fn explain_why_repair_first(plans: &[Plan], language: Language) -> Option<Se
     let as_it_is = plans.iter().find(|plan| plan.is_unrepaired())?;
     let better = best_repair(plans)?;
     let (before, saved) = (&as_it_is.expect, messages_saved(plans).unwrap_or(0));
-    let stuck = |expect: &ExpectedPlanResult| {
-        expect
-            .decoder_failures()
-            .saturating_add(expect.effects.unwrap_or_default().transactions_stuck)
-    };
     let key = if !as_it_is.is_served() {
         keys::PLAN_NEXT_STARTS
     } else if saved > 0 {
         keys::PLAN_NEXT_SAVES
-    } else if stuck(before) > stuck(&better.expect) {
+    } else if count_consumer_blockers(before) > count_consumer_blockers(&better.expect) {
         keys::PLAN_NEXT_PASSES
     } else if before.lost_by_crash > better.expect.lost_by_crash {
         keys::PLAN_NEXT_LASTS

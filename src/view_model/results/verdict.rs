@@ -512,18 +512,52 @@ fn step_chip(
     })
 }
 
-/// A tile's ID, the text key of its label, and its colour if its value is not zero.
-type TileKind = (&'static str, &'static str, Tone);
+/// The parts of a tile that do not depend on its value.
+struct TileKind {
+    id: &'static str,
+    label_key: &'static str,
+    /// The colour for a value other than zero.
+    tone: Tone,
+}
 
-const LOST: TileKind = ("lost", keys::TILE_LOST, Tone::Lost);
-const REFETCHED: TileKind = ("refetched", keys::TILE_REFETCHED, Tone::Warn);
-const VERIFIED: TileKind = ("verified", keys::TILE_VERIFIED, Tone::Verified);
-const UNREAD: TileKind = ("unread", keys::TILE_UNREAD, Tone::Trusted);
-const TRUNCATED: TileKind = ("dropped", keys::TILE_DROPPED, Tone::Lost);
-const QUEUE_TRUNCATED: TileKind = ("queue-cut", keys::TILE_QUEUE_CUT, Tone::Lost);
-const QUEUE_REBUILT: TileKind = ("queue-rebuilt", keys::TILE_QUEUE_REBUILT, Tone::Rebuilt);
-const INDEX_REBUILT: TileKind = ("index-rebuilt", keys::TILE_INDEX_REBUILT, Tone::Rebuilt);
-const INDEX_LOST: TileKind = ("index-lost", keys::TILE_INDEX_LOST, Tone::Lost);
+impl TileKind {
+    const fn new(id: &'static str, label_key: &'static str, tone: Tone) -> Self {
+        Self {
+            id,
+            label_key,
+            tone,
+        }
+    }
+
+    fn tile(
+        self,
+        value: i64,
+        format: fn(i64) -> String,
+        outcome: &Outcome,
+        language: Language,
+    ) -> StatTile {
+        StatTile {
+            id: self.id,
+            label: broker_text(outcome, self.label_key, language),
+            value,
+            shown: format(value),
+            exact: numbers::grouped(value),
+            tone: if value == 0 { Tone::Plain } else { self.tone },
+        }
+    }
+}
+
+const LOST: TileKind = TileKind::new("lost", keys::TILE_LOST, Tone::Lost);
+const REFETCHED: TileKind = TileKind::new("refetched", keys::TILE_REFETCHED, Tone::Warn);
+const VERIFIED: TileKind = TileKind::new("verified", keys::TILE_VERIFIED, Tone::Verified);
+const UNREAD: TileKind = TileKind::new("unread", keys::TILE_UNREAD, Tone::Trusted);
+const TRUNCATED: TileKind = TileKind::new("dropped", keys::TILE_DROPPED, Tone::Lost);
+const QUEUE_TRUNCATED: TileKind = TileKind::new("queue-cut", keys::TILE_QUEUE_CUT, Tone::Lost);
+const QUEUE_REBUILT: TileKind =
+    TileKind::new("queue-rebuilt", keys::TILE_QUEUE_REBUILT, Tone::Rebuilt);
+const INDEX_REBUILT: TileKind =
+    TileKind::new("index-rebuilt", keys::TILE_INDEX_REBUILT, Tone::Rebuilt);
+const INDEX_LOST: TileKind = TileKind::new("index-lost", keys::TILE_INDEX_LOST, Tone::Lost);
 
 /// Returns the labelled numbers that are shown next to the verdict. There are none if a recovery
 /// rule ended the simulation without a result, because zeros would look like one.
@@ -531,16 +565,9 @@ fn stat_tiles(outcome: &Outcome, amounts: &Amounts, language: Language) -> Vec<S
     if outcome.end.kind == EndKind::Unreadable && outcome.end.rule.is_some() {
         return Vec::new();
     }
-    let tile = |(id, key, tone): TileKind, value: i64, format: fn(i64) -> String| StatTile {
-        id,
-        label: broker_text(outcome, key, language),
-        value,
-        shown: format(value),
-        exact: numbers::grouped(value),
-        tone: if value == 0 { Tone::Plain } else { tone },
-    };
-    let byte_tile = |kind, bytes| tile(kind, bytes, numbers::bytes);
-    let count_tile = |kind, count| tile(kind, long_of(count), numbers::grouped);
+    let byte_tile = |kind: TileKind, bytes| kind.tile(bytes, numbers::bytes, outcome, language);
+    let count_tile =
+        |kind: TileKind, count| kind.tile(long_of(count), numbers::grouped, outcome, language);
     let mut tiles = Vec::new();
     if let Some(losses) = outcome.losses {
         tiles.push(count_tile(LOST, losses.permanently_lost_user_messages()));
@@ -555,14 +582,14 @@ fn stat_tiles(outcome: &Outcome, amounts: &Amounts, language: Language) -> Vec<S
         byte_tile(UNREAD, amounts.unread),
         byte_tile(TRUNCATED, amounts.dropped),
     ]);
-    let has_queues = has_consume_queues(outcome);
-    if has_queues {
+    let shows_queues = needs_queue_tiles(outcome);
+    if shows_queues {
         tiles.push(count_tile(QUEUE_TRUNCATED, counts.queue_entries_cut));
         tiles.push(count_tile(QUEUE_REBUILT, counts.queue_entries_rebuilt));
     }
     // Both brokers rebuild indexes, so this tile is always shown.
     tiles.push(count_tile(INDEX_REBUILT, counts.index_entries_rebuilt));
-    if has_queues {
+    if shows_queues {
         tiles.push(count_tile(INDEX_LOST, counts.index_entries_lost));
     }
     tiles
@@ -570,7 +597,7 @@ fn stat_tiles(outcome: &Outcome, amounts: &Amounts, language: Language) -> Vec<S
 
 /// Returns true if the store has consume queue files, or if recovery changes queue entries or loses
 /// index entries.
-fn has_consume_queues(outcome: &Outcome) -> bool {
+fn needs_queue_tiles(outcome: &Outcome) -> bool {
     outcome.files.iter().any(|file| file.role == "consumeQueue")
         || outcome.counts.queue_entries_rebuilt > 0
         || has_lost_entries(&outcome.counts)

@@ -270,29 +270,26 @@ fn explain_lost_message(
     first_losses: &[Loss],
 ) -> Option<ProblemExplanation> {
     let location = loss_location_facts(context.outcome, loss);
-    let with_location = |key| {
-        Some(ProblemExplanation::from(
-            context.sentence(key, location.as_ref()?),
-        ))
+    let (specific_cause, fallback_key) = match loss.fate {
+        LossFate::Cleaned => return None,
+        LossFate::Cut => (explain_truncated_message(context, loss), keys::CAUSE_CUT),
+        LossFate::Gone => (explain_missing_message(context, loss), keys::CAUSE_GONE),
+        LossFate::Damaged => (explain_missing_file(context, loss), keys::CAUSE_DAMAGED),
+        LossFate::Undelivered => (None, keys::CAUSE_UNDELIVERED),
+        LossFate::Unreachable => {
+            let cause = explain_unreachable(context, location.as_ref()?)
+                .or_else(|| explain_blocking_batch(context, loss, first_losses));
+            (cause, keys::CAUSE_UNREACHABLE)
+        }
     };
-    let with_damage =
-        |key| Some(name_damage(context, loss.place.as_ref()).then(with_location(key)?));
-    match loss.fate {
-        LossFate::Cut => {
-            explain_truncated_message(context, loss).or_else(|| with_location(keys::CAUSE_CUT))
-        }
-        LossFate::Gone => {
-            explain_missing_message(context, loss).or_else(|| with_damage(keys::CAUSE_GONE))
-        }
-        LossFate::Damaged => {
-            explain_missing_file(context, loss).or_else(|| with_damage(keys::CAUSE_DAMAGED))
-        }
-        LossFate::Undelivered => with_location(keys::CAUSE_UNDELIVERED),
-        LossFate::Cleaned => None,
-        LossFate::Unreachable => explain_unreachable(context, location.as_ref()?)
-            .or_else(|| explain_blocking_batch(context, loss, first_losses))
-            .or_else(|| with_location(keys::CAUSE_UNREACHABLE)),
+    if specific_cause.is_some() {
+        return specific_cause;
     }
+    let fallback = ProblemExplanation::from(context.sentence(fallback_key, &location?));
+    if matches!(loss.fate, LossFate::Gone | LossFate::Damaged) {
+        return Some(name_damage(context, loss.place.as_ref()).then(fallback));
+    }
+    Some(fallback)
 }
 
 /// Explains an unreachable Kafka record by a damaged batch in its partition, because a consumer
@@ -567,10 +564,18 @@ fn explain_other_problem(context: &SummaryContext<'_>) -> Option<ProblemExplanat
     let Some(finding) = finding else {
         return infer_damage_from_repair(context);
     };
+    Some(explain_finding(context, finding))
+}
+
+/// Explains a finding with its text `problem.<id>`, or else with its first sentence.
+pub(super) fn explain_finding(
+    context: &SummaryContext<'_>,
+    finding: &Finding,
+) -> ProblemExplanation {
     let sentence = context
         .finding_text("problem", finding)
         .unwrap_or_else(|| context.first_sentence(finding));
-    Some(ProblemExplanation::from_finding(finding, sentence))
+    ProblemExplanation::from_finding(finding, sentence)
 }
 
 /// Names the damaged file and offset. Both are inferred from the first edit of the advised repair.

@@ -9,7 +9,7 @@ use crate::recovery::result::advice_reason::AdviceReason;
 use crate::recovery::result::outcome::EndKind;
 use crate::recovery::result::plan::{ExpectedPlanResult, Plan};
 use crate::view_model::Tone;
-use crate::view_model::results::plans;
+use crate::view_model::results::plans::{self, count_consumer_blockers};
 
 /// Returns the colour and the first line of a summary.
 pub(super) fn headline(context: &SummaryContext<'_>) -> (Tone, Sentence) {
@@ -34,13 +34,6 @@ pub(super) fn headline(context: &SummaryContext<'_>) -> (Tone, Sentence) {
             (Tone::Lost, do_not_start_headline(context))
         }
     }
-}
-
-/// Counts what blocks consumers: the locations at which their decoder fails, and the stuck
-/// transactions.
-fn count_consumer_blockers(expect: &ExpectedPlanResult) -> u64 {
-    let transactions = expect.effects.unwrap_or_default().transactions_stuck;
-    expect.decoder_failures().saturating_add(transactions)
 }
 
 /// Returns the headline for a broker that may be started. It names the most serious

@@ -1,58 +1,45 @@
 //! Describes the result for a store that an earlier startup has already truncated.
 
-use super::{SummaryContext, join_sentences};
+use super::cause::explain_finding;
+use super::{Conclusion, SummaryContext, join_sentences};
 use crate::language::{Sentence, keys};
+use crate::recovery::history;
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::advice_reason::AdviceReason;
-use crate::recovery::{Finding, history};
 use crate::view_model::Tone;
 use crate::view_model::results::plans;
-
-/// The headline, cause and fix that a summary shows instead of the usual ones if an earlier startup
-/// has truncated the log.
-pub(super) struct EarlierTruncationSummary<'r> {
-    pub finding: &'r Finding,
-    pub tone: Tone,
-    pub headline: Sentence,
-    pub cause: Sentence,
-    pub fix: Option<Sentence>,
-}
 
 /// Describes a truncation by an earlier startup. Returns `None` if there was none. Also returns
 /// `None` if the next startup has a more urgent problem. The earlier truncation is then only listed
 /// as a warning.
-pub(super) fn summarize_earlier_truncation<'r>(
-    context: &SummaryContext<'r>,
-) -> Option<EarlierTruncationSummary<'r>> {
+pub(super) fn summarize_earlier_truncation(context: &SummaryContext<'_>) -> Option<Conclusion> {
     let AdviceReason::Follow(plan) = context.reason else {
         return None;
     };
     let findings = context.outcome.findings.iter();
     let finding =
         history::main_earlier_truncation_finding(findings.chain(context.earlier_truncations()))?;
-    let cause = context
-        .finding_text("problem", finding)
-        .unwrap_or_else(|| context.first_sentence(finding));
+    let cause = Some(explain_finding(context, finding));
     let intact_count = history::intact_truncated_message_count(finding);
     // Exporting the truncated messages that are still intact is more urgent than any plan.
     if intact_count > 0 {
-        return Some(EarlierTruncationSummary {
-            finding,
+        return Some(Conclusion {
             tone: Tone::Lost,
             headline: context.count_sentence(keys::SUMMARY_COPY_NOW, intact_count),
             cause,
             fix: join_sentences(advise_export(context)),
+            is_fix_export: true,
         });
     }
     let is_next_startup_harmless = context.action == AdvisedAction::Start
         && plan.expect.lost() == Some(0)
         && plan.prerequisite.is_none();
-    is_next_startup_harmless.then(|| EarlierTruncationSummary {
-        finding,
+    is_next_startup_harmless.then(|| Conclusion {
         tone: Tone::Warn,
         headline: context.text(keys::SUMMARY_START_TRUNCATED_EARLIER),
         cause,
         fix: Some(context.text(keys::FIX_TRUNCATED_EARLIER)),
+        is_fix_export: false,
     })
 }
 

@@ -120,35 +120,33 @@ pub fn summary(
     language: Language,
 ) -> Summary {
     let context = SummaryContext::new(outcome, plans, language);
-    let assessment = match history::summarize_earlier_truncation(&context) {
-        Some(earlier) => Assessment::of_earlier_truncation(earlier),
-        None => Assessment::of_next_startup(&context),
-    };
+    let conclusion = history::summarize_earlier_truncation(&context)
+        .unwrap_or_else(|| Conclusion::of_next_startup(&context));
     let mut conditions = fix::advice_conditions(&context);
     let mut options = options::plan_comparison_rows(&context);
     // If an earlier truncation left intact messages, exporting them is more urgent than any plan.
     // No plan is advised then, so the plans' conditions do not apply.
-    if assessment.is_fix_export {
+    if conclusion.is_fix_export {
         conditions.clear();
         for option in &mut options {
             option.is_advised = false;
         }
     }
-    let cause = assessment.cause;
+    let cause = conclusion.cause;
     let explained_ids = cause.as_ref().map_or(&[][..], |cause| &cause.findings);
     let branches = basis::branches(&context);
     Summary {
         action: context.action,
         // Advice to start is shown as a warning if it depends on an unsettled premise.
-        tone: match assessment.tone {
+        tone: match conclusion.tone {
             Tone::Verified | Tone::Trusted if branches.is_some() => Tone::Warn,
             tone => tone,
         },
-        headline: assessment.headline,
+        headline: conclusion.headline,
         branches,
         basis: basis::basis_line(&context),
-        fix: assessment.fix,
-        is_fix_export: assessment.is_fix_export,
+        fix: conclusion.fix,
+        is_fix_export: conclusion.is_fix_export,
         conditions,
         options,
         lost: context.lost_user_message_count(),
@@ -159,7 +157,7 @@ pub fn summary(
 }
 
 /// The parts of a summary that describe either the next startup or an earlier truncation.
-struct Assessment {
+struct Conclusion {
     tone: Tone,
     headline: Sentence,
     cause: Option<cause::ProblemExplanation>,
@@ -167,7 +165,7 @@ struct Assessment {
     is_fix_export: bool,
 }
 
-impl Assessment {
+impl Conclusion {
     fn of_next_startup(context: &SummaryContext<'_>) -> Self {
         let (tone, headline) = headline::headline(context);
         Self {
@@ -176,18 +174,6 @@ impl Assessment {
             cause: cause::find_cause(context),
             fix: fix::describe_fix(context),
             is_fix_export: false,
-        }
-    }
-
-    fn of_earlier_truncation(earlier: history::EarlierTruncationSummary<'_>) -> Self {
-        let cause = cause::ProblemExplanation::from_finding(earlier.finding, earlier.cause);
-        Self {
-            tone: earlier.tone,
-            headline: earlier.headline,
-            cause: Some(cause),
-            fix: earlier.fix,
-            // An earlier truncation forbids a startup only if it left messages to export.
-            is_fix_export: earlier.tone == Tone::Lost,
         }
     }
 }

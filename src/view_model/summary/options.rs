@@ -8,6 +8,7 @@ use crate::language::{Sentence, keys};
 use crate::recovery::edit::Edit;
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::plan::Plan;
+use crate::view_model::results::losses::permanently_lost_other_records;
 use crate::view_model::results::plans::describe_faster_startup;
 
 /// Returns one row for each plan, or none if there is only one plan.
@@ -109,10 +110,7 @@ pub(super) fn impact_counts(context: &SummaryContext<'_>) -> Vec<(Sentence, u64)
         counts.push((keys::NUMBER_CONSUMED, losses.consumed));
         counts.push((keys::NUMBER_INTACT, losses.intact_lost_user_messages()));
     }
-    let internal = losses
-        .lost()
-        .saturating_sub(losses.lost_user_messages())
-        .saturating_sub(losses.refetched_other);
+    let internal = permanently_lost_other_records(losses);
     counts.extend([
         (keys::NUMBER_REFETCHED, losses.refetched_user_messages()),
         (keys::NUMBER_INTERNAL, internal),
