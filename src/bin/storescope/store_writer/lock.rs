@@ -50,7 +50,7 @@ impl Locks {
         let acquired = locks.acquire(disk, root, lock_files);
         let result = acquired.and_then(|()| work(disk, &mut locks));
         for path in locks.temporary.iter().map(|path| path.under(root)) {
-            let removed = keeping_folder_time(disk, &path, Operation::RemoveFile);
+            let removed = remove_keeping_folder_time(disk, &path);
             if let (Ok(_), Err(error)) = (&result, removed) {
                 return Err(error.after_changes("run the command again"));
             }
@@ -95,13 +95,15 @@ impl Locks {
         let path = lock.under(root);
         // If the process is killed and the file stays, the broker must still be able to open it.
         let attributes = attributes_for_new_file(root, &lock.parent())?;
-        keeping_folder_time(disk, &path, Operation::CreateFile)?;
+        let folder_time = FolderTime::of_parent(&path)?;
+        disk.run(&path, Operation::CreateFile)?;
+        let time_result = folder_time.restore(disk);
         let attributes_result = disk.run(&path, Operation::SetAttributes(attributes));
         self.hold(&path, open_for_writing(&path), LockMode::Exclusive)?;
-        // A failure to set the attributes is returned only after the file is registered, so
-        // that the file is removed again.
+        // The file is registered for removal only once it is held, because a broker may have locked
+        // it first. The other failures are returned after that, so that the file is removed again.
         self.temporary.push(lock.clone());
-        attributes_result
+        time_result.and(attributes_result)
     }
 
     fn hold(&mut self, path: &Path, file: io::Result<File>, mode: LockMode) -> Result<()> {
@@ -120,12 +122,28 @@ impl Locks {
     }
 }
 
-/// Creates or removes a temporary lock file, without a trace in the time of its folder.
-fn keeping_folder_time(disk: &mut dyn Disk, path: &Path, operation: Operation<'_>) -> Result<()> {
-    let folder = path.parent().unwrap_or(path);
-    let time = Attributes::of(&fs::metadata(folder).with_path(folder)?).only_time();
-    disk.run(path, operation)?;
-    disk.run(folder, Operation::SetAttributes(time))
+/// The modification time of a folder, in which a temporary lock file should leave no trace.
+struct FolderTime<'p> {
+    folder: &'p Path,
+    time: Attributes,
+}
+
+impl<'p> FolderTime<'p> {
+    fn of_parent(path: &'p Path) -> Result<Self> {
+        let folder = path.parent().unwrap_or(path);
+        let time = Attributes::of(&fs::metadata(folder).with_path(folder)?).only_time();
+        Ok(Self { folder, time })
+    }
+
+    fn restore(self, disk: &mut dyn Disk) -> Result<()> {
+        disk.run(self.folder, Operation::SetAttributes(self.time))
+    }
+}
+
+fn remove_keeping_folder_time(disk: &mut dyn Disk, path: &Path) -> Result<()> {
+    let folder_time = FolderTime::of_parent(path)?;
+    disk.run(path, Operation::RemoveFile)?;
+    folder_time.restore(disk)
 }
 
 /// Returns false if another process holds the lock. Java uses `fcntl`, whose locks are independent
@@ -157,5 +175,34 @@ fn try_lock(file: &File, is_exclusive: bool) -> io::Result<bool> {
         Ok(()) => Ok(true),
         Err(fs::TryLockError::WouldBlock) => Ok(false),
         Err(fs::TryLockError::Error(error)) => Err(error),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::disk::HostDisk;
+    use super::*;
+
+    /// A disk on which every operation on a folder fails.
+    struct FailingFolders(HostDisk);
+
+    impl Disk for FailingFolders {
+        fn perform(&mut self, path: &Path, operation: Operation<'_>) -> io::Result<()> {
+            if path.is_dir() {
+                return Err(io::Error::other("simulated failure"));
+            }
+            self.0.perform(path, operation)
+        }
+    }
+
+    #[test]
+    fn a_temporary_lock_is_removed_if_the_folder_time_cannot_be_restored() {
+        let root = tempfile::tempdir().unwrap();
+        let mut disk = FailingFolders(HostDisk::default());
+        let lock_files = [RelativePath::new("lock").unwrap()];
+        let result = Locks::exclusively(&mut disk, root.path(), &lock_files, |_, _| Ok(()));
+        let error = result.unwrap_err().to_string();
+        assert!(error.contains("simulated failure"), "{error}");
+        assert!(!root.path().join("lock").exists());
     }
 }
