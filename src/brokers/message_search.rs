@@ -9,6 +9,7 @@ use crate::contents::filter::{Filter, RowCategory};
 use crate::contents::rows::{LogScanProgress, MessageRow, RecoveredLogState, ScanPosition};
 use crate::recovery::Location;
 use crate::store::{ReadError, Store, StorePath};
+use std::borrow::Cow;
 use std::ops::ControlFlow;
 
 /// A checkpoint is kept after this many rows or after [`CHECKPOINT_BYTES`] bytes, whichever comes
@@ -76,7 +77,8 @@ impl MessageSearch {
         self.progress
     }
 
-    /// Continues the search for about `budget` bytes.
+    /// Continues the search for about `budget` bytes. An error leaves the search unchanged, so that
+    /// the call can be repeated.
     pub fn resume(
         &mut self,
         store: &Store,
@@ -86,10 +88,9 @@ impl MessageSearch {
         let Some(from) = self.progress.next else {
             return Ok(());
         };
-        // Verifying a checksum reads the entire message body, so do it only if the filter selects
-        // invalid messages.
-        let verify_checksums = self.filter.only == Some(RowCategory::Wrong);
-        let recovered_log = recovered_log.with_sums(verify_checksums);
+        let recovered_log = recovered_log.with_sums(self.needs_checksums());
+        let mut row_count = self.row_count;
+        let mut new_checkpoints: Vec<SearchCheckpoint> = Vec::new();
         let mut previous_position = None;
         self.progress = super::model_for(store, &self.options).search_messages(
             BrowseContext::of(store, &self.options, &recovered_log),
@@ -97,28 +98,36 @@ impl MessageSearch {
             from,
             budget,
             &mut |position, scanned_bytes, hit| {
-                let is_checkpoint_due = self
-                    .checkpoints
+                let is_checkpoint_due = new_checkpoints
                     .last()
-                    .is_none_or(|last| last.is_next_due(self.row_count, scanned_bytes));
+                    .or(self.checkpoints.last())
+                    .is_none_or(|last| last.is_next_due(row_count, scanned_bytes));
                 // The records of a batch share one position, so only the first of them can be a
                 // checkpoint.
                 let starts_batch = previous_position != Some(position);
                 previous_position = Some(position);
                 if starts_batch && is_checkpoint_due {
-                    self.checkpoints.push(SearchCheckpoint {
-                        row: self.row_count,
+                    new_checkpoints.push(SearchCheckpoint {
+                        row: row_count,
                         position,
                         file: hit.place.file.clone(),
                         scanned_bytes,
                     });
                 }
-                self.row_count = self.row_count.saturating_add(1);
+                row_count = row_count.saturating_add(1);
                 // Only the budget or the end of the log stops the search.
                 true
             },
         )?;
+        self.row_count = row_count;
+        self.checkpoints.extend(new_checkpoints);
         Ok(())
+    }
+
+    /// Returns true if checksums decide which rows match. Otherwise the search skips them, because
+    /// verifying one reads the entire message body.
+    fn needs_checksums(&self) -> bool {
+        self.filter.only == Some(RowCategory::Wrong)
     }
 
     /// Returns the row number of the search result that contains the byte at `place`, or `None` if
@@ -202,9 +211,14 @@ impl MessageSearch {
         end_row: u64,
         mut visit: impl FnMut(u64, &MessageRow) -> ControlFlow<()>,
     ) -> Result<(), ReadError> {
+        // The row numbers are valid only if the same rows match as in `resume`.
+        let mut recovered_log = Cow::Borrowed(recovered_log);
+        if self.needs_checksums() && !recovered_log.sums {
+            recovered_log.to_mut().sums = true;
+        }
         let mut row = checkpoint.row;
         super::model_for(store, &self.options).search_messages(
-            BrowseContext::of(store, &self.options, recovered_log),
+            BrowseContext::of(store, &self.options, &recovered_log),
             &self.filter,
             checkpoint.position,
             UNLIMITED_BUDGET,
@@ -230,3 +244,36 @@ impl MessageSearch {
 
 #[doc(hidden)]
 pub use crate::brokers::compat::message_search::*;
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::store::partial_file::PartialFile;
+    use std::rc::Rc;
+
+    #[test]
+    fn resuming_after_a_read_error_counts_no_row_twice() {
+        let second_file = StorePath::new("commitlog/00000000000000004096");
+        let garbage = Rc::new(vec![0xab_u8; 4096]);
+        let mut readable = Store::new("store");
+        readable.insert(
+            StorePath::new("commitlog/00000000000000000000"),
+            garbage.clone(),
+        );
+        let mut failing = readable.clone();
+        readable.insert(second_file.clone(), garbage.clone());
+        let unreadable = PartialFile {
+            size: 4096,
+            pieces: Vec::new(),
+            bytes: garbage,
+            why: "simulated failure",
+        };
+        failing.insert(second_file, Rc::new(unreadable));
+
+        let log = RecoveredLogState::default();
+        let mut search = MessageSearch::of(Filter::default(), &RecoveryOptions::default());
+        assert!(search.resume(&failing, &log, UNLIMITED_BUDGET).is_err());
+        search.resume(&readable, &log, UNLIMITED_BUDGET).unwrap();
+        assert_eq!(search.rows(), 2, "each file has one row for its garbage");
+    }
+}
