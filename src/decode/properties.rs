@@ -63,7 +63,7 @@ fn split_key_value(line: &str) -> (&str, &str) {
 }
 
 /// Decodes the escapes. A `\u` escape is one UTF-16 code unit, so a character can take two. An
-/// unpaired surrogate becomes `?`.
+/// unpaired surrogate becomes `?`, and a malformed escape becomes [`MALFORMED`].
 fn unescape(text: &str) -> String {
     let mut utf16: Vec<u16> = Vec::new();
     let mut chars = text.chars();
@@ -75,6 +75,8 @@ fn unescape(text: &str) -> String {
                 Some('r') => '\r',
                 Some('f') => '\u{c}',
                 Some('u') => match take_hex_code(&mut chars) {
+                    // A valid escape must not be mistaken for the placeholder.
+                    Some(code) if u32::from(code) == u32::from(MALFORMED) => '?',
                     Some(code) => {
                         utf16.push(code);
                         continue;
@@ -123,6 +125,12 @@ mod tests {
         assert_eq!(of("latin"), Some("\u{e9}"));
         assert_eq!(of("end"), Some(""));
         assert_eq!(found.len(), 10);
+    }
+
+    #[test]
+    fn an_escaped_replacement_character_is_not_malformed() {
+        assert!(!has_malformed_unicode_escape(&unescape(r"\uFFFD")));
+        assert!(has_malformed_unicode_escape(&unescape(r"\users")));
     }
 
     #[test]
