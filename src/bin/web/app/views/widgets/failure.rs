@@ -49,7 +49,8 @@ pub fn render_failure_screen(failure: &LoadFailure, language: Language, link: &S
     });
     let has_known_remedy = matches!(
         failure.cause,
-        FailureCause::EmptyInput | FailureCause::WorkerCrash(CrashReason::OutOfMemory)
+        FailureCause::EmptyInput
+            | FailureCause::WorkerCrash(CrashReason::OutOfMemory | CrashReason::OtherBuild)
     );
     html! {
         <main class="alone">
