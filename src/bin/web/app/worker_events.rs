@@ -89,6 +89,7 @@ impl App {
             Response::Progress { bytes, of } if self.load.is_some() => {
                 self.set_current_load_stage(LoadStage::Reading { bytes, of })
             }
+            // Without a running load, any progress belongs to a query.
             Response::Progress { bytes, of } | Response::Answering { bytes, of, .. } => {
                 self.on_query_progress(role, Progress { bytes, of })
             }
@@ -96,20 +97,12 @@ impl App {
             // Outcome chunks never get here. They arrive as `WorkerEvent::Part`, together with
             // their JSON.
             Response::Part(_) => false,
-            Response::Verifying { bytes, of } => {
-                self.verification_progress = Some((bytes, of));
-                // This progress is shown with the result, so not during a load.
-                self.load.is_none()
-            }
+            Response::Verifying { bytes, of } => self.on_verification_progress(bytes, of),
             Response::Revised => {
                 self.awaits_revised_outcome = true;
                 false
             }
-            Response::Verified => {
-                self.verification_progress = None;
-                self.workers.mark_idle();
-                true
-            }
+            Response::Verified => self.on_verification_finished(),
             Response::ZeroTails(tails) => {
                 self.workers.set_unused_space_offsets(*tails);
                 false
@@ -132,6 +125,20 @@ impl App {
             Response::Answered { id, answer } => self.on_query_answered(id, answer),
             Response::Failed { why } | Response::Died { why } => self.on_request_failed(role, why),
         }
+    }
+
+    /// Records how much of the files' unused space has been checked for data. Returns true unless a
+    /// load is running, because this progress is shown with the result.
+    fn on_verification_progress(&mut self, checked_bytes: u64, total_bytes: u64) -> bool {
+        self.verification_progress = Some((checked_bytes, total_bytes));
+        self.load.is_none()
+    }
+
+    /// Marks the recovery worker as idle. Returns true, because the progress must disappear.
+    fn on_verification_finished(&mut self) -> bool {
+        self.verification_progress = None;
+        self.workers.mark_idle();
+        true
     }
 
     /// Keeps the findings about retention if the store is the user's live one. Returns true if the

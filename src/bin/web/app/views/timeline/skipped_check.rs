@@ -10,7 +10,7 @@ use storescope::language::{Language, Sentence, keys, numbers};
 use storescope::recovery::edit::Edit;
 use storescope::recovery::result::check_report::CheckReport;
 use storescope::recovery::result::outcome::{EndKind, LARGE_LOG_BYTES};
-use storescope::recovery::{Facts, Severity};
+use storescope::recovery::{Facts, Outcome, Severity};
 use storescope::store::StorePath;
 use storescope::view_model::navigation::route::View;
 use storescope::view_model::summary::consequence;
@@ -54,8 +54,7 @@ impl SkippedValidationCard {
     pub fn new(props: &ViewProps, on_msg: &Callback<SkippedValidationMsg>) -> Self {
         let mut card = Self::default();
         let outcome = &props.loaded.outcome;
-        let skips_validation = !outcome.spared.is_empty();
-        if skips_validation && outcome.ledger.total.bytes <= LARGE_LOG_BYTES {
+        if skips_validation(outcome) && outcome.ledger.total.bytes <= LARGE_LOG_BYTES {
             card.start_full_check(props, on_msg);
         }
         card
@@ -82,8 +81,7 @@ impl SkippedValidationCard {
 
     /// Renders the card, or nothing if startup does not skip its validation.
     pub fn render(&self, props: &ViewProps, on_msg: &Callback<SkippedValidationMsg>) -> Html {
-        let skips_validation = !props.loaded.outcome.spared.is_empty();
-        if !skips_validation {
+        if !skips_validation(&props.loaded.outcome) {
             return html! {};
         }
         let language = props.language;
@@ -199,6 +197,11 @@ impl SkippedValidationCard {
     }
 }
 
+/// Returns true if the store has files that make startup skip validating the log.
+fn skips_validation(outcome: &Outcome) -> bool {
+    !outcome.spared.is_empty()
+}
+
 /// Says how many bytes startup leaves unchecked, or how startup ends if the broker does not start.
 fn startup_verdict(props: &ViewProps) -> Sentence {
     let ViewProps {
@@ -286,7 +289,8 @@ fn check_verdict(report: &CheckReport, language: Language) -> Sentence {
     verdict
 }
 
-/// Renders the damage that the full check found, which consumers would run into.
+/// Renders the verdict of the full check and its first [`MAX_FINDINGS`] problems, including those
+/// that startup handles. If there are any, a button opens the Check view.
 fn render_check_result(report: &CheckReport, props: &ViewProps) -> Html {
     let language = props.language;
     let unhandled = unhandled_problem_count(report);

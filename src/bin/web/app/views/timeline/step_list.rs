@@ -81,12 +81,12 @@ struct StepRowProps {
 /// Compares the properties except `sender`, which always sends to the same timeline component.
 impl PartialEq for StepRowProps {
     fn eq(&self, other: &Self) -> bool {
-        let appearance = |line: &Self| {
+        let appearance = |props: &Self| {
             (
-                line.selected_step,
-                line.is_upcoming,
-                line.language,
-                line.loaded.token,
+                props.selected_step,
+                props.is_upcoming,
+                props.language,
+                props.loaded.token,
             )
         };
         self.row == other.row && appearance(self) == appearance(other)
@@ -96,10 +96,10 @@ impl PartialEq for StepRowProps {
 /// One row of the list. It is a component, so that moving by one step renders only the two rows
 /// that change.
 #[component]
-fn StepRowView(line: &StepRowProps) -> Html {
-    let shown = match line.row {
-        StepRow::Step { number } => line.render_step(number),
-        StepRow::Group { first, open, .. } => line.render_group(first, open),
+fn StepRowView(props: &StepRowProps) -> Html {
+    let shown = match props.row {
+        StepRow::Step { number } => props.render_step(number),
+        StepRow::Group { first, open, .. } => props.render_group(first, open),
     };
     shown.unwrap_or_default()
 }
@@ -126,7 +126,8 @@ impl StepRowProps {
     }
 
     /// Renders the row of the group that starts at the step `first`. A click selects the last step
-    /// of a collapsed group, and collapses an expanded one.
+    /// of a collapsed group, and collapses an expanded one. Returns `None` if no group contains
+    /// that step.
     fn render_group(&self, first: u32, is_expanded: bool) -> Option<Html> {
         let group = steps::group_containing(&self.loaded.step_groups, first)?;
         let description =
@@ -152,7 +153,7 @@ impl StepRowProps {
                         tabindex={self.tabindex()}
                         {onclick}>
                     { self.render_label(format!("{first}–{last}"), &description) }
-                    { self.render_step_selected_before(last) }
+                    { self.render_selected_inner_step(last) }
                 </button>
                 <button class="fold plain" aria-expanded={is_expanded.to_string()}
                         aria-label={toggle_label} title={toggle_label} onclick={toggle}>
@@ -164,7 +165,7 @@ impl StepRowProps {
 
     /// Renders the selected step if it is in this group but is not its `last` step. A link or the
     /// strip can select any step of a closed group, and the panel below the list then explains it.
-    fn render_step_selected_before(&self, last: u32) -> Option<Html> {
+    fn render_selected_inner_step(&self, last: u32) -> Option<Html> {
         let number = self.selected_step.filter(|number| *number != last)?;
         let step = steps::step(&self.loaded.outcome.trace, number)?;
         let sentence = steps::sentence(step, self.language);

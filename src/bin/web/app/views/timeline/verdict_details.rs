@@ -107,7 +107,8 @@ fn render_process_offset_chip(context: &StepRenderContext<'_>) -> Html {
 }
 
 /// Renders a small button for each other group of broker releases, which says how its result
-/// differs. A click opens the comparison.
+/// differs. A click opens the comparison. A single button replaces them until all results are
+/// known. Without a verdict or the contents of the files, there is nothing to compare.
 fn render_release_chips(view: &ViewProps) -> Html {
     let ViewProps {
         loaded,

@@ -40,39 +40,47 @@ impl TimelineView {
         (full_range, window.unwrap_or(full_range))
     }
 
-    /// Returns the visible range after a zoom command, or `None` for the default range.
+    /// Returns the visible range after a zoom command, or `None` for the default range. The default
+    /// also applies if the entire log would fit, or if the step to zoom to has no log offset.
     pub(super) fn range_after_zoom(
         &self,
         ctx: &Context<Self>,
         command: ZoomCommand,
     ) -> Option<(i64, i64)> {
-        let loaded = &ctx.props().loaded;
         let (full_range, window) = self.full_and_visible_range(ctx);
-        let (from, to) = window;
-        // Zooming keeps the selected step's offset in place if it is visible.
-        let centre = self
-            .focused_log_offset(ctx)
-            .filter(|offset| (from..=to).contains(offset))
-            .unwrap_or(from.midpoint(to));
+        let zoom = |factor, anchor| scale::zoom_window(full_range, window, factor, anchor);
         match command {
-            ZoomCommand::In => scale::zoom_window(full_range, window, 1.0 / ZOOM_FACTOR, centre),
-            ZoomCommand::Out => scale::zoom_window(full_range, window, ZOOM_FACTOR, centre),
+            ZoomCommand::In => zoom(1.0 / ZOOM_FACTOR, self.zoom_anchor(ctx, window)),
+            ZoomCommand::Out => zoom(ZOOM_FACTOR, self.zoom_anchor(ctx, window)),
+            ZoomCommand::At { x, factor } => zoom(factor, self.log_offset_at(ctx, x)),
             ZoomCommand::Fit => None,
             ZoomCommand::Step => scale::window_around(full_range, self.selected_log_range(ctx)?),
             // The diagram can be panned only after the user has zoomed.
             ZoomCommand::Pan(_) if ctx.props().route.zoom.is_none() => None,
             ZoomCommand::Pan(share) => {
+                let (from, to) = window;
                 let distance = (to - from) as f64 * share;
                 Some(scale::pan_window(full_range, window, distance as i64))
             }
-            ZoomCommand::At { x, factor } => {
-                let width = self.log_diagram_width();
-                let axis = loaded
-                    .diagram
-                    .scale(&loaded.layout, self.zoom_range(ctx), width);
-                scale::zoom_window(full_range, window, factor, axis.offset(x))
-            }
         }
+    }
+
+    /// Returns the offset that stays in place while zooming: the selected step's if it is visible,
+    /// and otherwise the middle of the visible range.
+    fn zoom_anchor(&self, ctx: &Context<Self>, (from, to): (i64, i64)) -> i64 {
+        self.focused_log_offset(ctx)
+            .filter(|offset| (from..=to).contains(offset))
+            .unwrap_or(from.midpoint(to))
+    }
+
+    /// Returns the log offset that the diagram shows at the pixel `x`.
+    fn log_offset_at(&self, ctx: &Context<Self>, x: f64) -> i64 {
+        let loaded = &ctx.props().loaded;
+        let width = self.log_diagram_width();
+        let axis = loaded
+            .diagram
+            .scale(&loaded.layout, self.zoom_range(ctx), width);
+        axis.offset(x)
     }
 
     /// Returns the range of log offsets to show for the selected location. If that location has no
