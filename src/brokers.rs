@@ -193,14 +193,7 @@ impl<'b> BrokerList<'b> {
             return Ok((opened, Cache::default()));
         }
 
-        let (conf, conf_finding) = self.find_settings_file(&input, &folders, options);
-        findings.extend(conf_finding);
-        if let Some(conf) = &conf {
-            findings.push(settings_file_finding(conf, options));
-            // Remove the configuration file from the input, so that it is not treated as a file of
-            // the store.
-            input.remove(&conf.file);
-        }
+        let conf = self.extract_settings_file(&mut input, &folders, options, &mut findings);
         let server_log = self.read_server_log(&input, &folders, &mut findings);
         let lesson = extract_lesson_file(&mut input);
 
@@ -254,10 +247,10 @@ impl<'b> BrokerList<'b> {
         log: &str,
         options: &RecoveryOptions,
     ) {
-        if let Some(salvager) = self.of(&opened.store, options).salvager() {
+        let broker = self.of(&opened.store, options);
+        if let Some(salvager) = broker.salvager() {
             opened.findings.extend(salvager.logged_truncations(log));
         }
-        let broker = self.of(&opened.store, options);
         let finding =
             interrupted::interrupted_recovery_finding(broker, &opened.store, options, log);
         opened.findings.extend(finding);
@@ -274,14 +267,37 @@ impl<'b> BrokerList<'b> {
             .find_map(|broker| broker.main_folder_of_split_store(input, folders))
     }
 
-    /// Finds the settings file of the store that will be opened. If the input has several nodes,
-    /// each gets its own file.
-    fn find_settings_file(
+    /// Finds the settings file of the store that will be opened, and reports it. The file is
+    /// removed from the input, so that it is not treated as a file of the store.
+    fn extract_settings_file(
         self,
-        input: &Store,
+        input: &mut Store,
         folders: &[StorePath],
         options: &RecoveryOptions,
-    ) -> (Option<BrokerConf>, Option<Finding>) {
+        findings: &mut Vec<Finding>,
+    ) -> Option<BrokerConf> {
+        let (conf, other_candidates) = self.settings_search(input, folders, options).run();
+        // The other candidates do not matter if the user supplied a file.
+        if options.file_settings.is_none() {
+            findings.extend(other_candidates);
+        }
+        let conf = conf?;
+        findings.push(settings_file_finding(&conf, options));
+        input.remove(&conf.file);
+        Some(conf)
+    }
+
+    /// Prepares the search for the settings file of the store that `options` name, or else of the
+    /// most likely store among `folders`.
+    fn settings_search<'s>(
+        self,
+        input: &'s Store,
+        folders: &[StorePath],
+        options: &RecoveryOptions,
+    ) -> settings_file::SettingsSearch<'s>
+    where
+        'b: 's,
+    {
         let split_store_main = self.split_store_main_folder(input, folders);
         let main_folder = match (&options.store, split_store_main.or(folders.first())) {
             (Some(name), _) => StorePath::new(name),
@@ -300,22 +316,15 @@ impl<'b> BrokerList<'b> {
             [] => self.0.to_vec(),
             _ => vec![self.detect_broker(input, &main_folder)],
         };
-        // A file that the user supplied takes precedence. There is then no need to search outside
-        // the input, or to report the other candidates.
-        let has_file_settings = options.file_settings.is_some();
-        let search = settings_file::SettingsSearch {
+        settings_file::SettingsSearch {
             input,
             brokers,
             main_folder,
             store_folders,
             other_folders,
-            looks_outside: !has_file_settings && !folders.is_empty(),
-        };
-        let (conf, finding) = search.run();
-        if has_file_settings {
-            return (conf, None);
+            // A file that the user supplied takes precedence over any outside the input.
+            looks_outside: options.file_settings.is_none() && !folders.is_empty(),
         }
-        (conf, finding)
     }
 
     /// Returns the text of the server log among the input files. The log file name of the first
@@ -434,7 +443,8 @@ impl<'b> BrokerList<'b> {
         OpenedStore::new(store, findings)
     }
 
-    /// Opens a store whose parts are in several folders. `main` is one of `folders`.
+    /// Opens a store whose parts are in several folders. `main` is one of `folders`. If the broker
+    /// cannot join them, only `main` is opened.
     fn open_multi_folder_store(
         self,
         input: &Store,
@@ -462,12 +472,9 @@ impl<'b> BrokerList<'b> {
         opened.findings.extend(permission_problems);
         opened.findings.push(join_finding);
 
-        // `open_folder` ran these checks on the main folder only. Repeat them on the joined store.
-        let misplaced = misplaced_folders::folder_in_place_of_a_file(broker, &store);
-        history::append_new_findings(&mut opened.findings, misplaced.as_slice());
-        let unreadable =
-            archives::unreadable_path_findings(&mut store, |path| broker.is_read_at_startup(path));
-        history::append_new_findings(&mut opened.findings, &unreadable);
+        // `open_folder` checked the paths of the main folder only.
+        let path_findings = check_paths(broker, &mut store);
+        history::append_new_findings(&mut opened.findings, &path_findings);
         opened.store = store;
         opened
     }
@@ -488,10 +495,7 @@ impl<'b> BrokerList<'b> {
         findings.extend(owners::check_file_permissions(
             broker, input, folder, &store, options,
         ));
-        findings.extend(misplaced_folders::folder_in_place_of_a_file(broker, &store));
-        findings.extend(archives::unreadable_path_findings(&mut store, |path| {
-            broker.is_read_at_startup(path)
-        }));
+        findings.extend(check_paths(broker, &mut store));
         let stores: Vec<String> = folders.iter().map(display_path).collect();
         if stores.len() > 1 {
             findings.push(several_stores_finding(
@@ -505,6 +509,15 @@ impl<'b> BrokerList<'b> {
             ..OpenedStore::new(store, findings)
         }
     }
+}
+
+/// Reports a folder in the place of a file, and the paths that could not be listed or opened. The
+/// store forgets the unreadable paths that the broker does not need.
+fn check_paths(broker: &dyn BrokerModel, store: &mut Store) -> Vec<Finding> {
+    let misplaced = misplaced_folders::folder_in_place_of_a_file(broker, store);
+    let unreadable =
+        archives::unreadable_path_findings(store, |path| broker.is_read_at_startup(path));
+    misplaced.into_iter().chain(unreadable).collect()
 }
 
 /// Reports that the input has several `stores`, of which only `chosen` is analysed.

@@ -87,7 +87,7 @@ impl RecoveryOptions {
     }
 
     /// Returns these options, with the unset ones filled in from `conf`: settings, topic settings,
-    /// release and startup time.
+    /// release and startup time. Topic settings are taken only if these options have none.
     ///
     /// A broker reads only one settings file. If one was applied before, the settings that `conf`
     /// took from its file are therefore ignored.
@@ -96,30 +96,32 @@ impl RecoveryOptions {
         let Some(conf) = conf else {
             return options;
         };
-        let is_first_file = self.file_settings.is_none();
-        for (key, value) in &conf.settings {
-            let is_from_file = conf
-                .file_settings
-                .as_ref()
-                .is_some_and(|keys| keys.contains(key));
-            if !is_from_file || is_first_file {
-                options
-                    .settings
-                    .entry(key.clone())
-                    .or_insert_with(|| value.clone());
-            }
-        }
-        if is_first_file && let Some(keys) = &conf.file_settings {
-            let applied_keys = keys.iter().filter(|key| !self.settings.contains_key(*key));
-            options.file_settings = Some(applied_keys.cloned().collect());
-            options.host_settings.clone_from(&conf.host_settings);
-        }
+        options.add_unset_settings(conf);
         if options.topics.is_empty() {
             options.topics.clone_from(&conf.topics);
         }
         options.release = options.release.or_else(|| conf.release.clone());
         options.at = options.at.or(conf.at);
         options
+    }
+
+    /// Adds the broker settings of `conf` that are not set yet. Those from its settings file are
+    /// recorded as such, or skipped if another file was applied before.
+    fn add_unset_settings(&mut self, conf: &BrokerConf) {
+        let mut added = conf.settings.clone();
+        added.retain(|key, _| !self.settings.contains_key(key));
+        if let Some(file_keys) = &conf.file_settings {
+            if self.file_settings.is_some() {
+                added.retain(|key, _| !file_keys.contains(key));
+            } else {
+                let unset_keys = file_keys
+                    .iter()
+                    .filter(|key| !self.settings.contains_key(*key));
+                self.file_settings = Some(unset_keys.cloned().collect());
+                self.host_settings.clone_from(&conf.host_settings);
+            }
+        }
+        self.settings.extend(added);
     }
 
     /// Returns these options with the broker version of `outcome`. A startup on changed files needs

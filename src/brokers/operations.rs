@@ -2,7 +2,7 @@
 //! capsule that has no files.
 
 use super::{BrokerList, SUPPORTED, failed_reads, missing, model_for};
-use crate::broker::{BadRequest, RecoveryOptions, RecoveryResult};
+use crate::broker::{BadRequest, BrokerModel, RecoveryOptions, RecoveryResult};
 use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::evidence::Evidence;
 use crate::facts;
@@ -20,7 +20,8 @@ use crate::store::{ReadError, Store, StorePath};
 /// broker's state after each stage.
 ///
 /// A real broker starts on any directory, so the outcome has no verdict if the files are not a
-/// store of that broker.
+/// store of that broker. The outcome also accounts for missing parts of the store, hazards that
+/// prevent startup, and failed reads.
 pub fn recover(
     store: &Store,
     options: &RecoveryOptions,
@@ -37,13 +38,7 @@ pub fn recover(
     let mut recovered = broker.simulate_startup(store, options, with_state, progress)?;
     let outcome = &mut recovered.outcome;
     if let Some(other) = SUPPORTED.detect_mismatched_broker(broker, store) {
-        outcome.end = StartupEnd {
-            facts: facts! {
-                asked = Fact::word(broker.info().name),
-                found = Fact::word(other.info().name),
-            },
-            ..StartupEnd::without_verdict("other-broker")
-        };
+        outcome.end = mismatched_broker_end(broker, other);
         return Ok(recovered);
     }
     missing::report_missing_parts(broker, store, options, outcome)?;
@@ -59,6 +54,17 @@ pub fn recover(
     }
     failed_reads::limit_outcome(store, outcome);
     Ok(recovered)
+}
+
+/// Returns an end without a verdict, for a store of another broker than the `requested` one.
+fn mismatched_broker_end(requested: &dyn BrokerModel, detected: &dyn BrokerModel) -> StartupEnd {
+    StartupEnd {
+        facts: facts! {
+            asked = Fact::word(requested.info().name),
+            found = Fact::word(detected.info().name),
+        },
+        ..StartupEnd::without_verdict("other-broker")
+    }
 }
 
 /// Returns true if the outcome has a verdict that says nothing, because the files are not a store.
@@ -109,8 +115,8 @@ const MIN_PREVIEW_BYTES: u64 = 256 << 20;
 /// Reads the entire log, passes every lost message to `visit` and returns the counts. All reported
 /// loss counts are based on this.
 ///
-/// `original` is the unmodified store. Returns `None` if the broker does not start, because nothing
-/// is lost yet in that case.
+/// `original` is the unmodified store. Returns `None` if the broker does not finish loading its
+/// files, because nothing is lost yet in that case.
 pub fn losses(
     original: &Store,
     started: &RecoveryResult,

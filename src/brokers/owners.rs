@@ -17,7 +17,8 @@ const ROOT: u32 = 0;
 
 /// Returns a finding if the broker's user lacks a file permission that the broker needs. `store`
 /// was opened from `folder` of the input. If the options name no user, an entirely read-only store
-/// is treated as a copy made for analysis, and gets only a note.
+/// is treated as a copy made for analysis, and gets only a note. If they name a user but the owners
+/// are unknown, a note says that instead.
 pub(super) fn check_file_permissions(
     broker: &dyn BrokerModel,
     input: &Store,
@@ -25,25 +26,36 @@ pub(super) fn check_file_permissions(
     store: &Store,
     options: &RecoveryOptions,
 ) -> Option<Finding> {
-    let read_only_note = || note(ids::STORE_READ_ONLY);
     let accesses = &input.accesses;
     let Some(folder_ownership) = accesses.get(folder) else {
         return options.user.is_some().then(|| note(ids::OWNERS_UNKNOWN));
     };
     match options.user {
         // Permissions do not restrict root.
-        Some(user) if user.uid == ROOT => return None,
+        Some(user) if user.uid == ROOT => None,
         // The broker's user cannot be inferred from owners that were replaced or are all the same.
-        None if accesses.may_be_replaced => return None,
+        None if accesses.may_be_replaced => None,
         None if accesses.has_uniform_owner_and_mode() => {
             let owner_may_write =
                 folder_ownership.allows_read_and_write(folder_ownership.uid, folder_ownership.gid);
             let is_read_only = accesses.is_read_only_here || !owner_may_write;
-            return is_read_only.then(read_only_note);
+            is_read_only.then(read_only_note)
         }
-        Some(_) | None => {}
+        Some(_) | None => check_each_used_file(broker, input, folder, store, options),
     }
+}
 
+/// Compares the owner and mode of each file that the broker uses with the access that it needs.
+/// Returns `None` if nothing is denied, or if the owners or the broker's user are unknown.
+fn check_each_used_file(
+    broker: &dyn BrokerModel,
+    input: &Store,
+    folder: &StorePath,
+    store: &Store,
+    options: &RecoveryOptions,
+) -> Option<Finding> {
+    let accesses = &input.accesses;
+    let folder_ownership = accesses.get(folder)?;
     let ownership = |path: &StorePath| match path.as_str() {
         "" => folder_ownership,
         relative => accesses
@@ -63,12 +75,17 @@ pub(super) fn check_file_permissions(
     if options.user.is_some() {
         return permissions.denied_access_finding(&used_files);
     }
+    // A store that the inferred user cannot write at all is taken for a copy made for analysis.
     if permissions.denies_all_writes(&used_files) {
         return Some(read_only_note());
     }
     permissions
         .denied_access_finding(&used_files)
         .or_else(|| accesses.is_read_only_here.then(read_only_note))
+}
+
+fn read_only_note() -> Finding {
+    note(ids::STORE_READ_ONLY)
 }
 
 fn note(id: &str) -> Finding {

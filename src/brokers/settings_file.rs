@@ -73,6 +73,14 @@ impl Candidate {
         self.names_other_store || self.evidence.names_other_node || self.evidence.is_for_other_mode
     }
 
+    /// Returns true if a directory in the file agrees with the store in as many components as one
+    /// of `store_paths` has.
+    fn names_store_in_full(&self, store_paths: &[String]) -> bool {
+        store_paths
+            .iter()
+            .any(|path| self.matching_components >= components(path).count())
+    }
+
     /// Returns true if the file is beside the input, or names a similar directory or none at all.
     fn is_plausible_in(&self, folder: &FolderAbove) -> bool {
         let is_beside_input = folder.is_parent && !self.is_in_subfolder;
@@ -98,10 +106,8 @@ impl SettingsSearch<'_> {
     /// Returns the files that could apply in the nearest folder of the input that has any. Files
     /// that belong to another store are added to `passed_over`.
     fn search_input(&self, passed_over: &mut Vec<Candidate>) -> Vec<Candidate> {
-        let root = &self.input.surroundings.root;
-        let host_path = |folder: &StorePath| format!("{root}/{folder}");
-        let store_paths: Vec<_> = self.store_folders.iter().map(host_path).collect();
-        let other_paths: Vec<_> = self.other_folders.iter().map(host_path).collect();
+        let store_paths = self.host_paths(&self.store_folders);
+        let other_paths = self.host_paths(&self.other_folders);
         let settings_files = self.settings_files_in_input();
         for folder in self.folders_to_search() {
             self.record_unopened(self.input, &folder, "");
@@ -122,6 +128,15 @@ impl SettingsSearch<'_> {
             }
         }
         Vec::new()
+    }
+
+    /// Returns the paths on the host of these folders of the input.
+    fn host_paths(&self, folders: &[StorePath]) -> Vec<String> {
+        let root = self.input.surroundings.root.trim_end_matches('/');
+        folders
+            .iter()
+            .map(|folder| format!("{root}/{folder}"))
+            .collect()
     }
 
     fn settings_files_in_input(&self) -> Store {
@@ -149,35 +164,25 @@ impl SettingsSearch<'_> {
     /// is this store's. The files of the nearer folders, in which none applies, are added to
     /// `passed_over`, up to the first shared folder.
     fn search_outside(&self, passed_over: &mut Vec<Candidate>) -> Vec<Candidate> {
-        let surroundings = &self.input.surroundings;
-        let host_path =
-            |folder: &StorePath| format!("{}/{folder}", surroundings.root.trim_end_matches('/'));
-        let store_paths: Vec<String> = self.store_folders.iter().map(host_path).collect();
-        let depth = |path: &String| components(path).count();
-        // A file names this store if one of its directories agrees with an entire store path.
-        let store_path_depth = store_paths.iter().map(depth).min().unwrap_or(usize::MAX);
+        let store_paths = self.host_paths(&self.store_folders);
+        let folders = &self.input.surroundings.folders;
         // Every folder above a shared one counts as shared too.
-        let first_shared_level = surroundings
-            .folders
+        let first_shared_level = folders
             .iter()
             .take_while(|folder| !folder.is_shared)
             .count();
-        for (level, folder) in surroundings.folders.iter().enumerate() {
+        for (level, folder) in folders.iter().enumerate() {
             let is_shared = level >= first_shared_level;
-            let mut files = folder.entries.clone();
-            files.record_failed_reads();
-            let other_paths = neighbours(folder, &store_paths);
-            let failed_reads = files.failed_reads.clone();
-            let candidates = self.candidates(files, &folder.path, &store_paths, &other_paths);
+            let (candidates, failed_reads) = self.candidates_above(folder, &store_paths);
             // An unreadable file in a shared folder is unlikely to be this store's.
             if !is_shared {
                 self.record_unreadable_above(folder, &failed_reads);
             }
             let applies = |file: &Candidate| {
-                let names_this_store = file.matching_components >= store_path_depth;
-                let is_plausible = !is_shared && file.is_plausible_in(folder);
+                let fits = file.names_store_in_full(&store_paths)
+                    || (!is_shared && file.is_plausible_in(folder));
                 // Anyone can have put a file into a public folder.
-                (names_this_store || is_plausible) && !folder.is_public && !file.contradicts_store()
+                fits && !folder.is_public && !file.contradicts_store()
             };
             let (applicable, unused): (Vec<_>, Vec<_>) = candidates.into_iter().partition(applies);
             if !applicable.is_empty() {
@@ -189,6 +194,20 @@ impl SettingsSearch<'_> {
             }
         }
         Vec::new()
+    }
+
+    /// Returns the settings files in a folder above the input, and the reads of them that failed.
+    fn candidates_above(
+        &self,
+        folder: &FolderAbove,
+        store_paths: &[String],
+    ) -> (Vec<Candidate>, FailedReads) {
+        let mut files = folder.entries.clone();
+        files.record_failed_reads();
+        let failed_reads = files.failed_reads.clone();
+        let other_paths = possible_other_stores(folder, store_paths);
+        let candidates = self.candidates(files, &folder.path, store_paths, &other_paths);
+        (candidates, failed_reads)
     }
 
     /// Records the settings files of `folder` that could not be opened or read as failed reads of
@@ -277,10 +296,10 @@ impl SettingsSearch<'_> {
 
 /// Returns the paths at which other stores could be in `folder`: its other subfolders, and the
 /// store's own path with such a subfolder in place of its own.
-fn neighbours(folder: &FolderAbove, own: &[String]) -> Vec<String> {
+fn possible_other_stores(folder: &FolderAbove, store_paths: &[String]) -> Vec<String> {
     let depth = components(&folder.path).count();
     let mut paths = Vec::new();
-    for path in own {
+    for path in store_paths {
         let mut below = components(path).skip(depth);
         let ours = below.next();
         let rest = below.collect::<Vec<_>>().join("/");

@@ -39,8 +39,8 @@ pub struct PackedCapsule {
 }
 
 /// Packs a store and its analysis into a capsule (a file for sharing). `created_ms` is the current
-/// time in Unix milliseconds. Unless `with_names` is set, all names are redacted and no bytes of
-/// the store are included.
+/// time in Unix milliseconds. Unless `with_names` is set, all names are redacted and no bytes or
+/// checksums of the store are included.
 pub fn pack(
     store: &Store,
     mut evidence: Evidence,
@@ -73,6 +73,7 @@ pub fn pack(
     if !with_names {
         evidence.redact(&mut aliases);
         manifest.apply_aliases(&mut aliases);
+        // The checksum of a short file would let a name in it be found by brute force.
         for file in &mut manifest.files {
             file.sha256 = None;
         }
@@ -164,23 +165,22 @@ impl PackedCapsule {
 type RangesByFile = BTreeMap<StorePath, Vec<Range<u64>>>;
 
 /// Chooses the byte ranges to save with an analysis. A small store is included completely. For a
-/// large store, the order of priority is: small files, the positions of recovery steps, findings
-/// and lost messages, and both ends of each file. A range that exceeds the remaining budget is
-/// skipped. Overlapping ranges are each charged in full, so the result may be below the limit.
+/// large store, each of the [`wanted_ranges`] is included with its context, unless it exceeds the
+/// remaining budget. Overlapping ranges are each charged in full, so the result may be below the
+/// limit.
 fn choose_included_byte_ranges(store: &Store, evidence: &Evidence) -> RangesByFile {
-    let file_sizes = || store.files().map(|(path, file)| (path, file.size()));
     let mut ranges = RangesByFile::new();
     if store.bytes() <= MAX_INCLUDED_BYTES {
-        for (path, size) in file_sizes().filter(|(_, size)| *size > 0) {
-            ranges.entry(path.clone()).or_default().push(0..size);
+        for (path, file) in store.files().filter(|(_, file)| file.size() > 0) {
+            ranges.entry(path.clone()).or_default().push(0..file.size());
         }
         return ranges;
     }
 
     let mut budget = MAX_INCLUDED_BYTES;
-    let mut include_with_context = |path: &StorePath, range: Range<u64>| {
+    for (path, range) in wanted_ranges(store, evidence) {
         let Some(file) = store.get(path) else {
-            return;
+            continue;
         };
         let start = range.start.saturating_sub(CONTEXT_BYTES);
         let end = range.end.saturating_add(CONTEXT_BYTES).min(file.size());
@@ -189,23 +189,30 @@ fn choose_included_byte_ranges(store: &Store, evidence: &Evidence) -> RangesByFi
             budget = budget.saturating_sub(length);
             ranges.entry(path.clone()).or_default().push(start..end);
         }
-    };
-    for (path, size) in file_sizes().filter(|(_, size)| *size <= SMALL_FILE_BYTES) {
-        include_with_context(path, 0..size);
-    }
-    // A location can be long, so only the context around its two ends is included.
-    for location in referenced_input_locations(evidence) {
-        let start = location.offset;
-        let end = start.saturating_add(location.length);
-        include_with_context(&location.file, start..start);
-        include_with_context(&location.file, end..end);
-    }
-    for (path, size) in file_sizes().filter(|(_, size)| *size > SMALL_FILE_BYTES) {
-        include_with_context(path, 0..0);
-        include_with_context(path, size..size);
     }
     ranges.values_mut().for_each(merge_ranges);
     ranges
+}
+
+/// Yields the ranges of a large store that are worth saving, the most important first: small files,
+/// both ends of each referenced location, and both ends of each large file. An end is an empty
+/// range, of which only the context is saved.
+fn wanted_ranges<'a>(
+    store: &'a Store,
+    evidence: &'a Evidence,
+) -> impl Iterator<Item = (&'a StorePath, Range<u64>)> {
+    let (small_files, large_files): (Vec<_>, Vec<_>) = store
+        .files()
+        .map(|(path, file)| (path, 0..file.size()))
+        .partition(|(_, range)| range.end <= SMALL_FILE_BYTES);
+    let locations = referenced_input_locations(evidence).map(|location| {
+        let end = location.offset.saturating_add(location.length);
+        (&location.file, location.offset..end)
+    });
+    let ends = locations
+        .chain(large_files)
+        .flat_map(|(path, Range { start, end })| [(path, start..start), (path, end..end)]);
+    small_files.into_iter().chain(ends)
 }
 
 /// Yields the locations in the input files to which steps, findings and lost messages refer.

@@ -40,7 +40,8 @@ impl TextPattern {
     }
 }
 
-/// Selects rows of the messages table. A row must meet every condition that is set.
+/// Selects rows of the messages table. A row must meet every condition that is set and that applies
+/// to its broker.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Filter {
@@ -133,7 +134,8 @@ impl Filter {
     }
 
     /// Returns true if a message meets every condition on its fields. `property` looks up one of
-    /// its properties by name.
+    /// its properties by name. The conditions that exist only for Kafka (`value`, `codec` and
+    /// `producer`) are ignored.
     fn matches_message<'p>(
         &self,
         row: &MessageRow,
@@ -190,7 +192,8 @@ impl Filter {
     }
 
     /// Returns true if the row of a Kafka record matches. A pattern for the key or the value also
-    /// matches the decoded fields of an internal record.
+    /// matches the decoded fields of an internal record. The conditions that exist only for
+    /// RocketMQ (`log_offset`, `unique_key` and `tag`) are ignored.
     pub fn matches_record(&self, row: &MessageRow, bytes: RecordBytes<'_>) -> bool {
         let RowContent::Record(record) = &row.what else {
             return false;

@@ -202,8 +202,8 @@ pub type RereadLossesCallback<'a> =
 pub struct LossTable {
     pub topics: LostTopics,
     pub(crate) map: LossMap,
-    /// The buffer of unfiltered rows.
-    all: LossBuffer,
+    unfiltered: LossBuffer,
+    /// The most recent filter, with the rows that match it.
     filtered: Option<(LossFilter, LossBuffer)>,
     /// The capacity of each buffer in bytes.
     capacity: usize,
@@ -221,7 +221,7 @@ impl LossTable {
         Self {
             topics: LostTopics::default(),
             map: LossMap::default(),
-            all: LossBuffer::for_requested_rows(0..0, capacity),
+            unfiltered: LossBuffer::for_requested_rows(0..0, capacity),
             filtered: None,
             capacity,
         }
@@ -233,23 +233,27 @@ impl LossTable {
         self.topics.add(loss, clock);
         self.map.add(loss);
         if loss.fate.is_loss() {
-            self.all.add(loss);
+            self.unfiltered.add(loss);
         }
     }
 
-    /// Visits every loss that matches `filter`. Unless all losses are buffered, it calls `again` to
-    /// read them from the log.
+    /// Visits every loss that matches `filter`. Unless all losses are buffered, it calls `reread`
+    /// to read them from the log.
     pub fn each(
         &self,
         filter: &LossFilter,
-        again: RereadLossesCallback<'_>,
+        reread: RereadLossesCallback<'_>,
         visit: &mut dyn FnMut(Loss),
     ) -> Result<(), ReadError> {
         let mut visit = |run| filter.matching_part(run).into_iter().for_each(&mut *visit);
-        let is_among_all = filter.fate.is_none_or(LossFate::is_loss);
-        match self.all.runs(0..u64::MAX).filter(|_| is_among_all) {
+        let selects_only_losses = filter.fate.is_none_or(LossFate::is_loss);
+        match self
+            .unfiltered
+            .runs(0..u64::MAX)
+            .filter(|_| selects_only_losses)
+        {
             Some(runs) => runs.for_each(visit),
-            None => again(&mut visit)?,
+            None => reread(&mut visit)?,
         }
         Ok(())
     }
@@ -265,19 +269,19 @@ impl LossTable {
         let is_unfiltered = *filter == LossFilter::default();
         let matching_buffer = match &self.filtered {
             Some((last_filter, buffer)) if last_filter == filter => Some(buffer),
-            _ if is_unfiltered => Some(&self.all),
+            _ if is_unfiltered => Some(&self.unfiltered),
             _ => None,
         };
         if let Some(rows) = matching_buffer.and_then(|buffer| buffer.rows(range.clone())) {
             return Ok(rows);
         }
-        // Free the old buffer first, so that at most two exist at a time.
+        // Free the filtered buffer first, so that at most two buffers exist at a time.
         self.filtered = None;
         let mut buffer = LossBuffer::for_requested_rows(range, self.capacity);
         self.each(filter, reread, &mut |loss| buffer.add(&loss))?;
         let rows = buffer.requested_rows();
         if is_unfiltered {
-            self.all = buffer;
+            self.unfiltered = buffer;
         } else {
             self.filtered = Some((filter.clone(), buffer));
         }

@@ -172,6 +172,15 @@ impl<'a> NodeOffsets<'a> {
         let ends = self.queues.as_ref()?.get(&(topic, queue_id));
         Some(ends.map_or(0, |ends| ends.max_offset))
     }
+
+    /// Returns the offset up to which this node can redeliver the messages of a queue. If the node
+    /// was given only as a consumer offset file, the `other` node's queue end applies, and there is
+    /// no limit if that is unknown too.
+    fn redelivery_limit(&self, other: &Self, topic: &'a str, queue_id: i32) -> i64 {
+        self.queue_end(topic, queue_id)
+            .or_else(|| other.queue_end(topic, queue_id))
+            .unwrap_or(i64::MAX)
+    }
 }
 
 impl NodePairComparison {
@@ -216,8 +225,8 @@ impl NodePairComparison {
         }
     }
 
-    /// Records the committed offsets that differ. An offset that only one node has counts only if
-    /// the nodes `share_all_queues`.
+    /// Records the committed offsets that differ, and how far the groups are set back on each node.
+    /// An offset that only one node has counts only if the nodes `share_all_queues`.
     fn compare_committed_offsets<'a>(
         &mut self,
         left: &NodeOffsets<'a>,
@@ -240,12 +249,8 @@ impl NodePairComparison {
                 continue;
             }
             let &(group, topic, queue_id) = key;
-            // If a node was given only as a consumer offset file, its queue ends are unknown. Use
-            // the other node's queue end instead, and no limit if that is unknown too.
-            let known_left_end = left.queue_end(topic, queue_id);
-            let known_right_end = right.queue_end(topic, queue_id);
-            let left_end = known_left_end.or(known_right_end).unwrap_or(i64::MAX);
-            let right_end = known_right_end.or(known_left_end).unwrap_or(i64::MAX);
+            let left_end = left.redelivery_limit(right, topic, queue_id);
+            let right_end = right.redelivery_limit(left, topic, queue_id);
             left_rollback.add_queue_offsets(group, left_offset, right_offset, left_end);
             right_rollback.add_queue_offsets(group, right_offset, left_offset, right_end);
             self.groups.push(GroupPair {
@@ -261,7 +266,7 @@ impl NodePairComparison {
     }
 
     /// Records a queue that differs between the two nodes, and counts the messages that each lacks.
-    /// Queues of equal length have forked if their last store times differ.
+    /// Queues with the same end have forked if their last store times differ.
     fn compare_queue_ends(
         &mut self,
         (topic, queue_id): (&str, i32),
@@ -341,9 +346,9 @@ impl FailoverResult {
 /// Accumulates how far one node's consumer groups lag behind the other's.
 #[derive(Default)]
 struct GroupOffsetRollback {
-    back: BTreeSet<String>,
-    without: BTreeSet<String>,
-    again: i64,
+    lagging_groups: BTreeSet<String>,
+    groups_without_offset: BTreeSet<String>,
+    redelivered_messages: i64,
 }
 
 impl GroupOffsetRollback {
@@ -352,21 +357,21 @@ impl GroupOffsetRollback {
             // Limit the count to the end of this node's queue, because this node has no later
             // messages to redeliver.
             (Some(here), Some(there)) if here < there.min(end) => {
-                self.back.insert(group.to_owned());
-                let again = there.min(end).saturating_sub(here);
-                self.again = self.again.saturating_add(again);
+                self.lagging_groups.insert(group.to_owned());
+                let lag = there.min(end).saturating_sub(here);
+                self.redelivered_messages = self.redelivered_messages.saturating_add(lag);
             }
             (None, Some(_)) => {
-                self.without.insert(group.to_owned());
+                self.groups_without_offset.insert(group.to_owned());
             }
             _ => {}
         }
     }
 
-    fn write_totals(self, of: &mut FailoverResult) {
-        of.groups_back = pos_of(long_len(self.back.len()));
-        of.groups_without = pos_of(long_len(self.without.len()));
-        of.again = pos_of(self.again);
+    fn write_totals(self, result: &mut FailoverResult) {
+        result.groups_back = pos_of(long_len(self.lagging_groups.len()));
+        result.groups_without = pos_of(long_len(self.groups_without_offset.len()));
+        result.again = pos_of(self.redelivered_messages);
     }
 }
 

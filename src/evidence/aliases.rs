@@ -102,14 +102,13 @@ impl Aliases {
             map,
             trace,
             rules: _,
-            spared,
+            spared: validation_skipping_files,
             candidates,
             state,
             advice,
         } = outcome;
         *state = None;
-        // The advice text contains file and topic names. Remove the text here; it is rendered again
-        // later from the repair plans.
+        // The advice is rendered again later from the repair plans.
         *advice = None;
 
         // Redact the queues before the files and steps, so that the placeholders `topic-1`,
@@ -121,7 +120,7 @@ impl Aliases {
         for file in Arc::make_mut(files) {
             self.replace_in_path(&mut file.path);
         }
-        for path in spared.iter_mut().flatten() {
+        for path in validation_skipping_files.iter_mut().flatten() {
             self.replace_in_path(path);
         }
         for partition in partitions {

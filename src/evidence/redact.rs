@@ -118,8 +118,8 @@ fn apply_aliases_to_loss(loss: &mut Loss, aliases: &mut Aliases) {
     }
 }
 
-/// Replaces the names in a plan. Every field is listed, so that a new one does not compile until it
-/// is considered here.
+/// Replaces the names in a plan, and zeroes or restores the bytes that its repairs write. Every
+/// field is listed, so that a new one does not compile until it is considered here.
 fn apply_aliases_to_plan(plan: &mut Plan, aliases: &mut Aliases) {
     let Plan {
         remedies,
@@ -136,8 +136,8 @@ fn apply_aliases_to_plan(plan: &mut Plan, aliases: &mut Aliases) {
         damage,
         basis,
     } = plan;
-    for damage in damage {
-        aliases.replace_in_location(&mut damage.place);
+    for damaged_range in damage {
+        aliases.replace_in_location(&mut damaged_range.place);
     }
     if let Some(basis) = basis {
         apply_aliases_to_basis(basis, aliases);
