@@ -16,7 +16,7 @@ use super::format::snapshot;
 use super::rules;
 use super::startup::batches::{BatchReader, LocatedBatchHeader, read_small_file};
 use crate::decode::Cursor;
-use crate::decode::num::{pos_of, u64_of, usize_of};
+use crate::decode::num::{u64_of, usize_of};
 use crate::facts;
 use crate::kafka::ids;
 use crate::recovery::finding_collector::FindingCollector;
@@ -72,7 +72,10 @@ fn is_segment(path: &StorePath) -> bool {
 }
 
 /// Returns true if a batch begins at `position`, and an index entry for it may hold `offset`.
-fn is_valid_index_entry(batches: &[BatchSpan], offset: i64, position: u64) -> bool {
+fn is_valid_index_entry(batches: &[BatchSpan], offset: i64, position: i32) -> bool {
+    let Ok(position) = u64::try_from(position) else {
+        return false;
+    };
     let index = batches.binary_search_by_key(&position, |batch| batch.position);
     let Some(batch) = index.ok().and_then(|index| batches.get(index)) else {
         return false;
@@ -113,8 +116,10 @@ impl IntegrityCheck<'_> {
     fn check_all_files(&mut self) -> Result<(), ReadError> {
         for (path, file) in self.store.files() {
             if is_segment(path) {
-                let batches = self.check_segment(path, &**file)?;
-                self.check_indexes(path, &batches)?;
+                // A segment whose name is not an offset is still checked, as if it began at 0.
+                let base_offset = layout::offset_from_name(path.name()).unwrap_or(0);
+                let batches = self.check_segment(path, &**file, base_offset)?;
+                self.check_indexes(&path.parent(), base_offset, &batches)?;
             } else if path.as_str().ends_with(layout::SNAPSHOT) {
                 let bytes = read_small_file(&**file)?;
                 if let Err(bad) = snapshot::read(&bytes) {
@@ -134,11 +139,12 @@ impl IntegrityCheck<'_> {
         &mut self,
         path: &StorePath,
         file: &dyn ReadAt,
+        base_offset: i64,
     ) -> Result<Vec<BatchSpan>, ReadError> {
         const PROGRESS_INTERVAL_BYTES: u64 = 4 << 20;
         let mut spans = Vec::new();
-        let mut expected_offset = layout::offset_from_name(path.name()).unwrap_or(0);
-        let mut unreported_bytes = 0u64;
+        let mut expected_offset = base_offset;
+        let mut reported_position = 0;
         let mut finder = IntactBatchFinder::new(file, path);
         let mut batches = BatchReader::new(file, path, 0, file.size());
         while batches.position() < file.size() {
@@ -152,12 +158,13 @@ impl IntegrityCheck<'_> {
                 expected_offset = span.last_offset.wrapping_add(1);
                 spans.push(span);
             }
-            unreported_bytes = unreported_bytes.saturating_add(batch.size);
+            let unreported_bytes = batch.end().saturating_sub(reported_position);
             if unreported_bytes >= PROGRESS_INTERVAL_BYTES {
-                self.report_progress(std::mem::take(&mut unreported_bytes));
+                self.report_progress(unreported_bytes);
+                reported_position = batch.end();
             }
         }
-        self.report_progress(unreported_bytes);
+        self.report_progress(file.size().saturating_sub(reported_position));
         Ok(spans)
     }
 
@@ -190,7 +197,8 @@ impl IntegrityCheck<'_> {
     }
 
     /// Checks a batch's checksum and records, and that it does not begin below `expected_offset`.
-    /// Returns `None` if the checksum is wrong or the header is too incomplete to read records.
+    /// Returns `None` if the header is incomplete or the checksum is wrong. Any other batch is
+    /// added to the totals.
     fn check_batch(
         &mut self,
         path: &StorePath,
@@ -215,6 +223,7 @@ impl IntegrityCheck<'_> {
             self.report_error(ids::K_CHECKSUM, location(), batch_facts());
             return Ok(None);
         }
+        // Decoding throws nothing but read errors. Invalid records are returned as `fault`.
         let Some(decoded) = none_if_thrown(batches.records(batch))? else {
             return Ok(None);
         };
@@ -264,13 +273,12 @@ impl IntegrityCheck<'_> {
     /// have no time index, and a segment without aborted transactions has no transaction index.
     fn check_indexes(
         &mut self,
-        log_path: &StorePath,
+        dir: &StorePath,
+        base_offset: i64,
         batches: &[BatchSpan],
     ) -> Result<(), ReadError> {
-        let base_offset = layout::offset_from_name(log_path.name()).unwrap_or(0);
-        let dir = log_path.parent();
         let index_path =
-            |extension| layout::segment_file_path(&dir, base_offset, extension, layout::NO_SUFFIX);
+            |extension| layout::segment_file_path(dir, base_offset, extension, layout::NO_SUFFIX);
         let path = index_path(layout::INDEX);
         if let Some(file) = self.store.get(&path) {
             self.check_offset_index(&path, &read_small_file(&**file)?, base_offset, batches);
@@ -305,8 +313,8 @@ impl IntegrityCheck<'_> {
         }
     }
 
-    /// Checks that each entry holds a batch's position and a matching offset. Trailing zeros are
-    /// free space.
+    /// Checks that each entry holds a batch's position and a matching offset. The first entry of
+    /// only zeros begins the free space, which is not checked.
     fn check_offset_index(
         &mut self,
         path: &StorePath,
@@ -324,7 +332,7 @@ impl IntegrityCheck<'_> {
             let (relative_offset, log_position) =
                 decode_offset_entry(entry).unwrap_or(INCOMPLETE_ENTRY);
             let offset = base_offset.wrapping_add(relative_offset.into());
-            if !is_valid_index_entry(batches, offset, pos_of(log_position.into())) {
+            if !is_valid_index_entry(batches, offset, log_position) {
                 let entry_position = u64_of(slot).saturating_mul(OFFSET_ENTRY);
                 let location = Location::before(path, entry_position, u64_of(entry.len()));
                 let facts = facts! {
@@ -360,5 +368,37 @@ impl IntegrityCheck<'_> {
                 }
             }
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn index_entry_with_a_negative_position_is_invalid() {
+        let batches = [BatchSpan {
+            position: 0,
+            first_offset: 0,
+            last_offset: 4,
+        }];
+        assert!(is_valid_index_entry(&batches, 4, 0));
+        assert!(!is_valid_index_entry(&batches, 4, -1));
+    }
+
+    #[test]
+    fn progress_includes_bytes_that_are_not_a_batch() {
+        let store = Store::new("logs");
+        let mut check = IntegrityCheck {
+            store: &store,
+            progress: &mut |_| {},
+            read: Progress { bytes: 0, of: 100 },
+            totals: CheckTotals::default(),
+            findings: FindingCollector::default(),
+        };
+        let path = StorePath::new("t-0/00000000000000000000.log");
+        let zeros = vec![0u8; 100];
+        check.check_segment(&path, &zeros, 0).unwrap();
+        assert_eq!(check.read.bytes, 100);
     }
 }

@@ -8,7 +8,7 @@ use super::index_file::IndexFileKind;
 use super::record_fields::{self, InternalRecordKind};
 use super::walk::{legacy_message, none_if_thrown};
 use crate::broker::{LogRecordSpan, RecordKind};
-use crate::decode::num::{long_len, long_of, pos_of, u64_of, usize_of};
+use crate::decode::num::{long_len, long_of, pos_of, u64_of};
 use crate::decode::{Cursor, FieldRow, FieldTree, Value};
 use crate::kafka::format::batch::{self, BatchHeader};
 use crate::kafka::format::layout;
@@ -19,7 +19,7 @@ use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader, read_small
 use crate::recovery::replay::map::MapFile;
 use crate::recovery::{Location, Outcome};
 use crate::store::find::end_of_data;
-use crate::store::{ReadAt, ReadError, Store, StorePath};
+use crate::store::{ReadAt, ReadError, Store, StorePath, read_at_most};
 use std::ops::RangeInclusive;
 
 /// The position of the magic byte, which is the same in a batch and in a legacy message.
@@ -71,11 +71,13 @@ fn batch_fields(
 ) -> Result<FieldTree, ReadError> {
     /// The number of bytes to decode if there is no usable batch length.
     const DAMAGED_BATCH_BYTES: u64 = 4096;
-    let (batch, start) = batch_containing_byte(file, path, scan_start, position)?;
-    let size = batch
-        .as_ref()
-        .map_or(DAMAGED_BATCH_BYTES, |batch| batch.size);
-    let header = header_fields(&read_up_to(file, start, size)?, start);
+    let mut scan = BatchReader::new(file, path, scan_start, file.size());
+    let batch = batch_containing_byte(&mut scan, position)?;
+    let (start, size) = match &batch {
+        Some(batch) => (batch.position, batch.size),
+        None => (scan.position().min(position), DAMAGED_BATCH_BYTES),
+    };
+    let header = header_fields(&read_at_most(file, start, size)?, start);
     let mut tree = header.tree;
     let batch = match batch {
         Some(batch) if header.is_complete => batch,
@@ -155,26 +157,18 @@ fn flag_crc_mismatch(tree: &mut FieldTree, stored: u32, computed: u32) {
     }
 }
 
-/// Returns the batch that contains byte `offset` and its position, reading forward from `from`. If
-/// reading stops earlier, returns no batch and the position at which it stopped.
+/// Reads forward to the batch that contains the byte at `position`. Returns `None` if damage or the
+/// end of the file stops `batches` earlier.
 fn batch_containing_byte(
-    file: &dyn ReadAt,
-    path: &StorePath,
-    from: u64,
-    offset: u64,
-) -> Result<(Option<LocatedBatchHeader>, u64), ReadError> {
-    let mut batches = BatchReader::new(file, path, from, file.size());
-    loop {
-        match batches.next() {
-            Ok(Some(batch)) if batch.end() > offset => {
-                let at = batch.position;
-                return Ok((Some(batch), at));
-            }
-            Ok(Some(_)) => {}
-            Err(BrokerException::Read(error)) => return Err(error),
-            Ok(None) | Err(_) => return Ok((None, batches.position().min(offset))),
+    batches: &mut BatchReader<'_>,
+    position: u64,
+) -> Result<Option<LocatedBatchHeader>, ReadError> {
+    while let Some(batch) = none_if_thrown(batches.next())?.flatten() {
+        if batch.end() > position {
+            return Ok(Some(batch));
         }
     }
+    Ok(None)
 }
 
 /// Decodes the index entry that contains the byte at `position`.
@@ -185,7 +179,7 @@ fn index_entry_fields(
 ) -> Result<FieldTree, ReadError> {
     let entry_size = kind.entry_size();
     let start = position.saturating_sub(position.checked_rem(entry_size).unwrap_or(0));
-    let bytes = read_up_to(file, start, entry_size)?;
+    let bytes = read_at_most(file, start, entry_size)?;
     let title = match kind {
         IndexFileKind::Offsets => "offset index entry",
         IndexFileKind::Times => "time index entry",
@@ -204,17 +198,10 @@ fn index_entry_fields(
     Ok(tree)
 }
 
-/// Reads `max_len` bytes from `start`, or fewer if the file ends first.
-fn read_up_to(file: &dyn ReadAt, start: u64, max_len: u64) -> Result<Vec<u8>, ReadError> {
-    let mut bytes = vec![0; usize_of(file.size().saturating_sub(start).min(max_len))];
-    file.read_exact_at(start, &mut bytes)?;
-    Ok(bytes)
-}
-
-/// Returns the lines of a text file as fields.
+/// Returns the lines in the first 64 KiB of a text file as fields.
 fn text_lines_as_fields(file: &dyn ReadAt) -> Result<FieldTree, ReadError> {
-    let mut bytes = vec![0; usize_of(file.size().min(64 << 10))];
-    file.read_exact_at(0, &mut bytes)?;
+    const MAX_TEXT_BYTES: u64 = 64 << 10;
+    let bytes = read_at_most(file, 0, MAX_TEXT_BYTES)?;
     let mut tree = FieldTree::new("text", 0);
     let mut at = 0u64;
     for (index, line) in bytes.split_inclusive(|byte| *byte == b'\n').enumerate() {
@@ -232,7 +219,8 @@ fn text_lines_as_fields(file: &dyn ReadAt) -> Result<FieldTree, ReadError> {
 }
 
 /// Returns the batches within `radius` bytes of `center`, which is a byte position in the
-/// concatenation of all segment files.
+/// concatenation of all segment files. Bytes after the last batch that can be located in a segment
+/// are returned as one span.
 pub fn records(
     store: &Store,
     outcome: &Outcome,

@@ -9,7 +9,7 @@ use crate::decode::num::u64_of;
 use crate::kafka::contents::next_batch::IntactBatchFinder;
 use crate::kafka::format::layout::{self, SnapshotState};
 use crate::kafka::format::metadata_record::{self, MetadataRecord};
-use crate::kafka::format::record::Record;
+use crate::kafka::format::record::{DecodedRecords, Record};
 use crate::kafka::format::schema::{self, Members, SchemaValue};
 use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
 use crate::kafka::startup::{BrokerException, StartupResult};
@@ -199,11 +199,13 @@ impl ClusterImage {
         self.topics.keys().map(String::as_str).collect()
     }
 
-    /// Applies a metadata record. Record types that the analysis does not need are ignored.
+    /// Applies a metadata record. It is ignored if its fields could not be decoded, or if the
+    /// analysis does not need its type.
     fn apply_record(&mut self, record: &MetadataRecord) {
         let Some(fields) = &record.members else {
             return;
         };
+        // Only mandatory fields are read this way, which every decoded record has.
         let number = |name| schema::number(fields, name).unwrap_or(0);
         match record.name {
             "TopicRecord" => self.create_topic(fields),
@@ -221,7 +223,11 @@ impl ClusterImage {
                 self.registered
                     .insert(number("brokerId"), number("brokerEpoch"));
             }
-            "BrokerRegistrationChangeRecord" | "UnregisterBrokerRecord" => {
+            "UnregisterBrokerRecord" => {
+                let registered_epoch = self.registered.remove(&number("brokerId"));
+                self.has_dangling_record |= registered_epoch != Some(number("brokerEpoch"));
+            }
+            "BrokerRegistrationChangeRecord" => {
                 let registered_epoch = self.registered.get(&number("brokerId"));
                 self.has_dangling_record |= registered_epoch != Some(&number("brokerEpoch"));
             }
@@ -256,6 +262,7 @@ impl ClusterImage {
     }
 
     /// Applies a `PartitionRecord` or a `PartitionChangeRecord`, creating the partition if needed.
+    /// A record for an unknown topic only sets `has_dangling_record`.
     fn upsert_partition(&mut self, fields: &Members) {
         let Some(topic) = self.topics.get_mut(&topic_id_field(fields)) else {
             self.has_dangling_record = true;
@@ -392,8 +399,9 @@ impl MetadataReplay {
         Ok(())
     }
 
-    /// Replays a segment or a snapshot. Stops at damage unless `skips_damage` is set, and returns
-    /// the position reached.
+    /// Replays a segment or a snapshot, and returns the position reached. A corrupt batch is
+    /// recorded as a gap, and an incomplete one marks a segment as torn. Either ends the replay of
+    /// the file unless `skips_damage` is set.
     fn replay_file(
         &mut self,
         store: &Store,
@@ -465,7 +473,10 @@ impl MetadataReplay {
         batch: &LocatedBatchHeader,
         source: ReplaySource,
     ) -> StartupResult {
-        let records = batches.records(batch)?.records;
+        let DecodedRecords { records, fault } = batches.records(batch)?;
+        if fault.is_some() {
+            self.record_first_gap(batches.path(), batch.position);
+        }
         for record in records
             .iter()
             .filter(|record| !source.is_already_replayed(record.offset))
@@ -547,5 +558,20 @@ mod tests {
             assert_eq!(image.has_dangling_record, fails);
             assert_eq!(image.removed_topic_ids.is_empty(), fails);
         }
+    }
+
+    #[test]
+    fn an_unregistered_broker_is_removed() {
+        let mut image = ClusterImage::default();
+        image.registered.insert(2, 7);
+        let record = [
+            &[1, 1, 0][..],
+            &2i32.to_be_bytes(),
+            &7i64.to_be_bytes(),
+            &[0],
+        ]
+        .concat();
+        image.apply_record(&metadata_record::read(&record).unwrap());
+        assert!(image.registered.is_empty() && !image.has_dangling_record);
     }
 }

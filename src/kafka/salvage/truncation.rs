@@ -102,14 +102,14 @@ pub(super) fn earlier_truncation_findings(
         findings.extend(deleted_segments_finding(store, dir, read_mode)?);
         epochs.insert(dir.as_str(), LeaderEpochs::read(store, dir)?);
     }
-    findings.extend(commits_past_truncations(store, options, &epochs)?);
+    findings.extend(reused_offset_findings(store, options, &epochs)?);
     findings.truncate(MAX_LISTED);
     Ok(findings)
 }
 
 /// Reports each partition in which a group committed an offset that was later truncated and
 /// assigned again. The module's documentation describes the evidence.
-fn commits_past_truncations(
+fn reused_offset_findings(
     store: &Store,
     options: &RecoveryOptions,
     epochs: &BTreeMap<&str, LeaderEpochs>,
@@ -122,14 +122,13 @@ fn commits_past_truncations(
         previous_commits: BTreeMap::new(),
         evidence: BTreeMap::new(),
     };
-    for_each_offset_commit(
-        store,
-        options,
-        &mut |commit| match epochs.get(commit.partition.as_str()) {
-            Some(partition_epochs) => search.add_commit(commit, partition_epochs),
-            None => Ok(()),
-        },
-    )?;
+    for_each_offset_commit(store, options, &mut |commit| {
+        // A group also commits offsets for partitions that are not on this node.
+        let Some(partition_epochs) = epochs.get(commit.partition.as_str()) else {
+            return Ok(());
+        };
+        search.add_commit(commit, partition_epochs)
+    })?;
     Ok(search
         .evidence
         .into_iter()
@@ -175,13 +174,14 @@ impl TruncationSearch<'_> {
             {
                 self.add_evidence(commit, end, current);
             }
-        } else if let Some(previous) = previous
+            return Ok(());
+        }
+        // With a single epoch, the only sign is a committed offset that went back.
+        if let Some(previous) = previous
             && previous.offset > offset
+            && let Some(end) = self.first_offset_rewritten_after(previous, &commit.partition)?
         {
-            // With a single epoch, the only sign is a committed offset that went back.
-            if let Some(end) = self.first_offset_rewritten_after(previous, &commit.partition)? {
-                self.add_evidence(commit, end, previous);
-            }
+            self.add_evidence(commit, end, previous);
         }
         Ok(())
     }
@@ -342,7 +342,7 @@ fn for_each_offset_commit(
             if batch.is_control() || none_if_thrown(batches.ensure_valid(&batch))?.is_none() {
                 continue;
             }
-            // The coordinator is this partition's leader, so it ends with the batch's epoch.
+            // The coordinator is this partition's leader, so a newer epoch means a new coordinator.
             let is_from_earlier_coordinator = batch
                 .header
                 .leader_epoch()
@@ -393,9 +393,14 @@ pub(super) fn truncated_segments(
     dir: &StorePath,
 ) -> Result<Vec<InputSegment>, ReadError> {
     let suffix = [layout::LOG, layout::DELETED].concat();
+    let mut entries = store.list(dir).unwrap_or_default();
+    entries.retain(|entry| entry.name.ends_with(&suffix));
+    if entries.is_empty() {
+        return Ok(Vec::new());
+    }
+    let epochs = LeaderEpochs::read(store, dir)?;
     let mut truncated = Vec::new();
-    let entries = store.list(dir).unwrap_or_default();
-    for entry in entries.iter().filter(|entry| entry.name.ends_with(&suffix)) {
+    for entry in entries {
         let path = dir.join(&entry.name);
         let (Ok(base), Some(file)) = (layout::offset_from_name(&entry.name), store.get(&path))
         else {
@@ -406,7 +411,7 @@ pub(super) fn truncated_segments(
             path,
             file: file.clone(),
         };
-        if begins_after_its_epoch(store, &segment)? {
+        if begins_after_its_epoch(&segment, &epochs)? {
             truncated.push(segment);
         }
     }
@@ -416,11 +421,13 @@ pub(super) fn truncated_segments(
 
 /// Returns true if the partition's leader epochs say that the epoch of the segment's first batch
 /// ended at or before the segment's base offset. A damaged or legacy batch may state no epoch.
-fn begins_after_its_epoch(store: &Store, segment: &InputSegment) -> Result<bool, ReadError> {
+fn begins_after_its_epoch(
+    segment: &InputSegment,
+    epochs: &LeaderEpochs,
+) -> Result<bool, ReadError> {
     let InputSegment { base, path, file } = segment;
     let mut batches = BatchReader::with_small_buffer(&**file, path, 0, file.size());
     let first_batch = none_if_thrown(batches.next())?.flatten();
-    let epochs = LeaderEpochs::read(store, &path.parent())?;
     let epoch_end = first_batch
         .filter(|batch| batch.is_v2())
         .and_then(|batch| batch.header.leader_epoch().ok())

@@ -22,6 +22,7 @@ use crate::rocketmq::format::checkpoint::{self, Checkpoint, parse_checkpoint};
 use crate::rocketmq::format::consume_queue::UNIT;
 use crate::rocketmq::format::layout::{self, FileRole, Layout, QueueKey};
 use crate::rocketmq::format::message::{Host, RecordHeaderAndBody};
+use crate::rocketmq::format::topics;
 use crate::rocketmq::open::detect_version::detect_version;
 use crate::rocketmq::release::Release;
 use crate::rocketmq::startup;
@@ -36,9 +37,10 @@ pub fn empty_store_edits(store: &Store) -> Vec<Edit> {
     // The new log file is as large as the old ones, or one page if there are none.
     let log_file_size = layout
         .files()
-        .find(|(_, role)| matches!(role, FileRole::CommitLog { .. }))
-        .and_then(|(path, _)| store.get(path))
-        .map_or(PAGE_SIZE, |file| file.size());
+        .filter(|(_, role)| matches!(role, FileRole::CommitLog { start: Some(_) }))
+        .filter_map(|(path, _)| Some(store.get(path)?.size()))
+        .find(|size| *size > 0)
+        .unwrap_or(PAGE_SIZE);
     let mut edits = Vec::new();
     for dir in [
         layout::commit_log_dir(),
@@ -129,7 +131,16 @@ fn dispatch_appended_messages(
     options: &RecoveryOptions,
 ) -> Result<Option<Store>, BadRequest> {
     let (release, _) = Release::choose(Some("rocketmq-4.9.3"), store, detect_version)?;
-    let recovery = simulate_startup(store, options, release, false, None, &mut |_| {})?;
+    let with_state = false;
+    let without_rule = None;
+    let recovery = simulate_startup(
+        store,
+        options,
+        release,
+        with_state,
+        without_rule,
+        &mut |_| {},
+    )?;
     Ok(final_store(&recovery))
 }
 
@@ -280,28 +291,28 @@ fn log_write_edit(at: i64, size: i64, bytes: Vec<u8>) -> Edit {
 /// queue (`TransactionalMessageBridge`).
 fn storage_topic_and_queue(message: &SimulatedMessageSpec) -> (String, i32) {
     if message.half {
-        ("RMQ_SYS_TRANS_HALF_TOPIC".to_owned(), 0)
+        (topics::HALF.to_owned(), 0)
     } else if message.delay > 0 {
         let level = i32::from(message.delay);
-        ("SCHEDULE_TOPIC_XXXX".to_owned(), level.saturating_sub(1))
+        (topics::SCHEDULE.to_owned(), level.saturating_sub(1))
     } else {
         (message.topic.clone(), message.queue)
     }
 }
 
 /// Serializes the properties of a message (`MessageDecoder.messageProperties2String`).
-fn encode_properties(message: &SimulatedMessageSpec, number: i64) -> String {
-    let id = format!("0A0000020000000000000000{number:08X}");
+fn encode_properties(message: &SimulatedMessageSpec, queue_offset: i64) -> String {
+    let id = format!("0A0000020000000000000000{queue_offset:08X}");
     let delay = message.delay.to_string();
     let queue = message.queue.to_string();
-    let is_moved = message.half || message.delay > 0;
+    let is_staged = message.half || message.delay > 0;
     let all = [
         ("KEYS", message.keys.as_str(), true),
         ("UNIQ_KEY", id.as_str(), true),
         ("TRAN_MSG", "true", message.half),
         ("DELAY", delay.as_str(), message.delay > 0),
-        ("REAL_TOPIC", message.topic.as_str(), is_moved),
-        ("REAL_QID", queue.as_str(), is_moved),
+        ("REAL_TOPIC", message.topic.as_str(), is_staged),
+        ("REAL_QID", queue.as_str(), is_staged),
         ("TAGS", message.tag.as_str(), true),
     ];
     let set = all
@@ -318,10 +329,10 @@ fn next_queue_offset(store: &Store, layout: &Layout, queue: &QueueKey) -> Result
     let mut end = 0;
     for (path, role) in layout.files() {
         if let FileRole::Queue {
-            queue: of,
+            queue: file_queue,
             start: Some(start),
         } = role
-            && of == queue
+            && file_queue == queue
             && let Some(file) = store.get(path)
         {
             let data = long_of(end_of_data(&**file, 0)?);
@@ -373,3 +384,20 @@ fn checkpoint_edit(
 
 #[doc(hidden)]
 pub use crate::rocketmq::compat::writing_simulate_writes::*;
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::rc::Rc;
+
+    #[test]
+    fn stray_and_empty_files_do_not_set_the_log_file_size() {
+        let dir = layout::commit_log_dir();
+        let path = dir.join(&layout::file_name(0));
+        let mut store = Store::new("store");
+        store.insert(dir.join(".DS_Store"), Rc::new(vec![0u8; 7]));
+        store.insert(path.clone(), Rc::new(Vec::<u8>::new()));
+        store.insert(dir.join(&layout::file_name(512)), Rc::new(vec![0u8; 512]));
+        assert!(empty_store_edits(&store).contains(&Edit::Truncate { path, length: 512 }));
+    }
+}

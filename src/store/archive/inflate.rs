@@ -69,20 +69,17 @@ impl SeekIndex {
 
     /// Returns the closest decoder state from which decompression can reach a span (2 MiB of
     /// output), with the index of the span at which that decoder resumes.
-    fn nearest_decoder(&self, (file, number): SpanKey) -> Option<(usize, ResumableInflater)> {
+    fn nearest_decoder(&self, (file, target): SpanKey) -> Option<(usize, ResumableInflater)> {
         let saved_decoders = self.saved_decoders.borrow();
-        let start = saved_decoders.range((file, 0)..=(file, number)).next_back();
-        let mut parked_decoders = self.parked_decoders.borrow_mut();
-        let is_nearer = |((of, at), _): &(SpanKey, ResumableInflater)| {
-            *of == file && *at <= number && start.is_none_or(|((_, start), _)| start <= at)
-        };
-        match parked_decoders.iter().position(is_nearer) {
-            Some(at) => {
-                let ((_, at), decoder) = parked_decoders.remove(at);
-                Some((at, decoder))
-            }
-            None => start.map(|((_, at), decoder)| (*at, ResumableInflater::clone(decoder))),
+        let saved = saved_decoders.range((file, 0)..=(file, target)).next_back();
+        let saved_span = saved.map_or(0, |((_, span), _)| *span);
+        let nearer_keys = (file, saved_span)..=(file, target);
+        let mut parked = self.parked_decoders.borrow_mut();
+        if let Some(index) = parked.iter().position(|(key, _)| nearer_keys.contains(key)) {
+            let ((_, span), decoder) = parked.remove(index);
+            return Some((span, decoder));
         }
+        saved.map(|(_, decoder)| (saved_span, ResumableInflater::clone(decoder)))
     }
 
     /// Saves the decoder state at the start of a span (2 MiB of output). When too many states are
@@ -168,7 +165,7 @@ pub(super) struct DeflatedFile {
     size: u64,
     number: u64,
     seek_index: Rc<SeekIndex>,
-    /// For each span (2 MiB of output), true if the span is complete and contains only zeros.
+    /// For each span (2 MiB of output), true if the span is complete, intact and all zeros.
     is_zero_span: RefCell<Vec<bool>>,
 }
 
@@ -275,7 +272,7 @@ impl DeflatedFile {
         let key = self.span_key(index);
         self.seek_index.save_decoder(key, decoder);
         let span = self.decode_span(index, decoder)?;
-        let is_zeros = span.bytes.is_none() && span.len == SPAN_BYTES;
+        let is_zeros = span.bytes.is_none() && !span.is_last();
         if !is_zeros {
             self.seek_index.cache_span(key, span.clone());
         }
@@ -284,6 +281,22 @@ impl DeflatedFile {
             zeros.push(is_zeros);
         }
         Ok(span)
+    }
+
+    /// Returns the buffer size for a span that starts `remaining` bytes before the declared end.
+    /// The last span gets a spare byte, which makes the decoder continue to the end of the data and
+    /// verify the checksum there.
+    fn span_buffer_len(&self, remaining: usize) -> usize {
+        let has_spare_byte = match self.container {
+            DeflateContainer::Raw { .. } => remaining <= SPAN_BYTES,
+            // A .gz file was verified when it was opened, so a full span needs no spare byte.
+            DeflateContainer::Gzip => remaining < SPAN_BYTES,
+        };
+        if has_spare_byte {
+            remaining.saturating_add(1)
+        } else {
+            SPAN_BYTES
+        }
     }
 
     /// Decompresses the 2 MiB span at `index`. `decoder` must be positioned at its start. Damage
@@ -296,9 +309,7 @@ impl DeflatedFile {
         let source = &self.seek_index.compressed;
         let span_start = u64_of(index).saturating_mul(u64_of(SPAN_BYTES));
         let declared_remaining = usize_of(self.size.saturating_sub(span_start));
-        // The buffer has one spare byte, which makes the decoder continue to the end of the data
-        // and verify the checksum there.
-        let mut bytes = vec![0; SPAN_BYTES.min(declared_remaining.saturating_add(1))];
+        let mut bytes = vec![0; self.span_buffer_len(declared_remaining)];
         let mut filled = 0usize;
         let mut damage = None;
         while let Some(output) = unfilled_part(&mut bytes, filled) {
@@ -380,8 +391,6 @@ struct ResumableInflater {
     inflate: InflateState,
     /// The offset of the next compressed byte.
     input_offset: u64,
-    /// The number of bytes decoded so far.
-    out: u64,
     /// The checksum of the current gzip member so far.
     crc: crc32fast::Hasher,
     member_bytes: u32,
@@ -433,7 +442,6 @@ impl ResumableInflater {
         Self {
             inflate: InflateState::new(DataFormat::Raw),
             input_offset,
-            out: 0,
             crc: crc32fast::Hasher::new(),
             member_bytes: 0,
             stage: match container {
@@ -525,10 +533,9 @@ impl ResumableInflater {
         Ok(filled)
     }
 
-    /// Adds decoded bytes to the checksum and the lengths.
+    /// Adds decoded bytes to the checksum and the length.
     fn count_output(&mut self, bytes: &[u8]) {
         self.crc.update(bytes);
-        self.out = self.out.saturating_add(u64_of(bytes.len()));
         // A gzip trailer stores the length modulo 2^32.
         let len = u32::try_from(bytes.len()).unwrap_or(u32::MAX);
         self.member_bytes = self.member_bytes.wrapping_add(len);
@@ -611,5 +618,23 @@ mod tests {
         assert!(seek_index.saved_decoders.borrow().len() <= MAX_SAVED_DECODERS);
         assert_eq!(seek_index.nearest_decoder((7, 1001)).unwrap().0, 1000);
         assert!(seek_index.nearest_decoder((8, 1001)).is_none());
+    }
+
+    #[test]
+    fn a_zip_entry_that_fills_its_last_span_is_verified() {
+        let zeros = vec![0u8; SPAN_BYTES];
+        let open = |crc| {
+            let deflated = miniz_oxide::deflate::compress_to_vec(&zeros, 1);
+            let range = 0..u64_of(deflated.len());
+            let seek_index = SeekIndex::new(Rc::new(deflated));
+            let container = DeflateContainer::Raw { crc };
+            DeflatedFile::new(range, container, u64_of(SPAN_BYTES), seek_index)
+        };
+        let crc = crc32fast::hash(&zeros);
+        assert!(open(crc).read_exact_at(0, &mut [0]).is_ok());
+        let damaged = open(!crc);
+        assert!(damaged.read_exact_at(0, &mut [0]).is_err());
+        // The second read is served from the cache.
+        assert!(damaged.read_exact_at(0, &mut [0]).is_err());
     }
 }

@@ -67,7 +67,8 @@ impl CheckedQueue<'_> {
         findings: &mut FindingCollector,
     ) -> Result<(), ReadError> {
         // `matched_range_end` uses a binary search.
-        self.matched.stable_sort();
+        self.matched
+            .stable_sort_by_key(|range| (range.start, range.end));
         // Copy the file extents, because reading an entry borrows the queue mutably.
         let extents: Vec<(i64, u64)> = self
             .files
@@ -119,6 +120,10 @@ impl CheckedQueue<'_> {
             let Some(entry) = self.read_queue_entry(queue_offset, scan.queue_count)? else {
                 break;
             };
+            // Blanks pad the front of a queue that does not begin at 0.
+            if entry == Unit::BLANK && scan.previous_entry.is_none() {
+                continue;
+            }
             let is_plausible = entry != Unit::BLANK && entry.size > 0;
             if is_plausible && (0..scan.log_range.start).contains(&entry.offset) {
                 expired.add(queue_offset, 1);
@@ -126,15 +131,25 @@ impl CheckedQueue<'_> {
                 scan.classified_count = scan.classified_count.saturating_add(1);
                 self.report_unmatched_entry(context, queue_offset, entry, scan, findings)?;
             } else {
-                let remaining = pos_of(queue_offsets.end.saturating_sub(queue_offset));
-                scan.unclassified.add(queue_offset, remaining);
-                break;
+                queue_offsets.start = self.unmatched_run_end(queue_offset..queue_offsets.end);
+                let run_len = pos_of(queue_offsets.start.saturating_sub(queue_offset));
+                scan.unclassified.add(queue_offset, run_len);
             }
             if is_plausible {
                 scan.previous_entry = Some(entry);
             }
         }
         Ok(expired)
+    }
+
+    /// Returns where the unmatched entries at the front of `queue_offsets` end.
+    fn unmatched_run_end(&self, queue_offsets: Range<i64>) -> i64 {
+        let next = self
+            .matched
+            .partition_point(|range| range.start <= queue_offsets.start);
+        self.matched.get(next).map_or(queue_offsets.end, |range| {
+            range.start.min(queue_offsets.end)
+        })
     }
 
     fn report_expired_entries(
@@ -190,7 +205,7 @@ impl CheckedQueue<'_> {
     }
 
     /// Classifies an unmatched entry, first by its own fields and then by what it points to.
-    /// Returns `None` for padding, and for a correct entry that the log scan did not record.
+    /// Returns `None` for a correct entry that the log scan did not record.
     fn find_defect(
         &self,
         context: &CheckContext<'_>,
@@ -198,16 +213,12 @@ impl CheckedQueue<'_> {
         entry: Unit,
         scan: &UnmatchedScan,
     ) -> Result<Option<EntryDefect>, ReadError> {
-        // Blanks pad the front of a queue that does not begin at 0.
-        if entry == Unit::BLANK && scan.previous_entry.is_none() {
-            return Ok(None);
-        }
         let overlaps = |other: Unit| entry.offset < other.end() && other.offset < entry.end();
         let (finding_id, severity) = if entry == Unit::BLANK {
             (ids::UNIT_FILLER, Severity::Warning)
         } else if entry.offset == 0 && entry.size == 0 {
             (ids::UNIT_EMPTY, Severity::Warning)
-        } else if entry.size <= 0 || entry.offset < 0 {
+        } else if !entry.is_valid() {
             (ids::UNIT_GARBAGE, Severity::Error)
         } else if entry.offset >= scan.log_range.end {
             (ids::UNIT_AHEAD, Severity::Error)
@@ -273,7 +284,8 @@ impl MessageIdentity {
     }
 }
 
-/// Reads the message that begins at a log offset, without checking its body checksum.
+/// Reads the message that begins at a log offset, without verifying its checksums. Returns `None`
+/// if no message begins there.
 fn message_at(
     context: &CheckContext<'_>,
     offset: i64,
@@ -328,4 +340,75 @@ fn log_file_and_position(store: &Store, offset: i64) -> Option<(StorePath, &dyn 
             .contains(&offset)
             .then(|| (path, &**file, pos_of(offset.saturating_sub(start))))
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::QueueFile;
+    use super::*;
+    use crate::recovery::{Finding, Progress};
+    use crate::rocketmq::startup::record::delay_levels::DelayLevels;
+
+    const GARBAGE: Unit = Unit {
+        offset: -1,
+        size: -1,
+        tags_code: 0,
+    };
+
+    /// Checks a queue of one file, in which the entries at `matched` have matched their messages.
+    fn check_queue(entries: &[Unit], matched: Range<i64>) -> Vec<Finding> {
+        let data: Vec<u8> = entries.iter().flat_map(|entry| entry.to_bytes()).collect();
+        let key = layout::QueueKey {
+            topic: "TopicA".to_owned(),
+            id: 0,
+        };
+        let path = key.folder().join(&layout::file_name(0));
+        let mut queue = CheckedQueue {
+            key,
+            files: vec![QueueFile {
+                path,
+                start: 0,
+                data: &data,
+            }],
+            window: None,
+            matched: vec![matched],
+            last_queue_offset: None,
+            lag: None,
+        };
+        let mut context = CheckContext {
+            store: &Store::new("store"),
+            settings: Default::default(),
+            delays: DelayLevels::parse_until_error("1s"),
+            stopped_cleanly: true,
+            progress: Progress { bytes: 0, of: 0 },
+            on_progress: &mut |_| {},
+            totals: Default::default(),
+        };
+        let mut findings = FindingCollector::default();
+        queue
+            .check_unmatched_entries(&mut context, 0..0, 1, &mut findings)
+            .unwrap();
+        findings.finish()
+    }
+
+    #[test]
+    fn leading_padding_does_not_count_towards_the_limit() {
+        let mut entries = vec![Unit::BLANK; 1100];
+        entries.push(Unit {
+            offset: 0,
+            size: 100,
+            tags_code: 0,
+        });
+        assert!(check_queue(&entries, 1100..1101).is_empty());
+    }
+
+    #[test]
+    fn matched_entries_after_the_limit_are_not_counted() {
+        let findings = check_queue(&[GARBAGE; 1100], 1010..1095);
+        let counted = findings
+            .iter()
+            .find(|finding| finding.id == ids::UNITS_NOT_TOLD_APART)
+            .unwrap();
+        assert_eq!(counted.facts.get("units").unwrap().as_number(), Some(15));
+    }
 }
