@@ -156,16 +156,11 @@ fn decisive_step_rows(report: &ReportContext<'_>) -> Vec<[Sentence; 4]> {
     }
     let mut rows = Vec::new();
     for rule_steps in steps_by_rule.values() {
-        let listed: Vec<_> = (1..)
-            .zip(rule_steps)
-            .filter(|(ordinal, step)| *ordinal <= max_examples(step) || step.number == deciding)
-            .collect();
-        let omitted = rule_steps.len().saturating_sub(listed.len());
-        for (ordinal, step) in listed {
-            rows.push((
-                step.number,
-                decisive_step_row(report, step, ordinal, omitted),
-            ));
+        for (ordinal, step) in (1..).zip(rule_steps) {
+            if ordinal <= max_examples(step) || step.number == deciding {
+                let row = decisive_step_row(report, step, ordinal, rule_steps.len());
+                rows.push((step.number, row));
+            }
         }
     }
     rows.stable_sort_by_key(|(number, _)| *number);
@@ -182,13 +177,13 @@ fn max_examples(step: &Step) -> usize {
     }
 }
 
-/// Returns the row of the step that is number `ordinal`, from 1, among the steps of its rule. The
-/// first example names a known bug, and the last one mentions the `omitted` steps.
+/// Returns the row of the step that is number `ordinal`, from 1, of the `total` steps of its rule.
+/// The first example names a known bug, and the last one counts the steps that are left out.
 fn decisive_step_row(
     report: &ReportContext<'_>,
     step: &Step,
     ordinal: usize,
-    omitted: usize,
+    total: usize,
 ) -> [Sentence; 4] {
     let language = report.language;
     let mut sentences =
@@ -200,6 +195,7 @@ fn decisive_step_row(
             language,
         ));
     }
+    let omitted = total.saturating_sub(ordinal);
     if ordinal == max_examples(step) && omitted > 0 {
         sentences.push(language.sentence(keys::REPORT_MORE_STEPS, &facts! { n = omitted }));
     }
