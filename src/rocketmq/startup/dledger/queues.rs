@@ -15,8 +15,8 @@ use crate::rocketmq::ids;
 use crate::rocketmq::release::{CrashRecoveryScanStart, ReputStart, TruncationOrder};
 use crate::rocketmq::rules;
 use crate::rocketmq::startup::common::mapped_file_queue::MappedFile;
-use crate::rocketmq::startup::record::check_message::{NeedMore, RecordCheckResult, check_message};
-use crate::rocketmq::startup::record::dispatch_request::DispatchRequest;
+use crate::rocketmq::startup::record::check_message::RecordCheckResult;
+use crate::rocketmq::startup::record::log_scanner::read_and_check;
 use crate::rocketmq::startup::recover::RecoveryMode;
 use crate::rocketmq::startup::reput::DispatchedMessagesSinceLastStep;
 use crate::rocketmq::startup::{
@@ -33,8 +33,14 @@ enum BodyCheck {
     Skip,
 }
 
-/// The number of bytes that are read for a message before its size is known.
-const FIRST_READ_BYTES: usize = 4096;
+/// The checked record of a DLedger entry.
+struct CheckedRecord<'w> {
+    /// The position of the record in its file, after the entry header.
+    position: u64,
+    result: RecordCheckResult,
+    /// The bytes to which the ranges of a message's request refer.
+    bytes: &'w [u8],
+}
 
 /// Returns the position of the record in the entry at the start of `within`, or `None` at DLedger's
 /// end-of-file padding. A plain commit log record has no entry header.
@@ -123,15 +129,16 @@ impl StartupContext<'_> {
         let mut messages = 0u64;
         let mut message_bytes = 0i64;
         let last_result = loop {
-            let (message_position, result) =
+            let checked =
                 self.check_dledger_entry(&mut window, position..data.size(), BodyCheck::Read)?;
-            let RecordCheckResult::Message(request) = result else {
-                break result;
+            let RecordCheckResult::Message(request) = &checked.result else {
+                break checked.result;
             };
-            self.dispatch_entry(&mut window, file, message_position, &request)?;
+            let record = self.dispatch_record(request, checked.bytes, file.file, checked.position);
+            self.dispatch(&record)?;
             messages = messages.saturating_add(1);
             message_bytes = message_bytes.wrapping_add(request.msg_size.into());
-            position = message_position.saturating_add(u64_of(request.read));
+            position = checked.position.saturating_add(u64_of(request.read));
         };
         let location = Location::before(&self.disk.path(file.file), 0, position);
         let facts = facts! { path = &location.file, messages = messages };
@@ -174,45 +181,35 @@ impl StartupContext<'_> {
         Ok(version == Some(MessageVersion::V1) && stored != 0 && is_queued && is_indexed)
     }
 
-    /// Validates the message at the start of `within` and returns its position and the result
+    /// Validates the message at the start of `within` and grows the broker's copy buffer for it
     /// (`DLedgerCommitLog#checkMessageAndReturnSize`). The entry header is skipped without
     /// validation, unless a plain commit log record is there instead.
-    fn check_dledger_entry(
+    fn check_dledger_entry<'w>(
         &mut self,
-        window: &mut ReadWindow<'_>,
+        window: &'w mut ReadWindow<'_>,
         within: Range<u64>,
         body_check: BodyCheck,
-    ) -> StartupResult<(u64, RecordCheckResult)> {
+    ) -> StartupResult<CheckedRecord<'w>> {
         let Some(position) = find_message_position(window, &within)? else {
-            return Ok((within.start, RecordCheckResult::Blank));
+            return Ok(CheckedRecord {
+                position: within.start,
+                result: RecordCheckResult::Blank,
+                bytes: &[],
+            });
         };
         let read_body = body_check == BodyCheck::Read;
         let check_crc = read_body && self.settings.check_crc_on_recover;
         let options = self.record_validation_options(check_crc, read_body);
-        let mut read_len = FIRST_READ_BYTES;
-        let result = loop {
-            let bytes = window.bytes_at(position, read_len)?;
-            let mut cursor = Cursor::new(bytes, within.end.saturating_sub(position));
-            match check_message(&mut cursor, options) {
-                Ok(result) => break result,
-                Err(NeedMore(needed)) => read_len = needed,
-            }
-        };
+        let bytes_left = within.end.saturating_sub(position);
+        let (result, bytes) = read_and_check(window, position, bytes_left, &options)?;
         if let RecordCheckResult::Message(request) = &result {
             self.copy_buffer.grow_for(request.msg_size);
         }
-        Ok((position, result))
-    }
-
-    fn dispatch_entry(
-        &mut self,
-        window: &mut ReadWindow<'_>,
-        file: &MappedFile,
-        at: u64,
-        request: &DispatchRequest,
-    ) -> StartupResult {
-        let texts = window.bytes_at(at, request.read)?;
-        self.dispatch(&self.dispatch_record(request, texts, file.file, at))
+        Ok(CheckedRecord {
+            position,
+            result,
+            bytes,
+        })
     }
 
     /// Reproduces `DefaultMessageStore#start` before an election. 4.9 resumes dispatch at the
@@ -321,7 +318,8 @@ impl StartupContext<'_> {
 
     /// Dispatches the committed entries of a DLedger file from `position`, and returns the offset
     /// at which dispatch continues. A message whose field lengths do not add up is skipped. As with
-    /// a plain commit log, its size does not count towards the bytes read.
+    /// a plain commit log, its size does not count towards the bytes read. Any other invalid
+    /// message makes dispatch skip the rest of the file's committed entries.
     fn dispatch_committed_entries_in_file(
         &mut self,
         file: &MappedFile,
@@ -338,9 +336,9 @@ impl StartupContext<'_> {
         let mut unread_bytes = long_of(committed_end.saturating_sub(position));
         let mut run = DispatchedMessagesSinceLastStep::starting_at(offset);
         while unread_bytes > 0 && offset < dispatch_limit {
-            let (message_position, result) =
+            let checked =
                 self.check_dledger_entry(&mut window, position..committed_end, BodyCheck::Skip)?;
-            let (size, parsed_len) = match &result {
+            let (size, parsed_len) = match &checked.result {
                 RecordCheckResult::Message(request) => (Some(request.msg_size), request.read),
                 RecordCheckResult::Bad(bad) => (bad.size.filter(|size| *size > 0), bad.stopped_at),
                 RecordCheckResult::Blank => {
@@ -352,14 +350,16 @@ impl StartupContext<'_> {
             let Some(size) = size else {
                 return Ok(self.skip_rest_of_entries(&mut run, offset, unread_bytes));
             };
-            let header_len = long_of(message_position.saturating_sub(position));
+            let header_len = long_of(checked.position.saturating_sub(position));
             let entry_len = header_len.saturating_add(size.into());
             let next_offset = offset.saturating_add(entry_len);
             if next_offset > dispatch_limit {
                 break;
             }
-            if let RecordCheckResult::Message(request) = &result {
-                self.dispatch_entry(&mut window, file, message_position, request)?;
+            if let RecordCheckResult::Message(request) = &checked.result {
+                let record =
+                    self.dispatch_record(request, checked.bytes, file.file, checked.position);
+                self.dispatch(&record)?;
                 self.record_message_playback_step(Phase::Reput, offset, next_offset);
                 run.messages = run.messages.saturating_add(1);
                 unread_bytes = unread_bytes.saturating_sub(entry_len);
@@ -370,7 +370,7 @@ impl StartupContext<'_> {
                 break;
             }
             offset = next_offset;
-            position = message_position.saturating_add(u64_of(parsed_len));
+            position = checked.position.saturating_add(u64_of(parsed_len));
         }
         self.record_dispatched_messages_step(&mut run, offset);
         Ok(offset)

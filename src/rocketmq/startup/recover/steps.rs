@@ -70,12 +70,12 @@ impl StartupContext<'_> {
         );
     }
 
-    /// Counts a valid message in the scan's statistics and in `run`, the consecutive messages that
-    /// the next trace step will cover.
+    /// Counts a valid message in the scan's statistics and in `step`, the messages that the next
+    /// trace step will cover. Records that step once it covers [`STEP_BYTES`].
     pub(super) fn record_valid_message(
         &mut self,
         file: &MappedFile,
-        run: &mut ScannedMessagesSinceLastStep,
+        step: &mut ScannedMessagesSinceLastStep,
         record: &DispatchRecord<'_>,
     ) {
         let request = record.request;
@@ -94,43 +94,43 @@ impl StartupContext<'_> {
             self.diagram
                 .add_time_sample(offset, request.store_timestamp);
         }
-        run.messages = run.messages.saturating_add(1);
-        run.last_store_timestamp = request.store_timestamp;
+        step.messages = step.messages.saturating_add(1);
+        step.last_store_timestamp = request.store_timestamp;
         let next_position = position.saturating_add(length);
         let end_offset = file.from.wrapping_add(long_of(next_position));
         let size = i64::from(request.msg_size);
         self.record_message_playback_step(Phase::Scan, end_offset.wrapping_sub(size), end_offset);
-        if next_position.saturating_sub(run.start_position) >= STEP_BYTES {
-            self.record_scanned_messages_step(file, run, next_position);
+        if next_position.saturating_sub(step.start_position) >= STEP_BYTES {
+            self.record_scanned_messages_step(file, step, next_position);
         }
     }
 
-    /// Records the consecutive valid messages in `run` as one trace step, and restarts `run` at
+    /// Records the consecutive valid messages in `step` as one trace step, and restarts `step` at
     /// file position `end_position`.
     pub(super) fn record_scanned_messages_step(
         &mut self,
         file: &MappedFile,
-        run: &mut ScannedMessagesSinceLastStep,
+        step: &mut ScannedMessagesSinceLastStep,
         end_position: u64,
     ) {
-        if run.messages == 0 {
+        if step.messages == 0 {
             return;
         }
         let path = self.disk.path(file.file);
-        let bytes = end_position.saturating_sub(run.start_position);
-        let from = file.from.wrapping_add(long_of(run.start_position));
+        let bytes = end_position.saturating_sub(step.start_position);
+        let from = file.from.wrapping_add(long_of(step.start_position));
         let to = file.from.wrapping_add(long_of(end_position));
-        self.diagram.add_time_sample(to, run.last_store_timestamp);
+        self.diagram.add_time_sample(to, step.last_store_timestamp);
         let verified = Change::Verified {
             from,
             to,
-            messages: run.messages,
+            messages: step.messages,
         };
         self.record_step_with_changes(
             &rules::SCAN_ACCEPTED,
-            Some(Location::before(&path, run.start_position, bytes)),
+            Some(Location::before(&path, step.start_position, bytes)),
             facts! {
-                messages = run.messages,
+                messages = step.messages,
                 bytes = bytes,
                 from = from,
                 to = to,
@@ -138,14 +138,15 @@ impl StartupContext<'_> {
             },
             vec![verified],
         );
-        *run = ScannedMessagesSinceLastStep {
+        *step = ScannedMessagesSinceLastStep {
             start_position: end_position,
             ..ScannedMessagesSinceLastStep::default()
         };
     }
 
     /// Records that the scan stops at the invalid record at `position`: one step for the failed
-    /// check and one for the end of the scan, each with the broker's log lines.
+    /// check and one for the end of the scan, each with the broker's log lines. Also warns if the
+    /// record's size may exhaust the broker's heap.
     pub(super) fn record_scan_stop(
         &mut self,
         file: &MappedFile,
@@ -240,51 +241,19 @@ impl StartupContext<'_> {
 
     /// Returns the facts that explain why the record at `position` was rejected.
     fn rejection_facts(&self, path: &StorePath, position: u64, reject: &RejectReason) -> Facts {
-        let with_queue = |mut facts: Facts| {
+        let mut facts = reject.facts();
+        let names_queue = matches!(
+            reject,
+            RejectReason::DupInfo { .. }
+                | RejectReason::BodyCrc { .. }
+                | RejectReason::PropertyCrc { .. }
+                | RejectReason::PropertyCrcMissing
+                | RejectReason::PropertyCrcZero
+        );
+        if names_queue {
             facts.extend(self.topic_and_queue_facts(path, position));
-            facts
-        };
-        match reject {
-            RejectReason::Underflow { need, left } | RejectReason::BeyondFile { need, left } => {
-                facts! { need = *need, left = *left }
-            }
-            RejectReason::NothingWritten => Facts::new(),
-            RejectReason::DupInfo { found } => {
-                with_queue(facts! { found = found.clone().map_or(Fact::from("null"), Fact::text) })
-            }
-            RejectReason::BodyCrc { stored, computed }
-            | RejectReason::PropertyCrc { stored, computed } => with_queue(
-                facts! { stored = Fact::content(*stored), computed = Fact::content(*computed) },
-            ),
-            RejectReason::PropertyCrcMissing | RejectReason::PropertyCrcZero => {
-                self.topic_and_queue_facts(path, position)
-            }
-            RejectReason::InnerBatch { name, text } => facts! { part = *name, text = text.clone() },
-            RejectReason::OffsetField { stored } => facts! { stored = *stored },
-            RejectReason::Magic { found } => facts! { found = Fact::content(*found) },
-            RejectReason::NegativeSize { stored }
-            | RejectReason::NegativeFirst { stored }
-            | RejectReason::HugeSize { stored } => {
-                facts! { stored = *stored }
-            }
-            RejectReason::Part { name, len, room } => {
-                facts! { part = *name, len = *len, room = *room }
-            }
-            RejectReason::DelayLevel { text } => facts! { text = text.clone() },
-            RejectReason::Lengths {
-                total_size,
-                sum,
-                body_len,
-                topic_len,
-                properties_len,
-            } => facts! {
-                total = *total_size,
-                sum = *sum,
-                body = *body_len,
-                topicLength = *topic_len,
-                properties = *properties_len,
-            },
         }
+        facts
     }
 
     /// Returns the topic, queue id and queue offset of an invalid record, or placeholders if they

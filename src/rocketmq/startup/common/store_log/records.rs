@@ -3,7 +3,7 @@
 use super::lines;
 use crate::decode::num::i32_bits;
 use crate::facts;
-use crate::recovery::Fact;
+use crate::recovery::{Fact, Facts};
 use crate::rocketmq::format::message::BODY_CRC_AT;
 use crate::rocketmq::startup::StartupContext;
 use crate::rocketmq::startup::record::reject::RejectReason;
@@ -17,60 +17,35 @@ impl StartupContext<'_> {
         position: u64,
         reject: &RejectReason,
     ) {
-        let log = &mut self.store_log;
-        match reject {
-            RejectReason::NothingWritten => {
-                log.print(&lines::ILLEGAL_MAGIC, || facts! { magic = "0" });
-            }
+        let (line, facts) = match reject {
+            RejectReason::NothingWritten => (&lines::ILLEGAL_MAGIC, facts! { magic = "0" }),
             RejectReason::Magic { found } => {
-                log.print(
-                    &lines::ILLEGAL_MAGIC,
-                    || facts! { magic = format!("{found:x}") },
-                );
+                let magic = format!("{found:x}");
+                (&lines::ILLEGAL_MAGIC, facts! { magic = magic })
             }
-            RejectReason::BodyCrc { stored, computed } => log.print(
+            RejectReason::BodyCrc { stored, computed } => (
                 &lines::BODY_CRC,
-                || facts! { computed = crc_fact(*computed), stored = crc_fact(*stored) },
-            ),
-            RejectReason::DupInfo { found } => log.print(
-                &lines::DUP_INFO,
-                || facts! { found = found.clone().map_or(Fact::from("null"), Fact::text) },
+                facts! { computed = crc_fact(*computed), stored = crc_fact(*stored) },
             ),
             // The broker's log line shows the record's body CRC as the "expected" property CRC.
             RejectReason::PropertyCrc { computed, .. } => {
                 let body_crc = self.stored_body_crc(path, position);
-                self.store_log.print(
-                    &lines::PROPERTY_CRC,
-                    || facts! { body = crc_fact(body_crc), computed = crc_fact(*computed) },
-                );
+                let facts = facts! { body = crc_fact(body_crc), computed = crc_fact(*computed) };
+                (&lines::PROPERTY_CRC, facts)
             }
-            RejectReason::PropertyCrcMissing | RejectReason::PropertyCrcZero => {
-                let queue_facts = self.topic_and_queue_facts(path, position);
-                self.store_log
-                    .print(&lines::PROPERTY_CRC_MISSING, || queue_facts);
-            }
-            RejectReason::Lengths {
-                total_size,
-                sum,
-                body_len,
-                topic_len,
-                properties_len,
-            } => log.print(&lines::LENGTHS, || {
-                facts! {
-                    total = *total_size,
-                    sum = *sum,
-                    body = *body_len,
-                    topicLength = *topic_len,
-                    properties = *properties_len,
-                }
-            }),
+            RejectReason::PropertyCrcMissing | RejectReason::PropertyCrcZero => (
+                &lines::PROPERTY_CRC_MISSING,
+                self.topic_and_queue_facts(path, position),
+            ),
+            RejectReason::DupInfo { .. } => (&lines::DUP_INFO, reject.facts()),
+            RejectReason::Lengths { .. } => (&lines::LENGTHS, reject.facts()),
             // For any other reason, the broker logs only the exception that it catches, if any.
-            _ => {
-                if let Some(thrown) = exception_text(reject) {
-                    log.print(&lines::CHECK_THREW, || facts! { thrown = thrown });
-                }
-            }
-        }
+            _ => match exception_text(reject) {
+                Some(thrown) => (&lines::CHECK_THREW, facts! { thrown = thrown }),
+                None => return,
+            },
+        };
+        self.store_log.print(line, || facts);
     }
 
     /// Reads the body CRC field of the record at `position`.
@@ -82,6 +57,45 @@ impl StartupContext<'_> {
             let _ = file.read_exact_at(position.saturating_add(BODY_CRC_AT), &mut bytes);
         }
         u32::from_be_bytes(bytes)
+    }
+}
+
+impl RejectReason {
+    /// Returns the values that failed the check, as facts for a trace step or a log line.
+    pub(crate) fn facts(&self) -> Facts {
+        match self {
+            Self::NothingWritten | Self::PropertyCrcMissing | Self::PropertyCrcZero => Facts::new(),
+            Self::Underflow { need, left } | Self::BeyondFile { need, left } => {
+                facts! { need = *need, left = *left }
+            }
+            Self::DupInfo { found } => {
+                facts! { found = found.clone().map_or(Fact::from("null"), Fact::text) }
+            }
+            Self::BodyCrc { stored, computed } | Self::PropertyCrc { stored, computed } => {
+                facts! { stored = Fact::content(*stored), computed = Fact::content(*computed) }
+            }
+            Self::InnerBatch { name, text } => facts! { part = *name, text = text.clone() },
+            Self::OffsetField { stored } => facts! { stored = *stored },
+            Self::Magic { found } => facts! { found = Fact::content(*found) },
+            Self::NegativeSize { stored }
+            | Self::NegativeFirst { stored }
+            | Self::HugeSize { stored } => facts! { stored = *stored },
+            Self::Part { name, len, room } => facts! { part = *name, len = *len, room = *room },
+            Self::DelayLevel { text } => facts! { text = text.clone() },
+            Self::Lengths {
+                total_size,
+                sum,
+                body_len,
+                topic_len,
+                properties_len,
+            } => facts! {
+                total = *total_size,
+                sum = *sum,
+                body = *body_len,
+                topicLength = *topic_len,
+                properties = *properties_len,
+            },
+        }
     }
 }
 
