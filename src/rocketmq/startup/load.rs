@@ -5,7 +5,7 @@
 //! steps show everything that was written until then.
 
 use super::FILES_IGNORED;
-use super::common::mapped_file_queue::OFF_MAP;
+use super::common::mapped_file_queue::{MappedFileQueue, OFF_MAP};
 use super::common::store_log::{format_timestamp, lines};
 use super::metadata::config;
 use super::metadata::config_types;
@@ -299,11 +299,12 @@ impl StartupContext<'_> {
         for (index, entry) in entries.iter().enumerate() {
             let path = dir.join(&entry.name);
             let is_last = index.saturating_add(1) == entries.len();
-            let start_offset = match self.decide_load_action(&path, &entry.name, is_last, checks)? {
-                LoadAction::Load { start_offset } => start_offset,
-                LoadAction::Skip => continue,
-                LoadAction::Stop => break,
-            };
+            let start_offset =
+                match self.check_directory_entry(&path, &entry.name, is_last, checks)? {
+                    LoadAction::Load { start_offset } => start_offset,
+                    LoadAction::Skip => continue,
+                    LoadAction::Stop => break,
+                };
             if let Some(file) = self.disk.find(&path) {
                 add_file(self, file, &path, start_offset);
                 self.store_log
@@ -314,8 +315,9 @@ impl StartupContext<'_> {
     }
 
     /// Checks the size and the name of one entry of a log or queue directory, and decides whether
-    /// the broker loads it. Fails if the broker refuses to start because of the entry.
-    fn decide_load_action(
+    /// the broker loads it. Records the reason if it does not, and deletes an empty last file in
+    /// the releases that do so. Fails if the broker refuses to start because of the entry.
+    fn check_directory_entry(
         &mut self,
         path: &StorePath,
         name: &str,
@@ -591,18 +593,22 @@ impl StartupContext<'_> {
         };
         let checks = self.queue_file_checks(kind);
         self.load_directory(&dir, &checks, &|context, file, path, start_offset| {
-            let files = match kind {
-                QueueFileKind::Entries => context
-                    .queues
-                    .get_mut(queue_index)
-                    .map(|queue| &mut queue.files),
-                QueueFileKind::Extension => context.queue_extension_files_mut(queue_index),
-            };
-            if let Some(files) = files {
+            if let Some(files) = context.queue_files_mut(queue_index, kind) {
                 let diagram_index = diagram.files.get(path).copied().unwrap_or(OFF_MAP);
                 files.add_loaded(file, diagram_index, path.name(), start_offset);
             }
         })
+    }
+
+    fn queue_files_mut(
+        &mut self,
+        queue_index: usize,
+        kind: QueueFileKind,
+    ) -> Option<&mut MappedFileQueue> {
+        match kind {
+            QueueFileKind::Entries => Some(&mut self.queues.get_mut(queue_index)?.files),
+            QueueFileKind::Extension => self.queue_extension_files_mut(queue_index),
+        }
     }
 
     fn queue_file_checks(&self, kind: QueueFileKind) -> FileChecks {
@@ -834,7 +840,9 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Falls back to the backup of the file `path`, which is corrupt at `error_position`.
+    /// Falls back to the backup of the file `path`, which is corrupt at `error_position`, empty or
+    /// missing. Notes that the offsets are lost if the backup is missing or empty, and fails
+    /// startup if it is corrupt.
     fn load_delay_offsets_backup(
         &mut self,
         path: &StorePath,

@@ -323,6 +323,7 @@ impl StartupContext<'_> {
         while scan.position < block_end {
             let position = scan.position;
             let log_offset = file.from.wrapping_add(long_of(position));
+            // An earlier scan of this file may have left totals that stand in for many records.
             if let Some(run) = scan.scanner.summaries.run_at(position, log_offset)
                 && self.try_accept_run(scan, &run)
             {
@@ -390,10 +391,7 @@ impl StartupContext<'_> {
                     self.dispatched.count_rule_application(rule);
                     return Ok(());
                 }
-                let end = request
-                    .commit_log_offset
-                    .wrapping_add(i64::from(request.msg_size));
-                self.scan.last_dispatched_end = Some(end);
+                self.scan.last_dispatched_end = Some(request.end_offset());
             }
         }
         self.dispatch(record)
@@ -432,14 +430,11 @@ impl StartupContext<'_> {
         if !self.settings.duplication_enable && !self.settings.waits_for_role() {
             return None;
         }
-        let end = request
-            .commit_log_offset
-            .wrapping_add(i64::from(request.msg_size));
         let starts_unconfirmed = request.commit_log_offset >= self.confirm_offset;
         if self.rule_applies(&rules::SCAN_DUPLICATION, starts_unconfirmed) {
             return Some(&rules::SCAN_DUPLICATION);
         }
-        let ends_unconfirmed = end > self.confirm_offset;
+        let ends_unconfirmed = request.end_offset() > self.confirm_offset;
         self.rule_applies(&rules::SCAN_UNCONFIRMED, ends_unconfirmed)
             .then_some(&rules::SCAN_UNCONFIRMED)
     }

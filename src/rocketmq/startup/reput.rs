@@ -11,7 +11,7 @@
 use super::common::mapped_file_queue::MappedFile;
 use super::common::store_log::lines;
 use super::key_index::lazy_rebuild::DispatchRecord;
-use super::record::check_message::{InvalidRecord, RecordCheckResult};
+use super::record::check_message::RecordCheckResult;
 use super::record::log_scanner::LogScanner;
 use super::record::reject::RejectReason;
 use super::{CONFIRM_OFFSET, REPUT_FROM_OFFSET, StartupContext, StartupResult};
@@ -25,6 +25,7 @@ use crate::rocketmq::rules;
 use crate::store::overlay::FileNo;
 
 use std::collections::HashSet;
+use std::ops::Range;
 
 /// The consecutive messages that `ReputMessageService` has dispatched since the last recorded trace
 /// step.
@@ -350,16 +351,13 @@ impl StartupContext<'_> {
                     let parsed_len = u64_of(invalid.stopped_at);
                     let location = Location::before(&path, position, parsed_len);
                     // Without a positive size, dispatch cannot find the next record.
-                    let size = invalid.size.unwrap_or(0);
-                    if !self.rule_applies(&rules::REPUT_SKIPPED_ONE, size > 0) {
-                        return self.skip_rest_of_file(
-                            location,
-                            &invalid,
-                            offset,
-                            unread_bytes,
-                            run,
-                        );
-                    }
+                    let skippable_size = invalid
+                        .size
+                        .filter(|size| self.rule_applies(&rules::REPUT_SKIPPED_ONE, *size > 0));
+                    let Some(size) = skippable_size else {
+                        let unread = offset..offset.wrapping_add(unread_bytes);
+                        return self.skip_rest_of_file(location, &invalid.reject, unread, run);
+                    };
                     offset = self.skip_record(location, offset, size, run);
                     position = position.saturating_add(parsed_len);
                 }
@@ -415,19 +413,20 @@ impl StartupContext<'_> {
         run.start_offset
     }
 
-    /// Handles an unparsable record: dispatch skips the rest of the file's data, including any
+    /// Handles an unparsable record: dispatch skips the file's `unread` log offsets, including any
     /// valid messages. Returns the offset at which it continues. A size too large to allocate ends
     /// the dispatch thread instead, so that startup hangs.
     fn skip_rest_of_file(
         &mut self,
         location: Location,
-        invalid: &InvalidRecord,
-        offset: i64,
-        unread_bytes: i64,
+        reject: &RejectReason,
+        unread: Range<i64>,
         run: &mut DispatchedMessagesSinceLastStep,
     ) -> StartupResult<i64> {
+        let offset = unread.start;
+        let unread_bytes = unread.end.wrapping_sub(offset);
         self.record_dispatched_messages_step(run, offset);
-        if let RejectReason::HugeSize { stored } = invalid.reject
+        if let RejectReason::HugeSize { stored } = *reject
             && self.is_rule_enabled(&rules::REPUT_DIES)
         {
             self.observations.reput_from = Some(offset);
@@ -442,7 +441,7 @@ impl StartupContext<'_> {
         self.record_decision(
             &rules::REPUT_SKIPPED_REST,
             Some(location),
-            facts! { offset = offset, bytes = unread_bytes, reason = invalid.reject.rule().id },
+            facts! { offset = offset, bytes = unread_bytes, reason = reject.rule().id },
         );
         // If a test disables the skip, dispatch never gets past this record.
         if !self.is_rule_enabled(&rules::REPUT_SKIPPED_REST) {
@@ -452,9 +451,8 @@ impl StartupContext<'_> {
                 facts! { offset = offset },
             ));
         }
-        let next_offset = offset.wrapping_add(unread_bytes);
-        run.start_offset = next_offset;
-        Ok(next_offset)
+        run.start_offset = unread.end;
+        Ok(unread.end)
     }
 
     /// Records the consecutive dispatched messages in `run` as one trace step, and restarts `run`
@@ -480,12 +478,8 @@ impl StartupContext<'_> {
                 rest_of_file.min(pos_of(bytes)),
             )
         });
-        self.record_step_with_changes(
-            &rules::REPUT_DISPATCHED,
-            location,
-            facts! { messages = finished.messages, bytes = bytes, from = from, to = to },
-            Vec::new(),
-        );
+        let facts = facts! { messages = finished.messages, bytes = bytes, from = from, to = to };
+        self.record_step_with_dispatch(&rules::REPUT_DISPATCHED, location, facts);
     }
 
     /// Creates `abort`, by which the next startup detects a crash (`createTempFile`). Since 5.0 the

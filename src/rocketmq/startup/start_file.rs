@@ -171,9 +171,10 @@ impl StartupContext<'_> {
         self.record_decision(&rules::START_LIMIT, Some(location), facts);
     }
 
-    /// Returns true if a file's first message is valid and, by its store time or physical offset,
-    /// already in the queues (`isMappedFileMatchedRecover`, 5.4). Records the reason as a step. If
-    /// a test has disabled the rule that rejects a file, the file matches.
+    /// Returns true if the scan can start at a file: its first message is valid, and neither the
+    /// queues, their RocksDB copy nor the index needs an earlier one (`isMappedFileMatchedRecover`,
+    /// 5.4). Records the reason as a step. If a test has disabled the rule that rejects a file, the
+    /// file matches.
     fn first_message_is_dispatched(
         &mut self,
         file_index: usize,

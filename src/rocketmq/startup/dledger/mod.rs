@@ -274,6 +274,7 @@ impl<'s> StartupContext<'s> {
     ) -> StartupResult<(u64, EntryScanEnd)> {
         let path = self.disk.path(file.file);
         let Some(data) = self.store.get(&path) else {
+            // A file that is not in the input has no entries.
             return Ok((0, EntryScanEnd::Unwritten));
         };
         let mut window = ReadWindow::scan(&**data);
@@ -371,13 +372,13 @@ impl<'s> StartupContext<'s> {
         self.scan.files.push(file);
     }
 
-    /// Truncates data and index after the last valid entry. Startup fails if that would delete an
-    /// entire file other than the last.
+    /// Truncates data and index at `end`, which becomes `processOffset`, and deletes the index
+    /// files before the log's first entry. Startup fails if the last data file starts more than one
+    /// file size after `end`.
     fn truncate_dledger(&mut self, state: &mut DLedgerState<'s>, end: i64) -> StartupResult {
         let last_file_start = self.log.files.last().map_or(0, |file| file.from);
-        let deletes_earlier_file =
-            last_file_start.wrapping_sub(end) > i64::from(self.log.file_size);
-        if self.rule_applies(&rules::DLEDGER_TOO_FAR, deletes_earlier_file) {
+        let truncates_too_much = last_file_start.wrapping_sub(end) > i64::from(self.log.file_size);
+        if self.rule_applies(&rules::DLEDGER_TOO_FAR, truncates_too_much) {
             let location = super::log_location(self, end, 0);
             let facts = facts! { path = &location.file, offset = end };
             return Err(self.record_startup_failure(

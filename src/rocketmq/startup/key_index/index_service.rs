@@ -337,7 +337,8 @@ impl StartupContext<'_> {
     }
 
     /// Adds a message's keys to the index (`CommitLogDispatcherBuildIndex`,
-    /// `IndexService#buildIndex`).
+    /// `IndexService#buildIndex`). A message before the last indexed one is skipped, but the last
+    /// one itself is indexed again. A full index file gets a successor even for a skipped message.
     pub(crate) fn build_index(&mut self, record: &DispatchRecord<'_>) -> StartupResult {
         let request = record.request;
         if self.rule_applies(&rules::INDEX_OFF, !self.settings.message_index_enable) {

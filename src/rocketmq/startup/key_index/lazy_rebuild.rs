@@ -123,7 +123,7 @@ pub(crate) struct PendingIndexEntries {
     pub opened: Rc<dyn ReadAt>,
     pub header: IndexHeader,
     slots: SlotTable,
-    runs: Vec<IndexedRecordRange>,
+    ranges: Vec<IndexedRecordRange>,
 }
 
 /// A range of consecutive records in one commit log file whose keys were added to an index file.
@@ -147,7 +147,7 @@ impl PendingIndexEntries {
             slots: SlotTable::new(opened.clone()),
             opened,
             header,
-            runs: Vec::new(),
+            ranges: Vec::new(),
         }
     }
 
@@ -156,7 +156,7 @@ impl PendingIndexEntries {
     pub fn begin_record(&mut self, record: &DispatchRecord<'_>, keys_to_skip: usize) {
         let end_position = record.position.saturating_add(u64_of(record.request.read));
         let offset = record.request.commit_log_offset;
-        match self.runs.last_mut() {
+        match self.ranges.last_mut() {
             Some(last)
                 if last.log_file == record.log_file && last.end_position == record.position =>
             {
@@ -165,7 +165,7 @@ impl PendingIndexEntries {
                 let max = *last.offsets.end();
                 last.offsets = least.min(offset)..=max.max(offset);
             }
-            _ => self.runs.push(IndexedRecordRange {
+            _ => self.ranges.push(IndexedRecordRange {
                 log_file: record.log_file,
                 start_position: record.position,
                 end_position,
@@ -185,7 +185,7 @@ impl PendingIndexEntries {
         entries: u64,
     ) -> bool {
         let last = self
-            .runs
+            .ranges
             .last_mut()
             .filter(|last| last.log_file == start.log_file && last.end_position == start.position);
         let Some(last) = last else {
@@ -207,7 +207,7 @@ impl PendingIndexEntries {
     /// Adds index entry number `count` to hash slot `slot`, for the record being dispatched.
     /// Returns the slot's previous state. Without a slot the entry is only counted.
     pub fn put(&mut self, slot: Option<i32>, count: i32) -> Result<SlotState, ReadError> {
-        if let Some(last) = self.runs.last_mut() {
+        if let Some(last) = self.ranges.last_mut() {
             last.entries = last.entries.saturating_add(1);
         }
         slot.map_or(Ok(SlotState::Free), |slot| self.slots.occupy(slot, count))
@@ -351,7 +351,7 @@ pub(crate) struct RebuiltIndexFile {
     final_header: IndexHeader,
     /// The number of hash slots.
     slot_count: i32,
-    runs: Vec<(Rc<dyn ReadAt>, IndexedRecordRange)>,
+    ranges: Vec<(Rc<dyn ReadAt>, IndexedRecordRange)>,
     validator: RecordValidator,
     generated: OnceCell<Result<Rc<dyn ReadAt>, ReadError>>,
 }
@@ -366,14 +366,14 @@ impl RebuiltIndexFile {
         validator: RecordValidator,
         log: impl Fn(FileNo) -> Option<Rc<dyn ReadAt>>,
     ) -> Self {
-        let runs = pending_entries.runs.iter();
+        let ranges = pending_entries.ranges.iter();
         Self {
             original_content: pending_entries.opened.clone(),
             original_header: pending_entries.header,
             final_header,
             slot_count,
-            runs: runs
-                .filter_map(|run| Some((log(run.log_file)?, run.clone())))
+            ranges: ranges
+                .filter_map(|range| Some((log(range.log_file)?, range.clone())))
                 .collect(),
             validator,
             generated: OnceCell::new(),
@@ -389,15 +389,15 @@ impl RebuiltIndexFile {
         visit: &mut dyn FnMut(i32, i64, i64) -> Result<(), ReadError>,
     ) -> Result<(), ReadError> {
         let options = self.validator.options();
-        let overlaps = |run: &IndexedRecordRange| {
-            run.offsets.start() <= offsets.end() && offsets.start() <= run.offsets.end()
+        let overlaps = |range: &IndexedRecordRange| {
+            range.offsets.start() <= offsets.end() && offsets.start() <= range.offsets.end()
         };
-        for (log, run) in self.runs.iter().filter(|(_, run)| overlaps(run)) {
-            let mut scanner = LogScanner::new(&**log, run.start_position..log.size());
-            let mut position = run.start_position;
+        for (log, range) in self.ranges.iter().filter(|(_, range)| overlaps(range)) {
+            let mut scanner = LogScanner::new(&**log, range.start_position..log.size());
+            let mut position = range.start_position;
             // Only the first record can have keys that went into the previous index file.
-            let mut keys_to_skip = run.keys_to_skip;
-            let mut entries_left = run.entries;
+            let mut keys_to_skip = range.keys_to_skip;
+            let mut entries_left = range.entries;
             while entries_left > 0
                 && let (RecordCheckResult::Message(request), texts) =
                     scanner.check_at(position, &options)?

@@ -35,12 +35,14 @@ impl StartupContext<'_> {
         let Some((file_index, file)) = self.index.files.iter_mut().enumerate().next_back() else {
             return false;
         };
-        let header = header_after_run(file.header, run, entries)
-            .filter(|header| header.index_count <= self.index.max_index_count);
-        let (Some(header), Some(pending)) = (header, &mut file.pending_entries) else {
+        let Some(pending) = &mut file.pending_entries else {
             return false;
         };
-        if !pending.try_extend_by_run(run, start, entries) {
+        let Some(header) = header_after_run(file.header, run, entries) else {
+            return false;
+        };
+        let needs_new_file = header.index_count > self.index.max_index_count;
+        if needs_new_file || !pending.try_extend_by_run(run, start, entries) {
             return false;
         }
         file.save_end_before_change(run.log_offsets.start);

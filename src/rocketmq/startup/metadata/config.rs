@@ -148,7 +148,7 @@ pub(crate) fn read_delay_queue_offsets(
 }
 
 /// Loads a table from RocksDB and merges in the JSON file if that has a newer data version
-/// (`merge`).
+/// (`merge`). A damaged database prevents startup, but an unusable JSON file is ignored.
 fn load_from_rocksdb(
     store: &Store,
     release: SupportedRelease,
@@ -174,10 +174,9 @@ fn load_from_rocksdb(
         .is_some_and(|version| config_in_rocksdb::version_counter(version) > table.data_version);
     let mut source = table.folder;
     if is_file_newer {
-        let file_entries = json_content.get(table.name).and_then(Value::as_object);
-        table
-            .entries
-            .extend(file_entries.cloned().unwrap_or_default());
+        if let Some(Value::Object(file_entries)) = json_content.get(table.name) {
+            table.entries.extend(file_entries.clone());
+        }
         source = json_path.unwrap_or(source);
     }
     Ok(LoadedConfig {

@@ -50,8 +50,8 @@ impl StartupContext<'_> {
             return Ok(());
         };
         let changes: Vec<Change> = stop.change.into_iter().chain(end_changes).collect();
-        // A queue that lost no entries gets no trace step of its own. The reason why its truncation
-        // stopped is only counted.
+        // An unchanged queue gets no trace step of its own. The reason why its truncation stopped
+        // is only counted.
         if changes.is_empty() {
             self.dispatched.count_rule_application(stop.rule);
             return Ok(());
@@ -87,9 +87,9 @@ impl StartupContext<'_> {
             && let Some(last_file) = queue.files.files.last()
         {
             let scan = self.scan_last_file(queue, last_file, log_end)?;
-            let holds_one_entry = queue.files.file_size <= UNIT;
+            let is_deleted_too = has_deleted_file && has_one_entry_per_file(queue);
             if let Some(entry) = scan.last_kept_entry
-                && self.rule_applies(&rules::LOGIC_GOES_TOO, has_deleted_file && holds_one_entry)
+                && self.rule_applies(&rules::LOGIC_GOES_TOO, is_deleted_too)
             {
                 // This file is valid and holds only one entry. The broker deletes it anyway,
                 // because its "delete this file" flag is still set from deleting a later file.
@@ -108,7 +108,8 @@ impl StartupContext<'_> {
     }
 
     /// Moves the end of a queue to where the scan of its last file stopped, and returns the reason
-    /// for stopping there. Fails if the broker would scan that file forever.
+    /// for stopping there, or `None` if the queue has no file. Fails if the broker would scan that
+    /// file forever.
     fn truncate_last_file(
         &mut self,
         queue_index: usize,
@@ -152,7 +153,7 @@ impl StartupContext<'_> {
         scan: &LastFileScan,
     ) -> StartupResult<(&'static Rule, u64)> {
         let queue = self.queues.get(queue_index);
-        let holds_one_entry = queue.is_some_and(|queue| queue.files.file_size <= UNIT);
+        let holds_one_entry = queue.is_some_and(has_one_entry_per_file);
         Ok(match scan.stopped_by {
             Some((_, position)) if scan.kept_invalid_first => (&rules::LOGIC_FIRST_KEPT, position),
             Some(stop) => stop,
@@ -190,7 +191,7 @@ impl StartupContext<'_> {
     }
 
     /// Reads a queue's last file up to the first entry that is invalid or points at or after
-    /// `log_end`.
+    /// `log_end`. Like the broker, it keeps an invalid entry at the very start of the file.
     fn scan_last_file(
         &self,
         queue: &ConsumeQueue,
@@ -301,6 +302,10 @@ impl StartupContext<'_> {
             LaneMove::Destroyed,
         ));
     }
+}
+
+fn has_one_entry_per_file(queue: &ConsumeQueue) -> bool {
+    queue.files.file_size <= UNIT
 }
 
 /// Counts the entries removed when a queue's end moves from `before` to `after`. No entries existed

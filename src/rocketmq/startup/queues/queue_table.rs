@@ -30,6 +30,11 @@ impl CompleteRecord {
     }
 }
 
+/// Returns the key of a queue in the broker's `topicQueueTable`.
+fn table_key(topic: &str, queue_id: i32) -> String {
+    format!("{topic}-{queue_id}")
+}
+
 /// Returns the facts of a step that moves a queue's minimum to byte offset `min_logic_offset`.
 fn min_offset_facts(label: String, min_logic_offset: i64) -> Facts {
     facts! { queue = Fact::queue(label), offset = java_div(min_logic_offset, i64::from(UNIT)) }
@@ -38,6 +43,7 @@ fn min_offset_facts(label: String, min_logic_offset: i64) -> Facts {
 impl StartupContext<'_> {
     /// Computes the next and the minimum offset of every queue (`recoverTopicQueueTable`).
     pub(crate) fn recover_topic_queue_table(&mut self) -> StartupResult {
+        // RocksDB queues store their next offsets, so only their minimum offsets are computed.
         if self.rocksdb.is_some() {
             return self.present_rocksdb_queues_as_files();
         }
@@ -58,7 +64,7 @@ impl StartupContext<'_> {
             }
             if let Some(queue) = self.queues.get(queue_index) {
                 self.topic_queue_table.insert(
-                    format!("{}-{}", queue.key.topic, queue.key.id),
+                    table_key(&queue.key.topic, queue.key.id),
                     queue.max_offset_in_queue(),
                 );
             }
@@ -84,7 +90,8 @@ impl StartupContext<'_> {
     }
 
     /// Sets a queue's minimum offset to its first entry whose message is still in the commit log
-    /// (`correctMinOffset`, 4.9). Only the first file is searched.
+    /// (`correctMinOffset`, 4.9). Only the first file is searched. The extension files before that
+    /// entry are deleted.
     fn correct_min_offset_by_scan(
         &mut self,
         queue_index: usize,
@@ -239,7 +246,7 @@ impl StartupContext<'_> {
             );
             return Ok(());
         }
-        let Some(position) = self.find_first_unexpired_entry(&file, start, min_phy_offset)? else {
+        let Some(position) = self.bisect_for_unexpired_entry(&file, start, min_phy_offset)? else {
             return Ok(());
         };
         self.move_min_offset_to_entry(queue_index, &file, position)
@@ -310,8 +317,8 @@ impl StartupContext<'_> {
     }
 
     /// Returns the position of the first entry at or after `start` whose message is still in the
-    /// commit log.
-    fn find_first_unexpired_entry(
+    /// commit log. The binary search assumes that the entries are in log order.
+    fn bisect_for_unexpired_entry(
         &self,
         file: &MappedFile,
         start: i64,
@@ -336,7 +343,6 @@ impl StartupContext<'_> {
                 Some(offset) if offset == min_phy_offset => {
                     low = middle;
                     high = middle;
-                    break;
                 }
                 // A missing entry counts as expired.
                 Some(_) | None => low = middle,
@@ -453,7 +459,7 @@ impl StartupContext<'_> {
             // The caller has ruled out padding, and `bytes` holds the entire record.
             Ok(RecordCheckResult::Blank) | Err(_) => return None,
         };
-        let key = format!("{}-{}", request.topic(bytes), request.queue_id);
+        let key = table_key(&request.topic(bytes), request.queue_id);
         let next_offset = offset.wrapping_add(i64::from(request.msg_size));
         self.store_log.print(
             &lines::UNCONFIRMED_COUNTED,
@@ -465,7 +471,8 @@ impl StartupContext<'_> {
     }
 
     /// Returns the file, position and size of the record at `offset`, if it ends within the written
-    /// data (`selectOneMessageByOffset`).
+    /// data (`selectOneMessageByOffset`), and otherwise prints the broker's warning. The size is
+    /// the stored one, so it may be zero or negative.
     fn locate_complete_record(&mut self, offset: i64) -> Result<Option<CompleteRecord>, ReadError> {
         let Some(file) = self.log.file_for_read(offset).cloned() else {
             self.store_log.print_not_matched(&self.log, offset);

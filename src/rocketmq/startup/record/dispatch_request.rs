@@ -43,6 +43,12 @@ impl DispatchRequest {
         message::decode_text(self.topic_bytes(record))
     }
 
+    /// Returns the log offset at which the message ends, according to its `physicalOffset` field.
+    #[inline]
+    pub(crate) fn end_offset(&self) -> i64 {
+        self.commit_log_offset.wrapping_add(self.msg_size.into())
+    }
+
     /// Returns the raw topic from the record's bytes.
     #[inline]
     pub(crate) fn topic_bytes<'r>(&self, record: &'r [u8]) -> &'r [u8] {
@@ -90,8 +96,8 @@ impl<'r> DispatchProperties<'r> {
         Self::parse_for_release(bytes, false)
     }
 
-    /// Extracts the properties. With `splits_values`, a value that contains the name-value
-    /// separator is ignored.
+    /// Extracts the properties. The last value of a repeated name wins. With `splits_values`, a
+    /// value loses its trailing name-value separators, and is ignored if it contains another.
     #[inline(always)]
     pub(crate) fn parse_for_release(bytes: &'r [u8], splits_values: bool) -> Self {
         let mut properties = Self::default();

@@ -17,6 +17,8 @@ impl StartupContext<'_> {
     pub(super) fn try_accept_run(&mut self, scan: &mut FileScan<'_>, run: &RunTotals) -> bool {
         let end = scan.position.saturating_add(run.record_bytes());
         let step = &mut scan.since_last_step;
+        // The last message of a step records it, and the first may add a file's time sample, so
+        // neither can be part of a run.
         let is_inside_step =
             step.messages > 0 && end.saturating_sub(step.start_position) < STEP_BYTES;
         if !is_inside_step || self.examines_each_record(scan.options.property_crc) {
@@ -26,6 +28,8 @@ impl StartupContext<'_> {
             log_file: scan.file.file,
             position: scan.position,
         };
+        // This check comes last, because it changes the state if it succeeds. After a clean
+        // shutdown, messages up to the end of the queues need no dispatch.
         let is_dispatch_done = match scan.mode {
             RecoveryMode::Normal => !self.is_past_queue_end(run.last_log_offset),
             RecoveryMode::Abnormal => self.try_dispatch_queued_run(run, start),

@@ -273,7 +273,8 @@ impl StartupContext<'_> {
 
     /// Resets each queue of the RocksDB copy that ends at a different queue offset than its
     /// file-based queue (`verifyAndInitOffsetForAllStore`). A reset queue is empty and continues at
-    /// the file-based queue's next offset.
+    /// the file-based queue's next offset. Startup then fails if such a queue had entries and
+    /// consumers read from the copy.
     pub(crate) fn align_rocksdb_copy_with_files(&mut self) -> StartupResult {
         if !self.is_rule_enabled(&rules::COPY_ANEW) {
             return Ok(());
@@ -303,7 +304,6 @@ impl StartupContext<'_> {
         for facts in resets {
             self.record_decision(&rules::COPY_ANEW, None, facts);
         }
-        // A conflict fails startup if consumers read from the RocksDB copy.
         if let Some(facts) = first_conflict
             && self.rule_applies(&rules::COPY_APART, self.settings.reads_copy())
         {

@@ -103,9 +103,9 @@ impl QueueBounds {
     }
 }
 
-/// Searches a RocksDB queue for the entry at `log_offset` (`binarySearchInCQ`). Like the
-/// broker, it stops at an exact match. For [`SearchTarget::LastBefore`], the result is then the
-/// highest earlier entry probed so far, which may not be the immediate predecessor.
+/// Searches a RocksDB queue for the `target` entry relative to `log_offset` (`binarySearchInCQ`).
+/// Like the broker, it stops at an exact match. For [`SearchTarget::LastBefore`], the result is
+/// then the highest earlier entry probed so far, which may not be the immediate predecessor.
 fn binary_search_in_queue(
     entry_at: QueueEntryLookup<'_>,
     queue_offsets: RangeInclusive<i64>,

@@ -134,8 +134,8 @@ impl StartupContext<'_> {
         // Setting a queue's last entry reads it through `self.rocksdb`.
         self.rocksdb = Some(rocksdb);
         for (queue_index, bounds) in bounds_by_index {
-            let changes = self.set_last_rocksdb_entry(queue_index, bounds.max, LaneMove::Read)?;
-            self.dispatched.changes.extend(changes);
+            let change = self.set_last_rocksdb_entry(queue_index, bounds.max, LaneMove::Read)?;
+            self.dispatched.changes.extend(change);
         }
         self.record_step_with_dispatch(&rules::ROCKSDB_QUEUES, None, facts);
         Ok(())
@@ -158,20 +158,20 @@ impl StartupContext<'_> {
         }
     }
 
-    /// Sets the last entry of a RocksDB queue in the broker's memory, and returns the resulting
-    /// changes to the diagram of the store.
+    /// Moves the end of a RocksDB queue in the broker's memory to its entry `last`. Returns the
+    /// change to the diagram of the store, if the end has moved.
     fn set_last_rocksdb_entry(
         &mut self,
         queue_index: usize,
         last: Option<PhyAndCqOffset>,
         movement: LaneMove,
-    ) -> StartupResult<Vec<Change>> {
+    ) -> StartupResult<Option<Change>> {
         let entry = match last {
             Some(last) => self.read_rocksdb_queue_entry(queue_index, last.cq)?,
             None => None,
         };
         let Some(queue) = self.queues.get_mut(queue_index) else {
-            return Ok(Vec::new());
+            return Ok(None);
         };
         let from = queue.end();
         queue.next_in_rocksdb = Some(last.map_or(0, |last| last.cq.wrapping_add(1)));
@@ -179,15 +179,12 @@ impl StartupContext<'_> {
         let message_start = last.map_or(NO_OFFSET, |last| last.phy);
         queue.max_physic_offset = entry.map_or(message_start, Unit::end);
         let to = queue.end();
-        if from == to {
-            return Ok(Vec::new());
-        }
-        Ok(vec![Change::Lane {
+        Ok((from != to).then_some(Change::Lane {
             lane: queue.lane,
             from,
             to,
             how: movement,
-        }])
+        }))
     }
 
     fn virtual_file_start(&self, queue_offset: i64) -> i64 {
@@ -404,14 +401,14 @@ impl StartupContext<'_> {
         if let Some(queue) = self.queues.get_mut(queue_index) {
             queue.add_truncated_entries(removed_entries);
         }
-        let changes = self.set_last_rocksdb_entry(queue_index, Some(new_last), LaneMove::Cut)?;
+        let change = self.set_last_rocksdb_entry(queue_index, Some(new_last), LaneMove::Cut)?;
         let facts = facts! {
             queue = self.queue_label_fact(queue_index),
             cut = removed_entries,
             entries = new_last.cq.wrapping_add(1),
             offset = log_end,
         };
-        self.record_step(&rules::ROCKSDB_CUT, None, facts, changes);
+        self.record_step(&rules::ROCKSDB_CUT, None, facts, Vec::from_iter(change));
         Ok(())
     }
 
@@ -466,7 +463,7 @@ impl StartupContext<'_> {
         }
         let file_size = i64::from(self.settings.mapped_file_size_consume_queue);
         let queue_end = next.wrapping_mul(i64::from(UNIT));
-        for file_start in self.nonempty_virtual_files(queue_index, min, next)? {
+        for file_start in self.virtual_file_starts(queue_index, min, next)? {
             let wrote = java_int(queue_end.wrapping_sub(file_start).min(file_size));
             if let Some(file) = self.virtual_queue_file(queue_index, file_start)
                 && let Some(queue) = self.queues.get_mut(queue_index)
@@ -482,9 +479,9 @@ impl StartupContext<'_> {
     }
 
     /// Returns the sorted start offsets of the files that would hold a queue's entries `min..next`.
-    /// Files without entries are left out, because a corrupt message may have put one entry far
-    /// past all others.
-    fn nonempty_virtual_files(
+    /// Files without entries, except the last, are left out, because a corrupt message may have put
+    /// one entry far past all others.
+    fn virtual_file_starts(
         &self,
         queue_index: usize,
         min: i64,
