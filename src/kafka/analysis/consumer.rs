@@ -451,10 +451,10 @@ impl SimulatedConsumer {
         let result = self.consume_batches(&mut batches);
         // The next fetch reuses the verified batches even if this one has failed.
         self.verified = Some((fetched.path.clone(), batches.verified.take()));
-        let last_batch = result?;
+        let end_offset = result?;
         broker.report_bytes_read(batches.position().saturating_sub(start));
-        if let Some(last_batch) = last_batch {
-            self.next_offset = last_batch.last_offset(&fetched.path)?.saturating_add(1);
+        if let Some(end_offset) = end_offset {
+            self.next_offset = end_offset;
         }
         Ok(())
     }
@@ -483,17 +483,27 @@ impl SimulatedConsumer {
         }
     }
 
-    /// Consumes all remaining batches, and returns the last one.
+    /// Consumes all remaining batches, and returns the offset after the last one.
     fn consume_batches(
         &mut self,
         batches: &mut BatchReader<'_>,
-    ) -> Result<Option<LocatedBatchHeader>, ConsumerError> {
-        let mut last_batch = None;
+    ) -> Result<Option<i64>, ConsumerError> {
+        let mut end_offset = None;
         while let Some(batch) = batches.next()? {
             self.consume_unless_known_corrupt(batches, &batch)?;
-            last_batch = Some(batch);
+            end_offset = Some(batch.last_offset(batches.path())?.saturating_add(1));
+            if end_offset == Some(self.next_offset)
+                && batches.is_known_to_have_every_offset(&batch)
+                && let Some(offsets) = batches.skip_continuation(&batch)
+            {
+                self.delivered
+                    .offsets
+                    .add(offsets.start, offsets.end.saturating_sub(1));
+                self.next_offset = offsets.end;
+                end_offset = Some(offsets.end);
+            }
         }
-        Ok(last_batch)
+        Ok(end_offset)
     }
 
     /// Consumes a batch, but fails without decoding it if it has already blocked the consumer at

@@ -269,6 +269,13 @@ impl PartitionByteTotals {
                 self.readable_end = self.readable_end.max(Some(last_offset.saturating_add(1)));
             }
             position = batch.end();
+            if let Some((offsets, end)) = finder.skip_continuation(&batch) {
+                let records = offsets.end.abs_diff(offsets.start);
+                let skipped = Amount::new(num::distance(position, end.min(data_end)), records);
+                self.truncated_intact = add_amounts(self.truncated_intact, skipped);
+                self.readable_end = self.readable_end.max(Some(offsets.end));
+                position = end;
+            }
         }
         Ok(data_end)
     }

@@ -332,7 +332,12 @@ impl OffsetScanner {
             position = intact.batch.end();
             let expected = self.expected_offset.unwrap_or(*base);
             if intact.base == expected {
+                let continuation = readers.batches.skip_continuation(&intact.batch);
                 self.add_intact_batch(path, intact);
+                if let Some(offsets) = continuation {
+                    position = readers.batches.position();
+                    self.extend_last_run(offsets.end, position);
+                }
             } else if intact.batch.is_filler_before(expected) {
                 self.follows_repair = true;
             } else {
@@ -406,6 +411,15 @@ impl OffsetScanner {
                 run.has_transactions |= intact.batch.is_transactional();
             }
             _ => self.push_range(intact.into_offset_range(path)),
+        }
+    }
+
+    /// Adds batches that continue the last intact batch, up to an exclusive offset and position.
+    fn extend_last_run(&mut self, end_offset: i64, end_position: u64) {
+        self.expected_offset = Some(end_offset);
+        if let Some(run) = self.runs.last_mut() {
+            run.last = end_offset.saturating_sub(1);
+            run.following_bytes.end = end_position;
         }
     }
 

@@ -84,6 +84,13 @@ impl<'f> IntactBatchFinder<'f> {
         Ok(is_intact.then_some(batch))
     }
 
+    /// Skips intact batches that continue `batch`, the one that was found last. Returns their
+    /// offsets, each of which has a record, and the position after them.
+    pub fn skip_continuation(&mut self, batch: &LocatedBatchHeader) -> Option<(Range<i64>, u64)> {
+        let offsets = self.headers.skip_continuation(batch)?;
+        Some((offsets, self.headers.position()))
+    }
+
     /// Returns true if the stored checksum of a candidate matches its bytes.
     fn has_valid_checksum(&mut self, batch: &LocatedBatchHeader) -> Result<bool, ReadError> {
         /// The first byte that the checksum covers: the magic of a legacy message, and the

@@ -178,6 +178,7 @@ impl BatchHeader {
     }
 
     /// Returns the stated number of records.
+    #[inline]
     pub fn count(&self) -> Result<i32, TruncatedFieldError> {
         self.i32_at(57)
     }

@@ -140,6 +140,24 @@ impl<'f> BatchReader<'f> {
         }))
     }
 
+    /// Skips verified batches that continue `batch`, which must be the one that was returned last.
+    /// Returns their offsets, or `None` if nothing was skipped.
+    ///
+    /// `batch` and the skipped batches are data batches with the same attributes, consecutive
+    /// offsets, and as many records as offsets. [`Self::is_known_to_have_every_offset`] gives the
+    /// same answer for all of them.
+    pub fn skip_continuation(&mut self, batch: &LocatedBatchHeader) -> Option<Range<i64>> {
+        if !batch.crc_verified || self.max_message_size.is_some() {
+            return None;
+        }
+        // Some releases throw at a position that overflows a Java `int`.
+        let limit = self.end.min(JAVA_INT_MAX);
+        let verified = self.verified.as_mut()?;
+        let offsets = verified.skip_continuation(batch.position, limit)?;
+        self.position = verified.next_position();
+        Some(offsets)
+    }
+
     /// Returns true if enough bytes remain for the release to read another header.
     fn has_room_for_header(&self) -> bool {
         let header_size = if self.is_legacy() {
@@ -479,7 +497,7 @@ impl<'f> BatchReader<'f> {
 const UNKNOWN_CODEC: RecordError = RecordError::Throws("unknown compression type");
 
 /// The largest Java `int`.
-const JAVA_INT_MAX: u64 = 0x7fff_ffff;
+pub(super) const JAVA_INT_MAX: u64 = 0x7fff_ffff;
 
 /// Converts a record decoding error to the exception that the broker throws: either corruption or a
 /// fatal error.

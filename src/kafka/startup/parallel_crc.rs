@@ -15,6 +15,9 @@ use crate::store::stripes::{
 };
 use std::ops::Range;
 
+/// The size of the scan's output for a data batch: a flag byte and the header.
+const DATA_NOTE_BYTES: usize = 1 + batch::HEADER;
+
 /// A cursor over the batches that a scan has verified.
 pub(crate) struct VerifiedBatches {
     stripes: ParallelScan,
@@ -54,6 +57,39 @@ impl VerifiedBatches {
         Some(BatchHeader::new(self.note_at(position)?.1))
     }
 
+    /// Skips the batches that continue the last returned one, which is at `position`, and that end
+    /// at or before `limit`. See [`super::batches::BatchReader::skip_continuation`].
+    pub fn skip_continuation(&mut self, position: u64, limit: u64) -> Option<Range<i64>> {
+        let (&first_flag, copied) = self.note_at(position)?;
+        let first = BatchHeader::new(copied);
+        let start_offset = offsets_of_full_batch(&first)?.end;
+        let mut next_offset = start_offset;
+        let later_notes = self.verified.notes.get(self.note.end..)?;
+        // Only a control batch has a longer note, and the loop ends at its header.
+        for [flag, copied @ ..] in later_notes.as_chunks::<DATA_NOTE_BYTES>().0 {
+            let header = BatchHeader::new(copied);
+            let (Some(offsets), Some(size)) = (offsets_of_full_batch(&header), batch_size(&header))
+            else {
+                break;
+            };
+            let end = self.verified.start.saturating_add(u64_of(size));
+            let is_alike = *flag == first_flag && header.attributes() == first.attributes();
+            if !is_alike || offsets.start != next_offset || end > limit {
+                break;
+            }
+            next_offset = offsets.end;
+            self.note = self.note.end..self.note.end.saturating_add(DATA_NOTE_BYTES);
+            self.last = Some(self.verified.start);
+            self.verified.start = end;
+        }
+        (start_offset < next_offset).then_some(start_offset..next_offset)
+    }
+
+    /// Returns the file position after the last returned or skipped batch.
+    pub fn next_position(&self) -> u64 {
+        self.verified.start
+    }
+
     fn advance(&mut self) -> Option<()> {
         let (_, copied) = self.verified.notes.get(self.note.end..)?.split_first()?;
         let header = BatchHeader::new(copied);
@@ -86,6 +122,18 @@ impl VerifiedBatches {
     pub fn has_record_for_every_offset(&self, position: u64) -> bool {
         self.note_at(position).is_some_and(|(flag, _)| *flag == 1)
     }
+}
+
+/// Returns the offsets of a data batch that states one record for each of them, and has no more
+/// records than bytes.
+#[inline]
+fn offsets_of_full_batch(header: &BatchHeader) -> Option<Range<i64>> {
+    let first = header.offset().ok()?;
+    let count = header.count().ok()?;
+    let is_full = header.attributes().ok()? & batch::CONTROL == 0
+        && (1..=header.length().ok()?).contains(&count)
+        && header.last_offset_delta().ok()?.checked_add(1) == Some(count);
+    is_full.then_some(first..first.checked_add(count.into())?)
 }
 
 /// Returns how many bytes of a batch the scan copies to its output. A control batch is copied
