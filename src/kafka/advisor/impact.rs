@@ -83,6 +83,8 @@ struct AffectedPartitions<'t> {
     damaged: BTreeSet<StorePath>,
     /// The partitions in which a repair writes filler batches.
     filled: BTreeSet<StorePath>,
+    /// The last loss whose partition was added to `refetched` or `lost`.
+    last_added: Option<Loss>,
 }
 
 impl<'t> AffectedPartitions<'t> {
@@ -98,6 +100,7 @@ impl<'t> AffectedPartitions<'t> {
             refetched: BTreeSet::new(),
             lost: BTreeSet::new(),
             damaged: BTreeSet::new(),
+            last_added: None,
             filled: partitions_with_filler(trial),
         }
     }
@@ -114,6 +117,16 @@ impl<'t> AffectedPartitions<'t> {
         {
             self.damaged.insert(location.file.parent());
         }
+        // Losses come in long runs from one partition, whose folder need not be named again.
+        let is_known = self.last_added.as_ref().is_some_and(|last| {
+            last.topic == loss.topic
+                && last.slot.queue_number() == loss.slot.queue_number()
+                && last.refetched == loss.refetched
+        });
+        if is_known {
+            return;
+        }
+        self.last_added = Some(loss.clone());
         let dir = repairs::partition_dir_of(loss);
         if loss.refetched {
             self.refetched.insert(dir);
