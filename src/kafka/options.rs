@@ -474,7 +474,7 @@ fn preallocated_index_size(store: &Store) -> Option<i64> {
 }
 
 /// The settings of a topic that affect its segments.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct SegmentConfig {
     pub index_interval_bytes: i64,
     pub segment_index_bytes: u64,

@@ -15,6 +15,7 @@ pub mod disk;
 pub(crate) mod failed_reads;
 pub mod find;
 pub mod in_page;
+mod memo;
 pub mod overlay;
 pub mod partial_file;
 mod read_at;
@@ -179,6 +180,8 @@ pub struct Store {
     pub(crate) directories: Rc<[(StorePath, Store)]>,
     /// The reads that have failed since the input was opened.
     pub(crate) failed_reads: failed_reads::FailedReads,
+    /// The results that simulations of this store and of its edited copies share.
+    pub(crate) memo: memo::Memo,
     /// The folders that a symbolic link in the input leads to. Their contents are listed twice.
     pub(crate) link_targets: BTreeSet<StorePath>,
     pub(crate) surroundings: Rc<surroundings::Surroundings>,
@@ -322,6 +325,7 @@ impl Store {
             unlisted: self.unlisted.clone(),
             disk: self.disk,
             failed_reads: self.failed_reads.clone(),
+            memo: self.memo.clone(),
             ..Self::default()
         }
     }
@@ -406,6 +410,7 @@ impl Store {
             disk: self.disk,
             accesses: self.accesses.rooted_at(dir),
             failed_reads: self.failed_reads.clone(),
+            memo: self.memo.clone(),
             link_targets: self.link_targets.iter().filter_map(relative).collect(),
             ..Store::new(dir.name())
         };

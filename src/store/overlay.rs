@@ -12,7 +12,7 @@
 use super::compressed_page::CompressedPage;
 use super::stripes::{ScanTask, StripeResults, VerifiedRecordRange};
 use super::written_page::{Page, RecentlyDecompressedPages};
-use super::{DiskUsage, ReadAt, ReadError, ReadWindow, Store, StorePath};
+use super::{DiskUsage, ReadAt, ReadError, ReadWindow, Store, StorePath, read_range};
 use crate::decode::num::{distance, u64_of, usize_of};
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -283,6 +283,13 @@ impl ReadAt for OverlayFile {
     }
 }
 
+/// The bytes that were written at the start of a file. Other files can share its full pages.
+pub(crate) struct WrittenPrefix {
+    pub len: u64,
+    full_pages: Vec<Option<Rc<Page>>>,
+    rest: Vec<u8>,
+}
+
 /// A store together with the changes that were made to it.
 #[derive(Clone)]
 pub struct Overlay {
@@ -293,6 +300,7 @@ pub struct Overlay {
     dirs: Vec<StorePath>,
     disk: Option<DiskUsage>,
     failed_reads: super::failed_reads::FailedReads,
+    memo: super::memo::Memo,
 }
 
 impl Overlay {
@@ -309,6 +317,7 @@ impl Overlay {
             dirs: store.dirs().cloned().collect(),
             disk: store.disk(),
             failed_reads: store.failed_reads.clone(),
+            memo: store.memo.clone(),
         }
     }
 
@@ -375,6 +384,68 @@ impl Overlay {
             Some(file) => file.write(offset, bytes),
             None => Ok(()),
         }
+    }
+
+    /// Returns the first `len` bytes of a file, all of which must have been written.
+    pub(crate) fn written_prefix(
+        &self,
+        file: FileNo,
+        len: u64,
+    ) -> Result<WrittenPrefix, ReadError> {
+        let pages = self
+            .files
+            .get(file.0)
+            .into_iter()
+            .flat_map(|file| &file.pages);
+        let full_pages = Vec::from_iter(pages.take(usize_of(len / PAGE_U64)).cloned());
+        debug_assert!(full_pages.iter().all(Option::is_some));
+        let rest_start = u64_of(full_pages.len()).saturating_mul(PAGE_U64);
+        let rest = read_range(self.reader(file), rest_start..len)?;
+        Ok(WrittenPrefix {
+            len,
+            full_pages,
+            rest,
+        })
+    }
+
+    /// Overwrites the start of a file, which must be at least as long as `prefix`.
+    pub(crate) fn write_prefix(
+        &mut self,
+        file: FileNo,
+        prefix: &WrittenPrefix,
+    ) -> Result<(), ReadError> {
+        let Some(file) = self.files.get_mut(file.0) else {
+            return Ok(());
+        };
+        debug_assert!(prefix.len <= file.size);
+        let replaced = prefix.full_pages.len().min(file.pages.len());
+        file.pages
+            .splice(..replaced, prefix.full_pages.iter().cloned());
+        file.write(
+            prefix.len.saturating_sub(u64_of(prefix.rest.len())),
+            &prefix.rest,
+        )
+    }
+
+    /// Returns true if the written pages alone show that the file at `path` is the same in both
+    /// overlays. This reads and decompresses nothing.
+    pub(crate) fn has_same_written_file(&self, other: &Self, path: &StorePath) -> bool {
+        let files = [self, other].map(|disk| disk.files.get(disk.find(path)?.0));
+        let [Some(left), Some(right)] = files else {
+            return false;
+        };
+        let written_bytes = u64_of(left.pages.len()).saturating_mul(PAGE_U64);
+        left.size == right.size
+            && left.pages.len() == right.pages.len()
+            && left.base_end.max(right.base_end) <= written_bytes
+            && left
+                .pages
+                .iter()
+                .zip(&right.pages)
+                .all(|pages| match pages {
+                    (Some(left), Some(right)) => left.is_known_to_equal(right),
+                    _ => false,
+                })
     }
 
     /// Replaces the entire content of a file. `bytes` can generate its data on demand, so content
@@ -534,6 +605,7 @@ impl Overlay {
         let mut store = Store::new(&self.name);
         store.set_disk_usage(self.disk);
         store.failed_reads = self.failed_reads.clone();
+        store.memo = self.memo.clone();
         for dir in &self.dirs {
             store.insert_dir(dir.clone());
         }

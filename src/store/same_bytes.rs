@@ -18,6 +18,12 @@ pub(crate) fn share_bytes(
     Rc::ptr_eq(origin_of(left, range), origin_of(right, range))
 }
 
+/// Returns true if both files are the same input file, or edited copies of it.
+pub(crate) fn have_same_origin(left: &Rc<dyn ReadAt>, right: &Rc<dyn ReadAt>) -> bool {
+    // No edit touches an empty range.
+    share_bytes(left, right, &(0..0))
+}
+
 fn origin_of<'f>(mut file: &'f Rc<dyn ReadAt>, range: &Range<u64>) -> &'f Rc<dyn ReadAt> {
     while let Some(base) = file.base_file_if_unedited(range) {
         file = base;

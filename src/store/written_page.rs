@@ -23,6 +23,12 @@ impl Page {
         &mut self.bytes
     }
 
+    /// Returns true if the pages are equal, and that can be seen without decompressing them.
+    pub fn is_known_to_equal(&self, other: &Self) -> bool {
+        let are_plain = self.packed.is_none() && other.packed.is_none();
+        std::ptr::eq(self, other) || (are_plain && self.bytes == other.bytes)
+    }
+
     /// Returns the bytes for reading.
     pub fn bytes(&self) -> Cow<'_, [u8]> {
         match &self.packed {

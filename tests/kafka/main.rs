@@ -17,4 +17,5 @@ mod plans;
 mod records;
 mod retention;
 mod server_log;
+mod shortcuts;
 mod views;

@@ -83,6 +83,9 @@ fn have_same_extent((left, right): (&ServedPartition, &ServedPartition)) -> bool
 }
 
 fn is_same_file(left: &Overlay, right: &Overlay, path: &StorePath) -> Result<bool, ReadError> {
+    if left.has_same_written_file(right, path) {
+        return Ok(true);
+    }
     let files = [left, right].map(|disk| Some(disk.shared(disk.find(path)?)));
     match files {
         [Some(left), Some(right)] => have_same_prefix(&left, &right, left.size().max(right.size())),

@@ -14,7 +14,7 @@ use crate::kafka::format::index::{ABORTED_TXN, AbortedTxn, OFFSET_ENTRY, TIME_EN
 use crate::kafka::release::OffsetIndexMode;
 use crate::kafka::rules;
 use crate::recovery::Location;
-use crate::store::overlay::{FileNo, Overlay};
+use crate::store::overlay::{FileNo, Overlay, WrittenPrefix};
 use crate::store::{ReadError, StorePath};
 use std::cmp::Ordering;
 
@@ -54,6 +54,20 @@ pub(crate) struct MappedIndex {
     pub entry_count: u64,
     max_entries: u64,
     pub last_entry: MappedIndexEntry,
+}
+
+/// The entries of a rebuilt index, which another rebuild can start from.
+pub(super) struct SavedEntries {
+    bytes: WrittenPrefix,
+    count: u64,
+    last: MappedIndexEntry,
+}
+
+impl SavedEntries {
+    /// Returns the size of the entries in bytes.
+    pub fn size(&self) -> u64 {
+        self.bytes.len
+    }
 }
 
 impl MappedIndex {
@@ -268,6 +282,27 @@ impl MappedIndex {
         self.set_entry_count(disk, 0)?;
         let max = self.max_size;
         self.resize(disk, max)
+    }
+
+    /// Returns the entries that have been appended since [`Self::reset`].
+    pub(super) fn save_entries(&self, disk: &Overlay) -> Result<SavedEntries, ReadError> {
+        let len = self.entry_count.saturating_mul(self.kind.entry_size());
+        Ok(SavedEntries {
+            bytes: disk.written_prefix(self.file, len)?,
+            count: self.entry_count,
+            last: self.last_entry,
+        })
+    }
+
+    /// Fills an index that has just been reset with the entries of an index of the same size.
+    pub(super) fn restore_entries(
+        &mut self,
+        disk: &mut Overlay,
+        saved: &SavedEntries,
+    ) -> Result<(), ReadError> {
+        self.entry_count = saved.count;
+        self.last_entry = saved.last;
+        disk.write_prefix(self.file, &saved.bytes)
     }
 
     fn offset_of(&self, entry: MappedIndexEntry) -> i64 {

@@ -22,7 +22,7 @@ use crate::store::StorePath;
 use std::collections::{BTreeMap, VecDeque};
 
 /// The number of recent batches that are kept per producer to detect duplicates.
-const BATCHES_KEPT: usize = 5;
+pub(super) const BATCHES_KEPT: usize = 5;
 const NO_EPOCH: i16 = -1;
 const NO_OFFSET: i64 = -1;
 

@@ -2,6 +2,7 @@
 //! splitting.
 
 pub(crate) mod look_up;
+mod resume;
 
 use super::batches::{BatchReader, LocatedBatchHeader};
 use super::epochs::LeaderEpochs;
@@ -72,7 +73,7 @@ struct IndexEntryCounts {
 }
 
 /// Totals for consecutive valid batches, which are reported together as one recovery step.
-#[derive(Default)]
+#[derive(Clone, Copy, Default)]
 struct ValidBatchTotals {
     start_position: u64,
     batch_count: u64,
@@ -80,6 +81,16 @@ struct ValidBatchTotals {
     record_count: Option<u64>,
     first_offset: Option<i64>,
     last_offset: i64,
+}
+
+/// How far the recovery of a segment has got.
+#[derive(Clone, Copy, Default)]
+struct RecoveryCursor {
+    /// The position after the last valid batch.
+    valid_bytes: u64,
+    last_indexed_position: u64,
+    /// The valid batches that no step has reported yet.
+    totals: ValidBatchTotals,
 }
 
 /// Consecutive valid batches are reported as one recovery step each time they add up to this many
@@ -179,20 +190,20 @@ impl LogSegment {
         epochs: Option<&mut LeaderEpochs>,
     ) -> StartupResult<u64> {
         let counts_before = self.reset_indexes(broker)?;
-        let mut valid_bytes = 0;
-        match self.validate_and_index_batches(broker, producers, epochs, &mut valid_bytes) {
+        let mut cursor = RecoveryCursor::default();
+        match self.validate_and_index_batches(broker, producers, epochs, &mut cursor) {
             Ok(()) => {}
             Err(BrokerException::Corrupt(failure)) if broker.is_rule_enabled(failure.rule) => {
                 broker.record_failure(failure);
             }
             // The caller has disabled the check that detects this corruption, so the simulation
             // treats all bytes of the segment as valid.
-            Err(BrokerException::Corrupt(_)) => valid_bytes = self.size,
+            Err(BrokerException::Corrupt(_)) => cursor.valid_bytes = self.size,
             Err(exception) => return Err(exception),
         }
-        let truncated_bytes = self.size.saturating_sub(valid_bytes);
+        let truncated_bytes = self.size.saturating_sub(cursor.valid_bytes);
         if broker.rule_applies(&rules::SEGMENT_CUT, truncated_bytes > 0) {
-            self.truncate_file(broker, valid_bytes)?;
+            self.truncate_file(broker, cursor.valid_bytes)?;
         }
         self.finish_rebuilt_indexes(broker)?;
         self.record_rebuilt_indexes(broker, counts_before)?;
@@ -236,27 +247,35 @@ impl LogSegment {
     }
 
     /// Validates the batches in order, and rebuilds the indexes, epochs and producer state from
-    /// them. `valid_bytes` ends up at the position after the last valid batch, also on an error.
+    /// them. `cursor` ends up after the last valid batch, also on an error.
     fn validate_and_index_batches(
         &mut self,
         broker: &mut StartupContext<'_>,
         producers: &mut ProducerState,
         mut epochs: Option<&mut LeaderEpochs>,
-        valid_bytes: &mut u64,
+        cursor: &mut RecoveryCursor,
     ) -> StartupResult {
+        let read_mode = broker.policy.read_mode;
+        self.validated_prefix = (!read_mode.is_legacy()).then_some(ValidatedPrefix::EMPTY);
+        let mut history = self.resume_recovery(broker, producers, epochs.as_deref_mut(), cursor)?;
         let path = self.path();
         let file = broker.disk.shared(self.log);
-        let mut batches = BatchReader::new(&*file, &path, 0, self.size)
-            .with_parallel_crc_verification(&*file, 0..file.size())
+        let mut batches = BatchReader::new(&*file, &path, cursor.valid_bytes, self.size)
+            .with_parallel_crc_verification(&*file, cursor.valid_bytes..file.size())
             .with_max_message_size(self.config.largest_message)
-            .with_read_mode(broker.policy.read_mode);
-        self.validated_prefix = (!batches.is_legacy()).then_some(ValidatedPrefix::EMPTY);
-        let mut last_indexed_position = 0;
-        let mut totals = ValidBatchTotals::default();
+            .with_read_mode(read_mode);
         // An error that breaks the loop is reported after the step for the valid batches before it.
         // The errors that return directly are never corruption, and end the loading of this log.
         let result = loop {
-            let (batch, last_offset) = match self.next_valid_batch(broker, &mut batches, &path) {
+            let next = self.next_valid_batch(broker, &mut batches, &path);
+            let finished_history = history.take_if(|history| match &next {
+                Ok(Some((batch, last_offset))) => !history.try_add_batch(batch, *last_offset),
+                Ok(None) | Err(_) => true,
+            });
+            if let Some(history) = finished_history {
+                self.save_prefix(broker, cursor, history)?;
+            }
+            let (batch, last_offset) = match next {
                 Ok(Some(valid_batch)) => valid_batch,
                 Ok(None) => break Ok(()),
                 Err(exception) => break Err(exception),
@@ -264,17 +283,17 @@ impl LogSegment {
             if broker.policy.has_time_index() {
                 self.update_max_timestamp(broker, batch.max_timestamp(&path)?, last_offset)?;
             }
-            let unindexed_bytes = long_of(batch.position.saturating_sub(last_indexed_position));
-            let is_entry_due = unindexed_bytes > self.config.index_interval_bytes;
+            let unindexed_bytes = batch.position.saturating_sub(cursor.last_indexed_position);
+            let is_entry_due = long_of(unindexed_bytes) > self.config.index_interval_bytes;
             if broker.rule_applies(&rules::INDEX_REBUILT, is_entry_due) {
                 if let Err(exception) = self.index_batch(broker, &mut batches, &batch, last_offset)
                 {
                     break Err(exception);
                 }
-                last_indexed_position = batch.position;
+                cursor.last_indexed_position = batch.position;
             }
-            *valid_bytes = batch.end();
-            totals.add_batch(&batch, last_offset);
+            cursor.valid_bytes = batch.end();
+            cursor.totals.add_batch(&batch, last_offset);
             // Only v2 batches have a leader epoch and a producer.
             if batch.is_v2() {
                 if let Some(epochs) = &mut epochs {
@@ -286,11 +305,15 @@ impl LogSegment {
                     break Err(exception);
                 }
             }
-            if valid_bytes.saturating_sub(totals.start_position) >= STEP_BYTES {
-                self.record_valid_batches_step(broker, &mut totals, *valid_bytes);
+            if batch.end().saturating_sub(cursor.totals.start_position) >= STEP_BYTES {
+                if let Some(history) = &mut history {
+                    history.add_step(cursor);
+                }
+                self.record_valid_batches_step(broker, &cursor.totals, cursor.valid_bytes);
+                cursor.totals = ValidBatchTotals::starting_at(cursor.valid_bytes);
             }
         };
-        self.record_valid_batches_step(broker, &mut totals, *valid_bytes);
+        self.record_valid_batches_step(broker, &cursor.totals, cursor.valid_bytes);
         result
     }
 
@@ -390,45 +413,39 @@ impl LogSegment {
         Ok(())
     }
 
-    /// Records one step for the batches that were validated since the last step, and resets
-    /// `totals` to begin at the position `end`. Also extends the validated prefix to `end`, and
-    /// reports the progress.
+    /// Records one step for the batches that were validated since the last step, up to the
+    /// position `end`. Also extends the validated prefix to `end`, and reports the progress.
     fn record_valid_batches_step(
         &mut self,
         broker: &mut StartupContext<'_>,
-        totals: &mut ValidBatchTotals,
+        totals: &ValidBatchTotals,
         end: u64,
     ) {
-        let next_totals = ValidBatchTotals {
-            start_position: end,
-            ..ValidBatchTotals::default()
-        };
-        let finished = std::mem::replace(totals, next_totals);
-        if finished.batch_count == 0 {
+        if totals.batch_count == 0 {
             return;
         }
         if let Some(prefix) = &mut self.validated_prefix {
             prefix.end = end;
-            prefix.records = add_record_counts(prefix.records, finished.record_count);
+            prefix.records = add_record_counts(prefix.records, totals.record_count);
         }
         let mut changes = Vec::new();
         if let Some(segment_start) = broker.diagram.segment_start_position(&self.path) {
             changes.push(Change::Verified {
-                from: segment_start.saturating_add(long_of(finished.start_position)),
+                from: segment_start.saturating_add(long_of(totals.start_position)),
                 to: segment_start.saturating_add(long_of(end)),
                 // If the records cannot be counted, each batch counts as one.
-                messages: finished.record_count.unwrap_or(finished.batch_count),
+                messages: totals.record_count.unwrap_or(totals.batch_count),
             });
         }
-        let bytes = end.saturating_sub(finished.start_position);
+        let bytes = end.saturating_sub(totals.start_position);
         let facts = facts! {
             path = &self.path,
             bytes = bytes,
-            batches = finished.batch_count,
-            first = finished.first_offset.unwrap_or(self.base_offset),
-            last = finished.last_offset,
+            batches = totals.batch_count,
+            first = totals.first_offset.unwrap_or(self.base_offset),
+            last = totals.last_offset,
         };
-        let location = Location::before(&self.path, finished.start_position, bytes);
+        let location = Location::before(&self.path, totals.start_position, bytes);
         broker.record_step(&rules::BATCHES_GOOD, Some(location), facts, changes);
         broker.report_bytes_read(bytes);
     }
@@ -508,21 +525,20 @@ impl LogSegment {
         batches: &mut BatchReader<'_>,
         batch: &LocatedBatchHeader,
     ) -> StartupResult {
-        let path = self.path();
         let producer_id = batch.header.producer_id().unwrap_or(NO_PRODUCER_ID);
         if producer_id > NO_PRODUCER_ID {
             let mut append_info =
                 producers.prepare_update(producer_id, broker.policy.producer_quirks);
-            let completed_txn = append_info.append(broker, batches, batch, &path)?;
+            let completed_txn = append_info.append(broker, batches, batch, &self.path)?;
             producers.update(broker, append_info);
             if let Some(txn) = completed_txn {
                 if broker.rule_applies(&rules::TXN_INDEX_REBUILT, txn.aborts) {
                     self.index_aborted_txn(broker, producers, &txn, batch)?;
                 }
-                producers.complete_transaction(&txn, &path)?;
+                producers.complete_transaction(&txn, &self.path)?;
             }
         }
-        producers.end_offset = batch.last_offset(&path)?.wrapping_add(1);
+        producers.end_offset = batch.last_offset(&self.path)?.wrapping_add(1);
         Ok(())
     }
 
@@ -772,6 +788,13 @@ impl LogSegment {
 }
 
 impl ValidBatchTotals {
+    fn starting_at(start_position: u64) -> Self {
+        Self {
+            start_position,
+            ..Self::default()
+        }
+    }
+
     fn add_batch(&mut self, batch: &LocatedBatchHeader, last_offset: i64) {
         let records = super::batches::record_count(batch);
         self.record_count = if self.batch_count == 0 {
