@@ -176,3 +176,23 @@ fn batch(codec: i16, records: i32, packed: &[u8]) -> Vec<u8> {
     batch.extend(body);
     batch
 }
+
+#[test]
+fn legacy_wrappers_that_expand_very_much_exhaust_the_budget() {
+    // The message has format v1, the codec gzip, a timestamp and no key.
+    let mut body = [&[1, 1][..], &[0; 8], &[0xff; 4]].concat();
+    let zeros = vec![0; 5 << 20];
+    let mut value = vec![0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 0];
+    value.extend(miniz_oxide::deflate::compress_to_vec(&zeros, 6));
+    value.extend(crc32fast::hash(&zeros).to_le_bytes());
+    value.extend((zeros.len() as u32).to_le_bytes());
+    body.extend((value.len() as u32).to_be_bytes());
+    body.extend(value);
+    let fields = [body.len() as u32 + 4, crc32fast::hash(&body)].map(u32::to_be_bytes);
+    let at = |offset: i64| [&offset.to_be_bytes(), fields.as_flattened(), &body].concat();
+    let store = store_of(Rc::new(Vec::from_iter((0..200).flat_map(at))));
+    let asked = case("2.8.2", "torn-tail").recovery_options();
+    let started = support::recover(&store, &asked);
+    let counted = storescope::brokers::losses(&store, &started, &asked, &mut drop, &mut |_| {});
+    assert!(counted.is_err(), "{counted:?}");
+}

@@ -266,6 +266,17 @@ pub fn records(
     mode: WrapperDecodingMode,
     max_size: i32,
 ) -> DecodedRecords {
+    records_metered(message, offset, mode, max_size, &mut 0)
+}
+
+/// Like [`records`]. For a wrapper, sets `decompressed` to the size of the decompressed data.
+pub(crate) fn records_metered(
+    message: LegacyMessage<'_>,
+    offset: i64,
+    mode: WrapperDecodingMode,
+    max_size: i32,
+    decompressed: &mut u64,
+) -> DecodedRecords {
     let message = message.with_wrapper_mode(mode);
     let Some(codec) = message.codec() else {
         return DecodedRecords::from_error(UNKNOWN_CODEC);
@@ -279,10 +290,11 @@ pub fn records(
             None => DecodedRecords::from_error(FIELD_PAST_END),
         };
     }
-    let inner = match decompress_inner_messages(message, offset, codec, mode, max_size) {
-        Ok(inner) => inner,
-        Err(error) => return DecodedRecords::from_error(error),
-    };
+    let inner =
+        match decompress_inner_messages(message, offset, codec, mode, max_size, decompressed) {
+            Ok(inner) => inner,
+            Err(error) => return DecodedRecords::from_error(error),
+        };
     let mut decoded = inner_messages_to_records(message, &inner.messages, mode);
     decoded.fault = decoded.fault.or(inner.fault);
     decoded
@@ -295,12 +307,23 @@ pub fn messages(
     offset: i64,
     mode: WrapperDecodingMode,
 ) -> Result<Vec<(i64, bool)>, RecordError> {
+    messages_metered(message, offset, mode, &mut 0)
+}
+
+/// Like [`messages`]. For a wrapper, sets `decompressed` to the size of the decompressed data.
+pub(crate) fn messages_metered(
+    message: LegacyMessage<'_>,
+    offset: i64,
+    mode: WrapperDecodingMode,
+    decompressed: &mut u64,
+) -> Result<Vec<(i64, bool)>, RecordError> {
     let message = message.with_wrapper_mode(mode);
     match message.codec() {
         None => Err(UNKNOWN_CODEC),
         Some(Codec::None) => Ok(vec![(offset, message.is_decodable())]),
         Some(codec) => {
-            let decoded = decompress_inner_messages(message, offset, codec, mode, i32::MAX)?;
+            let decoded =
+                decompress_inner_messages(message, offset, codec, mode, i32::MAX, decompressed)?;
             if let Some(fault) = decoded.fault {
                 return Err(fault);
             }
@@ -324,7 +347,7 @@ pub fn first_offset(
     if codec == Codec::None {
         return Ok(offset);
     }
-    let inner = decompress_inner_messages(message, offset, codec, mode, i32::MAX)?;
+    let inner = decompress_inner_messages(message, offset, codec, mode, i32::MAX, &mut 0)?;
     let Some((first_offset, first_message)) = inner.messages.first() else {
         return Err(inner
             .fault
@@ -376,6 +399,7 @@ fn decompress_inner_messages(
     codec: Codec,
     mode: WrapperDecodingMode,
     max_size: i32,
+    decompressed: &mut u64,
 ) -> Result<InnerMessages, RecordError> {
     let magic = wrapper.magic().unwrap_or(0);
     let checks = CodecChecks {
@@ -385,6 +409,7 @@ fn decompress_inner_messages(
         ..CodecChecks::NEWEST
     };
     let stream = decompress_stream(codec, compressed_value(wrapper, codec, mode)?, checks);
+    *decompressed = num::u64_of(stream.bytes.len());
     let inner_mode = mode.for_inner_messages(magic);
     let stream_error = stream
         .fault

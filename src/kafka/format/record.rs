@@ -66,6 +66,9 @@ impl RecordError {
     }
 }
 
+/// The size up to which a batch may be decompressed for validation without a budget.
+pub(crate) const MAX_EXPANSION_BYTES: u64 = 4 << 20;
+
 /// The maximum number of records that are decoded from one batch.
 pub const MAX_RECORDS: usize = 1_000_000;
 
@@ -89,7 +92,16 @@ impl DecodedRecords {
 /// Decodes a batch as `DefaultRecordBatch.iterator` does. After an error, a compressed batch yields
 /// no records, and an uncompressed batch yields the records before the error.
 pub fn records(batch: &[u8], zstd: ZstdTrailingBytesHandling) -> DecodedRecords {
-    let read = decode_records_until_error(batch, zstd);
+    records_metered(batch, zstd, &mut 0)
+}
+
+/// Like [`records`], and sets `decompressed` as [`decode_records_until_error_metered`] does.
+pub(crate) fn records_metered(
+    batch: &[u8],
+    zstd: ZstdTrailingBytesHandling,
+    decompressed: &mut u64,
+) -> DecodedRecords {
+    let read = decode_records_until_error_metered(batch, zstd, decompressed);
     let attributes = BatchHeader::new(batch).attributes().unwrap_or(0);
     match read.fault {
         Some(fault) if attributes & batch::CODEC_MASK != 0 => DecodedRecords::from_error(fault),
@@ -100,6 +112,16 @@ pub fn records(batch: &[u8], zstd: ZstdTrailingBytesHandling) -> DecodedRecords 
 /// Decodes a batch as `DefaultRecordBatch.streamingIterator` does for clients. An error yields the
 /// records before it.
 pub fn decode_records_until_error(batch: &[u8], zstd: ZstdTrailingBytesHandling) -> DecodedRecords {
+    decode_records_until_error_metered(batch, zstd, &mut 0)
+}
+
+/// Like [`decode_records_until_error`]. If the batch is decompressed, sets `decompressed` to the
+/// size of the output, even if the records are invalid. For zstd this is an upper bound.
+pub(crate) fn decode_records_until_error_metered(
+    batch: &[u8],
+    zstd: ZstdTrailingBytesHandling,
+    decompressed: &mut u64,
+) -> DecodedRecords {
     let header = BatchHeader::new(batch);
     let (Ok(count), Ok(attributes)) = (header.count(), header.attributes()) else {
         return DecodedRecords::from_error(RecordError::Throws(
@@ -114,6 +136,9 @@ pub fn decode_records_until_error(batch: &[u8], zstd: ZstdTrailingBytesHandling)
         return DecodedRecords::from_error(RecordError::Throws("unknown compression type"));
     };
     with_reader(&header, codec, payload, zstd, |reader| {
+        if reader.is_compressed {
+            *decompressed = num::u64_of(reader.bytes.len()).max(zstd_expansion(batch));
+        }
         reader.read_records(count)
     })
 }
@@ -122,7 +147,6 @@ pub fn decode_records_until_error(batch: &[u8], zstd: ZstdTrailingBytesHandling)
 /// no record. It returns false for a batch that may expand very much, which is left to a reader
 /// with a budget for decompression.
 pub(crate) fn has_record_for_every_offset(batch: &[u8]) -> bool {
-    const MAX_EXPANSION_BYTES: u64 = 4 << 20;
     let header = BatchHeader::new(batch);
     let Some(count) = count_if_one_per_offset(&header) else {
         return false;
@@ -175,21 +199,6 @@ fn with_reader<T>(
         decompression_error: decompressed.fault,
         ..RecordReader::new(header, &decompressed.bytes)
     })
-}
-
-/// Returns how many bytes decompressing a batch produces, even if its records are invalid. For zstd
-/// this is an upper bound; any other stream is decompressed to measure it.
-pub(crate) fn decompressed_size(batch: &[u8]) -> u64 {
-    let attributes = BatchHeader::new(batch).attributes().unwrap_or(0);
-    match Codec::from_id(i64::from(attributes & batch::CODEC_MASK)) {
-        None | Some(Codec::None) => 0,
-        Some(Codec::Zstd) => zstd_expansion(batch),
-        Some(codec) => {
-            let payload = batch.get(batch::HEADER..).unwrap_or(&[]);
-            let output = decompress_stream(codec, payload, CodecChecks::NEWEST);
-            num::u64_of(output.bytes.len())
-        }
-    }
 }
 
 /// Returns how many bytes decompressing a zstd batch can produce at most, or 0 for any other batch.

@@ -356,7 +356,7 @@ impl<'f> BatchReader<'f> {
 
     /// Decodes the records of a batch, decompressing them if necessary.
     pub fn records(&mut self, batch: &LocatedBatchHeader) -> StartupResult<DecodedRecords> {
-        self.decode_with(batch, record::records)
+        self.decode_with(batch, record::records_metered)
     }
 
     /// Returns true if a worker thread has already decoded `batch` and found one record for each of
@@ -387,7 +387,7 @@ impl<'f> BatchReader<'f> {
         &mut self,
         batch: &LocatedBatchHeader,
     ) -> StartupResult<DecodedRecords> {
-        self.decode_with(batch, record::decode_records_until_error)
+        self.decode_with(batch, record::decode_records_until_error_metered)
     }
 
     /// Like [`Self::records`], for a caller that makes a reader for each batch. `used` carries the
@@ -408,7 +408,7 @@ impl<'f> BatchReader<'f> {
     fn decode_with(
         &mut self,
         batch: &LocatedBatchHeader,
-        decode_v2: fn(&[u8], ZstdTrailingBytesHandling) -> DecodedRecords,
+        decode_v2: fn(&[u8], ZstdTrailingBytesHandling, &mut u64) -> DecodedRecords,
     ) -> StartupResult<DecodedRecords> {
         if self.decoded_bytes > self.max_decoded_bytes() {
             return Ok(DecodedRecords::from_error(RecordError::TooLarge));
@@ -422,18 +422,20 @@ impl<'f> BatchReader<'f> {
             _ => ZstdTrailingBytesHandling::ToTheEnd,
         };
         let bytes = self.bytes(batch)?;
+        let mut decompressed = 0;
         let decoded = if batch.is_v2() {
-            decode_v2(bytes, zstd_handling)
+            decode_v2(bytes, zstd_handling, &mut decompressed)
         } else {
             const NO_SIZE_LIMIT: i32 = i32::MAX;
-            legacy::records(
+            legacy::records_metered(
                 legacy_message(bytes),
                 batch.offset,
                 wrapper_mode,
                 NO_SIZE_LIMIT,
+                &mut decompressed,
             )
         };
-        let cost = decoding_cost(batch, bytes, &decoded);
+        let cost = decoding_cost(&decoded, decompressed);
         self.decoded_bytes = self.decoded_bytes.saturating_add(cost);
         Ok(decoded)
     }
@@ -459,15 +461,22 @@ impl<'f> BatchReader<'f> {
     }
 
     /// Returns the offset of each message in a legacy message or wrapper, and whether a client
-    /// accepts it.
+    /// accepts it. Very large wrappers count against the budget for decompression.
     pub fn messages(&mut self, batch: &LocatedBatchHeader) -> StartupResult<Vec<(i64, bool)>> {
         let offset = batch.offset;
         let path = self.path;
         let at = batch.position;
+        if self.decoded_bytes > self.max_decoded_bytes() {
+            return Err(exception_for_record_error(RecordError::TooLarge, path, at));
+        }
         let inner = self.wrapper_mode();
-        let bytes = self.bytes(batch)?;
-        legacy::messages(legacy_message(bytes), offset, inner)
-            .map_err(|fault| exception_for_record_error(fault, path, at))
+        let message = legacy_message(self.bytes(batch)?);
+        let mut decompressed = 0;
+        let messages = legacy::messages_metered(message, offset, inner, &mut decompressed);
+        if decompressed > record::MAX_EXPANSION_BYTES {
+            self.decoded_bytes = self.decoded_bytes.saturating_add(decompressed);
+        }
+        messages.map_err(|fault| exception_for_record_error(fault, path, at))
     }
 
     /// Reproduces `RecordBatch.baseOffset`. A legacy wrapper has to be decompressed to find it.
@@ -539,12 +548,12 @@ fn payload_bytes(records: &[Record]) -> u64 {
         .fold(0, u64::saturating_add)
 }
 
-/// Returns the number of bytes that decoding `batch` counts against the reader's budget.
-fn decoding_cost(batch: &LocatedBatchHeader, bytes: &[u8], decoded: &DecodedRecords) -> u64 {
+/// Returns the number of bytes that decoding a batch counts against the reader's budget.
+fn decoding_cost(decoded: &DecodedRecords, decompressed: u64) -> u64 {
     let payload = payload_bytes(&decoded.records);
     // A batch that fails may yield no records, but decompressing it was work too.
-    if batch.is_v2() && decoded.fault.is_some() {
-        return payload.saturating_add(record::decompressed_size(bytes));
+    if decoded.fault.is_some() {
+        return payload.saturating_add(decompressed);
     }
     payload
 }
