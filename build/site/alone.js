@@ -8,7 +8,7 @@ self.unfold = async () => {
   const packed = inside.map(({ dataset, textContent }) => ({ ...dataset, bytes: textContent }));
   const parts = await unpack(packed);
 
-  const reader = packed.filter(({ part }) => part.startsWith("reader"));
+  const reader = packed.filter(({ part }) => /^(reader|(en|zh)\.json)/.test(part));
   const first = `self.unfold = () => (${unpack})(${JSON.stringify(reader)});\n`;
   const worker = await fetch(parts["worker.js"]);
   parts["worker.js"] = URL.createObjectURL(new Blob([first, await worker.blob()], { type: "text/javascript" }));

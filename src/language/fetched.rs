@@ -1,9 +1,9 @@
 //! The texts that the page loads on demand: the English ones that the page's start screen does not
 //! need, and all Chinese ones.
 //!
-//! The page fetches them so that a first visit does not wait for them, and fetches Chinese only if
-//! the user selects it. Native programs have them compiled in. A third-party broker implementation
-//! adds its own texts with [`load_json`], as the page does.
+//! The page fetches them so that a first visit does not wait for them, and its workers fetch the
+//! same files when they start. Native programs have them compiled in. A third-party broker
+//! implementation adds its own texts with [`load_json`], as the page does.
 
 use super::{CHINESE, Language, MORE_ENGLISH, TextTable};
 use std::collections::BTreeMap;

@@ -24,7 +24,7 @@ use js_sys::Array;
 use read_ahead::ReadAhead;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
-use storescope::language::fetched;
+use storescope::language::{Language, fetched};
 use storescope::protocol::{BUILD, Request, Response};
 use storescope::store::{MemoryFileWithMtime, ReadAt, Store, StorePath};
 use storescope::worker::{RequestHandler, WorkerHost};
@@ -38,9 +38,26 @@ fn main() {
     if let Ok(scope) = js_sys::global().dyn_into::<DedicatedWorkerGlobalScope>()
         && scope.name() != worker_pool::POOL_WORKER_NAME
     {
-        fetched::enable_compiled_in(); // reports need every language
-        serve_requests(scope);
+        match load_texts(&scope) {
+            Ok(()) => serve_requests(scope),
+            Err(why) => post_response(
+                &scope,
+                &Response::Died { why },
+                WorkerMessageAttachments::default(),
+            ),
+        }
     }
+}
+
+/// Loads the texts that `static/worker.js` has fetched.
+fn load_texts(scope: &DedicatedWorkerGlobalScope) -> Result<(), String> {
+    let texts = js::get_property(scope, "texts").unwrap_or_default();
+    Language::ALL.into_iter().try_for_each(|language| {
+        let tag = language.tag();
+        wire::string_property(&texts, tag)
+            .and_then(|json| fetched::load_json(language, &json))
+            .map_err(|why| format!("cannot load the texts for {tag}: {why}"))
+    })
 }
 
 /// Installs the handler that answers the page's requests, and tells the page that this worker is

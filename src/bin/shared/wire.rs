@@ -53,13 +53,16 @@ extern "C" {
     fn encode(this: &TextEncoder, text: &JsValue) -> Uint8Array;
 }
 
+/// Copies a property that holds a long string.
+pub fn string_property(object: &JsValue, key: &str) -> Result<String, String> {
+    let text = get_property(object, key).filter(JsValue::is_string);
+    let text = text.ok_or_else(|| format!("malformed {key}"))?;
+    String::from_utf8(TextEncoder::new().encode(&text).to_vec()).map_err(|error| error.to_string())
+}
+
 /// Parses the JSON message of a received object.
 pub fn decode_message<M: DeserializeOwned>(data: &JsValue) -> Result<M, String> {
-    let message = get_property(data, MESSAGE).filter(JsValue::is_string);
-    let message = TextEncoder::new()
-        .encode(&message.ok_or("malformed message")?)
-        .to_vec();
-    let message = String::from_utf8(message).map_err(|error| error.to_string())?;
+    let message = string_property(data, MESSAGE)?;
     grow_heap(message.len().saturating_mul(64).min(16 << 20));
     serde_json::from_str(&message).map_err(|error| error.to_string())
 }
