@@ -2,6 +2,7 @@
 //! conversions, dates and Java's text handling.
 
 pub mod calendar;
+mod charset;
 mod compat;
 pub mod crc;
 #[cfg(target_arch = "wasm32")]

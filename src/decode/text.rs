@@ -4,6 +4,7 @@
 //! Files that a broker reads itself are not decoded here, because the broker does not accept these
 //! forms.
 
+use super::charset;
 use encoding_rs::{Encoding, GB18030, UTF_8};
 use std::borrow::Cow;
 
@@ -28,7 +29,7 @@ fn encoding_of(head: &[u8]) -> (&'static Encoding, usize) {
 
 fn decode_as(encoding: &'static Encoding, bytes: &[u8]) -> String {
     if encoding != UTF_8 {
-        return encoding.decode_without_bom_handling(bytes).0.into_owned();
+        return charset::decode_lossy(encoding, bytes);
     }
     if let Ok(text) = str::from_utf8(bytes) {
         return text.to_owned();
@@ -41,7 +42,7 @@ fn decode_as(encoding: &'static Encoding, bytes: &[u8]) -> String {
 
 fn utf8_or_gbk(bytes: &[u8]) -> Option<Cow<'_, str>> {
     let utf8 = str::from_utf8(bytes).ok().map(Cow::from);
-    utf8.or_else(|| GB18030.decode_without_bom_handling_and_without_replacement(bytes))
+    utf8.or_else(|| charset::decode_strict(GB18030, bytes).map(Cow::from))
 }
 
 /// Decodes a path in an archive. Bytes of an unknown encoding become `%xx`, so that different names
