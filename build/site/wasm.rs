@@ -4,11 +4,11 @@
 //! to install. wasm-opt is not used: the newest version saves less than 1% of the download, and the
 //! versions in Linux distributions cannot read what rustc writes.
 
-use super::Profile;
+use super::{Profile, compact::compact};
 use crate::Result;
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::{env, thread};
+use std::{env, fs, thread};
 use wasm_bindgen_cli_support::Bindgen;
 
 pub const TARGET: &str = "wasm32-unknown-unknown";
@@ -69,14 +69,18 @@ pub fn generate_bindings(modules: &[PathBuf], site: &Path, profile: Profile) -> 
 }
 
 fn generate_module_bindings(module: &Path, site: &Path, profile: Profile) -> Result<()> {
-    // A debug build keeps the function names for the stack trace of a panic.
-    let strip = profile != Profile::Debug;
-    Bindgen::new()
+    let mut bindgen = Bindgen::new();
+    bindgen
         .input_path(module)
         .web(true)?
         .typescript(false)
-        .remove_name_section(strip)
-        .remove_producers_section(strip)
+        // A debug build needs the function names for stack traces, and `compact` sorts by them.
+        .remove_name_section(profile == Profile::Quick)
+        .remove_producers_section(true)
         .generate(site)?;
+    if profile == Profile::Release {
+        let file = site.join(format!("{}_bg.wasm", bindgen.stem()?));
+        fs::write(&file, compact(&fs::read(&file)?)?)?;
+    }
     Ok(())
 }
