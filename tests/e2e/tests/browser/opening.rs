@@ -355,3 +355,24 @@ fn settings_come_from_broker_conf_and_from_the_panel() -> Result<()> {
     );
     Ok(())
 }
+
+/// The page decodes these encodings with the browser's decoder, which no native test reaches.
+#[test]
+fn a_lesson_can_be_in_gbk_or_utf_16() -> Result<()> {
+    let parts = include_str!("released_lesson.toml").split_once("What one bit can cost");
+    let (before, after) = parts.ok_or("the lesson has another title")?;
+    let gbk = [before.as_bytes(), b"\xd6\xf7", after.as_bytes()].concat();
+    let text = format!("\u{feff}{before}主{after}");
+    let utf16 = text.encode_utf16().flat_map(u16::to_le_bytes).collect();
+    for lesson in [gbk, utf16] {
+        let store = TempDir::new("encoded", |folder| {
+            store_of("rmq-04-old-body").write_to(folder)
+        })?;
+        write(&store, "lesson.toml", &lesson)?;
+        let browser = open_page()?;
+        browser.drop_store(&store.0)?;
+        browser.wait_for("the question", |browser| browser.exists("#lesson .choice"))?;
+        assert!(browser.text("#lesson")?.contains('主'));
+    }
+    Ok(())
+}
