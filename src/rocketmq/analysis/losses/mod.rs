@@ -16,6 +16,7 @@
 //! | `recovered_log` | reads the recovered log |
 //! | `identity` | recognises the stored forms of one message |
 //! | `kinds` | decides whether a lost record is a user message |
+//! | `misplaced_records` | finds intact records that store a wrong queue or queue offset |
 
 mod corrupt_ranges;
 mod deleted_topics;
@@ -23,9 +24,12 @@ pub(crate) mod entry_index;
 pub(crate) mod file_names;
 pub(crate) mod identity;
 mod kinds;
+mod misplaced_records;
 mod queues;
 pub(crate) mod records;
 mod recovered_log;
+
+pub use misplaced_records::{MisplacedRecord, misplaced};
 
 use crate::broker::RecoveryResult;
 use crate::decode::num::{long_of, pos_of};
@@ -236,78 +240,6 @@ fn compared_log_range(
     }
 }
 
-/// An intact record whose stored queue or queue offset contradicts the queue entries or the
-/// neighbouring records. Rebuilding the queues would use the wrong value.
-pub struct MisplacedRecord {
-    pub place: Location,
-    /// The commit log offset.
-    pub offset: i64,
-    pub queue: QueueKey,
-    pub queue_offset: i64,
-}
-
-/// Returns the intact records that store a wrong queue or queue offset. A record is left out if its
-/// neighbour in the queue looks wrong too, because then the records are right and the queue's
-/// entries have shifted.
-pub fn misplaced(original: &Store) -> Result<Vec<MisplacedRecord>, ReadError> {
-    let recovered_file_count = 0;
-    let mut queues = open_input_queues(original, recovered_file_count)?;
-    let log_start = records::log_start(original);
-    let mut corrupt = CorruptRanges::default();
-    let mut suspects = Vec::new();
-    records::scan_log(original, RecordDetail::Fields, &mut |item| {
-        let record = match item {
-            ScanItem::Record(record) if record.belongs_in_queue() => record,
-            ScanItem::Record(_) => return Ok(()),
-            ScanItem::Run { totals, skip } => {
-                *skip = queues.try_add_run(totals, &corrupt);
-                return Ok(());
-            }
-            ScanItem::Corrupt(range) => {
-                corrupt.add(range);
-                return Ok(());
-            }
-        };
-        let Some((queue, queue_offset)) =
-            queues.identify_queue_of_record(&record, &corrupt, log_start)?
-        else {
-            return Ok(());
-        };
-        let is_duplicate = !queue.add_message(queue_offset, &record);
-        if !is_duplicate && names_other_slot(&record, &queue.key, queue_offset) {
-            suspects.push(MisplacedRecord {
-                place: record.place,
-                offset: record.offset,
-                queue: queue.key.clone(),
-                queue_offset,
-            });
-        }
-        Ok(())
-    })?;
-    Ok(without_queue_neighbours(suspects))
-}
-
-/// Returns true if the record stores a queue or a queue offset other than the given ones.
-fn names_other_slot(record: &Record<'_>, queue: &QueueKey, queue_offset: i64) -> bool {
-    record.stored.queue_id != queue.id
-        || record.stored.queue_offset != queue_offset
-        || (record.has_valid_lengths && !record.is_in_topic(&queue.topic))
-}
-
-/// Removes the records that are next to another of `records` in their queue.
-fn without_queue_neighbours(mut records: Vec<MisplacedRecord>) -> Vec<MisplacedRecord> {
-    let slots: BTreeSet<(QueueKey, i64)> = records
-        .iter()
-        .map(|record| (record.queue.clone(), record.queue_offset))
-        .collect_btree();
-    records.retain(|record| {
-        let is_listed = |queue_offset| slots.contains(&(record.queue.clone(), queue_offset));
-        !is_listed(record.queue_offset.saturating_sub(1))
-            && !is_listed(record.queue_offset.saturating_add(1))
-    });
-    records
-}
-
 /// Returns the write position of each file when the broker is ready. Files that the broker does not
 /// use are left out.
 pub(crate) fn write_position_by_file(outcome: &Outcome) -> BTreeMap<&StorePath, u64> {
@@ -492,7 +424,8 @@ impl<'s> LossFinder<'_, 's> {
     }
 
     /// Assigns a record to its queue, and reports it unless the recovered broker serves it
-    /// unchanged.
+    /// unchanged. A record whose queue cannot be identified counts as a corrupt range. Duplicates,
+    /// fillers and the records of deleted topics are no losses.
     fn report_record_if_lost(
         &mut self,
         queues: &mut RecordQueueResolver<'s>,
@@ -807,7 +740,7 @@ impl<'s> LossFinder<'_, 's> {
 
     /// Reports the messages between `last_known` and the next known message of the queue. They are
     /// known only from the gap in the queue offsets, and must have been in a corrupt range of the
-    /// log.
+    /// log. Without `last_known` the start of the gap is unknown, so nothing is reported.
     fn report_offset_gap(
         &mut self,
         queue: &mut QueueBeforeAndAfterRecovery<'s>,
