@@ -21,6 +21,9 @@ pub const ENTRY_BYTES: usize = UNIT as usize;
 #[derive(Default)]
 pub struct QueueEntryLookup<'s> {
     files: Vec<QueueFile<'s>>,
+    /// True if two files may hold the same entry number. Which of them a lookup reads then depends
+    /// on the lookups before it.
+    has_overlapping_files: bool,
     ascending_runs: Vec<AscendingEntryRange>,
     /// The file that was read last.
     window: Option<(usize, ReadWindow<'s>)>,
@@ -75,6 +78,10 @@ impl<'s> QueueEntryLookup<'s> {
         let first = java_div(start, i64::from(UNIT));
         let read = self.index_entries(data, first..first.saturating_add(count), log_end);
         read.map_err(|error| error.in_file(path.as_str()))?;
+        self.has_overlapping_files |= self
+            .files
+            .last()
+            .is_some_and(|previous| first < previous.first.saturating_add(previous.count));
         self.files.push(QueueFile {
             path: path.clone(),
             first,
@@ -169,13 +176,14 @@ impl<'s> QueueEntryLookup<'s> {
 
     /// Returns true if [`Self::number_of`] would find each of `messages` at its queue offset, in an
     /// entry of the right size. The messages lie within `log_offsets`. It may return false for
-    /// entries that span two files.
+    /// entries that span two files, and always does if files overlap.
     pub fn has_entries_of(
         &mut self,
         messages: &QueueTotals,
         log_offsets: &Range<i64>,
     ) -> Result<bool, ReadError> {
         let numbers = &messages.queue_offsets;
+        // `number_of` returns the first match, so no earlier range may cover these log offsets.
         let is_searched_first = self
             .ascending_runs
             .iter()
@@ -183,7 +191,7 @@ impl<'s> QueueEntryLookup<'s> {
             .is_some_and(|run| {
                 run.numbers.start <= numbers.start && numbers.end <= run.numbers.end
             });
-        if !is_searched_first {
+        if !is_searched_first || self.has_overlapping_files {
             return Ok(false);
         }
         let mut hash = EntrySequenceHash::default();
@@ -318,4 +326,44 @@ pub fn parse_message_entry(bytes: &[u8; ENTRY_BYTES]) -> Option<Unit> {
 #[inline]
 fn points_to_message(unit: Unit) -> bool {
     unit.size > 0 && unit.offset >= 0 && unit != Unit::BLANK && unit.size != i32::MAX
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn entry_at(offset: i64) -> Unit {
+        Unit {
+            offset,
+            size: 100,
+            tags_code: 0,
+        }
+    }
+
+    #[test]
+    fn totals_agree_with_single_lookups_if_files_overlap() {
+        let file = [0, 100, 200, 300]
+            .map(|offset| entry_at(offset).to_bytes())
+            .concat();
+        let misnamed = entry_at(0).to_bytes().to_vec();
+        let mut entries = EntrySequenceHash::default();
+        entries.push(entry_at(100));
+        let messages = QueueTotals {
+            topic: Box::default(),
+            id: 0,
+            queue_offsets: 1..2,
+            last_entry: entry_at(100),
+            entries,
+        };
+        let path = StorePath::new("queue");
+        let mut queue = QueueEntryLookup::with_queue_count(1);
+        queue.add_file(&path, 0, &file, 80, i64::MAX).unwrap();
+        assert!(queue.has_entries_of(&messages, &(100..200)).unwrap());
+
+        // With no file open, the search reads entry 2 from the misnamed file and misses entry 1.
+        queue.add_file(&path, 40, &misnamed, 20, i64::MAX).unwrap();
+        (queue.window, queue.next_expected) = (None, 10);
+        assert_eq!(queue.number_of(100).unwrap(), None);
+        assert!(!queue.has_entries_of(&messages, &(100..200)).unwrap());
+    }
 }

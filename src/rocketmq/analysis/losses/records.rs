@@ -48,7 +48,7 @@ pub enum ScanItem<'r> {
     /// after the last file.
     Corrupt(Range<i64>),
     /// Announces a run of ordinary records. They follow one by one, unless the visitor has what it
-    /// needs from the totals and sets `skip`.
+    /// needs from the totals and sets `skip`. A log with overlapping files has no runs.
     Run {
         totals: &'r RunTotals,
         skip: &'r mut bool,
@@ -211,8 +211,19 @@ pub fn scan_log_from(
     detail: RecordDetail,
     visit: &mut dyn FnMut(ScanItem<'_>) -> Result<(), ReadError>,
 ) -> Result<(), ReadError> {
+    let files = commit_log_files(store);
+    // Visitors identify a run by its log offsets alone, which are ambiguous if files overlap.
+    let visit: &mut dyn FnMut(ScanItem<'_>) -> Result<(), ReadError> =
+        if has_overlapping_files(store, &files) {
+            &mut |item: ScanItem<'_>| match item {
+                ScanItem::Run { .. } => Ok(()),
+                item => visit(item),
+            }
+        } else {
+            visit
+        };
     let mut end = None;
-    for (start, path) in commit_log_files(store) {
+    for (start, path) in files {
         if start < from {
             continue;
         }
@@ -222,6 +233,17 @@ pub fn scan_log_from(
         end = Some(scan_file(store, &path, start, detail, visit)?);
     }
     visit(ScanItem::Corrupt(end.unwrap_or(0)..i64::MAX))
+}
+
+/// Returns true if one of the sorted log `files` reaches into the next, as a wrong name or size can
+/// cause.
+fn has_overlapping_files(store: &Store, files: &[(i64, StorePath)]) -> bool {
+    let mut neighbours = files.iter().zip(files.iter().skip(1));
+    neighbours.any(|((start, path), (next_start, _))| {
+        store
+            .get(path)
+            .is_some_and(|file| file.size() > next_start.abs_diff(*start))
+    })
 }
 
 /// Reads the record at a log offset. `start` is the log offset of the file that `window` reads.
@@ -732,4 +754,45 @@ fn is_nonempty_without_zeros(bytes: &[u8]) -> bool {
 /// checksum.
 pub fn checksums_nearly_match(stored: u32, computed: u32) -> bool {
     (stored ^ computed).count_ones() <= 1
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::rocketmq::format::layout;
+    use crate::rocketmq::startup::record::check_message::tests::encode_message;
+    use crate::store::cache::Cache;
+    use std::rc::Rc;
+
+    const FILE_BYTES: i64 = 1 << 20;
+
+    /// Scans a log of two files twice, because only a repeated scan has totals.
+    fn announces_runs(second_file_start: i64) -> bool {
+        let mut store = Store::new("store");
+        for start in [0, second_file_start] {
+            let mut bytes = encode_message("Orders", b"body", "KEYS\x01k\x02");
+            let store_ms = 1i64;
+            bytes[28..36].copy_from_slice(&start.to_be_bytes());
+            bytes[56..64].copy_from_slice(&store_ms.to_be_bytes());
+            bytes.resize(FILE_BYTES as usize, 0);
+            let path = layout::commit_log_dir().join(&layout::file_name(start));
+            store.insert(path, Rc::new(bytes));
+        }
+        let _cache = Cache::wrap_store_files(&mut store);
+        let mut has_runs = false;
+        for _ in 0..2 {
+            scan_log(&store, RecordDetail::Fields, &mut |item| {
+                has_runs |= matches!(item, ScanItem::Run { .. });
+                Ok(())
+            })
+            .unwrap();
+        }
+        has_runs
+    }
+
+    #[test]
+    fn a_log_with_overlapping_files_has_no_runs() {
+        assert!(announces_runs(FILE_BYTES));
+        assert!(!announces_runs(FILE_BYTES / 2));
+    }
 }
