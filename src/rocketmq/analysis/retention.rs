@@ -427,7 +427,9 @@ impl RetentionSimulation<'_> {
     ) -> Result<Finding, ReadError> {
         let last_file = files.end.saturating_sub(1);
         // The finding is still useful without the time, so a read error is ignored.
-        let newest_write_time = self.ages.write_time_from_messages(last_file).ok().flatten();
+        let message_time = self.ages.write_time_from_messages(last_file).ok().flatten();
+        // That time comes from the next file, which may have no message yet.
+        let newest_write_time = message_time.or_else(|| self.ages.modification_time(last_file));
         let suggested_hours = self
             .ages
             .hours_to_keep_another_week(files.start, self.startup_time)?;
