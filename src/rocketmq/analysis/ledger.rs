@@ -11,9 +11,7 @@ use crate::rocketmq::format::{dledger, layout};
 use crate::rocketmq::startup::StartupContext;
 use crate::rocketmq::startup::record::check_message::RecordCheckResult;
 use crate::rocketmq::startup::record::log_scanner::read_and_check;
-use crate::rocketmq::startup::record::summary::{
-    RecordSummaries, RecordSummary, integrity_options,
-};
+use crate::rocketmq::startup::record::summary::{RecordSummaries, integrity_options};
 use crate::rocketmq::startup::recover::ScannedFile;
 use crate::store::find::end_of_data;
 use crate::store::stripes::RecordTotals as _;
@@ -258,22 +256,14 @@ fn classify_tail(
     let mut in_unreadable_range = false;
     while position < written_end {
         let offset = log_offset(position);
-        if let Some(run) = summaries.run_at(position, offset) {
-            totals.add_messages(run.messages, run.record_bytes());
-            position = position.saturating_add(run.record_bytes());
-            in_unreadable_range = false;
-            continue;
-        }
-        // A summary of the record, if there is one, saves reading it again.
-        let summary = summaries.at(position);
-        let class = match summary.and_then(|summary| intact_len(summary, offset)) {
-            Some(len) => RecordClass::Intact { len },
+        let class = match classify_from_summaries(&mut summaries, position, offset) {
+            Some(class) => class,
             None => classify_with_dledger_header(&mut window, position, size, offset)
                 .map_err(in_file)?,
         };
         match class {
-            RecordClass::Intact { len } => {
-                totals.add_messages(1, len);
+            RecordClass::Intact { messages, len } => {
+                totals.add_messages(messages, len);
                 position = position.saturating_add(len);
                 in_unreadable_range = false;
             }
@@ -300,8 +290,8 @@ fn classify_tail(
     }
     let ends_in_padding = totals.padding_bytes > 0;
     if !ends_in_padding {
-        // The last message may end after the last non-zero byte, if it has no properties.
-        totals.unwritten_bytes = size.saturating_sub(position.max(written_end));
+        // The last message may end after `written_end`, if it has no properties.
+        totals.unwritten_bytes = size.saturating_sub(position);
     }
     debug_assert_eq!(
         totals
@@ -314,15 +304,33 @@ fn classify_tail(
     Ok(totals)
 }
 
-/// Returns the length of a summarised record if it passes the check and stores `log_offset` as its
-/// own.
-fn intact_len(summary: RecordSummary<'_>, log_offset: i64) -> Option<u64> {
-    let request = summary.accepted_under(&integrity_options())?;
-    (request.commit_log_offset == log_offset).then(|| pos_of(request.msg_size.into()))
+/// Recognises an intact run or message at `position` without reading it. Returns `None` if the
+/// bytes must be read.
+#[inline(always)]
+fn classify_from_summaries(
+    summaries: &mut RecordSummaries<'_>,
+    position: u64,
+    log_offset: i64,
+) -> Option<RecordClass> {
+    if let Some(run) = summaries.run_at(position, log_offset) {
+        return Some(RecordClass::Intact {
+            messages: run.messages,
+            len: run.record_bytes(),
+        });
+    }
+    let request = summaries
+        .at(position)?
+        .accepted_under(&integrity_options())?;
+    (request.commit_log_offset == log_offset).then(|| RecordClass::Intact {
+        messages: 1,
+        len: pos_of(request.msg_size.into()),
+    })
 }
 
 enum RecordClass {
+    /// One message, or a run of them if their totals are known.
     Intact {
+        messages: u64,
         len: u64,
     },
     Blank,
@@ -348,7 +356,8 @@ fn classify_with_dledger_header(
     let body = at.saturating_add(dledger::BODY_AT);
     let offset = log_offset.wrapping_add(long_of(dledger::BODY_AT));
     Ok(match classify_record(window, body, size, offset)? {
-        RecordClass::Intact { len } => RecordClass::Intact {
+        RecordClass::Intact { messages, len } => RecordClass::Intact {
+            messages,
             len: len.saturating_add(dledger::BODY_AT),
         },
         _ => RecordClass::Broken,
@@ -371,6 +380,7 @@ fn classify_record(
     Ok(match result {
         RecordCheckResult::Message(request) if request.commit_log_offset == log_offset => {
             RecordClass::Intact {
+                messages: 1,
                 len: pos_of(i64::from(request.msg_size)),
             }
         }

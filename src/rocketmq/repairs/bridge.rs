@@ -65,6 +65,9 @@ const BLANK_RECORD_BYTES: i64 = 8;
 /// overwriting them with fillers. `lost` lists the messages whose bytes are damaged.
 /// `with_property_crc` is true if the broker requires a property checksum in every record. An op
 /// record can list up to `offsets_per_op` half messages.
+///
+/// The repair also creates missing log files, and corrects records that store a wrong queue or
+/// queue offset.
 pub(super) fn restore_or_fill_damaged_ranges(
     store: &Store,
     lost: &[Loss],
@@ -230,7 +233,7 @@ fn create_missing_files(store: &Store) -> Vec<Edit> {
         .collect()
 }
 
-/// Returns the damaged ranges that come before the last intact message. Later damage needs no
+/// Returns the damaged ranges up to the last intact or restorable record. Later damage needs no
 /// repair, because the log ends there. `visit` receives every intact or restorable record.
 fn find_damaged_ranges(
     store: &Store,
@@ -241,38 +244,16 @@ fn find_damaged_ranges(
         files: records::commit_log_files(store),
         ..DamageCollector::default()
     };
+    // The totals of a run do not show whether its records have a property checksum.
     let skips_runs = visit.is_none() && !with_property_crc;
-    let mut visit = |record: &Record<'_>| {
-        if let Some(visit) = &mut visit {
-            visit(record);
-        }
-    };
     let detail = RecordDetail::BytesForRepair { with_property_crc };
     records::scan_log(store, detail, &mut |item| {
         match item {
-            // Treat a record of the schedule, timer or op topic as damaged if its routing
-            // properties are zeroed, because the broker's reader of that topic would stop at it. In
-            // other topics an application can still use the body.
-            ScanItem::Record(record) if has_zeroed_routing_properties(&record) => {
-                collector.add_damage(record.offset..record.end(), RecordCondition::DESTROYED);
-            }
-            ScanItem::Record(record)
-                if record.is_readable() && !record::is_rejected(&record, with_property_crc) =>
-            {
-                visit(&record);
-                collector.add_intact(record.store_timestamp);
-            }
             ScanItem::Record(record) => {
-                let restored =
-                    record::restore_record(record.bytes, record.offset, with_property_crc);
-                let condition = RecordCondition {
-                    is_readable: record.is_readable(),
-                    is_restorable: restored.is_some(),
-                };
-                if condition.is_restorable {
+                let survives = collector.add_record(&record, with_property_crc);
+                if survives && let Some(visit) = &mut visit {
                     visit(&record);
                 }
-                collector.add_damage(record.offset..record.end(), condition);
             }
             ScanItem::Run { totals, skip } if skips_runs => {
                 *skip = true;
@@ -323,6 +304,29 @@ impl DamageCollector {
     fn file_at(&self, offset: i64) -> Option<&(i64, StorePath)> {
         let next_file = self.files.partition_point(|(start, _)| *start <= offset);
         self.files.get(next_file.checked_sub(1)?)
+    }
+
+    /// Adds a record as intact or as damaged. Returns true if it is intact or can be restored.
+    #[inline]
+    fn add_record(&mut self, record: &Record<'_>, with_property_crc: bool) -> bool {
+        // Treat a record of the schedule, timer or op topic as damaged if its routing properties
+        // are zeroed, because the broker's reader of that topic would stop at it. In other topics
+        // an application can still use the body.
+        if has_zeroed_routing_properties(record) {
+            self.add_damage(record.offset..record.end(), RecordCondition::DESTROYED);
+            return false;
+        }
+        if record.is_readable() && !record::is_rejected(record, with_property_crc) {
+            self.add_intact(record.store_timestamp);
+            return true;
+        }
+        let restored = record::restore_record(record.bytes, record.offset, with_property_crc);
+        let condition = RecordCondition {
+            is_readable: record.is_readable(),
+            is_restorable: restored.is_some(),
+        };
+        self.add_damage(record.offset..record.end(), condition);
+        condition.is_restorable
     }
 
     fn add_intact(&mut self, store_timestamp: Option<i64>) {

@@ -87,11 +87,16 @@ impl EarlierLogTruncation {
     pub fn find(store: &Store) -> Result<Option<Self>, ReadError> {
         // The broker allocates the next file in advance, so the last one may hold only zeros.
         for (start, _) in records::commit_log_files(store).into_iter().rev().take(2) {
-            let (has_records, regression) = find_store_time_regression(store, start)?;
-            if has_records {
-                return regression
-                    .map(|regression| Self::from_store_time_regression(store, start, &regression))
-                    .transpose();
+            match store_time_order(store, start)? {
+                StoreTimeOrder::NoRecords => {}
+                StoreTimeOrder::NeverFalls => return Ok(None),
+                StoreTimeOrder::StepsBack => {
+                    return find_confirmed_regression(store, start)?
+                        .map(|regression| {
+                            Self::from_store_time_regression(store, start, &regression)
+                        })
+                        .transpose();
+                }
             }
         }
         Ok(None)
@@ -135,15 +140,11 @@ impl EarlierLogTruncation {
             return;
         };
         let queue_offset = record.stored.queue_offset;
-        let extend = |range: &mut Option<RangeInclusive<i64>>| {
-            let start = range.as_ref().map_or(queue_offset, |range| *range.start());
-            *range = Some(start..=queue_offset);
-        };
         if is_survivor {
-            extend(&mut queue.truncated);
+            extend_to(&mut queue.truncated, queue_offset);
             queue.survivor_count = queue.survivor_count.saturating_add(1);
         } else if is_new {
-            extend(&mut queue.after_restart);
+            extend_to(&mut queue.after_restart, queue_offset);
         } else {
             queue.last_kept = Some(queue_offset);
         }
@@ -222,6 +223,12 @@ impl EarlierLogTruncation {
     }
 }
 
+/// Makes `last` the end of `range`, and also its start if there is no range yet.
+fn extend_to(range: &mut Option<RangeInclusive<i64>>, last: i64) {
+    let first = range.as_ref().map_or(last, |range| *range.start());
+    *range = Some(first..=last);
+}
+
 impl QueueOffsetsAroundTruncation {
     /// Counts this queue's truncated messages that new data has overwritten: those between the last
     /// kept and the first still readable one.
@@ -244,20 +251,23 @@ impl QueueOffsetsAroundTruncation {
     }
 }
 
-/// Scans the log from the file at the offset `start`. Returns whether it found any record, and
-/// where truncated records follow newer ones.
-fn find_store_time_regression(
-    store: &Store,
-    start: i64,
-) -> Result<(bool, Option<StoreTimeRegression>), ReadError> {
-    // Store times nearly always rise, and checking that alone is several times faster than
-    // following every queue.
+/// How the store times of intact records follow each other.
+enum StoreTimeOrder {
+    NoRecords,
+    NeverFalls,
+    StepsBack,
+}
+
+/// Checks the store times from the file at the offset `start`. They nearly always rise, and
+/// checking that alone is several times faster than [`find_confirmed_regression`].
+fn store_time_order(store: &Store, start: i64) -> Result<StoreTimeOrder, ReadError> {
     let mut previous_ms = None;
     let mut steps_back = false;
     records::scan_log_from(store, start, RecordDetail::Fields, &mut |item| {
         let times = match item {
             ScanItem::Record(record) => trusted_store_time(&record).map(|time| (time, time)),
             ScanItem::Run { totals, skip } => {
+                // Store times never fall within a run.
                 *skip = true;
                 Some((totals.first_store_ms, totals.last_store_ms))
             }
@@ -269,13 +279,11 @@ fn find_store_time_regression(
         }
         Ok(())
     })?;
-    let has_records = previous_ms.is_some();
-    let regression = if steps_back {
-        find_confirmed_regression(store, start)?
-    } else {
-        None
-    };
-    Ok((has_records, regression))
+    Ok(match previous_ms {
+        None => StoreTimeOrder::NoRecords,
+        Some(_) if steps_back => StoreTimeOrder::StepsBack,
+        Some(_) => StoreTimeOrder::NeverFalls,
+    })
 }
 
 /// Returns the backward jump from which store times never catch up, if a truncation caused it.

@@ -7,7 +7,7 @@
 use super::queues::QueueBeforeAndAfterRecovery;
 use super::records::{self, Record};
 use crate::rocketmq::format::layout::{self, QueueKey};
-use crate::rocketmq::format::{message, topics};
+use crate::rocketmq::format::topics;
 use crate::rocketmq::release::SupportedRelease;
 use crate::rocketmq::startup::metadata::config;
 use crate::store::{ReadError, ReadWindow, Store};
@@ -94,23 +94,20 @@ impl<'s> DeletedTopics<'s> {
     /// Returns true if the log has the message with queue offset 0 of this queue at `offset`.
     fn begins_queue(&self, queue: &QueueKey, offset: i64) -> Result<bool, ReadError> {
         let files = records::commit_log_files(self.input);
-        let file = files.iter().rfind(|(start, _)| *start <= offset);
-        let Some(((start, path), data)) =
-            file.and_then(|file| Some((file, self.input.get(&file.1)?)))
-        else {
+        let Some((start, path)) = files.iter().rfind(|(start, _)| *start <= offset) else {
+            return Ok(false);
+        };
+        let Some(data) = self.input.get(path) else {
             return Ok(false);
         };
         let mut window = ReadWindow::for_point_reads(&**data);
-        let record = records::read_record_at(&mut window, path, *start, offset);
-        Ok(record
-            .map_err(|error| error.in_file(path.as_str()))?
-            .is_some_and(|record| {
-                record.stored.queue_offset == 0
-                    && record.stored.queue_id == queue.id
-                    && record
-                        .topic
-                        .is_some_and(|topic| message::decode_text(topic) == queue.topic)
-            }))
+        let record = records::read_record_at(&mut window, path, *start, offset)
+            .map_err(|error| error.in_file(path.as_str()))?;
+        Ok(record.is_some_and(|record| {
+            record.stored.queue_offset == 0
+                && record.stored.queue_id == queue.id
+                && record.is_in_topic(&queue.topic)
+        }))
     }
 }
 

@@ -164,9 +164,7 @@ impl<'s> RecoveredLog<'s> {
                 && !message::is_repair_filler(recovered.stored.sys_flag)
                 && recovered.stored.queue_offset == queue_offset
                 && recovered.stored.queue_id == queue.id
-                && recovered
-                    .topic
-                    .is_some_and(|topic| message::decode_text(topic) == queue.topic)
+                && recovered.is_in_topic(&queue.topic)
         })
     }
 
