@@ -3,7 +3,7 @@
 
 use crate::support::advice::advised;
 use crate::support::case::Case;
-use crate::support::{case_of, cases, recover, recovery_options, store_of};
+use crate::support::{case_of, cases, recovery_options, shared_outcome, store_of};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use storescope::brokers;
@@ -32,12 +32,12 @@ const OF_4: [&str; 8] = [
 struct RecoveredCase {
     case: Case,
     store: Store,
-    ours: Outcome,
+    ours: &'static Outcome,
 }
 
 fn recover_case(case: Case) -> RecoveredCase {
     let store = store_of(case.store());
-    let ours = recover(&store, &recovery_options(&case)).outcome;
+    let ours = shared_outcome(&case);
     RecoveredCase { case, store, ours }
 }
 
@@ -467,10 +467,10 @@ fn every_hazard_is_met_in_a_real_store() {
     let met: BTreeSet<String> = cases()
         .into_iter()
         .flat_map(|case| {
-            let findings = recover_case(case).ours.findings.into_iter();
+            let findings = shared_outcome(&case).findings.iter();
             findings
                 .filter(|told| told.hazard.is_some())
-                .map(|told| told.id)
+                .map(|told| told.id.clone())
         })
         .collect();
     let texts = Language::English.texts();

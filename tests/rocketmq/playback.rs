@@ -7,12 +7,12 @@
 use crate::support;
 use crate::support::case::{Case, StoreFiles};
 use crate::support::{
-    cases, compare, parallel_map, recover, recover_with_state, recovery_options, store_of,
+    cases, compare, parallel_map, recover, recover_with_state, recovery_options, shared_outcome,
+    store_of,
 };
 use serde_json::Value as Json;
 use std::collections::{BTreeMap, HashSet};
 use std::ops::Range;
-use storescope::broker::RecoveryResult;
 use storescope::brokers;
 use storescope::recovery::Phase;
 use storescope::recovery::replay::map::{LaneKind, StoreMap, StoreStateAtStep};
@@ -151,29 +151,23 @@ const IGNORED_FILES: Skip = Skip {
 };
 
 /// Runs a check on every case that has a valid golden, and reports the failures.
-fn for_every_case(check: impl Fn(&Case, &RecoveryResult) -> Result<(), String> + Sync) {
+fn for_every_case(check: impl Fn(&Case, &Outcome) -> Result<(), String> + Sync) {
     for_cases_except(&[], check);
 }
 
 /// Runs a check on every case that has a valid golden and none of the `skips`. Reports the
 /// failures, and limits the skipped cases.
-fn for_cases_except(
-    skips: &[Skip],
-    check: impl Fn(&Case, &RecoveryResult) -> Result<(), String> + Sync,
-) {
+fn for_cases_except(skips: &[Skip], check: impl Fn(&Case, &Outcome) -> Result<(), String> + Sync) {
     let cases: Vec<Case> = cases()
         .into_iter()
         .filter(|case| !case.is_excused())
         .collect();
     let (reasons, failed): (Vec<_>, Vec<_>) = parallel_map(&cases, |case| {
-        let recovered = recover(&store_of(case.store()), &recovery_options(case));
-        match skips
-            .iter()
-            .find(|skip| (skip.applies)(case, &recovered.outcome))
-        {
+        let outcome = shared_outcome(case);
+        match skips.iter().find(|skip| (skip.applies)(case, outcome)) {
             Some(skip) => (Some(skip.reason), None),
             None => {
-                let error = check(case, &recovered).err();
+                let error = check(case, outcome).err();
                 (
                     None,
                     error.map(|error| format!("\n{}\n    {error}", case.label())),
@@ -224,8 +218,8 @@ fn same<T: PartialEq + std::fmt::Debug>(what: &str, want: &T, ours: &T) -> Resul
 
 #[test]
 fn the_map_at_every_step_is_the_replay_of_the_steps_up_to_it() {
-    for_every_case(|_, recovered| {
-        let Outcome { map, trace, .. } = &recovered.outcome;
+    for_every_case(|_, outcome| {
+        let Outcome { map, trace, .. } = outcome;
         let mut replay = Replay::before(map);
         same("step 0", &replay, &Replay::shown(&map.at(trace, 0)))?;
         for (n, step) in (1u32..).zip(&trace.steps) {
@@ -268,9 +262,9 @@ fn queue_name(queue: &Json) -> String {
 
 #[test]
 fn at_the_last_step_the_queues_end_where_the_real_ones_do() {
-    for_cases_except(&[NO_STATE], |case, recovered| {
+    for_cases_except(&[NO_STATE], |case, outcome| {
         let state = last_state(case).unwrap();
-        let now = shown_at_the_end(&recovered.outcome);
+        let now = shown_at_the_end(outcome);
         for queue in state["consumeQueues"].as_array().unwrap() {
             let name = queue_name(queue);
             let files = queue["files"].as_array().unwrap();
@@ -302,9 +296,8 @@ fn at_the_last_step_the_queues_end_where_the_real_ones_do() {
 
 #[test]
 fn at_the_last_step_the_log_and_its_files_end_where_the_real_ones_do() {
-    for_cases_except(&[NO_STATE, IGNORED_FILES], |case, recovered| {
+    for_cases_except(&[NO_STATE, IGNORED_FILES], |case, outcome| {
         let state = last_state(case).unwrap();
-        let outcome = &recovered.outcome;
         let now = shown_at_the_end(outcome);
         let log = &state["commitLog"];
         let process_offset = outcome
@@ -347,9 +340,9 @@ fn at_the_last_step_the_log_and_its_files_end_where_the_real_ones_do() {
 
 #[test]
 fn at_the_last_step_the_index_files_hold_as_many_entries_as_the_real_ones() {
-    for_cases_except(&[NO_STATE], |case, recovered| {
+    for_cases_except(&[NO_STATE], |case, outcome| {
         let state = last_state(case).unwrap();
-        let now = shown_at_the_end(&recovered.outcome);
+        let now = shown_at_the_end(outcome);
         let deleted: HashSet<usize> = now
             .files
             .iter()
@@ -434,8 +427,7 @@ fn truncation(outcome: &Outcome) -> Option<&Step> {
 
 #[test]
 fn before_the_truncation_step_the_old_ends_of_the_queues_are_shown() {
-    for_cases_except(&[NO_TRUNCATION, IGNORED_FILES], |case, recovered| {
-        let outcome = &recovered.outcome;
+    for_cases_except(&[NO_TRUNCATION, IGNORED_FILES], |case, outcome| {
         let truncation = truncation(outcome).unwrap();
         let before = outcome.map.at(&outcome.trace, truncation.number - 1);
         let store = case.store();
@@ -470,8 +462,8 @@ fn before_the_truncation_step_the_old_ends_of_the_queues_are_shown() {
 
 #[test]
 fn the_ledger_accounts_for_every_byte_of_the_log() {
-    for_every_case(|case, recovered| {
-        let ledger = &recovered.outcome.ledger;
+    for_every_case(|case, outcome| {
+        let ledger = &outcome.ledger;
         let parts = [
             ledger.kept,
             ledger.cut_readable,
@@ -553,11 +545,11 @@ fn unchecked_entries(outcome: &Outcome) -> i64 {
 
 #[test]
 fn rebuilt_and_truncated_queue_entries_add_up_to_the_real_brokers_total() {
-    for_cases_except(&[NO_STATE, IGNORED_FILES], |case, recovered| {
+    for_cases_except(&[NO_STATE, IGNORED_FILES], |case, outcome| {
         let state = last_state(case).unwrap();
         let store = case.store();
-        let counts = recovered.outcome.counts;
-        let lanes = recovered.outcome.map.lanes.iter();
+        let counts = outcome.counts;
+        let lanes = outcome.map.lanes.iter();
         let names = lanes
             .filter(|lane| lane.kind == LaneKind::Queue)
             .map(|lane| lane.name.clone());
@@ -579,7 +571,7 @@ fn rebuilt_and_truncated_queue_entries_add_up_to_the_real_brokers_total() {
             .sum();
         let rebuilt = i64::try_from(counts.queue_entries_rebuilt).unwrap();
         let cut = i64::try_from(counts.queue_entries_cut).unwrap();
-        let believed = unchecked_entries(&recovered.outcome);
+        let believed = unchecked_entries(outcome);
         let found = before + rebuilt + believed - cut;
         same(
             &format!("{before} before, {rebuilt} rebuilt, {believed} believed, {cut} cut; after"),
@@ -613,10 +605,10 @@ fn entries_before(bytes: &[u8], slots: usize) -> Vec<(i64, i64)> {
 
 #[test]
 fn rebuilt_and_lost_index_entries_add_up_to_the_real_brokers_total() {
-    for_cases_except(&[NO_STATE], |case, recovered| {
+    for_cases_except(&[NO_STATE], |case, outcome| {
         let state = last_state(case).unwrap();
         let store = case.store();
-        let counts = recovered.outcome.counts;
+        let counts = outcome.counts;
         let slots = case.golden["geometry"]["maxHashSlotNum"].as_u64().unwrap() as usize;
         let (mut rebuilt, mut present, mut kept) = (0, HashSet::new(), HashSet::new());
         for file in state["index"].as_array().unwrap() {
@@ -636,10 +628,10 @@ fn rebuilt_and_lost_index_entries_add_up_to_the_real_brokers_total() {
             &rebuilt,
             &i64::try_from(counts.index_entries_rebuilt).unwrap(),
         )?;
-        let deleted =
-            recovered.outcome.files.iter().filter(|file| {
-                file.role == "index" && file.before.is_some() && file.after.is_none()
-            });
+        let deleted = outcome
+            .files
+            .iter()
+            .filter(|file| file.role == "index" && file.before.is_some() && file.after.is_none());
         let deleted: HashSet<String> = deleted.map(|file| file.path.to_string()).collect();
         for path in &deleted {
             same(&format!("{path} is gone"), &false, &kept.contains(path))?;
@@ -670,8 +662,7 @@ fn rebuilt_and_lost_index_entries_add_up_to_the_real_brokers_total() {
 #[test]
 fn inside_a_run_the_map_is_that_of_the_message() {
     let runs = std::sync::atomic::AtomicU64::new(0);
-    for_every_case(|case, recovered| {
-        let outcome = &recovered.outcome;
+    for_every_case(|case, outcome| {
         let store = store_of(case.store());
         let units = units_by_queue(&recover_with_state(&store, &recovery_options(case)).outcome);
         // A dispatch that loops forever meets the same messages again, so its run is not a range of
@@ -779,8 +770,7 @@ fn units_by_queue(outcome: &Outcome) -> BTreeMap<String, (i64, Vec<(i64, i64)>)>
 #[test]
 fn a_file_is_marked_truncated_only_if_it_loses_data() {
     let whole = ["clean-shutdown", "crash-intact"];
-    for_every_case(|case, recovered| {
-        let outcome = &recovered.outcome;
+    for_every_case(|case, outcome| {
         let cut = |role: &str| {
             let mut files = outcome.files.iter();
             files.any(|file| file.role == role && file.fate == Fate::Cut)

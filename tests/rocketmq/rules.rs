@@ -3,7 +3,7 @@
 
 use crate::support::case::Case;
 use crate::support::{
-    cases_of_all_layouts, compare, parallel_map, recover, recovery_options, store_of,
+    cases_of_all_layouts, compare, parallel_map, recovery_options, shared_outcome, store_of,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;
@@ -18,9 +18,7 @@ fn firing() -> &'static (Vec<Case>, Vec<BTreeSet<String>>) {
             .into_iter()
             .filter(|case| !case.is_excused())
             .collect();
-        let firing = parallel_map(&cases, |case| {
-            rules_in(&recover(&store_of(case.store()), &recovery_options(case)).outcome)
-        });
+        let firing = parallel_map(&cases, |case| rules_in(shared_outcome(case)));
         (cases, firing)
     })
 }

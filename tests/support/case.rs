@@ -45,7 +45,7 @@ pub struct Case {
     pub name: String,
     /// What the real broker did.
     pub golden: Arc<Value>,
-    folder: PathBuf,
+    pub folder: PathBuf,
 }
 
 /// A store in an alternative layout, with the real broker's result for it.

@@ -1,13 +1,13 @@
 //! Provides Kafka's test cases as stores in memory, and recovers them under their recorded
 //! settings.
 
+use super::cache::Cache;
 use super::kafka_archive;
 pub use super::kafka_archive::Case;
 use super::{compare, parallel_map, store_of};
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
-use std::sync::LazyLock;
 use storescope::broker::RecoveryOptions;
 use storescope::brokers;
 use storescope::kafka::release;
@@ -20,12 +20,17 @@ pub const RELEASES: [&str; 5] = ["0.8.2.2", "0.10.2.2", "2.8.2", "3.9.2", "4.4.0
 
 /// Returns the cases of every tested version, sorted by name. They are unpacked once and shared.
 pub fn cases() -> Vec<&'static Case> {
-    static ALL: LazyLock<Vec<Vec<Case>>> = LazyLock::new(|| {
-        parallel_map(release::SupportedRelease::PROVED, |release| {
-            of_release(release.name())
-        })
+    let by_release = parallel_map(release::SupportedRelease::PROVED, |release| {
+        shared_cases(release.name())
     });
-    ALL.iter().flatten().collect()
+    by_release.into_iter().flatten().collect()
+}
+
+fn shared_cases(release: &str) -> &'static [Case] {
+    static CASES: Cache<String, Vec<Case>> = Cache::new();
+    CASES.get_or_init(release.to_owned(), || {
+        kafka_archive::of_release(super::root(), release)
+    })
 }
 
 /// Returns the cases of `RELEASES` only. They suffice for tests that depend on the records and not
@@ -38,7 +43,7 @@ pub fn representative_cases() -> Vec<&'static Case> {
 
 /// Returns the cases of one version.
 pub fn of_release(release: &str) -> Vec<Case> {
-    kafka_archive::of_release(super::root(), release)
+    shared_cases(release).to_vec()
 }
 
 /// Returns the cases in `SUBJECT-RELEASE.tar.zst`. `CASES=FOLDER` selects newly recorded ones.
@@ -58,7 +63,10 @@ pub fn of_subject(subject: &str) -> Vec<Case> {
 
 /// Returns one case by version and name.
 pub fn case(release: &str, name: &str) -> Case {
-    kafka_archive::named(super::root(), release, name)
+    let found = shared_cases(release).iter().find(|case| case.name == name);
+    found
+        .unwrap_or_else(|| panic!("no case {release}/{name}"))
+        .clone()
 }
 
 impl Case {

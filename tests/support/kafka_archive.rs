@@ -11,7 +11,7 @@ use std::io::Read;
 use std::path::{Path, PathBuf};
 
 /// A Kafka test case in memory.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Case {
     pub release: String,
     pub name: String,

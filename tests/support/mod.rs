@@ -4,6 +4,7 @@
 
 pub mod advice;
 pub mod auxiliary;
+pub mod cache;
 pub mod case;
 pub mod checks;
 pub mod compare;
@@ -17,13 +18,15 @@ pub mod plans;
 pub mod program;
 pub mod texts;
 
+use cache::Cache;
 use case::{Case, StoreFiles};
 use host::VariedBlockFile;
 use rayon::prelude::*;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 use storescope::broker::{RecoveryOptions, RecoveryResult};
 use storescope::brokers;
+use storescope::recovery::Outcome;
 use storescope::store::{Store, StorePath};
 
 /// The tests use the program's allocator, with which their thousands of recoveries take less time.
@@ -98,6 +101,14 @@ pub fn recovery_options(case: &Case) -> RecoveryOptions {
 /// Simulates recovery, and also retention if a startup time is given.
 pub fn recover(store: &Store, asked: &RecoveryOptions) -> RecoveryResult {
     run_recovery(store, asked, false)
+}
+
+/// Returns the outcome of a case under its recorded settings. It is computed once and shared.
+pub fn shared_outcome(case: &Case) -> &'static Outcome {
+    static OUTCOMES: Cache<PathBuf, Outcome> = Cache::new();
+    OUTCOMES.get_or_init(case.folder.clone(), || {
+        recover(&store_of(case.store()), &recovery_options(case)).outcome
+    })
 }
 
 /// Simulates recovery and keeps the state for comparison with a golden, which doubles the time.
