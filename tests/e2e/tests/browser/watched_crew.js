@@ -5,10 +5,13 @@ window.Worker = class extends Worker {
     const script = new XMLHttpRequest();
     script.open("GET", url, false);
     script.send();
+    const urlOf = (source) => URL.createObjectURL(new Blob([source], { type: "text/javascript" }));
+    const ahead = urlOf(`(${bufferScans})(); await import("${new URL("ahead.js", location)}");`);
     const own = script.responseText
+      .replace("./ahead.js", ahead)
       .replaceAll('"./', `"${new URL(".", location)}`)
       .replace("const early", `Object.assign(CREW, ${window.name || "{}"}); (${count})(); const early`);
-    super(URL.createObjectURL(new Blob([own], { type: "text/javascript" })), options);
+    super(urlOf(own), options);
     // The plans follow in the same worker, and their reads are not counted.
     const note = ({ data }) => data.message?.startsWith('{"Counted"') && (window.read = data.read);
     if (options?.name === "recover") this.addEventListener("message", note);
@@ -24,7 +27,38 @@ window.Worker = class extends Worker {
       };
       before(FileReaderSync.prototype, "readAsArrayBuffer", (blob) => (read.itself += blob.size));
       before(Atomics, "add", (_filled, _at, taken) => (read.byCrew -= taken));
-      before(self, "postMessage", (data) => (data.read = read));
+      let isCounted = false;
+      before(self, "postMessage", (data) => {
+        data.read = read;
+        isCounted ||= data.message?.startsWith('{"Counted"');
+      });
+      // The plans scan the same stripes many times, and the browser takes milliseconds to open a
+      // stream. The scans for the verdict and the losses have already used the browser's streams.
+      before(Worker.prototype, "postMessage", (job) => {
+        job.isBuffered = isCounted && job.blob.size < 1 << 20;
+      });
+    }
+
+    // Makes a pool worker read the file of a marked scan once, and stream its stripes from memory.
+    function bufferScans() {
+      const readerOf = (bytes) => ({
+        async read(buffer) {
+          const piece = bytes.subarray(0, buffer.length);
+          bytes = bytes.subarray(piece.length);
+          buffer.set(piece);
+          return { done: piece.length === 0, value: buffer.subarray(0, piece.length) };
+        },
+        async cancel() {},
+      });
+      const blobOf = (bytes) => ({
+        size: bytes.length,
+        slice: (start, end) => blobOf(bytes.subarray(start, end)),
+        stream: () => ({ getReader: () => readerOf(bytes) }),
+      });
+      self.addEventListener("message", ({ data: job }) => {
+        if (!job.isBuffered) return;
+        job.blob = blobOf(new Uint8Array(new FileReaderSync().readAsArrayBuffer(job.blob)));
+      });
     }
   }
 };
