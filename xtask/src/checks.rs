@@ -80,7 +80,7 @@ pub fn run(only: Option<Suite>) -> ExitCode {
 }
 
 /// Runs the native tests on a second thread, because compiling or linting a large crate uses only
-/// one core. All tools are installed on this thread, so that two installers never run at once.
+/// one core. The steps that install tools follow each other, so two installers never run at once.
 fn run_suites(chosen: &[Suite]) -> Vec<(Suite, Tally)> {
     let run = |suite, checks: fn() -> Tally| chosen.contains(&suite).then(|| (suite, checks()));
     thread::scope(|scope| {
@@ -90,13 +90,16 @@ fn run_suites(chosen: &[Suite]) -> Vec<(Suite, Tally)> {
         // The page is built before the lints, which would wait for the native build's lock.
         let browser = chosen.contains(&Suite::Browser).then(build_browser_tests);
         results.extend(run(Suite::Lint, lint));
-        results.extend(run(Suite::Portability, || {
-            check("Clippy for Windows and macOS", portability::check)
-        }));
+        let portability = scope.spawn(|| run(Suite::Portability, lint_other_systems));
         results.extend(native.join().unwrap_or_else(|panic| resume_unwind(panic)));
         if let Some(tests) = browser {
             results.push((Suite::Browser, run_tests("browser tests", || tests)));
         }
+        results.extend(
+            portability
+                .join()
+                .unwrap_or_else(|panic| resume_unwind(panic)),
+        );
         results
     })
 }
@@ -119,6 +122,10 @@ fn lint() -> Tally {
     let mut tally = check("Clippy", lints::check_code);
     tally += check("API documentation", lints::check_documentation);
     tally
+}
+
+fn lint_other_systems() -> Tally {
+    check("Clippy for Windows and macOS", portability::check)
 }
 
 /// Runs a step that counts as one passed or failed test.
@@ -203,6 +210,11 @@ fn build_browser_tests() -> Result<Command> {
         .env("FIREFOX", firefox)
         .env("CHROME", browser.chrome)
         .env("CHROMEDRIVER", browser.chromedriver);
+    if env::var_os("RUST_TEST_THREADS").is_none() {
+        // A browser test often waits, so one test per core would leave the cores partly idle.
+        let threads = thread::available_parallelism()?.get() + 1;
+        cargo.env("RUST_TEST_THREADS", threads.to_string());
+    }
     Ok(cargo)
 }
 
