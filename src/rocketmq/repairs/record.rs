@@ -266,12 +266,29 @@ fn find_body_and_topic(
         ))
     });
     stored.filter(|(body, _)| is_intact_body(body)).or_else(|| {
-        (0..after_header.len()).find_map(|len| {
+        possible_body_lengths(after_header).find_map(|len| {
             let (body, rest) = after_header.split_at_checked(len)?;
             let topic = TopicField::from_properties_length(rest)?;
             is_intact_body(body).then_some((body, topic))
         })
     })
+}
+
+/// Yields the positions that precede a fitting properties length by at most one topic. Trying every
+/// position would take quadratic time on a body that consists of topic characters.
+fn possible_body_lengths(after_header: &[u8]) -> impl Iterator<Item = usize> {
+    /// More than the longest retry topic, which joins the names of a group and a topic.
+    const MAX_TOPIC_FIELD_BYTES: usize = 1024;
+    (0..after_header.len())
+        .filter(|position| is_properties_length_at(after_header, *position))
+        .flat_map(|topic_end| topic_end.saturating_sub(MAX_TOPIC_FIELD_BYTES)..topic_end)
+}
+
+/// Returns true if the two bytes at `position` hold the number of bytes after them.
+fn is_properties_length_at(bytes: &[u8], position: usize) -> bool {
+    let following = long_len(bytes.len().saturating_sub(position)).saturating_sub(2);
+    read_field(bytes, position)
+        .is_some_and(|stored| i64::from(i16::from_be_bytes(stored)) == following)
 }
 
 #[derive(Clone, Copy)]
@@ -287,12 +304,7 @@ impl TopicField {
     fn from_properties_length(rest: &[u8]) -> Option<Self> {
         Self::try_each_length_width(rest, |text, _| {
             let longest = text.iter().take_while(|byte| is_topic(&[**byte])).count();
-            (1..=longest).find(|len| {
-                let after = text.get(*len..).unwrap_or(&[]);
-                let properties = long_len(after.len()).saturating_sub(2);
-                read_field(after, 0)
-                    .is_some_and(|stored| i64::from(i16::from_be_bytes(stored)) == properties)
-            })
+            (1..=longest).find(|len| is_properties_length_at(text, *len))
         })
     }
 
@@ -447,5 +459,15 @@ mod tests {
         damaged[90] ^= 3;
         assert_eq!(restore_record(&damaged, OFFSET, false), None);
         assert_eq!(restore_record(&[0; 300], OFFSET, false), None);
+    }
+
+    #[test]
+    fn a_wrong_body_length_is_found_with_few_checksums() {
+        let body = vec![b'a'; 1 << 20];
+        let bytes = [&body[..], b"\x06Orders\0\x03k\x01v"].concat();
+        assert!(possible_body_lengths(&bytes).count() <= 2048);
+        let is_intact = |tried: &[u8]| tried.len() == body.len();
+        let (found, topic) = find_body_and_topic(&bytes, 7, is_intact).unwrap();
+        assert_eq!((found.len(), topic.len), (body.len(), 6));
     }
 }
