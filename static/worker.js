@@ -17,7 +17,7 @@ start().catch(reportError); // which the page hears
 async function start() {
   const crew = bringUpCrew();
   const parts = await self.unfold?.(); // see boot.js
-  const url = (file) => parts?.[file] ?? `./${file}`;
+  const url = (file) => parts?.[file] ?? "./" + file;
   // Exports need both languages, and the server may be gone by then.
   const [{ default: init }, english, chinese] = await Promise.all([
     import(url("reader.js")),
