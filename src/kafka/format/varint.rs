@@ -11,6 +11,7 @@ pub enum VarintError {
 }
 
 /// Decodes an `int`, and returns it with its encoded length.
+#[inline]
 pub fn varint(bytes: &[u8]) -> Result<(i32, usize), VarintError> {
     let (raw, len) = read_unsigned(bytes, 5)?;
     #[expect(
@@ -24,6 +25,7 @@ pub fn varint(bytes: &[u8]) -> Result<(i32, usize), VarintError> {
 }
 
 /// Decodes a `long`, and returns it with its encoded length.
+#[inline]
 pub fn varlong(bytes: &[u8]) -> Result<(i64, usize), VarintError> {
     let (raw, len) = read_unsigned(bytes, 10)?;
     let half = (raw >> 1).cast_signed();

@@ -54,6 +54,7 @@ impl Unit {
     }
 
     /// Returns the commit log offset at which the entry's message ends.
+    #[inline]
     pub fn end(self) -> i64 {
         self.offset.wrapping_add(i64::from(self.size))
     }

@@ -118,11 +118,13 @@ pub(crate) const FILLER_FLAG: i32 = 0x5353 << 16;
 /// Returns true for a filler record that a storescope repair wrote over destroyed data. A
 /// placeholder has either `FILLER_FLAG` or, if it belongs to no queue, the flag of a rolled-back
 /// transaction. No broker writes either flag.
+#[inline]
 pub fn is_repair_filler(sys_flag: i32) -> bool {
     transaction(sys_flag) == Transaction::Rollback || sys_flag == FILLER_FLAG
 }
 
 /// Extracts the transaction state from a record's `sysFlag`.
+#[inline]
 pub fn transaction(sys_flag: i32) -> Transaction {
     match (sys_flag & TRANSACTION) >> 2 {
         0 => Transaction::None,
@@ -138,6 +140,7 @@ pub fn is_compressed(sys_flag: i32) -> bool {
 }
 
 /// Returns true if `sysFlag` marks the born host or the store host as IPv6.
+#[inline]
 pub fn has_v6_host(sys_flag: i32) -> bool {
     sys_flag & V6_HOSTS != 0
 }
@@ -296,8 +299,10 @@ pub(crate) fn is_port(port: i32) -> bool {
 }
 
 /// Returns true if `bytes` are a topic name that `TopicValidator` allows.
+#[inline]
 pub(crate) fn is_topic(bytes: &[u8]) -> bool {
-    let is_allowed = |byte: &u8| byte.is_ascii_alphanumeric() || b"%|-_".contains(byte);
+    let is_allowed =
+        |byte: &u8| byte.is_ascii_alphanumeric() || matches!(byte, b'%' | b'|' | b'-' | b'_');
     !bytes.is_empty() && bytes.iter().all(is_allowed)
 }
 
@@ -306,7 +311,7 @@ pub(crate) fn is_topic(bytes: &[u8]) -> bool {
 /// The broker copies each variable-length field into an array of `capacity` bytes, and a longer
 /// field is an error; `None` means no limit. With `with_body: false` the body is exempt from that
 /// limit, because dispatch skips the body.
-#[inline]
+#[inline(always)]
 pub fn parse_header_and_body<'a>(
     cursor: &mut Cursor<'a>,
     capacity: Option<i32>,
@@ -458,14 +463,15 @@ impl<'p> Iterator for PropertyIter<'p> {
 /// Returns the position of the first separator, searching eight bytes at a time. Names and values
 /// are too short to repay the setup cost of a SIMD search.
 #[inline(always)]
-fn find_separator<const N: usize>(separators: [u8; N], bytes: &[u8]) -> Option<usize> {
+pub(crate) fn find_separator<const N: usize>(separators: [u8; N], bytes: &[u8]) -> Option<usize> {
     let eight = |byte| u64::from_le_bytes([byte; 8]);
     // Finds a zero byte among eight with a bit trick: the lowest set bit of the result lies in the
     // first zero byte of `word`.
     let zeros = |word: u64| word.wrapping_sub(eight(1)) & !word & eight(0x80);
     let (words, rest) = bytes.as_chunks::<8>();
     let mut at = 0usize;
-    for word in words.iter().copied().map(u64::from_le_bytes) {
+    for word in words {
+        let word = u64::from_le_bytes(*word);
         let found = separators
             .iter()
             .fold(0, |found, one| found | zeros(word ^ eight(*one)));

@@ -408,6 +408,7 @@ impl StartupContext<'_> {
 
     /// Returns the last index file, and creates a new one if it is full
     /// (`getAndCreateLastIndexFile`). A new file starts where the full one ends.
+    #[inline]
     fn get_or_create_index_file(&mut self) -> StartupResult<Option<usize>> {
         let last_file = self.index.files.last();
         let has_room =

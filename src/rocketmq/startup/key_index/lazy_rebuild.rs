@@ -52,6 +52,7 @@ impl<'r> DispatchRecord<'r> {
     }
 
     /// Returns the raw topic.
+    #[inline]
     pub fn topic_bytes(&self) -> &'r [u8] {
         self.request.topic_bytes(self.texts)
     }
@@ -67,6 +68,7 @@ impl<'r> DispatchRecord<'r> {
     }
 
     /// Counts the texts under which the message is indexed.
+    #[inline]
     pub fn key_count(&self) -> KeyCount {
         self.request
             .key_count
@@ -153,6 +155,7 @@ impl PendingIndexEntries {
 
     /// Registers the commit log record whose keys are added next. Its first `keys_to_skip` keys
     /// went into the previous index file.
+    #[inline]
     pub fn begin_record(&mut self, record: &DispatchRecord<'_>, keys_to_skip: usize) {
         let end_position = record.position.saturating_add(u64_of(record.request.read));
         let offset = record.request.commit_log_offset;
@@ -206,6 +209,7 @@ impl PendingIndexEntries {
 
     /// Adds index entry number `count` to hash slot `slot`, for the record being dispatched.
     /// Returns the slot's previous state. Without a slot the entry is only counted.
+    #[inline]
     pub fn put(&mut self, slot: Option<i32>, count: i32) -> Result<SlotState, ReadError> {
         if let Some(last) = self.ranges.last_mut() {
             last.entries = last.entries.saturating_add(1);
@@ -312,6 +316,7 @@ impl SlotTable {
 
 /// Returns the seconds between the file's begin timestamp and a store time: both the raw difference
 /// and the clamped value that the broker stores as `timeDiff`.
+#[inline]
 pub(crate) fn seconds_since_file_start(header: &IndexHeader, store_timestamp: i64) -> (i64, i64) {
     let seconds = java_div(store_timestamp.wrapping_sub(header.begin_timestamp), 1000);
     let bounded = if header.begin_timestamp <= 0 {

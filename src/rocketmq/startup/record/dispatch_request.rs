@@ -56,6 +56,7 @@ impl DispatchRequest {
     }
 
     /// Returns the raw properties from the record's bytes.
+    #[inline]
     pub(crate) fn property_bytes<'r>(&self, record: &'r [u8]) -> &'r [u8] {
         record.get(self.properties.clone()).unwrap_or(&[])
     }
@@ -151,6 +152,7 @@ impl<'r> DispatchProperties<'r> {
     }
 
     /// Counts the texts under which the message is indexed.
+    #[inline]
     pub(crate) fn key_count(&self) -> KeyCount {
         KeyCount {
             keys: self.uniq_key.into_iter().chain(self.keys()).count(),
@@ -160,9 +162,10 @@ impl<'r> DispatchProperties<'r> {
 
     /// Returns true if every release finds the same id, keys and tag; see
     /// [`Self::parse_for_release`].
+    #[inline]
     pub(crate) fn has_unambiguous_keys(&self) -> bool {
         let mut values = [self.uniq_key, self.keys, self.tags].into_iter().flatten();
-        values.all(|value| !value.contains(&1))
+        values.all(|value| message::find_separator([1], value).is_none())
     }
 
     /// Returns the `KEYS` property without splitting it.
@@ -186,6 +189,7 @@ fn value_without_separator(value: &[u8]) -> Option<&[u8]> {
 
 /// Returns true if the message gets a consume queue entry. Prepared and rolled-back transactional
 /// messages do not.
+#[inline]
 pub fn belongs_to_a_queue(request: &DispatchRequest) -> bool {
     matches!(
         transaction(request.sys_flag),
