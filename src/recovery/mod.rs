@@ -49,6 +49,14 @@ pub struct Progress {
     pub of: u64,
 }
 
+impl Progress {
+    /// Counts `bytes` more bytes as read, without exceeding the total.
+    #[inline]
+    pub(crate) fn advance(&mut self, bytes: u64) {
+        self.bytes = self.bytes.saturating_add(bytes).min(self.of);
+    }
+}
+
 /// Builds [`crate::recovery::Facts`] from `name = value` pairs, converting each value with
 /// `Fact::from`.
 #[macro_export]

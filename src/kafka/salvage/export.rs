@@ -402,11 +402,7 @@ impl Exporter<'_> {
     }
 
     fn report_progress(&mut self, bytes: u64) {
-        self.read_progress.bytes = self
-            .read_progress
-            .bytes
-            .saturating_add(bytes)
-            .min(self.read_progress.of);
+        self.read_progress.advance(bytes);
         (self.progress)(self.read_progress);
     }
 

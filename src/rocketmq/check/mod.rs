@@ -83,11 +83,7 @@ struct CheckContext<'s> {
 
 impl CheckContext<'_> {
     fn advance_progress(&mut self, bytes: u64) {
-        self.progress.bytes = self
-            .progress
-            .bytes
-            .saturating_add(bytes)
-            .min(self.progress.of);
+        self.progress.advance(bytes);
         (self.on_progress)(self.progress);
     }
 

@@ -465,11 +465,7 @@ impl<'s> StartupContext<'s> {
 
     /// Adds `bytes` to the number of log bytes processed and notifies the caller.
     pub(crate) fn report_progress(&mut self, bytes: u64) {
-        self.progress.bytes = self
-            .progress
-            .bytes
-            .saturating_add(bytes)
-            .min(self.progress.of);
+        self.progress.advance(bytes);
         (self.on_progress)(self.progress);
     }
 }
