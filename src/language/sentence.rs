@@ -237,6 +237,7 @@ fn format_slot_value(fact: &Fact, format: &str, language: Language) -> (String, 
         }
         "plural" => (plural_form(number, plural_forms).to_owned(), None),
         "grouped" => (numbers::grouped(number), None),
+        // The slot has no format, or one that does not apply to numbers.
         _ => (number.to_string(), None),
     }
 }
@@ -251,8 +252,9 @@ fn plural_form(number: i64, forms: &str) -> &str {
 }
 
 /// Returns the short name of a file, and its path for a tooltip: `…134217728` for a commit log
-/// file, `TopicA/0 …005980` for a queue file.
+/// file, `TopicA/0 …000005980` for a queue file. A name that is not a long number is shown in full.
 fn short_file_name(path: &str) -> (String, Option<String>) {
+    // The shortest numbered names are those of index files: `yyyyMMddHHmmssSSS`.
     const MIN_NUMBER_DIGITS: usize = 17;
     const SHOWN_DIGITS: usize = 9;
     let (folder, name) = path.rsplit_once('/').unwrap_or(("", path));

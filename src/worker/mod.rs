@@ -19,6 +19,7 @@ mod verify;
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::brokers::OpenedStore;
 
+use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::decode::num::u64_of;
 use crate::protocol::{
     Answer, BUILD, CapsuleSummary, OutcomeChunk, Question, Request, Response, StoreSummary,
@@ -244,15 +245,7 @@ impl<H: WorkerHost> RequestHandler<H> {
             Question::OtherNode {
                 ours,
                 asked: options,
-            } => {
-                let theirs = nodes::read_node_offsets(
-                    self.host.input_files()?,
-                    &options,
-                    &mut report_progress,
-                );
-                let pair = theirs.and_then(|theirs| nodes::compare_nodes(&ours, &theirs));
-                Answer::OtherNode(pair.map(Box::new))
-            }
+            } => self.compare_with_input_node(&ours, &options, &mut report_progress)?,
             Question::Replicas => self.compare_replicas(&mut report_progress)?,
             store_question => {
                 let now = self.host.now_ms();
@@ -265,6 +258,18 @@ impl<H: WorkerHost> RequestHandler<H> {
         self.host
             .send_response(&Response::Answered { id, answer }, download);
         Ok(())
+    }
+
+    /// Compares the consumer offsets `ours` with those of the node in this worker's input.
+    fn compare_with_input_node(
+        &self,
+        ours: &ConsumerOffsets,
+        options: &RecoveryOptions,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<Answer, String> {
+        let theirs = nodes::read_node_offsets(self.host.input_files()?, options, progress);
+        let comparison = theirs.and_then(|theirs| nodes::compare_nodes(ours, &theirs));
+        Ok(Answer::OtherNode(comparison.map(Box::new)))
     }
 
     /// Compares all nodes in the input. Each has its own settings file, so only the broker release

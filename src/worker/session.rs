@@ -249,10 +249,6 @@ impl StoreSession {
             Question::OwnLog { pasted } => self.check_server_log(pasted.as_ref())?,
             Question::WhatIf(what_if) => self.summarize_what_if(*what_if, progress)?,
             Question::Beside(what_if) => self.compare_what_if(*what_if, progress)?,
-            Question::Json => Answer::Json(self.outcome_json(now_ms, progress)?),
-            Question::Report(options) => {
-                Answer::Report(self.render_report(&options, now_ms, progress)?)
-            }
             Question::Moments { stretch } => self.playback_steps(stretch),
             Question::Courses => Answer::Courses(self.release_groups()),
             Question::Matrix => Answer::Matrix(self.broker().all_releases_with_test_status()),
@@ -288,10 +284,14 @@ impl StoreSession {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<Answer, String> {
         Ok(match question {
+            Question::Json => Answer::Json(self.outcome_json(now_ms, progress)?),
+            Question::Report(options) => {
+                Answer::Report(self.render_report(&options, now_ms, progress)?)
+            }
             Question::LossLines {
                 filter,
                 lines: format,
-            } => Answer::LossLines(attach(download, |out| {
+            } => Answer::LossLines(write_download(download, |out| {
                 self.export_losses(&filter, format, out, progress)?;
                 Ok(PENDING_URL)
             })),
@@ -299,17 +299,19 @@ impl StoreSession {
                 plan,
                 as_it_is: unrepaired,
                 language,
-            } => Answer::Script(attach(download, |zip| {
+            } => Answer::Script(write_download(download, |zip| {
                 let script = self.export_script(&plan, &unrepaired, language, zip, progress)?;
                 Ok((script, PENDING_URL))
             })),
-            Question::Archive { steps } => Answer::Archive(attach(download, |tar| {
+            Question::Archive { steps } => Answer::Archive(write_download(download, |tar| {
                 self.export_edited_store_as_tar(&steps, now_ms, tar, progress)
             })),
-            Question::Capsule { with_names, page } => Answer::Capsule(attach(download, |zip| {
-                self.export_capsule(with_names, page.as_deref(), now_ms, zip, progress)
-            })),
-            Question::Messages(selection) => Answer::Messages(attach(download, |out| {
+            Question::Capsule { with_names, page } => {
+                Answer::Capsule(write_download(download, |zip| {
+                    self.export_capsule(with_names, page.as_deref(), now_ms, zip, progress)
+                }))
+            }
+            Question::Messages(selection) => Answer::Messages(write_download(download, |out| {
                 let summary = self.export_messages(&selection, out, progress)?;
                 Ok((PENDING_URL, summary))
             })),
@@ -596,8 +598,9 @@ impl StoreSession {
         Ok(BASE64_URL_SAFE_NO_PAD.encode(zip))
     }
 
-    /// Returns the fields of the record at `location`, and `length` bytes from `from` or else from
-    /// the start of the record.
+    /// Returns the fields of the record at `location`, and up to `length` bytes of its file. The
+    /// bytes begin at `from`, which defaults to the record's first byte, or to `location` if no
+    /// record is there.
     fn inspect_bytes(
         &self,
         location: Location,
@@ -615,12 +618,12 @@ impl StoreSession {
         let fields = self
             .broker()
             .decode_fields_at(store, self.analysis.options(), &location)?;
-        let record_start = if fields.rows.is_empty() {
+        let default_from = if fields.rows.is_empty() {
             location.offset
         } else {
             fields.start
         };
-        let from = from.unwrap_or(record_start).min(file.size());
+        let from = from.unwrap_or(default_from).min(file.size());
         let length = length.min(file.size().saturating_sub(from));
         let mut bytes = vec![0; usize_of(length)];
         file.read_exact_at(from, &mut bytes)
@@ -636,7 +639,7 @@ impl StoreSession {
 }
 
 /// Lets `write` fill a new download, and stores that in `file` if it succeeds.
-fn attach<F: Default, T>(
+fn write_download<F: Default, T>(
     file: &mut Option<F>,
     write: impl FnOnce(&mut F) -> Result<T, String>,
 ) -> Result<T, String> {

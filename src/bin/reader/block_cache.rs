@@ -23,7 +23,7 @@ type BlockKey = (u64, u64);
 /// Caches recently read blocks of all the files of one store.
 #[derive(Default)]
 pub struct BlockCache {
-    files: Cell<u64>,
+    file_count: Cell<u64>,
     blocks: RefCell<HashMap<BlockKey, Vec<u8>>>,
     /// The keys of the cached blocks, oldest first.
     order: RefCell<VecDeque<BlockKey>>,
@@ -36,12 +36,12 @@ impl BlockCache {
     /// Registers a file and returns its id. Register all files before the first read, because their
     /// number sets the block size.
     pub fn allocate_file_id(&self) -> u64 {
-        self.files.replace(self.files.get() + 1)
+        self.file_count.replace(self.file_count.get() + 1)
     }
 
     /// Returns the block size, which shrinks as the number of files grows.
     fn block_size(&self) -> u64 {
-        let share = CAPACITY_BYTES / BLOCKS_PER_FILE / self.files.get().max(1);
+        let share = CAPACITY_BYTES / BLOCKS_PER_FILE / self.file_count.get().max(1);
         1 << share.clamp(SHORTEST_BLOCK, LONGEST_BLOCK).ilog2()
     }
 
@@ -53,7 +53,7 @@ impl BlockCache {
     }
 
     /// Fills `buf` from the cache, and calls `read(offset, length)` for the blocks that are
-    /// missing.
+    /// missing. Fails if `read` fails, or if the file ends before `buf` is full.
     pub fn read_through_cache(
         &self,
         file_id: u64,
@@ -63,11 +63,12 @@ impl BlockCache {
         read: impl Fn(u64, u64) -> Result<Vec<u8>, String>,
     ) -> Result<(), String> {
         let needed_end = offset + buf.len() as u64;
+        let block_size = self.block_size();
         while offset < needed_end {
-            let block_start = offset - offset % self.block_size();
+            let block_start = offset - offset % block_size;
             let key = (file_id, block_start);
             if !self.blocks.borrow().contains_key(&key) {
-                let read_end = self.read_ahead_end(key, needed_end).min(file_size);
+                let read_end = self.plan_read(key, needed_end).min(file_size);
                 let bytes = read(block_start, read_end.saturating_sub(block_start))?;
                 self.insert_blocks(key, &bytes);
             }
@@ -85,28 +86,32 @@ impl BlockCache {
         Ok(())
     }
 
+    /// Caches `bytes` as consecutive blocks. Old blocks are evicted first, so the cache can exceed
+    /// its capacity by one read.
     fn insert_blocks(&self, (file, start): BlockKey, bytes: &[u8]) {
         let mut blocks = self.blocks.borrow_mut();
         let mut order = self.order.borrow_mut();
-        let block = self.block_size();
-        while order.len() as u64 >= CAPACITY_BYTES / block
+        let block_size = self.block_size();
+        while order.len() as u64 >= CAPACITY_BYTES / block_size
             && let Some(oldest) = order.pop_front()
         {
             blocks.remove(&oldest);
         }
-        for (index, bytes) in (0..).zip(bytes.chunks(block as usize)) {
-            let at = (file, start + index * block);
-            if blocks.insert(at, bytes.to_vec()).is_none() {
-                order.push_back(at);
+        for (index, bytes) in (0..).zip(bytes.chunks(block_size as usize)) {
+            let key = (file, start + index * block_size);
+            if blocks.insert(key, bytes.to_vec()).is_none() {
+                order.push_back(key);
             }
         }
     }
 
-    fn read_ahead_end(&self, (file, start): BlockKey, needed_end: u64) -> u64 {
-        let (last_end, len) = self.last_read.get();
+    /// Returns the offset at which a read from `start` should end, and records that read. If it
+    /// continues the previous read, it is extended to twice that length, up to a limit.
+    fn plan_read(&self, (file, start): BlockKey, needed_end: u64) -> u64 {
+        let (last_end, last_len) = self.last_read.get();
         let mut end = needed_end.next_multiple_of(self.block_size());
         if last_end == (file, start) {
-            end = end.max(start + (2 * len).min(MAX_BLOCKS_PER_READ * self.block_size()));
+            end = end.max(start + (2 * last_len).min(MAX_BLOCKS_PER_READ * self.block_size()));
         }
         self.last_read.set(((file, end), end - start));
         end

@@ -74,10 +74,10 @@ fn serve_requests(scope: DedicatedWorkerGlobalScope) {
         if let Err(why) = answer_request(&event.data(), &host, &handler) {
             host.send_response(&Response::Failed { why }, None);
         }
-        // The check reschedules itself until the result is final, so it is started only once.
+        // Verification reschedules itself until the result is final, so it is started only once.
         if handler.borrow().is_provisional() && !is_verifying.get() {
             is_verifying.set(true);
-            schedule_unused_space_check(handler.clone(), host.clone(), is_verifying.clone());
+            schedule_zeros_verification(handler.clone(), host.clone(), is_verifying.clone());
         }
     });
     scope.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
@@ -105,24 +105,24 @@ fn answer_request(
         .answer(request, &text.unwrap_or_default())
 }
 
-/// Checks that the unused space of the files holds only zeros, as the provisional result assumes.
-/// Each slice of the check is a separate browser task, so that the worker can answer the page's
-/// queries in between.
-fn schedule_unused_space_check(
+/// Verifies that the unused space of the files holds only zeros, as the provisional result assumes.
+/// Each chunk is a separate browser task, so that the worker can answer the page's queries in
+/// between.
+fn schedule_zeros_verification(
     handler: Rc<RefCell<RequestHandler<BrowserHost>>>,
     host: Rc<BrowserHost>,
     is_verifying: Rc<Cell<bool>>,
 ) {
-    let slice = move || {
+    let verify_chunk = move || {
         if let Err(why) = handler.borrow_mut().verify_next_trailing_zeros_chunk() {
             host.send_response(&Response::Failed { why }, None);
         }
         is_verifying.set(handler.borrow().is_provisional());
         if is_verifying.get() {
-            schedule_unused_space_check(handler, host, is_verifying);
+            schedule_zeros_verification(handler, host, is_verifying);
         }
     };
-    Timeout::new(0, slice).forget();
+    Timeout::new(0, verify_chunk).forget();
 }
 
 /// Installs a panic hook that sends the panic message to the page, which can then continue with a

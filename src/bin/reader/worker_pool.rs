@@ -70,6 +70,15 @@ impl PoolWorker {
     }
 }
 
+/// The inputs that all lanes of one scan share.
+struct StripedScan {
+    /// The range of the file to scan.
+    blob: Blob,
+    /// The serialized scanner, which each worker rebuilds.
+    scanner: String,
+    stripe_bytes: u64,
+}
+
 impl WorkerPool {
     /// Returns the pool that `static/worker.js` started, if there is one.
     pub fn from_global_scope() -> Option<Self> {
@@ -110,7 +119,11 @@ impl WorkerPool {
         let blob = file
             .slice_with_f64_and_f64(task.part.start as f64, task.part.end as f64)
             .ok()?;
-        let scanner = task.look.serialize_for_worker();
+        let scan = StripedScan {
+            blob,
+            scanner: task.look.serialize_for_worker(),
+            stripe_bytes,
+        };
         // Dropping the results closes their pipes, so an early return stops the started lanes.
         let mut results = ParallelScanResults {
             workers: self.clone(),
@@ -118,27 +131,38 @@ impl WorkerPool {
             scan_end: Some(task.size()),
         };
         for lane in (0..config.lanes).take(stripe_count) {
-            let pool_worker = self.next_pool_worker()?;
-            let ring = pool_worker.take_ring_buffer(config.ring_bytes)?;
-            let filled = Int32Array::new(&SharedArrayBuffer::new(size_of::<i32>() as u32));
-            let pipe = SharedMemoryPipe::new(ring.clone(), filled.clone());
-            results.pipes.push((pipe, pool_worker.clone()));
-            // `static/ahead.js` reads these properties. It runs the scanner `look` on the stripes
-            // `first`, `first + every`, and so on.
-            let job = js_object([
-                ("module", wasm_bindgen::module()),
-                ("look", scanner.as_str().into()),
-                ("blob", blob.clone().into()),
-                ("stripe", (stripe_bytes as f64).into()),
-                ("first", lane.into()),
-                ("every", config.lanes.into()),
-                ("closed", pipe::CLOSED.into()),
-                ("ring", ring.into()),
-                ("filled", filled.into()),
-            ])?;
-            pool_worker.worker.post_message(&job).ok()?;
+            self.start_lane(lane, &scan, &mut results)?;
         }
         Some(Box::new(results))
+    }
+
+    /// Hands one lane of `scan` to the next worker, and adds its pipe to `results`. Returns `None`
+    /// if there is no worker or the browser refuses a call.
+    fn start_lane(
+        &self,
+        lane: u32,
+        scan: &StripedScan,
+        results: &mut ParallelScanResults,
+    ) -> Option<()> {
+        let pool_worker = self.next_pool_worker()?;
+        let ring = pool_worker.take_ring_buffer(self.config.ring_bytes)?;
+        let filled = Int32Array::new(&SharedArrayBuffer::new(size_of::<i32>() as u32));
+        let pipe = SharedMemoryPipe::new(ring.clone(), filled.clone());
+        results.pipes.push((pipe, pool_worker.clone()));
+        // `static/ahead.js` reads these properties. It runs the scanner `look` on the stripes
+        // `first`, `first + every`, and so on.
+        let job = js_object([
+            ("module", wasm_bindgen::module()),
+            ("look", scan.scanner.as_str().into()),
+            ("blob", scan.blob.clone().into()),
+            ("stripe", (scan.stripe_bytes as f64).into()),
+            ("first", lane.into()),
+            ("every", self.config.lanes.into()),
+            ("closed", pipe::CLOSED.into()),
+            ("ring", ring.into()),
+            ("filled", filled.into()),
+        ])?;
+        pool_worker.worker.post_message(&job).ok()
     }
 
     /// Returns the next worker in round-robin order.
