@@ -6,6 +6,7 @@
 use crate::rocketmq::format::consume_queue::Unit;
 use crate::rocketmq::format::rocksdb_queue::PhyAndCqOffset;
 use crate::rocketmq::startup::StartupResult;
+use std::cmp::Ordering;
 use std::ops::RangeInclusive;
 
 /// A function that reads the entry at a queue offset (`getCQInKV`).
@@ -115,10 +116,14 @@ fn binary_search_in_queue(
     let (mut low, mut high) = queue_offsets.into_inner();
     let mut best = None;
     while high >= low {
-        let middle = low.wrapping_add(high.wrapping_sub(low).wrapping_shr(1));
+        // Corrupt bounds can be any numbers, and the search would never end if a step wrapped.
+        let middle = low.saturating_add_unsigned(high.abs_diff(low) / 2);
         let Some(entry) = entry_at(middle)? else {
             // A missing entry is treated as if it came before the target.
-            low = middle.wrapping_add(1);
+            if middle == high {
+                break;
+            }
+            low = middle.saturating_add(1);
             continue;
         };
         let is_before = entry.offset < log_offset;
@@ -132,14 +137,44 @@ fn binary_search_in_queue(
                 cq: middle,
             });
         }
-        if entry.offset == log_offset {
-            break;
-        }
-        if is_before {
-            low = middle.wrapping_add(1);
-        } else {
-            high = middle.wrapping_sub(1);
+        match entry.offset.cmp(&log_offset) {
+            Ordering::Less if middle < high => low = middle.saturating_add(1),
+            Ordering::Greater if middle > low => high = middle.saturating_sub(1),
+            // The entry matches exactly, or no entry is left on the side of the target.
+            _ => break,
         }
     }
     Ok(best)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::cell::Cell;
+
+    /// Searches all queue offsets for log offset 100. Each entry points at `entry_offset`.
+    fn search(entry_offset: Option<i64>, target: SearchTarget) -> Option<i64> {
+        let probes_left = Cell::new(65_u32);
+        let entry_at = |_: i64| -> StartupResult<Option<Unit>> {
+            probes_left.set(probes_left.get().checked_sub(1).expect("too many probes"));
+            Ok(entry_offset.map(|offset| Unit {
+                offset,
+                ..Unit::BLANK
+            }))
+        };
+        let Ok(found) = binary_search_in_queue(&entry_at, i64::MIN..=i64::MAX, 100, target) else {
+            panic!("the search failed");
+        };
+        found.map(|entry| entry.cq)
+    }
+
+    #[test]
+    fn the_search_ends_at_extreme_queue_offsets() {
+        assert_eq!(search(None, SearchTarget::FirstAtOrAfter), None);
+        assert_eq!(search(Some(0), SearchTarget::LastBefore), Some(i64::MAX));
+        assert_eq!(
+            search(Some(200), SearchTarget::FirstAtOrAfter),
+            Some(i64::MIN)
+        );
+    }
 }
