@@ -80,6 +80,10 @@ impl ReadAt for VirtualQueueFile {
             && let Some((queue, queue_offset)) = format::parse_queue_entry_key(&key)
             && queue == self.queue
         {
+            // Keys sort as unsigned bytes, so corrupt negative queue offsets come after all others.
+            if queue_offset < first_requested {
+                break;
+            }
             let position = pos_of(queue_offset.saturating_sub(self.first_queue_offset))
                 .saturating_mul(UNIT_U64);
             if position >= end {
@@ -702,6 +706,56 @@ pub(crate) fn open_database(store: &Store) -> Result<Database, DatabaseError> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::rocksdb::varint::masked_crc;
+
+    /// Returns a manifest or write-ahead log that holds one record.
+    fn record_log(record: &[u8]) -> Rc<dyn ReadAt> {
+        let type_and_data = [&[1_u8][..], record].concat();
+        let crc = masked_crc(crc32c::crc32c(&type_and_data)).to_le_bytes();
+        let length = u16::try_from(record.len()).unwrap().to_le_bytes();
+        Rc::new([&crc[..], &length[..], &type_and_data[..]].concat())
+    }
+
+    /// Returns a database that holds these entries of `queue`, each with its queue offset.
+    fn database_with(queue: &QueueKey, entries: &[(i64, [u8; 20])]) -> Database {
+        const PUT: u8 = 1;
+        let sequence = 1_u64;
+        let mut batch = sequence.to_le_bytes().to_vec();
+        batch.extend(u32::try_from(entries.len()).unwrap().to_le_bytes());
+        for (queue_offset, value) in entries {
+            let key = format::unit_key(queue, *queue_offset);
+            batch.push(PUT);
+            for field in [&key[..], &value[..]] {
+                batch.push(u8::try_from(field.len()).unwrap());
+                batch.extend_from_slice(field);
+            }
+        }
+        // The required fields are the log number, the next file number and the last sequence.
+        let manifest = [2, 0, 3, 3, 4, 0];
+        let folder = StorePath::new("consumequeue");
+        let mut store = Store::default();
+        store.insert(folder.join("CURRENT"), Rc::new(b"MANIFEST-1\n".to_vec()));
+        store.insert(folder.join("MANIFEST-1"), record_log(&manifest));
+        store.insert(folder.join("2.log"), record_log(&batch));
+        open_database(&store).unwrap()
+    }
+
+    #[test]
+    fn a_negative_queue_offset_does_not_overwrite_the_first_entry() {
+        let queue = QueueKey {
+            topic: "orders".into(),
+            id: 0,
+        };
+        let file = VirtualQueueFile {
+            database: Rc::new(database_with(&queue, &[(0, [1; 20]), (-1, [2; 20])])),
+            queue,
+            first_queue_offset: 0,
+            size: 200,
+        };
+        let mut entry = [0_u8; 20];
+        file.read_exact_at(0, &mut entry).unwrap();
+        assert_eq!(entry, [1; 20]);
+    }
 
     #[test]
     fn the_seek_key_advances_for_any_queue_offset() {
