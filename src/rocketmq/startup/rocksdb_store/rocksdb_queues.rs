@@ -461,7 +461,11 @@ impl StartupContext<'_> {
     }
 
     /// Attaches views that present a RocksDB queue's entries `min..next` as consume queue files.
+    /// They replace any earlier views, because a node that becomes master recomputes its queues.
     fn attach_virtual_files(&mut self, queue_index: usize, min: i64, next: i64) -> StartupResult {
+        if let Some(queue) = self.queues.get_mut(queue_index) {
+            queue.files.files.clear();
+        }
         if next <= 0 {
             return Ok(());
         }
@@ -755,6 +759,27 @@ mod tests {
         let mut entry = [0_u8; 20];
         file.read_exact_at(0, &mut entry).unwrap();
         assert_eq!(entry, [1; 20]);
+    }
+
+    #[test]
+    fn attaching_virtual_files_again_replaces_them() {
+        let store = Store::default();
+        let settings = Settings::default();
+        let layout = layout::Layout::of(&store);
+        let mut on_progress = |_| {};
+        let mut context = StartupContext::new(&store, &settings, &layout, &mut on_progress);
+        context.rocksdb = Some(RocksDbQueues {
+            database: Rc::default(),
+            max_phy_offset: 0,
+            bounds: BTreeMap::new(),
+            virtual_files: BTreeMap::new(),
+        });
+        let queue_index = context.find_or_create_queue("orders", 0);
+        assert!(context.attach_virtual_files(queue_index, 0, 1).is_ok());
+        assert!(context.attach_virtual_files(queue_index, 0, 3).is_ok());
+        let files = &context.queues.get(queue_index).unwrap().files.files;
+        let write_positions: Vec<i32> = files.iter().map(|file| file.wrote).collect();
+        assert_eq!(write_positions, [60]);
     }
 
     #[test]
