@@ -115,4 +115,5 @@ pub const UNLISTED_ASIDE: &str = "unlisted-aside";
 pub(crate) const REPAIR_FILE_AWAY: &str = "file-away";
 pub(crate) const REPAIR_FOLDER_AWAY: &str = "folder-away";
 pub(crate) const REPAIR_FROM_REPLICA: &str = "from-replica";
+pub(crate) const REPAIR_RESTORE: &str = "restore";
 pub(crate) const REPAIR_RESTORE_BACKUP: &str = "restore-backup";

@@ -272,8 +272,6 @@ impl PlanSearch<'_> {
         let broker = self.simulator.broker;
         damaged.retain(|loss| !loss.refetched);
         let files = broker.files_to_restore(store, &self.simulator.options, &damaged);
-        let replicas_help =
-            !is_only_in_sync_replica(plans) && replicas_may_have_files(store, &files)?;
         let Some(best) = plans.first() else {
             return Ok(());
         };
@@ -282,6 +280,8 @@ impl PlanSearch<'_> {
             return Ok(());
         }
 
+        let replicas_help =
+            !is_only_in_sync_replica(plans) && replicas_may_have_files(store, &files)?;
         // A plan that has copied a replica's data was simulated, and gets everything that restoring
         // the replica's files would.
         let replica_has_more =
@@ -293,7 +293,7 @@ impl PlanSearch<'_> {
         let is_recommended = !best.is_served() || (replica_has_more && !already_advises_restore);
 
         let restore = if replicas_help {
-            restore_plan(files, "restore", ids::PLAN_REPLICA_MAY_LAG)
+            restore_plan(files, ids::REPAIR_RESTORE, ids::PLAN_REPLICA_MAY_LAG)
         } else {
             restore_plan(files, FROM_BACKUP, ids::PLAN_BACKUP_MAY_LAG)
         };
