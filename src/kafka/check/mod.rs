@@ -169,7 +169,7 @@ impl IntegrityCheck<'_> {
     }
 
     fn report_progress(&mut self, bytes: u64) {
-        self.read.bytes = self.read.bytes.saturating_add(bytes).min(self.read.of);
+        self.read.advance(bytes);
         (self.progress)(self.read);
     }
 

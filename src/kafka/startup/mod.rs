@@ -290,7 +290,7 @@ impl<'s> StartupContext<'s> {
 
     /// Reports that `bytes` more bytes have been read.
     pub(crate) fn report_bytes_read(&mut self, bytes: u64) {
-        self.read.bytes = self.read.bytes.saturating_add(bytes).min(self.read.of);
+        self.read.advance(bytes);
         (self.progress)(self.read);
     }
 }
