@@ -235,6 +235,9 @@ pub(super) mod result_outcome {
 
     #[doc(hidden)]
     impl BrokerUsed {
+        pub fn has_records(&self) -> bool {
+            self.has_partitions()
+        }
         pub fn asked_as(&self, release: &str) -> String {
             self.release_option(release)
         }

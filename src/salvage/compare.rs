@@ -177,7 +177,7 @@ fn simulate_nodes(
                 name: node.name.clone(),
                 starts,
             },
-            has_partitions: broker.has_records(),
+            has_partitions: broker.has_partitions(),
             log_ends: starts.then(|| salvager.log_ends(&recovery)),
             copies: salvager
                 .log_copies(&node.store, &node.request)

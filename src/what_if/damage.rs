@@ -85,7 +85,7 @@ fn rejected_record<'o>(outcome: &'o Outcome, step: &'o Step) -> Option<RecordSta
     }
     let location = step.place.as_ref()?;
     let number = |name| step.facts.get(name).and_then(Fact::as_number);
-    if outcome.broker.has_records() {
+    if outcome.broker.has_partitions() {
         Some(RecordStart {
             location,
             path: &location.file,

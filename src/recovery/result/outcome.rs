@@ -252,7 +252,7 @@ impl BrokerUsed {
     }
 
     /// Returns true if the broker stores records in partitions, as Kafka does.
-    pub fn has_records(&self) -> bool {
+    pub fn has_partitions(&self) -> bool {
         self.log == LogEntryKind::Records
     }
 

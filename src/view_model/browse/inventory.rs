@@ -59,7 +59,7 @@ impl Inventory {
     /// Returns the inventory of a recovered store.
     pub fn of(outcome: &Outcome) -> Self {
         let provided = || outcome.files.iter().filter(|file| file.before.is_some());
-        let kinds: &[_] = if outcome.broker.has_records() {
+        let kinds: &[_] = if outcome.broker.has_partitions() {
             &PARTITION_KINDS
         } else {
             &COMMIT_LOG_KINDS

@@ -42,7 +42,7 @@ pub const RECORD_FIELDS: FilterFields = &[
 
 /// Returns the filter fields for the broker of an outcome.
 pub fn fields_for_broker(outcome: &Outcome) -> FilterFields {
-    if outcome.broker.has_records() {
+    if outcome.broker.has_partitions() {
         RECORD_FIELDS
     } else {
         MESSAGE_FIELDS

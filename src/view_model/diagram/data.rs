@@ -88,7 +88,7 @@ fn topics_or_partitions(
     losses: &LossMap,
 ) -> Vec<TopicOrPartition> {
     let mut members: BTreeMap<&str, TopicOrPartition> = BTreeMap::new();
-    if outcome.broker.has_records() {
+    if outcome.broker.has_partitions() {
         for (index, partition) in outcome.partitions.iter().enumerate() {
             members.entry(&partition.name).or_default().partition = Some(index);
         }
@@ -121,7 +121,7 @@ impl DiagramData {
         final_state: &StoreStateAtStep,
         losses: LossMap,
     ) -> Self {
-        let has_partitions = outcome.broker.has_records();
+        let has_partitions = outcome.broker.has_partitions();
         let mut members = topics_or_partitions(outcome, layout, &losses);
         members
             .stable_sort_by_key(|member| Reverse(member.importance(outcome, final_state, &losses)));
@@ -152,7 +152,7 @@ impl DiagramData {
         for (name, row) in self.losses.rows.iter().filter(|(_, row)| row.user > 0) {
             let partition = name
                 .rsplit_once('-')
-                .filter(|_| outcome.broker.has_records());
+                .filter(|_| outcome.broker.has_partitions());
             let lost = topics
                 .entry(partition.map_or(name, |(topic, _)| topic))
                 .or_default();

@@ -114,7 +114,7 @@ pub enum DiagramClickAction {
 
 /// Draws the store after recovery, with every loss where it happens.
 pub fn draw_result(input: &DiagramInput<'_>, folds: ExpandedRowGroups, width: f64) -> Diagram {
-    if input.outcome.broker.has_records() {
+    if input.outcome.broker.has_partitions() {
         partitions::draw(input, folds, None, width)
     } else {
         commit_log::draw_commit_log_result(input, folds, width)
@@ -130,7 +130,7 @@ pub struct DiagramTable {
 
 /// Returns the numbers of the diagram from [`draw_result`] as a table.
 pub fn result_table(input: &DiagramInput<'_>) -> DiagramTable {
-    if input.outcome.broker.has_records() {
+    if input.outcome.broker.has_partitions() {
         partitions::partition_offsets_table(input)
     } else {
         commit_log::topic_counts_table(input)

@@ -139,7 +139,7 @@ fn groups_by_topic(input: &DiagramInput<'_>, view: &StepDiagramOptions<'_>) -> b
     let is_unfiltered = view
         .choice
         .is_none_or(|choice| *choice == QueueRowFilter::default());
-    !input.outcome.broker.has_records()
+    !input.outcome.broker.has_partitions()
         && view.queues.len() > MAX_UNGROUPED_QUEUES
         && view.readers.is_none()
         && is_unfiltered
@@ -169,7 +169,7 @@ fn step_timeline(
         // This hides the line at the offset that a later step assigns to processOffset.
         timeline.coming = None;
     }
-    let is_kafka = input.outcome.broker.has_records();
+    let is_kafka = input.outcome.broker.has_partitions();
     if is_kafka {
         timeline.ticks = kafka_byte_axis_ticks(input, &scale);
     }

@@ -36,7 +36,7 @@ pub fn filter_text((from, to): (i64, i64)) -> String {
 /// Names an offset of the diagram's axis. Kafka's axis runs through all segments, so its offsets
 /// are given as a position in a file.
 pub fn describe_offset(outcome: &Outcome, offset: i64, language: Language) -> String {
-    let place = outcome.broker.has_records();
+    let place = outcome.broker.has_partitions();
     match place.then(|| location_at(outcome, offset)).flatten() {
         Some(place) => {
             let facts = facts! { path = &place.file, at = place.offset };

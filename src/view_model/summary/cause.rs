@@ -629,7 +629,7 @@ fn loss_location_facts(outcome: &Outcome, loss: &Loss) -> Option<Facts> {
 /// covers only the invalid field.
 fn rejected_record_facts(outcome: &Outcome, step: &Step) -> Option<Facts> {
     let mut facts = location_facts(outcome, step.place.as_ref()?);
-    let name = if outcome.broker.has_records() {
+    let name = if outcome.broker.has_partitions() {
         "at"
     } else {
         "offset"
@@ -648,7 +648,7 @@ fn location_facts(outcome: &Outcome, place: &Location) -> Facts {
 }
 
 fn log_offset(outcome: &Outcome, place: &Location) -> Option<i64> {
-    if outcome.broker.has_records() || place.image == StoreSnapshotPoint::Missing {
+    if outcome.broker.has_partitions() || place.image == StoreSnapshotPoint::Missing {
         return None;
     }
     let file = log_files(outcome).find(|file| file.path == place.file)?;

@@ -25,7 +25,7 @@ pub fn render_message_link(target: &TargetMessage, props: &ViewProps) -> Html {
     let route = props.route.at(View::Messages, location);
     let is_truncated = target.fate == RowFate::Cut;
     // Kafka offsets are per partition, so show the batch's byte position instead of a log offset.
-    let offset = if props.loaded.outcome.broker.has_records() {
+    let offset = if props.loaded.outcome.broker.has_partitions() {
         long_of(target.place.offset)
     } else {
         target.log_offset

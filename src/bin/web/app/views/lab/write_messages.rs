@@ -70,7 +70,7 @@ pub fn WriteMessagesForm(props: &ViewProps) -> Html {
     let outcome = &props.loaded.outcome;
     let message = use_state(|| initial_message(props));
     // Kafka stores records, whereas RocketMQ stores messages.
-    let is_rocketmq = !outcome.broker.has_records();
+    let is_rocketmq = !outcome.broker.has_partitions();
     let extra_fields = if is_rocketmq { ROCKETMQ_FIELDS } else { &[] };
     let inputs = COMMON_FIELDS
         .iter()

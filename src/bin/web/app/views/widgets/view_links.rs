@@ -42,7 +42,7 @@ fn views_that_show(location: &Location, outcome: &Outcome) -> Vec<View> {
         Some(LaneKind::Queue) => &[View::Queues],
         // For Kafka, both the Queues view and the Index view show the contents of a segment's index
         // files.
-        Some(LaneKind::Index) if outcome.broker.has_records() => &[View::Queues, View::Index],
+        Some(LaneKind::Index) if outcome.broker.has_partitions() => &[View::Queues, View::Index],
         Some(LaneKind::Index) => &[View::Index],
         None => &[],
     };

@@ -426,7 +426,7 @@ impl QueueOrIndexView {
 
     /// Runs the key lookup or the consumer read that the form describes, if the form is filled in.
     fn run_key_lookup_or_read(&mut self, ctx: &Context<Self>) {
-        if ctx.props().loaded.outcome.broker.has_records() {
+        if ctx.props().loaded.outcome.broker.has_partitions() {
             self.fetch_from_partition(ctx);
         } else if queue_or_index_kind(ctx.props()) == LaneKind::Index {
             self.look_up_key(ctx);

@@ -336,7 +336,7 @@ impl QueueOrIndexView {
     /// Renders the form and the result of a key lookup or a consumer read.
     pub(super) fn render_lookup_or_consume_form(&self, ctx: &Context<Self>) -> Html {
         let props = ctx.props();
-        if props.loaded.outcome.broker.has_records() {
+        if props.loaded.outcome.broker.has_partitions() {
             self.render_fetch_form(ctx)
         } else if queue_or_index_kind(props) == LaneKind::Index {
             self.render_key_lookup_form(ctx)
@@ -457,7 +457,7 @@ fn offset_text(settings: &ListRoute) -> String {
 fn available_snapshots(
     props: &ViewProps,
 ) -> impl Iterator<Item = (&'static str, StoreSnapshotPoint)> {
-    let has_reput = !props.loaded.outcome.broker.has_records();
+    let has_reput = !props.loaded.outcome.broker.has_partitions();
     SNAPSHOT_IDS
         .into_iter()
         .filter(move |(_, snapshot)| has_reput || *snapshot != StoreSnapshotPoint::AfterReput)

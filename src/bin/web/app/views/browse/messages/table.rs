@@ -186,7 +186,7 @@ impl MessagesView {
         let link = ctx.link();
         let language = ctx.props().language;
         let visible = self.scroll.visible_rows(self.row_count);
-        let columns = if ctx.props().loaded.outcome.broker.has_records() {
+        let columns = if ctx.props().loaded.outcome.broker.has_partitions() {
             table_columns(keys::RECORDS_OFFSET, RECORD_COLUMNS, language)
         } else {
             table_columns(keys::MESSAGES_OFFSET, MESSAGE_COLUMNS, language)
@@ -255,7 +255,7 @@ fn row_offset(row: &MessageRow) -> Option<i64> {
 
 /// Renders a row's offset, or its position in the file if it has no meaningful offset.
 fn render_offset_cell(row: &MessageRow, props: &ViewProps) -> Html {
-    let has_records = props.loaded.outcome.broker.has_records();
+    let has_records = props.loaded.outcome.broker.has_partitions();
     let position = format!("{} @ {}", row.place.file, row.place.offset);
     let offset_label =
         displayed_offset(row, has_records).map_or_else(|| position.clone(), numbers::offset);
