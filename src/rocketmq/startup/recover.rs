@@ -10,12 +10,12 @@ mod steps;
 
 use super::common::mapped_file_queue::{MappedFile, WritePositionChange};
 use super::common::observations::AffectedMessages;
-use super::common::observations::QueueEntryDigest;
 use super::common::store_log::lines;
 use super::key_index::lazy_rebuild::DispatchRecord;
 use super::queues::consume_queues::write_position_change;
 use super::record::check_message::{InvalidRecord, RecordCheckOptions, RecordCheckResult};
 use super::record::dispatch_request::DispatchRequest;
+use super::record::entry_digest::QueueEntryDigest;
 use super::record::log_scanner::{LogScanner, RecordValidator, record_len};
 use super::record::reject::RejectReason;
 use super::{

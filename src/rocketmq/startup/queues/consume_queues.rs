@@ -16,8 +16,8 @@ use crate::rocketmq::format::layout::QueueKey;
 use crate::rocketmq::release::QueueEnd;
 use crate::rocketmq::rules;
 use crate::rocketmq::startup::common::mapped_file_queue::{MappedFile, MappedFileQueue};
-use crate::rocketmq::startup::common::observations::QueueEntryDigest;
 use crate::rocketmq::startup::common::store_log::lines;
+use crate::rocketmq::startup::record::entry_digest::QueueEntryDigest;
 use crate::rocketmq::startup::{
     MAX_PHY_OFFSET_OF_CONSUME_QUEUE, NO_OFFSET, StartupContext, StartupResult,
 };

@@ -9,7 +9,7 @@ use crate::decode::Cursor;
 use crate::decode::num::{long_of, u64_of, usize_of};
 use crate::rocketmq::format::consume_queue::{self, UNIT_U64, Unit};
 use crate::rocketmq::format::queue_ext;
-use crate::rocketmq::startup::common::observations::QueueEntryDigest;
+use crate::rocketmq::startup::record::entry_digest::QueueEntryDigest;
 use crate::store::overlay::{FileNo, Overlay};
 use crate::store::stripes::{
     ParallelScan, ParallelScanLookup, RecordScanner, ScanBuffer, ScanProgress,

@@ -8,6 +8,7 @@
 //! | [`dispatch_request`] | What dispatch needs to know about a valid record. |
 //! | [`reject`] | The reasons for which a record is invalid. |
 //! | [`check_message`] | Validates one record. |
+//! | `entry_digest` | A digest of the queue entries that records should have. |
 //! | `run_totals` | Adds up a run of ordinary records. |
 //! | `summary` | Summarizes a file's intact records, once for all versions. |
 //! | `log_scanner` | Validates the records of a file. |
@@ -15,6 +16,7 @@
 pub mod check_message;
 pub mod delay_levels;
 pub mod dispatch_request;
+pub(crate) mod entry_digest;
 pub(crate) mod log_scanner;
 pub mod reject;
 pub(crate) mod run_totals;

@@ -10,7 +10,7 @@ use crate::decode::num::u64_of;
 use crate::rocketmq::format::consume_queue::Unit;
 use crate::rocketmq::format::message::{self, MessageVersion};
 use crate::rocketmq::format::topics;
-use crate::rocketmq::startup::common::observations::QueueEntryDigest;
+use crate::rocketmq::startup::record::entry_digest::QueueEntryDigest;
 use crate::store::stripes::RecordTotals;
 use foldhash::fast::FixedState;
 use std::collections::HashMap;
