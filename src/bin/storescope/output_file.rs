@@ -137,10 +137,10 @@ mod tests {
 
     #[test]
     fn the_error_for_a_missing_store_names_the_store() {
-        let folder = tempfile::tempdir().unwrap();
-        let store = folder.path().join("absent");
+        let folder = Path::new(env!("CARGO_MANIFEST_DIR"));
+        let store = folder.join("absent");
         let expected_prefix = format!("{}: ", store.display());
-        let output = folder.path().join("result.txt");
+        let output = folder.join("result.txt");
         let error = ensure_outside_stores(&[store], &output, "file").unwrap_err();
         assert!(error.starts_with(&expected_prefix), "{error}");
     }

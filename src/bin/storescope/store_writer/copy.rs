@@ -330,7 +330,7 @@ impl Tree {
             let path = file.path.under(root);
             // Whether reflinks work depends on the file systems of both files, so it is tried for
             // each.
-            if !file.content.try_reflink(disk, &path) {
+            if !file.content.try_clone_to(disk, &path) {
                 if !is_space_checked {
                     ensure_free_space(root, total_bytes - copied_bytes)?;
                     is_space_checked = true;
@@ -354,7 +354,7 @@ impl Tree {
 
 impl Content {
     /// Tries to create `path` as a reflink of the original, and returns true if that worked.
-    fn try_reflink(&self, disk: &mut dyn Disk, path: &Path) -> bool {
+    fn try_clone_to(&self, disk: &mut dyn Disk, path: &Path) -> bool {
         match self {
             Self::OnDisk(source) => disk.perform(path, Operation::CloneFrom(source)).is_ok(),
             Self::Archived { .. } => false,

@@ -93,7 +93,7 @@ fn ensure_content_writable(root: &Path, file: &FileChange) -> Result<()> {
     let paths = [original, repaired].map(|state| state.path.under(root));
     if let Some(path) = paths.iter().find(|path| path.is_file()) {
         let handle = open_for_writing(path).map_err(|error| access_error(path, error))?;
-        if has_other_hard_links(&handle.metadata().with_path(path)?) {
+        if has_other_names(&handle.metadata().with_path(path)?) {
             let why = "this file has another hard link, such as a backup, which would change too; replace the link with a copy, or use --copy";
             return Err(why).with_path(path);
         }
@@ -109,7 +109,7 @@ fn access_error(path: &Path, error: std::io::Error) -> String {
 }
 
 #[cfg(unix)]
-use unix::{Device, check_folder_access, has_other_hard_links, is_root};
+use unix::{Device, check_folder_access, has_other_names, is_root};
 #[cfg(unix)]
 pub use unix::{allocated_size, device_of};
 
@@ -132,7 +132,7 @@ mod unix {
         meta.blocks() * 512
     }
 
-    pub fn has_other_hard_links(meta: &Metadata) -> bool {
+    pub fn has_other_names(meta: &Metadata) -> bool {
         meta.nlink() > 1
     }
 
@@ -147,7 +147,7 @@ mod unix {
 }
 
 #[cfg(not(unix))]
-use other::{Device, check_folder_access, has_other_hard_links, is_root};
+use other::{Device, check_folder_access, has_other_names, is_root};
 #[cfg(not(unix))]
 pub use other::{allocated_size, device_of};
 
@@ -174,7 +174,7 @@ mod other {
         meta.len()
     }
 
-    pub fn has_other_hard_links(_: &Metadata) -> bool {
+    pub fn has_other_names(_: &Metadata) -> bool {
         false
     }
 
