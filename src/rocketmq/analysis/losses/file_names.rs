@@ -7,6 +7,7 @@ use crate::decode::num::long_of;
 use crate::recovery::edit::Edit;
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
+use std::collections::BTreeSet;
 
 struct LogFile<'l> {
     path: &'l StorePath,
@@ -43,11 +44,13 @@ fn log_files<'l>(store: &Store, layout: &'l Layout) -> Vec<LogFile<'l>> {
 }
 
 /// Returns the edits that give each misnamed log file the start offset stored in its messages. A
-/// file is renamed only if the new name is free and makes the file adjacent to another log file.
+/// file is renamed only if the new name is free, and adjacent to a present name (which may be its
+/// own). Of several copies of one file, only the first is renamed.
 pub(crate) fn misnamed_file_rename_edits(store: &Store) -> Result<Vec<Edit>, ReadError> {
     let layout = Layout::of(store);
     let files = log_files(store, &layout);
     let mut edits = Vec::new();
+    let mut new_starts = BTreeSet::new();
     for file in &files {
         let is_adjacent_at = |start| file.is_adjacent_at(start, &files);
         // A name that makes the file adjacent to another log file is correct, so the file need not
@@ -64,7 +67,7 @@ pub(crate) fn misnamed_file_rename_edits(store: &Store) -> Result<Vec<Edit>, Rea
             continue;
         };
         let new_path = layout::commit_log_dir().join(&layout::file_name(start));
-        if store.get(&new_path).is_none() {
+        if store.get(&new_path).is_none() && new_starts.insert(start) {
             edits.push(Edit::Rename {
                 path: file.path.clone(),
                 to: new_path,
@@ -90,4 +93,32 @@ fn start_offset_from_messages(
     Ok(second
         .filter(|second| second.stored.physical_offset == start.saturating_add(size))
         .map(|_| start))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::rocketmq::startup::record::check_message::tests::encode_message;
+    use std::rc::Rc;
+
+    #[test]
+    fn two_copies_of_a_file_are_not_renamed_to_one_name() {
+        let path = |start| layout::commit_log_dir().join(&layout::file_name(start));
+        let mut store = Store::new("store");
+        for (name, start) in [(0, 0), (5000, 1000), (8000, 1000)] {
+            let mut file = Vec::new();
+            for _ in 0..2 {
+                let mut record = encode_message("Orders", b"body", "");
+                record[28..36].copy_from_slice(&(start + file.len() as i64).to_be_bytes());
+                file.extend(record);
+            }
+            file.resize(1000, 0);
+            store.insert(path(name), Rc::new(file));
+        }
+        let expected = Edit::Rename {
+            path: path(5000),
+            to: path(1000),
+        };
+        assert_eq!(misnamed_file_rename_edits(&store).unwrap(), [expected]);
+    }
 }
