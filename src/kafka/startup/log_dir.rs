@@ -24,6 +24,9 @@ impl StartupContext<'_> {
     /// partitions are still loaded.
     pub(crate) fn load_logs(&mut self) -> StartupResult {
         let had_clean_shutdown = self.check_clean_shutdown_file();
+        // The analysis needs this even if a malformed file ends the startup.
+        let checkpoint = self.disk.find(&StorePath::new(layout::RECOVERY_POINTS));
+        self.observations.recovery_points.file_existed = checkpoint.is_some();
         let recovery_points =
             self.read_checkpoint(layout::RECOVERY_POINTS, &rules::RECOVERY_POINTS)?;
         let is_legacy_release = self.policy.legacy.is_some();
@@ -305,9 +308,6 @@ impl StartupContext<'_> {
         if self.rule_applies(&rules::CHECKPOINT_REFUSED, is_fatal) {
             let failure = ExceptionDetails::new(&rules::CHECKPOINT_REFUSED, location, facts);
             self.record_failure(failure.clone());
-            // The caller cannot record the file after this error. It must be the recovery point
-            // checkpoint, because a legacy release loads no other.
-            self.observations.recovery_points.file_existed = true;
             return Err(BrokerException::Fatal(failure));
         }
         if self.checkpoint_error_takes_directory_offline(error) {
