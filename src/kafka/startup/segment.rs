@@ -21,6 +21,7 @@ use crate::recovery::replay::trace::Change;
 use crate::store::StorePath;
 use crate::store::find::end_of_data;
 use crate::store::overlay::FileNo;
+use resume::PrefixHistory;
 use std::collections::BTreeMap;
 
 /// The segments of a log, by base offset. Boxing saves memory, because a B-tree node reserves space
@@ -247,7 +248,8 @@ impl LogSegment {
     }
 
     /// Validates the batches in order, and rebuilds the indexes, epochs and producer state from
-    /// them. `cursor` ends up after the last valid batch, also on an error.
+    /// them. `cursor` ends up after the last valid batch, also on an error. The work on a prefix
+    /// of the segment is shared with other simulations; see [`resume`].
     fn validate_and_index_batches(
         &mut self,
         broker: &mut StartupContext<'_>,
@@ -268,11 +270,8 @@ impl LogSegment {
         // The errors that return directly are never corruption, and end the loading of this log.
         let result = loop {
             let next = self.next_valid_batch(broker, &mut batches, &path);
-            let finished_history = history.take_if(|history| match &next {
-                Ok(Some((batch, last_offset))) => !history.try_add_batch(batch, *last_offset),
-                Ok(None) | Err(_) => true,
-            });
-            if let Some(history) = finished_history {
+            // The prefix is saved before the first batch outside it changes any state.
+            if let Some(history) = history.take_if(|history| !history.try_extend(&next)) {
                 self.save_prefix(broker, cursor, history)?;
             }
             let (batch, last_offset) = match next {
@@ -283,14 +282,10 @@ impl LogSegment {
             if broker.policy.has_time_index() {
                 self.update_max_timestamp(broker, batch.max_timestamp(&path)?, last_offset)?;
             }
-            let unindexed_bytes = batch.position.saturating_sub(cursor.last_indexed_position);
-            let is_entry_due = long_of(unindexed_bytes) > self.config.index_interval_bytes;
-            if broker.rule_applies(&rules::INDEX_REBUILT, is_entry_due) {
-                if let Err(exception) = self.index_batch(broker, &mut batches, &batch, last_offset)
-                {
-                    break Err(exception);
-                }
-                cursor.last_indexed_position = batch.position;
+            let indexed =
+                self.index_batch_if_due(broker, &mut batches, &batch, last_offset, cursor);
+            if let Err(exception) = indexed {
+                break Err(exception);
             }
             cursor.valid_bytes = batch.end();
             cursor.totals.add_batch(&batch, last_offset);
@@ -299,22 +294,34 @@ impl LogSegment {
                 if let Some(epochs) = &mut epochs {
                     restore_leader_epoch(broker, epochs, &batch)?;
                 }
-                if let Err(exception) =
-                    self.update_producers(broker, producers, &mut batches, &batch)
-                {
+                let updated = self.update_producers(broker, producers, &mut batches, &batch);
+                if let Err(exception) = updated {
                     break Err(exception);
                 }
             }
-            if batch.end().saturating_sub(cursor.totals.start_position) >= STEP_BYTES {
-                if let Some(history) = &mut history {
-                    history.add_step(cursor);
-                }
-                self.record_valid_batches_step(broker, &cursor.totals, cursor.valid_bytes);
-                cursor.totals = ValidBatchTotals::starting_at(cursor.valid_bytes);
-            }
+            self.record_step_if_due(broker, cursor, history.as_mut());
         };
         self.record_valid_batches_step(broker, &cursor.totals, cursor.valid_bytes);
         result
+    }
+
+    /// Records a step for the unreported valid batches once they add up to [`STEP_BYTES`].
+    #[inline]
+    fn record_step_if_due(
+        &mut self,
+        broker: &mut StartupContext<'_>,
+        cursor: &mut RecoveryCursor,
+        history: Option<&mut PrefixHistory>,
+    ) {
+        let end = cursor.valid_bytes;
+        if end.saturating_sub(cursor.totals.start_position) < STEP_BYTES {
+            return;
+        }
+        if let Some(history) = history {
+            history.add_step(cursor);
+        }
+        self.record_valid_batches_step(broker, &cursor.totals, end);
+        cursor.totals = ValidBatchTotals::starting_at(end);
     }
 
     /// Raises the segment's largest timestamp to that of a batch that ends at `last_offset`.
@@ -331,14 +338,22 @@ impl LogSegment {
         Ok(())
     }
 
-    /// Adds a recovered batch to the offset index and the time index.
-    fn index_batch(
+    /// Adds a recovered batch to the offset index and the time index, if it begins more than
+    /// `index.interval.bytes` after the last indexed one.
+    #[inline]
+    fn index_batch_if_due(
         &mut self,
         broker: &mut StartupContext<'_>,
         batches: &mut BatchReader<'_>,
         batch: &LocatedBatchHeader,
         last_offset: i64,
+        cursor: &mut RecoveryCursor,
     ) -> StartupResult {
+        let unindexed_bytes = batch.position.saturating_sub(cursor.last_indexed_position);
+        let is_due = long_of(unindexed_bytes) > self.config.index_interval_bytes;
+        if !broker.rule_applies(&rules::INDEX_REBUILT, is_due) {
+            return Ok(());
+        }
         // Finding a compressed legacy message's first offset needs decompression, so it is done
         // only in releases whose index stores first offsets.
         let offset = match broker.policy.offset_index_mode {
@@ -350,6 +365,7 @@ impl LogSegment {
         if broker.policy.has_time_index() {
             self.append_time_entry(broker)?;
         }
+        cursor.last_indexed_position = batch.position;
         Ok(())
     }
 

@@ -90,9 +90,14 @@ struct ProducerHistory {
 }
 
 impl PrefixHistory {
-    /// Extends the prefix by a valid batch. Returns false if the prefix has to end before it.
-    pub fn try_add_batch(&mut self, batch: &LocatedBatchHeader, last_offset: i64) -> bool {
+    /// Extends the prefix by the batch that recovery has just read, given with its last offset.
+    /// Returns false if the prefix ends here, as it also does at an error or the segment's end.
+    pub fn try_extend(&mut self, next: &StartupResult<Option<(LocatedBatchHeader, i64)>>) -> bool {
+        let Ok(Some((batch, last_offset))) = next else {
+            return false;
+        };
         let is_plain = batch.is_v2() && !batch.is_transactional() && !batch.is_control();
+        // If offsets decreased, a release could take the start of an epoch from a later batch.
         let is_in_order = batch.offset >= self.last_base_offset;
         if !is_plain || !is_in_order || self.entry_count() >= MAX_HISTORY_ENTRIES {
             return false;
@@ -106,19 +111,25 @@ impl PrefixHistory {
         }
         let producer_id = batch.header.producer_id().unwrap_or(NO_PRODUCER_ID);
         if producer_id > NO_PRODUCER_ID {
-            let producer = self
-                .producers
-                .entry(producer_id)
-                .or_insert_with(|| ProducerHistory {
-                    first_position: batch.position,
-                    last_batches: VecDeque::with_capacity(BATCHES_KEPT),
-                });
-            if producer.last_batches.len() == BATCHES_KEPT {
-                producer.last_batches.pop_front();
-            }
-            producer.last_batches.push_back(batch.clone());
+            self.add_producer_batch(producer_id, batch);
         }
         true
+    }
+
+    /// Keeps `batch` as the newest of the batches that the broker retains for a producer.
+    #[inline]
+    fn add_producer_batch(&mut self, producer_id: i64, batch: &LocatedBatchHeader) {
+        let producer = self
+            .producers
+            .entry(producer_id)
+            .or_insert_with(|| ProducerHistory {
+                first_position: batch.position,
+                last_batches: VecDeque::with_capacity(BATCHES_KEPT),
+            });
+        if producer.last_batches.len() == BATCHES_KEPT {
+            producer.last_batches.pop_front();
+        }
+        producer.last_batches.push_back(batch.clone());
     }
 
     /// Notes that recovery records a step for the valid batches before `cursor`.
@@ -184,23 +195,17 @@ impl LogSegment {
         epochs: Option<&mut LeaderEpochs>,
         cursor: &mut RecoveryCursor,
     ) -> StartupResult<Option<PrefixHistory>> {
-        // Some releases throw at a position that overflows a Java `int`.
-        let is_shareable = (MIN_GAIN_BYTES..=JAVA_INT_MAX).contains(&self.size)
-            && !broker.policy.read_mode.is_legacy()
-            && broker.is_rule_enabled(&rules::BATCHES_GOOD)
-            && broker.is_rule_enabled(&rules::INDEX_REBUILT);
-        if !is_shareable {
+        if !self.can_share_recovery(broker) {
             return Ok(None);
         }
         let Some(prefix) = self.find_saved_prefix(broker)? else {
             return Ok(Some(PrefixHistory::default()));
         };
         let history = &prefix.history;
-        if history.interrupts_transaction(producers)
-            || epochs
-                .as_deref()
-                .is_some_and(|epochs| history.contradicts_epochs(epochs))
-        {
+        let contradicts_epochs = epochs
+            .as_deref()
+            .is_some_and(|epochs| history.contradicts_epochs(epochs));
+        if contradicts_epochs || history.interrupts_transaction(producers) {
             return Ok(None);
         }
         let disk = &mut broker.disk;
@@ -218,6 +223,7 @@ impl LogSegment {
     }
 
     /// Saves the state of this recovery, which has processed exactly the batches in `history`.
+    /// Does nothing if that gains less than [`MIN_GAIN_BYTES`] or exceeds [`CAPACITY_BYTES`].
     pub(super) fn save_prefix(
         &mut self,
         broker: &mut StartupContext<'_>,
@@ -239,12 +245,19 @@ impl LogSegment {
             max_timestamp: self.max_timestamp,
             history,
         };
-        broker
-            .store
-            .memo
-            .get::<SavedPrefixes>()
-            .insert(self.path(), prefix);
+        let saved = broker.store.memo.get::<SavedPrefixes>();
+        saved.insert(self.path(), prefix);
         Ok(())
+    }
+
+    /// Returns true if the segment is large enough for a saved prefix, and this simulation
+    /// validates and indexes v2 batches like the others.
+    fn can_share_recovery(&self, broker: &StartupContext<'_>) -> bool {
+        // Some releases throw at a position that overflows a Java `int`.
+        (MIN_GAIN_BYTES..=JAVA_INT_MAX).contains(&self.size)
+            && !broker.policy.read_mode.is_legacy()
+            && broker.is_rule_enabled(&rules::BATCHES_GOOD)
+            && broker.is_rule_enabled(&rules::INDEX_REBUILT)
     }
 
     fn indexing_rules(&self, broker: &StartupContext<'_>) -> IndexingRules {
@@ -262,15 +275,13 @@ impl LogSegment {
         let file = broker.disk.shared(self.log);
         let indexing = self.indexing_rules(broker);
         let saved = broker.store.memo.get::<SavedPrefixes>();
+        let by_segment = saved.by_segment.borrow();
+        let Some(candidates) = by_segment.get(&self.path) else {
+            return Ok(None);
+        };
         let mut longest = None;
         let mut longest_len = 0;
-        for prefix in saved
-            .by_segment
-            .borrow()
-            .get(&self.path)
-            .into_iter()
-            .flatten()
-        {
+        for prefix in candidates {
             let len = prefix.cursor.valid_bytes;
             // Files of different origins would have to be read entirely to compare them.
             if prefix.indexing == indexing
@@ -286,6 +297,7 @@ impl LogSegment {
         Ok(longest)
     }
 
+    /// Restores the leader epochs of a prefix and records its steps, in their original order.
     fn replay_events(
         &mut self,
         broker: &mut StartupContext<'_>,
@@ -307,6 +319,7 @@ impl LogSegment {
         Ok(())
     }
 
+    /// Applies each producer's retained batches, in the order in which the producers first appear.
     fn replay_producers(
         &mut self,
         broker: &mut StartupContext<'_>,
