@@ -6,7 +6,7 @@ use crate::kafka::contents::next_batch::{IntactBatchFinder, into_read_error};
 use crate::kafka::format::batch::LOG_OVERHEAD;
 use crate::kafka::format::layout;
 use crate::kafka::startup::StartupContext;
-use crate::kafka::startup::batches::{BatchReader, record_count};
+use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader, record_count};
 use crate::kafka::startup::load_log::PartitionLog;
 use crate::kafka::startup::segment::LogSegment;
 use crate::recovery::result::outcome::{Amount, Ledger};
@@ -260,23 +260,33 @@ impl PartitionByteTotals {
                 position = next;
                 continue;
             };
-            let readable_bytes = batch.size.min(num::distance(position, data_end));
-            // A compressed legacy message states no count, so it counts as one record.
-            let records = record_count(&batch).unwrap_or(1);
-            self.truncated_intact =
-                add_amounts(self.truncated_intact, Amount::new(readable_bytes, records));
-            if let Ok(last_offset) = batch.last_offset(path) {
-                self.readable_end = self.readable_end.max(Some(last_offset.saturating_add(1)));
-            }
-            position = batch.end();
-            if let Some((offsets, end)) = finder.skip_continuation(&batch) {
-                let records = offsets.end.abs_diff(offsets.start);
-                let skipped = Amount::new(num::distance(position, end.min(data_end)), records);
-                self.truncated_intact = add_amounts(self.truncated_intact, skipped);
-                self.readable_end = self.readable_end.max(Some(offsets.end));
-                position = end;
-            }
+            position = self.add_truncated_batches(&mut finder, &batch, path, data_end);
         }
         Ok(data_end)
+    }
+
+    /// Counts the intact `batch` and the verified batches that continue it, and returns the
+    /// position after them. Their bytes from `data_end` on already count as trailing zeros.
+    fn add_truncated_batches(
+        &mut self,
+        finder: &mut IntactBatchFinder<'_>,
+        batch: &LocatedBatchHeader,
+        path: &StorePath,
+        data_end: u64,
+    ) -> u64 {
+        // A compressed legacy message states no count, so it counts as one record.
+        let mut records = record_count(batch).unwrap_or(1);
+        let mut end = batch.end();
+        if let Ok(last_offset) = batch.last_offset(path) {
+            self.readable_end = self.readable_end.max(Some(last_offset.saturating_add(1)));
+        }
+        if let Some((offsets, continuation_end)) = finder.skip_continuation(batch) {
+            records = records.saturating_add(offsets.end.abs_diff(offsets.start));
+            end = continuation_end;
+            self.readable_end = self.readable_end.max(Some(offsets.end));
+        }
+        let bytes = num::distance(batch.position, end.min(data_end));
+        self.truncated_intact = add_amounts(self.truncated_intact, Amount::new(bytes, records));
+        end
     }
 }

@@ -67,28 +67,49 @@ pub const TOO_LARGE: &str = "the decompressed size exceeds storescope's limit";
 /// The most that one zstd block can expand to.
 const ZSTD_BLOCK_BYTES: usize = 128 << 10;
 
+// A zstd block header is a little-endian number: a last-block flag, two type bits, and the size.
+const ZSTD_BLOCK_HEADER_BYTES: usize = 3;
+const ZSTD_LAST_BLOCK: u8 = 0b001;
+const ZSTD_BLOCK_TYPE_MASK: u8 = 0b110;
+const ZSTD_RAW_BLOCK: u8 = 0b000;
+/// A run-length block stores one byte, and its size field says how often that byte is repeated.
+const ZSTD_RLE_BLOCK: u8 = 0b010;
+const ZSTD_COMPRESSED_BLOCK: u8 = 0b100;
+
+/// Returns the size field of a zstd block header.
+fn zstd_block_size([low, middle, high]: [u8; ZSTD_BLOCK_HEADER_BYTES]) -> usize {
+    num::usize_of(u64::from(u32::from_le_bytes([low, middle, high, 0]) >> 3))
+}
+
+/// Returns the number of bytes that a zstd block stores after its header.
+fn zstd_stored_size(header @ [low, ..]: [u8; ZSTD_BLOCK_HEADER_BYTES]) -> usize {
+    match low & ZSTD_BLOCK_TYPE_MASK {
+        ZSTD_RLE_BLOCK => 1,
+        _ => zstd_block_size(header),
+    }
+}
+
 /// Returns the least and the most that a zstd stream expands to, from the block headers of its
 /// first frame.
 ///
 /// A few bytes of zstd can expand without a practical bound, also in real data. Readers therefore
 /// charge this size to a budget.
 pub(crate) fn zstd_size_bounds(stream: &[u8]) -> RangeInclusive<usize> {
-    const RAW: u8 = 0;
-    const ONE_BYTE_REPEATED: u8 = 1;
     let mut rest = skip_zstd_frame_header(stream).unwrap_or(&[]);
     let mut least = 0usize;
     let mut most = 0usize;
-    while let Some((&[low, middle, high], after)) = rest.split_first_chunk() {
-        let size = num::usize_of(u64::from(u32::from_le_bytes([low, middle, high, 0]) >> 3));
-        let (stored, known) = match low >> 1 & 3 {
-            RAW => (size, Some(size.min(after.len()))),
-            ONE_BYTE_REPEATED => (1, Some(size.min(ZSTD_BLOCK_BYTES))),
-            _ => (size, None),
+    while let Some((&header, after)) = rest.split_first_chunk() {
+        let size = zstd_block_size(header);
+        let [low, ..] = header;
+        let known = match low & ZSTD_BLOCK_TYPE_MASK {
+            ZSTD_RAW_BLOCK => Some(size.min(after.len())),
+            ZSTD_RLE_BLOCK => Some(size.min(ZSTD_BLOCK_BYTES)),
+            _ => None,
         };
         least = least.saturating_add(known.unwrap_or(0));
         most = most.saturating_add(known.unwrap_or(ZSTD_BLOCK_BYTES));
-        rest = after.get(stored..).unwrap_or(&[]);
-        if low & 1 == 1 {
+        rest = after.get(zstd_stored_size(header)..).unwrap_or(&[]);
+        if low & ZSTD_LAST_BLOCK != 0 {
             break;
         }
     }
@@ -100,14 +121,10 @@ pub(crate) fn zstd_size_bounds(stream: &[u8]) -> RangeInclusive<usize> {
 /// Returns a frame with only the first block of a zstd stream. The decoder would otherwise fill the
 /// stream's entire window before it returns a byte.
 fn first_zstd_block_as_frame(stream: &[u8]) -> Option<Vec<u8>> {
-    const ONE_BYTE_REPEATED: u8 = 0b010;
     const WINDOW_OF_ONE_BLOCK: u8 = 0x38;
     let (&[low, middle, high], rest) = skip_zstd_frame_header(stream)?.split_first_chunk()?;
-    let size = match low & 0b110 {
-        ONE_BYTE_REPEATED => 1,
-        _ => num::usize_of(u64::from(u32::from_le_bytes([low, middle, high, 0]) >> 3)),
-    };
-    let headers = [0, WINDOW_OF_ONE_BLOCK, low | 1, middle, high];
+    let size = zstd_stored_size([low, middle, high]);
+    let headers = [0, WINDOW_OF_ONE_BLOCK, low | ZSTD_LAST_BLOCK, middle, high];
     Some([ZSTD_MAGIC.as_slice(), headers.as_slice(), rest.get(..size)?].concat())
 }
 
@@ -551,13 +568,6 @@ fn decompress_zstd_frame(input: &mut &[u8], out: &mut Vec<u8>) -> DecompressionS
 /// `None` if the frame has no such block. The broker's library accepts empty compressed blocks, but
 /// `ruzstd` rejects them.
 fn rewrite_empty_zstd_blocks(frame: &[u8]) -> Option<Vec<u8>> {
-    // A block header is a little-endian number: a last-block flag, two type bits, and the size.
-    const HEADER_BYTES: usize = 3;
-    const LAST_BLOCK: u8 = 0b001;
-    const TYPE_MASK: u8 = 0b110;
-    const ONE_BYTE_REPEATED: u8 = 0b010;
-    const COMPRESSED: u8 = 0b100;
-    const SIZE_SHIFT: u32 = 3;
     // Initialising a decoder advances `blocks` past the frame header.
     let mut blocks = frame;
     ruzstd::decoding::FrameDecoder::new()
@@ -566,23 +576,17 @@ fn rewrite_empty_zstd_blocks(frame: &[u8]) -> Option<Vec<u8>> {
     let mut rewritten = frame.to_vec();
     let mut position = frame.len().checked_sub(blocks.len())?;
     while let Some([low, middle, high, ..]) = rewritten.get_mut(position..) {
-        let size = u32::from_le_bytes([*low, *middle, *high, 0]) >> SIZE_SHIFT;
-        let block_type = *low & TYPE_MASK;
-        if block_type == COMPRESSED && size == 0 {
+        let stored_size = zstd_stored_size([*low, *middle, *high]);
+        if *low & ZSTD_BLOCK_TYPE_MASK == ZSTD_COMPRESSED_BLOCK && stored_size == 0 {
             // A raw block has the type 0.
-            *low &= !TYPE_MASK;
+            *low &= !ZSTD_BLOCK_TYPE_MASK;
         }
-        if *low & LAST_BLOCK != 0 {
+        if *low & ZSTD_LAST_BLOCK != 0 {
             break;
         }
-        let stored_size = if block_type == ONE_BYTE_REPEATED {
-            1
-        } else {
-            size
-        };
         position = position
-            .checked_add(HEADER_BYTES)?
-            .checked_add(stored_size.try_into().ok()?)?;
+            .checked_add(ZSTD_BLOCK_HEADER_BYTES)?
+            .checked_add(stored_size)?;
     }
     (rewritten != frame).then_some(rewritten)
 }

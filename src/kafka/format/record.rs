@@ -255,7 +255,8 @@ impl<'a> RecordReader<'a> {
     }
 
     /// Decodes `count` records, and keeps those before the first error. Kafka checks for trailing
-    /// bytes before it returns the last record, so such an error removes that record too.
+    /// bytes before it returns the last record, so such an error removes that record too. A
+    /// batch with more than [`MAX_RECORDS`] records yields none.
     fn read_records(mut self, count: i32) -> DecodedRecords {
         let mut decoded = DecodedRecords::default();
         if count < 0 {

@@ -403,7 +403,7 @@ impl<'f> BatchReader<'f> {
         records
     }
 
-    /// Decodes a batch of any format, using `decode_v2` for v2. The decompressed bytes count
+    /// Decodes a batch of any format, using `decode_v2` for v2. Its [`decoding_cost`] counts
     /// against a budget, after which every batch is refused as too large.
     fn decode_with(
         &mut self,

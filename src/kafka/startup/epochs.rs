@@ -116,11 +116,9 @@ impl LeaderEpochs {
             return Ok(());
         }
         if self.assign(epoch, offset)? {
-            self.write_and_record_step(
-                broker,
-                &rules::EPOCH_FOUND,
-                facts! { path = &self.path, epoch = epoch, offset = offset },
-            )?;
+            self.write(broker)?;
+            let facts = facts! { path = &self.path, epoch = epoch, offset = offset };
+            self.record_step(broker, &rules::EPOCH_FOUND, facts);
         }
         Ok(())
     }
@@ -133,52 +131,25 @@ impl LeaderEpochs {
         checkpoint::write(lines.collect::<Vec<_>>().into_iter())
     }
 
-    fn write_or_schedule_checkpoint(
-        &self,
-        broker: &mut StartupContext<'_>,
-        later: bool,
-    ) -> StartupResult {
-        if later {
-            broker
-                .scheduled_writes
-                .push((self.path.clone(), self.file_contents()));
-            return Ok(());
-        }
+    /// Rewrites `leader-epoch-checkpoint` immediately.
+    fn write(&self, broker: &mut StartupContext<'_>) -> StartupResult {
         broker.replace_file(&self.path, &self.file_contents())
     }
 
-    fn write_and_record_step(
-        &self,
-        broker: &mut StartupContext<'_>,
-        rule: &'static Rule,
-        facts: Facts,
-    ) -> StartupResult {
-        self.write_or_schedule_checkpoint(broker, false)?;
-        broker.record_step(
-            rule,
-            Some(Location::whole(&self.path, 0)),
-            facts,
-            Vec::new(),
-        );
+    /// Rewrites `leader-epoch-checkpoint` after a truncation. From 3.8, a background task writes
+    /// the file after loading, so the file stays unchanged if startup fails.
+    fn write_after_truncation(&self, broker: &mut StartupContext<'_>) -> StartupResult {
+        if !broker.policy.defers_epoch_checkpoint {
+            return self.write(broker);
+        }
+        broker
+            .scheduled_writes
+            .push((self.path.clone(), self.file_contents()));
         Ok(())
     }
 
-    /// Rewrites `leader-epoch-checkpoint` and records a recovery step. From 3.8, a background task
-    /// writes the file after loading, so the file stays unchanged if startup fails.
-    fn write_truncation_and_record_step(
-        &self,
-        broker: &mut StartupContext<'_>,
-        rule: &'static Rule,
-        facts: Facts,
-    ) -> StartupResult {
-        self.write_or_schedule_checkpoint(broker, broker.policy.defers_epoch_checkpoint)?;
-        broker.record_step(
-            rule,
-            Some(Location::whole(&self.path, 0)),
-            facts,
-            Vec::new(),
-        );
-        Ok(())
+    fn record_step(&self, broker: &mut StartupContext<'_>, rule: &'static Rule, facts: Facts) {
+        broker.record_step_at(rule, Location::whole(&self.path, 0), facts);
     }
 
     /// Removes the epochs that begin at or after the log end offset.
@@ -194,11 +165,10 @@ impl LeaderEpochs {
             return Ok(());
         }
         self.entries.retain(|(_, start)| *start < end);
-        self.write_truncation_and_record_step(
-            broker,
-            &rules::EPOCHS_BEHIND_END,
-            facts! { path = &self.path, end = end },
-        )
+        self.write_after_truncation(broker)?;
+        let facts = facts! { path = &self.path, end = end };
+        self.record_step(broker, &rules::EPOCHS_BEHIND_END, facts);
+        Ok(())
     }
 
     /// Removes the epochs that end before the log start offset, and moves the epoch that contains
@@ -230,18 +200,20 @@ impl LeaderEpochs {
             let rewrites_unchanged_file =
                 broker.policy.epoch_loading != LeaderEpochLoadingMode::Appended;
             if rewrites_unchanged_file {
-                self.write_or_schedule_checkpoint(broker, broker.policy.defers_epoch_checkpoint)?;
+                self.write_after_truncation(broker)?;
             }
             return Ok(());
         }
         self.entries = retained;
+        self.write_after_truncation(broker)?;
         let facts = facts! { path = &self.path, start = log_start, epoch = epoch };
-        self.write_truncation_and_record_step(broker, &rules::EPOCHS_BEFORE_START, facts)
+        self.record_step(broker, &rules::EPOCHS_BEFORE_START, facts);
+        Ok(())
     }
 
     /// Removes all epochs and rewrites the file.
     pub fn clear(&mut self, broker: &mut StartupContext<'_>) -> StartupResult {
         self.entries.clear();
-        self.write_or_schedule_checkpoint(broker, false)
+        self.write(broker)
     }
 }

@@ -452,18 +452,18 @@ impl LogLoader {
         broker.record_step_at(&rules::SEGMENT_SPLIT, location, facts);
 
         let parts = self.copy_into_swap_segments(broker, &segment)?;
-        self.replace_split_segment(broker, &mut segment, base_offset, parts);
+        self.replace_split_segment(broker, &mut segment, parts);
         Ok(())
     }
 
-    /// Replaces `segment`, which begins at `base_offset`, with the `parts` that it was split into.
+    /// Replaces `segment` with the `parts` that it was split into.
     fn replace_split_segment(
         &mut self,
         broker: &mut StartupContext<'_>,
         segment: &mut LogSegment,
-        base_offset: i64,
         parts: Vec<LogSegment>,
     ) {
+        let base_offset = segment.base_offset;
         if !self.segments.contains_key(&base_offset) {
             // `replace_segments` marks only the files of segments that are part of the log.
             if broker.policy.split_leaves_deleted_files {
@@ -546,17 +546,23 @@ impl LogLoader {
                 self.delete_index_if_orphaned(broker, &name, &log_path);
             } else if name.ends_with(layout::LOG) {
                 let base_offset = self.base_offset_from_name(&name)?;
-                let mut segment = self.open_segment(broker, base_offset, layout::NO_SUFFIX);
-                if let Err(exception) = self.check_and_rebuild_indexes(broker, &mut segment) {
-                    if matches!(exception, BrokerException::Overflow { .. }) {
-                        // The caller splits this segment and then tries again.
-                        self.overflowed_segment = Some(segment);
-                    }
-                    return Err(exception);
-                }
-                self.segments.insert(base_offset, Box::new(segment));
+                self.load_segment(broker, base_offset)?;
             }
         }
+        Ok(())
+    }
+
+    /// Opens a segment, rebuilds its indexes if necessary, and adds it to the log.
+    fn load_segment(&mut self, broker: &mut StartupContext<'_>, base_offset: i64) -> StartupResult {
+        let mut segment = self.open_segment(broker, base_offset, layout::NO_SUFFIX);
+        if let Err(exception) = self.check_and_rebuild_indexes(broker, &mut segment) {
+            if matches!(exception, BrokerException::Overflow { .. }) {
+                // `split_and_retry_on_overflow` splits this segment and then tries again.
+                self.overflowed_segment = Some(segment);
+            }
+            return Err(exception);
+        }
+        self.segments.insert(base_offset, Box::new(segment));
         Ok(())
     }
 
@@ -735,8 +741,9 @@ impl LogLoader {
         checked_segment_base_offsets(&self.dir, &self.segments, from, to)
     }
 
-    /// Reproduces `recoverLog`: recovers the unflushed segments after a crash. Returns the recovery
-    /// point and the log end offset.
+    /// Reproduces `recoverLog`: recovers the unflushed segments after a crash, and replaces a log
+    /// that ends before its start offset with an empty one. Returns the recovery point and the log
+    /// end offset.
     fn recover_log(&mut self, broker: &mut StartupContext<'_>) -> StartupResult<RecoveredOffsets> {
         let checkpointed = self.checkpointed;
         if !checkpointed.had_clean_shutdown {

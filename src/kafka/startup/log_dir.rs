@@ -279,7 +279,7 @@ impl StartupContext<'_> {
             // With `rule` disabled, the simulated broker ignores the file's entries.
             Ok(_) => Some(CheckpointOffsets::new()),
             Err(error) => {
-                self.handle_malformed_checkpoint(&path, location, &error)?;
+                self.handle_malformed_checkpoint(location, &error)?;
                 None
             }
         };
@@ -293,11 +293,10 @@ impl StartupContext<'_> {
     /// file, or takes the directory offline.
     fn handle_malformed_checkpoint(
         &mut self,
-        path: &StorePath,
         location: Location,
         error: &TextFileError,
     ) -> StartupResult {
-        let facts = super::malformed_file_message_args(path, error);
+        let facts = super::malformed_file_message_args(&location.file, error);
         let is_fatal = self
             .policy
             .legacy

@@ -1,6 +1,6 @@
 //! Rebuilds a log's producer state from the newest valid snapshot and the batches after it.
 
-use super::batches::{BatchReader, LocatedBatchHeader};
+use super::batches::{BatchReader, JAVA_INT_MAX, LocatedBatchHeader};
 use super::producers::{ProducerAppendInfo, ProducerState};
 use super::segment::{LogSegment, Segments, segment_base_offsets_between};
 use super::server_log;
@@ -15,7 +15,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// The fetch size that the broker passes for no limit: Java's `Integer.MAX_VALUE`.
-const UNLIMITED_FETCH_BYTES: u64 = 0x7fff_ffff;
+const UNLIMITED_FETCH_BYTES: u64 = JAVA_INT_MAX;
 
 /// The offset range and the circumstances of a producer state rebuild.
 #[derive(Clone, Copy)]
