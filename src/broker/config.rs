@@ -1,7 +1,7 @@
 //! The settings that a broker's configuration file or a capsule supplies.
 
 use crate::decode::num::usize_of;
-use crate::decode::properties::properties;
+use crate::decode::properties::stored_settings;
 use crate::store::{ReadAt, StorePath};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -40,7 +40,7 @@ impl BrokerConf {
         }
         let mut text = vec![0; usize_of(file.size())];
         file.read_exact_at(0, &mut text).ok()?;
-        Some(properties(&text))
+        Some(stored_settings(&text))
     }
 
     /// Creates a configuration in which all `settings` come from `file`.

@@ -6,8 +6,43 @@
 
 use std::collections::BTreeMap;
 
-/// Returns the keys and values of a `.properties` file.
+/// A `\u` escape lacks its four hexadecimal digits, which makes Java reject the entire file.
+#[derive(Debug, PartialEq, Eq)]
+struct MalformedEscape {
+    /// The decoded text, with U+FFFD in place of each malformed escape.
+    lossy_text: String,
+}
+
+/// Returns the keys and values of a `.properties` file. A malformed `\u` escape is decoded lossily,
+/// as U+FFFD.
 pub fn properties(bytes: &[u8]) -> BTreeMap<String, String> {
+    parse(bytes)
+        .into_iter()
+        .map(|(key, value)| (key, value.unwrap_or_else(|error| error.lossy_text)))
+        .collect()
+}
+
+/// Returns the keys and values in the form in which capsules and links store a broker's settings.
+/// That form has only strings and reserves U+FFFD for malformed escapes, so a valid `\uFFFD` is
+/// stored as `?`.
+pub(crate) fn stored_settings(bytes: &[u8]) -> BTreeMap<String, String> {
+    parse(bytes)
+        .into_iter()
+        .map(|(key, value)| match value {
+            Ok(text) => (key, text.replace(char::REPLACEMENT_CHARACTER, "?")),
+            Err(error) => (key, error.lossy_text),
+        })
+        .collect()
+}
+
+/// Returns true if a value of [`stored_settings`] had a malformed `\u` escape.
+pub(crate) fn has_malformed_unicode_escape(value: &str) -> bool {
+    value.contains(char::REPLACEMENT_CHARACTER)
+}
+
+/// Returns each key with its last value, or with the error of its first malformed value. Keys are
+/// decoded lossily.
+fn parse(bytes: &[u8]) -> BTreeMap<String, Result<String, MalformedEscape>> {
     let mut entries = BTreeMap::new();
     let text: String = bytes.iter().map(|byte| char::from(*byte)).collect();
     let text = text.replace("\r\n", "\n");
@@ -23,19 +58,13 @@ pub fn properties(bytes: &[u8]) -> BTreeMap<String, String> {
             line.push_str(next.trim_start_matches(BLANKS));
         }
         let (key, value) = split_key_value(&line);
-        entries.insert(unescape(key), unescape(value));
+        let key = unescape(key).unwrap_or_else(|error| error.lossy_text);
+        // Java stops at a malformed value, so a later line cannot replace it.
+        if !entries.get(&key).is_some_and(Result::is_err) {
+            entries.insert(key, unescape(value));
+        }
     }
     entries
-}
-
-/// The placeholder for a `\u` escape without four hexadecimal digits. The file is read as
-/// ISO-8859-1, so it cannot contain this character literally.
-const MALFORMED: char = '\u{fffd}';
-
-/// Returns true if a parsed value had a malformed `\u` escape, which makes Java reject the entire
-/// file.
-pub(crate) fn has_malformed_unicode_escape(value: &str) -> bool {
-    value.contains(MALFORMED)
 }
 
 const BLANKS: [char; 3] = [' ', '\t', '\u{c}'];
@@ -63,8 +92,9 @@ fn split_key_value(line: &str) -> (&str, &str) {
 }
 
 /// Decodes the escapes. A `\u` escape is one UTF-16 code unit, so a character can take two. An
-/// unpaired surrogate becomes `?`, and a malformed escape becomes [`MALFORMED`].
-fn unescape(text: &str) -> String {
+/// unpaired surrogate becomes `?`.
+fn unescape(text: &str) -> Result<String, MalformedEscape> {
+    let mut is_malformed = false;
     let mut utf16: Vec<u16> = Vec::new();
     let mut chars = text.chars();
     while let Some(mut character) = chars.next() {
@@ -75,13 +105,14 @@ fn unescape(text: &str) -> String {
                 Some('r') => '\r',
                 Some('f') => '\u{c}',
                 Some('u') => match take_hex_code(&mut chars) {
-                    // A valid escape must not be mistaken for the placeholder.
-                    Some(code) if u32::from(code) == u32::from(MALFORMED) => '?',
                     Some(code) => {
                         utf16.push(code);
                         continue;
                     }
-                    None => MALFORMED,
+                    None => {
+                        is_malformed = true;
+                        char::REPLACEMENT_CHARACTER
+                    }
                 },
                 Some(other) => other,
                 None => break,
@@ -89,9 +120,13 @@ fn unescape(text: &str) -> String {
         }
         utf16.extend_from_slice(character.encode_utf16(&mut [0; 2]));
     }
-    char::decode_utf16(utf16)
+    let text = char::decode_utf16(utf16)
         .map(|decoded| decoded.unwrap_or('?'))
-        .collect()
+        .collect();
+    if is_malformed {
+        return Err(MalformedEscape { lossy_text: text });
+    }
+    Ok(text)
 }
 
 /// Consumes the four characters after `\u`, and returns their value if all are hexadecimal digits.
@@ -129,8 +164,23 @@ mod tests {
 
     #[test]
     fn an_escaped_replacement_character_is_not_malformed() {
-        assert!(!has_malformed_unicode_escape(&unescape(r"\uFFFD")));
-        assert!(has_malformed_unicode_escape(&unescape(r"\users")));
+        assert_eq!(unescape(r"\uFFFD"), Ok("\u{fffd}".to_owned()));
+        assert_eq!(properties(br"a=\uFFFD")["a"], "\u{fffd}");
+        let settings = stored_settings(br"a=\uFFFD");
+        assert!(!has_malformed_unicode_escape(&settings["a"]));
+    }
+
+    #[test]
+    fn an_escape_without_four_digits_is_an_error() {
+        for text in [r"\users", r"\u12", r"\u+123"] {
+            assert!(unescape(text).is_err(), "{text}");
+        }
+    }
+
+    #[test]
+    fn a_duplicate_key_does_not_hide_a_malformed_value() {
+        let settings = stored_settings(b"dir=D:\\users\ndir=/data\n");
+        assert!(has_malformed_unicode_escape(&settings["dir"]));
     }
 
     #[test]
