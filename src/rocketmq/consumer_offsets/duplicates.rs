@@ -4,6 +4,7 @@
 //! messages again. If no committed offsets were provided, the count assumes one consumer that had
 //! read every queue to its end.
 
+use super::reasons;
 use super::resume;
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::contents::consumer_offsets::ConsumerOffsets;
@@ -103,7 +104,8 @@ fn redelivered_without_offsets(
             continue;
         }
         let next = resume::resume_point(&running, release, topic, id, None)?;
-        let may_start_at_zero = ["cache-decides", "memory-decides"].contains(&next.why.id.as_str());
+        let may_start_at_zero =
+            [reasons::CACHE_DECIDES, reasons::MEMORY_DECIDES].contains(&next.why.id.as_str());
         if let Some(from) = next.offset.or(may_start_at_zero.then_some(0)) {
             let end = running.offset_range(topic, id).max_offset;
             messages = messages.saturating_add(running.count_deliverable(topic, id, from..end)?);

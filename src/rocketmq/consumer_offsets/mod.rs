@@ -4,6 +4,7 @@
 //! | module | purpose |
 //! |---|---|
 //! | [`tables`] | parses topics, groups and committed offsets from the broker's files |
+//! | `reasons` | the ids of the explanations of where a group resumes |
 //! | `resume` | determines what a group receives first, receives again and skips |
 //! | `duplicates` | counts redelivered messages, even if no committed offset is known |
 //! | `broadcast` | reads the offsets that broadcasting clients store locally |
@@ -20,6 +21,7 @@ mod delayed;
 mod deleted_times;
 mod duplicates;
 mod incidents;
+mod reasons;
 mod resume;
 mod retention;
 mod retries;

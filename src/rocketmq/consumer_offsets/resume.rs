@@ -1,6 +1,7 @@
 //! Determines what a group receives first after startup, by simulating
 //! `ConsumerManageProcessor#queryConsumerOffset` and its pulls.
 
+use super::reasons;
 use crate::contents::consumer_offsets::{GroupProgress, LogEnds, MessageSpan, NextDelivery};
 use crate::contents::rows::Explanation;
 use crate::decode::num::pos_of;
@@ -19,7 +20,7 @@ pub fn resume_point(
     position: Option<i64>,
 ) -> Result<NextDelivery, ReadError> {
     if !running.serves {
-        return Ok(new_next_delivery(None, "not-served", facts! {}));
+        return Ok(new_next_delivery(None, reasons::NOT_SERVED, facts! {}));
     }
     match position.filter(|position| *position >= 0) {
         Some(position) => resume_from_committed_offset(running, topic, id, position),
@@ -29,18 +30,18 @@ pub fn resume_point(
 
 /// Returns the resume point for a queue whose files were not provided. Its offset is unknown.
 pub fn resume_point_for_missing_queue() -> NextDelivery {
-    new_next_delivery(None, "elsewhere", facts! {})
+    new_next_delivery(None, reasons::ELSEWHERE, facts! {})
 }
 
 /// Returns true if retention has deleted the message at a group's committed offset, so that the
 /// broker resets the group to the queue's minimum offset.
 pub fn is_below_minimum(row: &GroupProgress) -> bool {
-    row.next.why.id == "cleaned"
+    row.next.why.id == reasons::CLEANED
 }
 
 /// Returns true if the broker resets a group that is past the end of its queue to offset 0.
 pub fn is_reset_to_zero(row: &GroupProgress) -> bool {
-    row.next.why.id == "beyond-to-start"
+    row.next.why.id == reasons::BEYOND_TO_START
 }
 
 fn new_next_delivery(offset: Option<i64>, id: &str, facts: Facts) -> NextDelivery {
@@ -93,18 +94,18 @@ fn resume_from_committed_offset(
 /// Returns the id of the text that explains the result of pulling from the offset `committed`.
 fn resume_reason(pull: PullResult, committed: i64, max_offset: i64) -> &'static str {
     let (PullOutcome::Message(offset) | PullOutcome::Waits(offset)) = pull.outcome else {
-        return "circle";
+        return reasons::CIRCLE;
     };
     match pull.first_reset {
-        Some(OffsetReset::Start) => "beyond-to-start",
-        Some(OffsetReset::End) => "beyond-to-end",
-        Some(OffsetReset::Min) => "cleaned",
+        Some(OffsetReset::Start) => reasons::BEYOND_TO_START,
+        Some(OffsetReset::End) => reasons::BEYOND_TO_END,
+        Some(OffsetReset::Min) => reasons::CLEANED,
         // A pull on an empty queue waits at its end without a reset.
-        None if committed > max_offset => "beyond-to-end",
+        None if committed > max_offset => reasons::BEYOND_TO_END,
         // The pull skipped entries that yield no message.
-        None if offset > committed => "gone",
-        None if matches!(pull.outcome, PullOutcome::Waits(_)) => "all-read",
-        None => "goes-on",
+        None if offset > committed => reasons::GONE,
+        None if matches!(pull.outcome, PullOutcome::Waits(_)) => reasons::ALL_READ,
+        None => reasons::GOES_ON,
     }
 }
 
@@ -148,25 +149,25 @@ fn resume_without_offset(
 ) -> Result<NextDelivery, ReadError> {
     let range = running.offset_range(topic, queue_id);
     if range.max_offset == 0 {
-        return Ok(new_next_delivery(Some(0), "new-on-empty", facts! {}));
+        return Ok(new_next_delivery(Some(0), reasons::NEW_ON_EMPTY, facts! {}));
     }
     let mut facts = facts! { min = range.min_offset, end = range.max_offset };
-    let first_log_offset = running.log_offset(topic, queue_id, 0)?;
     if topic.starts_with(RETRY_PREFIX) {
         return Ok(NextDelivery {
-            why: Explanation::new("new-on-retry", facts),
+            why: Explanation::new(reasons::NEW_ON_RETRY, facts),
             ..resume_from_committed_offset(running, topic, queue_id, range.min_offset)?
         });
     }
     if range.min_offset > 0 {
-        return Ok(new_next_delivery(None, "client-decides", facts));
+        return Ok(new_next_delivery(None, reasons::CLIENT_DECIDES, facts));
     }
+    let first_log_offset = running.log_offset(topic, queue_id, 0)?;
     if release.is_since("5.0.0") {
         // 5.x asks the operating system whether the message is in the page cache, which the files
         // cannot show.
         let reason = match first_log_offset {
-            Some(_) => "cache-decides",
-            None => "client-decides",
+            Some(_) => reasons::CACHE_DECIDES,
+            None => reasons::CLIENT_DECIDES,
         };
         return Ok(new_next_delivery(None, reason, facts));
     }
@@ -174,10 +175,13 @@ fn resume_without_offset(
         && needed_memory > MIN_MEMORY_BYTES
     {
         facts.extend(facts! { memory = Fact::from(needed_memory) });
-        return Ok(new_next_delivery(None, "memory-decides", facts));
+        return Ok(new_next_delivery(None, reasons::MEMORY_DECIDES, facts));
     }
+    // 4.x answers 0 unless it finds the first message to be on disk only
+    // (`DefaultMessageStore#checkInDiskByConsumeOffset`). Here the message is in memory even on the
+    // smallest machine, or it was not found. A missing queue entry does not count as on disk.
     Ok(NextDelivery {
-        why: Explanation::new("new-from-start", facts),
+        why: Explanation::new(reasons::NEW_FROM_START, facts),
         ..resume_from_committed_offset(running, topic, queue_id, 0)?
     })
 }
