@@ -1,6 +1,7 @@
 //! The broker-specific analysis that storescope needs to recommend an action for a store.
 
 use super::{RecoveryOptions, RecoveryResult};
+use crate::recovery::ids::node_roles;
 use crate::recovery::result::basis::{Premise, PremiseState};
 use crate::recovery::result::effects::StartupSideEffects;
 use crate::recovery::result::losses::Loss;
@@ -86,7 +87,7 @@ impl BrokerPremises {
     /// Returns the premises of a broker that does not examine them.
     pub fn unknown() -> Self {
         Self {
-            role: Premise::new(PremiseState::Unknown, "role.unknown"),
+            role: Premise::new(PremiseState::Unknown, node_roles::UNKNOWN),
             files: Premise::new(PremiseState::Unknown, "files.not-assessed"),
             unflushed_after: None,
         }

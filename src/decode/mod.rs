@@ -13,6 +13,7 @@ pub mod crc;
     reason = "the inner loop of the checksum; its tests compare every length with crc32fast"
 )]
 mod crc_fold;
+pub mod field_names;
 pub mod fields;
 pub mod java;
 pub mod num;

@@ -6,6 +6,7 @@
 use super::startup::server_log::{self, templates_of_rule};
 use super::{ids, rules};
 use crate::recovery::finding::MIXED_OWNERS;
+use crate::recovery::ids::samples;
 use crate::recovery::server_log::catalog::Impact::{Context, Fails, Harmless, Harms, Symptom};
 use crate::recovery::server_log::catalog::{Impact, KnownLine, LogCatalog, OTHER, UNKNOWN};
 use crate::recovery::{self, Rule};
@@ -258,7 +259,7 @@ fn checkpoint_lines() -> Vec<KnownLine> {
         KnownLine::of_rule(&rules::CHECKPOINT_UNREADABLE, Fails)
             .matching(UNREADABLE)
             .and("-offset-checkpoint")
-            .sample("kafka-partitions"),
+            .sample(samples::KAFKA_PARTITIONS),
         logged_by(&rules::CHECKPOINT_RESET, Harms).needs(CHECKPOINTS),
     ]
 }
@@ -326,12 +327,12 @@ fn truncation_lines() -> Vec<KnownLine> {
         // An incomplete batch is the only damage that the broker truncates without naming it.
         truncation(&rules::CHECK_TORN)
             .when(|line| line.previous == Some(rules::WALK_FROM.id))
-            .sample("kafka-torn-tail"),
+            .sample(samples::KAFKA_TORN_TAIL),
         // Without a previous line, the cause is uncertain.
         truncation(&rules::LOG_TRUNCATED)
             .when(|line| line.previous.is_none())
             .add_text("k-perhaps-torn")
-            .sample("kafka-torn-tail"),
+            .sample(samples::KAFKA_TORN_TAIL),
         truncation(&rules::LOG_TRUNCATED),
         logged_by(&rules::SEGMENT_EMPTIED, Harms).needs(CHECKPOINTS),
         logged_by(&rules::LOG_START_BEYOND, Harms).needs(CHECKPOINTS),
@@ -389,7 +390,7 @@ fn nonfatal_lines() -> Vec<KnownLine> {
             .matching(&["Found a corrupted index file"]),
         KnownLine::of_rule(&rules::INDEX_MISSING, Harmless)
             .simulated(&server_log::INDEX_MISSING)
-            .sample("kafka-index-lost"),
+            .sample(samples::KAFKA_INDEX_LOST),
         logged_by(&rules::INDEX_ORPHAN, Harmless),
         KnownLine::of_rule(&rules::SNAPSHOT_BAD, Harmless)
             .matching(&["Failed to load producer snapshot from"]),
@@ -409,7 +410,7 @@ fn nonfatal_lines() -> Vec<KnownLine> {
                 "CorruptRecordException: * in file {path}",
                 "CorruptRecordException && .ReplicaManager",
             ])
-            .sample("kafka-clean-damaged"),
+            .sample(samples::KAFKA_CLEAN_DAMAGED),
     ]
 }
 

@@ -5,6 +5,7 @@
 //! the rule is disabled. The texts are in [`crate::language`] under `rule.<id>`. Classes are named
 //! as in 3.9; in 2.8, most of these methods are in `Log`.
 
+use crate::recovery::ids::rule_ids;
 use crate::rules;
 
 rules! {
@@ -20,9 +21,9 @@ rules! {
     RAFT_QUORUM_UNREADABLE "k.raft-quorum-unreadable" "FileQuorumStateStore#readElectionState" Ready Refuse "3.3";
 
     // The log directory
-    FLAG_PRESENT "k.flag-present" "LogManager#loadLogs" Load Choice "0.8";
+    FLAG_PRESENT (rule_ids::K_FLAG_PRESENT) "LogManager#loadLogs" Load Choice "0.8";
     FLAG_REMOVED "k.flag-removed" "LogManager#loadLogs" Load Notice "0.8";
-    FLAG_ABSENT "k.flag-absent" "LogManager#loadLogs" Load Choice "0.8";
+    FLAG_ABSENT (rule_ids::K_FLAG_ABSENT) "LogManager#loadLogs" Load Choice "0.8";
     CHECKPOINT_MADE "k.checkpoint-made" "CheckpointFile#<init>" Load Notice "0.8";
     RECOVERY_POINTS "k.recovery-points" "LogManager#loadLogs" Load Notice "0.8";
     LOG_STARTS "k.log-starts" "LogManager#loadLogs" Load Notice "0.11";
@@ -42,7 +43,7 @@ rules! {
     SWAP_RENAMED "k.swap-renamed" "LogLoader#load" Load Rebuild "3.0";
     FILE_NAME "k.file-name" "LogFileUtils#offsetFromFileName" Load Refuse "0.8";
     INDEX_ORPHAN "k.index-orphan" "LogLoader#loadSegmentFiles" Load Cut "0.8";
-    INDEX_MISSING "k.index-missing" "LogSegment#sanityCheck" Load Choice "0.8";
+    INDEX_MISSING (rule_ids::K_INDEX_MISSING) "LogSegment#sanityCheck" Load Choice "0.8";
     INDEX_CORRUPT "k.index-corrupt" "OffsetIndex#sanityCheck" Load Choice "0.9" to "2.2";
     TIME_INDEX_MISSING "k.time-index-missing" "LogSegment#sanityCheck" Load Notice "0.10";
     TXN_INDEX_VERSION "k.txn-index-version" "TransactionIndex#iterable" Load Refuse "0.11";
@@ -54,10 +55,10 @@ rules! {
 
     // Segment recovery
     WALK_FROM "k.walk-from" "LogLoader#recoverLog" Walk Choice "0.8";
-    CHECK_TORN "k.check-torn" "FileLogInputStream#nextBatch" Check Reject "0.8";
+    CHECK_TORN (rule_ids::K_CHECK_TORN) "FileLogInputStream#nextBatch" Check Reject "0.8";
     CHECK_SIZE "k.check-size" "FileLogInputStream#nextBatch" Check Reject "0.8";
     CHECK_LARGEST "k.check-largest" "FileMessageSet#iterator" Check Reject "0.8" to "0.10";
-    CHECK_OVERHEAD "k.check-overhead" "DefaultRecordBatch#ensureValid" Check Reject "0.11";
+    CHECK_OVERHEAD (rule_ids::K_CHECK_OVERHEAD) "DefaultRecordBatch#ensureValid" Check Reject "0.11";
     CHECK_CRC32C "k.check-crc32c" "DefaultRecordBatch#ensureValid" Check Reject "0.11";
     CHECK_CRC32 "k.check-crc32" "LegacyRecord#ensureValid" Check Reject "0.8";
     CHECK_WRAPPER "k.check-wrapper" "ByteBufferMessageSet#deepIterator" Check Reject "0.9" to "1.1";
@@ -91,7 +92,7 @@ rules! {
     SNAPSHOT_WRITTEN "k.snapshot-written" "ProducerStateManager#takeSnapshot" Producers Rebuild "0.11";
 
     // The end of loading
-    ALREADY_OFFLINE "k.already-offline" "LocalLog#maybeHandleIOException" Ready Refuse "3.0";
+    ALREADY_OFFLINE (rule_ids::K_ALREADY_OFFLINE) "LocalLog#maybeHandleIOException" Ready Refuse "3.0";
     METADATA_UNREADABLE "k.metadata-unreadable" "PartitionMetadataFile#read" Ready Refuse "2.8";
     DELETED_EMPTY "k.deleted-empty" "Log#loadSegments" Ready Refuse "2.2.1" to "2.2.1";
     MARKER_FENCED "k.marker-fenced" "ProducerAppendInfo#appendEndTxnMarker" Ready Refuse "0.11" to "2.4.0";

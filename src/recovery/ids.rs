@@ -2,6 +2,15 @@
 //!
 //! They are constants so that a misspelt id does not compile. The JSON output contains their
 //! values. The text key of a finding is `finding.<id>`, and that of a repair is `remedy.<id>`.
+//! The submodules hold the other kinds of id that several modules share.
+
+pub mod dump_markers;
+pub(crate) mod file_roles;
+pub mod node_roles;
+pub(crate) mod rule_ids;
+pub(crate) mod samples;
+pub(crate) mod totals;
+pub mod version_sources;
 
 // Findings
 pub(crate) const ARCHIVE_CUT: &str = "archive-cut";
@@ -58,13 +67,13 @@ pub const LOCK_HELD: &str = "lock-held";
 pub(crate) const LOG_ELSEWHERE: &str = "log-elsewhere";
 pub(crate) const LOG_HOLE: &str = "log-hole";
 pub(crate) const LOG_ROOT_MISSING: &str = "log-root-missing";
-pub(crate) const LOOSE_PLACED: &str = "loose-placed";
-pub(crate) const LOOSE_UNPLACED: &str = "loose-unplaced";
+pub const LOOSE_PLACED: &str = "loose-placed";
+pub const LOOSE_UNPLACED: &str = "loose-unplaced";
 pub const LOSSES_UNREAD: &str = "losses-unread";
-pub(crate) const NAMES_AMBIGUOUS: &str = "names-ambiguous";
-pub(crate) const NAMES_OF_ANOTHER: &str = "names-of-another";
-pub(crate) const NAMES_UNREADABLE: &str = "names-unreadable";
-pub(crate) const NOT_A_STORE: &str = "not-a-store";
+pub const NAMES_AMBIGUOUS: &str = "names-ambiguous";
+pub const NAMES_OF_ANOTHER: &str = "names-of-another";
+pub const NAMES_UNREADABLE: &str = "names-unreadable";
+pub const NOT_A_STORE: &str = "not-a-store";
 pub(crate) const NOT_FORMATTED: &str = "not-formatted";
 pub(crate) const NOT_LISTED: &str = "not-listed";
 pub(crate) const ONLY_A_LOG: &str = "only-a-log";

@@ -8,7 +8,7 @@
 //!
 //! | module | purpose |
 //! |---|---|
-//! | `ids` | The ids of findings and repairs. |
+//! | `ids` | The ids of findings and repairs, and other shared ids. |
 //! | [`edit`] | Edits to a copy of a store. |
 //! | [`lab_action`] | The simulated writes and faults of the crash lab. |
 //! | [`replay`] | Rules, steps and the store map. |

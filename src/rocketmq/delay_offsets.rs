@@ -255,7 +255,10 @@ pub(super) fn delay_offset_file_repair(
 
 /// Returns the delay level and its correct offset, if `finding` says that the stored one differs.
 fn corrected_level_and_offset(finding: &Finding) -> Option<(i64, i64)> {
-    if !finding.id.starts_with("delay-offset-") {
+    if !matches!(
+        finding.id.as_str(),
+        ids::DELAY_OFFSET_AHEAD | ids::DELAY_OFFSET_BEHIND | ids::DELAY_OFFSET_STUCK
+    ) {
         return None;
     }
     let number = |name| finding.facts.get(name).and_then(Fact::as_number);

@@ -7,6 +7,7 @@ use super::startup::common::store_log::lines;
 use super::{ids, rules};
 use crate::recovery;
 use crate::recovery::finding::MIXED_OWNERS;
+use crate::recovery::ids::samples;
 use crate::recovery::server_log::catalog::Impact::{Context, Fails, Harmless, Harms, Symptom};
 use crate::recovery::server_log::catalog::{KnownLine, LogCatalog, OTHER, UNKNOWN};
 
@@ -200,7 +201,7 @@ fn file_size_lines() -> Vec<KnownLine> {
         wrong_length(&rules::QUEUE_LENGTH, "/consumequeue/"),
         wrong_length(&rules::EXTENSION_LENGTH, "/consumequeue_ext/"),
         wrong_length(&rules::DLEDGER_LENGTH, "/dledger-"),
-        wrong_length(&rules::LOG_LENGTH, "/commitlog").sample("refused"),
+        wrong_length(&rules::LOG_LENGTH, "/commitlog").sample(samples::REFUSED),
         KnownLine::new(ids::TIMER_LOG_LENGTH, Fails)
             .add_text("file-length")
             .simulated(&lines::LENGTH_NOT_MATCHED)
@@ -246,7 +247,7 @@ fn load_lines() -> Vec<KnownLine> {
             .simulated(&lines::HOLE)
             .and("/commitlog")
             .needs(RECOVERY_FILES)
-            .sample("hole-in-the-middle"),
+            .sample(samples::HOLE_IN_THE_MIDDLE),
     ]
 }
 
@@ -271,10 +272,10 @@ fn record_lines() -> Vec<KnownLine> {
             .when(|line| line.number("magic") == Some(0))
             .sample("01-abort"),
         invalid(&rules::CHECK_MAGIC, &lines::ILLEGAL_MAGIC),
-        invalid(&rules::CHECK_BODY_CRC, &lines::BODY_CRC).sample("flipped-byte"),
+        invalid(&rules::CHECK_BODY_CRC, &lines::BODY_CRC).sample(samples::FLIPPED_BYTE),
         invalid(&rules::CHECK_LENGTHS, &lines::LENGTHS)
             .add_text("lengths")
-            .sample("torn-tail"),
+            .sample(samples::TORN_TAIL),
         invalid(&rules::CHECK_DUP_INFO, &lines::DUP_INFO),
         invalid(&rules::CHECK_PROPERTY_CRC, &lines::PROPERTY_CRC),
         invalid(
@@ -296,14 +297,14 @@ fn log_end_lines() -> Vec<KnownLine> {
             .add_text("half-message")
             .simulated(&lines::HALF_MESSAGE)
             .needs(RECOVERY_FILES)
-            .sample("torn-tail"),
+            .sample(samples::TORN_TAIL),
         KnownLine::new(rules::LOGIC_DIRTY.id, Harms)
             .add_text("queues-ahead")
             .simulated(&lines::QUEUES_AHEAD)
             .when(|line| line.number("ahead") > line.number("offset"))
             .blames(&rules::CHECK_ZEROS, "zeros-too-early")
             .needs(RECOVERY_FILES)
-            .sample("queues-ahead"),
+            .sample(samples::QUEUES_AHEAD),
         KnownLine::new(rules::LOGIC_DIRTY.id, Harmless)
             .add_text("queues-level")
             .simulated(&lines::QUEUES_AHEAD),
@@ -344,7 +345,7 @@ fn recovery_progress_lines() -> Vec<KnownLine> {
         KnownLine::of_rule(&rules::DISPATCH_OUT_OF_ORDER, Harms)
             .simulated(&lines::OUT_OF_ORDER)
             .needs(RECOVERY_FILES)
-            .sample("queues-behind"),
+            .sample(samples::QUEUES_BEHIND),
         KnownLine::of_rule(&rules::DISPATCH_NO_FILE, Harms)
             .simulated(&lines::PUT_FAILED)
             .simulated(&lines::QUEUE_BROKEN)

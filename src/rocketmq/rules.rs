@@ -5,6 +5,7 @@
 //! disabled or absent from the release, the branch is not taken. The user-facing texts are in
 //! [`crate::language`], under `rule.<id>`.
 
+use crate::recovery::ids::rule_ids;
 pub use crate::recovery::versions::release::ActiveRules;
 use crate::rules;
 
@@ -13,13 +14,13 @@ rules! {
     CONFIG "load.config" "ConfigManager#load" Load Refuse "4.4", "apache/rocketmq#9705" mended "5.4.0";
 
     // load(): finding and opening the files
-    ABORT_PRESENT "load.abort-present" "DefaultMessageStore#isTempFileExist" Load Choice "4.4";
-    ABORT_ABSENT "load.abort-absent" "DefaultMessageStore#isTempFileExist" Load Choice "4.4";
+    ABORT_PRESENT (rule_ids::LOAD_ABORT_PRESENT) "DefaultMessageStore#isTempFileExist" Load Choice "4.4";
+    ABORT_ABSENT (rule_ids::LOAD_ABORT_ABSENT) "DefaultMessageStore#isTempFileExist" Load Choice "4.4";
     FIRST_DELAY_OFFSETS "load.first-delay-offsets" "ConfigManager#load" Load Refuse "4.4" to "4.9.1";
     FIRST_DELAY_OFFSETS_BAK "load.first-delay-offsets-backup" "ConfigManager#loadBak" Load Notice "4.4" to "4.9.1";
     FIRST_DELAY_LEVELS "load.first-delay-levels" "ScheduleMessageService#parseDelayLevel" Load Refuse "4.4" to "4.9.1";
     LOG_REST_PASSED "load.log-rest-passed-by" "MappedFileQueue#doLoad" Load Reject "4.4" to "4.9.2";
-    LOG_LENGTH "load.log-length" "MappedFileQueue#doLoad" Load Refuse "4.5";
+    LOG_LENGTH (rule_ids::LOAD_LOG_LENGTH) "MappedFileQueue#doLoad" Load Refuse "4.5";
     LOG_NAME "load.log-name" "MappedFile#init" Load Refuse "4.4";
     LOG_EMPTY_LAST "load.empty-last-file" "MappedFileQueue#doLoad" Load Cut "5.1.3";
     LOG_FOLDER "load.folder-passed-by" "MappedFileQueue#doLoad" Load Notice "5.1";
@@ -42,7 +43,7 @@ rules! {
     INDEX_NAME "index.name-ignored" "IndexService#load" Load Notice "4.4";
     INDEX_RESIZED "index.mapped-to-size" "IndexFile#<init>" Load Notice "4.4";
     INDEX_COUNT "index.count-from-one" "IndexHeader#load" Load Notice "4.4";
-    INDEX_DESTROYED "index.newer-than-checkpoint" "IndexService#load" Load Cut "4.4";
+    INDEX_DESTROYED (rule_ids::INDEX_NEWER_THAN_CHECKPOINT) "IndexService#load" Load Cut "4.4";
     INDEX_KEPT "index.kept" "IndexService#load" Load Notice "4.4";
 
     // recoverConsumeQueue(): finding the end of each queue
@@ -57,7 +58,7 @@ rules! {
     // Choosing the file at which the log scan starts
     NO_LOG_QUEUES_KEPT "log.no-files-queues-kept" "CommitLog#recoverNormally" StartFile Choice "4.4" to "4.4";
     NO_LOG "log.no-files" "CommitLog#recoverAbnormally" StartFile Cut "4.4";
-    START_THIRD_LAST "start.third-last-file" "CommitLog#recoverNormally" StartFile Choice "4.4" to "5.3.1";
+    START_THIRD_LAST (rule_ids::START_THIRD_LAST_FILE) "CommitLog#recoverNormally" StartFile Choice "4.4" to "5.3.1";
     START_FILE_AT_QUEUES "start.file-at-queues-end" "CommitLog#recoverNormally" StartFile Choice "5.3.2" to "5.3.3";
     START_FIRST_BAD "start.first-message-bad" "CommitLog#isMappedFileMatchedRecover" StartFile Choice "5.3.4";
     START_NO_MAGIC "start.no-message" "CommitLog#isMappedFileMatchedRecover" StartFile Choice "4.4" to "5.3.3";
@@ -77,21 +78,21 @@ rules! {
     COPY_TOO_FAR "start.copy-too-far-behind" "CombineConsumeQueueStore#isMappedFileMatchedRecover" StartFile Refuse "5.3.4";
     COPY_DISPATCH_FROM "start.dispatch-from-copy" "CombineConsumeQueueStore#getDispatchFromPhyOffset" StartFile Choice "5.3.4";
     START_LIMIT "start.file-limit" "CommitLog#recoverAbnormally" StartFile Choice "5.4";
-    START_FIRST "start.first-file" "CommitLog#recoverAbnormally" StartFile Choice "4.4";
+    START_FIRST (rule_ids::START_FIRST_FILE) "CommitLog#recoverAbnormally" StartFile Choice "4.4";
 
     // checkMessageAndReturnSize(): validating one record
     CHECK_REMAINING "check.size-beyond-file" "CommitLog#checkMessageAndReturnSize" Scan Reject "5.3.2";
     CHECK_TOPIC_OF_TWO_BYTES "check.topic-length-of-two-bytes" "MessageVersion#getTopicLength" Scan Accept "5.1";
     CHECK_V6_HOSTS "check.v6-hosts" "CommitLog#checkMessageAndReturnSize" Scan Accept "4.6";
     CHECK_BLANK "check.blank" "CommitLog#checkMessageAndReturnSize" Scan Accept "4.4";
-    CHECK_ZEROS "check.nothing-written" "CommitLog#checkMessageAndReturnSize" Scan Accept "4.4";
+    CHECK_ZEROS (rule_ids::CHECK_NOTHING_WRITTEN) "CommitLog#checkMessageAndReturnSize" Scan Accept "4.4";
     CHECK_MAGIC "check.magic-code" "CommitLog#checkMessageAndReturnSize" Scan Reject "4.4";
     CHECK_NEGATIVE_SIZE "check.negative-size" "CommitLog#checkMessageAndReturnSize" Scan Reject "4.4" to "5.5.0";
     CHECK_NEGATIVE_FIRST "check.negative-size-first" "CommitLog#checkMessageAndReturnSize" Scan Reject "5.5.1";
     CHECK_HUGE_SIZE "check.huge-size" "CommitLog#checkMessageAndReturnSize" Scan Refuse "4.4" to "5.3.1", "apache/rocketmq#9002" mended "5.3.2";
     CHECK_UNDERFLOW "check.beyond-file" "CommitLog#checkMessageAndReturnSize" Scan Reject "4.4";
     CHECK_PART "check.part-beyond-size" "CommitLog#checkMessageAndReturnSize" Scan Reject "4.4";
-    CHECK_BODY_CRC "check.body-crc" "CommitLog#checkMessageAndReturnSize" Scan Reject "4.4";
+    CHECK_BODY_CRC (rule_ids::CHECK_BODY_CRC) "CommitLog#checkMessageAndReturnSize" Scan Reject "4.4";
     CHECK_DUP_INFO "check.dup-info" "CommitLog#checkMessageAndReturnSize" Scan Reject "5.0";
     CHECK_PROPERTY_CRC "check.property-crc" "CommitLog#checkMessageAndReturnSize" Scan Reject "5.2";
     CHECK_PROPERTY_CRC_ZERO "check.property-crc-zero" "CommitLog#checkMessageAndReturnSize" Scan Reject "5.2" to "5.3.1";
@@ -102,11 +103,11 @@ rules! {
     CHECK_OFFSET_FIELD "check.offset-field" "CommitLog#recoverAbnormally" Scan Reject "5.5";
 
     // Scanning the log
-    SCAN_ACCEPTED "scan.accepted" "CommitLog#recoverAbnormally" Scan Accept "4.4";
+    SCAN_ACCEPTED (rule_ids::SCAN_ACCEPTED) "CommitLog#recoverAbnormally" Scan Accept "4.4";
     SCAN_DUPLICATION "scan.not-dispatched" "CommitLog#recoverAbnormally" Scan Choice "4.4" to "5.1.0";
     SCAN_UNCONFIRMED "scan.unconfirmed-not-dispatched" "CommitLog#recoverAbnormally" Scan Choice "5.1.1";
     SCAN_BEHIND_QUEUES "scan.behind-queues-dispatched" "CommitLog#recoverNormally" Scan Choice "5.3.2";
-    SCAN_NEXT_FILE "scan.next-file" "CommitLog#recoverAbnormally" Scan Accept "4.4";
+    SCAN_NEXT_FILE (rule_ids::SCAN_NEXT_FILE) "CommitLog#recoverAbnormally" Scan Accept "4.4";
     SCAN_OVER "scan.files-used-up" "CommitLog#recoverAbnormally" Scan Accept "4.4";
     SCAN_END "scan.stops" "CommitLog#recoverAbnormally" Scan Choice "4.4";
 
@@ -141,7 +142,7 @@ rules! {
     LOGIC_DIRTY "logic.ahead-of-log" "CommitLog#recoverAbnormally" Truncate Choice "4.4";
     LOGIC_FIRST_DIRTY "logic.first-unit-ahead" "ConsumeQueue#truncateDirtyLogicFiles" Truncate Cut "4.4";
     LOGIC_FIRST_KEPT "logic.first-unit-believed" "ConsumeQueue#truncateDirtyLogicFiles" Truncate Choice "4.4";
-    LOGIC_UNIT_DIRTY "logic.unit-ahead" "ConsumeQueue#truncateDirtyLogicFiles" Truncate Cut "4.4";
+    LOGIC_UNIT_DIRTY (rule_ids::LOGIC_UNIT_AHEAD) "ConsumeQueue#truncateDirtyLogicFiles" Truncate Cut "4.4";
     LOGIC_UNIT_BAD "logic.unit-empty" "ConsumeQueue#truncateDirtyLogicFiles" Truncate Choice "4.4";
     LOGIC_GOES_TOO "logic.one-unit-file-goes-too" "ConsumeQueue#truncateDirtyLogicFiles" Truncate Cut "5.0";
     LOGIC_ENDLESS "logic.one-unit-file-never-ends" "ConsumeQueue#truncateDirtyLogicFiles" Truncate Hang "4.4";
@@ -198,7 +199,7 @@ rules! {
     REPUT_FROM_END "reput.from-log-end" "DefaultMessageStore#start" Reput Choice "4.4" to "4.4";
     REPUT_FROM_CONFIRM "reput.from-confirm-offset" "DefaultMessageStore#start" Reput Choice "5.0";
     REPUT_DUPLICATION "reput.beyond-confirm-offset" "DefaultMessageStore.ReputMessageService#doReput" Reput Hang "4.5" to "4.9";
-    REPUT_NO_DATA "reput.no-data" "DefaultMessageStore.ReputMessageService#doReput" Reput Hang "4.5" to "4.9";
+    REPUT_NO_DATA (rule_ids::REPUT_NO_DATA) "DefaultMessageStore.ReputMessageService#doReput" Reput Hang "4.5" to "4.9";
     REPUT_ROUND "reput.goes-round" "DefaultMessageStore.ReputMessageService#doReput" Reput Hang "4.5" to "4.9";
     REPUT_DISPATCHED "reput.dispatched" "DefaultMessageStore.ReputMessageService#doReput" Reput Rebuild "4.5";
     REPUT_BLANK "reput.next-file" "DefaultMessageStore.ReputMessageService#doReput" Reput Accept "4.5";

@@ -5,6 +5,7 @@ use crate::broker::advisor::BrokerPremises;
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::brokers;
 use crate::facts;
+use crate::recovery::ids::{node_roles, totals};
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::basis::{Basis, Premise, PremiseState, ROLE_OUTDATED};
 use crate::recovery::result::losses::LossCount;
@@ -90,7 +91,7 @@ impl Assessed<'_> {
                 is_decisive: self.depends_on_role(&from_files),
                 ..from_files
             },
-            n => Premise::with_facts(PremiseState::Read, "role.compared", facts! { n = n }),
+            n => Premise::with_facts(PremiseState::Read, node_roles::COMPARED, facts! { n = n }),
         }
     }
 
@@ -130,7 +131,7 @@ fn needs_another_action(outcome: &Outcome, other: &AlternativeReleases) -> bool 
     other.differs.iter().any(|differs| match differs {
         ComparedVerdictField::End { left, right, .. } => left != right,
         ComparedVerdictField::Ledger { part, right, .. } => {
-            part == "cutReadable" && right.bytes == 0
+            part == totals::CUT_READABLE && right.bytes == 0
         }
         ComparedVerdictField::Hazard { hazard, .. } => {
             UNREACHABLE_FINDINGS.contains(&hazard.as_str())
@@ -144,7 +145,7 @@ fn needs_another_action(outcome: &Outcome, other: &AlternativeReleases) -> bool 
 fn has_another_result(other: &AlternativeReleases) -> bool {
     other.differs.iter().any(|differs| match differs {
         ComparedVerdictField::End { left, right, .. } => left != right,
-        ComparedVerdictField::Ledger { part, .. } => part == "cutReadable",
+        ComparedVerdictField::Ledger { part, .. } => part == totals::CUT_READABLE,
         ComparedVerdictField::Hazard { hazard, .. } => {
             UNREACHABLE_FINDINGS.contains(&hazard.as_str())
         }

@@ -7,6 +7,7 @@ use super::output_file::OutputFile;
 use super::paths::group_into_stores;
 use super::terminal::{self, ResultWriter, queue_note};
 use super::values;
+use crate::flags;
 use clap::ArgMatches;
 use std::ffi::OsString;
 use std::io::{IsTerminal, stdout};
@@ -295,13 +296,14 @@ impl<'a> GivenOptions<'a> {
 /// for each option that has no effect. The error is a message about an invalid value.
 fn build_args(spec: &CommandSpec, matches: &ArgMatches) -> Result<Args, String> {
     let given = GivenOptions(options_in_argument_order(matches));
-    if given.has("with") && spec.command != Command::Compare {
+    if given.has(flags::WITH) && spec.command != Command::Compare {
         return Err("--with is for compare".to_owned());
     }
     let (left_options, right_options) = parse_comparison_options(&given.0)?;
     note_ignored_options(spec, &given);
     let all_paths = path_arguments(matches);
-    let mut stores = group_into_stores(spec.command, given.has("with"), &all_paths)?.into_iter();
+    let mut stores =
+        group_into_stores(spec.command, given.has(flags::WITH), &all_paths)?.into_iter();
     // Only `open` can be called without a path.
     let paths = stores.next().unwrap_or_default();
     let other_stores: Vec<_> = stores.collect();
@@ -311,30 +313,30 @@ fn build_args(spec: &CommandSpec, matches: &ArgMatches) -> Result<Args, String> 
         command: spec.command,
         options: left_options,
         store_options: store_option_arguments(&given.0),
-        verbose: given.has("verbose"),
-        json: given.has("json"),
+        verbose: given.has(flags::VERBOSE),
+        json: given.has(flags::JSON),
         // `--excel` implies `--csv`, unless the command ignores it.
-        csv: given.has("csv") || given.value_for(spec, "excel").is_some(),
-        excel: given.has("excel"),
-        only_user_messages: given.has("user-messages"),
-        only_lost: given.has("lost"),
-        filter: given.value("filter").unwrap_or_default().to_owned(),
-        as_script: given.has("sh"),
-        plan_number: given.parse("plan", parse_plan_number)?,
+        csv: given.has(flags::CSV) || given.value_for(spec, flags::EXCEL).is_some(),
+        excel: given.has(flags::EXCEL),
+        only_user_messages: given.has(flags::USER_MESSAGES),
+        only_lost: given.has(flags::LOST),
+        filter: given.value(flags::FILTER).unwrap_or_default().to_owned(),
+        as_script: given.has(flags::SH),
+        plan_number: given.parse(flags::PLAN, parse_plan_number)?,
         repair_mode: Mode::parse(|name| given.value_for(spec, name))?,
-        scans_entire_log: given.has("full"),
+        scans_entire_log: given.has(flags::FULL),
         disk_speed: given
-            .parse("speed", parse_speed)?
+            .parse(flags::SPEED, parse_speed)?
             .unwrap_or(startup_time::DEFAULT_DISK_SPEED),
-        includes_state: given.has("state"),
+        includes_state: given.has(flags::STATE),
         output,
         output_file,
         language: given
-            .value("language")
+            .value(flags::LANGUAGE)
             .map_or(Language::English, values::parse_language),
-        unredacted: given.has("no-redact"),
+        unredacted: given.has(flags::NO_REDACT),
         author_notes: given
-            .parse("words", values::read_author_notes)?
+            .parse(flags::WORDS, values::read_author_notes)?
             .unwrap_or_default(),
         right,
         open: parse_open_args(&given, matches)?,
@@ -379,7 +381,7 @@ fn parse_output(
     stores: &[PathBuf],
 ) -> Result<(Option<PathBuf>, Option<OutputFile>), String> {
     let creates_own_file = matches!(spec.command, Command::Report | Command::Capsule);
-    match options.value_for(spec, "output") {
+    match options.value_for(spec, flags::OUTPUT) {
         Some(path) if creates_own_file => Ok((Some(path.into()), None)),
         None | Some("-") => Ok((None, None)),
         Some(path) => {
@@ -393,8 +395,10 @@ fn parse_open_args(options: &GivenOptions<'_>, matches: &ArgMatches) -> Result<O
     const ANY_FREE_PORT: u16 = 0;
     Ok(OpenArgs {
         is_without_store: first_path(matches).is_none(),
-        port: options.parse("port", parse_port)?.unwrap_or(ANY_FREE_PORT),
-        is_worker: options.has("reader"),
+        port: options
+            .parse(flags::PORT, parse_port)?
+            .unwrap_or(ANY_FREE_PORT),
+        is_worker: options.has(flags::READER),
     })
 }
 
@@ -418,7 +422,7 @@ fn note_ignored_options(spec: &CommandSpec, options: &GivenOptions<'_>) {
             queue_note(&format!("{} ignores --{name}", spec.name));
         }
     }
-    for (name, needs) in [("state", "json"), ("plan", "sh")] {
+    for (name, needs) in [(flags::STATE, flags::JSON), (flags::PLAN, flags::SH)] {
         if has(name) && spec.uses_option(name) && spec.uses_option(needs) && !has(needs) {
             queue_note(&format!("--{name} has no effect without --{needs}"));
         }
@@ -444,7 +448,7 @@ fn parse_comparison_options(
     let mut right = None;
     for (name, value) in options {
         match *name {
-            "with" => right = Some(left.clone()),
+            flags::WITH => right = Some(left.clone()),
             _ => right
                 .as_mut()
                 .unwrap_or(&mut left)
@@ -470,31 +474,31 @@ impl RecoveryOptionsBuilder {
     fn apply_option(&mut self, option: &str, value: &str) -> Result<(), String> {
         let options = &mut self.options;
         match option {
-            "store" => options.store = Some(value.to_owned()),
-            "at" => options.at = Some(values::parse_startup_time(value)?),
-            "replicas" => {
+            flags::STORE => options.store = Some(value.to_owned()),
+            flags::AT => options.at = Some(values::parse_startup_time(value)?),
+            flags::REPLICAS => {
                 let usage = "--replicas takes the number of copies, this node included";
                 options.replicas = Some(values::parse_positive(usage, value)?);
             }
-            "user" => options.user = Some(values::parse_user(value)?),
-            "broker" => options.release = Some(values::normalize_version(value)),
-            "set" => {
+            flags::USER => options.user = Some(values::parse_user(value)?),
+            flags::BROKER => options.release = Some(values::normalize_version(value)),
+            flags::SET => {
                 let (key, value) = value
                     .split_once('=')
                     .ok_or_else(|| format!("--set takes KEY=VALUE, and got {value}"))?;
                 options.settings.insert(key.to_owned(), value.to_owned());
             }
-            "delete" => options.edits.push(Edit::delete(StorePath::new(value))),
-            "create" => options.edits.push(Edit::Create {
+            flags::DELETE => options.edits.push(Edit::delete(StorePath::new(value))),
+            flags::CREATE => options.edits.push(Edit::Create {
                 path: StorePath::new(value),
                 bytes: HexBytes::default(),
             }),
-            "settings" => {
+            flags::SETTINGS => {
                 options.topics = serde_json::from_str(value).map_err(|error| {
                     format!("--settings takes JSON, topic → setting → value: {error}")
                 })?;
             }
-            "conf" => self.conf = Some(read_conf_file(value)?),
+            flags::CONF => self.conf = Some(read_conf_file(value)?),
             _ => {}
         }
         Ok(())

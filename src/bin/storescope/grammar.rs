@@ -3,6 +3,7 @@
 //! Every command accepts every option, as scripts may rely on that. An option that a command does
 //! not use is hidden in its help, and causes a warning.
 
+use crate::flags;
 use clap::{Arg, ArgAction, value_parser};
 use std::path::PathBuf;
 
@@ -48,7 +49,14 @@ impl CommandSpec {
 pub const COMPLETIONS: &str = "completions";
 /// The options that select a store and describe its broker.
 pub const STORE_OPTIONS: [&str; 8] = [
-    "store", "broker", "conf", "set", "settings", "replicas", "user", "at",
+    flags::STORE,
+    flags::BROKER,
+    flags::CONF,
+    flags::SET,
+    flags::SETTINGS,
+    flags::REPLICAS,
+    flags::USER,
+    flags::AT,
 ];
 
 pub const COMMANDS: [CommandSpec; 14] = [
@@ -57,7 +65,14 @@ pub const COMMANDS: [CommandSpec; 14] = [
         name: "recover",
         about: "Say whether to start the broker, what it would lose, and why",
         paths: "PATH...",
-        options: &["verbose", "json", "state", "full", "language", "output"],
+        options: &[
+            flags::VERBOSE,
+            flags::JSON,
+            flags::STATE,
+            flags::FULL,
+            flags::LANGUAGE,
+            flags::OUTPUT,
+        ],
         details: "\
 Examples:
   storescope recover /data/store
@@ -71,7 +86,7 @@ needs attention; 2 it does not start; 3 the store could not be read, or the argu
         name: "explain",
         about: "Say what a broker's log or stack trace means, and which files to bring",
         paths: "FILE...",
-        options: &["json", "language", "output"],
+        options: &[flags::JSON, flags::LANGUAGE, flags::OUTPUT],
         details: "\
 Examples:
   storescope explain logs/server.log
@@ -85,7 +100,15 @@ a broker's log, or the arguments are wrong.",
         name: "plan",
         about: "Compare the ways to start the broker, or write a repair script",
         paths: "PATH... [REPLICA]...",
-        options: &["json", "sh", "plan", "speed", "full", "language", "output"],
+        options: &[
+            flags::JSON,
+            flags::SH,
+            flags::PLAN,
+            flags::SPEED,
+            flags::FULL,
+            flags::LANGUAGE,
+            flags::OUTPUT,
+        ],
         details: "\
 Examples:
   storescope plan /data/store
@@ -102,7 +125,16 @@ does not start; 3 the store could not be read, or the arguments are wrong.",
         name: "repair",
         about: "Show a plan's changes, or apply them to a copy or to the store itself",
         paths: "PATH... [REPLICA]...",
-        options: &["copy", "in-place", "undo", "revert", "plan", "json", "full", "language"],
+        options: &[
+            flags::COPY,
+            flags::IN_PLACE,
+            flags::UNDO,
+            flags::REVERT,
+            flags::PLAN,
+            flags::JSON,
+            flags::FULL,
+            flags::LANGUAGE,
+        ],
         details: "\
 Examples:
   storescope repair /data/store
@@ -120,7 +152,14 @@ result is incomplete or not as promised; 3 nothing was written, because of a ref
         name: "losses",
         about: "List every message that consumers would not receive",
         paths: "PATH...",
-        options: &["json", "csv", "excel", "user-messages", "language", "output"],
+        options: &[
+            flags::JSON,
+            flags::CSV,
+            flags::EXCEL,
+            flags::USER_MESSAGES,
+            flags::LANGUAGE,
+            flags::OUTPUT,
+        ],
         details: "\
 Examples:
   storescope losses /data/store
@@ -134,7 +173,13 @@ not be read, or the arguments are wrong.",
         name: "export",
         about: "Print intact messages with their bodies as JSON Lines, reading past any damage",
         paths: "PATH...",
-        options: &["lost", "filter", "json", "language", "output"],
+        options: &[
+            flags::LOST,
+            flags::FILTER,
+            flags::JSON,
+            flags::LANGUAGE,
+            flags::OUTPUT,
+        ],
         details: "\
 Examples:
   storescope export /data/store --lost -o lost.jsonl
@@ -148,7 +193,7 @@ start; 3 the store could not be read, or the arguments are wrong.",
         name: "replicas",
         about: "Compare the nodes of a broker group or cluster, and say which should lead",
         paths: "PATH [PATH]...",
-        options: &["json", "language", "output"],
+        options: &[flags::JSON, flags::LANGUAGE, flags::OUTPUT],
         details: "\
 Examples:
   storescope replicas /node1/store /node2/store /node3/store
@@ -162,7 +207,7 @@ arguments are wrong.",
         name: "offsets",
         about: "Show where each consumer group resumes, or compare two nodes",
         paths: "PATH [PATH]...",
-        options: &["json", "language", "output"],
+        options: &[flags::JSON, flags::LANGUAGE, flags::OUTPUT],
         details: "\
 Examples:
   storescope offsets /data/store
@@ -178,7 +223,7 @@ start; 3 the store could not be read, or the arguments are wrong.",
         name: "check",
         about: "Find damage and inconsistencies, including those that recovery ignores",
         paths: "PATH...",
-        options: &["json", "full", "language", "output"],
+        options: &[flags::JSON, flags::FULL, flags::LANGUAGE, flags::OUTPUT],
         details: "\
 Example:
   storescope check /data/store
@@ -191,7 +236,7 @@ are wrong.",
         name: "dump",
         about: "Print every message as one line of JSON",
         paths: "PATH...",
-        options: &["json", "output"],
+        options: &[flags::JSON, flags::OUTPUT],
         details: "\
 Example:
   storescope dump /data/store | head",
@@ -201,7 +246,14 @@ Example:
         name: "compare",
         about: "Compare two stores, or one store under two versions or settings",
         paths: "PATH [PATH]...",
-        options: &["with", "delete", "create", "json", "language", "output"],
+        options: &[
+            flags::WITH,
+            flags::DELETE,
+            flags::CREATE,
+            flags::JSON,
+            flags::LANGUAGE,
+            flags::OUTPUT,
+        ],
         details: "\
 Examples:
   storescope compare /data/store /backup/store
@@ -216,7 +268,13 @@ the arguments are wrong.",
         name: "report",
         about: "Write an incident report as .html, .md, .json or .svg",
         paths: "PATH... -o FILE",
-        options: &["output", "language", "no-redact", "words", "full"],
+        options: &[
+            flags::OUTPUT,
+            flags::LANGUAGE,
+            flags::NO_REDACT,
+            flags::WORDS,
+            flags::FULL,
+        ],
         details: "\
 Example:
   storescope report /data/store -o report.html
@@ -228,7 +286,7 @@ The exit status is that of `recover`.",
         name: "capsule",
         about: "Save the analysis in one small .zip or .html that opens like the store",
         paths: "PATH... -o FILE",
-        options: &["output", "no-redact", "full"],
+        options: &[flags::OUTPUT, flags::NO_REDACT, flags::FULL],
         details: "\
 Example:
   storescope capsule /data/store -o case.zip
@@ -240,7 +298,7 @@ The names behind the aliases are written to case.names.json. The exit status is 
         name: "open",
         about: "Serve the page on this machine, for one store or several nodes",
         paths: "[PATH]...",
-        options: &["port", "reader"],
+        options: &[flags::PORT, flags::READER],
         details: "\
 Examples:
   storescope open /data/store
@@ -251,153 +309,157 @@ Examples:
 /// Each option's name, the name of its value if it takes one, and its help.
 pub const OPTIONS: [(&str, Option<&str>, &str); 33] = [
     (
-        "verbose",
+        flags::VERBOSE,
         None,
         "Also print every finding and every recovery step",
     ),
-    ("json", None, "Print JSON"),
+    (flags::JSON, None, "Print JSON"),
     (
-        "state",
+        flags::STATE,
         None,
         "With --json: add the broker's state after each stage",
     ),
     (
-        "lost",
+        flags::LOST,
         None,
         "Only messages that the next startup loses, or an earlier one lost",
     ),
     (
-        "filter",
+        flags::FILTER,
         Some("TEXT"),
         "Only messages that match, such as 'topic:orders offset:100..200'",
     ),
-    ("csv", None, "Print CSV"),
+    (flags::CSV, None, "Print CSV"),
     (
-        "excel",
+        flags::EXCEL,
         None,
         "With --csv: keep long numbers and Chinese intact in a spreadsheet",
     ),
     (
-        "user-messages",
+        flags::USER_MESSAGES,
         None,
         "List only lost user messages: no internal, aborted or expired ones",
     ),
     (
-        "sh",
+        flags::SH,
         None,
         "Print a script that applies the best plan to a copy of the store",
     ),
     (
-        "copy",
+        flags::COPY,
         Some("DIR"),
         "Write a repaired copy into this new or empty folder",
     ),
-    ("in-place", None, "Repair the store itself; needs --undo"),
     (
-        "undo",
+        flags::IN_PLACE,
+        None,
+        "Repair the store itself; needs --undo",
+    ),
+    (
+        flags::UNDO,
         Some("FILE"),
         "With --in-place: first save what changes in this new file, outside the store",
     ),
     (
-        "revert",
+        flags::REVERT,
         Some("FILE"),
         "Restore the store from this undo file",
     ),
     (
-        "plan",
+        flags::PLAN,
         Some("N"),
         "Apply plan N, as `storescope plan` numbers them [default: the best]",
     ),
     (
-        "speed",
+        flags::SPEED,
         Some("MB/S"),
         "The disk speed for time estimates [default: 150]",
     ),
     (
-        "with",
+        flags::WITH,
         None,
         "Apply the options after this one to the second startup",
     ),
     (
-        "delete",
+        flags::DELETE,
         Some("FILE"),
         "After --with: remove a file or directory, in memory",
     ),
     (
-        "create",
+        flags::CREATE,
         Some("FILE"),
         "After --with: add an empty file, in memory",
     ),
     (
-        "no-redact",
+        flags::NO_REDACT,
         None,
         "Keep the names of topics, groups and directories",
     ),
     (
-        "words",
+        flags::WORDS,
         Some("FILE"),
         "A TOML file with your own summary, impact, timeline and next",
     ),
     (
-        "port",
+        flags::PORT,
         Some("N"),
         "The port to listen on [default: any free port]",
     ),
     // This option is internal: `open` passes it to the child process that it starts for each web
     // worker in the browser.
-    ("reader", None, ""),
+    (flags::READER, None, ""),
     (
-        "full",
+        flags::FULL,
         None,
         "Search all of a log over 2 GiB, not only what startup affects",
     ),
     (
-        "language",
+        flags::LANGUAGE,
         Some("en|zh"),
         "The language of the text [default: en]",
     ),
     (
-        "output",
+        flags::OUTPUT,
         Some("FILE"),
         "Write to this file, which must be outside the store",
     ),
     (
-        "store",
+        flags::STORE,
         Some("FOLDER"),
         "The store to read, if PATH holds several",
     ),
     (
-        "broker",
+        flags::BROKER,
         Some("VERSION"),
         "Such as rocketmq-4.9.3 or kafka-3.9.1 [default: inferred]",
     ),
     (
-        "conf",
+        flags::CONF,
         Some("FILE"),
         "A broker.conf or server.properties [default: in or above PATH]",
     ),
     (
-        "set",
+        flags::SET,
         Some("KEY=VALUE"),
         "A broker setting; overrides the file, and can be repeated",
     ),
     (
-        "settings",
+        flags::SETTINGS,
         Some("JSON"),
         "Kafka's topic settings: {\"orders\": {\"retention.ms\": \"-1\"}}",
     ),
     (
-        "replicas",
+        flags::REPLICAS,
         Some("N"),
         "The number of copies of the data, this node included [default: from the files]",
     ),
     (
-        "user",
+        flags::USER,
         Some("UID[:GID]"),
         "The user that runs the broker [default: inferred from the owners]",
     ),
     (
-        "at",
+        flags::AT,
         Some("TIME"),
         "The startup time, such as 2026-12-17T23:00+08:00 [default: now]",
     ),
@@ -480,8 +542,8 @@ fn build_subcommand(spec: &CommandSpec) -> clap::Command {
 /// options between two compared startups.
 fn build_option(name: &'static str, value: Option<&'static str>) -> Arg {
     let short = match name {
-        "output" => Some('o'),
-        "verbose" => Some('v'),
+        flags::OUTPUT => Some('o'),
+        flags::VERBOSE => Some('v'),
         _ => None,
     };
     let option = Arg::new(name)

@@ -14,6 +14,13 @@ use storescope::recovery::{Finding, Outcome, Severity, ids};
 use storescope::types::{OpenedStore, Store};
 use storescope::view_model::compare::nodes::explain_why_not_comparable;
 
+/// The findings that say why a file of redacted names was not used.
+const UNUSED_NAMES_FINDINGS: [&str; 3] = [
+    ids::NAMES_AMBIGUOUS,
+    ids::NAMES_OF_ANOTHER,
+    ids::NAMES_UNREADABLE,
+];
+
 /// Lists the files of one store, which is at one path, in a stream or in several directories.
 pub fn list_files(paths: &[PathBuf]) -> Result<Store, String> {
     if let [path] = paths
@@ -82,7 +89,9 @@ fn queue_notes_about_input(opened: &OpenedStore, options: &RecoveryOptions) {
     if let Some(about) = &opened.capsule {
         queue_note(&Language::English.plain(keys::CAPSULE_OF, &about.facts()));
         let findings = opened.findings.iter();
-        for unused in findings.filter(|finding| finding.id.starts_with("names-")) {
+        for unused in
+            findings.filter(|finding| UNUSED_NAMES_FINDINGS.contains(&finding.id.as_str()))
+        {
             queue_note(&Language::English.finding(unused).to_string());
         }
         about.edited.iter().for_each(|notice| queue_note(notice));

@@ -13,6 +13,7 @@ mod clock;
 pub mod commands;
 mod exit;
 mod failed_reads;
+mod flags;
 mod grammar;
 mod input;
 mod open;

@@ -6,6 +6,9 @@
 
 use crate::recovery::server_log::{PastEventLogPattern, RecoveryLogMarkers};
 
+/// The id of the event that recovery truncated a corrupt segment.
+pub(crate) const CORRUPTION: &str = "k-corrupt";
+
 /// The lines with which `LogManager#loadLogs` reports its progress.
 pub static RECOVERY_MARKERS: RecoveryLogMarkers = RecoveryLogMarkers {
     begins: &["Loading logs"],
@@ -25,14 +28,14 @@ pub static RECOVERY_MARKERS: RecoveryLogMarkers = RecoveryLogMarkers {
 };
 
 macro_rules! history_patterns {
-    ($($id:literal $($wording:literal)+;)*) => {
+    ($($id:tt $($wording:literal)+;)*) => {
         /// Every history pattern, with the id of the event that it matches.
         pub static ALL: &[PastEventLogPattern] = &[$($(PastEventLogPattern { id: $id, wording: $wording }),+),*];
     };
 }
 
 history_patterns! {
-    "k-corrupt"
+    CORRUPTION
         "[{who} partition={partition}, dir=$STORE] Corruption found in segment {base}, truncating to offset {offset}"
         "Corruption found in segment {base} of log {partition}, truncating to offset {offset}.";
     "k-segments-behind"

@@ -56,6 +56,7 @@ use crate::broker::{BadSetting, RecoveryOptions, RecoveryResult};
 use crate::facts;
 use crate::kafka::ids;
 use crate::recovery::finding::Hazard;
+use crate::recovery::ids::file_roles;
 use crate::recovery::replay::rule::StepKind;
 use crate::recovery::replay::trace::Mark;
 use crate::recovery::result::outcome::{
@@ -70,9 +71,6 @@ use crate::store::find::end_of_data;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
-
-/// The role that [`layout::file_role`] gives to a file that the broker does not know.
-const UNKNOWN_FILE_ROLE: &str = "other";
 
 /// Simulates a broker's startup on a log directory and returns the full result.
 ///
@@ -584,7 +582,7 @@ impl StartupContext<'_> {
             (None, Some(_)) => Fate::Created,
             (Some(old), Some(new)) if new < old && loses_data(new) => Fate::Cut,
             _ if is_written || size_after != size_before => Fate::Changed,
-            _ if role == UNKNOWN_FILE_ROLE => Fate::Ignored,
+            _ if role == file_roles::OTHER => Fate::Ignored,
             _ => Fate::Kept,
         };
         FileFate {
@@ -607,7 +605,7 @@ impl StartupContext<'_> {
             findings.push(info(ids::SETTING_IGNORED, None, facts));
         }
         for (path, file) in self.store.files() {
-            if layout::file_role(path) == UNKNOWN_FILE_ROLE {
+            if layout::file_role(path) == file_roles::OTHER {
                 let location = Some(Location::whole(path, file.size()));
                 findings.push(info(ids::FILE_UNKNOWN, location, facts! { path = path }));
             }

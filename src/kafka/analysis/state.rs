@@ -22,6 +22,9 @@ use serde_json::{Map, Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
+/// The label of a file that lost only trailing zeros.
+const PADDING_TRUNCATED: &str = "padding-cut";
+
 /// Reads an entire file into memory. Memory use does not matter here, because the state dump is
 /// meant for tests.
 fn read_all(file: &dyn ReadAt) -> Vec<u8> {
@@ -52,7 +55,7 @@ fn file_change_label(
     let removed_tail = before.strip_prefix(after.as_slice());
     let added_tail = after.strip_prefix(before.as_slice());
     Some(match (removed_tail, added_tail) {
-        (Some(tail), _) if is_zeros(tail) => "padding-cut",
+        (Some(tail), _) if is_zeros(tail) => PADDING_TRUNCATED,
         (Some(_), _) => "truncated",
         (None, Some(tail)) if is_zeros(tail) => "padded",
         (None, Some(_)) => "appended",
@@ -169,7 +172,7 @@ fn segment_fate_json(
     let fate = match label {
         _ if is_renamed => "renamed-deleted",
         None => "kept",
-        Some("padding-cut") => "truncated",
+        Some(PADDING_TRUNCATED) => "truncated",
         Some(label) => label,
     };
     json!({

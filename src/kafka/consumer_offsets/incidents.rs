@@ -4,6 +4,7 @@
 
 use super::coordinator::{CommitKey, OffsetCommit};
 use super::load::CoordinatorFailure;
+use super::reasons;
 use crate::contents::consumer_offsets::{GroupProgress, QueueEnds};
 use crate::decode::num::{long_len, pos_of};
 use crate::facts;
@@ -117,7 +118,8 @@ fn report_rewound_commits(
 /// Reports the groups that are left without a committed offset in some partition.
 fn report_lost_commits(findings: &mut FindingCollector, dir: &StorePath, rows: &[GroupProgress]) {
     // Only partitions are counted for a lost commit, so each row adds no messages.
-    let lost_commit = |row: &GroupProgress| (row.next.why.id == "k-no-position").then_some(0);
+    let lost_commit =
+        |row: &GroupProgress| (row.next.why.id == reasons::K_NO_POSITION).then_some(0);
     for (group, totals) in totals_by_group(rows, lost_commit) {
         let facts =
             facts! { group = Fact::group(group), path = dir, partitions = totals.partitions };
@@ -156,7 +158,7 @@ fn report_expiring_commits(
 /// Returns the message count in the fact `name`, or `None` unless the row's commit expires.
 fn count_if_expiring(row: &GroupProgress, name: &str) -> Option<u64> {
     let explanation = &row.next.why;
-    if !explanation.id.starts_with("k-expires") {
+    if ![reasons::K_EXPIRES, reasons::K_EXPIRES_ELSEWHERE].contains(&explanation.id.as_str()) {
         return None;
     }
     let count = explanation.facts.get(name).and_then(Fact::as_number);
@@ -182,9 +184,9 @@ pub(super) fn report_remote_groups(
 pub(super) fn report_out_of_range_commits(findings: &mut FindingCollector, rows: &[GroupProgress]) {
     for row in rows {
         let (id, severity) = match row.next.why.id.as_str() {
-            "k-before-log" => (ids::K_POSITION_BEFORE_LOG, Severity::Warning),
-            "k-behind-log" => (ids::K_POSITION_BEHIND_LOG, Severity::Warning),
-            "k-cut-back" => (ids::K_POSITION_CUT_BACK, Severity::Info),
+            reasons::K_BEFORE_LOG => (ids::K_POSITION_BEFORE_LOG, Severity::Warning),
+            reasons::K_BEHIND_LOG => (ids::K_POSITION_BEHIND_LOG, Severity::Warning),
+            reasons::K_CUT_BACK => (ids::K_POSITION_CUT_BACK, Severity::Info),
             _ => continue,
         };
         let mut facts = row.next.why.facts.clone();

@@ -5,6 +5,7 @@
 //! |---|---|
 //! | `coordinator` | the group coordinator's state |
 //! | `load` | reads `__consumer_offsets`, as the broker does and past damage |
+//! | `reasons` | the ids of the explanations of where a group resumes |
 //! | `resume` | what a group receives next |
 //! | `incidents` | findings about committed offsets |
 //!
@@ -13,6 +14,7 @@
 mod coordinator;
 mod incidents;
 mod load;
+mod reasons;
 mod resume;
 
 use super::analysis::consumer::{

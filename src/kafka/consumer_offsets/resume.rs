@@ -5,6 +5,7 @@
 //! `auto.offset.reset` decides, and that setting is not in the broker's files.
 
 use super::coordinator::OffsetCommit;
+use super::reasons;
 use crate::contents::consumer_offsets::{MessageSpan, NextDelivery};
 use crate::contents::rows::Explanation;
 use crate::decode::num::pos_of;
@@ -35,7 +36,7 @@ pub(super) fn resume_point(
     }
     let Some(next_offset) = first_delivered_offset(broker, log, fetch_offset)? else {
         let facts = facts! { offset = fetch_offset };
-        return Ok(next_delivery_with_unknown_offset("k-stops", facts));
+        return Ok(next_delivery_with_unknown_offset(reasons::K_STOPS, facts));
     };
     // The group had already consumed up to the lost commit, and receives those records again.
     let consumed_end = lost_commit.map_or(fetch_offset, |lost| lost.offset.min(log.end));
@@ -52,16 +53,16 @@ pub(super) fn resume_point(
     let detected_truncation = fetch_offset < commit.offset;
     let explanation = if detected_truncation {
         let facts = facts! { offset = commit.offset, end = fetch_offset };
-        Explanation::new("k-cut-back", facts)
+        Explanation::new(reasons::K_CUT_BACK, facts)
     } else if let Some(span) = &redelivered {
         let facts = facts! { offset = next_offset, messages = span.messages, had = consumed_end };
-        Explanation::new("k-again", facts)
+        Explanation::new(reasons::K_AGAIN, facts)
     } else if next_offset == log.end {
-        Explanation::new("k-waits", facts! { offset = next_offset })
+        Explanation::new(reasons::K_WAITS, facts! { offset = next_offset })
     } else {
         let remaining = log.end.saturating_sub(next_offset).max(0);
         let facts = facts! { offset = next_offset, messages = remaining };
-        Explanation::new("k-goes-on", facts)
+        Explanation::new(reasons::K_GOES_ON, facts)
     };
     Ok(NextDelivery {
         offset: Some(next_offset),
@@ -85,12 +86,15 @@ fn next_delivery_if_out_of_range(log: &ServedPartition, offset: i64) -> Option<N
                 first_time: None,
                 last_time: None,
             }),
-            ..next_delivery_with_unknown_offset("k-before-log", facts)
+            ..next_delivery_with_unknown_offset(reasons::K_BEFORE_LOG, facts)
         });
     }
     if offset > log.end {
         let facts = facts! { offset = offset, start = log.start, end = log.end, left = retained };
-        return Some(next_delivery_with_unknown_offset("k-behind-log", facts));
+        return Some(next_delivery_with_unknown_offset(
+            reasons::K_BEHIND_LOG,
+            facts,
+        ));
     }
     None
 }
@@ -111,11 +115,11 @@ pub(super) fn next_delivery_without_commit(
 ) -> NextDelivery {
     match (lost_commit, log) {
         (Some(lost_commit), _) => next_delivery_with_unknown_offset(
-            "k-no-position",
+            reasons::K_NO_POSITION,
             facts! { offset = lost_commit.offset },
         ),
         (None, Some(log)) => next_delivery_with_unknown_offset(
-            "k-never-committed",
+            reasons::K_NEVER_COMMITTED,
             facts! { start = log.start, end = log.end },
         ),
         (None, None) => next_delivery_on_other_broker(),
@@ -125,7 +129,7 @@ pub(super) fn next_delivery_without_commit(
 /// Returns an unknown resume point for a group, because the partition that it consumes is not in
 /// this log directory.
 pub(super) fn next_delivery_on_other_broker() -> NextDelivery {
-    next_delivery_with_unknown_offset("k-elsewhere", facts! {})
+    next_delivery_with_unknown_offset(reasons::K_ELSEWHERE, facts! {})
 }
 
 /// Returns the next delivery for a committed offset that expires unless the group's members
@@ -138,7 +142,7 @@ pub(super) fn next_delivery_after_commit_expiry(
 ) -> NextDelivery {
     let Some(log) = log else {
         return next_delivery_with_unknown_offset(
-            "k-expires-elsewhere",
+            reasons::K_EXPIRES_ELSEWHERE,
             facts! { offset = offset },
         );
     };
@@ -151,19 +155,19 @@ pub(super) fn next_delivery_after_commit_expiry(
         again = at.saturating_sub(log.start),
         skipped = log.end.saturating_sub(at),
     };
-    next_delivery_with_unknown_offset("k-expires", facts)
+    next_delivery_with_unknown_offset(reasons::K_EXPIRES, facts)
 }
 
 /// Returns the "not served" resume point for a group whose coordinator failed to load and answers
 /// no requests.
 pub(super) fn next_delivery_without_coordinator() -> NextDelivery {
-    next_delivery_with_unknown_offset("k-not-served", facts! {})
+    next_delivery_with_unknown_offset(reasons::K_NOT_SERVED, facts! {})
 }
 
 /// Returns the resume point for a group that consumes a stray partition. There is no offset,
 /// because the broker does not serve it.
 pub(super) fn next_delivery_for_stray_partition() -> NextDelivery {
-    next_delivery_with_unknown_offset("k-set-aside", facts! {})
+    next_delivery_with_unknown_offset(reasons::K_SET_ASIDE, facts! {})
 }
 
 fn next_delivery_with_unknown_offset(id: &str, facts: Facts) -> NextDelivery {

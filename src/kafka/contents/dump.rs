@@ -13,6 +13,7 @@ use crate::kafka::format::compression::Codec;
 use crate::kafka::format::record::{DecodedRecords, Record};
 use crate::kafka::startup::BrokerException;
 use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
+use crate::recovery::ids::dump_markers;
 use crate::sort::StableSort;
 use crate::store::{ReadError, Store};
 use serde_json::{Map, Value as Json, json};
@@ -26,7 +27,7 @@ pub fn dump(
 ) -> Result<(), ReadError> {
     for segment in segments_sorted_by_partition(store, options) {
         let size = segment.file.size();
-        line(json!({"t": "log", "file": segment.path.as_str(), "size": size}));
+        line(json!({"t": dump_markers::LOG, "file": segment.path.as_str(), "size": size}));
         dump_segment(segment.batches(0), size, &mut line)?;
     }
     Ok(())
@@ -90,7 +91,8 @@ fn dump_segment(
             Err(_) => break Some("exception"),
         }
     };
-    let mut end = json!({"t": "end", "pos": position, "left": size.saturating_sub(position)});
+    let mut end =
+        json!({"t": dump_markers::END, "pos": position, "left": size.saturating_sub(position)});
     if let (Some(reason), Json::Object(members)) = (stop_reason, &mut end) {
         members.insert("error".to_owned(), reason.into());
     }

@@ -10,6 +10,7 @@ use crate::broker::RecoveryOptions;
 use crate::contents::rows::{
     EntryRow, Explanation, FileEntryRange, QueueOrIndexEntryList, RecoveredLogState, TargetMessage,
 };
+use crate::decode::field_names;
 use crate::decode::num::{long_of, usize_of};
 use crate::decode::{FieldRow, FieldTree, Value};
 use crate::facts;
@@ -25,7 +26,7 @@ use crate::store::{ReadError, ReadWindow, Store, StorePath};
 
 /// The column names of a partition's index table, which shows the entries of both its offset and
 /// time indexes.
-const PARTITION_COLUMNS: [&str; 4] = ["index", "offset", "position", "timestamp"];
+const PARTITION_COLUMNS: [&str; 4] = ["index", "offset", "position", field_names::TIMESTAMP];
 
 /// Returns the columns and entry counts for a table of index entries. `name` is either one index
 /// file, or a partition, whose offset and time indexes are listed in segment order.
@@ -290,7 +291,7 @@ fn put_partition_columns(entry: &IndexEntry, file: &StorePath, mut put: impl FnM
     put("index", Value::Text(file_name_without_leading_zeros(file)));
     put("offset", Value::Int(offset));
     put("position", position);
-    put("timestamp", timestamp);
+    put(field_names::TIMESTAMP, timestamp);
 }
 
 /// Passes an entry's values for the columns of its own kind of index to `put`.
@@ -301,7 +302,7 @@ fn put_index_file_columns(entry: &IndexEntry, mut put: impl FnMut(&str, Value)) 
             put("position", Value::Int(position.into()));
         }
         IndexEntry::Time { timestamp, offset } => {
-            put("timestamp", Value::Time(timestamp));
+            put(field_names::TIMESTAMP, Value::Time(timestamp));
             put("offset", Value::Int(offset));
         }
         IndexEntry::Aborted(txn) => {

@@ -1,6 +1,7 @@
 //! Reads the entries of a segment's offset, time and transaction indexes.
 
 use crate::decode::Cursor;
+use crate::decode::field_names;
 use crate::kafka::format::index::{ABORTED_TXN, AbortedTxn, OFFSET_ENTRY, TIME_ENTRY, aborted_txn};
 use crate::kafka::format::layout;
 use crate::store::find::end_of_data;
@@ -45,7 +46,7 @@ impl IndexFileKind {
     pub fn columns(self) -> &'static [&'static str] {
         match self {
             Self::Offsets => &["offset", "position"],
-            Self::Times => &["timestamp", "offset"],
+            Self::Times => &[field_names::TIMESTAMP, "offset"],
             Self::Aborted => &[
                 "version",
                 "producerId",

@@ -8,6 +8,7 @@ use super::index_file::IndexFileKind;
 use super::record_fields::{self, InternalRecordKind};
 use super::walk::{legacy_message, none_if_thrown};
 use crate::broker::{LogRecordSpan, RecordKind};
+use crate::decode::field_names;
 use crate::decode::num::{long_len, long_of, pos_of, u64_of};
 use crate::decode::{Cursor, FieldRow, FieldTree, Value};
 use crate::kafka::format::batch::{self, BatchHeader};
@@ -144,7 +145,7 @@ fn is_torn(header: &BatchHeader, available_bytes: usize) -> bool {
 fn append_records_field(tree: &mut FieldTree, batch_bytes: &[u8], position: u64) {
     let len = u64_of(batch_bytes.len()).saturating_sub(batch::HEADER_U64);
     tree.rows.push(FieldRow {
-        name: "records".to_owned(),
+        name: field_names::RECORDS.to_owned(),
         start: position.saturating_add(batch::HEADER_U64),
         len,
         value: Value::Bytes(len),

@@ -7,6 +7,7 @@
 //! | `.timeindex` | 8 timestamp, 4 relativeOffset |
 //! | `.txnindex` | 2 version, 8 producerId, 8 firstOffset, 8 lastOffset, 8 lastStableOffset; not mapped |
 
+use crate::decode::field_names;
 use crate::decode::{Cursor, CursorError, Fields, Value};
 
 /// The size of an offset index entry.
@@ -96,7 +97,7 @@ pub fn offset_entry(cursor: &mut Cursor<'_>, fields: &mut impl Fields) -> Result
 /// `fields`.
 pub fn time_entry(cursor: &mut Cursor<'_>, fields: &mut impl Fields) -> Result<(), CursorError> {
     let timestamp = cursor.i64()?;
-    fields.field("timestamp", 0, 8, || Value::Time(timestamp));
+    fields.field(field_names::TIMESTAMP, 0, 8, || Value::Time(timestamp));
     let relative = cursor.i32()?;
     fields.field("relativeOffset", 8, 4, || Value::Int(relative.into()));
     Ok(())

@@ -1,6 +1,7 @@
 //! The names of the files and folders in a log directory, and how to parse them.
 
 use crate::decode::java;
+use crate::recovery::ids::file_roles;
 use crate::store::StorePath;
 
 pub(crate) const CLEAN_SHUTDOWN_FILE: &str = ".kafka_cleanshutdown";
@@ -215,27 +216,27 @@ pub(crate) fn file_role(path: &StorePath) -> &'static str {
     let name = path.name();
     if path.parent().as_str().is_empty() {
         return match name {
-            CLEAN_SHUTDOWN_FILE => "cleanShutdown",
-            RECOVERY_POINTS | LOG_START_OFFSETS | REPLICATION_OFFSETS => "checkpoint",
-            META_PROPERTIES | BOOTSTRAP => "config",
-            LOCK => "lock",
-            _ => "other",
+            CLEAN_SHUTDOWN_FILE => file_roles::CLEAN_SHUTDOWN,
+            RECOVERY_POINTS | LOG_START_OFFSETS | REPLICATION_OFFSETS => file_roles::CHECKPOINT,
+            META_PROPERTIES | BOOTSTRAP => file_roles::CONFIG,
+            LOCK => file_roles::LOCK,
+            _ => file_roles::OTHER,
         };
     }
     // A file that is being deleted, compacted or swapped keeps the role of its plain name.
     let unsuffixed_name = without_temporary_suffix(name);
     match unsuffixed_name {
-        LEADER_EPOCHS => "leaderEpochs",
-        PARTITION_METADATA => "partitionMetadata",
-        QUORUM_STATE => "quorumState",
+        LEADER_EPOCHS => file_roles::LEADER_EPOCHS,
+        PARTITION_METADATA => file_roles::PARTITION_METADATA,
+        QUORUM_STATE => file_roles::QUORUM_STATE,
         // A KRaft snapshot's suffix is part of its name format, so the full name is parsed.
-        _ if parse_raft_snapshot_name(name).is_some() => "raftSnapshot",
-        _ if unsuffixed_name.ends_with(LOG) => "segment",
-        _ if unsuffixed_name.ends_with(TIME_INDEX) => "timeIndex",
-        _ if unsuffixed_name.ends_with(TXN_INDEX) => "txnIndex",
-        _ if unsuffixed_name.ends_with(INDEX) => "index",
-        _ if unsuffixed_name.ends_with(SNAPSHOT) => "snapshot",
-        _ => "other",
+        _ if parse_raft_snapshot_name(name).is_some() => file_roles::RAFT_SNAPSHOT,
+        _ if unsuffixed_name.ends_with(LOG) => file_roles::SEGMENT,
+        _ if unsuffixed_name.ends_with(TIME_INDEX) => file_roles::TIME_INDEX,
+        _ if unsuffixed_name.ends_with(TXN_INDEX) => file_roles::TXN_INDEX,
+        _ if unsuffixed_name.ends_with(INDEX) => file_roles::INDEX,
+        _ if unsuffixed_name.ends_with(SNAPSHOT) => file_roles::SNAPSHOT,
+        _ => file_roles::OTHER,
     }
 }
 
@@ -250,7 +251,7 @@ pub(crate) fn without_temporary_suffix(name: &str) -> &str {
 /// Returns true if the broker reads this path or anything below it.
 pub(crate) fn is_read_by_broker(path: &StorePath) -> bool {
     let folder = path.as_str().split('/').next().unwrap_or("");
-    file_role(path) != "other" || parse_dir_name(folder, &DirSuffix::ALL).is_some()
+    file_role(path) != file_roles::OTHER || parse_dir_name(folder, &DirSuffix::ALL).is_some()
 }
 
 #[cfg(test)]

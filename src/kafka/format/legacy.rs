@@ -18,6 +18,7 @@ use super::compression::{
     Codec, CodecChecks, GZIP_TRUNCATED, SnappyHeaderCheck, decompress_stream,
 };
 use super::record::{self, DecodedRecords, Record, RecordError};
+use crate::decode::field_names;
 use crate::decode::{Cursor, CursorError, Fields, Value, num};
 
 /// The smallest value of the size field, that of a v0 message without key and value.
@@ -598,7 +599,7 @@ pub fn read_fields(cursor: &mut Cursor<'_>, fields: &mut impl Fields) -> Result<
         let timestamp = cursor.i64()?;
         visit(cursor, "timestamp", Value::Time(timestamp));
     }
-    for (length_name, name) in [("keyLength", "key"), ("valueLength", "value")] {
+    for (length_name, name) in [("keyLength", "key"), ("valueLength", field_names::VALUE)] {
         let length = cursor.i32()?;
         visit(cursor, length_name, Value::Int(length.into()));
         // A negative length means null.

@@ -7,6 +7,7 @@
 //! | 6 | 4 | count | entries that follow |
 //! | | 46 each | producerId 8, epoch 2, lastSequence 4, lastOffset 8, offsetDelta 4, timestamp 8, coordinatorEpoch 4, currentTxnFirstOffset 8 | |
 
+use crate::decode::field_names;
 use crate::decode::{Cursor, CursorError, Fields, Value, num};
 
 /// The reason why a snapshot is corrupt. The broker deletes such a file and loads the previous
@@ -92,7 +93,7 @@ fn read_entry(
     visit("lastSequence", 4, Value::Int(entry.last_sequence.into()));
     visit("lastOffset", 8, Value::Int(entry.last_offset));
     visit("offsetDelta", 4, Value::Int(entry.offset_delta.into()));
-    visit("timestamp", 8, Value::Time(entry.timestamp));
+    visit(field_names::TIMESTAMP, 8, Value::Time(entry.timestamp));
     visit(
         "coordinatorEpoch",
         4,

@@ -16,6 +16,7 @@ use crate::kafka::format::layout;
 use crate::kafka::format::quorum_state::QuorumState;
 use crate::kafka::options::REPLICATION_SETTINGS;
 use crate::kafka::startup::batches::read_small_file;
+use crate::recovery::ids::node_roles;
 use crate::recovery::result::basis::{Premise, PremiseState, ROLE_OUTDATED};
 use crate::recovery::result::effects::ReplicationRole;
 use crate::store::{Store, StorePath};
@@ -132,11 +133,11 @@ impl NodeReplicationState {
             _ if count(ReplicationRole::Elected) > 0 => {
                 return Premise::new(PremiseState::Unknown, ROLE_OUTDATED);
             }
-            _ if unknown > 0 => return Premise::new(PremiseState::Unknown, "role.unknown"),
-            _ if count(ReplicationRole::OnlyCopy) == roles.len() => "role.only-copy",
-            PremiseState::Inferred => "role.replicated",
-            _ if followers == roles.len() => "role.in-sync",
-            _ => "role.partly-in-sync",
+            _ if unknown > 0 => return Premise::new(PremiseState::Unknown, node_roles::UNKNOWN),
+            _ if count(ReplicationRole::OnlyCopy) == roles.len() => node_roles::ONLY_COPY,
+            PremiseState::Inferred => node_roles::REPLICATED,
+            _ if followers == roles.len() => node_roles::IN_SYNC,
+            _ => node_roles::PARTLY_IN_SYNC,
         };
         Premise::with_facts(
             self.source,

@@ -30,6 +30,7 @@ use crate::broker::RecoveryOptions;
 use crate::decode::num::u64_of;
 use crate::kafka::ids;
 use crate::recovery::edit::{Edit, HexBytes};
+use crate::recovery::ids::file_roles;
 use crate::recovery::replay::rule::StepKind;
 use crate::recovery::result::effects::ReplicationRole;
 use crate::recovery::result::losses::{Loss, LossFate};
@@ -134,7 +135,7 @@ pub(super) fn repair_for_failed_startup(
 
 /// Returns true for a segment's log file whose name is an offset.
 fn is_segment_named_by_offset(path: &StorePath) -> bool {
-    layout::file_role(path) == "segment" && layout::offset_from_name(path.name()).is_ok()
+    layout::file_role(path) == file_roles::SEGMENT && layout::offset_from_name(path.name()).is_ok()
 }
 
 /// Returns a repair that corrects the file or folder at which startup fails, or else deletes it.
@@ -160,22 +161,26 @@ fn repair_rejected_file(
         return Ok((!edits.is_empty()).then(|| Repair::new(ids::REPAIR_BATCH_EMPTIED, edits)));
     }
     let (id, edits) = match layout::file_role(&path) {
-        "segment" if let Some(edit) = rename_to_canonical_segment_name(store, policy, &path)? => {
+        file_roles::SEGMENT
+            if let Some(edit) = rename_to_canonical_segment_name(store, policy, &path)? =>
+        {
             (ids::REPAIR_NAME_RIGHT, vec![edit])
         }
-        "index" | "timeIndex" | "txnIndex" => {
+        file_roles::INDEX | file_roles::TIME_INDEX | file_roles::TXN_INDEX => {
             let stem = segment_stem(&path);
             let siblings = index_files(store).filter(|index| segment_stem(index) == stem);
             let edits = siblings.cloned().map(Edit::delete);
             (ids::REPAIR_REBUILD_INDEX, edits.collect())
         }
-        "partitionMetadata" => match partition_metadata(store, &topic_ids(store)?, &path)? {
-            Some(bytes) => (
-                ids::REPAIR_TOPIC_ID_BACK,
-                vec![Edit::Create { path, bytes }],
-            ),
-            None => (ids::REPAIR_TOPIC_ID_AWAY, delete(path)),
-        },
+        file_roles::PARTITION_METADATA => {
+            match partition_metadata(store, &topic_ids(store)?, &path)? {
+                Some(bytes) => (
+                    ids::REPAIR_TOPIC_ID_BACK,
+                    vec![Edit::Create { path, bytes }],
+                ),
+                None => (ids::REPAIR_TOPIC_ID_AWAY, delete(path)),
+            }
+        }
         _ if path.as_str() == layout::LOG_START_OFFSETS => {
             (ids::REPAIR_LOG_STARTS_AWAY, delete(path))
         }

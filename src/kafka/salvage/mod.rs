@@ -54,7 +54,7 @@ impl Salvager for KafkaSalvager {
     fn logged_truncations(&self, server_log: &str) -> Vec<Finding> {
         let patterns = history_patterns::ALL
             .iter()
-            .filter(|pattern| pattern.id == "k-corrupt");
+            .filter(|pattern| pattern.id == history_patterns::CORRUPTION);
         let wordings: Vec<&str> = patterns.map(|pattern| pattern.wording).collect();
         let finding = |line: Facts| {
             let [partition, offset, time] =

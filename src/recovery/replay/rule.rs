@@ -187,7 +187,7 @@ macro_rules! rules {
             mended: std::borrow::Cow::Borrowed($mended),
         })
     };
-    ($($name:ident $id:literal $source:literal $phase:ident $kind:ident $since:literal $(to $until:literal)? $(, $issue:literal mended $mended:literal)?;)*) => {
+    ($($name:ident $id:tt $source:literal $phase:ident $kind:ident $since:literal $(to $until:literal)? $(, $issue:literal mended $mended:literal)?;)*) => {
         $(pub static $name: $crate::recovery::replay::rule::Rule = $crate::recovery::replay::rule::Rule {
             id: $id,
             source: $source,

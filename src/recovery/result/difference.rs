@@ -5,6 +5,7 @@
 
 pub use super::outcome::{AffectedMessageCount, ComparedVerdictField};
 use super::outcome::{Amount, EntryCounts, FileFate, Ledger, Outcome};
+use crate::recovery::ids::totals;
 use crate::recovery::replay::trace::{Change, Mark, Step};
 use crate::store::StorePath;
 use serde::{Deserialize, Serialize};
@@ -206,22 +207,22 @@ fn affected_messages_by_hazard(outcome: &Outcome) -> BTreeMap<&String, AffectedM
 /// output.
 fn log_amounts_by_category(ledger: &Ledger) -> [(&'static str, Amount); 7] {
     [
-        ("kept", ledger.kept),
-        ("cutReadable", ledger.cut_readable),
-        ("cutUnreadable", ledger.cut_unreadable),
-        ("blank", ledger.blank),
-        ("unwritten", ledger.unwritten),
-        ("unread", ledger.unread),
-        ("total", ledger.total),
+        (totals::KEPT, ledger.kept),
+        (totals::CUT_READABLE, ledger.cut_readable),
+        (totals::CUT_UNREADABLE, ledger.cut_unreadable),
+        (totals::BLANK, ledger.blank),
+        (totals::UNWRITTEN, ledger.unwritten),
+        (totals::UNREAD, ledger.unread),
+        (totals::TOTAL, ledger.total),
     ]
 }
 
 fn entry_counts(counts: &EntryCounts) -> [(&'static str, u64); 4] {
     [
-        ("queueEntriesRebuilt", counts.queue_entries_rebuilt),
-        ("queueEntriesCut", counts.queue_entries_cut),
-        ("indexEntriesRebuilt", counts.index_entries_rebuilt),
-        ("indexEntriesLost", counts.index_entries_lost),
+        (totals::QUEUE_ENTRIES_REBUILT, counts.queue_entries_rebuilt),
+        (totals::QUEUE_ENTRIES_CUT, counts.queue_entries_cut),
+        (totals::INDEX_ENTRIES_REBUILT, counts.index_entries_rebuilt),
+        (totals::INDEX_ENTRIES_LOST, counts.index_entries_lost),
     ]
 }
 

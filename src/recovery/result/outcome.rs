@@ -5,6 +5,7 @@ pub use super::amount::{Amount, BeforeAfter};
 use super::losses::LossCount;
 use super::partition::PartitionFate;
 use crate::recovery::finding::{Finding, Severity};
+use crate::recovery::ids::file_roles;
 use crate::recovery::replay::fact::{Fact, Facts};
 use crate::recovery::replay::map::StoreMap;
 use crate::recovery::replay::rule::RuleCitation;
@@ -524,7 +525,10 @@ pub struct FileFate {
 impl FileFate {
     /// Returns true for a RocketMQ commit log file or a Kafka segment.
     pub(crate) fn is_log_file(&self) -> bool {
-        matches!(self.role.as_str(), "commitLog" | "segment")
+        matches!(
+            self.role.as_str(),
+            file_roles::COMMIT_LOG | file_roles::SEGMENT
+        )
     }
 }
 

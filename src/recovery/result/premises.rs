@@ -5,7 +5,7 @@ use super::outcome::{BrokerUsed, EndKind, Outcome};
 use super::plan::Plan;
 use crate::facts;
 use crate::recovery::finding::{Finding, Severity};
-use crate::recovery::ids;
+use crate::recovery::ids::{self, node_roles};
 use crate::recovery::replay::fact::Fact;
 use crate::recovery::versions::release::VersionSource;
 
@@ -70,7 +70,7 @@ impl Basis {
             version: version(&outcome.broker),
             settings: unknown("settings.not-assessed"),
             files: unknown("files.not-assessed"),
-            role: unknown("role.unknown"),
+            role: unknown(node_roles::UNKNOWN),
             space: unknown("space.unknown"),
             owners: unknown("owners.unknown"),
             unflushed_after: None,

@@ -4,6 +4,7 @@
 //! Each broker defines its own rule sets, and the features of the files that reveal a version.
 
 use crate::facts;
+use crate::recovery::ids::version_sources;
 use crate::recovery::replay::rule::{Rule, VersionNumber, first_version_in_line, is_between};
 use crate::recovery::{Finding, Location, Severity};
 use crate::sort::StableSort;
@@ -137,9 +138,9 @@ impl VersionSource {
     /// Returns the name that [`Release::found`] and the JSON output use.
     pub const fn as_str(self) -> &'static str {
         match self {
-            Self::Given => "asked",
-            Self::Inferred => "narrowed",
-            Self::Assumed => "assumed",
+            Self::Given => version_sources::ASKED,
+            Self::Inferred => version_sources::NARROWED,
+            Self::Assumed => version_sources::ASSUMED,
         }
     }
 

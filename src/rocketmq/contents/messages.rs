@@ -12,9 +12,11 @@ use crate::contents::rows::{
     RecoveredLogState, RowContent, ScanPosition, TargetMessage,
 };
 use crate::decode::crc::rocketmq_crc32;
+use crate::decode::field_names;
 use crate::decode::num::{java_int, java_rem, long_of, pos_of, u64_of, usize_of};
 use crate::decode::{Cursor, FieldTree, Value, java};
 use crate::facts;
+use crate::recovery::ids::dump_markers;
 use crate::recovery::versions::release::ActiveRules;
 use crate::recovery::{Fact, Location};
 use crate::rocketmq::format::message::{
@@ -134,7 +136,7 @@ fn scan_file<B>(
                 continue;
             }
             if dledger::is_filler(header, remaining) {
-                break EndMarker::new("blank", vec![("totalSize", long_of(remaining))]);
+                break EndMarker::new(dump_markers::BLANK, vec![("totalSize", long_of(remaining))]);
             }
             break marker;
         }
@@ -162,7 +164,10 @@ fn size_and_magic_fields(frame: Frame) -> Vec<(&'static str, i64)> {
 fn scan_end_for_invalid_frame(frame: Frame, left: u64) -> Option<EndMarker> {
     let total = i64::from(frame.total_size);
     if frame.magic == message::BLANK_MAGIC {
-        return Some(EndMarker::new("blank", vec![("totalSize", total)]));
+        return Some(EndMarker::new(
+            dump_markers::BLANK,
+            vec![("totalSize", total)],
+        ));
     }
     let why = if !message::MessageVersion::is_message(frame.magic) {
         if total == 0 && frame.magic == 0 {
@@ -621,7 +626,7 @@ impl<'f> LogFile<'f> {
     /// If a message follows the row at which the decoder stopped, turns that row into the damaged
     /// range before the message, and returns the message's position.
     fn extend_to_next_message(&self, row: &mut MessageRow) -> Result<Option<u64>, ReadError> {
-        if matches!(&row.what, RowContent::End(why) if why == "blank") {
+        if matches!(&row.what, RowContent::End(why) if why == dump_markers::BLANK) {
             return Ok(None);
         }
         let at = row.place.offset;
@@ -852,15 +857,17 @@ pub fn read_message_details(
     let mut sys_flag = 0;
     for row in &details.fields.rows {
         match (row.name.as_str(), &row.value) {
-            ("body", _) => {
+            (field_names::BODY, _) => {
                 details.parts = vec![PayloadPart {
-                    name: "body".to_owned(),
+                    name: field_names::BODY.to_owned(),
                     bytes: Some(read(row.start, row.len.min(MAX_BODY_BYTES))?),
                     size: row.len,
                     at: Some(row.start),
                 }];
             }
-            ("properties", _) => details.properties = owned_properties(&read(row.start, row.len)?),
+            (field_names::PROPERTIES, _) => {
+                details.properties = owned_properties(&read(row.start, row.len)?);
+            }
             ("sysFlag", Value::Int(flag)) => sys_flag = java_int(*flag),
             _ => {}
         }
@@ -894,7 +901,7 @@ fn read_decompressed_body(
     let size = u64_of(body.len());
     body.truncate(usize_of(MAX_BODY_BYTES));
     Ok(Some(PayloadPart {
-        name: "body".to_owned(),
+        name: field_names::BODY.to_owned(),
         bytes: Some(body),
         size,
         at: None,

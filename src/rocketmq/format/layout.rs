@@ -4,6 +4,7 @@
 use super::auxiliary::{AuxiliaryStore, is_dledger_data};
 use super::dledger;
 use crate::decode::{Cursor, java};
+use crate::recovery::ids::file_roles;
 use crate::store::{ReadWindow, Store, StorePath};
 use std::collections::BTreeMap;
 
@@ -36,15 +37,15 @@ impl FileRole {
     /// Returns the stable string that identifies this role in the JSON output.
     pub fn id(&self) -> &'static str {
         match self {
-            Self::CommitLog { .. } => "commitLog",
-            Self::Queue { .. } => "consumeQueue",
-            Self::Index => "index",
-            Self::Checkpoint => "checkpoint",
-            Self::Abort => "abort",
-            Self::Config => "config",
-            Self::Lock => "lock",
+            Self::CommitLog { .. } => file_roles::COMMIT_LOG,
+            Self::Queue { .. } => file_roles::CONSUME_QUEUE,
+            Self::Index => file_roles::INDEX,
+            Self::Checkpoint => file_roles::CHECKPOINT,
+            Self::Abort => file_roles::ABORT,
+            Self::Config => file_roles::CONFIG,
+            Self::Lock => file_roles::LOCK,
             Self::Beside(kind) => kind.id(),
-            Self::Other => "other",
+            Self::Other => file_roles::OTHER,
         }
     }
 }

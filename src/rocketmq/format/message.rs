@@ -32,6 +32,7 @@
 //! `MessageVersion`.
 
 use super::field::{read_hex, read_int, read_long, read_short, read_timestamp};
+use crate::decode::field_names;
 use crate::decode::num::long_of;
 use crate::decode::{Cursor, CursorError, Fields, Value, java, num};
 use crate::store::find::search;
@@ -342,7 +343,7 @@ pub fn parse_head_for_release<'a>(
     let store_host_size = store_host_len(host_bits);
     let born_timestamp = read_timestamp(cursor, fields, "bornTimestamp")?;
     let born_host = read_host(cursor, capacity, born_host_size, fields, "bornHost")?;
-    let store_timestamp = read_timestamp(cursor, fields, "storeTimestamp")?;
+    let store_timestamp = read_timestamp(cursor, fields, field_names::STORE_TIMESTAMP)?;
     let store_host = read_host(cursor, capacity, store_host_size, fields, "storeHost")?;
     let reconsume_times = read_int(cursor, fields, "reconsumeTimes")?;
     let prepared_transaction_offset = read_long(cursor, fields, "preparedTransactionOffset")?;
@@ -350,7 +351,7 @@ pub fn parse_head_for_release<'a>(
     let body: &[u8] = if body_len > 0 {
         // A body that is skipped is not copied, so it may be of any length.
         let body_capacity = if copies_body { capacity } else { None };
-        read_bytes_field(cursor, body_capacity, body_len, fields, "body")?
+        read_bytes_field(cursor, body_capacity, body_len, fields, field_names::BODY)?
     } else {
         &[]
     };
@@ -404,11 +405,17 @@ pub fn parse_topic_and_properties<'a>(
         topic_at.saturating_sub(topic_len_at),
         || Value::Int(i64::from(topic_len)),
     );
-    let topic = read_bytes_field(cursor, capacity, topic_len, fields, "topic")?;
+    let topic = read_bytes_field(cursor, capacity, topic_len, fields, field_names::TOPIC)?;
     let properties_len = i32::from(read_short(cursor, fields, "propertiesLength")?);
     let properties_at = cursor.pos();
     let properties: &[u8] = if properties_len > 0 {
-        read_bytes_field(cursor, capacity, properties_len, fields, "properties")?
+        read_bytes_field(
+            cursor,
+            capacity,
+            properties_len,
+            fields,
+            field_names::PROPERTIES,
+        )?
     } else {
         &[]
     };
@@ -550,8 +557,8 @@ fn read_bytes_field<'a>(
     let at = cursor.pos();
     let bytes = take_field_within_capacity(cursor, capacity, len, name)?;
     fields.field(name, at, bytes.len(), || match name {
-        "topic" => Value::Text(java::string(bytes).into_owned()),
-        "properties" => Value::Text(format_properties(bytes)),
+        field_names::TOPIC => Value::Text(java::string(bytes).into_owned()),
+        field_names::PROPERTIES => Value::Text(format_properties(bytes)),
         _ => Value::Bytes(num::u64_of(bytes.len())),
     });
     Ok(bytes)

@@ -2,6 +2,7 @@
 
 use crate::broker::RecoveryOptions;
 use crate::facts;
+use crate::recovery::ids::node_roles;
 use crate::recovery::result::basis::{Premise, PremiseState};
 use crate::recovery::result::effects::ReplicationRole;
 use crate::rocketmq::format::layout;
@@ -31,9 +32,9 @@ pub(crate) fn role_and_premise(
     let is_dledger = layout::dledger_dir(store).is_some();
     let has_one_peer = peers.is_some_and(|peers| !peers.trim_end_matches(';').contains(';'));
     let (role, premise_state, text_id) = if options.replicas == Some(1) {
-        (ReplicationRole::OnlyCopy, Given, "role.only-copy")
+        (ReplicationRole::OnlyCopy, Given, node_roles::ONLY_COPY)
     } else if is_dledger && has_one_peer {
-        (ReplicationRole::OnlyCopy, Read, "role.only-copy")
+        (ReplicationRole::OnlyCopy, Read, node_roles::ONLY_COPY)
     } else if is_dledger {
         // DLedger acknowledges a message only when a majority has it. A leader that the other nodes
         // elect therefore has every acknowledged message, even if this node was the leader before.
@@ -42,19 +43,19 @@ pub(crate) fn role_and_premise(
         } else {
             Inferred
         };
-        (ReplicationRole::Follower, state, "role.dledger")
+        (ReplicationRole::Follower, state, node_roles::DLEDGER)
     } else if settings.controller_mode {
         // A master under a controller acknowledges messages alone once its slaves have left the
         // SyncStateSet.
-        (ReplicationRole::Elected, Unknown, "role.elected")
+        (ReplicationRole::Elected, Unknown, node_roles::ELECTED)
     } else {
         match configured_role {
-            Some("SLAVE") => (ReplicationRole::Follower, Read, "role.slave"),
-            Some("SYNC_MASTER") => (ReplicationRole::Source, Read, "role.sync-master"),
-            _ if options.replicas.is_some() => (ReplicationRole::Source, Given, "role.copies"),
+            Some("SLAVE") => (ReplicationRole::Follower, Read, node_roles::SLAVE),
+            Some("SYNC_MASTER") => (ReplicationRole::Source, Read, node_roles::SYNC_MASTER),
+            _ if options.replicas.is_some() => (ReplicationRole::Source, Given, node_roles::COPIES),
             // The default role, ASYNC_MASTER, is used both with and without slaves, so it does not
             // show whether replicas exist.
-            _ => (ReplicationRole::Unknown, Unknown, "role.unknown"),
+            _ => (ReplicationRole::Unknown, Unknown, node_roles::UNKNOWN),
         }
     };
     let facts = facts! { n = u64::from(options.replicas.unwrap_or(0)) };

@@ -13,6 +13,7 @@
 //! [`crate::recovery::lab_action::SurvivingPages`] decides which unflushed pages survive. The index
 //! is treated as flushed, so it can be ahead of the log, as it can after a real failure.
 
+use crate::decode::field_names;
 use crate::decode::num::{long_of, pos_of};
 use crate::decode::{Cursor, FieldTree, Value};
 use crate::recovery::Location;
@@ -84,7 +85,7 @@ fn store_time_of(record: &FieldTree) -> Option<i64> {
     let row = record
         .rows
         .iter()
-        .find(|row| row.name == "storeTimestamp")?;
+        .find(|row| row.name == field_names::STORE_TIMESTAMP)?;
     match row.value {
         Value::Time(time) => Some(time),
         _ => None,

@@ -5,6 +5,7 @@
 use crate::decode::num::long_of;
 use crate::facts;
 use crate::language::{Language, keys};
+use crate::recovery::ids::file_roles;
 use crate::recovery::replay::map::LaneKind;
 use crate::recovery::replay::rule::StepKind;
 use crate::recovery::result::outcome::{Fate, FileFate};
@@ -207,7 +208,11 @@ pub fn lane_kind(outcome: &Outcome, path: &StorePath) -> Option<LaneKind> {
 /// Returns [`LaneKind::Index`] if `role`, a file's type, names one of Kafka's index files.
 /// `Outcome::map` does not list those files, so their kind cannot be looked up there.
 pub fn lane_of_role(role: &str) -> Option<LaneKind> {
-    matches!(role, "index" | "timeIndex" | "txnIndex").then_some(LaneKind::Index)
+    matches!(
+        role,
+        file_roles::INDEX | file_roles::TIME_INDEX | file_roles::TXN_INDEX
+    )
+    .then_some(LaneKind::Index)
 }
 
 /// Returns by how many bytes recovery changes a file's length, or `None` if the length stays or the

@@ -1,20 +1,27 @@
 //! The inventory of an input: which kinds of file were provided, which are missing, and which files
 //! were not recognised.
 
+use crate::recovery::ids::file_roles;
 use crate::recovery::{Finding, Outcome, ids};
 use crate::store::StorePath;
 
 /// The roles of the files that a recovery depends on, as in
 /// [`crate::recovery::result::outcome::FileFate::role`].
 const COMMIT_LOG_KINDS: [&str; 6] = [
-    "commitLog",
-    "consumeQueue",
-    "index",
-    "checkpoint",
-    "abort",
-    "config",
+    file_roles::COMMIT_LOG,
+    file_roles::CONSUME_QUEUE,
+    file_roles::INDEX,
+    file_roles::CHECKPOINT,
+    file_roles::ABORT,
+    file_roles::CONFIG,
 ];
-const PARTITION_KINDS: [&str; 5] = ["segment", "index", "snapshot", "checkpoint", "config"];
+const PARTITION_KINDS: [&str; 5] = [
+    file_roles::SEGMENT,
+    file_roles::INDEX,
+    file_roles::SNAPSHOT,
+    file_roles::CHECKPOINT,
+    file_roles::CONFIG,
+];
 
 /// What an input contains.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -68,7 +75,7 @@ impl Inventory {
         let has = |kind: &str| {
             provided().any(|file| file.role == kind && file.path.as_str() != "abort.bak")
         };
-        let unrecognised = provided().filter(|file| file.role == "other");
+        let unrecognised = provided().filter(|file| file.role == file_roles::OTHER);
         Self {
             kinds: states(kinds, has, &outcome.findings),
             unrecognised: unrecognised.map(|file| file.path.clone()).collect(),
@@ -117,7 +124,7 @@ fn states(
         .any(|finding| finding.id == ids::LOOSE_UNPLACED);
     let state = |id: &str| match id {
         _ if is_provided(id) => KindState::Provided,
-        "consumeQueue" if has_unplaced => KindState::Unplaced,
+        file_roles::CONSUME_QUEUE if has_unplaced => KindState::Unplaced,
         _ => KindState::Missing,
     };
     let kinds = kinds.iter().map(|id| FileKind {

@@ -9,6 +9,9 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::ops::Range;
 
+/// The prefix of the text keys that describe a run of steps by its phase.
+const RUN_PHASE_GROUP: &str = "run.phase";
+
 /// A row in the list of steps.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum StepRow {
@@ -293,7 +296,7 @@ pub fn group_sentence(trace: &Trace, step_group: &StepGroup, language: Language)
             .sentence(keys::RUN_SAME, &facts)
             .then(sentence(head, language));
     }
-    language.sentence(phase_key("run.phase", head.phase), &facts)
+    language.sentence(phase_key(RUN_PHASE_GROUP, head.phase), &facts)
 }
 
 /// Returns the text key for a phase of startup. If `group` is `run.phase`, the text labels a
@@ -312,7 +315,7 @@ pub fn phase_key(group: &str, phase: Phase) -> &'static str {
         Phase::Producers => (keys::PHASE_PRODUCERS, keys::RUN_PHASE_PRODUCERS),
         Phase::Shutdown => (keys::PHASE_SHUTDOWN, keys::RUN_PHASE_SHUTDOWN),
     };
-    if group == "run.phase" {
+    if group == RUN_PHASE_GROUP {
         group_key
     } else {
         name_key

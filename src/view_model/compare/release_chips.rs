@@ -5,6 +5,7 @@ use super::side_by_side::describe_main_difference;
 use crate::facts;
 use crate::language::{Language, Sentence, keys};
 use crate::recovery::Outcome;
+use crate::recovery::ids::totals;
 use crate::recovery::result::difference::ComparedVerdictField;
 use crate::recovery::versions::release::VersionSource;
 use crate::view_model::Tone;
@@ -100,7 +101,12 @@ fn differences_of<'o>(
 /// Returns true if a difference justifies asking the user for the release. A difference only in how
 /// much of a healthy log is read is too minor to ask about.
 fn justifies_asking_for_release(differs: &ComparedVerdictField) -> bool {
-    const READ_TOTALS: [&str; 4] = ["blank", "kept", "unread", "unwritten"];
+    const READ_TOTALS: [&str; 4] = [
+        totals::BLANK,
+        totals::KEPT,
+        totals::UNREAD,
+        totals::UNWRITTEN,
+    ];
     !matches!(differs, ComparedVerdictField::Ledger { part, .. } if READ_TOTALS.contains(&part.as_str()))
 }
 

@@ -5,6 +5,7 @@ use crate::contents::log_pair::{EntryTotals, LogComparison};
 use crate::decode::num::{long_len, long_of};
 use crate::facts;
 use crate::language::{Language, Sentence, keys, numbers};
+use crate::recovery::ids::totals;
 use crate::recovery::replay::map::StoreMap;
 use crate::recovery::replay::rule::RuleCitation;
 use crate::recovery::replay::trace::Mark;
@@ -124,21 +125,21 @@ fn startup_result_label(kind: EndKind, language: Language) -> &'static str {
 
 fn byte_total_text_key(part: &str) -> &'static str {
     match part {
-        "kept" => keys::REPORT_LEDGER_KEPT,
-        "cutReadable" => keys::REPORT_LEDGER_CUT_READABLE,
-        "cutUnreadable" => keys::REPORT_LEDGER_CUT_UNREADABLE,
-        "blank" => keys::REPORT_LEDGER_BLANK,
-        "unwritten" => keys::REPORT_LEDGER_UNWRITTEN,
-        "unread" => keys::REPORT_LEDGER_UNREAD,
+        totals::KEPT => keys::REPORT_LEDGER_KEPT,
+        totals::CUT_READABLE => keys::REPORT_LEDGER_CUT_READABLE,
+        totals::CUT_UNREADABLE => keys::REPORT_LEDGER_CUT_UNREADABLE,
+        totals::BLANK => keys::REPORT_LEDGER_BLANK,
+        totals::UNWRITTEN => keys::REPORT_LEDGER_UNWRITTEN,
+        totals::UNREAD => keys::REPORT_LEDGER_UNREAD,
         _ => keys::REPORT_LEDGER_TOTAL,
     }
 }
 
 fn entry_count_text_key(count: &str) -> &'static str {
     match count {
-        "queueEntriesRebuilt" => keys::TILE_QUEUE_REBUILT,
-        "queueEntriesCut" => keys::TILE_QUEUE_CUT,
-        "indexEntriesRebuilt" => keys::TILE_INDEX_REBUILT,
+        totals::QUEUE_ENTRIES_REBUILT => keys::TILE_QUEUE_REBUILT,
+        totals::QUEUE_ENTRIES_CUT => keys::TILE_QUEUE_CUT,
+        totals::INDEX_ENTRIES_REBUILT => keys::TILE_INDEX_REBUILT,
         _ => keys::TILE_INDEX_LOST,
     }
 }
@@ -211,11 +212,15 @@ pub fn describe_main_difference(
 pub(crate) fn importance_rank(differs: &ComparedVerdictField) -> u8 {
     match differs {
         ComparedVerdictField::End { .. } => 0,
-        ComparedVerdictField::Ledger { part, .. } if part.starts_with("cut") => 1,
+        ComparedVerdictField::Ledger { part, .. }
+            if part == totals::CUT_READABLE || part == totals::CUT_UNREADABLE =>
+        {
+            1
+        }
         ComparedVerdictField::Hazard { .. } => 2,
         ComparedVerdictField::Count { .. } => 3,
         ComparedVerdictField::Mark { mark, .. } if !mark.is_time() => 4,
-        ComparedVerdictField::Ledger { part, .. } if part == "unread" => 5,
+        ComparedVerdictField::Ledger { part, .. } if part == totals::UNREAD => 5,
         ComparedVerdictField::Ledger { .. } => 6,
         ComparedVerdictField::Mark { .. } => 7,
     }

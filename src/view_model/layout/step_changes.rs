@@ -44,21 +44,28 @@ pub fn counters(before: &StoreStateAtStep, now: &StoreStateAtStep) -> Vec<Counte
             value,
             more: value.saturating_sub(old),
             is_bytes: id == VERIFIED,
-            is_of_entries: id.starts_with("queue-") || id.starts_with("index-"),
+            is_of_entries: matches!(
+                id,
+                QUEUE_REBUILT | QUEUE_CUT | INDEX_REBUILT | INDEX_DROPPED
+            ),
         })
         .collect()
 }
 
 const VERIFIED: &str = "verified";
+const QUEUE_REBUILT: &str = "queue-rebuilt";
+const QUEUE_CUT: &str = "queue-cut";
+const INDEX_REBUILT: &str = "index-rebuilt";
+const INDEX_DROPPED: &str = "index-dropped";
 
 fn running_totals(now: &StoreStateAtStep) -> [(&'static str, i64); 6] {
     [
         (VERIFIED, now.log.verified),
         ("messages", long_of(now.log.messages)),
-        ("queue-rebuilt", now.of_queues.rebuilt),
-        ("queue-cut", now.of_queues.cut),
-        ("index-rebuilt", now.of_index.rebuilt),
-        ("index-dropped", now.of_index.cut),
+        (QUEUE_REBUILT, now.of_queues.rebuilt),
+        (QUEUE_CUT, now.of_queues.cut),
+        (INDEX_REBUILT, now.of_index.rebuilt),
+        (INDEX_DROPPED, now.of_index.cut),
     ]
 }
 

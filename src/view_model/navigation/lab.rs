@@ -6,6 +6,7 @@
 
 use super::route::Route;
 use crate::broker::{LogRecordSpan, RecoveryOptions};
+use crate::decode::field_names;
 use crate::decode::num::long_of;
 use crate::decode::{FieldRow, FieldTree, Value};
 use crate::facts;
@@ -397,7 +398,12 @@ pub fn power_loss_actions(place: &Location, at_risk: PowerLossRisk) -> Vec<Sugge
 
 /// Returns the offset of the middle of a record's payload, which the checksum covers.
 fn payload_midpoint(fields: &FieldTree) -> Option<u64> {
-    let is_payload = |row: &&FieldRow| matches!(row.name.as_str(), "body" | "records" | "value");
+    let is_payload = |row: &&FieldRow| {
+        matches!(
+            row.name.as_str(),
+            field_names::BODY | field_names::RECORDS | field_names::VALUE
+        )
+    };
     let row = fields.rows.iter().find(is_payload)?;
     (row.len > 0).then(|| row.start.saturating_add(row.len / 2))
 }

@@ -7,6 +7,12 @@ use crate::language::{Language, keys, numbers};
 use crate::recovery::{Outcome, Step};
 use crate::view_model::common::{broker_terms, steps};
 
+/// The id of the button that copies the outcome as JSON.
+pub const COPY_JSON_BUTTON: &str = "copy-json";
+
+/// The id of the button that copies the link to the page.
+pub const COPY_LINK_BUTTON: &str = "copy-link";
+
 /// The action that a palette entry performs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum PaletteAction {
@@ -50,8 +56,8 @@ const COMMANDS: [(&str, &str); 14] = [
 ];
 
 const BUTTONS: [(&str, &str); 5] = [
-    ("copy-json", keys::ACTION_COPY_JSON),
-    ("copy-link", keys::ACTION_COPY_LINK),
+    (COPY_JSON_BUTTON, keys::ACTION_COPY_JSON),
+    (COPY_LINK_BUTTON, keys::ACTION_COPY_LINK),
     ("theme", keys::ACTION_THEME),
     ("language", keys::PALETTE_LANGUAGE),
     ("open-other", keys::ACTION_OPEN_TITLE),

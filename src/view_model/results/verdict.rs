@@ -6,6 +6,7 @@ use super::losses;
 use crate::decode::num::long_of;
 use crate::facts;
 use crate::language::{Language, Sentence, keys, numbers};
+use crate::recovery::ids::file_roles;
 use crate::recovery::replay::map::StoreStateAtStep;
 use crate::recovery::replay::rule::Phase;
 use crate::recovery::result::outcome::{EndKind, EntryCounts};
@@ -598,7 +599,10 @@ fn stat_tiles(outcome: &Outcome, amounts: &Amounts, language: Language) -> Vec<S
 /// Returns true if the store has consume queue files, or if recovery changes queue entries or loses
 /// index entries.
 fn needs_queue_tiles(outcome: &Outcome) -> bool {
-    outcome.files.iter().any(|file| file.role == "consumeQueue")
+    outcome
+        .files
+        .iter()
+        .any(|file| file.role == file_roles::CONSUME_QUEUE)
         || outcome.counts.queue_entries_rebuilt > 0
         || has_lost_entries(&outcome.counts)
 }

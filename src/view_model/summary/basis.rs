@@ -4,6 +4,7 @@
 use super::{SummaryContext, join_sentences};
 use crate::facts;
 use crate::language::{Language, Sentence, keys};
+use crate::recovery::ids::node_roles;
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::basis::{Basis, StatedPremise};
 
@@ -65,7 +66,11 @@ pub(super) fn unflushed_caveat(context: &SummaryContext<'_>) -> Option<Sentence>
 /// Says that a replica can have the messages that never reached this node's disk. The files look
 /// healthy without them, so no other part of the advice to start mentions a replica.
 pub(super) fn replica_ahead_caveat(context: &SummaryContext<'_>) -> Option<Sentence> {
-    const POSSIBLE_MASTERS: [&str; 3] = ["role.unknown", "role.sync-master", "role.copies"];
+    const POSSIBLE_MASTERS: [&str; 3] = [
+        node_roles::UNKNOWN,
+        node_roles::SYNC_MASTER,
+        node_roles::COPIES,
+    ];
     let basis = &context.basis;
     let may_lag =
         basis.unflushed_after.is_some() && POSSIBLE_MASTERS.contains(&basis.role.id.as_str());

@@ -8,6 +8,7 @@ use crate::decode::num::long_of;
 use crate::facts;
 use crate::language::{Sentence, TextStyle, keys, sentence};
 use crate::recovery::edit::Edit;
+use crate::recovery::ids::rule_ids;
 use crate::recovery::replay::map::{LaneKind, MapFile};
 use crate::recovery::replay::rule::{Phase, StepKind};
 use crate::recovery::replay::trace::StoreSnapshotPoint;
@@ -201,7 +202,7 @@ fn describe_failed_rule(
 fn explain_offline_directory(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
     let outcome = context.outcome;
     let language = context.language;
-    if outcome.end.rule.as_deref() != Some("k.already-offline") {
+    if outcome.end.rule.as_deref() != Some(rule_ids::K_ALREADY_OFFLINE) {
         return None;
     }
     let mut steps = outcome.trace.steps.iter();
@@ -322,7 +323,11 @@ fn explain_unreachable(
         context.sentence(&format!("cause.{}", matched.id), &facts),
     );
     Some(match explain_metadata_truncation(context) {
-        Some(truncation) if matched.id.starts_with("k-not-here") => truncation.then(cause),
+        Some(truncation)
+            if [ids::K_NOT_HERE, ids::K_NOT_HERE_DELETED].contains(&matched.id.as_str()) =>
+        {
+            truncation.then(cause)
+        }
         _ => cause,
     })
 }
@@ -503,7 +508,7 @@ fn scan_stop_step(outcome: &Outcome) -> Option<&Step> {
             .trace
             .steps
             .iter()
-            .rfind(|step| step.rule == "check.nothing-written")
+            .rfind(|step| step.rule == rule_ids::CHECK_NOTHING_WRITTEN)
     };
     invalid.or_else(zeros).filter(|_| truncates)
 }

@@ -3,16 +3,17 @@
 
 use crate::facts;
 use crate::language::{Language, Sentence, keys};
+use crate::recovery::ids::rule_ids;
 use crate::recovery::replay::trace::Mark;
 use crate::recovery::result::outcome::EndKind;
 use crate::recovery::{Fact, Facts, Outcome, ids};
 
 /// The rules that show how the broker stopped, each with the key of its text.
 const SHUTDOWN_RULES: [(&str, &str); 4] = [
-    ("load.abort-present", keys::HAPPENED_CRASH),
-    ("load.abort-absent", keys::HAPPENED_CLEAN),
-    ("k.flag-absent", keys::HAPPENED_CRASH),
-    ("k.flag-present", keys::HAPPENED_CLEAN),
+    (rule_ids::LOAD_ABORT_PRESENT, keys::HAPPENED_CRASH),
+    (rule_ids::LOAD_ABORT_ABSENT, keys::HAPPENED_CLEAN),
+    (rule_ids::K_FLAG_ABSENT, keys::HAPPENED_CRASH),
+    (rule_ids::K_FLAG_PRESENT, keys::HAPPENED_CLEAN),
 ];
 /// The findings that say that the file which shows the kind of shutdown may have been left out of
 /// the input.

@@ -7,6 +7,7 @@ use crate::terminal::{EXIT_FAILED, queue_note};
 use serde_json::Value;
 use std::process::ExitCode;
 use storescope::Analysis;
+use storescope::recovery::ids::dump_markers;
 use storescope::recovery::{Finding, Severity};
 use storescope::store::find::end_of_data;
 use storescope::store::{Store, StorePath};
@@ -51,13 +52,13 @@ impl SkippedDataReporter<'_> {
         let file_name = line["file"].as_str();
         let ended_file = match (line["t"].as_str(), line["end"].as_str()) {
             // A Kafka segment is enclosed in a `log` line and an `end` line.
-            (Some("log"), _) => {
+            (Some(dump_markers::LOG), _) => {
                 self.segment = file_name.map(StorePath::new);
                 return;
             }
-            (Some("end"), _) => self.segment.take(),
+            (Some(dump_markers::END), _) => self.segment.take(),
             // A full RocketMQ file ends with a blank record, which is no damage.
-            (None, Some(reason)) if reason != "blank" => {
+            (None, Some(reason)) if reason != dump_markers::BLANK => {
                 file_name.and_then(|name| self.find_commit_log_file(name))
             }
             _ => return,

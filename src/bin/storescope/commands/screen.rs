@@ -160,7 +160,15 @@ impl NextCommand {
         }
         let options = args.store_options.chunks(2);
         words.extend(options.map(|pair| format!("{} {}", pair[0], shell_quote(&pair[1]))));
-        if args.scans_entire_log && ["plan", "repair", "check", "recover"].contains(&self.name) {
+        if args.scans_entire_log
+            && [
+                Self::PLAN.name,
+                Self::REPAIR.name,
+                Self::CHECK.name,
+                Self::RECOVER.name,
+            ]
+            .contains(&self.name)
+        {
             words.push("--full".to_owned());
         }
         words.extend(self.arguments.iter().map(ToString::to_string));

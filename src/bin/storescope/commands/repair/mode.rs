@@ -1,5 +1,6 @@
 //! What the `repair` command is asked to do.
 
+use crate::flags;
 use std::path::PathBuf;
 
 #[derive(Clone, PartialEq, Eq)]
@@ -17,7 +18,7 @@ pub enum Mode {
 impl Mode {
     /// Reads the mode from the options. `value_of` returns the value of an option that was given.
     pub fn parse<'a>(value_of: impl Fn(&'static str) -> Option<&'a str>) -> Result<Self, String> {
-        let options = ["copy", "in-place", "undo", "revert"].map(value_of);
+        let options = [flags::COPY, flags::IN_PLACE, flags::UNDO, flags::REVERT].map(value_of);
         let mode = match options {
             [Some(""), ..] | [_, _, Some(""), _] | [.., Some("")] => {
                 Err("--copy, --undo and --revert take a path that is not empty")

@@ -14,6 +14,7 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 use storescope::language::{Language, keys};
 use storescope::recovery::edit::Edit;
+use storescope::recovery::ids::node_roles;
 use storescope::recovery::result::advice::AdvisedAction;
 use storescope::recovery::result::plan::Plan;
 use storescope::recovery::{Outcome, ids};
@@ -168,7 +169,7 @@ fn notes(choice: &Choice<'_>, language: Language) -> Vec<String> {
             .map(|line| language.sentence(keys::PLAN_EXPECT_LOG, &facts! { line = &line.text })),
     );
     sentences.extend(order.iter().map(|note| language.finding(note)));
-    if order.is_empty() && choice.basis.role.id != "role.only-copy" {
+    if order.is_empty() && choice.basis.role.id != node_roles::ONLY_COPY {
         sentences.push(language.sentence(keys::REPAIR_NEXT_NODES, &facts! {}));
     }
     sentences.iter().map(ToString::to_string).collect()

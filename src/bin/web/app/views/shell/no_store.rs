@@ -8,6 +8,7 @@ use crate::app::{App, AppMsg};
 use crate::landing::picker::render_file_pickers;
 use storescope::facts;
 use storescope::language::{Language, keys, numbers};
+use storescope::recovery::ids;
 use storescope::recovery::{Finding, Severity};
 use storescope::view_model::browse::inventory::Inventory;
 use yew::html::Scope;
@@ -18,7 +19,7 @@ const MAX_LISTED_FILES: usize = 60;
 
 const MAX_FINDINGS: usize = 5;
 /// The findings that say the same as the inventory.
-const INVENTORY_FINDING_IDS: [&str; 3] = ["not-a-store", "loose-placed", "loose-unplaced"];
+const INVENTORY_FINDING_IDS: [&str; 3] = [ids::NOT_A_STORE, ids::LOOSE_PLACED, ids::LOOSE_UNPLACED];
 
 /// Renders why the input is not a store, its inventory if it has one, and its first files. The
 /// buttons pick other files, reverse the latest drop, or start over.

@@ -42,7 +42,9 @@ use storescope::facts;
 use storescope::language::{Language, keys};
 use storescope::view_model::common::scale;
 use storescope::view_model::layout::timeline;
-use storescope::view_model::navigation::palette::PaletteAction;
+use storescope::view_model::navigation::palette::{
+    COPY_JSON_BUTTON, COPY_LINK_BUTTON, PaletteAction,
+};
 use storescope::view_model::navigation::route::{Route, View};
 use storescope::view_model::navigation::sections::PageSection;
 use web_sys::{HtmlElement, KeyboardEvent, KeyboardEventInit};
@@ -493,8 +495,8 @@ fn run_palette_action(props: &ViewProps, action: PaletteAction) {
         PaletteAction::View(view) => props.navigate_to(route.in_view(view)),
         PaletteAction::Key(key) => dispatch_synthetic_key_press(key),
         // These two buttons exist only while the Export dialog is open, so they cannot be clicked.
-        PaletteAction::Button("copy-json") => export::copy_outcome_json(props),
-        PaletteAction::Button("copy-link") => export::copy_current_page_link(props),
+        PaletteAction::Button(COPY_JSON_BUTTON) => export::copy_outcome_json(props),
+        PaletteAction::Button(COPY_LINK_BUTTON) => export::copy_current_page_link(props),
         PaletteAction::Button(id) => {
             if let Some(button) = element_by_id(id) {
                 button.click();

@@ -4,6 +4,7 @@
 use crate::app::state::{LoadedStore, PtrEqRc};
 use storescope::facts;
 use storescope::language::{Language, keys};
+use storescope::recovery::ids::version_sources;
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
@@ -102,8 +103,8 @@ pub fn selected_release(event: &Event) -> Option<String> {
 fn default_option_label(loaded: &LoadedStore, language: Language) -> String {
     let broker = &loaded.outcome.broker;
     let key = match broker.found.as_str() {
-        "narrowed" => keys::RELEASE_NARROWED,
-        "assumed" => keys::RELEASE_ASSUMED,
+        version_sources::NARROWED => keys::RELEASE_NARROWED,
+        version_sources::ASSUMED => keys::RELEASE_ASSUMED,
         _ => keys::RELEASE_NONE,
     };
     let release = format!("{} {}", broker.family, broker.release);

@@ -12,6 +12,7 @@ use crate::app::views::widgets::virtual_table::{
 };
 use storescope::contents::rows::EntryRow;
 use storescope::decode::Value;
+use storescope::decode::field_names;
 use storescope::facts;
 use storescope::language::{Language, keys, numbers};
 use storescope::recovery::replay::map::LaneKind;
@@ -488,7 +489,7 @@ fn read_on_submit(ctx: &Context<QueueOrIndexView>) -> Callback<SubmitEvent> {
 
 /// Returns the CSS class of a field's column. Timestamps need a wider one.
 fn column_class(field: &str) -> &'static str {
-    if field == "timestamp" {
+    if field == field_names::TIMESTAMP {
         "c-stamp"
     } else {
         "c-field"

@@ -1,0 +1,35 @@
+//! The long names of the command-line options.
+
+pub const AT: &str = "at";
+pub const BROKER: &str = "broker";
+pub const CONF: &str = "conf";
+pub const COPY: &str = "copy";
+pub const CREATE: &str = "create";
+pub const CSV: &str = "csv";
+pub const DELETE: &str = "delete";
+pub const EXCEL: &str = "excel";
+pub const FILTER: &str = "filter";
+pub const FULL: &str = "full";
+pub const IN_PLACE: &str = "in-place";
+pub const JSON: &str = "json";
+pub const LANGUAGE: &str = "language";
+pub const LOST: &str = "lost";
+pub const NO_REDACT: &str = "no-redact";
+pub const OUTPUT: &str = "output";
+pub const PLAN: &str = "plan";
+pub const PORT: &str = "port";
+pub const READER: &str = "reader";
+pub const REPLICAS: &str = "replicas";
+pub const REVERT: &str = "revert";
+pub const SET: &str = "set";
+pub const SETTINGS: &str = "settings";
+pub const SH: &str = "sh";
+pub const SPEED: &str = "speed";
+pub const STATE: &str = "state";
+pub const STORE: &str = "store";
+pub const UNDO: &str = "undo";
+pub const USER: &str = "user";
+pub const USER_MESSAGES: &str = "user-messages";
+pub const VERBOSE: &str = "verbose";
+pub const WITH: &str = "with";
+pub const WORDS: &str = "words";

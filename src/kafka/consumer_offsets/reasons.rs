@@ -1,0 +1,16 @@
+//! The ids of the explanations of where a group resumes. The JSON output contains their values.
+
+pub(super) const K_AGAIN: &str = "k-again";
+pub(super) const K_BEFORE_LOG: &str = "k-before-log";
+pub(super) const K_BEHIND_LOG: &str = "k-behind-log";
+pub(super) const K_CUT_BACK: &str = "k-cut-back";
+pub(super) const K_ELSEWHERE: &str = "k-elsewhere";
+pub(super) const K_EXPIRES: &str = "k-expires";
+pub(super) const K_EXPIRES_ELSEWHERE: &str = "k-expires-elsewhere";
+pub(super) const K_GOES_ON: &str = "k-goes-on";
+pub(super) const K_NEVER_COMMITTED: &str = "k-never-committed";
+pub(super) const K_NO_POSITION: &str = "k-no-position";
+pub(super) const K_NOT_SERVED: &str = "k-not-served";
+pub(super) const K_SET_ASIDE: &str = "k-set-aside";
+pub(super) const K_STOPS: &str = "k-stops";
+pub(super) const K_WAITS: &str = "k-waits";
