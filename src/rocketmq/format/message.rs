@@ -299,12 +299,22 @@ pub(crate) fn is_port(port: i32) -> bool {
     u16::try_from(port).is_ok()
 }
 
-/// Returns true if `bytes` are a topic name that `TopicValidator` allows.
+/// Returns true if `bytes` are a topic name that `TopicValidator` allows, or the name
+/// `%RETRY%group+topic` that the broker gives a POP retry topic with `enableRetryTopicV2`.
 #[inline]
 pub(crate) fn is_topic(bytes: &[u8]) -> bool {
-    let is_allowed =
-        |byte: &u8| byte.is_ascii_alphanumeric() || matches!(byte, b'%' | b'|' | b'-' | b'_');
-    !bytes.is_empty() && bytes.iter().all(is_allowed)
+    !bytes.is_empty() && longest_topic_len(bytes) == bytes.len()
+}
+
+/// Returns the length of the longest topic name at the start of `bytes`.
+#[inline]
+pub(crate) fn longest_topic_len(bytes: &[u8]) -> usize {
+    let is_allowed = |byte: &&u8| {
+        byte.is_ascii_alphanumeric()
+            || matches!(byte, b'%' | b'|' | b'-' | b'_')
+            || (**byte == b'+' && bytes.starts_with(b"%RETRY%"))
+    };
+    bytes.iter().take_while(is_allowed).count()
 }
 
 /// Parses the fields that follow the [`Frame`], up to and including the body.
@@ -600,6 +610,14 @@ pub use crate::rocketmq::compat::format_message::*;
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_a_retry_topic_may_contain_a_plus() {
+        assert!(is_topic(b"%RETRY%billing+Orders"));
+        assert!(!is_topic(b"billing+Orders"));
+        assert!(!is_topic(b""));
+        assert_eq!(longest_topic_len(b"%RETRY%a+b\0\x10"), 10);
+    }
 
     #[test]
     fn properties_are_read_with_and_without_the_last_separator() {

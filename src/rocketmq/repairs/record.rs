@@ -303,8 +303,7 @@ impl TopicField {
     /// properties length after the topic exactly fills the rest of the record.
     fn from_properties_length(rest: &[u8]) -> Option<Self> {
         Self::try_each_length_width(rest, |text, _| {
-            let longest = text.iter().take_while(|byte| is_topic(&[**byte])).count();
-            (1..=longest).find(|len| is_properties_length_at(text, *len))
+            (1..=message::longest_topic_len(text)).find(|len| is_properties_length_at(text, *len))
         })
     }
 
