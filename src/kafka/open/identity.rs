@@ -4,6 +4,7 @@ use super::cluster::read_property;
 use super::server_properties::DIRECTORY_KEYS;
 use crate::broker::identity::{DirectoryEvidence, SettingsEvidence};
 use crate::kafka::format::layout::{self, DirSuffix, META_PROPERTIES};
+use crate::kafka::options::file::has_process_roles;
 use crate::store::{Store, StorePath};
 use std::collections::BTreeMap;
 
@@ -48,9 +49,7 @@ pub(crate) fn of_settings(
         .flat_map(|list| list.split(','))
         .map(str::to_owned)
         .collect();
-    let settings_use_kraft = settings
-        .get("process.roles")
-        .is_some_and(|roles| !roles.trim().is_empty());
+    let settings_use_kraft = has_process_roles(settings);
     // KRaft writes version 1 of `meta.properties`.
     let directory_uses_kraft = stored_property("version").map(|version| version == "1");
     SettingsEvidence {

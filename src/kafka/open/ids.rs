@@ -11,6 +11,7 @@ use crate::decode::properties::properties;
 use crate::facts;
 use crate::kafka::format::layout::{self, METADATA_DIR};
 use crate::kafka::ids;
+use crate::kafka::options::file::has_process_roles;
 use crate::kafka::startup::batches::read_small_file;
 use crate::recovery::Finding;
 use crate::recovery::finding::NOT_FORMATTED;
@@ -156,7 +157,7 @@ pub fn finding(store: &Store, options: &RecoveryOptions) -> Option<Finding> {
         None => None,
     };
     let is_kraft = has_metadata_log
-        || setting("process.roles").is_some_and(|roles| !roles.is_empty())
+        || has_process_roles(&options.settings)
         || cluster::is_kraft_meta_properties(store, &path);
     if !is_kraft {
         return None;

@@ -84,8 +84,7 @@ fn zookeeper_removed_finding(
     release: &Release,
 ) -> Option<Finding> {
     let path = StorePath::new(layout::META_PROPERTIES);
-    let roles = options.settings.get("process.roles");
-    let has_roles = roles.is_some_and(|roles| !roles.trim().is_empty());
+    let has_roles = file::has_process_roles(&options.settings);
     // A migrated broker keeps version 0 in `meta.properties`, but has given each of its directories
     // an id.
     let is_unmigrated =

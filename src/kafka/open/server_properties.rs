@@ -6,8 +6,8 @@ use crate::broker::BrokerConf;
 use crate::decode::properties::has_malformed_unicode_escape;
 use crate::kafka::format::layout::META_PROPERTIES;
 use crate::kafka::options::file::{
-    CLEANER_ENABLED, VOTERS, ZOOKEEPER, is_broker_setting, is_rejected_by_any_version,
-    mark_provided_values,
+    CLEANER_ENABLED, VOTERS, ZOOKEEPER, has_process_roles, is_broker_setting,
+    is_rejected_by_any_version, mark_provided_values,
 };
 use crate::kafka::options::{REPLICATION_SETTINGS, SETTINGS, constraints};
 use crate::store::{ReadAt, Store, StorePath};
@@ -43,10 +43,7 @@ pub fn find(input: &Store) -> Option<BrokerConf> {
         .collect();
     // A distribution has one file for ZooKeeper and one for KRaft. The log directories show which
     // is in use.
-    let has_roles = |conf: &BrokerConf| {
-        let roles = conf.settings.get("process.roles");
-        roles.is_some_and(|roles| !roles.trim().is_empty())
-    };
+    let has_roles = |conf: &BrokerConf| has_process_roles(&conf.settings);
     let mut metas = input.files().map(|(path, _)| path);
     let uses_kraft =
         metas.any(|path| path.name() == META_PROPERTIES && is_kraft_meta_properties(input, path));

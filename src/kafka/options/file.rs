@@ -48,6 +48,12 @@ pub(crate) fn is_provided(settings: &BTreeMap<String, String>, key: &str) -> boo
     settings.get(key).is_some_and(|value| value == PROVIDED)
 }
 
+/// Returns true if `process.roles` has any value, even an invalid one or one from a provider.
+pub(crate) fn has_process_roles(settings: &BTreeMap<String, String>) -> bool {
+    let roles = settings.get("process.roles");
+    roles.is_some_and(|roles| !roles.trim().is_empty())
+}
+
 /// Returns true if `key` is a setting that only a broker has. Clients share many of the other
 /// names.
 pub(crate) fn is_broker_setting(key: &str) -> bool {
