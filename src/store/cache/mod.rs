@@ -42,11 +42,15 @@ const SCAN_CAPACITY_BYTES: u64 = if TEMP_FILE.is_some() {
 /// The remaining cache memory, in bytes, that the files of one store share. Nothing is evicted:
 /// every recovery reads the files in the same order, so eviction would drop each byte before its
 /// next use.
-struct MemoryBudget(Cell<u64>);
+pub(crate) struct MemoryBudget(Cell<u64>);
 
 impl MemoryBudget {
+    pub fn new(bytes: u64) -> Self {
+        Self(Cell::new(bytes))
+    }
+
     /// Takes `bytes` from the budget. Returns false, and takes nothing, if less is left.
-    fn try_reserve_bytes(&self, bytes: u64) -> bool {
+    pub fn try_reserve_bytes(&self, bytes: u64) -> bool {
         let left = self.0.get().checked_sub(bytes);
         left.inspect(|left| self.0.set(*left)).is_some()
     }
@@ -80,8 +84,8 @@ impl Default for Cache {
     fn default() -> Self {
         Self {
             shared: Rc::new(SharedCacheState {
-                data_budget: MemoryBudget(DATA_CAPACITY_BYTES.into()),
-                excerpt_budget: MemoryBudget(EXCERPT_CAPACITY_BYTES.into()),
+                data_budget: MemoryBudget::new(DATA_CAPACITY_BYTES),
+                excerpt_budget: MemoryBudget::new(EXCERPT_CAPACITY_BYTES),
                 scans: Rc::new(ScanMemory::new(SCAN_CAPACITY_BYTES, TEMP_FILE)),
                 may_assume: false.into(),
             }),

@@ -69,8 +69,8 @@ impl ScanMemory {
             results: 0,
         });
         Self {
-            budget: MemoryBudget(capacity.into()),
-            totals_budget: MemoryBudget(MAX_TOTALS_BYTES.into()),
+            budget: MemoryBudget::new(capacity),
+            totals_budget: MemoryBudget::new(MAX_TOTALS_BYTES),
             plain: RefCell::default(),
             spill: spill.into(),
         }

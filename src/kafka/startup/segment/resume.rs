@@ -20,9 +20,10 @@ use crate::kafka::startup::index::SavedEntries;
 use crate::kafka::startup::producers::{BATCHES_KEPT, ProducerState};
 use crate::kafka::startup::{StartupContext, StartupResult};
 use crate::sort::StableSort;
+use crate::store::cache::MemoryBudget;
 use crate::store::same_bytes::{have_same_origin, have_same_prefix};
 use crate::store::{ReadAt, ReadError, StorePath};
-use std::cell::{Cell, RefCell};
+use std::cell::RefCell;
 use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 
@@ -34,10 +35,18 @@ const CAPACITY_BYTES: u64 = 64 << 20;
 const MAX_HISTORY_ENTRIES: usize = 10_000;
 
 /// The saved prefixes of a store and of its edited copies.
-#[derive(Default)]
 struct SavedPrefixes {
     by_segment: RefCell<BTreeMap<StorePath, Vec<Rc<SavedPrefix>>>>,
-    memory_bytes: Cell<u64>,
+    budget: MemoryBudget,
+}
+
+impl Default for SavedPrefixes {
+    fn default() -> Self {
+        Self {
+            by_segment: RefCell::default(),
+            budget: MemoryBudget::new(CAPACITY_BYTES),
+        }
+    }
 }
 
 /// The state of a segment's recovery after the first `cursor.valid_bytes` bytes of `file`.
@@ -175,10 +184,8 @@ impl SavedPrefixes {
         let history_bytes = prefix.history.entry_count().saturating_mul(MAX_ENTRY_BYTES);
         let memory_bytes = u64_of(history_bytes)
             .saturating_add(prefix.offset_entries.size())
-            .saturating_add(prefix.time_entries.size())
-            .saturating_add(self.memory_bytes.get());
-        if memory_bytes <= CAPACITY_BYTES {
-            self.memory_bytes.set(memory_bytes);
+            .saturating_add(prefix.time_entries.size());
+        if self.budget.try_reserve_bytes(memory_bytes) {
             let mut by_segment = self.by_segment.borrow_mut();
             by_segment.entry(path).or_default().push(Rc::new(prefix));
         }
