@@ -5,14 +5,14 @@
 
 use crate::broker::RecoveryResult;
 use crate::decode::Cursor;
-use crate::decode::num::{long_of, pos_of, u64_of, usize_of};
+use crate::decode::num::{long_of, pos_of};
 use crate::recovery::Outcome;
-use crate::rocketmq::analysis::losses::entry_index::{ENTRY_BYTES, parse_message_entry};
+use crate::rocketmq::analysis::losses::entry_index::for_each_entry;
 use crate::rocketmq::analysis::losses::{self, records};
 use crate::rocketmq::contents::running::BrokerStateAfterStartup;
-use crate::rocketmq::format::consume_queue::UNIT_U64;
+use crate::rocketmq::format::consume_queue::Unit;
 use crate::rocketmq::format::message::{self, BLANK_MAGIC};
-use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
+use crate::store::{ReadAt, ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
@@ -73,36 +73,25 @@ fn queued_bytes_by_log_file(
     let write_positions = losses::write_position_by_file(outcome);
     for (path, ..) in losses::queue_files(recovered) {
         if let (Some(file), Some(written)) = (recovered.get(&path), write_positions.get(&path)) {
-            sum_message_sizes_per_file(file.as_ref(), *written, &mut queued_bytes)
+            let add = |entry| add_message_size(entry, &mut queued_bytes);
+            for_each_entry(file.as_ref(), *written, add)
                 .map_err(|error| error.in_file(path.as_str()))?;
         }
     }
     Ok(queued_bytes.into_iter().collect())
 }
 
-/// Adds the message size in each entry of a queue file to the total in `queued_bytes` for the
-/// commit log file that the entry points into. The totals are sorted by the file's start offset.
-fn sum_message_sizes_per_file(
-    queue: &dyn ReadAt,
-    written: u64,
-    queued_bytes: &mut [(i64, i64)],
-) -> Result<(), ReadError> {
-    let mut window = ReadWindow::growing(queue);
-    let end = written.min(queue.size());
-    let mut position = 0u64;
-    while position.saturating_add(UNIT_U64) <= end {
-        let buffered = window.bytes_at(position, ENTRY_BYTES)?;
-        let left = usize_of(end.saturating_sub(position));
-        let (entries, _) = buffered.get(..left).unwrap_or(buffered).as_chunks();
-        for entry in entries.iter().filter_map(parse_message_entry) {
-            let files_before = queued_bytes.partition_point(|(start, _)| *start <= entry.offset);
-            if let Some([.., (_, bytes)]) = queued_bytes.get_mut(..files_before) {
-                *bytes = bytes.saturating_add(entry.size.into());
-            }
-        }
-        position = position.saturating_add(u64_of(size_of_val(entries)));
+/// Adds the size in a queue entry to the total of the commit log file that the entry points into.
+/// The totals are sorted by the file's start offset.
+#[inline]
+fn add_message_size(entry: Unit, queued_bytes: &mut [(i64, i64)]) {
+    if !entry.is_valid() || entry == Unit::BLANK {
+        return;
     }
-    Ok(())
+    let files_before = queued_bytes.partition_point(|(start, _)| *start <= entry.offset);
+    if let Some([.., (_, bytes)]) = queued_bytes.get_mut(..files_before) {
+        *bytes = bytes.saturating_add(entry.size.into());
+    }
 }
 
 /// Returns true if the blank record that ends a full file starts at `position`.
@@ -117,4 +106,21 @@ fn has_blank_at(file: &dyn ReadAt, position: u64) -> Result<bool, ReadError> {
     Ok(frame.is_ok_and(|frame| {
         frame.magic == BLANK_MAGIC && i64::from(frame.total_size) == long_of(left)
     }))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_stray_entry_counts_towards_its_file_and_padding_does_not() {
+        let mut queued_bytes = [(0, 0), (1000, 0)];
+        let stray = Unit {
+            offset: 1000,
+            ..Unit::BLANK
+        };
+        add_message_size(Unit::BLANK, &mut queued_bytes);
+        add_message_size(stray, &mut queued_bytes);
+        assert_eq!(queued_bytes, [(0, 0), (1000, i64::from(i32::MAX))]);
+    }
 }

@@ -14,7 +14,7 @@ use crate::store::{ReadAt, ReadError, ReadWindow, StorePath};
 use std::ops::Range;
 
 #[expect(clippy::as_conversions, reason = "`TryFrom` is not const")]
-pub const ENTRY_BYTES: usize = UNIT as usize;
+const ENTRY_BYTES: usize = UNIT as usize;
 
 /// The entries of one queue, searchable by number and by log offset. An entry's number is its byte
 /// offset divided by 20.
@@ -76,7 +76,15 @@ impl<'s> QueueEntryLookup<'s> {
     ) -> Result<(), ReadError> {
         let count = long_of(written.min(data.size()) / UNIT_U64);
         let first = java_div(start, i64::from(UNIT));
-        let read = self.index_entries(data, first..first.saturating_add(count), log_end);
+        let mut numbers = first..first.saturating_add(count);
+        let read = for_each_entry(data, written, |entry| {
+            if let Some(number) = numbers.next()
+                && points_to_message(entry)
+                && entry.end() <= log_end
+            {
+                self.add_to_ascending_ranges(number, entry);
+            }
+        });
         read.map_err(|error| error.in_file(path.as_str()))?;
         self.has_overlapping_files |= self
             .files
@@ -88,33 +96,6 @@ impl<'s> QueueEntryLookup<'s> {
             count,
             data,
         });
-        Ok(())
-    }
-
-    /// Indexes the entries of one queue file that point to a message before `log_end`.
-    /// `queue_offsets` are those of the file's entries.
-    fn index_entries(
-        &mut self,
-        file: &dyn ReadAt,
-        mut queue_offsets: Range<i64>,
-        log_end: i64,
-    ) -> Result<(), ReadError> {
-        let mut window = ReadWindow::growing(file);
-        let file_end = entry_position(queue_offsets.end.saturating_sub(queue_offsets.start));
-        // Most of a queue's last file is unwritten, so skip its trailing zeros.
-        let data_end = end_of_data_before(file, 0, file_end)?;
-        let mut position = 0;
-        while position < data_end {
-            let (buffered, _) = window.bytes_at(position, ENTRY_BYTES)?.as_chunks();
-            for (bytes, queue_offset) in buffered.iter().zip(&mut queue_offsets) {
-                if let Some(entry) = parse_message_entry(bytes)
-                    && entry.end() <= log_end
-                {
-                    self.add_to_ascending_ranges(queue_offset, entry);
-                }
-            }
-            position = position.saturating_add(entry_position(long_len(buffered.len())));
-        }
         Ok(())
     }
 
@@ -316,11 +297,38 @@ fn entry_position(unit: i64) -> u64 {
     pos_of(unit).saturating_mul(UNIT_U64)
 }
 
+/// Visits the entries of a queue file in order, up to the position `written`. It may leave out the
+/// unwritten entries at the end, which are most of a queue's last file.
+pub fn for_each_entry(
+    file: &dyn ReadAt,
+    written: u64,
+    mut visit: impl FnMut(Unit),
+) -> Result<(), ReadError> {
+    let end = (written.min(file.size()) / UNIT_U64).saturating_mul(UNIT_U64);
+    let data_end = end_of_data_before(file, 0, end)?;
+    let mut window = ReadWindow::growing(file);
+    let mut position = 0;
+    while position < data_end {
+        let buffered = window.bytes_at(position, ENTRY_BYTES)?;
+        let left = usize_of(end.saturating_sub(position));
+        let (entries, _) = buffered.get(..left).unwrap_or(buffered).as_chunks();
+        for entry in entries.iter().filter_map(parse_entry) {
+            visit(entry);
+        }
+        position = position.saturating_add(entry_position(long_len(entries.len())));
+    }
+    Ok(())
+}
+
+#[inline]
+fn parse_entry(bytes: &[u8; ENTRY_BYTES]) -> Option<Unit> {
+    consume_queue::parse_queue_entry(&mut Cursor::whole(bytes), &mut ()).ok()
+}
+
 /// Returns the entry, unless it is blank or invalid.
 #[inline]
-pub fn parse_message_entry(bytes: &[u8; ENTRY_BYTES]) -> Option<Unit> {
-    let entry = consume_queue::parse_queue_entry(&mut Cursor::whole(bytes), &mut ()).ok()?;
-    points_to_message(entry).then_some(entry)
+fn parse_message_entry(bytes: &[u8; ENTRY_BYTES]) -> Option<Unit> {
+    parse_entry(bytes).filter(|entry| points_to_message(*entry))
 }
 
 #[inline]
