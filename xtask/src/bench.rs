@@ -97,7 +97,7 @@ impl Group {
                 storescope,
                 options.with_broker || options.only == Some(self),
             ),
-            Self::Growth => growth::run(storescope),
+            Self::Growth => growth::run(storescope, options.with_broker),
             Self::Incident => in_browser(
                 storescope,
                 "bench",

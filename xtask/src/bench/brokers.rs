@@ -81,13 +81,12 @@ impl RealBroker {
     }
 }
 
-/// Copies a store, because a broker writes to the store that it loads. The log files are only
-/// linked, since an intact log is only read.
+/// Copies a store, because a broker writes to the store that it loads, and truncates a damaged log.
 fn copy(store: &Store) -> Result<PathBuf> {
     let copy = workspace::target_dir()?.join("bench/copy");
     if copy.exists() {
         fs::remove_dir_all(&copy)?;
     }
-    copy_into(&store.folder, &copy, &store.log)?;
+    copy_into(&store.folder, &copy, &[])?;
     Ok(copy)
 }

@@ -7,7 +7,7 @@ use super::{
     stores::{self, Store},
     wait_for_peak_memory,
 };
-use crate::Result;
+use crate::{Result, usage};
 use std::{
     path::Path,
     process::{Command, Stdio},
@@ -20,6 +20,7 @@ const MEMORY_LIMIT_MIB: u64 = 100;
 struct Measurement {
     /// The speed at which the log was read, not that of the output.
     mib_per_second: f64,
+    cpu_seconds_per_gib: f64,
     peak_memory_mib: u64,
 }
 
@@ -52,6 +53,10 @@ impl Measurement {
     fn print(&self, name: &str, memory_limit: &str) {
         println!("| {name}: speed | {:.0} MiB/s | |", self.mib_per_second);
         println!(
+            "| {name}: CPU-seconds per GiB | {:.1} | |",
+            self.cpu_seconds_per_gib
+        );
+        println!(
             "| {name}: memory | {} MiB | {memory_limit} |",
             self.peak_memory_mib
         );
@@ -61,12 +66,15 @@ impl Measurement {
 /// Runs a command once, with the log in the page cache and its standard output discarded.
 fn measure(command: &mut Command, store: &Store) -> Result<Measurement> {
     plain_read(&store.log)?;
+    let cpu_before = usage::of_children()?.cpu_time;
     let start = Instant::now();
     let (status, peak_kib) = wait_for_peak_memory(command.stdout(Stdio::null()).spawn()?)?;
     if !status.success() {
         return Err(format!("{command:?} failed ({status})").into());
     }
+    let cpu_time = usage::of_children()?.cpu_time - cpu_before;
     Ok(Measurement {
+        cpu_seconds_per_gib: cpu_time.as_secs_f64() / store.gib,
         mib_per_second: store.gib * 1024.0 / start.elapsed().as_secs_f64(),
         peak_memory_mib: peak_kib.div_ceil(1024),
     })
