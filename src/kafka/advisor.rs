@@ -23,6 +23,7 @@ use crate::recovery::result::losses::{Loss, LossFate, Slot};
 use crate::recovery::result::plan::ManualPrerequisite;
 use crate::recovery::retention::{DeletionReason, RetentionForecast};
 use crate::recovery::{Finding, Location, Progress};
+use crate::sort::CollectBTree;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -254,7 +255,7 @@ fn partitions_with_filler(trial: &SimulatedStartup<'_>) -> BTreeSet<StorePath> {
         .filter(|edit| matches!(edit, Edit::Write { .. }));
     writes
         .filter_map(|edit| Some(edit.path()?.parent()))
-        .collect()
+        .collect_btree()
 }
 
 /// Advises restoring the metadata log if an earlier startup renamed every partition to `-stray`

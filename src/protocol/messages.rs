@@ -53,6 +53,14 @@ pub enum Request {
     ZeroTails(Box<TrailingZeroOffsets>),
 }
 
+impl Request {
+    /// Parses a request. A program that called `serde_json` itself would compile the decoders of
+    /// most of the library's types a second time.
+    pub fn from_json(json: &str) -> serde_json::Result<Self> {
+        serde_json::from_str(json)
+    }
+}
+
 /// A message from a worker to the page.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Response {

@@ -14,6 +14,7 @@ use crate::contents::rows::Explanation;
 use crate::facts;
 use crate::recovery::result::outcome::EndKind;
 use crate::recovery::{Fact, Outcome, Progress};
+use crate::sort::CollectBTree;
 use crate::store::{ReadError, Store};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -54,7 +55,7 @@ pub fn compare(
     let names: BTreeSet<&String> = simulated
         .iter()
         .flat_map(|node| node.copies.keys())
-        .collect();
+        .collect_btree();
     let mut on_entry = progress_reporter(nodes, progress);
     let mut has_shared_log = false;
     let mut recreated = Vec::new();
@@ -126,7 +127,7 @@ fn group_by_log_id(copies: Vec<ReplicaCopy<'_>>) -> Vec<Vec<ReplicaCopy<'_>>> {
     let ids: BTreeSet<&str> = copies
         .iter()
         .filter_map(|(_, copy)| copy.unique_log_id())
-        .collect();
+        .collect_btree();
     if ids.len() <= 1 {
         return vec![copies];
     }
@@ -235,8 +236,8 @@ fn are_known_replicas<'c>(
     let copies = logs.clone().flat_map(|log| &log.replicas);
     let with_messages: BTreeSet<usize> = copies
         .filter_map(|copy| copy.last.is_some().then_some(copy.node))
-        .collect();
-    let sharing: BTreeSet<_> = logs.flat_map(|log| &log.sharing).collect();
+        .collect_btree();
+    let sharing: BTreeSet<(usize, usize)> = logs.flat_map(|log| &log.sharing).collect_btree();
     Ok(are_connected(&Vec::from_iter(with_messages), |a, b| {
         is_named(a) && is_named(b) || sharing.contains(&(a.min(b), a.max(b)))
     }))

@@ -73,7 +73,7 @@ fn files_in_folder(disk: &Overlay, dir: &StorePath) -> FilesByName {
             let file = disk.find(&dir.join(&name))?;
             Some((name, disk.shared(file)))
         })
-        .collect()
+        .collect_btree()
 }
 
 /// Returns the state of a producer. Each of its batches is an array of the first and last sequence

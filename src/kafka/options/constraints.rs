@@ -215,7 +215,9 @@ fn listener_names_with_protocol(
 ) -> BTreeSet<String> {
     if let Some(map) = settings.get("listener.security.protocol.map") {
         let names = split_list(map).filter_map(|entry| entry.split(':').next());
-        return names.map(|name| name.trim().to_ascii_uppercase()).collect();
+        return names
+            .map(|name| name.trim().to_ascii_uppercase())
+            .collect_btree();
     }
     let is_secured = |name: &String| name != "PLAINTEXT" && PROTOCOLS.contains(&name.as_str());
     let has_secured = bound.union(controllers).any(is_secured);

@@ -36,6 +36,7 @@ use crate::recovery::result::effects::ReplicationRole;
 use crate::recovery::result::losses::{Loss, LossFate};
 use crate::recovery::result::plan::Repair;
 use crate::recovery::{Location, Outcome};
+use crate::sort::CollectBTree;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -249,7 +250,7 @@ pub(super) fn available_repairs(
         repairs.push(Repair::new(ids::REPAIR_LOG_START_RIGHT, vec![edit]));
     }
 
-    let served: BTreeSet<StorePath> = served_partitions(store, policy).collect();
+    let served: BTreeSet<StorePath> = served_partitions(store, policy).collect_btree();
     repairs.extend(rename_misnamed_segments(store, policy, &served)?);
     // Without the clean shutdown file, the broker recovers its logs.
     if !has_crashed {
@@ -332,14 +333,16 @@ fn damage_positions(damaged: &[Loss]) -> BTreeSet<(&StorePath, u64)> {
     let is_there = |loss: &&Loss| matches!(loss.fate, LossFate::Damaged | LossFate::Gone);
     let places = damaged.iter().filter(is_there);
     let places = places.filter_map(|loss| loss.place.as_ref());
-    places.map(|place| (&place.file, place.offset)).collect()
+    places
+        .map(|place| (&place.file, place.offset))
+        .collect_btree()
 }
 
 /// Returns the folders of the damaged partitions. A folder must be restored entirely, because
 /// replicas have different segment boundaries.
 pub(super) fn partitions_to_restore(damaged: &[Loss]) -> BTreeSet<StorePath> {
     let places = damaged.iter().filter_map(|loss| loss.place.as_ref());
-    places.map(|place| place.file.parent()).collect()
+    places.map(|place| place.file.parent()).collect_btree()
 }
 
 /// Returns the partition folders that the broker loads and serves.
@@ -447,7 +450,7 @@ fn topic_ids(store: &Store) -> Result<BTreeMap<String, String>, ReadError> {
     let image = ClusterImage::read_past_damage(store)?;
     let partitions = image.iter().flat_map(ClusterImage::partitions);
     let ids = partitions.map(|(topic, id, number, _)| (format!("{topic}-{number}"), id.to_owned()));
-    Ok(ids.collect())
+    Ok(ids.collect_btree())
 }
 
 /// Returns the right contents of the `partition.metadata` at `path`, from the metadata log's `ids`

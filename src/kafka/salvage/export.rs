@@ -29,7 +29,7 @@ use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
 use crate::kafka::{advisor, consumer_offsets, repairs};
 use crate::recovery::result::losses::Loss;
 use crate::recovery::{Location, Progress};
-use crate::sort::StableSort;
+use crate::sort::{CollectBTree, StableSort};
 use crate::store::{ReadError, Store, StorePath};
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
@@ -235,7 +235,7 @@ fn log_start_offsets(loaded: &LoadedBroker) -> BTreeMap<&StorePath, i64> {
         .partitions
         .iter()
         .map(|log| (&log.dir, log.start))
-        .collect()
+        .collect_btree()
 }
 
 /// Returns the offsets of the lost user records that are still readable, by partition. Destroyed

@@ -22,6 +22,7 @@ use crate::kafka::release::SegmentReadMode;
 use crate::recovery::Location;
 use crate::recovery::edit::{Edit, HexBytes};
 use crate::recovery::result::effects::ReplicationRole;
+use crate::sort::CollectBTree;
 use crate::store::{ReadError, Store, StorePath, read_range};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -83,7 +84,7 @@ fn assigned_and_present_partitions(
     let present = store.dirs().filter(|dir| {
         !dir.as_str().contains('/') && layout::parse_dir_name(dir.as_str(), &[]).is_some()
     });
-    assigned.chain(present.cloned()).collect()
+    assigned.chain(present.cloned()).collect_btree()
 }
 
 /// Returns the offsets in the checkpoint file `name`, by partition. A missing or corrupt file gives
@@ -98,7 +99,7 @@ fn read_checkpoint_offsets(store: &Store, name: &str) -> Result<BTreeMap<String,
     let entries = entries.into_iter();
     Ok(entries
         .map(|(topic, partition, offset)| (format!("{topic}-{partition}"), offset))
-        .collect())
+        .collect_btree())
 }
 
 /// Returns the id in a partition's `partition.metadata`. A corrupt file shows none, and recovery

@@ -21,6 +21,7 @@ use crate::recovery::history::{MAX_LISTED, PARTITION_LOGGED};
 use crate::recovery::result::damage::RecordInspection;
 use crate::recovery::result::plan::Plan;
 use crate::recovery::{Facts, Finding, Progress, Severity, server_log};
+use crate::sort::CollectBTree;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeMap;
 
@@ -114,7 +115,7 @@ impl Salvager for KafkaSalvager {
             .partitions
             .iter()
             .filter_map(|fate| Some((fate.name.clone(), fate.log_end.after?)));
-        fates.chain(ends).collect()
+        fates.chain(ends).collect_btree()
     }
 }
 

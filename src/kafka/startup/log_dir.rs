@@ -585,5 +585,5 @@ pub(crate) fn parse_offset_checkpoint(
     };
     let entries = checkpoint::counted_entries(bytes, offset_entry, count)?;
     let by_name = |(topic, partition, offset)| (format!("{topic}-{partition}"), offset);
-    Ok(entries.into_iter().map(by_name).collect())
+    Ok(entries.into_iter().map(by_name).collect_btree())
 }

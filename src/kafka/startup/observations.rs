@@ -3,6 +3,7 @@
 
 use super::StartupContext;
 use crate::recovery::Rule;
+use crate::sort::CollectBTree;
 use crate::store::{ReadAt, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -64,7 +65,7 @@ impl StartupObservations {
     /// corrupt.
     pub fn indexes_rebuilt(&self, dir: &StorePath) -> usize {
         self.walks.get(dir).map_or(0, |(_, rebuilt)| {
-            rebuilt.iter().collect::<BTreeSet<_>>().len()
+            rebuilt.iter().collect_btree::<BTreeSet<i64>>().len()
         })
     }
 

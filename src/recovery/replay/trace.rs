@@ -9,6 +9,7 @@
 
 pub use super::fact::{Fact, Facts};
 use super::rule::{Phase, Rule, RuleCitation, StepKind};
+use crate::sort::CollectBTree;
 use crate::store::StorePath;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
@@ -385,7 +386,7 @@ impl TraceRecorder {
     pub fn finish(self) -> (Arc<Trace>, BTreeMap<RuleId, RuleCitation>) {
         let rules = self.rules.into_iter();
         let citations = rules.map(|(id, usage)| (id.into(), usage.rule.into()));
-        (self.trace.into(), citations.collect())
+        (self.trace.into(), citations.collect_btree())
     }
 
     /// Returns the steps recorded so far.

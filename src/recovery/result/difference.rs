@@ -7,6 +7,7 @@ pub use super::outcome::{AffectedMessageCount, ComparedVerdictField};
 use super::outcome::{Amount, EntryCounts, FileFate, Ledger, Outcome};
 use crate::recovery::ids::totals;
 use crate::recovery::replay::trace::{Change, Mark, Step};
+use crate::sort::CollectBTree;
 use crate::store::StorePath;
 use serde::{Deserialize, Serialize};
 use similar::DiffOp;
@@ -117,7 +118,7 @@ pub fn compare_verdict_fields(left: &Outcome, right: &Outcome) -> Vec<ComparedVe
         right_rule: right.end.rule.clone(),
     }];
 
-    let marks: BTreeSet<&Mark> = left.marks.keys().chain(right.marks.keys()).collect();
+    let marks: BTreeSet<&Mark> = left.marks.keys().chain(right.marks.keys()).collect_btree();
     for mark in marks {
         fields.push(ComparedVerdictField::Mark {
             mark: mark.clone(),
@@ -147,8 +148,11 @@ pub fn compare_verdict_fields(left: &Outcome, right: &Outcome) -> Vec<ComparedVe
 
     let left_hazards = affected_messages_by_hazard(left);
     let right_hazards = affected_messages_by_hazard(right);
-    let hazard_ids: BTreeSet<_> = left_hazards.keys().chain(right_hazards.keys()).collect();
-    for &id in hazard_ids {
+    let hazard_ids: BTreeSet<&String> = left_hazards
+        .keys()
+        .chain(right_hazards.keys())
+        .collect_btree();
+    for id in hazard_ids {
         fields.push(ComparedVerdictField::Hazard {
             hazard: id.clone(),
             left: left_hazards.get(id).copied(),
@@ -236,7 +240,7 @@ fn file_differences(left: &Outcome, right: &Outcome) -> Vec<FileDifference> {
         .iter()
         .chain(right.files.iter())
         .map(|file| &file.path)
-        .collect();
+        .collect_btree();
     paths
         .into_iter()
         .map(|path| FileDifference {

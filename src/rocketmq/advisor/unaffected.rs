@@ -12,6 +12,7 @@ use crate::rocketmq::analysis::losses::{self, records};
 use crate::rocketmq::contents::running::BrokerStateAfterStartup;
 use crate::rocketmq::format::consume_queue::Unit;
 use crate::rocketmq::format::message::{self, BLANK_MAGIC};
+use crate::sort::CollectBTree;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -78,7 +79,7 @@ fn queued_bytes_by_log_file(
                 .map_err(|error| error.in_file(path.as_str()))?;
         }
     }
-    Ok(queued_bytes.into_iter().collect())
+    Ok(queued_bytes.into_iter().collect_btree())
 }
 
 /// Adds the size in a queue entry to the total of the commit log file that the entry points into.

@@ -15,6 +15,7 @@ use crate::rocketmq::ids;
 use crate::rocketmq::offset_resets::find_queues_without_files;
 use crate::rocketmq::options::Settings;
 use crate::rocketmq::release::Release;
+use crate::sort::CollectBTree;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -101,7 +102,7 @@ pub(crate) fn keep_idle_queues(
 /// Returns the paths that cover everything in `consumequeue/` but the `kept` queue folders. A topic
 /// with a kept queue is listed queue by queue, and any other topic by its own folder.
 fn queue_paths_except(store: &Store, kept: &BTreeSet<StorePath>) -> Vec<StorePath> {
-    let kept_topics: BTreeSet<_> = kept.iter().map(StorePath::parent).collect();
+    let kept_topics: BTreeSet<_> = kept.iter().map(StorePath::parent).collect_btree();
     let mut paths = Vec::new();
     for topic_folder in children(store, &layout::consume_queue_dir()) {
         if kept_topics.contains(&topic_folder) {
@@ -126,7 +127,7 @@ fn folders_to_keep(store: &Store, settings: &Settings) -> Result<BTreeSet<StoreP
         |queue: &QueueKey| size > UNIT && children(store, &queue.folder()).iter().all(is_loadable);
     // A queue that has lost its newest entries also looks idle, but the log has its messages.
     let idle = queues_absent_from_log(store, find_idle_queues(store, can_stay)?.into_keys())?;
-    Ok(idle.iter().map(QueueKey::folder).collect())
+    Ok(idle.iter().map(QueueKey::folder).collect_btree())
 }
 
 /// Returns those of `queues` that have no message in the log.
@@ -150,7 +151,10 @@ fn queues_absent_from_log(
             Ok(())
         })?;
     }
-    Ok(idle.into_values().flat_map(BTreeMap::into_values).collect())
+    Ok(idle
+        .into_values()
+        .flat_map(BTreeMap::into_values)
+        .collect_btree())
 }
 
 fn children(store: &Store, folder: &StorePath) -> Vec<StorePath> {

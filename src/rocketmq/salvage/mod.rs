@@ -18,6 +18,7 @@ use crate::facts;
 use crate::recovery::history::{LOGGED, MAX_LISTED};
 use crate::recovery::result::damage::RecordInspection;
 use crate::recovery::{Fact, Finding, Progress, Severity, server_log};
+use crate::sort::CollectBTree;
 use crate::store::{ReadError, Store, StorePath, read_range};
 use std::collections::BTreeMap;
 use truncation::EarlierLogTruncation;
@@ -95,7 +96,7 @@ impl Salvager for RocketMqSalvager {
         memory
             .map(|memory| (LOG_NAME.to_owned(), memory.log.max_offset()))
             .into_iter()
-            .collect()
+            .collect_btree()
     }
 }
 
@@ -116,7 +117,10 @@ fn group_identity(store: &Store) -> Result<GroupIdentity, ReadError> {
     let configured = |key| Some((key, store.host_settings.get(key)?.trim().to_owned()));
     // A cluster has many groups, so its name alone identifies none.
     Ok(match configured(BROKER_NAME) {
-        Some(name) => [name].into_iter().chain(configured(CLUSTER_NAME)).collect(),
+        Some(name) => [name]
+            .into_iter()
+            .chain(configured(CLUSTER_NAME))
+            .collect_btree(),
         None => GroupIdentity::new(),
     })
 }

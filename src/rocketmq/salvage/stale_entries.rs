@@ -15,7 +15,7 @@ use crate::rocketmq::analysis::losses::records::{self, Record};
 use crate::rocketmq::format::consume_queue::{self, UNIT_U64, Unit};
 use crate::rocketmq::format::layout::QueueKey;
 use crate::rocketmq::ids;
-use crate::sort::StableSort;
+use crate::sort::{CollectBTree, StableSort};
 use crate::store::{ReadError, ReadWindow, Store, StorePath};
 use std::collections::{BTreeMap, VecDeque};
 
@@ -178,7 +178,7 @@ fn find_suspect_entries<'s>(
     let last_files: BTreeMap<&QueueKey, &QueueFile> = files
         .iter()
         .map(|file @ (_, queue, _)| (queue, file))
-        .collect();
+        .collect_btree();
     let log_files = records::commit_log_files(store);
     let mut suspects = Vec::new();
     // All queues share this buffer, because a new one for each queue causes many page faults.

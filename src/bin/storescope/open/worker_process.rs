@@ -51,7 +51,7 @@ fn parse_request<'f>(
     host_settings: &BTreeMap<String, String>,
 ) -> Result<(Request, &'f str), String> {
     let (message, attachment) = decode_frame(frame).ok_or("malformed request frame")?;
-    let mut request = serde_json::from_str(message).map_err(|error| error.to_string())?;
+    let mut request = Request::from_json(message).map_err(|error| error.to_string())?;
     if let Request::Recover { asked: options }
     | Request::Glance { asked: options }
     | Request::Learn { asked: options, .. } = &mut request

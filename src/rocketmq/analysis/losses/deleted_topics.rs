@@ -10,6 +10,7 @@ use crate::rocketmq::format::layout::{self, QueueKey};
 use crate::rocketmq::format::topics;
 use crate::rocketmq::release::SupportedRelease;
 use crate::rocketmq::startup::metadata::config;
+use crate::sort::CollectBTree;
 use crate::store::{ReadError, ReadWindow, Store};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -135,5 +136,5 @@ fn trusted_configured_topics(
         && user_folders
             .iter()
             .all(|folder| table.contains_key(&folder.name));
-    Ok(is_trusted.then(|| table.keys().cloned().collect()))
+    Ok(is_trusted.then(|| table.keys().cloned().collect_btree()))
 }
