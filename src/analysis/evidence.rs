@@ -20,6 +20,17 @@ impl Analysis {
         &mut self,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<Evidence, SimulationError> {
+        let shows_checksums = true;
+        self.evidence_for_output(shows_checksums, progress)
+    }
+
+    /// Like [`Self::evidence`], but computes the files' checksums only for an output that shows
+    /// them. They take most of the time, because they cover preallocated space too.
+    pub fn evidence_for_output(
+        &mut self,
+        shows_checksums: bool,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<Evidence, SimulationError> {
         if let Some(evidence) = Evidence::from_capsule_if_options_match(self.store(), &self.options)
         {
             return Ok(evidence.clone());
@@ -32,12 +43,15 @@ impl Analysis {
         let is_assessed = assessment.plans.is_ok();
         let is_readable = recovery.outcome.end.kind != EndKind::Unreadable;
         let reads_entire_log = self.scope.whole_log || !recovery.outcome.has_large_log();
-        let (damage, checksums) = if is_assessed && reads_entire_log {
-            let damage = self.damage(progress)?.clone();
-            let checksums = inputs::checksum_files(self.store(), progress).ok();
-            (Some(damage), checksums)
+        let damage = if is_assessed && reads_entire_log {
+            Some(self.damage(progress)?.clone())
         } else {
-            (None, None)
+            None
+        };
+        let checksums = if is_assessed && reads_entire_log && shows_checksums {
+            inputs::checksum_files(self.store(), progress).ok()
+        } else {
+            None
         };
         let (consumer_offsets, plans) = if is_readable {
             let offsets = self.consumer_offsets(progress).ok().cloned();

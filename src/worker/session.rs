@@ -420,7 +420,7 @@ impl StoreSession {
         self.analysis.set_scope(AssessmentScope::at(now_ms));
         let evidence = self
             .analysis
-            .evidence(progress)
+            .evidence_for_output(options.with_names, progress)
             .map_err(|error| error.to_string())?;
         Ok(report::report(evidence, options))
     }
@@ -573,7 +573,10 @@ impl StoreSession {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<(String, Option<String>), String> {
         self.analysis.set_scope(AssessmentScope::at(now_ms));
-        let answers = self.analysis.starting_now().evidence(progress);
+        let answers = self
+            .analysis
+            .starting_now()
+            .evidence_for_output(with_names, progress);
         let answers = answers.map_err(|error| error.to_string())?;
         let packed = pack(self.analysis.store(), answers, now_ms, with_names);
         let packed = packed.map_err(|error| error.to_string())?;

@@ -72,7 +72,8 @@ fn pack_and_write(
     let capsule_file = OutputFile::new_outside_stores(&args.paths, output)?;
     let names_file = OutputFile::new_outside_stores(&args.paths, &names_file_path(output))?;
     let now = now_ms().ok_or("the system clock is set to a time before 1970")?;
-    let (evidence, outcome) = evidence_and_outcome(analysis).map_err(|error| error.to_string())?;
+    let (evidence, outcome) =
+        evidence_and_outcome(args, analysis).map_err(|error| error.to_string())?;
     if evidence.outcome.end.kind == EndKind::Unreadable {
         return Err("cannot write a capsule, because the store could not be analysed".to_owned());
     }

@@ -49,7 +49,8 @@ fn analyse_and_write(
         .as_deref()
         .map(|path| OutputFile::new_outside_stores(&args.paths, path))
         .transpose()?;
-    let (evidence, outcome) = evidence_and_outcome(analysis).map_err(|error| error.to_string())?;
+    let (evidence, outcome) =
+        evidence_and_outcome(args, analysis).map_err(|error| error.to_string())?;
     note_ignored_input(args, &outcome);
     let status = if evidence.losses.is_none() && outcome.end.is_loaded() {
         print_error("the losses could not be counted; the report says why");
@@ -88,9 +89,13 @@ fn write_report(
 
 /// Returns the evidence for a report or a capsule, and the outcome that decides the exit status.
 pub fn evidence_and_outcome(
+    args: &Args,
     analysis: &mut Analysis,
 ) -> Result<(Evidence, Outcome), SimulationError> {
-    with_read_progress(|progress| Ok((analysis.evidence(progress)?, analysis.outcome(progress)?)))
+    with_read_progress(|progress| {
+        let evidence = analysis.evidence_for_output(args.unredacted, progress)?;
+        Ok((evidence, analysis.outcome(progress)?))
+    })
 }
 
 /// Returns the Markdown link target of a report's picture. The angle brackets allow spaces in the
