@@ -15,6 +15,7 @@ use crate::rocketmq::format::message::{self, BLANK_MAGIC};
 use crate::sort::CollectBTree;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 use std::rc::Rc;
 
 /// Returns the old commit log files in which startup loses nothing. The list ends before the first
@@ -70,28 +71,60 @@ fn queued_bytes_by_log_file(
     outcome: &Outcome,
     log_files: &[(i64, StorePath)],
 ) -> Result<BTreeMap<i64, i64>, ReadError> {
-    let mut queued_bytes: Vec<_> = log_files.iter().map(|(start, _)| (*start, 0)).collect();
+    let mut queued_bytes = QueuedBytes::new(log_files.iter().map(|(start, _)| *start));
     let write_positions = losses::write_position_by_file(outcome);
     for (path, ..) in losses::queue_files(recovered) {
         if let (Some(file), Some(written)) = (recovered.get(&path), write_positions.get(&path)) {
-            let add = |entry| add_message_size(entry, &mut queued_bytes);
-            for_each_entry(file.as_ref(), *written, add)
+            for_each_entry(file.as_ref(), *written, |entry| queued_bytes.add(entry))
                 .map_err(|error| error.in_file(path.as_str()))?;
         }
     }
-    Ok(queued_bytes.into_iter().collect_btree())
+    Ok(queued_bytes.by_file.into_iter().collect_btree())
 }
 
-/// Adds the size in a queue entry to the total of the commit log file that the entry points into.
-/// The totals are sorted by the file's start offset.
-#[inline]
-fn add_message_size(entry: Unit, queued_bytes: &mut [(i64, i64)]) {
-    if !entry.is_valid() || entry == Unit::BLANK {
-        return;
+/// The total size of the messages that queue entries point to in each log file.
+struct QueuedBytes {
+    /// Each file's start offset and total, in log order.
+    by_file: Vec<(i64, i64)>,
+    /// The index of the file that the last entry pointed into, as the next one almost always does.
+    current: usize,
+    /// The log offsets from the start of that file to the start of the next.
+    current_offsets: Range<i64>,
+}
+
+impl QueuedBytes {
+    fn new(file_starts: impl Iterator<Item = i64>) -> Self {
+        Self {
+            by_file: file_starts.map(|start| (start, 0)).collect(),
+            current: 0,
+            current_offsets: 0..0,
+        }
     }
-    let files_before = queued_bytes.partition_point(|(start, _)| *start <= entry.offset);
-    if let Some([.., (_, bytes)]) = queued_bytes.get_mut(..files_before) {
-        *bytes = bytes.saturating_add(entry.size.into());
+
+    #[inline]
+    fn add(&mut self, entry: Unit) {
+        if entry.is_valid()
+            && entry != Unit::BLANK
+            && let Some(total) = self.total_at(entry.offset)
+        {
+            *total = total.saturating_add(entry.size.into());
+        }
+    }
+
+    /// Returns the total of the file that holds `offset`, or `None` before the first file.
+    #[inline]
+    fn total_at(&mut self, offset: i64) -> Option<&mut i64> {
+        if !self.current_offsets.contains(&offset) {
+            let next = self.by_file.partition_point(|(start, _)| *start <= offset);
+            self.current = next.checked_sub(1)?;
+            let start_of = |index: usize| {
+                self.by_file
+                    .get(index)
+                    .map_or(i64::MAX, |(start, _)| *start)
+            };
+            self.current_offsets = start_of(self.current)..start_of(next);
+        }
+        self.by_file.get_mut(self.current).map(|(_, total)| total)
     }
 }
 
@@ -115,13 +148,26 @@ mod tests {
 
     #[test]
     fn a_stray_entry_counts_towards_its_file_and_padding_does_not() {
-        let mut queued_bytes = [(0, 0), (1000, 0)];
+        let mut queued_bytes = QueuedBytes::new([0, 1000].into_iter());
         let stray = Unit {
             offset: 1000,
             ..Unit::BLANK
         };
-        add_message_size(Unit::BLANK, &mut queued_bytes);
-        add_message_size(stray, &mut queued_bytes);
-        assert_eq!(queued_bytes, [(0, 0), (1000, i64::from(i32::MAX))]);
+        queued_bytes.add(Unit::BLANK);
+        queued_bytes.add(stray);
+        assert_eq!(queued_bytes.by_file, [(0, 0), (1000, i64::from(i32::MAX))]);
+    }
+
+    #[test]
+    fn entries_in_any_order_count_towards_the_file_that_they_point_into() {
+        let mut queued_bytes = QueuedBytes::new([1000, 2000].into_iter());
+        for offset in [1000, 1999, 2000, 999, 2001, 1500, 9000, 9001] {
+            queued_bytes.add(Unit {
+                offset,
+                size: 1,
+                tags_code: 0,
+            });
+        }
+        assert_eq!(queued_bytes.by_file, [(1000, 3), (2000, 4)]);
     }
 }

@@ -9,8 +9,9 @@
 
 use super::MemoryBudget;
 use crate::decode::num::u64_of;
+use crate::store::stripes::{AddUpRecords, RecordTotals};
 use crate::store::{ScratchFile, TempFileFactory};
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
 use std::io::{self, SeekFrom};
 use std::rc::Rc;
@@ -21,13 +22,15 @@ const RESULT_OVERHEAD_BYTES: u64 = 128;
 const MAX_SPILLED_BYTES: u64 = 1 << 30;
 /// The limit on the number of results in the temporary file, each of which takes a little memory.
 const MAX_SPILLED_RESULTS: u64 = 128 << 10;
-/// The memory for totals. A GiB of log with eight queues needs about 3 MiB.
-const MAX_TOTALS_BYTES: u64 = 24 << 20;
+/// The memory that only totals may use. A GiB of log with eight queues needs about 3 MiB.
+const RESERVED_TOTALS_BYTES: u64 = 12 << 20;
 
 /// The memory that the recorded scans of one store share.
 pub(super) struct ScanMemory {
     pub budget: MemoryBudget,
-    pub totals_budget: MemoryBudget,
+    totals_budget: MemoryBudget,
+    /// False once totals have not fitted, after which none are computed.
+    has_room_for_totals: Cell<bool>,
     /// The output that has not been compressed yet, oldest first.
     plain: RefCell<VecDeque<RecordedNotes>>,
     /// `None` if the host has no temporary files, or if the file is full or has failed.
@@ -70,7 +73,8 @@ impl ScanMemory {
         });
         Self {
             budget: MemoryBudget::new(capacity),
-            totals_budget: MemoryBudget::new(MAX_TOTALS_BYTES),
+            totals_budget: MemoryBudget::new(RESERVED_TOTALS_BYTES),
+            has_room_for_totals: Cell::new(true),
             plain: RefCell::default(),
             spill: spill.into(),
         }
@@ -89,6 +93,37 @@ impl ScanMemory {
         let kept = RecordedNotes::new(StoredBytes::Plain(notes.into()));
         plain.push_back(kept.clone());
         Some(kept)
+    }
+
+    /// Adds up the output that `notes` returns. Returns `None` if there is no room for the totals.
+    pub fn keep_totals<N: AsRef<[u8]>>(
+        &self,
+        add_up: AddUpRecords,
+        notes: impl FnOnce() -> Option<N>,
+    ) -> Option<Rc<dyn RecordTotals>> {
+        if !self.has_room_for_totals.get() {
+            return None;
+        }
+        let totals = add_up(notes()?.as_ref())?;
+        let bytes = totals.memory_bytes();
+        let fits = self.totals_budget.try_reserve_bytes(bytes) || self.try_take_from_output(bytes);
+        self.has_room_for_totals.set(fits);
+        fits.then_some(totals)
+    }
+
+    /// Reserves memory that output could use, and compresses output to free it. This needs the
+    /// temporary file, because later output would otherwise have no room and be scanned again.
+    fn try_take_from_output(&self, bytes: u64) -> bool {
+        if self.spill.borrow().is_none() {
+            return false;
+        }
+        while !self.budget.try_reserve_bytes(bytes) {
+            let Some(oldest) = self.plain.borrow_mut().pop_front() else {
+                return false;
+            };
+            self.budget.release_bytes(oldest.compress());
+        }
+        true
     }
 
     fn spill(&self, notes: &[u8]) -> Option<RecordedNotes> {
@@ -120,6 +155,11 @@ impl Spill {
 impl RecordedNotes {
     fn new(stored: StoredBytes) -> Self {
         Self(Rc::new(RefCell::new(stored)))
+    }
+
+    /// Returns true if the output is in the temporary file.
+    pub fn is_spilled(&self) -> bool {
+        matches!(*self.0.borrow(), StoredBytes::Spilled { .. })
     }
 
     /// Returns a copy of the output, or `None` if it cannot be read back.
@@ -166,6 +206,32 @@ mod tests {
             assert_eq!(kept.to_vec(), Some(notes(no)));
         }
         kept.len()
+    }
+
+    struct LargeTotals;
+
+    impl RecordTotals for LargeTotals {
+        fn record_bytes(&self) -> u64 {
+            1
+        }
+
+        fn memory_bytes(&self) -> u64 {
+            RESERVED_TOTALS_BYTES / 12
+        }
+    }
+
+    #[test]
+    fn totals_displace_output_only_if_there_is_a_temporary_file() {
+        for (temp_file, expected) in [(None, 12), (crate::store::TEMP_FILE, 13)] {
+            let memory = ScanMemory::new(2 << 20, temp_file);
+            let notes = vec![7; 3 << 19];
+            let kept = memory.keep(&notes).unwrap();
+            let keep = |_| memory.keep_totals(|_| Some(Rc::new(LargeTotals)), || Some(&notes));
+            assert_eq!((0..100).map_while(keep).count(), expected);
+            assert!(kept.to_vec().unwrap() == notes);
+            let after_full = memory.keep_totals(|_| panic!("added up"), || Some(&notes));
+            assert!(after_full.is_none());
+        }
     }
 
     #[test]

@@ -8,8 +8,8 @@ use super::scan_memory::{RecordedNotes, ScanMemory};
 use crate::decode::num::usize_of;
 use crate::store::ReadAt;
 use crate::store::stripes::{
-    RecordScanner, RecordTotals, ScanTask, StripeResults, StripeScanState, TotalsKind,
-    VerifiedRecordRange,
+    AddUpRecords, RecordScanner, RecordTotals, ScanTask, StripeResults, StripeScanState,
+    TotalsKind, VerifiedRecordRange,
 };
 use std::cell::{OnceCell, RefCell};
 use std::collections::{BTreeMap, HashMap};
@@ -23,19 +23,54 @@ struct RecordedResult {
     from: u64,
     records: Range<u64>,
     notes: RecordedNotes,
-    /// Computed from the notes on first use.
+    /// Computed from the notes on first use, or as they go to the temporary file.
     totals: OnceCell<Option<Rc<dyn RecordTotals>>>,
 }
 
-/// The recorded results of one scanner, by the offset at which each ends.
-type ScanRecording = Rc<RefCell<BTreeMap<u64, RecordedResult>>>;
+/// The recorded results of one scanner.
+#[derive(Default)]
+struct ScanRecording {
+    by_end: BTreeMap<u64, RecordedResult>,
+    /// Set once a caller has asked for totals.
+    add_up: Option<AddUpRecords>,
+}
+
+impl ScanRecording {
+    fn first_ending_after(&self, offset: u64) -> Option<&RecordedResult> {
+        let mut later = self
+            .by_end
+            .range((Bound::Excluded(offset), Bound::Unbounded));
+        later.next().map(|(_, result)| result)
+    }
+
+    /// Records the result of a scan that had reached `from`, if `memory` has room for it.
+    fn insert(&mut self, from: u64, result: &VerifiedRecordRange, memory: &ScanMemory) {
+        let Some(notes) = memory.keep(&result.notes) else {
+            return;
+        };
+        // Reading spilled notes back would cost more than adding them up now.
+        let totals = match self.add_up {
+            Some(add_up) if notes.is_spilled() => {
+                OnceCell::from(memory.keep_totals(add_up, || Some(&result.notes)))
+            }
+            _ => OnceCell::new(),
+        };
+        let recorded = RecordedResult {
+            from,
+            records: result.start..result.stop,
+            notes,
+            totals,
+        };
+        self.by_end.insert(result.stop, recorded);
+    }
+}
 
 /// A serialized scanner, and the range that it scanned if its results depend on that.
 type ScanKey = (String, Option<Range<u64>>);
 
 /// The recordings of one file.
 #[derive(Default)]
-pub(super) struct ScanRecordings(RefCell<HashMap<ScanKey, ScanRecording>>);
+pub(super) struct ScanRecordings(RefCell<HashMap<ScanKey, Rc<RefCell<ScanRecording>>>>);
 
 /// The file from which a scan reads whatever is not recorded.
 pub(super) enum ScanSource {
@@ -85,19 +120,13 @@ impl ScanRecordings {
         let (_, recording) = recordings
             .iter()
             .find(|((scanner, _), _)| scanner == kind.scanner)?;
-        let recording = recording.borrow();
-        let mut later = recording.range((Bound::Excluded(offset), Bound::Unbounded));
-        let (_, result) = later
-            .next()
-            .filter(|(_, result)| result.records.start == offset)?;
-        let totals = result.totals.get_or_init(|| {
-            let totals = (kind.add_up)(&result.notes.to_vec()?)?;
-            let fits = memory
-                .totals_budget
-                .try_reserve_bytes(totals.memory_bytes());
-            fits.then_some(totals)
-        });
-        totals.clone()
+        let mut recording = recording.borrow_mut();
+        recording.add_up = Some(kind.add_up);
+        let result = recording
+            .first_ending_after(offset)
+            .filter(|result| result.records.start == offset)?;
+        let add_up = || memory.keep_totals(kind.add_up, || result.notes.to_vec());
+        result.totals.get_or_init(add_up).clone()
     }
 }
 
@@ -105,7 +134,7 @@ struct ScanReplay {
     source: ScanSource,
     task: ScanTask,
     memory: Rc<ScanMemory>,
-    recording: ScanRecording,
+    recording: Rc<RefCell<ScanRecording>>,
     /// The highest file offset that any result has reached.
     at: u64,
     /// The scan of the file, which runs while nothing is recorded at `at`.
@@ -144,8 +173,9 @@ impl Iterator for ScanReplay {
 impl ScanReplay {
     fn next_recorded(&self) -> Option<VerifiedRecordRange> {
         let recording = self.recording.borrow();
-        let mut later = recording.range((Bound::Excluded(self.at), Bound::Unbounded));
-        let (_, result) = later.next().filter(|(_, result)| result.from <= self.at)?;
+        let result = recording
+            .first_ending_after(self.at)
+            .filter(|result| result.from <= self.at)?;
         Some(VerifiedRecordRange {
             start: result.records.start,
             stop: result.records.end,
@@ -158,15 +188,9 @@ impl ScanReplay {
         let mut live = self.live.take().unwrap_or_else(|| self.start_scan());
         let result = live.find(|result| result.stop > from)?;
         self.live = Some(live);
-        if let Some(notes) = self.memory.keep(&result.notes) {
-            let recorded = RecordedResult {
-                from,
-                records: result.start..result.stop,
-                notes,
-                totals: OnceCell::new(),
-            };
-            self.recording.borrow_mut().insert(result.stop, recorded);
-        }
+        self.recording
+            .borrow_mut()
+            .insert(from, &result, &self.memory);
         Some(result)
     }
 

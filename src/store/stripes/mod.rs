@@ -21,7 +21,7 @@ mod totals;
 mod walk;
 
 pub use threads::ScanThreadPool;
-pub use totals::{RecordTotals, TotalsKind};
+pub use totals::{AddUpRecords, RecordTotals, TotalsKind};
 pub use walk::StripeScanState;
 
 use super::ReadAt;

@@ -16,6 +16,8 @@ pub trait RecordTotals: Any {
 pub struct TotalsKind {
     /// The scanner, as it serializes itself. It must have independent records.
     pub scanner: &'static str,
-    /// Adds up the output for one range, or returns `None` if totals cannot describe its records.
-    pub add_up: fn(&[u8]) -> Option<Rc<dyn RecordTotals>>,
+    pub add_up: AddUpRecords,
 }
+
+/// Adds up the output for one range, or returns `None` if totals cannot describe its records.
+pub type AddUpRecords = fn(&[u8]) -> Option<Rc<dyn RecordTotals>>;
