@@ -261,8 +261,9 @@ fn the_first_plan_shifts_no_queue_offset() {
 /// its six files.
 #[test]
 fn the_script_prints_every_path_setting() {
-    let store = incident("rocketmq-4.9.7-killed").with("--broker rocketmq-4.9.3");
-    let (copy, printed) = repair(&zero_middle_page(store));
+    let mut store = incident("rocketmq-master-two-pages").with("--broker rocketmq-4.9.3");
+    store.store.push("master/store");
+    let (copy, printed) = repair(&store);
     let setting = format!("storePathCommitLog={}/commitlog", copy.display());
     assert!(printed.contains(&setting), "{printed}");
 }

@@ -1,7 +1,6 @@
 //! Compares each headline figure across the views of the page, the terminal and the report.
 //! `invariants` applies this to every store.
 
-use crate::scratch::{Scratch, stdout};
 use storescope::broker::salvage::ExportSelection;
 use storescope::contents::loss_map::LossMap;
 use storescope::contents::loss_table::{LostTopic, LostTopics};
@@ -327,7 +326,7 @@ impl Figures<'_> {
 }
 
 /// Returns whether the store loses messages, or the figures that disagree.
-pub fn figures_agree(store: &Scratch, analysis: &Analysis) -> Result<bool, String> {
+pub fn figures_agree(screen: &str, analysis: &Analysis) -> Result<bool, String> {
     let outcome = analysis.outcome(&mut drop).unwrap();
     let Some(happened) = what_happened(&outcome, ENGLISH) else {
         return Ok(false);
@@ -357,7 +356,7 @@ pub fn figures_agree(store: &Scratch, analysis: &Analysis) -> Result<bool, Strin
     figures.compare_timeline(&happened.to_string());
     figures.compare_losses_and_export();
     figures.compare_consumers();
-    figures.compare_text("terminal", stdout(&store.run("recover")), &happened);
+    figures.compare_text("terminal", screen, &happened);
     figures.compare_report(&happened);
     match figures.disagreements.is_empty() {
         true => Ok(figures.summary.lost > 0),

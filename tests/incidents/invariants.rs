@@ -4,6 +4,7 @@
 use crate::advice::incident;
 use crate::figures::figures_agree;
 use crate::scratch::{Scratch, cases};
+use crate::screen::checked_screen;
 use rayon::prelude::*;
 use serde_json::Value;
 use std::fs;
@@ -61,7 +62,7 @@ fn status_agrees_with_advice(store: &Scratch, analysis: &Analysis) -> Verdict {
 /// The repaired store starts and needs no further repair. Its new losses and the plan's fillers are
 /// within the promise. The promise can be higher, because it also counts messages of which the
 /// repair leaves no trace, such as those of a torn tail.
-fn repair_keeps_its_promise(_: &Scratch, analysis: &Analysis) -> Verdict {
+fn repair_keeps_its_promise(analysis: &Analysis) -> Verdict {
     if action(analysis) != AdvisedAction::Repair {
         return Ok(false);
     }
@@ -96,7 +97,7 @@ fn repair_keeps_its_promise(_: &Scratch, analysis: &Analysis) -> Verdict {
 
 /// `export --lost` has a message for each intact user message that is lost. It may also rescue a
 /// destroyed one from another copy.
-fn export_accounts_for_losses(_: &Scratch, analysis: &Analysis) -> Verdict {
+fn export_accounts_for_losses(analysis: &Analysis) -> Verdict {
     let (mut intact, mut lost, mut exported) = (0, 0, 0);
     let count = &mut |loss: Loss| {
         if loss.is_user_message() && loss.fate.is_loss() {
@@ -135,15 +136,7 @@ fn every_way_to_repair_agrees(store: &Scratch, analysis: &Analysis) -> Verdict {
 
 /// One test applies all rules, so that each store is unpacked and analysed once.
 #[test]
-fn status_repair_export_and_figures_hold_for_every_store() {
-    let rules = [
-        status_agrees_with_advice,
-        repair_keeps_its_promise,
-        export_accounts_for_losses,
-        figures_agree,
-        #[cfg(target_os = "linux")]
-        every_way_to_repair_agrees,
-    ];
+fn screen_status_repair_export_and_figures_hold_for_every_store() {
     let archives = fs::read_dir(cases().join("incidents")).unwrap();
     let names: Vec<String> = archives
         .map(|entry| entry.unwrap().file_name().into_string().unwrap())
@@ -152,7 +145,17 @@ fn status_repair_export_and_figures_hold_for_every_store() {
     let judge = |name: &String| {
         let store = incident(name).with("--at 2026-12-26T13:45Z");
         let analysis = analyse(&store);
-        rules.map(|rule| rule(&store, &analysis).map_err(|broken| format!("{name}: {broken}")))
+        let screen = checked_screen(name, &store, "en");
+        checked_screen(name, &store, "zh");
+        let verdicts = [
+            status_agrees_with_advice(&store, &analysis),
+            repair_keeps_its_promise(&analysis),
+            export_accounts_for_losses(&analysis),
+            figures_agree(&screen, &analysis),
+            #[cfg(target_os = "linux")]
+            every_way_to_repair_agrees(&store, &analysis),
+        ];
+        verdicts.map(|verdict| verdict.map_err(|broken| format!("{name}: {broken}")))
     };
     let verdicts: Vec<_> = names.par_iter().map(judge).collect();
     let broken: Vec<_> = verdicts
@@ -161,7 +164,7 @@ fn status_repair_export_and_figures_hold_for_every_store() {
         .filter_map(|verdict| verdict.as_ref().err())
         .collect();
     assert!(broken.is_empty(), "{broken:#?}");
-    for rule in 0..rules.len() {
+    for rule in 0..verdicts[0].len() {
         let applied = verdicts
             .iter()
             .filter(|verdicts| verdicts[rule] == Ok(true));

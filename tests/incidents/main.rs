@@ -50,3 +50,7 @@ mod snapshots;
 mod startup;
 #[cfg(unix)]
 mod timeline;
+
+/// The tests use the program's allocator, with which their analyses take less time.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

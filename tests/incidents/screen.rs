@@ -1,65 +1,49 @@
 //! Tests the terminal result and the report on stores that complete brokers wrote.
 
-use crate::scratch::{STARTUP_TIME, Scratch, cases, stdout};
-use rayon::prelude::*;
+use crate::scratch::{Scratch, stdout};
 use std::fs;
 use std::process::Command;
 use storescope::store::disk;
 use textwrap::core::display_width;
 
-#[test]
-fn the_result_of_every_store_fits_one_screen_and_says_what_to_type_next() {
-    let archives = fs::read_dir(cases().join("incidents")).unwrap();
-    let names = archives.map(|entry| entry.unwrap().file_name().into_string().unwrap());
-    let names: Vec<String> = names
-        .filter_map(|name| Some(name.split_once(".tar.")?.0.to_owned()))
-        .collect();
-    assert!(names.len() >= 12);
-    names.par_iter().for_each(|name| {
-        let store = Scratch::unpack(&format!("incidents/{name}"));
-        for language in ["en", "zh"] {
-            let mut command = Command::new(env!("CARGO_BIN_EXE_storescope"));
-            command
-                .current_dir(store.folder.path())
-                .env_remove("COLUMNS");
-            let output = command.args([
-                "recover",
-                "store",
-                "--at",
-                STARTUP_TIME,
-                "--language",
-                language,
-            ]);
-            let output = output.output().unwrap();
-            let text = stdout(&output);
-            let fits =
-                text.lines().count() <= 30 && text.lines().all(|line| display_width(line) <= 100);
-            assert!(fits && text.contains("\n  storescope "), "{name}:\n{text}");
-            assert!(
-                !String::from_utf8_lossy(&output.stderr).contains("storescope:"),
-                "{name}: {output:?}"
-            );
-            if text.starts_with("Do not start") || text.contains("expect to lose") {
-                let (_, cause) = text
-                    .split_once("\nCause")
-                    .unwrap_or_else(|| panic!("{name}:\n{text}"));
-                let (cause, _) = cause.split_once("\nFix").unwrap();
-                // A store can be in any folder of its archive. An empty directory has no file to
-                // name.
-                let files = disk::open(&store.store, &mut drop).unwrap();
-                let is_file = |word: &str| {
-                    let name = format!("/{}", word.trim_end_matches([',', '.']));
-                    let mut paths = files.files().map(|(path, _)| path).chain(files.dirs());
-                    paths.any(|path| format!("/{path}").ends_with(&name))
-                };
-                let is_empty = name == "kafka-directory-not-formatted";
-                assert!(
-                    is_empty || cause.split_whitespace().any(is_file),
-                    "{name}:\n{text}"
-                );
-            }
-        }
-    });
+/// Returns what `recover` prints, after asserting that it fits one screen and says what to type
+/// next. `invariants` applies this to every store.
+pub fn checked_screen(name: &str, store: &Scratch, language: &str) -> String {
+    let output = Command::new(env!("CARGO_BIN_EXE_storescope"))
+        .current_dir(store.folder.path())
+        .env_remove("COLUMNS")
+        .args(["recover", "store", "--language", language])
+        .args(&store.options)
+        .output()
+        .unwrap();
+    let text = stdout(&output);
+    let fits = text.lines().count() <= 30 && text.lines().all(|line| display_width(line) <= 100);
+    assert!(fits && text.contains("\n  storescope "), "{name}:\n{text}");
+    assert!(
+        !String::from_utf8_lossy(&output.stderr).contains("storescope:"),
+        "{name}: {output:?}"
+    );
+    let needs_cause = text.starts_with("Do not start") || text.contains("expect to lose");
+    if needs_cause {
+        let (_, cause) = text
+            .split_once("\nCause")
+            .unwrap_or_else(|| panic!("{name}:\n{text}"));
+        let (cause, _) = cause.split_once("\nFix").unwrap();
+        // An empty directory has no file to name.
+        let is_empty = name == "kafka-directory-not-formatted";
+        assert!(is_empty || names_a_file(cause, store), "{name}:\n{text}");
+    }
+    text.to_owned()
+}
+
+/// A store can be in any folder of its archive, so the end of a path is enough.
+fn names_a_file(text: &str, store: &Scratch) -> bool {
+    let files = disk::open(&store.store, &mut drop).unwrap();
+    text.split_whitespace().any(|word| {
+        let name = format!("/{}", word.trim_end_matches([',', '.']));
+        let mut paths = files.files().map(|(path, _)| path).chain(files.dirs());
+        paths.any(|path| format!("/{path}").ends_with(&name))
+    })
 }
 
 #[cfg(unix)]

@@ -23,7 +23,7 @@ use case::{Case, StoreFiles};
 use host::VariedBlockFile;
 use rayon::prelude::*;
 use std::path::{Path, PathBuf};
-use std::sync::LazyLock;
+use std::sync::{LazyLock, Mutex};
 use storescope::broker::{RecoveryOptions, RecoveryResult};
 use storescope::brokers;
 use storescope::recovery::Outcome;
@@ -126,11 +126,22 @@ fn run_recovery(store: &Store, asked: &RecoveryOptions, with_state: bool) -> Rec
 /// Maps `work` over the cases on all cores, and returns the results in order. Stores are not
 /// `Send`, so `work` must open its own.
 pub fn parallel_map<C: Sync, T: Send>(cases: &[C], work: impl Fn(&C) -> T + Sync) -> Vec<T> {
+    let results: Vec<_> = cases.iter().map(|_| Mutex::new(None)).collect();
+    for_each_in_parallel(cases.len(), &|index| {
+        *results[index].lock().unwrap() = Some(work(&cases[index]));
+    });
+    let finished = results
+        .into_iter()
+        .map(|result| result.into_inner().unwrap());
+    finished.map(Option::unwrap).collect()
+}
+
+/// This is not generic, because rayon would be compiled again for each test.
+fn for_each_in_parallel(count: usize, work: &(dyn Fn(usize) + Sync)) {
     // The global pool could deadlock: its threads may wait for a `LazyLock` whose initializer needs
     // the pool.
     let pool = rayon::ThreadPoolBuilder::new().build().unwrap();
-    let work = &work;
-    pool.install(|| cases.par_iter().with_max_len(1).map(work).collect())
+    pool.install(|| (0..count).into_par_iter().with_max_len(1).for_each(work));
 }
 
 /// Prints how many cases a test skips, and asserts that they are at most `max`. The limit does not
