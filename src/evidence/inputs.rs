@@ -8,9 +8,11 @@ use crate::decode::hex;
 use crate::decode::num::{u64_of, usize_of};
 use crate::recovery::Progress;
 use crate::recovery::result::outcome::{Fate, FileFate};
+use crate::store::find::is_zeros;
 use crate::store::{ReadError, Store, StorePath};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
+use std::collections::BTreeMap;
 
 /// An input file with its length and checksum.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -38,9 +40,9 @@ pub fn checksum_files(
     };
     let mut inputs = Vec::new();
     let mut buffer = Vec::new();
+    let mut hasher = FileHasher::default();
     for (path, file) in store.files() {
         let size = file.size();
-        let mut hasher = Sha256::new();
         let mut offset = 0;
         while offset < size {
             let len = u64_of(file.preferred_read_size()).min(size.saturating_sub(offset));
@@ -55,10 +57,57 @@ pub fn checksum_files(
         inputs.push(InputFile {
             path: path.clone(),
             length: size,
-            sha256: hex(&hasher.finalize()),
+            sha256: hasher.finish_file(),
         });
     }
     Ok(inputs)
+}
+
+/// Computes the SHA-256 of one file after another. Files that hold only zeros are hashed once for
+/// each length, because a Kafka directory can have gigabytes of empty, preallocated indexes.
+#[derive(Default)]
+struct FileHasher {
+    /// The length of the zeros at the start of the current file.
+    leading_zeros: u64,
+    /// The state of the hash, once the current file has had another byte.
+    state: Option<Sha256>,
+    checksums_of_zeros: BTreeMap<u64, String>,
+}
+
+impl FileHasher {
+    fn update(&mut self, bytes: &[u8]) {
+        if self.state.is_none() && is_zeros(bytes) {
+            self.leading_zeros = self.leading_zeros.saturating_add(u64_of(bytes.len()));
+        } else {
+            let state = self
+                .state
+                .get_or_insert_with(|| hash_zeros(self.leading_zeros));
+            state.update(bytes);
+        }
+    }
+
+    /// Returns the checksum of the current file in hex, and starts the next file.
+    fn finish_file(&mut self) -> String {
+        let zeros = std::mem::take(&mut self.leading_zeros);
+        if let Some(state) = self.state.take() {
+            return hex(&state.finalize());
+        }
+        let checksum = self.checksums_of_zeros.entry(zeros);
+        checksum
+            .or_insert_with(|| hex(&hash_zeros(zeros).finalize()))
+            .clone()
+    }
+}
+
+fn hash_zeros(len: u64) -> Sha256 {
+    const BLOCK_BYTES: u64 = 64 << 10;
+    let mut state = Sha256::new();
+    let mut block = vec![0; usize_of(len.min(BLOCK_BYTES))];
+    for _ in 0..len / BLOCK_BYTES {
+        state.update(&block);
+    }
+    block.truncate(usize_of(len % BLOCK_BYTES));
+    state.chain_update(&block)
 }
 
 /// Returns one checksum for all inputs: the SHA-256 of the lines `sha256 length`, in the order of
@@ -73,3 +122,21 @@ pub fn digest(inputs: &[InputFile]) -> String {
 
 #[doc(hidden)]
 pub use crate::evidence::compat::inputs::*;
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn zeros_anywhere_in_a_file_give_its_plain_checksum() {
+        let mut hasher = FileHasher::default();
+        for len in [0, 1, 1000, 1 << 16, 150_000] {
+            let zeros = vec![0; len];
+            for middle in [&b""[..], b"data", b""] {
+                let file = [&zeros, middle, &zeros].concat();
+                file.chunks(1000).for_each(|chunk| hasher.update(chunk));
+                assert_eq!(hasher.finish_file(), hex(&Sha256::digest(&file)), "{len}");
+            }
+        }
+    }
+}
