@@ -91,9 +91,8 @@ fn a_link_is_copied_without_the_clipboard_api() -> Result<()> {
 
 #[test]
 fn the_main_button_leads_to_the_export_if_that_is_the_fix() -> Result<()> {
-    let store = stores::incident("rocketmq-restarted-after-zeroed-page")?;
     let browser = start_page()?;
-    browser.drop_store(&store.0)?;
+    stores::drop_archive(&browser, "rocketmq-restarted-after-zeroed-page")?;
     browser.click("#to-export")?;
     assert!(!browser.exists("#to-plans")?);
     browser.wait_for("the export", |browser| {
