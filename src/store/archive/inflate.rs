@@ -299,6 +299,20 @@ impl DeflatedFile {
         }
     }
 
+    /// Says how a span of `len` bytes contradicts the declared size, which leaves `remaining` bytes
+    /// for it and all later spans.
+    fn size_mismatch(&self, len: usize, remaining: usize) -> Option<&'static str> {
+        // The size of a .gz file is unknown until it has been decoded.
+        let is_size_known = matches!(self.container, DeflateContainer::Raw { .. });
+        if len > remaining {
+            Some("the data is longer than its declared size")
+        } else if is_size_known && len < remaining.min(SPAN_BYTES) {
+            Some("the data is shorter than its declared size")
+        } else {
+            None
+        }
+    }
+
     /// Decompresses the 2 MiB span at `index`. `decoder` must be positioned at its start. Damage
     /// ends the span early and is recorded in it. Only a failed read of the archive is an error.
     fn decode_span(
@@ -323,12 +337,12 @@ impl DeflatedFile {
                 }
             }
         }
-        if filled > declared_remaining && damage.is_none() {
-            damage = Some(ArchiveDamage {
+        let damage = damage.or_else(|| {
+            Some(ArchiveDamage {
                 offset: decoder.input_offset,
-                why: "the data is longer than its declared size".to_owned(),
-            });
-        }
+                why: self.size_mismatch(filled, declared_remaining)?.to_owned(),
+            })
+        });
         bytes.truncate(filled);
         Ok(DecodedSpan {
             len: filled,
@@ -618,6 +632,21 @@ mod tests {
         assert!(seek_index.saved_decoders.borrow().len() <= MAX_SAVED_DECODERS);
         assert_eq!(seek_index.nearest_decoder((7, 1001)).unwrap().0, 1000);
         assert!(seek_index.nearest_decoder((8, 1001)).is_none());
+    }
+
+    #[test]
+    fn a_zip_entry_must_have_exactly_its_declared_size() {
+        let is_damaged = |declared_size| {
+            let deflated = miniz_oxide::deflate::compress_to_vec(b"data", 1);
+            let range = 0..u64_of(deflated.len());
+            let container = DeflateContainer::Raw {
+                crc: crc32fast::hash(b"data"),
+            };
+            let seek_index = SeekIndex::new(Rc::new(deflated));
+            let file = DeflatedFile::new(range, container, declared_size, seek_index);
+            matches!(file.decode_to_end(&mut |_, _| {}), Ok((_, Some(_))))
+        };
+        assert_eq!([3, 4, 5].map(is_damaged), [true, false, true]);
     }
 
     #[test]

@@ -54,10 +54,11 @@ pub(super) fn list_entries(
         if is_zeros(block) {
             // The search may refill the buffer, which must not be borrowed then.
             drop(buffered);
-            match next_concatenated_archive(&headers, offset)? {
+            match header_position_after_zeros(&headers, offset, file.size())? {
                 Some(next) => offset = next,
                 None => return Ok(None),
             }
+            extended = ExtendedHeader::default();
             continue;
         }
         if !is_header(block) {
@@ -118,18 +119,27 @@ fn is_volume_label(kind: EntryType) -> bool {
     kind.as_byte() == b'V'
 }
 
-/// Returns the start of another archive after the end of this one, in case two were joined with
-/// `cat`.
-fn next_concatenated_archive(headers: &BufferedReader, end: u64) -> Result<Option<u64>, ReadError> {
-    // An archive is padded with zeros to a record of 20 blocks, so the next header is within 21
-    // blocks.
-    const SEARCH_BYTES: usize = 21 * 512;
-    let following = headers.bytes_from(end, SEARCH_BYTES)?;
-    let mut blocks = (end..)
+/// Returns where a header must follow the zero blocks at `zeros_start`, or `None` if the input ends
+/// with them. More follows if archives were joined with `cat`, or if damage has zeroed a header.
+fn header_position_after_zeros(
+    headers: &BufferedReader,
+    zeros_start: u64,
+    file_size: u64,
+) -> Result<Option<u64>, ReadError> {
+    /// An archive is padded to a multiple of this. The padding may hold anything.
+    const RECORD: u64 = 20 * BLOCK;
+    const END_MARKER: u64 = 2 * BLOCK;
+    let following = headers.bytes_from(zeros_start, usize_of(END_MARKER + RECORD))?;
+    let mut blocks = (zeros_start..)
         .step_by(usize_of(BLOCK))
         .zip(following.chunks(usize_of(BLOCK)));
-    let next = blocks.find(|(_, block)| !is_zeros(block));
-    Ok(next.filter(|(_, block)| is_header(block)).map(|(at, _)| at))
+    let Some((position, block)) = blocks.find(|(_, block)| !is_zeros(block)) else {
+        return Ok(None);
+    };
+    let is_padding = position.abs_diff(zeros_start) >= END_MARKER
+        && file_size.abs_diff(position) < RECORD
+        && !is_header(block);
+    Ok((!is_padding).then_some(position))
 }
 
 /// An entry as its headers describe it.
@@ -536,4 +546,23 @@ fn build_sparse_file(
         extents,
         size: size.max(last_end),
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_padding_may_follow_the_zeros_that_end_an_archive() {
+        let next_header = |zeros: usize, data: usize| {
+            let file = Rc::new([vec![0u8; zeros], vec![b'x'; data]].concat());
+            let size = file.size();
+            header_position_after_zeros(&BufferedReader::new(file), 0, size).unwrap()
+        };
+        assert_eq!(next_header(10_240, 0), None);
+        assert_eq!(next_header(1024, 600), None);
+        // A zeroed header or page, in the middle of the archive.
+        assert_eq!(next_header(512, 2048), Some(512));
+        assert_eq!(next_header(4096, 20_480), Some(4096));
+    }
 }
