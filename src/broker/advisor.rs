@@ -41,7 +41,7 @@ pub trait StartupImpactAnalyzer {
     ) -> Result<StartupImpact, ReadError>;
 
     /// Returns what the broker's own files and settings show about the premises of the advice.
-    fn advice_premises(
+    fn assess_premises(
         &self,
         _store: &Store,
         _started: &RecoveryResult,

@@ -109,7 +109,7 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
         }
     }
 
-    fn advice_premises(
+    fn assess_premises(
         &self,
         store: &Store,
         started: &RecoveryResult,

@@ -34,7 +34,7 @@ impl Assessed<'_> {
     pub fn basis(&self) -> Basis {
         let outcome = &self.recovery.outcome;
         let own = match brokers::model_for(self.store, self.options).impact_analyzer() {
-            Some(advisor) => advisor.advice_premises(self.store, self.recovery, self.options),
+            Some(advisor) => advisor.assess_premises(self.store, self.recovery, self.options),
             None => BrokerPremises::unknown(),
         };
         let failed_reads = brokers::failed_read_findings(self.store);

@@ -57,7 +57,7 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
         impact::ImpactAnalysis::of_startup(startup, visit, progress)?.into_impact()
     }
 
-    fn advice_premises(
+    fn assess_premises(
         &self,
         store: &Store,
         started: &RecoveryResult,
