@@ -129,11 +129,9 @@ impl ReadAt for CachedFile {
     }
 
     fn conserve_memory(&self) {
-        /// Enough for the compressed summaries of about a million records.
-        const SCAN_BYTES: u64 = 40 << 20;
         self.shared.data_budget.reduce_to(MIN_FREE_BYTES);
         self.shared.excerpt_budget.reduce_to(MIN_FREE_BYTES);
-        self.shared.scans.budget.reduce_to(SCAN_BYTES);
+        self.shared.scans.conserve();
     }
 
     fn modified(&self) -> Option<i64> {

@@ -34,7 +34,7 @@ const DATA_CAPACITY_BYTES: u64 = 64 << 20;
 const EXCERPT_CAPACITY_BYTES: u64 = 16 << 20;
 /// The capacity for the output of scans, which a temporary file extends where there is one.
 const SCAN_CAPACITY_BYTES: u64 = if TEMP_FILE.is_some() {
-    80 << 20
+    56 << 20
 } else {
     128 << 20
 };

@@ -27,7 +27,7 @@ const RESERVED_TOTALS_BYTES: u64 = 12 << 20;
 
 /// The memory that the recorded scans of one store share.
 pub(super) struct ScanMemory {
-    pub budget: MemoryBudget,
+    budget: MemoryBudget,
     totals_budget: MemoryBudget,
     /// False once totals have not fitted, after which none are computed.
     has_room_for_totals: Cell<bool>,
@@ -78,6 +78,12 @@ impl ScanMemory {
             plain: RefCell::default(),
             spill: spill.into(),
         }
+    }
+
+    /// Reduces the free memory to what about a million records need when they are compressed.
+    pub fn conserve(&self) {
+        self.budget.reduce_to(32 << 20);
+        self.totals_budget.reduce_to(4 << 20);
     }
 
     /// Keeps a copy of `notes`. Returns `None` if there is no room for them.
