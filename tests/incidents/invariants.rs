@@ -142,6 +142,7 @@ fn screen_status_repair_export_and_figures_hold_for_every_store() {
         .map(|entry| entry.unwrap().file_name().into_string().unwrap())
         .filter_map(|name| Some(name.split_once(".tar.")?.0.to_owned()))
         .collect();
+    assert!(names.len() >= 12, "{names:?}");
     let judge = |name: &String| {
         let store = incident(name).with("--at 2026-12-26T13:45Z");
         let analysis = analyse(&store);

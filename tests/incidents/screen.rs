@@ -16,6 +16,10 @@ pub fn checked_screen(name: &str, store: &Scratch, language: &str) -> String {
         .args(&store.options)
         .output()
         .unwrap();
+    assert!(
+        matches!(output.status.code(), Some(0..=3)),
+        "{name}: {output:?}"
+    );
     let text = stdout(&output);
     let fits = text.lines().count() <= 30 && text.lines().all(|line| display_width(line) <= 100);
     assert!(fits && text.contains("\n  storescope "), "{name}:\n{text}");
