@@ -11,6 +11,7 @@ use crate::decode::num::{u64_of, usize_of};
 use crate::decode::text;
 use crate::store::find::is_zeros;
 use crate::store::{ReadAt, ReadError, StorePath};
+use std::cell::Ref;
 use std::ops::Range;
 use std::rc::Rc;
 use tar::{EntryType, GnuExtSparseHeader, GnuSparseHeader, Header, PaxExtension, PaxExtensions};
@@ -129,17 +130,26 @@ fn header_position_after_zeros(
     /// An archive is padded to a multiple of this. The padding may hold anything.
     const RECORD: u64 = 20 * BLOCK;
     const END_MARKER: u64 = 2 * BLOCK;
-    let following = headers.bytes_from(zeros_start, usize_of(END_MARKER + RECORD))?;
-    let mut blocks = (zeros_start..)
-        .step_by(usize_of(BLOCK))
-        .zip(following.chunks(usize_of(BLOCK)));
-    let Some((position, block)) = blocks.find(|(_, block)| !is_zeros(block)) else {
-        return Ok(None);
-    };
+    let mut position = zeros_start;
+    while is_zeros(&block_at(headers, position)?) {
+        position = position.saturating_add(BLOCK);
+        if position >= file_size {
+            return Ok(None);
+        }
+    }
     let is_padding = position.abs_diff(zeros_start) >= END_MARKER
         && file_size.abs_diff(position) < RECORD
-        && !is_header(block);
+        && !is_header(&block_at(headers, position)?);
     Ok((!is_padding).then_some(position))
+}
+
+/// Returns the block at `offset`, which is shorter if the file ends in it.
+fn block_at(headers: &BufferedReader, offset: u64) -> Result<Ref<'_, [u8]>, ReadError> {
+    let len = usize_of(BLOCK);
+    let buffered = headers.bytes_from(offset, len)?;
+    Ok(Ref::map(buffered, |bytes| {
+        bytes.get(..len).unwrap_or(bytes)
+    }))
 }
 
 /// An entry as its headers describe it.
@@ -564,5 +574,8 @@ mod tests {
         // A zeroed header or page, in the middle of the archive.
         assert_eq!(next_header(512, 2048), Some(512));
         assert_eq!(next_header(4096, 20_480), Some(4096));
+        // More zeros than the reader buffers.
+        assert_eq!(next_header(1 << 20, 20_480), Some(1 << 20));
+        assert_eq!(next_header(1 << 20, 0), None);
     }
 }
