@@ -63,20 +63,22 @@ pub fn checksum_files(
     Ok(inputs)
 }
 
-/// Computes the SHA-256 of one file after another. Files that hold only zeros are hashed once for
+/// Computes the SHA-256 of one file after another. Small files of only zeros are hashed once for
 /// each length, because a Kafka directory can have gigabytes of empty, preallocated indexes.
 #[derive(Default)]
 struct FileHasher {
-    /// The length of the zeros at the start of the current file.
+    /// The number of zeros at the start of the current file whose hashing was deferred.
     leading_zeros: u64,
-    /// The state of the hash, once the current file has had another byte.
+    /// The state of the hash, unless all of the current file's bytes so far are deferred.
     state: Option<Sha256>,
     checksums_of_zeros: BTreeMap<u64, String>,
 }
 
 impl FileHasher {
     fn update(&mut self, bytes: &[u8]) {
-        if self.state.is_none() && is_zeros(bytes) {
+        /// Deferred zeros are hashed in one step, during which progress is not reported.
+        const MAX_DEFERRED_BYTES: u64 = 32 << 20;
+        if self.state.is_none() && self.leading_zeros < MAX_DEFERRED_BYTES && is_zeros(bytes) {
             self.leading_zeros = self.leading_zeros.saturating_add(u64_of(bytes.len()));
         } else {
             let state = self
