@@ -8,6 +8,7 @@ use crate::decode::num::pos_of;
 use crate::facts;
 use crate::recovery::{Fact, Facts};
 use crate::rocketmq::contents::running::{OffsetReset, PullOutcome, PullResult, RunningBroker};
+use crate::rocketmq::format::topics::RETRY_PREFIX;
 use crate::rocketmq::release::Release;
 use crate::store::ReadError;
 
@@ -129,9 +130,6 @@ pub fn message_span(
     }))
 }
 
-/// The prefix of retry topics. A client reads its retry topic from the beginning, unless it starts
-/// from a timestamp (`RebalancePushImpl#computePullFromWhere`).
-pub const RETRY_PREFIX: &str = "%RETRY%";
 /// The default `accessMessageInMemoryMaxRatio`, in percent of the machine's memory.
 const IN_MEMORY_PERCENT: i64 = 40;
 /// The least memory that a broker's machine is assumed to have.
@@ -152,6 +150,8 @@ fn resume_without_offset(
         return Ok(new_next_delivery(Some(0), reasons::NEW_ON_EMPTY, facts! {}));
     }
     let mut facts = facts! { min = range.min_offset, end = range.max_offset };
+    // A client reads its retry topic from the beginning, unless it starts from a timestamp
+    // (`RebalancePushImpl#computePullFromWhere`).
     if topic.starts_with(RETRY_PREFIX) {
         return Ok(NextDelivery {
             why: Explanation::new(reasons::NEW_ON_RETRY, facts),

@@ -10,10 +10,10 @@ use crate::recovery::finding_collector::FindingCollector;
 use crate::recovery::{Fact, Location, Severity};
 use crate::rocketmq::contents::running::RunningBroker;
 use crate::rocketmq::format::layout;
+use crate::rocketmq::format::topics::{DEAD_LETTER_PREFIX, RETRY_PREFIX};
 use crate::rocketmq::ids;
 use crate::store::ReadError;
 
-const DEAD_LETTER_PREFIX: &str = "%DLQ%";
 /// The topic in which the broker records each pull outside a queue's range
 /// (`PullMessageProcessor#generateOffsetMovedEvent`).
 const OFFSET_MOVED_TOPIC: &str = "OFFSET_MOVED_EVENT";
@@ -48,7 +48,7 @@ pub fn report_failing_consumers(
             topic.report_dead_letters(group, findings)?;
         } else if name == OFFSET_MOVED_TOPIC {
             topic.report_offset_moved_events(findings)?;
-        } else if covers_two_hours && let Some(group) = name.strip_prefix(resume::RETRY_PREFIX) {
+        } else if covers_two_hours && let Some(group) = name.strip_prefix(RETRY_PREFIX) {
             topic.report_growing_retries(group, &offsets.groups, findings)?;
         }
     }

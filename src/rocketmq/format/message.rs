@@ -32,6 +32,7 @@
 //! `MessageVersion`.
 
 use super::field::{read_hex, read_int, read_long, read_short, read_timestamp};
+use super::topics::RETRY_PREFIX;
 use crate::decode::field_names;
 use crate::decode::num::long_of;
 use crate::decode::{Cursor, CursorError, Fields, Value, java, num};
@@ -312,7 +313,7 @@ pub(crate) fn longest_topic_len(bytes: &[u8]) -> usize {
     let is_allowed = |byte: &&u8| {
         byte.is_ascii_alphanumeric()
             || matches!(byte, b'%' | b'|' | b'-' | b'_')
-            || (**byte == b'+' && bytes.starts_with(b"%RETRY%"))
+            || (**byte == b'+' && bytes.starts_with(RETRY_PREFIX.as_bytes()))
     };
     bytes.iter().take_while(is_allowed).count()
 }

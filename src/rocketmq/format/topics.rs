@@ -13,6 +13,10 @@ pub const HALF: &str = "RMQ_SYS_TRANS_HALF_TOPIC";
 pub const OP: &str = "RMQ_SYS_TRANS_OP_HALF_TOPIC";
 /// A system topic that no application reads.
 pub const SELF_TEST: &str = "SELF_TEST_TOPIC";
+/// The prefix of the topics that hold messages for another delivery to a group.
+pub(crate) const RETRY_PREFIX: &str = "%RETRY%";
+/// The prefix of the topics that hold the messages that a group has rejected too often.
+pub(crate) const DEAD_LETTER_PREFIX: &str = "%DLQ%";
 /// The consumer group under which the broker's transaction checker stores its offsets in the topics
 /// [`HALF`] and [`OP`].
 pub const TRANSACTION_GROUP: &str = "CID_RMQ_SYS_TRANS";
@@ -40,7 +44,7 @@ pub fn is_internal(topic: &str) -> bool {
 /// Returns true for a retry or dead-letter topic, which holds copies of messages that a consumer
 /// rejected.
 pub fn is_retry_or_dead_letter(topic: &str) -> bool {
-    topic.starts_with("%RETRY%") || topic.starts_with("%DLQ%")
+    topic.starts_with(RETRY_PREFIX) || topic.starts_with(DEAD_LETTER_PREFIX)
 }
 
 /// Parses the body of a record in the transaction topic [`OP`]: the queue offsets of half messages
