@@ -6,11 +6,13 @@
 //! | module | contents |
 //! |---|---|
 //! | [`stores`] | Generates the stores, deterministically and only once. |
+//! | [`cost`] | Measures one run of a program. |
 //! | [`growth`] | Measures `recover` on healthy and damaged logs of 1 and 10 GiB. |
 //! | [`brokers`] | Runs the real brokers on the same stores. |
 //! | [`export`] | Measures `storescope export` and `kafka-dump-log`. |
 
 mod brokers;
+mod cost;
 mod export;
 mod growth;
 mod stores;

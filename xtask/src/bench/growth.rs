@@ -4,10 +4,10 @@
 
 use super::brokers::RealBroker;
 use super::stores::{self, Store};
-use super::{ROUNDS, median, plain_read, wait_for_peak_memory};
-use crate::{Result, usage};
+use super::{ROUNDS, cost::Cost, median};
+use crate::Result;
 use std::process::{Command, Stdio};
-use std::{env, fs, path::Path, path::PathBuf};
+use std::{env, path::Path, path::PathBuf};
 
 /// Names the program whose `offsets` is the baseline, such as an earlier release. By default it is
 /// the measured program.
@@ -72,9 +72,9 @@ fn measure(
     let mut rounds = Vec::new();
     for _ in 0..ROUNDS {
         rounds.push(Round {
-            baseline: Cost::of(&baseline, "offsets", small)?,
-            small: Cost::of(storescope, "recover", small)?,
-            large: Cost::of(storescope, "recover", large)?,
+            baseline: run_once(&baseline, "offsets", small)?,
+            small: run_once(storescope, "recover", small)?,
+            large: run_once(storescope, "recover", large)?,
         });
     }
     let median_of = |figure: fn(&Round) -> f64| median(rounds.iter().map(figure).collect());
@@ -108,38 +108,9 @@ struct Round {
     large: Cost,
 }
 
-/// What one run of a command costs.
-struct Cost {
-    gib_read: f64,
-    cpu_seconds: f64,
-    memory_mib: u64,
-}
-
-impl Cost {
-    fn of(program: &Path, command: &str, store: &Store) -> Result<Self> {
-        // Otherwise only the larger store would pay for filling the page cache.
-        plain_read(&store.log)?;
-        let (read_before, cpu_before) = (bytes_read()?, usage::of_children()?.cpu_time);
-        let mut program = Command::new(program);
-        program.arg(command).arg(&store.folder);
-        program.stdout(Stdio::null()).stderr(Stdio::null());
-        let (status, memory_kib) = wait_for_peak_memory(program.spawn()?)?;
-        if !matches!(status.code(), Some(0 | 1)) {
-            return Err(format!("storescope {command} failed ({status})").into());
-        }
-        Ok(Self {
-            gib_read: (bytes_read()? - read_before) / f64::from(1 << 30),
-            cpu_seconds: (usage::of_children()?.cpu_time - cpu_before).as_secs_f64(),
-            memory_mib: memory_kib >> 10,
-        })
-    }
-}
-
-/// Linux adds the reads of a finished child process to those of its parent.
-fn bytes_read() -> Result<f64> {
-    let counters = fs::read_to_string("/proc/self/io")?;
-    let bytes = counters
-        .lines()
-        .find_map(|line| line.strip_prefix("rchar: "));
-    Ok(bytes.ok_or("no rchar in /proc/self/io")?.parse()?)
+fn run_once(program: &Path, command: &str, store: &Store) -> Result<Cost> {
+    let mut program = Command::new(program);
+    program.arg(command).arg(&store.folder);
+    // Status 1 reports the losses of a damaged store.
+    Cost::of(program.stderr(Stdio::null()), store, &[0, 1])
 }
