@@ -12,7 +12,7 @@ use crate::decode::{Cursor, num};
 use crate::recovery::result::outcome::StageName;
 use crate::rocketmq::format::consume_queue::{self, UNIT, Unit};
 use crate::rocketmq::format::layout::QueueKey;
-use crate::rocketmq::format::message;
+use crate::rocketmq::format::{dledger, message};
 use crate::rocketmq::release::Release;
 use crate::rocketmq::startup::common::mapped_file_queue::{MappedFile, MappedFileQueue};
 use crate::rocketmq::startup::queues::consume_queues::{ConsumeQueue, ConsumeQueues};
@@ -162,40 +162,14 @@ impl<'r> RunningBroker<'r> {
             return Ok(None);
         }
         match self.locate_message(unit) {
-            Some((file, at)) => self.read_store_time(file, at, unit.size),
+            Some((file, at)) => read_store_time(self.disk.reader(file.file), at, unit.size),
             None => Ok(None),
         }
     }
 
     /// Returns the store time of the first message in a log file.
     pub fn first_store_time(&self, file: &MappedFile) -> Result<Option<i64>, ReadError> {
-        self.read_store_time(file, 0, i32::MAX)
-    }
-
-    /// Reads the store time of the message of `size` bytes at `position`. Returns `None` if the
-    /// message is too short or has no time.
-    fn read_store_time(
-        &self,
-        file: &MappedFile,
-        position: u64,
-        size: i32,
-    ) -> Result<Option<i64>, ReadError> {
-        /// The end of `storeTimestamp` in a message with an IPv6 born host, the longer form.
-        const MAX_PREFIX_BYTES: usize = 76;
-        let mut buffer = [0; MAX_PREFIX_BYTES];
-        let len = usize_of(pos_of(i64::from(size))).min(MAX_PREFIX_BYTES);
-        let (prefix, _) = buffer.split_at_mut(len);
-        let reader = self.disk.reader(file.file);
-        if reader.size() < position.saturating_add(num::u64_of(len)) {
-            return Ok(None);
-        }
-        reader.read_exact_at(position, prefix)?;
-        let cursor_at = |start: u64| Cursor::whole(prefix.get(usize_of(start)..).unwrap_or(&[]));
-        let Ok(sys_flag) = cursor_at(message::SYS_FLAG_AT).i32() else {
-            return Ok(None);
-        };
-        let time = cursor_at(message::store_timestamp_at(sys_flag)).i64();
-        Ok(time.ok().filter(|time| *time > 0))
+        first_store_time_in(self.disk.reader(file.file))
     }
 
     /// Returns the log offset of the message at a queue offset, if the log still has it.
@@ -414,4 +388,55 @@ fn next_file_start(queue: &ConsumeQueue, queue_offset: i64) -> i64 {
     queue_offset
         .wrapping_add(entries_per_file)
         .wrapping_sub(java_rem(queue_offset, entries_per_file))
+}
+
+/// Reads the store time of the first message of a commit log file or a DLedger data file.
+fn first_store_time_in(file: &dyn ReadAt) -> Result<Option<i64>, ReadError> {
+    if file.size() < message::INT_LEN {
+        return Ok(None);
+    }
+    let mut first_field = [0; size_of::<i32>()];
+    file.read_exact_at(0, &mut first_field)?;
+    // A message starts with its size, which is never as small as DLedger's magic.
+    let is_dledger = i32::from_be_bytes(first_field) == dledger::MAGIC;
+    let position = if is_dledger { dledger::BODY_AT } else { 0 };
+    read_store_time(file, position, i32::MAX)
+}
+
+/// Reads the store time of the message of `size` bytes at `position`. Returns `None` if the
+/// message is too short or has no time.
+fn read_store_time(file: &dyn ReadAt, position: u64, size: i32) -> Result<Option<i64>, ReadError> {
+    /// The end of `storeTimestamp` in a message with an IPv6 born host, the longer form.
+    const MAX_PREFIX_BYTES: usize = 76;
+    let mut buffer = [0; MAX_PREFIX_BYTES];
+    let len = usize_of(pos_of(i64::from(size))).min(MAX_PREFIX_BYTES);
+    let (prefix, _) = buffer.split_at_mut(len);
+    if file.size() < position.saturating_add(num::u64_of(len)) {
+        return Ok(None);
+    }
+    file.read_exact_at(position, prefix)?;
+    let cursor_at = |start: u64| Cursor::whole(prefix.get(usize_of(start)..).unwrap_or(&[]));
+    let Ok(sys_flag) = cursor_at(message::SYS_FLAG_AT).i32() else {
+        return Ok(None);
+    };
+    let time = cursor_at(message::store_timestamp_at(sys_flag)).i64();
+    Ok(time.ok().filter(|time| *time > 0))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_first_store_time_is_read_after_a_dledger_header() {
+        let time = 1_700_000_000_000i64;
+        let mut record = vec![0u8; 100];
+        record[3] = 100;
+        record[56..64].copy_from_slice(&time.to_be_bytes());
+        let mut entry = [&[0; dledger::HEADER], &record[..]].concat();
+        entry[3] = 1;
+        assert_eq!(first_store_time_in(&record).unwrap(), Some(time));
+        assert_eq!(first_store_time_in(&entry).unwrap(), Some(time));
+        assert_eq!(first_store_time_in(&vec![0u8; 2]).unwrap(), None);
+    }
 }
