@@ -53,7 +53,18 @@ pub fn put_varlong(into: &mut Vec<u8>, value: i64) {
     }
 }
 
+/// The scan decodes six numbers of each record, and nearly all of them have one or two bytes.
+#[inline]
 fn read_unsigned(bytes: &[u8], max_len: usize) -> Result<(u64, usize), VarintError> {
+    match *bytes {
+        [only @ ..0x80, ..] => Ok((only.into(), 1)),
+        [low, high @ ..0x80, ..] => Ok((u64::from(low & 0x7f) | (u64::from(high) << 7), 2)),
+        _ => read_unsigned_bytewise(bytes, max_len),
+    }
+}
+
+#[cold]
+fn read_unsigned_bytewise(bytes: &[u8], max_len: usize) -> Result<(u64, usize), VarintError> {
     let mut value = 0u64;
     for (at, byte) in bytes.iter().take(max_len).enumerate() {
         let shift = u32::try_from(at).unwrap_or(0).saturating_mul(7);
@@ -75,6 +86,15 @@ pub use crate::kafka::compat::format_varint::*;
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn short_numbers_decode_as_they_do_bytewise() {
+        for [low, high] in (0..=u16::MAX).map(u16::to_le_bytes) {
+            for bytes in [&[low][..], &[low, high], &[low, high, 1]] {
+                assert_eq!(read_unsigned(bytes, 5), read_unsigned_bytewise(bytes, 5));
+            }
+        }
+    }
 
     #[test]
     fn numbers_are_zigzag() {
