@@ -305,8 +305,7 @@ impl<'a> RecordReader<'a> {
     /// sums wrap, as they do in Java.
     fn to_record(&self, fields: &RecordFields<'_>) -> Record {
         let mut header_reader = RecordFieldReader {
-            bytes: fields.headers,
-            position: 0,
+            remaining: fields.headers,
         };
         let headers = std::iter::from_fn(|| header_reader.read_header())
             .map(|(name, value)| (name.to_vec(), value.map(<[u8]>::to_vec)))
@@ -329,6 +328,7 @@ impl<'a> RecordReader<'a> {
 
     /// Reads the next record's length and fields, and fails with the kind of error that Kafka
     /// throws.
+    #[inline(always)]
     fn next_fields(&mut self) -> Result<RecordFields<'a>, RecordError> {
         let (length, varint_len) = varint(self.remaining()).map_err(|error| match error {
             VarintError::Ends => self.end_of_input_error("the records end early"),
@@ -349,11 +349,12 @@ impl<'a> RecordReader<'a> {
         // In an uncompressed batch, Kafka lets a record's fields run past the record's stated
         // length, and checks that length only afterwards.
         let bytes = if self.is_compressed { body } else { rest };
-        let mut reader = RecordFieldReader { bytes, position: 0 };
+        let mut reader = RecordFieldReader { remaining: bytes };
         let fields = reader
             .read_record()
             .ok_or(RecordError::Invalid("invalid record fields"))?;
-        if reader.position != length {
+        let consumed = bytes.len().abs_diff(reader.remaining.len());
+        if consumed != length {
             return Err(RecordError::Invalid(
                 "a record's fields do not fit its length",
             ));
@@ -373,31 +374,33 @@ struct RecordFields<'a> {
     headers: &'a [u8],
 }
 
+/// Reads the fields of a record, each from the start of the bytes that remain.
 struct RecordFieldReader<'a> {
-    bytes: &'a [u8],
-    position: usize,
+    remaining: &'a [u8],
 }
 
 impl<'a> RecordFieldReader<'a> {
-    fn remaining(&self) -> &'a [u8] {
-        self.bytes.get(self.position..).unwrap_or(&[])
+    #[inline]
+    fn read_bytes(&mut self, len: usize) -> Option<&'a [u8]> {
+        let (bytes, rest) = self.remaining.split_at_checked(len)?;
+        self.remaining = rest;
+        Some(bytes)
     }
 
+    #[inline]
     fn read_varint(&mut self) -> Option<i32> {
-        let (value, len) = varint(self.remaining()).ok()?;
-        self.position = self.position.saturating_add(len);
+        let (value, len) = varint(self.remaining).ok()?;
+        self.read_bytes(len)?;
         Some(value)
     }
 
     /// Reads a length-prefixed field. A negative length means null.
+    #[inline]
     fn read_nullable_bytes(&mut self) -> Option<Option<&'a [u8]>> {
-        let length = self.read_varint()?;
-        let Ok(length) = usize::try_from(length) else {
-            return Some(None);
-        };
-        let bytes = self.remaining().get(..length)?;
-        self.position = self.position.saturating_add(length);
-        Some(Some(bytes))
+        match usize::try_from(self.read_varint()?) {
+            Ok(length) => self.read_bytes(length).map(Some),
+            Err(_) => Some(None),
+        }
     }
 
     fn read_header(&mut self) -> Option<(&'a [u8], Option<&'a [u8]>)> {
@@ -405,28 +408,29 @@ impl<'a> RecordFieldReader<'a> {
         Some((name, self.read_nullable_bytes()?))
     }
 
+    #[inline(always)]
     fn read_record(&mut self) -> Option<RecordFields<'a>> {
-        self.remaining().first()?;
-        self.position = self.position.saturating_add(1);
-        let (timestamp_delta, len) = varlong(self.remaining()).ok()?;
-        self.position = self.position.saturating_add(len);
+        let _attributes = self.read_bytes(1)?;
+        let (timestamp_delta, len) = varlong(self.remaining).ok()?;
+        self.read_bytes(len)?;
         let offset_delta = self.read_varint()?;
         let key = self.read_nullable_bytes()?;
         let value = self.read_nullable_bytes()?;
         let count = usize::try_from(self.read_varint()?).ok()?;
-        if count > self.remaining().len() {
+        if count > self.remaining.len() {
             return None;
         }
-        let headers_at = self.position;
+        let from_headers = self.remaining;
         for _ in 0..count {
             self.read_header()?;
         }
+        let headers_len = from_headers.len().abs_diff(self.remaining.len());
         Some(RecordFields {
             timestamp_delta,
             offset_delta,
             key,
             value,
-            headers: self.bytes.get(headers_at..self.position)?,
+            headers: from_headers.get(..headers_len)?,
         })
     }
 }
