@@ -108,26 +108,31 @@ impl FoldedWords {
 }
 
 fn crc_by_table<P: Polynomial>(start: u32, bytes: &[u8]) -> u32 {
-    let (long, rest) = bytes.as_chunks::<16>();
-    let (short, rest) = rest.as_chunks::<4>();
-    let remainder = long.iter().fold(start, advance_crc_by_chunk::<P, 16>);
-    let remainder = short.iter().fold(remainder, advance_crc_by_chunk::<P, 4>);
+    let (quads, rest) = bytes.as_chunks::<4>();
+    let (blocks, quads) = quads.as_chunks::<4>();
+    let mut remainder = start;
+    // The lookups are written out, because a build that is optimised for size unrolls no loop. Only
+    // the first four bytes have to wait for the previous remainder.
+    for [a, b, c, d] in blocks {
+        let later = look_up::<P>(b, 0, 8) ^ look_up::<P>(c, 0, 4) ^ look_up::<P>(d, 0, 0);
+        remainder = later ^ look_up::<P>(a, remainder, 12);
+    }
+    for quad in quads {
+        remainder = look_up::<P>(quad, remainder, 0);
+    }
     rest.iter().fold(remainder, |remainder, byte| {
         let [low, ..] = remainder.to_le_bytes();
         (remainder >> 8) ^ P::TABLES[0][usize::from(low ^ byte)]
     })
 }
 
-/// Advances the CRC remainder by `N` bytes. Each byte is looked up in the table that matches its
-/// distance from the end of the `N` bytes.
+/// Returns what four bytes, XORed with the remainder `previous`, contribute to the remainder that
+/// is reached `bytes_after` bytes later.
 #[inline(always)]
-fn advance_crc_by_chunk<P: Polynomial, const N: usize>(remainder: u32, bytes: &[u8; N]) -> u32 {
-    let of = |at: usize, byte: u8| P::TABLES[N - 1 - at][usize::from(byte)];
-    // Only the first four bytes depend on the previous remainder, so the CPU can look up the other
-    // bytes before that remainder is ready.
-    let others = (4..N).fold(0, |sum, at| sum ^ of(at, bytes[at]));
-    let [a, b, c, d] = (u32::from_le_bytes(bytes.as_chunks().0[0]) ^ remainder).to_le_bytes();
-    others ^ of(0, a) ^ of(1, b) ^ of(2, c) ^ of(3, d)
+fn look_up<P: Polynomial>(quad: &[u8; 4], previous: u32, bytes_after: usize) -> u32 {
+    let of = |byte: u8, distance: usize| P::TABLES[bytes_after + distance][usize::from(byte)];
+    let [a, b, c, d] = (u32::from_le_bytes(*quad) ^ previous).to_le_bytes();
+    of(a, 3) ^ of(b, 2) ^ of(c, 1) ^ of(d, 0)
 }
 
 /// Builds the slicing-by-16 tables for a bit-reversed polynomial. `tables[n][byte]` is the
