@@ -115,6 +115,10 @@ impl ReadAt for MonitoredFile {
         self.inner.conserve_memory();
     }
 
+    fn expect_single_recovery(&self) {
+        self.inner.expect_single_recovery();
+    }
+
     fn read_exact_at(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError> {
         let len = u64_of(buf.len());
         self.inner.read_exact_at(offset, buf).inspect_err(|error| {

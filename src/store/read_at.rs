@@ -87,6 +87,10 @@ pub trait ReadAt {
     /// little data for all files of the same store.
     fn conserve_memory(&self) {}
 
+    /// Announces that only one recovery will read the store. A cache then discards the scan results
+    /// that exceed its memory, until a range is scanned for the second time.
+    fn expect_single_recovery(&self) {}
+
     /// Fills `buf` with the bytes at `offset`.
     fn read_exact_at(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError>;
 }
@@ -216,6 +220,10 @@ impl ReadAt for Rc<dyn ReadAt> {
 
     fn conserve_memory(&self) {
         (**self).conserve_memory();
+    }
+
+    fn expect_single_recovery(&self) {
+        (**self).expect_single_recovery();
     }
 
     fn read_exact_at(&self, offset: u64, buf: &mut [u8]) -> Result<(), ReadError> {

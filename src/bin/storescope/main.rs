@@ -68,7 +68,7 @@ fn run_command(args: Args) -> ExitCode {
         Command::Plan => with_outcome(args, commands::plan::run),
         Command::Offsets => match &args.right.path {
             Some(other_node) => commands::offsets::compare_nodes(&args, other_node),
-            None => with_outcome(args, commands::offsets::run),
+            None => with_store(args, run_offsets_command),
         },
         // The remaining commands open their own input.
         Command::Compare => commands::compare::run(&args),
@@ -99,6 +99,13 @@ fn run_export_command(args: &Args, analysis: Analysis) -> ExitCode {
         file.conserve_memory();
     }
     run_after_startup(args, &analysis, commands::export::run)
+}
+
+fn run_offsets_command(args: &Args, analysis: Analysis) -> ExitCode {
+    for (_, file) in analysis.store().files() {
+        file.expect_single_recovery();
+    }
+    run_after_startup(args, &analysis, commands::offsets::run)
 }
 
 fn run_open_command(args: &Args) -> ExitCode {

@@ -134,6 +134,10 @@ impl ReadAt for CachedFile {
         self.shared.scans.conserve();
     }
 
+    fn expect_single_recovery(&self) {
+        self.shared.scans.set_keeps_overflow(false);
+    }
+
     fn modified(&self) -> Option<i64> {
         self.inner.modified()
     }

@@ -3,7 +3,7 @@
 //! Output is kept as it is while there is room, because trials read it again. Further output goes
 //! to a temporary file. It is compressed, which saves about three quarters, because topics and
 //! properties repeat from record to record. Without such a file, the oldest output in memory is
-//! compressed to make room.
+//! compressed to make room. A caller that expects no second scan can turn both off.
 //!
 //! Output that cannot be kept or read back costs only time, because the log is then scanned again.
 
@@ -31,6 +31,8 @@ pub(super) struct ScanMemory {
     totals_budget: MemoryBudget,
     /// False once totals have not fitted, after which none are computed.
     has_room_for_totals: Cell<bool>,
+    /// Whether output that exceeds the budget is worth compressing or spilling.
+    keeps_overflow: Cell<bool>,
     /// The output that has not been compressed yet, oldest first.
     plain: RefCell<VecDeque<RecordedNotes>>,
     /// `None` if the host has no temporary files, or if the file is full or has failed.
@@ -75,6 +77,7 @@ impl ScanMemory {
             budget: MemoryBudget::new(capacity),
             totals_budget: MemoryBudget::new(RESERVED_TOTALS_BYTES),
             has_room_for_totals: Cell::new(true),
+            keeps_overflow: Cell::new(true),
             plain: RefCell::default(),
             spill: spill.into(),
         }
@@ -86,11 +89,19 @@ impl ScanMemory {
         self.totals_budget.reduce_to(4 << 20);
     }
 
+    /// Chooses whether output that exceeds the budget is kept or discarded.
+    pub fn set_keeps_overflow(&self, keeps: bool) {
+        self.keeps_overflow.set(keeps);
+    }
+
     /// Keeps a copy of `notes`. Returns `None` if there is no room for them.
     pub fn keep(&self, notes: &[u8]) -> Option<RecordedNotes> {
         let needed = u64_of(notes.len()).saturating_add(RESULT_OVERHEAD_BYTES);
         let mut plain = self.plain.borrow_mut();
         while !self.budget.try_reserve_bytes(needed) {
+            if !self.keeps_overflow.get() {
+                return None;
+            }
             if let Some(spilled) = self.spill(notes) {
                 return Some(spilled);
             }
@@ -212,6 +223,14 @@ mod tests {
             assert_eq!(kept.to_vec(), Some(notes(no)));
         }
         kept.len()
+    }
+
+    #[test]
+    fn discarded_overflow_is_neither_spilled_nor_compressed() {
+        let memory = ScanMemory::new(25_000, Some(|| panic!("created a file")));
+        memory.set_keeps_overflow(false);
+        let kept = (0..10).filter_map(|_| memory.keep(&[7; 10_000]));
+        assert_eq!(kept.count(), 2);
     }
 
     struct LargeTotals;

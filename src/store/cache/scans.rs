@@ -31,6 +31,8 @@ struct RecordedResult {
 #[derive(Default)]
 struct ScanRecording {
     by_end: BTreeMap<u64, RecordedResult>,
+    /// The end of the furthest result, whether it was kept or not.
+    scanned_to: u64,
     /// Set once a caller has asked for totals.
     add_up: Option<AddUpRecords>,
 }
@@ -45,6 +47,11 @@ impl ScanRecording {
 
     /// Records the result of a scan that had reached `from`, if `memory` has room for it.
     fn insert(&mut self, from: u64, result: &VerifiedRecordRange, memory: &ScanMemory) {
+        // A file that is scanned a second time may well be scanned a third time.
+        if from < self.scanned_to {
+            memory.set_keeps_overflow(true);
+        }
+        self.scanned_to = self.scanned_to.max(result.stop);
         let Some(notes) = memory.keep(&result.notes) else {
             return;
         };
@@ -260,4 +267,27 @@ fn scan_on_this_thread(file: Rc<dyn ReadAt>, task: ScanTask) -> StripeResults {
         // An empty range tells the caller that no further records were verified up to there.
         Some(VerifiedRecordRange::empty_at(scanned_to))
     }))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn discarded_results_are_kept_when_they_are_scanned_again() {
+        let memory = ScanMemory::new(25_000, crate::store::TEMP_FILE);
+        memory.set_keeps_overflow(false);
+        let mut recording = ScanRecording::default();
+        for (scanned, kept) in [(0..10, 2), (2..10, 10)] {
+            for start in scanned {
+                let result = VerifiedRecordRange {
+                    start,
+                    stop: start + 1,
+                    notes: vec![7; 10_000],
+                };
+                recording.insert(start, &result, &memory);
+            }
+            assert_eq!(recording.by_end.len(), kept);
+        }
+    }
 }
