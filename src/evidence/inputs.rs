@@ -130,6 +130,15 @@ mod tests {
     use super::*;
 
     #[test]
+    fn zeros_beyond_the_limit_are_hashed_as_they_are_read() {
+        let file = vec![0; 33 << 20];
+        let mut hasher = FileHasher::default();
+        file.chunks(1 << 20).for_each(|chunk| hasher.update(chunk));
+        assert!(hasher.state.is_some());
+        assert_eq!(hasher.finish_file(), hex(&Sha256::digest(&file)));
+    }
+
+    #[test]
     fn zeros_anywhere_in_a_file_give_its_plain_checksum() {
         let mut hasher = FileHasher::default();
         for len in [0, 1, 1000, 1 << 16, 150_000] {
