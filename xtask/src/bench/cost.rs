@@ -18,6 +18,7 @@ impl Cost {
     /// Runs a command with the store's log in the page cache, and discards its standard output. It
     /// must exit with one of the `expected_statuses`.
     pub fn of(command: &mut Command, store: &Store, expected_statuses: &[i32]) -> Result<Self> {
+        // Otherwise only the larger stores would pay for filling the page cache.
         plain_read(&store.log)?;
         let read_before = bytes_read()?;
         let cpu_before = usage::of_children()?.cpu_time;
