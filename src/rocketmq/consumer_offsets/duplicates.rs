@@ -100,7 +100,7 @@ fn redelivered_without_offsets(
     let mut messages = 0u64;
     for queue in running.queues() {
         let (topic, id) = (queue.topic.as_str(), queue.id);
-        if topics::is_internal(topic) || topic.starts_with("%DLQ%") {
+        if topics::is_internal(topic) || topic.starts_with(topics::DEAD_LETTER_PREFIX) {
             continue;
         }
         let next = resume::resume_point(&running, release, topic, id, None)?;
