@@ -1,7 +1,7 @@
-//! Tests that an HTML capsule opens from disk, makes no network request, and works like the served
-//! page.
+//! Tests that the single-file page and an HTML capsule open from disk, make no network request, and
+//! work like the served page.
 
-use e2e::{Browser, Result, TempDir};
+use e2e::{Browser, Page, Result, TempDir};
 use serde_json::json;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -95,5 +95,45 @@ fn an_html_capsule_opens_from_disk_without_network_requests() -> Result<()> {
     let browser = open_from_disk(&page)?;
     let redacted = browser.outcome_json()?;
     assert!(redacted.contains("topic-1") && !redacted.contains("TopicA"));
+    Ok(())
+}
+
+#[test]
+fn a_page_opened_from_disk_reads_a_dropped_archive_and_a_picked_folder() -> Result<()> {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
+    let archive = root.join("tests/cases/rocketmq/4.9.3/crash-torn-tail-body/store.tar.zst");
+    let archive = archive.canonicalize()?;
+    let folder = TempDir::new("from-disk", |_| {})?;
+    let tar = ruzstd::decoding::StreamingDecoder::new(fs::File::open(&archive)?)?;
+    tar::Archive::new(tar).unpack(&folder.0)?;
+    // Serving the page makes sure that it has been built.
+    Page::shared()?;
+    let page = root.join("dist/alone.html").canonicalize()?;
+    let browser = Browser::start()?;
+    browser.goto(&format!("file://{}", page.display()))?;
+    let wait_for = |css| browser.wait_for(css, |browser| browser.exists(css));
+
+    wait_for("#drop")?;
+    browser.open_until(
+        |browser| browser.drop_paths("body", &[&archive]),
+        |browser| browser.exists(".workbench"),
+    )?;
+    let ledger = browser.outcome()?["ledger"].clone();
+
+    browser.click("#open-other")?;
+    wait_for("#drop")?;
+    browser.wait_for("the remedy for a dropped folder", |browser| {
+        if browser.exists("#failure")? && browser.text("#failure")?.contains("Choose a folder") {
+            return Ok(true);
+        }
+        browser.drop_paths("body", &[&folder.0])?;
+        Ok(false)
+    })?;
+
+    browser.click("#failure .primary")?;
+    wait_for("#drop")?;
+    browser.set_files("#pick-folder", &[&folder.0])?;
+    wait_for(".workbench")?;
+    assert_eq!(browser.outcome()?["ledger"], ledger);
     Ok(())
 }

@@ -38,8 +38,9 @@ pub async fn collect_files(
     on_listed: Callback<InputFiles>,
 ) -> Result<InputFiles, String> {
     let roots = dropped_items_at(&input, ENTRIES_INDEX);
-    // A file picker provides no entries, only a flat list of files.
-    if roots.is_empty() {
+    // Only folders need their entries, which Chromium cannot read in a page that was opened from
+    // disk. A file picker provides none.
+    if roots.iter().all(FileSystemEntry::is_file) {
         let picked = dropped_items_at(&input, PLAIN_FILES_INDEX);
         return Ok(files_from_picker(&picked));
     }

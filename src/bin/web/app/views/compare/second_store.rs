@@ -84,7 +84,11 @@ impl<Q: Query> Component for SecondStoreComparison<Q> {
             }
             Msg::Dropped(files) => {
                 self.chosen_node = None;
-                let started = files.and_then(|files| self.start_worker(ctx, files));
+                let describe =
+                    |why| failure_message(&FailureCause::Drop(why), ctx.props().language);
+                let started = files
+                    .map_err(describe)
+                    .and_then(|files| self.start_worker(ctx, files));
                 self.reset_result_or_fail(started);
             }
             Msg::Worker(WorkerEvent::Response(response)) => {

@@ -24,9 +24,17 @@ pub fn failure_message(cause: &FailureCause, language: Language) -> String {
         }
         FailureCause::RequestFailed(because) => reason(keys::FAILURE_UNANSWERED, because),
         FailureCause::EmptyInput => language.text(keys::DROP_NOTHING).to_owned(),
+        FailureCause::Drop(because) if is_page_opened_from_disk() => {
+            reason(keys::DROP_FAILED_FROM_DISK, because)
+        }
         FailureCause::Drop(because) => reason(keys::DROP_FAILED, because),
         FailureCause::Fetch(because) => reason(keys::FAILURE_FETCH, because),
     }
+}
+
+fn is_page_opened_from_disk() -> bool {
+    let protocol = gloo::utils::window().location().protocol();
+    protocol.is_ok_and(|protocol| protocol == "file:")
 }
 
 /// Returns a click handler that repeats the load. Returns `None` after an empty or failed drop,
@@ -47,11 +55,12 @@ pub fn render_failure_screen(failure: &LoadFailure, language: Language, link: &S
     let last_progress = failure.progress.map(|(read, total)| {
         language.plain(keys::FAILURE_LAST, &facts! { bytes = read, of = total })
     });
-    let has_known_remedy = matches!(
-        failure.cause,
+    let has_known_remedy = match failure.cause {
         FailureCause::EmptyInput
-            | FailureCause::WorkerCrash(CrashReason::OutOfMemory | CrashReason::OtherBuild)
-    );
+        | FailureCause::WorkerCrash(CrashReason::OutOfMemory | CrashReason::OtherBuild) => true,
+        FailureCause::Drop(_) => is_page_opened_from_disk(),
+        _ => false,
+    };
     html! {
         <main class="alone">
             <section id="failure" class="card work" role="alert">
