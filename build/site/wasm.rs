@@ -14,7 +14,7 @@ use wasm_bindgen_cli_support::Bindgen;
 pub const TARGET: &str = "wasm32-unknown-unknown";
 
 /// The binaries of the landing screen, the application and the web workers.
-const BINARIES: [&str; 3] = ["first", "web", "reader"];
+pub const BINARIES: [&str; 3] = ["first", "web", "reader"];
 
 /// Returns true if the standard library for `target` is installed. This asks rustc, because Rust
 /// may not come from rustup.
@@ -29,24 +29,33 @@ pub fn has_target(root: &Path, target: &str) -> bool {
     })
 }
 
-/// Compiles all modules and returns their paths. `cargo` must build into `target_dir`.
-pub fn compile(mut cargo: Command, target_dir: &Path, profile: Profile) -> Result<Vec<PathBuf>> {
-    let profile = match profile {
+fn cargo_profile(profile: Profile) -> &'static str {
+    match profile {
         Profile::Debug => "wasm-dev",
         Profile::Quick => "quick",
         Profile::Release => "web",
-    };
+    }
+}
+
+/// Returns the arguments that select all modules for `cargo build` or `cargo check`.
+pub fn cargo_arguments(profile: Profile) -> Vec<&'static str> {
+    let mut arguments = vec!["--package", "storescope", "--features", "web"];
+    arguments.extend(["--target", TARGET, "--profile", cargo_profile(profile)]);
+    arguments.extend(BINARIES.into_iter().flat_map(|name| ["--bin", name]));
+    arguments
+}
+
+/// Compiles all modules and returns their paths. `cargo` must build into `target_dir`.
+pub fn compile(mut cargo: Command, target_dir: &Path, profile: Profile) -> Result<Vec<PathBuf>> {
     let status = cargo
-        .args(["build", "--locked", "--package", "storescope"])
-        .args(BINARIES.iter().flat_map(|name| ["--bin", name]))
-        .args(["--features", "web", "--profile", profile])
-        .args(["--target", TARGET])
+        .args(["build", "--locked"])
+        .args(cargo_arguments(profile))
         .status()
         .map_err(|error| format!("cannot start cargo: {error}"))?;
     if !status.success() {
         return Err(format!("cargo could not build the page ({status})").into());
     }
-    let folder = target_dir.join(TARGET).join(profile);
+    let folder = target_dir.join(TARGET).join(cargo_profile(profile));
     let module = |name| folder.join(name).with_extension("wasm");
     Ok(BINARIES.iter().map(module).collect())
 }

@@ -4,11 +4,12 @@
 //! or says in one line what to install. See [`prerequisites`].
 
 mod bench;
+mod cargo_build;
 mod cases;
 mod checks;
 mod cli;
+mod compiler;
 mod fuzz;
-mod lints;
 mod live;
 mod matrix;
 mod oracle;
@@ -28,6 +29,7 @@ mod serve;
 mod shrink;
 #[path = "../../build/site/mod.rs"]
 mod site;
+mod suites;
 mod tally;
 #[path = "../../build/texts.rs"]
 mod texts;
@@ -47,7 +49,11 @@ type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;
 
 fn main() -> ExitCode {
     let arguments: Vec<String> = env::args().skip(1).collect();
-    let result = cli::parse(arguments.iter().map(String::as_str)).and_then(run);
+    let result = if compiler::is_called_by_cargo() {
+        compiler::run(&arguments)
+    } else {
+        cli::parse(arguments.iter().map(String::as_str)).and_then(run)
+    };
     result.unwrap_or_else(|error| {
         eprintln!("error: {error}");
         ExitCode::FAILURE
@@ -80,10 +86,7 @@ fn run(task: Task) -> Result<ExitCode> {
             }
             serve::serve(&dist, port)?;
         }
-        Task::Test(only) => {
-            prerequisites::ensure_c_compiler()?;
-            return Ok(checks::run(only));
-        }
+        Task::Test(only) => return checks::run(only),
         Task::Texts => {
             let folder = env::var_os("TRUNK_STAGING_DIR")
                 .ok_or("TRUNK_STAGING_DIR is not set; this task is meant to be run by Trunk")?;

@@ -1,38 +1,37 @@
 //! Runs Clippy on the library, the program and xtask for Windows and macOS, with the feature
-//! `page`. Nothing is linked or run.
+//! `page`, and builds the API documentation. Nothing is linked or run.
 
-use crate::{Result, lints, prerequisites, workspace};
+use crate::{Result, cargo_build::Build, compiler, prerequisites, workspace};
+use std::process::Command;
 
-const TARGETS: [&str; 2] = ["x86_64-pc-windows-gnu", "aarch64-apple-darwin"];
+const WINDOWS: &str = "x86_64-pc-windows-gnu";
+const MACOS: &str = "aarch64-apple-darwin";
 
 /// The `links` names of the dependencies that compile C. Overriding them skips their build scripts,
 /// which would need a cross compiler.
 const C_LIBRARIES: [&str; 2] = ["libdeflate", "mimalloc"];
 
-/// Overrides of the profile `wasm-dev`. The build script does not build the page here, so it needs
-/// no optimisation. Code that only exists with debug assertions is linted too.
-const PACKAGE_SETTINGS: [&str; 4] = [
-    "storescope.debug-assertions=true",
-    "storescope.opt-level=0",
-    "walrus.opt-level=0",
-    "wasm-encoder.opt-level=0",
-];
-
 /// Lints both targets in one Cargo run.
 pub fn check() -> Result<()> {
-    let mut cargo = lints::clippy()?;
+    Build::run(cargo_for("check", &[WINDOWS, MACOS])?)?.require_no_warnings()
+}
+
+/// Builds the API documentation, and fails on any warning. It does so for macOS, to reuse the
+/// dependencies of [`check`]. For the host, Cargo would check all of them once more.
+pub fn check_documentation() -> Result<()> {
+    let mut cargo = cargo_for("doc", &[MACOS])?;
+    cargo.args(["--locked", "--no-deps", "--lib"]);
+    workspace::run(cargo.env("RUSTDOCFLAGS", "-D warnings"))
+}
+
+fn cargo_for(subcommand: &str, targets: &[&str]) -> Result<Command> {
+    let mut cargo = compiler::cargo()?;
     // Building the real page takes minutes and does not affect the lints, so the build script
     // embeds another file in its place.
     cargo.env("STORESCOPE_PAGE", workspace::root().join("index.html"));
-    cargo.args(["--features", "storescope/page"]);
+    cargo.args([subcommand, "--features", "storescope/page"]);
     cargo.args(["--package", "storescope", "--package", "xtask"]);
-    // This profile reuses the macros that were compiled for the page. It also has its own lock, so
-    // tests can start in the meantime.
-    cargo.args(["--profile", "wasm-dev"]);
-    for setting in PACKAGE_SETTINGS {
-        cargo.args(["--config", &format!("profile.wasm-dev.package.{setting}")]);
-    }
-    for target in TARGETS {
+    for target in targets {
         prerequisites::ensure_target(target)?;
         cargo.args(["--target", target]);
         for library in C_LIBRARIES {
@@ -40,5 +39,5 @@ pub fn check() -> Result<()> {
             cargo.args(["--config", &skip]);
         }
     }
-    lints::run_clippy(cargo)
+    Ok(cargo)
 }

@@ -1,0 +1,163 @@
+//! Runs a Cargo build, and collects its warnings and executables from Cargo's JSON messages.
+
+use crate::Result;
+use serde::Deserialize;
+use std::{
+    io::{BufRead, BufReader},
+    path::PathBuf,
+    process::{Command, Stdio},
+};
+
+/// The result of a build that may have failed in part.
+#[derive(Default)]
+pub struct Build {
+    /// The test programs that were compiled.
+    pub tests: Vec<Executable>,
+    programs: Vec<Executable>,
+    diagnostics: usize,
+    succeeded: bool,
+}
+
+/// A compiled program or test program.
+pub struct Executable {
+    /// The name of its Cargo target.
+    pub name: String,
+    pub path: PathBuf,
+    /// The directory of its package.
+    pub package: PathBuf,
+}
+
+#[derive(Deserialize)]
+#[serde(tag = "reason", rename_all = "kebab-case")]
+enum Event {
+    CompilerMessage {
+        message: Diagnostic,
+    },
+    CompilerArtifact {
+        executable: Option<PathBuf>,
+        manifest_path: PathBuf,
+        target: Target,
+        profile: Profile,
+    },
+    #[serde(other)]
+    Other,
+}
+
+#[derive(Deserialize)]
+struct Diagnostic {
+    rendered: String,
+}
+
+#[derive(Deserialize)]
+struct Target {
+    name: String,
+}
+
+#[derive(Deserialize)]
+struct Profile {
+    test: bool,
+}
+
+impl Build {
+    /// Runs `cargo build` or `cargo check`, and prints its diagnostics. Cargo repeats the warnings
+    /// of crates that are already up to date.
+    pub fn run(mut cargo: Command) -> Result<Self> {
+        cargo.args(["--locked", "--keep-going", "--message-format=json"]);
+        let mut child = cargo.stdout(Stdio::piped()).spawn()?;
+        let messages = BufReader::new(child.stdout.take().ok_or("cargo has no output")?);
+        let mut build = Self::default();
+        let read = messages.lines().try_for_each(|line| build.add(&line?));
+        build.succeeded = child.wait()?.success();
+        read.map(|()| build)
+    }
+
+    fn add(&mut self, line: &str) -> Result<()> {
+        match serde_json::from_str(line)? {
+            Event::CompilerMessage { message } => {
+                eprint!("{}", message.rendered);
+                self.diagnostics += 1;
+            }
+            Event::CompilerArtifact {
+                executable: Some(path),
+                manifest_path,
+                target,
+                profile,
+            } => {
+                let executable = Executable {
+                    name: target.name,
+                    path,
+                    package: manifest_path.with_file_name(""),
+                };
+                if profile.test {
+                    self.tests.push(executable);
+                } else {
+                    self.programs.push(executable);
+                }
+            }
+            Event::CompilerArtifact { .. } | Event::Other => {}
+        }
+        Ok(())
+    }
+
+    /// Returns an error unless everything compiled without a warning.
+    pub fn require_no_warnings(&self) -> Result<()> {
+        match (self.succeeded, self.diagnostics) {
+            (true, 0) => Ok(()),
+            (true, count) => Err(format!("warnings: {count}").into()),
+            (false, _) => Err("the build failed".into()),
+        }
+    }
+
+    /// Returns the path of a program, or an error if it was not compiled.
+    pub fn program(&self, name: &str) -> Result<PathBuf> {
+        let program = self.programs.iter().find(|program| program.name == name);
+        let program = program.ok_or_else(|| format!("the program {name} was not built"))?;
+        Ok(program.path.clone())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::workspace;
+    use std::fs;
+
+    /// Writes a package with one program, and returns a function that builds it.
+    fn package(name: &str, source: &str) -> impl Fn() -> Build {
+        let folder = workspace::target_dir().unwrap().join(name);
+        fs::create_dir_all(folder.join("src")).unwrap();
+        let package = "name = \"demo\"\nversion = \"0.1.0\"\n";
+        let manifest = format!("[workspace]\n[package]\nedition = \"2024\"\n{package}");
+        let lock = format!("version = 4\n[[package]]\n{package}");
+        fs::write(folder.join("Cargo.toml"), manifest).unwrap();
+        fs::write(folder.join("Cargo.lock"), lock).unwrap();
+        fs::write(folder.join("src/main.rs"), source).unwrap();
+        move || {
+            let mut cargo = workspace::cargo().unwrap();
+            cargo.args(["build", "--all-targets", "--quiet", "--manifest-path"]);
+            cargo.arg(folder.join("Cargo.toml"));
+            cargo.env("CARGO_TARGET_DIR", folder.join("target"));
+            Build::run(cargo).unwrap()
+        }
+    }
+
+    #[test]
+    fn a_warning_fails_every_build_but_the_tests_can_run() {
+        let build = package("build-test-warning", "fn main() { let unused = 1; }");
+        for build in [build(), build()] {
+            assert!(build.require_no_warnings().is_err());
+            assert_eq!(build.tests.len(), 1);
+            assert!(build.tests[0].package.join("Cargo.toml").exists());
+            assert_ne!(build.program("demo").unwrap(), build.tests[0].path);
+        }
+    }
+
+    #[test]
+    fn a_failed_build_does_not_offer_the_programs_of_an_earlier_one() {
+        let earlier = package("build-test-error", "fn main() {}")();
+        earlier.require_no_warnings().unwrap();
+        let build = package("build-test-error", "fn main() {")();
+        assert!(build.require_no_warnings().is_err());
+        assert!(build.tests.is_empty() && build.program("demo").is_err());
+    }
+}

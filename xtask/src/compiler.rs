@@ -1,0 +1,105 @@
+//! The compiler that `cargo xtask test` uses for the crates of this workspace.
+//!
+//! Compiling is most of a test run, and Cargo's profiles cannot express the settings that shorten
+//! it. So Cargo calls xtask as its `RUSTC_WORKSPACE_WRAPPER`, and xtask calls Clippy's driver,
+//! which lints a crate and compiles it in one pass. Release builds do not use this module.
+
+use crate::{Result, workspace};
+use std::{
+    env,
+    process::{Command, ExitCode},
+};
+
+/// The variable that tells xtask that Cargo has started it in place of rustc.
+const WRAPPER_VARIABLE: &str = "XTASK_WRAPS_RUSTC";
+
+/// The LLVM passes that replace the default ones. They inline, clean up, and vectorise the loops
+/// that search for zeros. That saves more time in the compiler than the tests lose.
+const LLVM_PASSES: &str = "-Cpasses=function(lower-expect,simplifycfg,sroa) \
+    cgscc(inline,function-attrs,function(sroa,early-cse,instsimplify,simplifycfg)) globaldce \
+    function(instcombine<no-verify-fixpoint>,jump-threading,memcpyopt,sroa,simplifycfg,\
+    loop-mssa(loop-rotate,licm),loop(indvars,loop-idiom),loop-vectorize,simplifycfg)";
+
+/// These keep `debug_assert!` and the overflow checks, without the standard library's checks for
+/// undefined behaviour. The workspace has no unsafe code that could fail those.
+const OWN_ASSERTIONS_ONLY: [&str; 4] = [
+    "-Cdebug-assertions=off",
+    "-Coverflow-checks=on",
+    "--cfg=debug_assertions",
+    "--allow=explicit_builtin_cfgs_in_flags",
+];
+
+/// Returns a Cargo command that uses this compiler. Cargo keeps its output apart from that of plain
+/// builds, and shares the dependencies with them.
+pub fn cargo() -> Result<Command> {
+    let mut cargo = workspace::cargo()?;
+    cargo.env("RUSTC_WORKSPACE_WRAPPER", env::current_exe()?);
+    cargo.env(WRAPPER_VARIABLE, "1");
+    cargo.env("CARGO_INCREMENTAL", "0");
+    Ok(cargo)
+}
+
+/// Returns true if Cargo has started this process in place of rustc.
+pub fn is_called_by_cargo() -> bool {
+    env::var_os(WRAPPER_VARIABLE).is_some()
+}
+
+/// Lints and compiles one crate. `arguments` are the path of rustc and Cargo's arguments for it.
+pub fn run(arguments: &[String]) -> Result<ExitCode> {
+    workspace::run(&mut command(arguments))?;
+    Ok(ExitCode::SUCCESS)
+}
+
+/// Appends the settings for tests, which override Cargo's earlier ones.
+fn command(arguments: &[String]) -> Command {
+    let has = |wanted: &str| arguments.iter().any(|argument| argument == wanted);
+    let mut driver = Command::new("clippy-driver");
+    driver.args(arguments).arg("-Cdebuginfo=0");
+    if has("debug-assertions=on") {
+        driver.args(OWN_ASSERTIONS_ONLY);
+    }
+    let is_unit_test = has("--test") && has("storescope");
+    if is_unit_test || has("build_script_build") {
+        // These run for only seconds.
+        driver.arg("-Copt-level=0");
+    } else if has("opt-level=2") || has("opt-level=s") {
+        driver.args(["-Cno-prepopulate-passes", LLVM_PASSES]);
+        if has("opt-level=2") {
+            driver.arg("-Cllvm-args=-fast-isel");
+        }
+    }
+    driver
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::fs;
+
+    const PROGRAM: &str = "fn main() {
+        let count = std::env::args().count() as u8;
+        debug_assert!(count > 1, \"too few\");
+        return println!(\"{}\", count + 254);
+    }";
+
+    #[test]
+    fn optimised_code_is_linted_and_keeps_its_assertions_and_overflow_checks() -> Result<()> {
+        let folder = workspace::target_dir()?.join("compiler-test");
+        fs::create_dir_all(&folder)?;
+        fs::write(folder.join("sum.rs"), PROGRAM)?;
+        let arguments = "rustc -C opt-level=2 -C debug-assertions=on".split(' ');
+        let mut compile = command(&arguments.map(String::from).collect::<Vec<_>>());
+        compile.arg(folder.join("sum.rs"));
+        compile.arg("--out-dir").arg(&folder);
+
+        let assert_reports = |command: &mut Command, expected: &str| {
+            let errors = String::from_utf8(command.output().unwrap().stderr).unwrap();
+            assert!(errors.contains(expected), "{errors}");
+        };
+        assert_reports(&mut compile, "needless_return");
+        let mut program = Command::new(folder.join("sum"));
+        assert_reports(&mut program, "too few");
+        assert_reports(program.arg("second"), "attempt to add with overflow");
+        Ok(())
+    }
+}

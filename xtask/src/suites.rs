@@ -1,0 +1,175 @@
+//! The steps of each suite of `cargo xtask test`, and the order in which they run.
+
+use crate::{
+    Result,
+    cargo_build::{Build, Executable},
+    checks::{Results, Suite},
+    compiler, live, portability, prerequisites,
+    site::{self, Profile, wasm},
+    web_build, workspace,
+};
+use std::{env, panic::resume_unwind, path::PathBuf, process::Command, thread};
+
+/// The name of the test program that needs the page and the browsers.
+const BROWSER_TESTS: &str = "browser";
+
+/// Runs the chosen suites on several threads, because compiling a large crate uses only one core
+/// for much of the time, and tests wait for the disk and the browser.
+pub fn run(results: &Results) {
+    thread::scope(|scope| {
+        let tools = scope.spawn(|| {
+            // Two installers must not run at once, and the Java lint may install a JDK.
+            let browsers = results.prepare(Suite::Browser, "browsers", browser_variables);
+            results.check(Suite::Fmt, "formatting", check_format);
+            results.check(Suite::Fmt, "lint of the Java clients", live::lint);
+            browsers
+        });
+        let page = scope.spawn(|| build_page(results));
+        let native = build_storescope(results);
+        thread::scope(|scope| {
+            scope.spawn(|| run_remaining_builds(results));
+            let Some(native) = &native else { return };
+            scope.spawn(|| test_natively(results, native));
+            if let (Some(browsers), Some(())) = (join(tools), join(page)) {
+                let tests = || browser_tests(native, browsers);
+                results.test(Suite::Browser, "browser tests", tests);
+            }
+        });
+    });
+}
+
+fn join<T>(thread: thread::ScopedJoinHandle<'_, T>) -> T {
+    thread.join().unwrap_or_else(|panic| resume_unwind(panic))
+}
+
+/// These steps follow each other, because each takes Cargo's lock on the profile `dev`.
+fn run_remaining_builds(results: &Results) {
+    results.test(Suite::Native, "documentation examples", doc_tests);
+    // Selected together with storescope, xtask would get other features, and its dependencies would
+    // be compiled again.
+    let selection = ["--package=xtask", "--package=crc-fold", "--tests"];
+    if let Some(tasks) = build(results, &[Suite::Native], "xtask and crc-fold", &selection) {
+        test_natively(results, &tasks);
+    }
+    results.check(
+        Suite::Portability,
+        "Clippy for Windows and macOS",
+        portability::check,
+    );
+    results.check(
+        Suite::Lint,
+        "API documentation",
+        portability::check_documentation,
+    );
+}
+
+/// Lints the selected targets, and compiles them too if a suite in `needed_by` was chosen.
+fn build(results: &Results, needed_by: &[Suite], title: &str, selection: &[&str]) -> Option<Build> {
+    let (suite, subcommand) = match needed_by.iter().find(|suite| results.is_chosen(**suite)) {
+        Some(suite) => (*suite, "build"),
+        None => (Suite::Lint, "check"),
+    };
+    let build = results.prepare(suite, &format!("{subcommand} of {title}"), || {
+        let mut cargo = compiler::cargo()?;
+        cargo.arg(subcommand).args(selection);
+        Build::run(cargo)
+    })?;
+    // A test program that did not compile must fail the run, even if only its own suite was chosen.
+    let suite = if results.is_chosen(Suite::Lint) {
+        Suite::Lint
+    } else {
+        suite
+    };
+    results.check(suite, &format!("Clippy for {title}"), || {
+        build.require_no_warnings()
+    });
+    Some(build)
+}
+
+fn build_storescope(results: &Results) -> Option<Build> {
+    let mut selection = vec!["--package=storescope", "--package=e2e"];
+    if results.is_chosen(Suite::Native) || results.is_chosen(Suite::Lint) {
+        selection.push("--all-targets");
+    } else {
+        selection.extend(["--bin=storescope", "--test", BROWSER_TESTS]);
+    }
+    build(
+        results,
+        &[Suite::Native, Suite::Browser],
+        "storescope",
+        &selection,
+    )
+}
+
+/// Returns `Some` if the page for the browser tests is now in `dist/`.
+fn build_page(results: &Results) -> Option<()> {
+    let selection = wasm::cargo_arguments(Profile::Debug);
+    let build = build(results, &[Suite::Browser], "the page", &selection)?;
+    results.prepare(Suite::Browser, "assembly of the page", || {
+        let modules = wasm::BINARIES.iter().map(|name| build.program(name));
+        let modules = modules.collect::<Result<Vec<_>>>()?;
+        site::assemble(
+            workspace::root(),
+            &modules,
+            &web_build::folder(),
+            Profile::Debug,
+        )
+    })
+}
+
+fn check_format() -> Result<()> {
+    workspace::run(workspace::cargo()?.args(["fmt", "--all", "--check"]))
+}
+
+fn doc_tests() -> Result<Command> {
+    let mut cargo = compiler::cargo()?;
+    cargo.args(["test", "--locked", "--doc"]);
+    Ok(cargo)
+}
+
+fn test_natively(results: &Results, build: &Build) {
+    for test in build.tests.iter().filter(|test| test.name != BROWSER_TESTS) {
+        let title = format!("{} tests", test.name);
+        results.test(Suite::Native, &title, || test_command(test));
+    }
+}
+
+/// Runs a test program directly, because `cargo test` would wait for any build in progress.
+fn test_command(test: &Executable) -> Result<Command> {
+    let mut command = Command::new(&test.path);
+    command.current_dir(&test.package);
+    command.env("CARGO_MANIFEST_DIR", &test.package);
+    command.env("CARGO_TARGET_DIR", workspace::target_dir()?);
+    // The tests start thousands of short processes, and the kernel would clear huge pages for each.
+    command.env("MIMALLOC_ALLOW_THP", "0");
+    Ok(command)
+}
+
+type Variables = Vec<(&'static str, PathBuf)>;
+
+/// Installs the browsers if they are missing, and returns the variables that name them.
+fn browser_variables() -> Result<Variables> {
+    let browser = prerequisites::ensure_browser()?;
+    Ok(vec![
+        ("CHROME", browser.chrome),
+        ("CHROMEDRIVER", browser.chromedriver),
+        ("FIREFOX", prerequisites::ensure_firefox()?),
+    ])
+}
+
+fn browser_tests(native: &Build, browsers: Variables) -> Result<Command> {
+    let test = native.tests.iter().find(|test| test.name == BROWSER_TESTS);
+    let mut command = test_command(test.ok_or("they were not built")?)?;
+    command
+        .envs(browsers)
+        .env("PAGE_BUILT_BY", env::current_exe()?);
+    if env::var_os("STORESCOPE").is_none() {
+        command.env("STORESCOPE", native.program("storescope")?);
+    }
+    if env::var_os("RUST_TEST_THREADS").is_none() {
+        // A browser test often waits, so one test per core would leave the cores partly idle.
+        let threads = thread::available_parallelism()?.get() + 1;
+        command.env("RUST_TEST_THREADS", threads.to_string());
+    }
+    Ok(command)
+}
