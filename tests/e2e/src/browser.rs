@@ -1,41 +1,29 @@
-//! Starts a Chromium for one test, and sends it user input and queries through WebDriver.
+//! Sends user input and queries to a Chromium window through WebDriver.
 
-use crate::{Page, Result, keys::Key, webdriver};
+use crate::{
+    Page, Result,
+    keys::Key,
+    pool::{self, Lease},
+    session::{Session, TIMEOUT},
+    webdriver::string,
+};
 use base64::{Engine, prelude::BASE64_STANDARD};
 use serde_json::{Value, json};
 use std::{
     cell::RefCell,
+    collections::BTreeSet,
     env, fs,
-    io::{BufRead, BufReader},
     path::{Path, PathBuf},
-    process::{Child, ChildStdout, Command, Stdio},
+    sync::Arc,
     thread,
     time::{Duration, Instant},
 };
 
-/// The longest wait for any condition. It is generous because the tests share their machine with
-/// builds.
-const TIMEOUT: Duration = Duration::from_secs(180);
 /// Polling takes CPU time from the page, so the interval grows during a long wait.
 const MIN_POLL_INTERVAL: Duration = Duration::from_millis(30);
-const MAX_POLL_INTERVAL: Duration = Duration::from_millis(150);
+const MAX_POLL_INTERVAL: Duration = Duration::from_millis(400);
 
 const DEFAULT_VIEWPORT: (u32, u32) = (1440, 900);
-
-const CHROME_FLAGS: [&str; 11] = [
-    "--headless",
-    "--no-sandbox", // in a container the tests run as root, and Chromium has no sandbox for root
-    "--disable-gpu",
-    "--disable-dev-shm-usage", // /dev/shm of a container is small
-    "--accept-lang=en-US",     // the page chooses its language from the browser's
-    // These keep the browser from contacting other hosts.
-    "--disable-quic",
-    "--no-first-run",
-    "--disable-background-networking",
-    "--disable-component-update",
-    "--disable-sync",
-    "--disable-default-apps",
-];
 
 /// The JSON key under which WebDriver returns an element reference.
 const ELEMENT: &str = "element-6066-11e4-a52e-4f735466cecf";
@@ -47,91 +35,38 @@ pub enum ColourScheme {
     Dark,
 }
 
-/// A headless Chromium and its chromedriver. Dropping the value stops both.
+/// A window of a headless Chromium. Dropping the value closes it.
 pub struct Browser {
-    driver: Child,
-    /// The pipe stays open because chromedriver would fail if it wrote to a closed one.
-    driver_output: BufReader<ChildStdout>,
-    port: u16,
-    session: String,
+    session: Arc<Session>,
+    lease: Option<Lease>,
+    visited_origins: RefCell<BTreeSet<String>>,
     /// The `storescope open` process that serves the current store, if any. It stops with the
     /// browser.
     pub(crate) opened: RefCell<Option<Page>>,
 }
 
-/// Session management.
 impl Browser {
-    /// Starts a browser for a test. It uses `$CHROMEDRIVER` and `$CHROME` if they are set, and
-    /// otherwise the chromedriver on the `PATH`.
+    /// Opens a window with empty storage. An earlier test may have used the same Chromium.
     pub fn start() -> Result<Self> {
-        // Each test compiles the page's wasm again, and few run long enough to gain from the
-        // optimising compiler. It adds 50% to their time.
-        Self::with_flags(&["--js-flags=--liftoff-only"])
+        let lease = Lease::acquire()?;
+        Self::new(lease.session(), Some(lease))
     }
 
-    /// Starts a browser with the optimising wasm compiler, as users have it. Benchmarks need this.
-    pub fn at_full_speed() -> Result<Self> {
-        Self::with_flags(&[])
+    /// Starts a new Chromium that has not compiled the page yet. Benchmarks need this.
+    pub fn start_cold() -> Result<Self> {
+        Self::new(Arc::new(Session::start(&[])?), None)
     }
 
-    fn with_flags(flags: &[&str]) -> Result<Self> {
-        // If several drivers start at once, one may lose the port that it chose, and exit.
-        let mut browser = Self::start_driver()
-            .or_else(|_| Self::start_driver())
-            .or_else(|_| Self::start_driver())?;
-        let session = webdriver::request(
-            browser.port,
-            "POST",
-            "/session",
-            Some(&session_capabilities(env::var("CHROME").ok(), flags)),
-        )?;
-        browser.session = string(&session["sessionId"])?;
+    fn new(session: Arc<Session>, lease: Option<Lease>) -> Result<Self> {
+        let browser = Self {
+            session,
+            lease,
+            visited_origins: RefCell::default(),
+            opened: RefCell::default(),
+        };
         let (width, height) = DEFAULT_VIEWPORT;
         browser.set_viewport(width, height)?;
         Ok(browser)
-    }
-
-    fn start_driver() -> Result<Self> {
-        let program = env::var_os("CHROMEDRIVER").unwrap_or_else(|| "chromedriver".into());
-        let mut driver = Command::new(&program)
-            .arg("--port=0")
-            .stdout(Stdio::piped())
-            .stderr(Stdio::null())
-            .spawn()
-            .map_err(|error| format!("cannot start {}: {error}", program.display()))?;
-        let stdout = driver.stdout.take().ok_or("chromedriver has no output")?;
-        let mut browser = Self {
-            driver,
-            driver_output: BufReader::new(stdout),
-            port: 0,
-            session: String::new(),
-            opened: RefCell::default(),
-        };
-        browser.port = browser.read_port()?;
-        Ok(browser)
-    }
-
-    /// Reads the port from chromedriver's output. The driver chooses a free one, so that tests do
-    /// not collide.
-    fn read_port(&mut self) -> Result<u16> {
-        let mut line = String::new();
-        while self.driver_output.read_line(&mut line)? > 0 {
-            if let Some((_, port)) = line.split_once("started successfully on port ") {
-                return Ok(port.trim_end().trim_end_matches('.').parse()?);
-            }
-            line.clear();
-        }
-        Err("chromedriver exited before it opened its port".into())
-    }
-
-    fn post(&self, path: &str, body: &Value) -> Result<Value> {
-        let path = format!("/session/{}{path}", self.session);
-        webdriver::request(self.port, "POST", &path, Some(body))
-    }
-
-    fn get(&self, path: &str) -> Result<Value> {
-        let path = format!("/session/{}{path}", self.session);
-        webdriver::request(self.port, "GET", &path, None)
     }
 }
 
@@ -139,35 +74,22 @@ impl Drop for Browser {
     fn drop(&mut self) {
         if thread::panicking() {
             eprintln!("{}", self.failure_report());
+        } else if let Some(lease) = self.lease.take()
+            && let Err(error) = lease.release(self.visited_origins.get_mut())
+        {
+            eprintln!("the browser could not be reset, and will not be reused: {error}");
         }
-        // Ending the session closes the browser; killing the driver alone would leave it open.
-        let session = format!("/session/{}", self.session);
-        let _ = webdriver::request(self.port, "DELETE", &session, None);
-        let _ = self.driver.kill();
-        let _ = self.driver.wait();
     }
-}
-
-fn session_capabilities(chrome: Option<String>, flags: &[&str]) -> Value {
-    let flags = [&CHROME_FLAGS, flags].concat();
-    let mut options = json!({ "args": flags });
-    if let Some(chrome) = chrome {
-        options["binary"] = json!(chrome);
-    }
-    let timeout_ms = TIMEOUT.as_secs() * 1000;
-    json!({"capabilities": {"alwaysMatch": {
-        "browserName": "chrome",
-        "goog:chromeOptions": options,
-        "goog:loggingPrefs": {"browser": "ALL"},
-        "timeouts": {"pageLoad": timeout_ms, "script": timeout_ms},
-    }}})
 }
 
 /// User input.
 impl Browser {
     /// Navigates to `url` and waits for the document to load.
     pub fn goto(&self, url: &str) -> Result<()> {
-        self.post("/url", &json!({ "url": url }))?;
+        self.visited_origins
+            .borrow_mut()
+            .extend(pool::origin_of(url));
+        self.session.post("/url", &json!({ "url": url }))?;
         Ok(())
     }
 
@@ -176,7 +98,8 @@ impl Browser {
     pub fn click(&self, css: &str) -> Result<()> {
         self.wait_for(css, |browser| browser.exists(css))?;
         let element = self.find(css)?;
-        self.post(&format!("/element/{element}/click"), &json!({}))
+        self.session
+            .post(&format!("/element/{element}/click"), &json!({}))
             .map_err(|error| format!("click on {css}: {error}"))?;
         Ok(())
     }
@@ -194,7 +117,7 @@ impl Browser {
     pub fn set_files(&self, css: &str, paths: &[impl AsRef<Path>]) -> Result<()> {
         let element = self.find(css)?;
         let text = absolute(paths)?.join("\n");
-        self.post(
+        self.session.post(
             &format!("/element/{element}/value"),
             &json!({ "text": text }),
         )?;
@@ -244,7 +167,7 @@ impl Browser {
     /// A promise is awaited.
     pub fn js(&self, script: &str, arguments: &Value) -> Result<Value> {
         let call = json!({"script": script, "args": arguments});
-        self.post("/execute/sync", &call)
+        self.session.post("/execute/sync", &call)
     }
 
     /// Returns the WebDriver id of the first element that matches `css`. It is an error if there is
@@ -252,6 +175,7 @@ impl Browser {
     pub fn find(&self, css: &str) -> Result<String> {
         let query = json!({"using": "css selector", "value": css});
         let element = self
+            .session
             .post("/element", &query)
             .map_err(|error| format!("{css}: {error}"))?;
         string(&element[ELEMENT])
@@ -297,13 +221,13 @@ impl Browser {
                 )
                 .into());
             }
-            thread::sleep((start.elapsed() / 8).clamp(MIN_POLL_INTERVAL, MAX_POLL_INTERVAL));
+            thread::sleep((start.elapsed() / 3).clamp(MIN_POLL_INTERVAL, MAX_POLL_INTERVAL));
         }
     }
 
     /// Returns the console messages since the last call, each with its level, such as `SEVERE: …`.
     pub fn console(&self) -> Result<Vec<String>> {
-        let log = self.post("/se/log", &json!({"type": "browser"}))?;
+        let log = self.session.post("/se/log", &json!({"type": "browser"}))?;
         let entries = log.as_array().ok_or("the console is not a list")?;
         entries
             .iter()
@@ -316,18 +240,14 @@ impl Browser {
 
     /// Saves the viewport as a PNG file.
     pub fn screenshot(&self, png: impl AsRef<Path>) -> Result<()> {
-        let encoded = string(&self.get("/screenshot")?)?;
+        let encoded = string(&self.session.get("/screenshot")?)?;
         fs::write(png, BASE64_STANDARD.decode(encoded)?)?;
         Ok(())
     }
 
     /// Sends a Chrome DevTools Protocol command and returns its result.
     pub fn cdp(&self, command: &str, parameters: &Value) -> Result<Value> {
-        self.post(
-            "/goog/cdp/execute",
-            &json!({"cmd": command, "params": parameters}),
-        )
-        .map_err(|error| format!("{command}: {error}").into())
+        self.session.cdp(command, parameters)
     }
 
     fn visible_middle(&self, css: &str) -> Result<(f64, f64)> {
@@ -376,11 +296,4 @@ fn absolute(paths: &[impl AsRef<Path>]) -> Result<Vec<String>> {
             Ok(text.to_owned())
         })
         .collect()
-}
-
-fn string(value: &Value) -> Result<String> {
-    let text = value
-        .as_str()
-        .ok_or_else(|| format!("not a string: {value}"))?;
-    Ok(text.to_owned())
 }

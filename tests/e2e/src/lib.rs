@@ -12,6 +12,8 @@ mod browser;
 mod firefox;
 mod keys;
 mod page;
+mod pool;
+mod session;
 mod temp_dir;
 mod webdriver;
 

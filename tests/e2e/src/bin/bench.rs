@@ -164,7 +164,7 @@ struct Visit(Browser);
 
 impl Visit {
     fn new(url: &str) -> Result<Self> {
-        let browser = Browser::at_full_speed()?;
+        let browser = Browser::start_cold()?;
         browser.set_viewport(1280, 720)?;
         // The plain read starts workers from blobs, which the page's policy forbids.
         browser.cdp("Page.setBypassCSP", &json!({"enabled": true}))?;

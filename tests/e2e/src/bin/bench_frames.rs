@@ -96,7 +96,7 @@ fn main() -> Result<()> {
         .next()
         .zip(stores.next())
         .ok_or("bench_frames STORE-WITH-ROWS STORE-WITH-LOSSES STORE-WITH-STEPS…")?;
-    let browser = Browser::at_full_speed()?;
+    let browser = Browser::start_cold()?;
     browser.set_viewport(1280, 720)?;
     let watch = json!({"source": WATCH_TASKS});
     browser.cdp("Page.addScriptToEvaluateOnNewDocument", &watch)?;

@@ -20,7 +20,7 @@ const ROUNDS: usize = 5;
 
 fn main() -> Result<()> {
     let page = Page::serve()?;
-    let browser = Browser::at_full_speed()?;
+    let browser = Browser::start_cold()?;
     browser.set_viewport(1280, 720)?;
     browser.goto(page.url())?;
     let samples = "const index = await fetch('samples/index.json'); return (await index.json()).map(sample => sample.id)";

@@ -7,7 +7,7 @@ use std::{env, path::PathBuf};
 fn main() -> Result<()> {
     let folder = PathBuf::from(env::args().nth(1).ok_or("pictures FOLDER")?);
     let page = Page::serve()?;
-    let browser = Browser::at_full_speed()?;
+    let browser = Browser::start_cold()?;
     browser.set_viewport(1280, 720)?;
     browser.set_colour_scheme(ColourScheme::Light)?;
     let open = |sample: &str| -> Result<()> {

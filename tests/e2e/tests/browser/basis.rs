@@ -7,7 +7,7 @@ use std::path::Path;
 use std::process::Command;
 
 fn dropped(store: &Path) -> Result<Browser> {
-    let browser = Browser::at_full_speed()?;
+    let browser = Browser::start()?;
     browser.goto(Page::shared()?.url())?;
     browser.wait_for("the page to start", |browser| browser.exists("#drop"))?;
     browser.drop_store(store)?;

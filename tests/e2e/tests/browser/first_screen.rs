@@ -87,7 +87,7 @@ pub fn assert_answers_at_a_glance(browser: &Browser, store: &str) -> Result<()> 
 
 #[test]
 fn the_first_screen_of_ten_default_stores_answers_without_scrolling() -> Result<()> {
-    let browser = Browser::at_full_speed()?;
+    let browser = Browser::start()?;
     browser.set_viewport(1280, 720)?;
     browser.goto(Page::shared()?.url())?;
     browser.wait_for("the page to start", |browser| browser.exists("#drop"))?;

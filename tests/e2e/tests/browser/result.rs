@@ -30,7 +30,7 @@ const MEASURE: &str = r"
     };";
 
 fn open() -> Result<Browser> {
-    let browser = Browser::at_full_speed()?;
+    let browser = Browser::start()?;
     browser.set_viewport(1280, 720)?;
     browser.goto(Page::shared()?.url())?;
     browser.wait_for("the page to start", |browser| browser.exists("#drop"))?;

@@ -7,7 +7,7 @@ use std::fs;
 use std::process::Command;
 
 fn start_page() -> Result<Browser> {
-    let browser = Browser::at_full_speed()?;
+    let browser = Browser::start()?;
     browser.set_viewport(1280, 720)?;
     browser.goto(Page::shared()?.url())?;
     browser.wait_for("the page to start", |browser| browser.exists("#drop"))?;
