@@ -16,6 +16,7 @@ use crate::kafka::startup::segment::LogSegment;
 use crate::kafka::startup::{BrokerException, StartupContext, StartupResult};
 use crate::recovery::result::outcome::{EndKind, StartupEnd};
 use crate::sort::CollectBTree;
+use crate::store::find::is_zeros;
 use crate::store::overlay::Overlay;
 use crate::store::{ReadAt, StorePath};
 use serde_json::{Map, Value, json};
@@ -51,7 +52,6 @@ fn file_change_label(
     if before == after {
         return None;
     }
-    let is_zeros = |bytes: &[u8]| bytes.iter().all(|byte| *byte == 0);
     let removed_tail = before.strip_prefix(after.as_slice());
     let added_tail = after.strip_prefix(before.as_slice());
     Some(match (removed_tail, added_tail) {

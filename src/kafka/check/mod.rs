@@ -14,7 +14,9 @@ use super::format::index::{ABORTED_TXN, OFFSET_ENTRY, TIME_ENTRY, aborted_txn};
 use super::format::layout;
 use super::format::snapshot;
 use super::rules;
-use super::startup::batches::{BatchReader, LocatedBatchHeader, read_small_file};
+use super::startup::batches::{
+    BatchReader, LocatedBatchHeader, MAX_SMALL_FILE_BYTES, read_small_file,
+};
 use crate::decode::Cursor;
 use crate::decode::num::{u64_of, usize_of};
 use crate::facts;
@@ -23,7 +25,7 @@ use crate::recovery::finding_collector::FindingCollector;
 use crate::recovery::result::check_report::{CheckReport, CheckTotals};
 use crate::recovery::{Facts, Finding, Location, Outcome, Progress, Severity};
 use crate::sort::StableSort;
-use crate::store::find::end_of_data;
+use crate::store::find::{end_of_data, end_of_data_before};
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 
 /// Checks an entire log directory. `outcome` is a simulated startup, and is used to mark the
@@ -281,7 +283,8 @@ impl IntegrityCheck<'_> {
             |extension| layout::segment_file_path(dir, base_offset, extension, layout::NO_SUFFIX);
         let path = index_path(layout::INDEX);
         if let Some(file) = self.store.get(&path) {
-            self.check_offset_index(&path, &read_small_file(&**file)?, base_offset, batches);
+            let entries = read_written_entries(&**file, OFFSET_ENTRY)?;
+            self.check_offset_index(&path, &entries, base_offset, batches);
         } else {
             let location = Location::missing(&path);
             let facts = facts! { path = &path };
@@ -290,7 +293,7 @@ impl IntegrityCheck<'_> {
         }
         let path = index_path(layout::TIME_INDEX);
         if let Some(file) = self.store.get(&path) {
-            self.check_time_index(&path, &read_small_file(&**file)?);
+            self.check_time_index(&path, &read_written_entries(&**file, TIME_ENTRY)?);
         }
         let path = index_path(layout::TXN_INDEX);
         if let Some(file) = self.store.get(&path) {
@@ -371,9 +374,27 @@ impl IntegrityCheck<'_> {
     }
 }
 
+/// Reads an index without its preallocated space, which is 10 MiB for each active segment.
+fn read_written_entries(index: &dyn ReadAt, entry_size: u64) -> Result<Vec<u8>, ReadError> {
+    let limit = index.size().min(MAX_SMALL_FILE_BYTES);
+    let entries_end = end_of_data_before(index, 0, limit)?.next_multiple_of(entry_size);
+    let mut bytes = vec![0; usize_of(entries_end.min(limit))];
+    index.read_exact_at(0, &mut bytes)?;
+    Ok(bytes)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn an_index_is_read_to_the_end_of_its_last_written_entry() {
+        for (size, written, expected) in [(80, 0, 0), (80, 8, 8), (80, 9, 16), (11, 9, 11)] {
+            let mut index = vec![0u8; size];
+            index[..written].fill(1);
+            assert_eq!(read_written_entries(&index, 8).unwrap(), index[..expected]);
+        }
+    }
 
     #[test]
     fn index_entry_with_a_negative_position_is_invalid() {

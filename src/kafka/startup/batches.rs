@@ -716,10 +716,12 @@ pub(crate) fn max_records_in(bytes: u64) -> u64 {
     bytes.saturating_mul(8)
 }
 
-/// Reads a small file into memory, up to a limit of 64 MiB.
+/// The most that is read of an index, a snapshot or a checkpoint.
+pub(crate) const MAX_SMALL_FILE_BYTES: u64 = 64 << 20;
+
+/// Reads a small file into memory, up to [`MAX_SMALL_FILE_BYTES`].
 pub(crate) fn read_small_file(file: &dyn ReadAt) -> Result<Vec<u8>, ReadError> {
-    const MAX_BYTES: u64 = 64 << 20;
-    let mut bytes = vec![0; usize_of(file.size().min(MAX_BYTES))];
+    let mut bytes = vec![0; usize_of(file.size().min(MAX_SMALL_FILE_BYTES))];
     file.read_exact_at(0, &mut bytes)?;
     Ok(bytes)
 }
