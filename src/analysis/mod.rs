@@ -179,6 +179,21 @@ impl Analysis {
         &self.opened.store
     }
 
+    /// Keeps little of the store in memory from now on, which makes repeated reads slower.
+    pub fn conserve_memory(&self) {
+        for (_, file) in self.store().files() {
+            file.conserve_memory();
+        }
+    }
+
+    /// Announces that only the startup will be asked for, so scan results need not be written to a
+    /// temporary file. Other questions still work, but may read the log once more.
+    pub fn expect_single_recovery(&self) {
+        for (_, file) in self.store().files() {
+            file.expect_single_recovery();
+        }
+    }
+
     /// Returns the files against which losses are counted.
     pub(crate) fn baseline(&self) -> &Store {
         self.unedited.as_deref().unwrap_or(self.store())

@@ -95,16 +95,12 @@ fn with_outcome(args: Args, command: fn(&Args, &Analysis, &Outcome) -> ExitCode)
 }
 
 fn run_export_command(args: &Args, analysis: Analysis) -> ExitCode {
-    for (_, file) in analysis.store().files() {
-        file.conserve_memory();
-    }
+    analysis.conserve_memory();
     run_after_startup(args, &analysis, commands::export::run)
 }
 
 fn run_offsets_command(args: &Args, analysis: Analysis) -> ExitCode {
-    for (_, file) in analysis.store().files() {
-        file.expect_single_recovery();
-    }
+    analysis.expect_single_recovery();
     run_after_startup(args, &analysis, commands::offsets::run)
 }
 
