@@ -46,15 +46,15 @@ pub(super) fn list_entries(
     let mut extended = ExtendedHeader::default();
     let mut offset = 0u64;
     loop {
-        let buffered = headers.bytes_from(offset, usize_of(BLOCK))?;
-        let Some(block) = buffered.get(..usize_of(BLOCK)) else {
+        let block = block_at(&headers, offset)?;
+        if block.len() < usize_of(BLOCK) {
             // The closing zero blocks are missing. That is the only sign of a copy that was
             // interrupted exactly between two entries.
             return Ok(Some(damage_at(file.size(), "the archive's end is missing")));
-        };
-        if is_zeros(block) {
+        }
+        if is_zeros(&block) {
             // The search may refill the buffer, which must not be borrowed then.
-            drop(buffered);
+            drop(block);
             match header_position_after_zeros(&headers, offset, file.size())? {
                 Some(next) => offset = next,
                 None => return Ok(None),
@@ -62,11 +62,11 @@ pub(super) fn list_entries(
             extended = ExtendedHeader::default();
             continue;
         }
-        if !is_header(block) {
+        if !is_header(&block) {
             let reason = "a header does not match its checksum";
             return Ok(Some(damage_at(offset, reason)));
         }
-        let entry = match TarEntry::parse(offset, Header::from_byte_slice(block), &extended) {
+        let entry = match TarEntry::parse(offset, Header::from_byte_slice(&block), &extended) {
             Ok(entry) => entry,
             Err(reason) => return Ok(Some(damage_at(offset, &reason))),
         };

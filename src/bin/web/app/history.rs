@@ -14,6 +14,12 @@ pub fn current_route() -> Route {
     Route::parse(hash.trim_start_matches('#'))
 }
 
+/// Returns true if the address bar holds a `file:` URL.
+pub fn is_page_opened_from_disk() -> bool {
+    let protocol = gloo::utils::window().location().protocol();
+    protocol.is_ok_and(|protocol| protocol == "file:")
+}
+
 /// Calls back when the user navigates with the back or forward button, or edits the address.
 pub fn on_history_change(on_route: Callback<Route>) -> Option<EventListener> {
     let window = web_sys::window()?;

@@ -1,6 +1,7 @@
 //! Tests that the single-file page and an HTML capsule open from disk, make no network request, and
 //! work like the served page.
 
+use crate::case;
 use e2e::{Browser, Page, Result, TempDir};
 use serde_json::json;
 use std::fs;
@@ -103,9 +104,7 @@ fn a_page_opened_from_disk_reads_a_dropped_archive_and_a_picked_folder() -> Resu
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
     let archive = root.join("tests/cases/rocketmq/4.9.3/crash-torn-tail-body/store.tar.zst");
     let archive = archive.canonicalize()?;
-    let folder = TempDir::new("from-disk", |_| {})?;
-    let tar = ruzstd::decoding::StreamingDecoder::new(fs::File::open(&archive)?)?;
-    tar::Archive::new(tar).unpack(&folder.0)?;
+    let folder = TempDir::new("from-disk", |path| case::unpack(&archive).write_to(path))?;
     // Serving the page makes sure that it has been built.
     Page::shared()?;
     let page = root.join("dist/alone.html").canonicalize()?;

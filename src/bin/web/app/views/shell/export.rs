@@ -5,6 +5,7 @@ use super::author_notes::render_author_notes;
 use super::export_messages::MessageExportForm;
 use super::notices;
 use crate::app::fetch_outcome_json;
+use crate::app::history::is_page_opened_from_disk;
 use crate::app::query;
 use crate::app::query_sender::QuerySender;
 use crate::app::views::widgets::{clipboard, download};
@@ -389,9 +390,8 @@ fn status_text(status: &ExportStatus, language: Language) -> String {
 /// Returns true if other people can open this page's URL. A `file:` URL works only locally, and a
 /// `storescope open` URL must stay secret.
 fn is_page_shareable() -> bool {
-    let protocol = web_sys::window().and_then(|window| window.location().protocol().ok());
     let is_private = js::get_property(&js_sys::global(), "storescope-private").is_some();
-    protocol.as_deref() != Some("file:") && !is_private
+    !is_page_opened_from_disk() && !is_private
 }
 
 /// Returns a link to this page with the encoded capsule (an exported analysis) embedded in it.

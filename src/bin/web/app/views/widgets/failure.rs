@@ -2,6 +2,7 @@
 //! far it got, and how to continue.
 
 use crate::app::crash_reason::CrashReason;
+use crate::app::history::is_page_opened_from_disk;
 use crate::app::state::{FailureCause, LoadFailure};
 use crate::app::{App, AppMsg};
 use storescope::facts;
@@ -30,11 +31,6 @@ pub fn failure_message(cause: &FailureCause, language: Language) -> String {
         FailureCause::Drop(because) => reason(keys::DROP_FAILED, because),
         FailureCause::Fetch(because) => reason(keys::FAILURE_FETCH, because),
     }
-}
-
-fn is_page_opened_from_disk() -> bool {
-    let protocol = gloo::utils::window().location().protocol();
-    protocol.is_ok_and(|protocol| protocol == "file:")
 }
 
 /// Returns a click handler that repeats the load. Returns `None` after an empty or failed drop,
