@@ -3,7 +3,9 @@
 
 use crate::support;
 use crate::support::kafka::{Case, case, cases};
-use crate::support::{assert_none, compare, parallel_map, store_of};
+use crate::support::{
+    assert_none, compare, parallel_map, recover_with_state, store_of, store_with_varied_threads,
+};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use storescope::broker::RecoveryOptions;
@@ -23,7 +25,8 @@ fn every_startup_and_shutdown_matches_the_real_broker() {
         .filter(|case| !case.golden["afterClose"].is_null());
     assert!(closed.count() > 300, "the stop is compared too");
     let found = parallel_map(&cases, |case| {
-        let outcome = case.recover();
+        let store = store_with_varied_threads(case.unpacked.clone());
+        let outcome = recover_with_state(&store, &case.recovery_options()).outcome;
         // The harness loads the logs without the rest of the broker, so it also runs Kafka 4 on a
         // directory of ZooKeeper mode.
         let lacks_kraft = outcome.end.rule.as_deref() == Some("k-zookeeper-removed");

@@ -4,7 +4,7 @@
 use crate::support::case::Case;
 use crate::support::{
     assert_few_skipped, assert_none, cases, cases_of_all_layouts, compare, parallel_map,
-    recover_with_state, recovery_options, store_of,
+    recover_with_state, recovery_options, store_of, store_with_varied_threads,
 };
 use serde_json::Value;
 use storescope::recovery::result::outcome::{EndKind, Outcome, StartupEnd};
@@ -52,7 +52,8 @@ fn every_startup_matches_the_real_broker() {
     let excused: Vec<String> = excused.iter().map(Case::label).collect();
     assert_few_skipped("the harness ran out of memory", &excused, 0);
     let (skipped, differences): (Vec<_>, Vec<_>) = parallel_map(&cases, |case| {
-        let outcome = recover_with_state(&store_of(case.store()), &recovery_options(case)).outcome;
+        let store = store_with_varied_threads(case.store());
+        let outcome = recover_with_state(&store, &recovery_options(case)).outcome;
         if has_corrupt_table(&outcome) {
             (Some(case.label()), None)
         } else {

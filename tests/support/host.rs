@@ -1,7 +1,6 @@
 //! Presents files with different block sizes and thread counts, because no result may depend on
 //! either. Both are derived from the file's name, so they are the same in every run.
 
-use std::rc::Rc;
 use std::sync::Arc;
 use storescope::store::stripes::{ScanTask, ScanThreadPool, StripeResults};
 use storescope::store::{ReadAt, ReadError};
@@ -16,14 +15,21 @@ pub struct VariedBlockFile {
 
 impl VariedBlockFile {
     /// Wraps the bytes of the file at `path`.
-    pub fn file(path: &str, bytes: Vec<u8>) -> Rc<dyn ReadAt> {
+    pub fn new(path: &str, bytes: Vec<u8>) -> Self {
         let drawn = crc32fast::hash(path.as_bytes()).wrapping_add(bytes.len() as u32);
-        Rc::new(Self {
+        Self {
             bytes: Arc::new(bytes),
             // From a single byte to 64 MiB.
             block: 1 << (drawn % 27),
             threads: (drawn / 27 % 4) as usize,
-        })
+        }
+    }
+
+    /// Uses at most one thread, and none for tiny blocks. Starting threads and passing them a few
+    /// bytes at a time takes longer than recovering a small store.
+    pub fn with_few_threads(mut self) -> Self {
+        self.threads = usize::from(self.threads > 1 && self.block >= 128);
+        self
     }
 }
 

@@ -23,6 +23,7 @@ use case::{Case, StoreFiles};
 use host::VariedBlockFile;
 use rayon::prelude::*;
 use std::path::{Path, PathBuf};
+use std::rc::Rc;
 use std::sync::{LazyLock, Mutex};
 use storescope::broker::{RecoveryOptions, RecoveryResult};
 use storescope::brokers;
@@ -79,12 +80,22 @@ pub fn case_of(release: &str, name: &str) -> Case {
 
 /// Turns files in memory into a store.
 pub fn store_of(unpacked: StoreFiles) -> Store {
+    store_with(unpacked, VariedBlockFile::with_few_threads)
+}
+
+/// Like [`store_of`], but with any combination of block size and thread count, which is slower.
+pub fn store_with_varied_threads(unpacked: StoreFiles) -> Store {
+    store_with(unpacked, |file| file)
+}
+
+fn store_with(unpacked: StoreFiles, adjust: fn(VariedBlockFile) -> VariedBlockFile) -> Store {
     let mut store = Store::new("store");
     for dir in unpacked.dirs {
         store.insert_dir(StorePath::new(&dir));
     }
     for (path, bytes) in unpacked.files {
-        store.insert(StorePath::new(&path), VariedBlockFile::file(&path, bytes));
+        let file = adjust(VariedBlockFile::new(&path, bytes));
+        store.insert(StorePath::new(&path), Rc::new(file));
     }
     store
 }
