@@ -99,12 +99,19 @@ impl Build {
         Ok(())
     }
 
+    /// Returns an error unless everything compiled.
+    pub fn require_success(&self) -> Result<()> {
+        self.succeeded
+            .then_some(())
+            .ok_or_else(|| "the build failed".into())
+    }
+
     /// Returns an error unless everything compiled without a warning.
     pub fn require_no_warnings(&self) -> Result<()> {
-        match (self.succeeded, self.diagnostics) {
-            (true, 0) => Ok(()),
-            (true, count) => Err(format!("warnings: {count}").into()),
-            (false, _) => Err("the build failed".into()),
+        self.require_success()?;
+        match self.diagnostics {
+            0 => Ok(()),
+            count => Err(format!("warnings: {count}").into()),
         }
     }
 
@@ -137,6 +144,7 @@ mod tests {
             cargo.args(["build", "--all-targets", "--quiet", "--manifest-path"]);
             cargo.arg(folder.join("Cargo.toml"));
             cargo.env("CARGO_TARGET_DIR", folder.join("target"));
+            cargo.stderr(Stdio::null()); // the errors are expected
             Build::run(cargo).unwrap()
         }
     }
@@ -146,6 +154,7 @@ mod tests {
         let build = package("build-test-warning", "fn main() { let unused = 1; }");
         for build in [build(), build()] {
             assert!(build.require_no_warnings().is_err());
+            build.require_success().unwrap();
             assert_eq!(build.tests.len(), 1);
             assert!(build.tests[0].package.join("Cargo.toml").exists());
             assert_ne!(build.program("demo").unwrap(), build.tests[0].path);

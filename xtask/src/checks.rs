@@ -42,24 +42,37 @@ impl Suite {
             Self::Portability => "portability",
         }
     }
+
+    fn ensure_toolchain(self) -> Result<()> {
+        if self == Self::Fmt {
+            return prerequisites::ensure_component("rustfmt", "fmt");
+        }
+        if matches!(self, Self::Lint | Self::Browser) {
+            prerequisites::ensure_wasm_target()?;
+        }
+        prerequisites::ensure_component("clippy", "clippy")?;
+        prerequisites::ensure_c_compiler()
+    }
 }
 
 /// Runs all suites, or only one. The last line of output has the totals and nothing else.
 pub fn run(only: Option<Suite>) -> Result<ExitCode> {
-    prerequisites::ensure_c_compiler()?;
-    prerequisites::ensure_component("rustfmt", "fmt")?;
-    prerequisites::ensure_component("clippy", "clippy")?;
-    prerequisites::ensure_wasm_target()?;
-
     let (chosen, others): (Vec<_>, Vec<_>) = Suite::ALL
         .into_iter()
         .partition(|suite| only.is_none_or(|only| only == *suite));
     let (sender, tallies) = mpsc::channel();
-    suites::run(&Results {
+    let results = Results {
         chosen,
         sender,
         start: Instant::now(),
-    });
+    };
+    // rustup must not run twice at once, so this comes before the suites start their threads.
+    for suite in Suite::ALL {
+        let title = format!("tools for {}", suite.name());
+        results.prepare(suite, &title, || suite.ensure_toolchain());
+    }
+    suites::run(&results);
+    drop(results);
 
     let mut sum = Tally::default();
     let mut failed = Vec::new();

@@ -1,8 +1,8 @@
 //! The compiler that `cargo xtask test` uses for the crates of this workspace.
 //!
-//! Compiling is most of a test run, and Cargo's profiles cannot express the settings that shorten
-//! it. So Cargo calls xtask as its `RUSTC_WORKSPACE_WRAPPER`, and xtask calls Clippy's driver,
-//! which lints a crate and compiles it in one pass. Release builds do not use this module.
+//! Cargo's profiles cannot express the settings that shorten the compilation. So Cargo calls xtask
+//! as its `RUSTC_WORKSPACE_WRAPPER`, and xtask calls Clippy's driver, which lints a crate and
+//! compiles it in one pass. Release builds do not use this module.
 
 use crate::{Result, workspace};
 use std::{
@@ -14,11 +14,22 @@ use std::{
 const WRAPPER_VARIABLE: &str = "XTASK_WRAPS_RUSTC";
 
 /// The LLVM passes that replace the default ones. They inline, clean up, and vectorise the loops
-/// that search for zeros. That saves more time in the compiler than the tests lose.
+/// that search for zeros.
 const LLVM_PASSES: &str = "-Cpasses=function(lower-expect,simplifycfg,sroa) \
     cgscc(inline,function-attrs,function(sroa,early-cse,instsimplify,simplifycfg)) globaldce \
     function(instcombine<no-verify-fixpoint>,jump-threading,memcpyopt,sroa,simplifycfg,\
     loop-mssa(loop-rotate,licm),loop(indvars,loop-idiom),loop-vectorize,simplifycfg)";
+
+/// The inliner would otherwise copy alias metadata for every call, which is slow.
+const NO_ALIAS_METADATA: &str = "-Cllvm-args=-enable-noalias-to-md-conversion=false";
+
+/// These inline only small functions, and skip the slowest optimisations of machine code.
+const NATIVE_LLVM_OPTIONS: &str = "-Cllvm-args=-inline-threshold=50 -inlinehint-threshold=200 \
+    -fast-isel -enable-misched=false -disable-copyprop -disable-lsr -disable-machine-sink";
+
+/// This removes the code that runs destructors after a panic. Release builds abort on a panic, so
+/// only the tests themselves need it.
+const NO_UNWIND_CLEANUP: &str = "-Cpasses=function(lower-invoke)";
 
 /// These keep `debug_assert!` and the overflow checks, without the standard library's checks for
 /// undefined behaviour. The workspace has no unsafe code that could fail those.
@@ -30,12 +41,14 @@ const OWN_ASSERTIONS_ONLY: [&str; 4] = [
 ];
 
 /// Returns a Cargo command that uses this compiler. Cargo keeps its output apart from that of plain
-/// builds, and shares the dependencies with them.
+/// builds.
 pub fn cargo() -> Result<Command> {
     let mut cargo = workspace::cargo()?;
     cargo.env("RUSTC_WORKSPACE_WRAPPER", env::current_exe()?);
     cargo.env(WRAPPER_VARIABLE, "1");
     cargo.env("CARGO_INCREMENTAL", "0");
+    // This must match the alias `xtask` in `.cargo/config.toml`, which explains it.
+    cargo.env("CARGO_PROFILE_DEV_LTO", "false");
     Ok(cargo)
 }
 
@@ -54,7 +67,7 @@ pub fn run(arguments: &[String]) -> Result<ExitCode> {
 fn command(arguments: &[String]) -> Command {
     let has = |wanted: &str| arguments.iter().any(|argument| argument == wanted);
     let mut driver = Command::new("clippy-driver");
-    driver.args(arguments).arg("-Cdebuginfo=0");
+    driver.args(arguments).args(["-Cdebuginfo=0", "-Clto=off"]);
     if has("debug-assertions=on") {
         driver.args(OWN_ASSERTIONS_ONLY);
     }
@@ -63,9 +76,12 @@ fn command(arguments: &[String]) -> Command {
         // These run for only seconds.
         driver.arg("-Copt-level=0");
     } else if has("opt-level=2") || has("opt-level=s") {
-        driver.args(["-Cno-prepopulate-passes", LLVM_PASSES]);
+        if !has("--test") {
+            driver.arg(NO_UNWIND_CLEANUP);
+        }
+        driver.args(["-Cno-prepopulate-passes", LLVM_PASSES, NO_ALIAS_METADATA]);
         if has("opt-level=2") {
-            driver.arg("-Cllvm-args=-fast-isel");
+            driver.arg(NATIVE_LLVM_OPTIONS);
         }
     }
     driver

@@ -1,11 +1,11 @@
 //! Runs Clippy on the library, the program and xtask for Windows and macOS, with the feature
-//! `page`, and builds the API documentation. Nothing is linked or run.
+//! `page`. Nothing is linked or run.
 
 use crate::{Result, cargo_build::Build, compiler, prerequisites, workspace};
 use std::process::Command;
 
 const WINDOWS: &str = "x86_64-pc-windows-gnu";
-const MACOS: &str = "aarch64-apple-darwin";
+pub const MACOS: &str = "aarch64-apple-darwin";
 
 /// The `links` names of the dependencies that compile C. Overriding them skips their build scripts,
 /// which would need a cross compiler.
@@ -16,15 +16,8 @@ pub fn check() -> Result<()> {
     Build::run(cargo_for("check", &[WINDOWS, MACOS])?)?.require_no_warnings()
 }
 
-/// Builds the API documentation, and fails on any warning. It does so for macOS, to reuse the
-/// dependencies of [`check`]. For the host, Cargo would check all of them once more.
-pub fn check_documentation() -> Result<()> {
-    let mut cargo = cargo_for("doc", &[MACOS])?;
-    cargo.args(["--locked", "--no-deps", "--lib"]);
-    workspace::run(cargo.env("RUSTDOCFLAGS", "-D warnings"))
-}
-
-fn cargo_for(subcommand: &str, targets: &[&str]) -> Result<Command> {
+/// Returns a Cargo command for other targets, and installs their standard libraries if necessary.
+pub fn cargo_for(subcommand: &str, targets: &[&str]) -> Result<Command> {
     let mut cargo = compiler::cargo()?;
     // Building the real page takes minutes and does not affect the lints, so the build script
     // embeds another file in its place.

@@ -29,11 +29,12 @@ pub fn run(results: &Results) {
         thread::scope(|scope| {
             scope.spawn(|| run_remaining_builds(results));
             let Some(native) = &native else { return };
-            scope.spawn(|| test_natively(results, native));
             if let (Some(browsers), Some(())) = (join(tools), join(page)) {
                 let tests = || browser_tests(native, browsers);
                 results.test(Suite::Browser, "browser tests", tests);
             }
+            // These come last, because a slowed browser test wastes time on polling.
+            test_natively(results, native);
         });
     });
 }
@@ -56,11 +57,7 @@ fn run_remaining_builds(results: &Results) {
         "Clippy for Windows and macOS",
         portability::check,
     );
-    results.check(
-        Suite::Lint,
-        "API documentation",
-        portability::check_documentation,
-    );
+    results.check(Suite::Lint, "API documentation", check_documentation);
 }
 
 /// Lints the selected targets, and compiles them too if a suite in `needed_by` was chosen.
@@ -74,15 +71,14 @@ fn build(results: &Results, needed_by: &[Suite], title: &str, selection: &[&str]
         cargo.arg(subcommand).args(selection);
         Build::run(cargo)
     })?;
-    // A test program that did not compile must fail the run, even if only its own suite was chosen.
-    let suite = if results.is_chosen(Suite::Lint) {
-        Suite::Lint
+    if results.is_chosen(Suite::Lint) {
+        let title = format!("Clippy for {title}");
+        results.check(Suite::Lint, &title, || build.require_no_warnings());
     } else {
-        suite
-    };
-    results.check(suite, &format!("Clippy for {title}"), || {
-        build.require_no_warnings()
-    });
+        // A test program that did not compile must still fail the run.
+        let title = format!("compilation of {title}");
+        results.prepare(suite, &title, || build.require_success());
+    }
     Some(build)
 }
 
@@ -119,6 +115,14 @@ fn build_page(results: &Results) -> Option<()> {
 
 fn check_format() -> Result<()> {
     workspace::run(workspace::cargo()?.args(["fmt", "--all", "--check"]))
+}
+
+/// Builds the API documentation, and fails on any warning. It does so for macOS, to reuse the
+/// dependencies of the portability check. For the host, Cargo would check all of them once more.
+fn check_documentation() -> Result<()> {
+    let mut cargo = portability::cargo_for("doc", &[portability::MACOS])?;
+    cargo.args(["--locked", "--no-deps", "--lib"]);
+    workspace::run(cargo.env("RUSTDOCFLAGS", "-D warnings"))
 }
 
 fn doc_tests() -> Result<Command> {
