@@ -67,11 +67,15 @@ pub fn run(only: Option<Suite>) -> Result<ExitCode> {
         start: Instant::now(),
     };
     // rustup must not run twice at once, so this comes before the suites start their threads.
-    for suite in Suite::ALL {
+    let has_tools = results.chosen.iter().all(|suite| {
         let title = format!("tools for {}", suite.name());
-        results.prepare(suite, &title, || suite.ensure_toolchain());
+        results
+            .prepare(*suite, &title, || suite.ensure_toolchain())
+            .is_some()
+    });
+    if has_tools {
+        suites::run(&results);
     }
-    suites::run(&results);
     drop(results);
 
     let mut sum = Tally::default();

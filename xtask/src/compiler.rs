@@ -27,10 +27,6 @@ const NO_ALIAS_METADATA: &str = "-Cllvm-args=-enable-noalias-to-md-conversion=fa
 const NATIVE_LLVM_OPTIONS: &str = "-Cllvm-args=-inline-threshold=50 -inlinehint-threshold=200 \
     -fast-isel -enable-misched=false -disable-copyprop -disable-lsr -disable-machine-sink";
 
-/// This removes the code that runs destructors after a panic. Release builds abort on a panic, so
-/// only the tests themselves need it.
-const NO_UNWIND_CLEANUP: &str = "-Cpasses=function(lower-invoke)";
-
 /// These keep `debug_assert!` and the overflow checks, without the standard library's checks for
 /// undefined behaviour. The workspace has no unsafe code that could fail those.
 const OWN_ASSERTIONS_ONLY: [&str; 4] = [
@@ -76,9 +72,6 @@ fn command(arguments: &[String]) -> Command {
         // These run for only seconds.
         driver.arg("-Copt-level=0");
     } else if has("opt-level=2") || has("opt-level=s") {
-        if !has("--test") {
-            driver.arg(NO_UNWIND_CLEANUP);
-        }
         driver.args(["-Cno-prepopulate-passes", LLVM_PASSES, NO_ALIAS_METADATA]);
         if has("opt-level=2") {
             driver.arg(NATIVE_LLVM_OPTIONS);
