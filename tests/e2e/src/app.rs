@@ -18,7 +18,7 @@ pub fn section_of(view: &str) -> Option<&'static str> {
 }
 
 impl Browser {
-    /// Starts a browser and opens a sample store. `rest` is appended to the URL fragment, as in
+    /// Opens a sample store in a new window. `rest` is appended to the URL fragment, as in
     /// `&view=plans`.
     pub fn at_sample(id: &str, rest: &str) -> Result<Self> {
         let browser = Self::start()?;

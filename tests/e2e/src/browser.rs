@@ -10,7 +10,7 @@ use crate::{
 use base64::{Engine, prelude::BASE64_STANDARD};
 use serde_json::{Value, json};
 use std::{
-    cell::RefCell,
+    cell::{Cell, RefCell},
     collections::BTreeSet,
     env, fs,
     path::{Path, PathBuf},
@@ -38,7 +38,8 @@ pub enum ColourScheme {
 /// A window of a headless Chromium. Dropping the value closes it.
 pub struct Browser {
     session: Arc<Session>,
-    lease: Option<Lease>,
+    /// This is `None` if the Chromium must not be reused.
+    lease: Cell<Option<Lease>>,
     visited_origins: RefCell<BTreeSet<String>>,
     /// The `storescope open` process that serves the current store, if any. It stops with the
     /// browser.
@@ -57,10 +58,17 @@ impl Browser {
         Self::new(Arc::new(Session::start(&[])?), None)
     }
 
+    /// Returns the window that the next test would get in the same Chromium.
+    pub fn reuse(self) -> Result<Self> {
+        let lease = self.lease.take().ok_or("this browser cannot be reused")?;
+        lease.renew(&self.visited_origins.borrow())?;
+        Self::new(lease.session(), Some(lease))
+    }
+
     fn new(session: Arc<Session>, lease: Option<Lease>) -> Result<Self> {
         let browser = Self {
             session,
-            lease,
+            lease: Cell::new(lease),
             visited_origins: RefCell::default(),
             opened: RefCell::default(),
         };
@@ -213,6 +221,8 @@ impl Browser {
                 return Ok(());
             }
             if start.elapsed() > TIMEOUT {
+                // The browser may be stuck, so no other test gets it.
+                self.lease.take();
                 let reason = result.err().map(|error| format!(" ({error})"));
                 return Err(format!(
                     "timed out waiting for {what}{}\n{}",

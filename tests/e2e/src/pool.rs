@@ -1,5 +1,5 @@
-//! Lends each Chromium to one test after another. Starting it and compiling the page's wasm takes
-//! about as long as a typical test.
+//! Lends each Chromium to one test after another. Starting it and compiling the page's wasm is a
+//! large part of a short test.
 
 use crate::{Page, Result, session::Session};
 use serde_json::{Value, json};
@@ -98,6 +98,12 @@ impl Lease {
 
     pub fn session(&self) -> Arc<Session> {
         Arc::clone(&self.browser.session)
+    }
+
+    /// Has the effect of releasing the browser and acquiring it again.
+    pub fn renew(&self, origins: &BTreeSet<String>) -> Result<()> {
+        self.browser.reset(origins)?;
+        self.browser.open_window()
     }
 
     /// Resets the browser for the next test. `origins` are those that this test has visited.

@@ -150,24 +150,25 @@ fn the_viewport_and_the_colour_scheme_can_be_set() -> Result<()> {
 
 #[test]
 fn a_reused_browser_keeps_nothing_from_its_last_test() -> Result<()> {
-    // Idle browsers are kept only while another one is in use.
-    let _other = Browser::start()?;
     let folder = TempDir::new("reuse", |_| {})?;
     fs::write(folder.0.join("empty.html"), "")?;
     let urls = [
         format!("{}icon.svg", Page::shared()?.url()),
         format!("file://{}/empty.html", folder.0.display()),
     ];
+    let browser = Browser::start()?;
+    browser.set_colour_scheme(ColourScheme::Dark)?;
+    for url in &urls {
+        browser.goto(url)?;
+        browser.js("localStorage.old = 1; console.error('old')", &json!([]))?;
+    }
+
+    let browser = browser.reuse()?;
+    assert_eq!(browser.console()?, [""; 0]);
     let state = "return [localStorage.length, matchMedia('(prefers-color-scheme: dark)').matches]";
-    for _ in 0..3 {
-        let browser = Browser::start()?;
-        assert_eq!(browser.console()?, [""; 0]);
-        for url in &urls {
-            browser.goto(url)?;
-            assert_eq!(browser.js(state, &json!([]))?, json!([0, false]), "{url}");
-            browser.js("localStorage.old = 1; console.error('old')", &json!([]))?;
-        }
-        browser.set_colour_scheme(ColourScheme::Dark)?;
+    for url in &urls {
+        browser.goto(url)?;
+        assert_eq!(browser.js(state, &json!([]))?, json!([0, false]), "{url}");
     }
     Ok(())
 }

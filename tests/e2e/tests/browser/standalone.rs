@@ -29,7 +29,7 @@ fn download(
     Ok(file)
 }
 
-/// Opens a file in a fresh browser that is offline.
+/// Opens a file in a new window that is offline.
 fn open_from_disk(file: &Path) -> Result<Browser> {
     let browser = Browser::start()?;
     browser.cdp("Network.enable", &json!({}))?;
