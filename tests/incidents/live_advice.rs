@@ -1,7 +1,7 @@
 //! Tests the advice for faults that the live trials found. Each comment says what the real broker
 //! did.
 
-use crate::advice::{incident, json, local_plans, overwrite, read, repaired_copy, steps};
+use crate::advice::{incident, json, local_plans, overwrite, read, repair, steps};
 use crate::scratch::{Scratch, run};
 use serde_json::Value;
 use std::fs;
@@ -83,7 +83,7 @@ fn idle_queues_without_files_are_recreated_at_their_committed_offsets() {
     assert_eq!(Vec::from_iter(plans.iter().map(shifted)), [0, 68]);
     assert_eq!(paths(&plans[0]).len(), 4);
 
-    let copy = repaired_copy(&store);
+    let copy = repair(&store).0;
     let after = plan_for(&copy, &store);
     assert_eq!(after["advice"]["action"], "start");
     assert_eq!(shifted(&after["plans"][0]), 0);
@@ -116,7 +116,7 @@ fn a_corrupt_checkpoint_is_deleted_only_in_its_own_directory() {
     fs::write(second.join("replication-offset-checkpoint"), [0; 40]).unwrap();
     assert_eq!(advice(&store)["action"], "repair");
 
-    let copy = repaired_copy(&store);
+    let copy = repair(&store).0;
     for (corrupt, intact, name) in [
         ("disk1", "disk2", "recovery-point"),
         ("disk2", "disk1", "replication"),
@@ -265,7 +265,7 @@ fn fillers_and_markers_have_the_leader_epoch_of_their_neighbours() {
     let original = epochs(&store.store);
     assert!(original[0] > 0);
     overwrite(&store.store.join(SEGMENT), 4096, &[0; 4096]);
-    assert_eq!(epochs(&repaired_copy(&store)), original);
+    assert_eq!(epochs(&repair(&store).0), original);
 }
 
 /// The zeroed end of the metadata log had created both internal topics.
@@ -292,7 +292,7 @@ fn topics_that_the_end_of_the_metadata_log_had_are_rebuilt() {
     assert_eq!(expect["transactionsAffected"], 0);
     assert!(expect["metadataLost"].as_u64().unwrap() > 0);
     assert_eq!(
-        plan_for(&repaired_copy(&store), &store)["advice"]["action"],
+        plan_for(&repair(&store).0, &store)["advice"]["action"],
         "start"
     );
 }
