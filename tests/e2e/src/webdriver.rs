@@ -13,10 +13,7 @@ const TIMEOUT: Duration = Duration::from_secs(240);
 static AGENT: LazyLock<Agent> = LazyLock::new(|| {
     Agent::config_builder()
         .proxy(None)
-        .timeout_connect(Some(TIMEOUT))
-        .timeout_send_body(Some(TIMEOUT))
-        .timeout_recv_response(Some(TIMEOUT))
-        .timeout_recv_body(Some(TIMEOUT))
+        .timeout_global(Some(TIMEOUT))
         .http_status_as_error(false) // the body describes the error
         .build()
         .into()
