@@ -56,7 +56,7 @@ impl Suite {
 }
 
 /// Runs all suites, or only one. The last line of output has the totals and nothing else.
-pub fn run(only: Option<Suite>) -> Result<ExitCode> {
+pub fn run(only: Option<Suite>) -> ExitCode {
     let (chosen, others): (Vec<_>, Vec<_>) = Suite::ALL
         .into_iter()
         .partition(|suite| only.is_none_or(|only| only == *suite));
@@ -99,10 +99,10 @@ pub fn run(only: Option<Suite>) -> Result<ExitCode> {
         println!("failed: {}", failed.join(", "));
     }
     println!("{sum}");
-    Ok(match sum.failed {
+    match sum.failed {
         0 => ExitCode::SUCCESS,
         _ => ExitCode::FAILURE,
-    })
+    }
 }
 
 /// Collects the results of steps from any thread. It skips a step whose suite was not chosen.

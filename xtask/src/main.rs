@@ -86,7 +86,7 @@ fn run(task: Task) -> Result<ExitCode> {
             }
             serve::serve(&dist, port)?;
         }
-        Task::Test(only) => return checks::run(only),
+        Task::Test(only) => return Ok(checks::run(only)),
         Task::Texts => {
             let folder = env::var_os("TRUNK_STAGING_DIR")
                 .ok_or("TRUNK_STAGING_DIR is not set; this task is meant to be run by Trunk")?;
