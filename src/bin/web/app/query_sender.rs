@@ -11,7 +11,7 @@ pub struct QuerySender(pub(super) Callback<QueryWithReplyCallback>);
 impl QuerySender {
     /// Sends a query. A newer query does not cancel an older one, so the view must discard stale
     /// replies. If the worker fails, `on_reply` is never called and the application shows the
-    /// error.
+    /// error. A query about a store that has been closed may get no reply either.
     pub fn send<Q: Query>(&self, query: Q, on_reply: impl Fn(Q::Reply) + 'static) {
         self.0.emit(QueryWithReplyCallback {
             question: query.into_question(),

@@ -341,10 +341,13 @@ impl App {
     /// Sends a view's query to the worker that can answer it.
     pub(super) fn send_query(&mut self, ctx: &Context<Self>, query: QueryWithReplyCallback) {
         let role = WorkerRole::for_query(&query.question);
-        match self
-            .ensure_worker(role)
-            .and_then(|()| self.workers.send_query(role, query.question))
-        {
+        let started = self.ensure_worker(role);
+        // A view can still ask after its store was closed. A worker that was started for that query
+        // would have no files, and would report an empty store.
+        if started.is_ok() && !self.workers.is_running(role) {
+            return;
+        }
+        match started.and_then(|()| self.workers.send_query(role, query.question)) {
             Ok(id) => {
                 let link = ctx.link().clone();
                 let takes_long = move || link.send_message(AppMsg::QuerySlow(id));

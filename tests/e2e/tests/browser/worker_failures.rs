@@ -109,6 +109,33 @@ fn a_replacement_worker_can_recover_the_store_with_another_release() -> Result<(
 }
 
 #[test]
+fn a_late_query_about_the_previous_store_does_not_fail_the_next_load() -> Result<()> {
+    let browser = open("#sample=flipped-byte")?;
+    browser.advice()?;
+    kill(&browser, "recover", NO_MEMORY)?;
+    browser.wait_for("the error message", |browser| browser.exists("#trouble"))?;
+    // The query arrives while the next sample is being fetched.
+    browser.js(
+        "const original = fetch;
+         window.fetch = async (...request) => {
+             window.fetch = original;
+             window.lateQuery = storescope.outcomeJson();
+             return original(...request);
+         };
+         location.hash = 'sample=kafka-partitions&view=partitions';",
+        &json!([]),
+    )?;
+    browser.wait_for("the next store", |browser| {
+        browser.exists("#partitions tr[data-partition='mix-0']")
+    })?;
+    assert_eq!(
+        browser.js("return 'lateQuery' in window", &json!([]))?,
+        true
+    );
+    Ok(())
+}
+
+#[test]
 fn a_slow_query_shows_progress_and_can_be_cancelled() -> Result<()> {
     let browser = open("#sample=flipped-byte&view=messages")?;
     browser.wait_data("#messages-count", "done", "true")?;
