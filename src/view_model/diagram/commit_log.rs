@@ -23,6 +23,8 @@ use crate::view_model::layout::timeline::{
 const USER_ROWS: usize = 6;
 /// The width of the column with the numbers of lost messages.
 const COUNTS_WIDTH: f64 = 64.0;
+/// The width that the bold heading of the queues needs, even on a phone.
+const MIN_NAMES_WIDTH: f64 = 120.0;
 const TICK_SPACING: f64 = 190.0;
 /// The vertical space below the heading of the queues, and above the index row.
 const SECTION_GAP: f64 = 4.0;
@@ -41,7 +43,7 @@ pub(super) fn draw_commit_log_result(
 ) -> Diagram {
     let layout = input.ground;
     let rows = DiagramRow::visible_rows(input.data, expanded, USER_ROWS);
-    let left = names_width(input, &rows, width);
+    let left = names_width(input, &rows, width).max(MIN_NAMES_WIDTH);
     let has_lost_messages = input.data.losses.log.user > 0;
     let counts_width = if has_lost_messages { COUNTS_WIDTH } else { 0.0 };
     let scale = input.data.scale(layout, None, width - left - counts_width);

@@ -7,6 +7,8 @@ use serde_json::json;
 use std::path::Path;
 
 const PROBLEMS: &str = include_str!("layout.js");
+const AWAIT_FRAME: &str =
+    "return new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))";
 
 /// Each view, and an element that appears once the view has its data.
 const VIEWS: [(&str, &str); 13] = [
@@ -29,7 +31,8 @@ fn assert_fits_every_width(browser: &Browser, content: &str) -> Result<()> {
     browser.wait_for(content, |browser| browser.exists(content))?;
     for width in [390, 1920, 1280] {
         browser.set_viewport(width, 720)?;
-        // The diagrams follow the new width one frame later.
+        // The diagrams follow the new width one frame later. Until then, the old ones would pass.
+        browser.js(AWAIT_FRAME, &json!([]))?;
         browser.wait_for(
             &format!("{content} to fit {width} pixels"),
             |browser| match browser.js(PROBLEMS, &json!([]))? {
