@@ -20,7 +20,7 @@ pub enum Profile {
     Release,
     /// Mostly unoptimised, for a short first build.
     Quick,
-    /// With function names and overflow checks, for the browser tests.
+    /// With overflow checks, for the browser tests.
     Debug,
 }
 

@@ -83,8 +83,8 @@ fn generate_module_bindings(module: &Path, site: &Path, profile: Profile) -> Res
         .input_path(module)
         .web(true)?
         .typescript(false)
-        // A debug build needs the function names for stack traces, and `compact` sorts by them.
-        .remove_name_section(profile == Profile::Quick)
+        // Function names are a third of a module. `compact` sorts by them, and then removes them.
+        .remove_name_section(profile != Profile::Release)
         .remove_producers_section(true)
         .generate(site)?;
     if profile == Profile::Release {

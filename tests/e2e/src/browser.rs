@@ -174,8 +174,7 @@ impl Browser {
     /// Runs `script` as the body of a function with the given `arguments`, and returns its result.
     /// A promise is awaited.
     pub fn js(&self, script: &str, arguments: &Value) -> Result<Value> {
-        let call = json!({"script": script, "args": arguments});
-        self.session.post("/execute/sync", &call)
+        self.session.run_script(script, arguments)
     }
 
     /// Returns the WebDriver id of the first element that matches `css`. It is an error if there is

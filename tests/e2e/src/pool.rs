@@ -26,10 +26,7 @@ impl SharedBrowser {
         let session = Arc::new(Session::start(&["--process-per-site"])?);
         let url = format!("{}icon.svg", Page::shared()?.url());
         session.post("/url", &json!({ "url": url }))?;
-        session.post(
-            "/execute/sync",
-            &json!({"script": HOLD_MODULES, "args": []}),
-        )?;
+        session.run_script(HOLD_MODULES, &json!([]))?;
         let first_window = session.get("/window")?;
         Ok(Self {
             session,
@@ -37,7 +34,10 @@ impl SharedBrowser {
         })
     }
 
+    /// Downloads are denied until the test names a folder, or they would land in the source tree.
     fn open_window(&self) -> Result<()> {
+        self.session
+            .cdp("Browser.setDownloadBehavior", &json!({"behavior": "deny"}))?;
         let window = self
             .session
             .post("/window/new", &json!({"type": "window"}))?;
@@ -50,7 +50,7 @@ impl SharedBrowser {
     }
 
     /// Closes a test's windows, which ends their emulation and injected scripts. Then it clears the
-    /// download folder setting, the storage of `origins` and the console.
+    /// storage of `origins` and the console.
     fn reset(&self, origins: &BTreeSet<String>) -> Result<()> {
         let session = &self.session;
         let windows: Vec<Value> = serde_json::from_value(session.get("/window/handles")?)?;
@@ -62,10 +62,6 @@ impl SharedBrowser {
             session.delete("/window")?;
         }
         self.switch_to(&self.first_window)?;
-        session.cdp(
-            "Browser.setDownloadBehavior",
-            &json!({"behavior": "default"}),
-        )?;
         for origin in origins {
             let storage = json!({"origin": origin, "storageTypes": "all"});
             session.cdp("Storage.clearDataForOrigin", &storage)?;

@@ -105,6 +105,28 @@ impl Session {
             .map_err(|error| format!("{command}: {error}").into())
     }
 
+    /// Runs `script` as the body of a function, and returns its awaited result. WebDriver's own
+    /// command would send and compile a large wrapper script with every call.
+    pub fn run_script(&self, script: &str, arguments: &Value) -> Result<Value> {
+        let timeout_ms = TIMEOUT.as_millis();
+        let expression = format!(
+            "Promise.race([
+                (async function () {{ {script}\n}})(...{arguments}),
+                new Promise((_, fail) => setTimeout(fail, {timeout_ms}, 'a timeout')),
+            ])"
+        );
+        let call = json!({
+            "expression": expression,
+            "awaitPromise": true,
+            "returnByValue": true,
+        });
+        let mut reply = self.cdp("Runtime.evaluate", &call)?;
+        match reply.get("exceptionDetails") {
+            Some(details) => Err(format!("the script threw {}", details["exception"]).into()),
+            None => Ok(reply["result"]["value"].take()),
+        }
+    }
+
     fn request(&self, method: &str, path: &str, body: Option<&Value>) -> Result<Value> {
         let path = format!("/session/{}{path}", self.id);
         webdriver::request(self.port, method, &path, body)
@@ -131,6 +153,6 @@ fn session_capabilities(chrome: Option<String>, flags: &[&str]) -> Value {
         "browserName": "chrome",
         "goog:chromeOptions": options,
         "goog:loggingPrefs": {"browser": "ALL"},
-        "timeouts": {"pageLoad": timeout_ms, "script": timeout_ms},
+        "timeouts": {"pageLoad": timeout_ms},
     }}})
 }

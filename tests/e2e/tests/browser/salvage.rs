@@ -92,7 +92,10 @@ fn a_link_is_copied_without_the_clipboard_api() -> Result<()> {
 #[test]
 fn the_main_button_leads_to_the_export_if_that_is_the_fix() -> Result<()> {
     let browser = start_page()?;
-    stores::drop_archive(&browser, "rocketmq-restarted-after-zeroed-page")?;
+    let store = stores::truncated_earlier()?;
+    browser.drop_store(&store.0)?;
+    let advice = browser.advice()?;
+    assert!(browser.exists("#to-export")?, "{advice}");
     browser.click("#to-export")?;
     assert!(!browser.exists("#to-plans")?);
     browser.wait_for("the export", |browser| {

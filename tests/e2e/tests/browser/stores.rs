@@ -1,11 +1,13 @@
-//! Stores with files of the default sizes. The files are sparse, so they use little disk space.
+//! Recorded and generated stores. Their large files are sparse, so they use little disk space.
 
 use e2e::{Browser, Result, TempDir};
 use std::fs::{self, File};
+use std::ops::Range;
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 
 const GIB: u64 = 1 << 30;
+const FIRST_TIME_MS: u64 = 1_790_000_000_000;
 
 /// Extracts a real broker's store from `tests/cases/incidents`.
 pub fn incident(name: &str) -> Result<TempDir> {
@@ -55,19 +57,39 @@ fn message(topic: &str, queue_offset: u64, log_offset: u64, time_ms: u64) -> Vec
     .concat()
 }
 
+/// Returns a small RocketMQ store whose 100 messages an earlier startup has truncated to 40. An
+/// hour later, ten new messages have overwritten some of the others.
+pub fn truncated_earlier() -> Result<TempDir> {
+    let append = |log: &mut Vec<u8>, topic: &str, queue_offsets: Range<u64>, time_ms: u64| {
+        for number in queue_offsets {
+            log.extend(message(topic, number, log.len() as u64, time_ms + number));
+        }
+    };
+    let mut log = Vec::new();
+    append(&mut log, "Orders", 0..40, FIRST_TIME_MS);
+    let mut restarted = log.clone();
+    append(&mut log, "Orders", 40..100, FIRST_TIME_MS);
+    append(&mut restarted, "Orders", 40..45, FIRST_TIME_MS + 3_600_000);
+    append(&mut restarted, "Payments", 0..5, FIRST_TIME_MS + 3_601_000);
+    log[..restarted.len()].copy_from_slice(&restarted);
+
+    let store = TempDir::new("truncated", |_| {})?;
+    write(&store, &format!("commitlog/{:020}", 0), &log, 1 << 20)?;
+    write(
+        &store,
+        &format!("consumequeue/Orders/0/{:020}", 0),
+        &[],
+        6000,
+    )?;
+    add_files_of_a_crash(&store, FIRST_TIME_MS)?;
+    Ok(store)
+}
+
 /// Returns a crashed RocketMQ store with 500 commit log files. Each old file has one message and a
 /// filler. The last one has 20,000 messages, and a flipped bit in the tenth from the end.
 pub fn five_hundred_log_files() -> Result<TempDir> {
     const TOPICS: [&str; 2] = ["payments-settlement-events-europe-west", "Orders"];
-    const FIRST_TIME_MS: u64 = 1_790_000_000_000;
     let store = TempDir::new("old", |_| {})?;
-    let write = |path: &str, bytes: &[u8], size: u64| -> Result<()> {
-        let path = store.0.join(path);
-        fs::create_dir_all(path.parent().ok_or("no parent")?)?;
-        let file = File::create(path)?;
-        file.write_all_at(bytes, 0)?;
-        Ok(file.set_len(size)?)
-    };
     let mut queues = [Vec::new(), Vec::new()];
     let mut time_ms = FIRST_TIME_MS;
     for file in 0..500 {
@@ -92,23 +114,40 @@ pub fn five_hundred_log_files() -> Result<TempDir> {
             let rest = (GIB - log.len() as u64) as u32;
             log.extend([rest, 0xcbd4_3194].map(u32::to_be_bytes).concat());
         }
-        write(&format!("commitlog/{:020}", file * GIB), &log, GIB)?;
+        write(&store, &format!("commitlog/{:020}", file * GIB), &log, GIB)?;
     }
     for (topic, queue) in TOPICS.iter().zip(&queues) {
         write(
+            &store,
             &format!("consumequeue/{topic}/0/{:020}", 0),
             queue,
             6_000_000,
         )?;
     }
-    write(
-        "checkpoint",
-        &[time_ms; 3].map(u64::to_be_bytes).concat(),
-        4096,
-    )?;
-    write("abort", &[], 0)?;
-    write("lock", b"lock", 4)?;
-    write("config/consumerOffset.json", br#"{"offsetTable":{}}"#, 18)?;
-    fs::create_dir(store.0.join("index"))?;
+    add_files_of_a_crash(&store, time_ms)?;
     Ok(store)
+}
+
+/// Adds the files that a RocketMQ store has besides its log and its queues.
+fn add_files_of_a_crash(store: &TempDir, flushed_ms: u64) -> Result<()> {
+    let checkpoint = [flushed_ms; 3].map(u64::to_be_bytes).concat();
+    write(store, "checkpoint", &checkpoint, 4096)?;
+    write(store, "abort", &[], 0)?;
+    write(store, "lock", b"lock", 4)?;
+    write(
+        store,
+        "config/consumerOffset.json",
+        br#"{"offsetTable":{}}"#,
+        18,
+    )?;
+    Ok(fs::create_dir(store.0.join("index"))?)
+}
+
+/// Writes a file that starts with `bytes`, and has a hole from there up to `size`.
+fn write(store: &TempDir, path: &str, bytes: &[u8], size: u64) -> Result<()> {
+    let path = store.0.join(path);
+    fs::create_dir_all(path.parent().ok_or("no parent")?)?;
+    let file = File::create(path)?;
+    file.write_all_at(bytes, 0)?;
+    Ok(file.set_len(size)?)
 }
