@@ -48,7 +48,9 @@ pub fn problems(store: &Scratch) -> Vec<String> {
 }
 
 /// Runs the script of the first plan. Returns the repaired copy and what the script printed.
+/// Kafka's indexes are shortened first.
 pub fn repair(store: &Scratch) -> (PathBuf, String) {
+    store.shorten_indexes();
     let [script, copy] = ["plan.sh", "copy"].map(|name| store.store.with_file_name(name));
     fs::write(&script, store.run("plan --sh").stdout).unwrap();
     let arguments = [&script, &store.store, &copy];

@@ -299,6 +299,7 @@ fn the_log_directories_of_one_broker_are_one_store() {
         2
     );
     assert_eq!(result(&store), together);
+    store.shorten_indexes();
     let script = String::from_utf8(store.run("plan --sh").stdout).unwrap();
     assert!(script.contains(&format!("store='{}'", store.store.join("disk2").display())));
     assert!(!script.contains("metadata.log.dir"));

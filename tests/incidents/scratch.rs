@@ -6,6 +6,7 @@ use std::io::{BufReader, Read};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 use tempfile::TempDir;
+use walkdir::WalkDir;
 
 /// The stores were written shortly before this time, so retention does not apply to them.
 pub const STARTUP_TIME: &str = "2026-12-25T23:30Z";
@@ -67,6 +68,25 @@ impl Scratch {
             folder,
             store,
             options: Vec::new(),
+        }
+    }
+
+    /// Removes most of the preallocated space from Kafka's indexes, as if `segment.index.bytes`
+    /// were lower. A repair script would otherwise hash 20 MiB of zeros for each partition.
+    pub fn shorten_indexes(&self) {
+        /// This is a multiple of both entry sizes.
+        const BYTES: u64 = 96 << 10;
+        for entry in WalkDir::new(&self.store).into_iter().map(Result::unwrap) {
+            let (path, metadata) = (entry.path(), entry.metadata().unwrap());
+            let extension = path.extension().unwrap_or_default();
+            if (extension == "index" || extension == "timeindex") && metadata.len() > BYTES {
+                let mut file = File::options().read(true).write(true).open(path).unwrap();
+                let mut kept = vec![0; BYTES as usize];
+                file.read_exact(&mut kept).unwrap();
+                assert!(kept.ends_with(&[0; 4096]), "{path:?} has too many entries");
+                file.set_len(BYTES).unwrap();
+                file.set_modified(metadata.modified().unwrap()).unwrap();
+            }
         }
     }
 

@@ -55,7 +55,11 @@ fn names_a_file(text: &str, store: &Scratch) -> bool {
 fn a_report_has_a_summary_the_times_of_all_losses_the_source_and_the_errors_of_check() {
     let store = Scratch::unpack("incidents/rocketmq-5.3.3-killed").with("--broker rocketmq-5.3.3");
     let store = crate::advice::zero_middle_page(store);
-    // The report has the checksum of each file, and this one is a gibibyte of zeros.
+    // The report has the checksum of each file, and this log has only zeros after 23 MiB.
+    let log = fs::File::options()
+        .write(true)
+        .open(store.store.join(crate::advice::LOG));
+    log.unwrap().set_len(32 << 20).unwrap();
     fs::remove_file(store.store.join("commitlog/00000000001073741824")).unwrap();
     let file = store.folder.path().join("report.md");
     store.run(&format!(

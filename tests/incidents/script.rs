@@ -12,6 +12,7 @@ use storescope::decode::properties::properties;
 fn kafka(name: &str) -> Scratch {
     let mut store = incident(&format!("kafka-{name}")).with("--broker kafka-4.1.1");
     store.store.push(name);
+    store.shorten_indexes();
     store
 }
 

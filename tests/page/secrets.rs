@@ -6,6 +6,8 @@
 use crate::capsule;
 use crate::support::case::StoreFiles;
 use crate::support::{self, cases, recovery_options};
+use base64::Engine;
+use base64::engine::general_purpose::{STANDARD_NO_PAD, URL_SAFE_NO_PAD};
 use md5::Md5;
 use sha1::Sha1;
 use sha2::{Digest, Sha256};
@@ -94,19 +96,9 @@ fn java_hash(text: &[u8]) -> i32 {
 }
 
 fn hex(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
-}
-
-fn base64(bytes: &[u8]) -> String {
-    const LETTERS: &[u8] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    bytes
-        .chunks(3)
-        .flat_map(|three| {
-            let bits = (0..3).fold(0usize, |bits, i| {
-                bits << 8 | usize::from(three.get(i).copied().unwrap_or(0))
-            });
-            (0..=three.len()).map(move |i| char::from(LETTERS[bits >> (18 - 6 * i) & 63]))
-        })
+    let digits = bytes.iter().flat_map(|byte| [byte >> 4, byte & 15]);
+    digits
+        .map(|digit| char::from(b"0123456789abcdef"[usize::from(digit)]))
         .collect()
 }
 
@@ -125,8 +117,8 @@ fn forms(secret: &[u8]) -> Vec<Vec<u8>> {
         .into_iter()
         .chain(digests.iter().map(Vec::as_slice))
     {
-        texts.extend([hex(bytes), hex(bytes).to_uppercase(), base64(bytes)]);
-        texts.push(base64(bytes).replace('+', "-").replace('/', "_"));
+        texts.extend([hex(bytes), hex(bytes).to_uppercase()]);
+        texts.extend([STANDARD_NO_PAD.encode(bytes), URL_SAFE_NO_PAD.encode(bytes)]);
     }
     for sum in [
         crc32fast::hash(secret),
@@ -147,7 +139,7 @@ fn forms(secret: &[u8]) -> Vec<Vec<u8>> {
 
 /// Returns the secrets that a text reveals in any form.
 fn revealed_secrets(text: &str, secrets: &BTreeSet<Vec<u8>>) -> Vec<String> {
-    let mut by_start: HashMap<&[u8], Vec<[&[u8]; 2]>> = HashMap::new();
+    let mut by_start = foldhash::HashMap::<&[u8], Vec<[&[u8]; 2]>>::default();
     let forms: Vec<(&Vec<u8>, Vec<Vec<u8>>)> = secrets
         .iter()
         .map(|secret| (secret, forms(secret)))
