@@ -1,6 +1,6 @@
 //! Runs a Cargo build, and collects its warnings and executables from Cargo's JSON messages.
 
-use crate::Result;
+use crate::{Result, cores};
 use serde::Deserialize;
 use std::{
     io::{BufRead, BufReader},
@@ -63,6 +63,7 @@ impl Build {
     /// of crates that are already up to date.
     pub fn run(mut cargo: Command) -> Result<Self> {
         cargo.args(["--locked", "--keep-going", "--message-format=json"]);
+        let _core = cores::share_with(&mut cargo)?;
         let mut child = cargo.stdout(Stdio::piped()).spawn()?;
         let messages = BufReader::new(child.stdout.take().ok_or("cargo has no output")?);
         let mut build = Self::default();

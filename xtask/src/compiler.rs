@@ -18,14 +18,16 @@ const WRAPPER_VARIABLE: &str = "XTASK_WRAPS_RUSTC";
 const LLVM_PASSES: &str = "-Cpasses=function(lower-expect,simplifycfg,sroa) \
     cgscc(inline,function-attrs,function(sroa,early-cse,instsimplify,simplifycfg)) globaldce \
     function(instcombine<no-verify-fixpoint>,jump-threading,memcpyopt,sroa,simplifycfg,\
-    loop-mssa(loop-rotate,licm),loop(indvars,loop-idiom),loop-vectorize,simplifycfg)";
+    loop-mssa(loop-rotate,licm),loop(indvars,loop-idiom,indvars,loop-deletion),\
+    loop-vectorize,simplifycfg)";
 
 /// The inliner would otherwise copy alias metadata for every call, which is slow.
 const NO_ALIAS_METADATA: &str = "-Cllvm-args=-enable-noalias-to-md-conversion=false";
 
 /// These inline only small functions, and skip the slowest optimisations of machine code.
+/// Do not add `-fast-isel`: with these passes, it can produce a program that crashes.
 const NATIVE_LLVM_OPTIONS: &str = "-Cllvm-args=-inline-threshold=50 -inlinehint-threshold=200 \
-    -fast-isel -enable-misched=false -disable-copyprop -disable-lsr -disable-machine-sink";
+    -enable-misched=false -disable-copyprop -disable-lsr -disable-machine-sink";
 
 /// These keep `debug_assert!` and the overflow checks, without the standard library's checks for
 /// undefined behaviour. The workspace has no unsafe code that could fail those.
@@ -62,12 +64,22 @@ pub fn run(arguments: &[String]) -> Result<ExitCode> {
 /// Appends the settings for tests, which override Cargo's earlier ones.
 fn command(arguments: &[String]) -> Command {
     let has = |wanted: &str| arguments.iter().any(|argument| argument == wanted);
-    let mut driver = Command::new("clippy-driver");
-    driver.args(arguments).args(["-Cdebuginfo=0", "-Clto=off"]);
+    let is_native_storescope = has("storescope") && !has("--target");
+    let is_unit_test = is_native_storescope && has("--test");
+    let builds_library = has("lib") && has("--emit=dep-info,metadata,link");
+    let mut driver = match arguments {
+        // Clippy lints the library anyway: with its unit tests, and for three other targets.
+        [rustc, options @ ..] if is_native_storescope && builds_library => program(rustc, options),
+        _ => program("clippy-driver", arguments),
+    };
+    driver.args(["-Cdebuginfo=0", "-Clto=off"]);
+    if is_native_storescope && has("bin") {
+        // The released program aborts too.
+        driver.arg("-Cpanic=abort");
+    }
     if has("debug-assertions=on") {
         driver.args(OWN_ASSERTIONS_ONLY);
     }
-    let is_unit_test = has("--test") && has("storescope");
     if is_unit_test || has("build_script_build") {
         // These run for only seconds.
         driver.arg("-Copt-level=0");
@@ -78,6 +90,12 @@ fn command(arguments: &[String]) -> Command {
         }
     }
     driver
+}
+
+fn program(name: &str, arguments: &[String]) -> Command {
+    let mut command = Command::new(name);
+    command.args(arguments);
+    command
 }
 
 #[cfg(test)]

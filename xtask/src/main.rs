@@ -9,6 +9,7 @@ mod cases;
 mod checks;
 mod cli;
 mod compiler;
+mod cores;
 mod fuzz;
 mod live;
 mod matrix;

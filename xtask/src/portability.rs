@@ -4,33 +4,31 @@
 use crate::{Result, cargo_build::Build, compiler, prerequisites, workspace};
 use std::process::Command;
 
-const WINDOWS: &str = "x86_64-pc-windows-gnu";
+pub const WINDOWS: &str = "x86_64-pc-windows-gnu";
 pub const MACOS: &str = "aarch64-apple-darwin";
 
 /// The `links` names of the dependencies that compile C. Overriding them skips their build scripts,
 /// which would need a cross compiler.
 const C_LIBRARIES: [&str; 2] = ["libdeflate", "mimalloc"];
 
-/// Lints both targets in one Cargo run.
-pub fn check() -> Result<()> {
-    Build::run(cargo_for("check", &[WINDOWS, MACOS])?)?.require_no_warnings()
+/// Lints for one target. In a single run for both, each would get the other's Cargo features.
+pub fn check(target: &str) -> Result<()> {
+    Build::run(cargo_for("check", target)?)?.require_no_warnings()
 }
 
-/// Returns a Cargo command for other targets, and installs their standard libraries if necessary.
-pub fn cargo_for(subcommand: &str, targets: &[&str]) -> Result<Command> {
+/// Returns a Cargo command for another target, and installs its standard library if necessary.
+pub fn cargo_for(subcommand: &str, target: &str) -> Result<Command> {
+    prerequisites::ensure_target(target)?;
     let mut cargo = compiler::cargo()?;
     // Building the real page takes minutes and does not affect the lints, so the build script
     // embeds another file in its place.
     cargo.env("STORESCOPE_PAGE", workspace::root().join("index.html"));
     cargo.args([subcommand, "--features", "storescope/page"]);
     cargo.args(["--package", "storescope", "--package", "xtask"]);
-    for target in targets {
-        prerequisites::ensure_target(target)?;
-        cargo.args(["--target", target]);
-        for library in C_LIBRARIES {
-            let skip = format!("target.{target}.{library}.rustc-link-lib=[]");
-            cargo.args(["--config", &skip]);
-        }
+    cargo.args(["--target", target]);
+    for library in C_LIBRARIES {
+        let skip = format!("target.{target}.{library}.rustc-link-lib=[]");
+        cargo.args(["--config", &skip]);
     }
     Ok(cargo)
 }

@@ -4,7 +4,7 @@ use crate::{
     Result,
     cargo_build::{Build, Executable},
     checks::{Results, Suite},
-    compiler, live, portability, prerequisites,
+    compiler, cores, live, portability, prerequisites,
     site::{self, Profile, wasm},
     web_build, workspace,
 };
@@ -29,7 +29,9 @@ pub fn run(results: &Results) {
         thread::scope(|scope| {
             scope.spawn(|| run_remaining_builds(results));
             let Some(native) = &native else { return };
-            if let (Some(browsers), Some(())) = (join(tools), join(page)) {
+            let browsers = join(page).and(join(tools));
+            let _cores = results.prepare(Suite::Native, "cores for the tests", cores::reserve_half);
+            if let Some(browsers) = browsers {
                 let tests = || browser_tests(native, browsers);
                 results.test(Suite::Browser, "browser tests", tests);
             }
@@ -52,11 +54,10 @@ fn run_remaining_builds(results: &Results) {
     if let Some(tasks) = build(results, &[Suite::Native], "xtask and crc-fold", &selection) {
         test_natively(results, &tasks);
     }
-    results.check(
-        Suite::Portability,
-        "Clippy for Windows and macOS",
-        portability::check,
-    );
+    for target in [portability::WINDOWS, portability::MACOS] {
+        let title = format!("Clippy for {target}");
+        results.check(Suite::Portability, &title, || portability::check(target));
+    }
     results.check(Suite::Lint, "API documentation", check_documentation);
 }
 
@@ -120,7 +121,7 @@ fn check_format() -> Result<()> {
 /// Builds the API documentation, and fails on any warning. It does so for macOS, to reuse the
 /// dependencies of the portability check. For the host, Cargo would check all of them once more.
 fn check_documentation() -> Result<()> {
-    let mut cargo = portability::cargo_for("doc", &[portability::MACOS])?;
+    let mut cargo = portability::cargo_for("doc", portability::MACOS)?;
     cargo.args(["--locked", "--no-deps", "--lib"]);
     workspace::run(cargo.env("RUSTDOCFLAGS", "-D warnings"))
 }
@@ -169,11 +170,6 @@ fn browser_tests(native: &Build, browsers: Variables) -> Result<Command> {
         .env("PAGE_BUILT_BY", env::current_exe()?);
     if env::var_os("STORESCOPE").is_none() {
         command.env("STORESCOPE", native.program("storescope")?);
-    }
-    if env::var_os("RUST_TEST_THREADS").is_none() {
-        // A browser test often waits, so one test per core would leave the cores partly idle.
-        let threads = thread::available_parallelism()?.get() + 1;
-        command.env("RUST_TEST_THREADS", threads.to_string());
     }
     Ok(command)
 }
