@@ -34,14 +34,15 @@ impl SharedBrowser {
         })
     }
 
-    /// Downloads are denied until the test names a folder, or they would land in the source tree.
     fn open_window(&self) -> Result<()> {
-        self.session
-            .cdp("Browser.setDownloadBehavior", &json!({"behavior": "deny"}))?;
         let window = self
             .session
             .post("/window/new", &json!({"type": "window"}))?;
-        self.switch_to(&window["handle"])
+        self.switch_to(&window["handle"])?;
+        // For each new window, chromedriver allows downloads into the source tree.
+        let deny = json!({"behavior": "deny"});
+        self.session.cdp("Browser.setDownloadBehavior", &deny)?;
+        Ok(())
     }
 
     fn switch_to(&self, window: &Value) -> Result<()> {
