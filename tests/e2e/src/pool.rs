@@ -21,9 +21,18 @@ struct SharedBrowser {
     first_window: Value,
 }
 
+/// Returns the flag that keeps a site's windows in one process. The headless shell also works
+/// without helper processes, which is faster.
+fn process_model() -> &'static str {
+    match std::env::var("CHROME") {
+        Ok(program) if program.ends_with("headless-shell") => "--single-process",
+        _ => "--process-per-site",
+    }
+}
+
 impl SharedBrowser {
     fn start() -> Result<Self> {
-        let session = Arc::new(Session::start(&["--process-per-site"])?);
+        let session = Arc::new(Session::start(&[process_model()])?);
         let url = format!("{}icon.svg", Page::shared()?.url());
         session.post("/url", &json!({ "url": url }))?;
         session.run_script(HOLD_MODULES, &json!([]))?;
