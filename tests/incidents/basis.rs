@@ -195,6 +195,18 @@ fn after_a_crash_the_advice_says_what_the_files_cannot_show() {
     ));
 }
 
+/// If this fails, other tests get advice on retention that they do not expect.
+#[test]
+fn the_stores_of_the_tests_are_below_the_disk_threshold_for_retention() {
+    let store = incident("rocketmq-4.4.0-clean-shutdown");
+    let files = disk::open(&store.store, &mut drop).unwrap();
+    let percent = files.disk().unwrap().percent();
+    assert!(
+        percent <= 75,
+        "the disk is {percent}% full; set STORESCOPE_EMPTY_DISK=1, as `cargo xtask test` does"
+    );
+}
+
 /// Returns the advice and the ids of the problems that `check` finds, for a store on a disk of 300
 /// MiB that is full to `percent`.
 fn on_disk(store: &Scratch, release: &str, percent: u64) -> (Advice, Vec<String>) {

@@ -145,6 +145,8 @@ fn test_command(test: &Executable) -> Result<Command> {
     command.current_dir(&test.package);
     command.env("CARGO_MANIFEST_DIR", &test.package);
     command.env("CARGO_TARGET_DIR", workspace::target_dir()?);
+    // The advice for a test's store would otherwise depend on how full this host's disk is.
+    command.env("STORESCOPE_EMPTY_DISK", "1");
     // The tests start thousands of short processes, and the kernel would clear huge pages for each.
     command.env("MIMALLOC_ALLOW_THP", "0");
     Ok(command)
