@@ -1,19 +1,9 @@
 //! The page gives the same advice as the command line, on the same basis.
 
 use crate::stores;
-use e2e::{Browser, Page, Result, command_line};
+use e2e::{Result, command_line};
 use serde_json::Value;
-use std::path::Path;
 use std::process::Command;
-
-fn dropped(store: &Path) -> Result<Browser> {
-    let browser = Browser::start()?;
-    browser.goto(Page::shared()?.url())?;
-    browser.wait_for("the page to start", |browser| browser.exists("#drop"))?;
-    browser.drop_store(store)?;
-    browser.advice()?;
-    Ok(browser)
-}
 
 /// Returns the action and the premises, without the two that a browser cannot see.
 fn comparable(advice: &Value) -> Vec<&Value> {
@@ -34,11 +24,11 @@ fn a_dropped_store_gets_the_advice_and_basis_of_the_command_line() -> Result<()>
     ] {
         let store = stores::incident(name)?;
         let output = Command::new(command_line()?)
-            .args(["recover", "--json"])
+            .args(["recover", "--json", "--at", stores::STARTUP_TIME])
             .arg(&store.0)
             .output()?;
         let expected: Value = serde_json::from_slice(&output.stdout)?;
-        let browser = dropped(&store.0)?;
+        let browser = stores::open_at_startup_time(&store.0)?;
         assert_eq!(
             browser.data("#advice", "action")?,
             expected["advice"]["action"],
@@ -63,7 +53,7 @@ fn a_dropped_store_gets_the_advice_and_basis_of_the_command_line() -> Result<()>
 #[test]
 fn a_button_settles_the_role_and_the_link_keeps_it() -> Result<()> {
     let store = stores::incident("kafka-zookeeper-rf3-follower")?;
-    let browser = dropped(&store.0)?;
+    let browser = stores::open_at_startup_time(&store.0)?;
     assert_eq!(browser.data("#advice", "action")?, "start");
     assert!(browser.exists("#branches")?);
     browser.click("#only-copy")?;

@@ -78,7 +78,7 @@ fn assert_same_action_as_the_command_line(browser: &Browser, store: &Path) -> Re
     let output = Command::new(command_line()?)
         .arg("recover")
         .arg(store)
-        .arg("--json")
+        .args(["--json", "--at", stores::STARTUP_TIME])
         .output()?;
     let result: Value = serde_json::from_slice(&output.stdout)?;
     assert_eq!(
@@ -122,8 +122,7 @@ fn assert_internal_topics_are_folded(browser: &Browser) -> Result<()> {
 #[test]
 fn a_young_rocketmq_store_shows_its_data_and_leads_to_the_command() -> Result<()> {
     let store = stores::incident("rocketmq-5.3.3-page-zeroed")?;
-    let browser = open()?;
-    browser.drop_store(&store.0)?;
+    let browser = stores::open_at_startup_time(&store.0)?;
     let rows = assert_clear(&browser, "commitlog/00000000000000000000")?;
     assert_eq!(rows.first().map(String::as_str), Some("Orders"));
     let internal = rows.last().ok_or("the diagram has no rows")?;
@@ -175,8 +174,7 @@ fn an_old_rocketmq_store_collapses_the_files_that_recovery_skips() -> Result<()>
 #[test]
 fn a_kafka_directory_shows_the_damaged_partition_first() -> Result<()> {
     let store = stores::incident("kafka-page-zeroed")?;
-    let browser = open()?;
-    browser.drop_store(&store.0)?;
+    let browser = stores::open_at_startup_time(&store.0)?;
     let rows = assert_clear(&browser, "orders-1/00000000000000000000.log")?;
     assert_eq!(rows.first().map(String::as_str), Some("orders-1"));
     for mark in ["recovery-point", "high-watermark", "loss"] {
@@ -191,9 +189,7 @@ fn a_kafka_directory_shows_the_damaged_partition_first() -> Result<()> {
 #[test]
 fn a_killed_broker_that_loses_nothing_does_not_look_like_a_loss() -> Result<()> {
     let store = stores::incident("kafka-killed")?;
-    let browser = open()?;
-    browser.drop_store(&store.0)?;
-    browser.advice()?;
+    let browser = stores::open_at_startup_time(&store.0)?;
     assert!(!browser.exists("#advice.verdict-lost, #result-map .loss, #to-plans")?);
     assert_same_action_as_the_command_line(&browser, &store.0)
 }

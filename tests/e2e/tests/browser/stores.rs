@@ -1,6 +1,6 @@
 //! Recorded and generated stores. Their large files are sparse, so they use little disk space.
 
-use e2e::{Browser, Result, TempDir};
+use e2e::{Browser, Page, Result, TempDir};
 use std::fs::{self, File};
 use std::ops::Range;
 use std::os::unix::fs::FileExt;
@@ -8,6 +8,24 @@ use std::path::{Path, PathBuf};
 
 const GIB: u64 = 1 << 30;
 const FIRST_TIME_MS: u64 = 1_790_000_000_000;
+
+/// The recorded stores were written shortly before this time, so retention does not apply to them.
+pub const STARTUP_TIME: &str = "2026-12-26T13:45Z";
+const STARTUP_TIME_MS: u64 = 1_798_292_700_000;
+
+/// Opens a store in a window of 1280 by 720 pixels, for a startup at [`STARTUP_TIME`]. The advice
+/// would otherwise change as the store ages.
+pub fn open_at_startup_time(store: &Path) -> Result<Browser> {
+    let browser = Browser::start()?;
+    browser.set_viewport(1280, 720)?;
+    let name = store.file_name().unwrap_or_default().to_string_lossy();
+    let url = Page::shared()?.url();
+    browser.goto(&format!("{url}#store={name}&view=result&at={STARTUP_TIME_MS}"))?;
+    browser.wait_for("the page to start", |browser| browser.exists("#drop"))?;
+    browser.drop_store(store)?;
+    browser.advice()?;
+    Ok(browser)
+}
 
 /// Extracts a real broker's store from `tests/cases/incidents`.
 pub fn incident(name: &str) -> Result<TempDir> {
