@@ -1,6 +1,7 @@
 //! A capsule gives the same results as its store, however few of the store's bytes it contains.
 
 use crate::support::case::Case;
+use crate::support::sampling::sample;
 use crate::support::{self, case, cases, kafka, recovery_options, store_of};
 use serde_json::Value;
 use std::rc::Rc;
@@ -175,16 +176,9 @@ fn first_difference(left: &Value, right: &Value) -> String {
     }
 }
 
-/// Returns the sampling interval: `nth` by default, or the value of `EVERY`.
-fn sampling_interval(nth: usize) -> usize {
-    let asked = std::env::var("EVERY").ok();
-    asked.map_or(nth, |every| every.parse().unwrap())
-}
-
 #[test]
 fn capsules_of_sampled_rocketmq_stores_give_the_same_results() {
-    let cases = cases();
-    let cases: Vec<_> = cases.iter().step_by(sampling_interval(7)).collect();
+    let cases = sample(cases(), 7);
     let found = support::parallel_map(&cases, |case| {
         difference(store_of(case.store()), &recovery_options(case))
     });
@@ -193,8 +187,7 @@ fn capsules_of_sampled_rocketmq_stores_give_the_same_results() {
 
 #[test]
 fn capsules_of_sampled_kafka_stores_give_the_same_results() {
-    let cases = kafka::cases();
-    let cases: Vec<_> = cases.iter().step_by(sampling_interval(20)).collect();
+    let cases = sample(kafka::cases(), 20);
     let found = support::parallel_map(&cases, |case| {
         difference(store_of(case.unpacked.clone()), &case.recovery_options())
     });

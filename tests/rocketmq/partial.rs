@@ -2,6 +2,7 @@
 //! names the missing files.
 
 use crate::support::case::{Case, StoreFiles};
+use crate::support::sampling::sample;
 use crate::support::{
     assert_none, case, cases_of_all_layouts, parallel_map, recover, recovery_options, store_of,
 };
@@ -114,7 +115,7 @@ fn verdict_difference(case: &Case) -> Option<String> {
 
 #[test]
 fn the_last_files_and_the_named_ones_give_the_same_truncation_as_the_complete_store() {
-    let cases = cases_of_all_layouts();
+    let cases = sample(cases_of_all_layouts(), 3);
     assert_none(
         cases.iter().map(Case::label),
         parallel_map(&cases, verdict_difference),

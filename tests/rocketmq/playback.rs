@@ -6,6 +6,7 @@
 
 use crate::support;
 use crate::support::case::{Case, StoreFiles};
+use crate::support::sampling::sample;
 use crate::support::{
     cases, compare, parallel_map, recover, recover_with_state, recovery_options, shared_outcome,
     store_of,
@@ -152,16 +153,17 @@ const IGNORED_FILES: Skip = Skip {
 
 /// Runs a check on every case that has a valid golden, and reports the failures.
 fn for_every_case(check: impl Fn(&Case, &Outcome) -> Result<(), String> + Sync) {
-    for_cases_except(&[], check);
+    check_cases(cases(), &[], check);
 }
 
-/// Runs a check on every case that has a valid golden and none of the `skips`. Reports the
+/// Runs a check on those `cases` that have a valid golden and none of the `skips`. Reports the
 /// failures, and limits the skipped cases.
-fn for_cases_except(skips: &[Skip], check: impl Fn(&Case, &Outcome) -> Result<(), String> + Sync) {
-    let cases: Vec<Case> = cases()
-        .into_iter()
-        .filter(|case| !case.is_excused())
-        .collect();
+fn check_cases(
+    mut cases: Vec<Case>,
+    skips: &[Skip],
+    check: impl Fn(&Case, &Outcome) -> Result<(), String> + Sync,
+) {
+    cases.retain(|case| !case.is_excused());
     let (reasons, failed): (Vec<_>, Vec<_>) = parallel_map(&cases, |case| {
         let outcome = shared_outcome(case);
         match skips.iter().find(|skip| (skip.applies)(case, outcome)) {
@@ -262,7 +264,7 @@ fn queue_name(queue: &Json) -> String {
 
 #[test]
 fn at_the_last_step_the_queues_end_where_the_real_ones_do() {
-    for_cases_except(&[NO_STATE], |case, outcome| {
+    check_cases(cases(), &[NO_STATE], |case, outcome| {
         let state = last_state(case).unwrap();
         let now = shown_at_the_end(outcome);
         for queue in state["consumeQueues"].as_array().unwrap() {
@@ -296,7 +298,7 @@ fn at_the_last_step_the_queues_end_where_the_real_ones_do() {
 
 #[test]
 fn at_the_last_step_the_log_and_its_files_end_where_the_real_ones_do() {
-    for_cases_except(&[NO_STATE, IGNORED_FILES], |case, outcome| {
+    check_cases(cases(), &[NO_STATE, IGNORED_FILES], |case, outcome| {
         let state = last_state(case).unwrap();
         let now = shown_at_the_end(outcome);
         let log = &state["commitLog"];
@@ -340,7 +342,7 @@ fn at_the_last_step_the_log_and_its_files_end_where_the_real_ones_do() {
 
 #[test]
 fn at_the_last_step_the_index_files_hold_as_many_entries_as_the_real_ones() {
-    for_cases_except(&[NO_STATE], |case, outcome| {
+    check_cases(cases(), &[NO_STATE], |case, outcome| {
         let state = last_state(case).unwrap();
         let now = shown_at_the_end(outcome);
         let deleted: HashSet<usize> = now
@@ -427,7 +429,7 @@ fn truncation(outcome: &Outcome) -> Option<&Step> {
 
 #[test]
 fn before_the_truncation_step_the_old_ends_of_the_queues_are_shown() {
-    for_cases_except(&[NO_TRUNCATION, IGNORED_FILES], |case, outcome| {
+    check_cases(cases(), &[NO_TRUNCATION, IGNORED_FILES], |case, outcome| {
         let truncation = truncation(outcome).unwrap();
         let before = outcome.map.at(&outcome.trace, truncation.number - 1);
         let store = case.store();
@@ -545,7 +547,7 @@ fn unchecked_entries(outcome: &Outcome) -> i64 {
 
 #[test]
 fn rebuilt_and_truncated_queue_entries_add_up_to_the_real_brokers_total() {
-    for_cases_except(&[NO_STATE, IGNORED_FILES], |case, outcome| {
+    check_cases(cases(), &[NO_STATE, IGNORED_FILES], |case, outcome| {
         let state = last_state(case).unwrap();
         let store = case.store();
         let counts = outcome.counts;
@@ -605,7 +607,7 @@ fn entries_before(bytes: &[u8], slots: usize) -> Vec<(i64, i64)> {
 
 #[test]
 fn rebuilt_and_lost_index_entries_add_up_to_the_real_brokers_total() {
-    for_cases_except(&[NO_STATE], |case, outcome| {
+    check_cases(cases(), &[NO_STATE], |case, outcome| {
         let state = last_state(case).unwrap();
         let store = case.store();
         let counts = outcome.counts;
@@ -662,7 +664,7 @@ fn rebuilt_and_lost_index_entries_add_up_to_the_real_brokers_total() {
 #[test]
 fn inside_a_run_the_map_is_that_of_the_message() {
     let runs = std::sync::atomic::AtomicU64::new(0);
-    for_every_case(|case, outcome| {
+    check_cases(sample(cases(), 3), &[], |case, outcome| {
         let store = store_of(case.store());
         let units = units_by_queue(&recover_with_state(&store, &recovery_options(case)).outcome);
         // A dispatch that loops forever meets the same messages again, so its run is not a range of

@@ -16,6 +16,7 @@ pub mod kafka_archive;
 pub mod losses;
 pub mod plans;
 pub mod program;
+pub mod sampling;
 pub mod texts;
 
 use cache::Cache;
