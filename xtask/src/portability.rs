@@ -1,5 +1,5 @@
-//! Runs Clippy on the library, the program and xtask for Windows and macOS, with the feature
-//! `page`. Nothing is linked or run.
+//! Runs Clippy on the library and the program for Windows and macOS, with the feature `page`, and
+//! on xtask for Windows. Nothing is linked or run.
 
 use crate::{Result, cargo_build::Build, compiler, prerequisites, workspace};
 use std::process::Command;
@@ -24,8 +24,11 @@ pub fn cargo_for(subcommand: &str, target: &str) -> Result<Command> {
     // embeds another file in its place.
     cargo.env("STORESCOPE_PAGE", workspace::root().join("index.html"));
     cargo.args([subcommand, "--features", "storescope/page"]);
-    cargo.args(["--package", "storescope", "--package", "xtask"]);
-    cargo.args(["--target", target]);
+    cargo.args(["--package", "storescope", "--target", target]);
+    // xtask compiles the same code for macOS as for Linux.
+    if target == WINDOWS {
+        cargo.args(["--package", "xtask"]);
+    }
     for library in C_LIBRARIES {
         let skip = format!("target.{target}.{library}.rustc-link-lib=[]");
         cargo.args(["--config", &skip]);
