@@ -1,4 +1,4 @@
-//! The summary of every recorded case: its sentences are complete and short, and the cause of a
+//! The summary of the recorded cases: its sentences are complete and short, and the cause of a
 //! loss names a file.
 
 use crate::support::sampling::sample;

@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 const GIB: u64 = 1 << 30;
 const FIRST_TIME_MS: u64 = 1_790_000_000_000;
 
-/// The recorded stores were written shortly before this time, so retention does not apply to them.
+/// These tests' recorded stores were written shortly before this time, and have not expired yet.
 pub const STARTUP_TIME: &str = "2026-12-26T13:45Z";
 const STARTUP_TIME_MS: u64 = 1_798_292_700_000;
 
@@ -20,7 +20,9 @@ pub fn open_at_startup_time(store: &Path) -> Result<Browser> {
     browser.set_viewport(1280, 720)?;
     let name = store.file_name().unwrap_or_default().to_string_lossy();
     let url = Page::shared()?.url();
-    browser.goto(&format!("{url}#store={name}&view=result&at={STARTUP_TIME_MS}"))?;
+    browser.goto(&format!(
+        "{url}#store={name}&view=result&at={STARTUP_TIME_MS}"
+    ))?;
     browser.wait_for("the page to start", |browser| browser.exists("#drop"))?;
     browser.drop_store(store)?;
     browser.advice()?;
