@@ -4,7 +4,7 @@ use crate::{
     Page, Result,
     keys::Key,
     pool::{self, Lease},
-    session::{Session, TIMEOUT},
+    session::{Session, TIMEOUT, retry_if_stale},
     webdriver::string,
 };
 use base64::{Engine, prelude::BASE64_STANDARD};
@@ -105,10 +105,15 @@ impl Browser {
     /// covered.
     pub fn click(&self, css: &str) -> Result<()> {
         self.wait_for(css, |browser| browser.exists(css))?;
-        let element = self.find(css)?;
-        self.session
-            .post(&format!("/element/{element}/click"), &json!({}))
-            .map_err(|error| format!("click on {css}: {error}"))?;
+        self.post_to_element(css, "click", &json!({}))
+    }
+
+    fn post_to_element(&self, css: &str, command: &str, body: &Value) -> Result<()> {
+        retry_if_stale(|| {
+            let path = format!("/element/{}/{command}", self.find(css)?);
+            self.session.post(&path, body)
+        })
+        .map_err(|error| format!("{command} on {css}: {error}"))?;
         Ok(())
     }
 
@@ -123,13 +128,8 @@ impl Browser {
 
     /// Chooses files (or a folder, if the input takes one) for an `<input type=file>`.
     pub fn set_files(&self, css: &str, paths: &[impl AsRef<Path>]) -> Result<()> {
-        let element = self.find(css)?;
         let text = absolute(paths)?.join("\n");
-        self.session.post(
-            &format!("/element/{element}/value"),
-            &json!({ "text": text }),
-        )?;
-        Ok(())
+        self.post_to_element(css, "value", &json!({ "text": text }))
     }
 
     /// Drops local files and directories on the centre of an element's visible part.

@@ -4,6 +4,7 @@
 //! A message is its length in decimal, a colon, and JSON. A command is `[0, id, name, parameters]`,
 //! and its reply `[1, id, error, result]`.
 
+use crate::session::retry_if_stale;
 use crate::{Result, TempDir};
 use serde_json::{Value, json};
 use std::io::{BufRead, BufReader, Read, Write};
@@ -79,21 +80,19 @@ impl Firefox {
 
     /// Waits for an element and clicks it.
     pub fn click(&mut self, css: &str) -> Result<()> {
-        let id = self.wait_for(css)?;
-        self.command("ElementClick", &json!({ "id": id })).map(drop)
+        self.element_command("ElementClick", css, json!({}))
+            .map(drop)
     }
 
     /// Types into an element. For a file input, `text` is the path to choose.
     pub fn type_into(&mut self, css: &str, text: &str) -> Result<()> {
-        let id = self.wait_for(css)?;
-        self.command("ElementSendKeys", &json!({ "id": id, "text": text }))
+        self.element_command("ElementSendKeys", css, json!({ "text": text }))
             .map(drop)
     }
 
     /// Waits for an element and returns its visible text.
     pub fn text(&mut self, css: &str) -> Result<String> {
-        let id = self.wait_for(css)?;
-        let text = self.command("GetElementText", &json!({ "id": id }))?;
+        let text = self.element_command("GetElementText", css, json!({}))?;
         Ok(serde_json::from_value(text["value"].clone())?)
     }
 
@@ -105,6 +104,13 @@ impl Firefox {
         })
     }
 
+    fn element_command(&mut self, name: &str, css: &str, mut parameters: Value) -> Result<Value> {
+        retry_if_stale(|| {
+            parameters["id"] = self.wait_for(css)?;
+            self.command(name, &parameters)
+        })
+    }
+
     fn command(&mut self, name: &str, parameters: &Value) -> Result<Value> {
         let message = json!([0, 1, format!("WebDriver:{name}"), parameters]).to_string();
         self.connection
@@ -113,7 +119,7 @@ impl Firefox {
         let reply = self.receive()?;
         match &reply[2] {
             Value::Null => Ok(reply[3].clone()),
-            error => Err(format!("{name}: {}", error["message"]).into()),
+            error => Err(format!("{name}: {}: {}", error["error"], error["message"]).into()),
         }
     }
 

@@ -31,6 +31,18 @@ const CHROME_FLAGS: [&str; 11] = [
     "--disable-default-apps",
 ];
 
+/// Repeats `find_and_use` if the page replaced the element between the two steps, as it does when
+/// the application takes over from the first screen. WebDriver has done nothing in that case.
+pub fn retry_if_stale(mut find_and_use: impl FnMut() -> Result<Value>) -> Result<Value> {
+    for _ in 0..3 {
+        match find_and_use() {
+            Err(error) if error.to_string().contains("stale element reference") => {}
+            result => return result,
+        }
+    }
+    find_and_use()
+}
+
 /// A WebDriver session. Dropping the value stops the browser and the driver.
 pub struct Session {
     driver: Child,
