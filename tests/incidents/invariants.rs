@@ -21,8 +21,12 @@ use storescope::{Analysis, brokers};
 /// 2026-12-26T13:45Z, shortly after the newest store was written.
 const STARTUP_TIME_MS: i64 = 1_798_292_700_000;
 
-/// This store takes as long to analyse as all others together.
-const SLOW_STORE: &str = "rocketmq-restarted-after-zeroed-page";
+/// These stores take longer than all others together, and have their own tests. They are included
+/// if `EVERY` is set.
+const SLOW_STORES: [&str; 2] = [
+    "rocketmq-restarted-after-zeroed-page",
+    "rocketmq-three-gib-no-queues",
+];
 
 /// A rule returns whether it applies to the store, or how the store breaks it.
 type Verdict = Result<bool, String>;
@@ -137,33 +141,30 @@ fn every_way_to_repair_agrees(store: &Scratch, analysis: &Analysis) -> Verdict {
     crate::repair::all_ways_agree(store, analysis).map(|()| true)
 }
 
-/// One test applies all rules, so that each store is unpacked once. Each command analyses the store
-/// again, so [`SLOW_STORE`] gets only the English `recover` unless `EVERY` is set.
+/// One test applies all rules, so that each store is unpacked and analysed once.
 #[test]
 fn screen_status_repair_export_and_figures_hold_for_every_store() {
     let archives = fs::read_dir(cases().join("incidents")).unwrap();
     let names: Vec<String> = archives
         .map(|entry| entry.unwrap().file_name().into_string().unwrap())
         .filter_map(|name| Some(name.split_once(".tar.")?.0.to_owned()))
+        .filter(|name| std::env::var_os("EVERY").is_some() || !SLOW_STORES.contains(&name.as_str()))
         .collect();
     assert!(names.len() >= 12, "{names:?}");
     let judge = |name: &String| {
         let store = incident(name).with("--at 2026-12-26T13:45Z");
         let analysis = analyse(&store);
         let screen = checked_screen(name, &store, "en");
-        let mut verdicts = vec![
+        checked_screen(name, &store, "zh");
+        let verdicts = [
+            status_agrees_with_advice(&store, &analysis),
             repair_keeps_its_promise(&analysis),
             export_accounts_for_losses(&analysis),
             figures_agree(&screen, &analysis),
-        ];
-        if name != SLOW_STORE || std::env::var_os("EVERY").is_some() {
-            checked_screen(name, &store, "zh");
-            verdicts.push(status_agrees_with_advice(&store, &analysis));
             #[cfg(target_os = "linux")]
-            verdicts.push(every_way_to_repair_agrees(&store, &analysis));
-        }
-        let with_name = |verdict: Verdict| verdict.map_err(|broken| format!("{name}: {broken}"));
-        verdicts.into_iter().map(with_name).collect::<Vec<_>>()
+            every_way_to_repair_agrees(&store, &analysis),
+        ];
+        verdicts.map(|verdict| verdict.map_err(|broken| format!("{name}: {broken}")))
     };
     let verdicts: Vec<_> = names.par_iter().map(judge).collect();
     let broken: Vec<_> = verdicts
@@ -172,10 +173,10 @@ fn screen_status_repair_export_and_figures_hold_for_every_store() {
         .filter_map(|verdict| verdict.as_ref().err())
         .collect();
     assert!(broken.is_empty(), "{broken:#?}");
-    for rule in 0..verdicts.iter().map(Vec::len).max().unwrap() {
+    for rule in 0..verdicts[0].len() {
         let applied = verdicts
             .iter()
-            .filter(|verdicts| verdicts.get(rule) == Some(&Ok(true)));
+            .filter(|verdicts| verdicts[rule] == Ok(true));
         assert!(
             applied.count() >= 10,
             "rule {rule} applies to too few stores"

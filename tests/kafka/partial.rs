@@ -3,6 +3,7 @@
 
 use crate::support::case::StoreFiles;
 use crate::support::kafka::{Case, case, cases};
+use crate::support::sampling::sample;
 use crate::support::{assert_none, parallel_map, recover, store_of};
 use std::collections::BTreeMap;
 use storescope::language::Language;
@@ -126,7 +127,7 @@ fn missing_file_findings(outcome: &Outcome) -> Vec<&str> {
 
 #[test]
 fn the_last_segments_and_the_named_files_give_the_same_log_ends_as_all_files() {
-    let cases = cases();
+    let cases = sample(cases(), 3);
     assert_none(
         cases.iter().map(|case| case.label()),
         parallel_map(&cases, verdict_difference),

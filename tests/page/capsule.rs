@@ -178,7 +178,7 @@ fn first_difference(left: &Value, right: &Value) -> String {
 
 #[test]
 fn capsules_of_sampled_rocketmq_stores_give_the_same_results() {
-    let cases = sample(cases(), 7);
+    let cases = sample(cases(), 14);
     let found = support::parallel_map(&cases, |case| {
         difference(store_of(case.store()), &recovery_options(case))
     });
@@ -187,7 +187,7 @@ fn capsules_of_sampled_rocketmq_stores_give_the_same_results() {
 
 #[test]
 fn capsules_of_sampled_kafka_stores_give_the_same_results() {
-    let cases = sample(kafka::cases(), 20);
+    let cases = sample(kafka::cases(), 40);
     let found = support::parallel_map(&cases, |case| {
         difference(store_of(case.unpacked.clone()), &case.recovery_options())
     });

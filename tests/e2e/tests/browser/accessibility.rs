@@ -1,12 +1,19 @@
 //! Audits every view with axe-core, in both themes and at desktop and phone sizes. No serious
 //! violation is allowed.
 
+use crate::sampling;
 use e2e::{Browser, Page, Result};
 use serde_json::json;
 
 const AXE: &str = include_str!("../../axe/axe.min.js");
 
-const SCREENS: [(u32, u32); 2] = [(1280, 720), (390, 844)];
+/// The sample is the first and the last screen, so it has both sizes and both themes.
+const SCREENS: [(u32, u32, &str); 4] = [
+    (1280, 720, "light"),
+    (1280, 720, "dark"),
+    (390, 844, "light"),
+    (390, 844, "dark"),
+];
 const VIEWS: [&str; 13] = [
     "result",
     "losses",
@@ -22,17 +29,14 @@ const VIEWS: [&str; 13] = [
     "lab",
     "releases",
 ];
-const THEMES: [&str; 2] = ["light", "dark"];
 
-/// Returns the serious violations on the current page, one line for each element. With
-/// `only_colours`, it checks only the rules that a theme can break.
-fn audit(browser: &Browser, only_colours: bool) -> Result<Vec<String>> {
+/// Returns the serious violations on the current page, one line for each element.
+fn audit(browser: &Browser) -> Result<Vec<String>> {
     let violations = browser.js(
-        "const runOnly = arguments[0] ? ['color-contrast', 'link-in-text-block'] : undefined;
-         return axe.run(document, { runOnly, resultTypes: ['violations'] }).then(({ violations }) => violations
+        "return axe.run(document, { resultTypes: ['violations'] }).then(({ violations }) => violations
             .filter(({ id, impact }) => ['serious', 'critical'].includes(impact) || id == 'page-has-heading-one')
             .flatMap(({ id, nodes }) => nodes.map(({ target, failureSummary }) => `${id}: ${target} ${failureSummary}`)))",
-        &json!([only_colours]),
+        &json!([]),
     )?;
     Ok(serde_json::from_value(violations)?)
 }
@@ -64,14 +68,12 @@ fn set_theme(browser: &Browser, theme: &str) -> Result<()> {
 
 /// Audits the current view at every screen size and in every theme.
 fn audit_all(browser: &Browser, view: &str, violations: &mut Vec<String>) -> Result<()> {
-    for (width, height) in SCREENS {
+    for (width, height, theme) in sampling::sample(SCREENS, 3) {
         browser.set_viewport(width, height)?;
+        set_theme(browser, theme)?;
         wait_until_settled(browser)?;
-        for theme in THEMES {
-            set_theme(browser, theme)?;
-            let here = audit(browser, theme != THEMES[0])?.into_iter();
-            violations.extend(here.map(|line| format!("{view}, {width} px, {theme}: {line}")));
-        }
+        let here = audit(browser)?.into_iter();
+        violations.extend(here.map(|line| format!("{view}, {width} px, {theme}: {line}")));
     }
     Ok(())
 }

@@ -9,6 +9,8 @@ mod docs;
 #[path = "../../../support/kafka_archive.rs"]
 #[expect(dead_code, reason = "the library's tests read more of a case")]
 mod kafka_archive;
+#[path = "../../../support/sampling.rs"]
+mod sampling;
 
 mod accessibility;
 mod basis;

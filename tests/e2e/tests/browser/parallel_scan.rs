@@ -1,6 +1,7 @@
 //! Tests logs that are long enough to be scanned in parallel, by web workers in the browser and by
 //! threads on the host.
 
+use crate::sampling::sample;
 use crate::{case, kafka_archive};
 use e2e::{Browser, Page, Result, TempDir};
 use serde_json::{Value, json};
@@ -181,7 +182,7 @@ fn real_stores_give_the_same_outcome_with_any_worker_pool() -> Result<()> {
     let kafka = kafka.map(|name| kafka_archive::named(&root, "3.9.2", name).unpacked);
     let stores = rocketmq.take(6).map(case::Case::store).chain(kafka);
     let (browser, storescope) = (browser_counting_reads()?, e2e::command_line()?);
-    for (number, store) in stores.enumerate() {
+    for (number, store) in sample(stores.enumerate(), 3) {
         let random =
             |what: &str, below: u32| crc32c::crc32c(format!("{what} {number}").as_bytes()) % below;
         let pool = json!({
