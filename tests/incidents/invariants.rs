@@ -1,4 +1,4 @@
-//! Rules that hold for every recorded store, and that need no broker to judge. `failed_reads` has
+//! Rules that hold for the recorded stores, and that need no broker to judge. `failed_reads` has
 //! the rule for unreadable files.
 
 use crate::advice::incident;
@@ -143,7 +143,7 @@ fn every_way_to_repair_agrees(store: &Scratch, analysis: &Analysis) -> Verdict {
 
 /// One test applies all rules, so that each store is unpacked and analysed once.
 #[test]
-fn screen_status_repair_export_and_figures_hold_for_every_store() {
+fn screen_status_repair_export_and_figures_hold_for_the_recorded_stores() {
     let archives = fs::read_dir(cases().join("incidents")).unwrap();
     let names: Vec<String> = archives
         .map(|entry| entry.unwrap().file_name().into_string().unwrap())

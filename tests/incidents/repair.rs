@@ -103,7 +103,7 @@ fn small_store() -> Scratch {
 }
 
 /// The copy, the repair in place and the script give the same files, and reverting gives the
-/// original. `invariants` applies this rule to every recorded store whose advice is to repair it.
+/// original. `invariants` applies this rule to the recorded stores whose advice is a repair.
 pub fn all_ways_agree(store: &Scratch, analysis: &Analysis) -> Result<(), String> {
     let apply = |flags: &str, name: &str| {
         let output = repair(store, &format!("--plan 1 {flags}"), name);

@@ -7,7 +7,7 @@ use storescope::store::disk;
 use textwrap::core::display_width;
 
 /// Returns what `recover` prints, after asserting that it fits one screen and says what to type
-/// next. `invariants` applies this to every store.
+/// next. `invariants` applies this to the recorded stores.
 pub fn checked_screen(name: &str, store: &Scratch, language: &str) -> String {
     let output = Command::new(env!("CARGO_BIN_EXE_storescope"))
         .current_dir(store.folder.path())

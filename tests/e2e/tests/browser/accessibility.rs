@@ -66,8 +66,8 @@ fn set_theme(browser: &Browser, theme: &str) -> Result<()> {
     Ok(())
 }
 
-/// Audits the current view at every screen size and in every theme.
-fn audit_all(browser: &Browser, view: &str, violations: &mut Vec<String>) -> Result<()> {
+/// Audits the current view on a sample of the [`SCREENS`].
+fn audit_view(browser: &Browser, view: &str, violations: &mut Vec<String>) -> Result<()> {
     for (width, height, theme) in sampling::sample(SCREENS, 3) {
         browser.set_viewport(width, height)?;
         set_theme(browser, theme)?;
@@ -85,10 +85,10 @@ fn assert_accessible(sample: &str, more_views: &[&str]) -> Result<()> {
     for view in VIEWS.iter().chain(more_views) {
         browser.set_viewport(1280, 720)?;
         browser.show(view)?;
-        audit_all(&browser, view, &mut violations)?;
+        audit_view(&browser, view, &mut violations)?;
     }
     browser.click("#export")?;
-    audit_all(&browser, "export", &mut violations)?;
+    audit_view(&browser, "export", &mut violations)?;
     assert!(violations.is_empty(), "{}", violations.join("\n"));
     Ok(())
 }
@@ -110,7 +110,7 @@ fn the_start_page_is_accessible() -> Result<()> {
     browser.wait_for("the samples", |browser| browser.exists(".sample"))?;
     browser.js(AXE, &json!([]))?;
     let mut violations = Vec::new();
-    audit_all(&browser, "first screen", &mut violations)?;
+    audit_view(&browser, "first screen", &mut violations)?;
     assert!(violations.is_empty(), "{}", violations.join("\n"));
     Ok(())
 }
