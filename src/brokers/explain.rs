@@ -257,7 +257,7 @@ mod tests {
     fn every_known_line_has_its_texts_and_every_problem_a_headline_and_a_cure() {
         for broker in SUPPORTED.0 {
             let catalog = broker.known_log_lines().unwrap();
-            for line in catalog.lines.iter().chain(catalog.clues.iter()) {
+            for line in catalog.lines.iter() {
                 for key in line.texts.iter().chain(&line.cure) {
                     assert!(Language::English.find(key).is_some(), "{key}");
                 }

@@ -124,10 +124,7 @@ pub fn labelled_cure(event: &ExplainedLine, language: Language) -> Option<Senten
 }
 
 fn cure(event: &ExplainedLine, language: Language) -> Option<Sentence> {
-    let steps = std::iter::once(event.cure.as_ref()?).chain(&event.further_cure);
-    steps
-        .map(|key| fill_known(key, &event.facts, language))
-        .reduce(Sentence::then)
+    Some(fill_known(event.cure.as_ref()?, &event.facts, language))
 }
 
 fn operation(event: &ExplainedLine, language: Language) -> Option<Sentence> {
@@ -179,6 +176,7 @@ pub fn to_json(log: &LogExplanation) -> String {
             "cure": english(cure(event, Language::English)),
             "operation": english(operation(event, Language::English)),
             "exception": event.exception,
+            "component": event.component(),
             "node": event.node,
             "known": event.is_recognised,
         })

@@ -86,7 +86,7 @@ needs attention; 2 it does not start; 3 the store could not be read, or the argu
         command: Command::Explain,
         name: "explain",
         about: "Say what a broker's log or stack trace means, and which files to bring",
-        paths: "FILE...",
+        paths: "[FILE]...",
         options: &[flags::JSON, flags::LANGUAGE, flags::OUTPUT],
         details: "\
 Examples:
@@ -530,7 +530,8 @@ fn build_subcommand(spec: &CommandSpec) -> clap::Command {
     };
     let path = path_argument("path")
         .help(path_help)
-        .required(spec.command != Command::Open);
+        .default_value((spec.command == Command::Explain).then_some("-"))
+        .required(!matches!(spec.command, Command::Open | Command::Explain));
     // Further paths are a separate argument, so that options may come between the first path and
     // the others.
     let others = path_argument("others")

@@ -7,11 +7,9 @@
 //! | `startup` | Settings, identities, checkpoints and the recovery of partitions |
 //! | `running` | The metadata log, replication, compaction and corrupt batches |
 //! | `wrappers` | Lines that say what failed, but not why |
-//! | `frames` | The part that logged an unknown error |
 //! | `protocol` | The errors of requests, clients and other nodes |
 //! | `unrelated` | Harmless lines, and the names that show the broker |
 
-mod frames;
 mod protocol;
 mod running;
 mod startup;
@@ -20,6 +18,7 @@ mod wrappers;
 
 use super::ids;
 use super::startup::server_log;
+use crate::recovery::Fact;
 use crate::recovery::server_log::RecoveryLogMarkers;
 use crate::recovery::server_log::catalog::Impact::{Launch, Ready, Recovered, Routine, Underway};
 use crate::recovery::server_log::catalog::{KnownLine, KnownLines, LogCatalog};
@@ -76,6 +75,7 @@ pub(super) fn catalog() -> LogCatalog {
         host::network_lines(),
         wrappers::lines(),
         progress_lines(),
+        partition_count_lines(),
     ];
     LogCatalog {
         main_method: "kafka.Kafka.main",
@@ -90,7 +90,7 @@ pub(super) fn catalog() -> LogCatalog {
             "server.properties",
         ],
         lines: KnownLines::new(groups),
-        clues: frames::clues(),
+        terms: KnownLines::of_names(unrelated::TERMS),
         log_files: "server.log, controller.log",
     }
 }
@@ -111,6 +111,25 @@ fn progress_lines() -> Vec<KnownLine> {
             "[Kafka Server #], started",
         ]),
         Routine.line().matching(&server_log::all_templates()),
+    ]
+}
+
+/// Returns the lines that show how many partitions the node has. A node whose partitions were all
+/// deleted or reassigned has a reason to be empty.
+fn partition_count_lines() -> Vec<KnownLine> {
+    let line = |wording| Routine.line().matching(&[wording]);
+    vec![
+        launch::empty_restart()
+            .needs(&["server.properties"])
+            .matching(&["Loaded 0 logs in"]),
+        line("Loaded {count} logs in").changes_data(|before, facts| {
+            facts
+                .get("count")
+                .and_then(Fact::as_number)
+                .unwrap_or(before)
+        }),
+        line("Created log for partition").changes_data(|before, _| before.saturating_add(1)),
+        line("Deleted log for partition").changes_data(|before, _| before.saturating_sub(1).max(0)),
     ]
 }
 

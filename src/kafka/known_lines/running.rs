@@ -4,8 +4,8 @@ use super::{CHECKPOINTS, METADATA_FILES};
 use crate::kafka::ids;
 use crate::recovery::ids::samples;
 use crate::recovery::server_log::catalog::Impact::{Context, Degrades, Fails, Harms, Waits};
-use crate::recovery::server_log::catalog::KnownLine;
-use crate::recovery::server_log::host::unrelated;
+use crate::recovery::server_log::catalog::{KnownLine, LineContext};
+use crate::recovery::server_log::host::{note, unrelated};
 
 /// The id of the line with which a follower announces a truncation.
 const TRUNCATING: &str = "k-truncating";
@@ -21,6 +21,7 @@ pub(super) fn lines() -> Vec<KnownLine> {
     let groups = [
         metadata_lines(),
         replica_lines(),
+        fetch_offset_lines(),
         corruption_lines(),
         segment_lines(),
         cluster_lines(),
@@ -36,6 +37,7 @@ fn metadata_lines() -> Vec<KnownLine> {
             "Error loading metadata log record from offset {offset}",
             "Error loading metadata log record",
             "Error replaying metadata log record",
+            "Unable to apply * record at offset {offset} on standby controller",
             "Unable to apply * record on standby controller",
             "Unable to apply * record * from snapshot",
             "Unhandled fault in MetadataLoader#handleCommit",
@@ -110,10 +112,6 @@ fn replica_lines() -> Vec<KnownLine> {
             "log truncation is not allowed for partition {partition}",
             "log truncation is not allowed for",
         ]),
-        Harms.text("k-follower-reset").cure("replicas").matching(&[
-            "fetch offset for partition {partition} from * to current leader's latest offset",
-            "reset its fetch offset from * to current leader # latest offset",
-        ]),
         Degrades.text("k-diverged").cure("replicas").matching(&[
             "Offset mismatch for partition {partition}:",
             "Unexpected offset in append to {partition}.",
@@ -133,6 +131,33 @@ fn replica_lines() -> Vec<KnownLine> {
                 "UNCLEAN partition change for {partition}",
                 "Triggering unclean leader election for offline partition {partition}",
             ]),
+    ]
+}
+
+/// Returns the lines about a fetch offset that the leader does not have. A follower that moves back
+/// truncates its records, and one that moves forward has only missed what retention deleted.
+fn fetch_offset_lines() -> Vec<KnownLine> {
+    const RESET: &[&str] = &[
+        "Current offset {from} for partition {partition} is out of range* Reset fetch offset to {offset}",
+        "Current offset {from} for partition * out of range; reset offset to {offset}",
+    ];
+    fn moves_back(line: &LineContext<'_>) -> Option<bool> {
+        Some(line.number("offset")? < line.number("from")?)
+    }
+    let truncated = || Harms.text("k-follower-reset").cure("replicas");
+    vec![
+        // The old consumer shares its fetcher, and so this line, with the followers.
+        unrelated("k-out-of-range").matching(RESET).and("ConsumerFetcherThread"),
+        truncated().matching(&[
+            "fetch offset for partition {partition} from {from} to current leader's latest offset {offset}",
+            "reset its fetch offset from * to current leader # latest offset",
+        ]),
+        truncated().matching(RESET).when(|line| moves_back(line) == Some(true)),
+        note("k-follower-restarts").matching(RESET).when(|line| moves_back(line) == Some(false)),
+        note("k-follower-restarts").matching(&[
+            "fetch offset for partition * to # current leader's # start offset",
+            "reset its fetch offset from * to current leader # start offset",
+        ]),
     ]
 }
 

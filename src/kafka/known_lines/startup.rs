@@ -215,8 +215,11 @@ fn identity_lines() -> Vec<KnownLine> {
         rejected("k-zookeeper-directory", "k-zookeeper-directory").matching(&[
             "Found unexpected version in * ZK-based brokers",
             "Expected version 1, but got version 0",
-            "does not have a topic ID, which is not allowed when running in KRaft",
         ]),
+        Fails
+            .text("k-no-topic-id")
+            .cure("k-no-topic-id")
+            .matching(&["does not have a topic ID, which is not allowed when running in KRaft"]),
         rejected(ids::K_IDS_UNREADABLE, "recover")
             .inferred()
             .matching(&[

@@ -29,11 +29,6 @@ pub(super) fn lines() -> Vec<KnownLine> {
         ]),
         note("k-formatted").matching(&["is already formatted. Use --ignore-formatted"]),
         note("closed").matching(&["] Node # disconnected."]),
-        note("k-follower-restarts").matching(&[
-            "fetch offset for partition * to # current leader's # start offset",
-            "reset its fetch offset from * to current leader # start offset",
-            "Current offset * for partition * out of range",
-        ]),
         Context
             .line()
             .id(FENCED)
@@ -128,3 +123,36 @@ pub(super) fn names() -> Vec<KnownLine> {
         "Bitnami kafka container",
     ])]
 }
+
+/// The default ports and the terms that suggest this broker, in an error that names none.
+pub(super) const TERMS: &[&str] = &[
+    ":9092",
+    ":9093",
+    ":9094",
+    ":19092",
+    ":29092",
+    "KRaft",
+    "zookeeper.ClientCnxn",
+    "zookeeper.client.",
+    "Local: && Topic",
+    "Produce to topic",
+    "ProduceRequest",
+    "FetchRequest",
+    "In-sync replicas",
+    "MessageSet",
+    "meta.properties",
+    "server.properties",
+    "log.dirs",
+    "__consumer_offsets",
+    "Group coordinator",
+    "bootstrap.servers",
+    "advertised.listeners",
+    "Topic && Partition",
+    "Broker && Partition",
+    "Offset && Partition",
+    "Broker && Leader",
+    "Broker: && Topic",
+    "message.max.bytes",
+    "Confluent",
+    "Strimzi",
+];

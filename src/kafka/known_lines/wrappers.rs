@@ -200,7 +200,7 @@ fn process_lines() -> Vec<KnownLine> {
             "requestLocal should be defined",
             "RemoteLogManager is empty even though",
             "Can not create the future log for",
-            "is not found in the config",
+            "Log dir * is not found in the config",
         ]),
         Exit.text("op.start").matching(&[
             "Fatal error during # startup",

@@ -1,6 +1,5 @@
 //! The table in which a broker gives the lines of its log a meaning and a cure.
 
-use super::clues::Clues;
 use super::search::{Fragment, SearchText};
 use super::{LogEvent, RecoveryLogMarkers};
 use crate::recovery::{Fact, Facts, Rule};
@@ -25,7 +24,8 @@ pub struct LogCatalog {
     /// The broker's own log files.
     pub(crate) log_files: &'static str,
     pub(crate) lines: KnownLines,
-    pub(crate) clues: Clues,
+    /// The words that suggest this broker. They never explain a line.
+    pub(crate) terms: KnownLines,
 }
 
 /// What a line means for the operator.
@@ -46,7 +46,7 @@ pub(crate) enum Impact {
     /// The line is not reported. It only tells how to read later lines.
     Context,
     /// The line says what failed, and its exception says why. If it has a cure, the broker's own
-    /// work failed, so no client is to blame, and the cure applies to an exception without clues.
+    /// work failed, so no client is to blame, and the cure applies to an unknown exception.
     Wrapper,
     /// A wrapper with which the broker gives up.
     Exit,
@@ -75,6 +75,8 @@ pub(crate) struct LineContext<'c> {
     pub root_exception: Option<&'c str>,
     /// True if the log includes informational lines, so that their absence means something.
     pub has_info_lines: bool,
+    /// True if earlier lines of this node show that its store had data.
+    pub had_data: bool,
 }
 
 impl LineContext<'_> {
@@ -117,6 +119,8 @@ pub(crate) struct KnownLine {
     /// The text that replaces the others if the same startup also has an error of the host.
     pub text_with_host_error: Option<&'static str>,
     pub condition: fn(&LineContext<'_>) -> bool,
+    /// Returns the amount of data in the store after this line, given the amount before it.
+    pub data_after: Option<fn(i64, &Facts) -> i64>,
     pub is_host_error: bool,
     /// True if healthy brokers log the line too, so that any other line is more relevant.
     pub is_note: bool,
@@ -162,6 +166,7 @@ impl Impact {
             blames: None,
             text_with_host_error: None,
             condition: |_| true,
+            data_after: None,
             is_host_error: false,
             is_note: false,
             is_rule: false,
@@ -248,6 +253,12 @@ impl KnownLine {
         Self { condition, ..self }
     }
 
+    /// Says how the line changes the amount of data in the store, in a unit of the broker's choice.
+    pub fn changes_data(mut self, change: fn(i64, &Facts) -> i64) -> Self {
+        self.data_after = Some(change);
+        self
+    }
+
     /// Says that the line infers damage from a failed read, so that its exception can disprove it.
     pub fn inferred(self) -> Self {
         self.when(|line| line.may_be_damage())
@@ -329,6 +340,15 @@ impl KnownLines {
             wordings,
             keywords,
         }
+    }
+
+    /// Creates a table of words that have no meaning as a line.
+    pub fn of_names(names: &[&str]) -> Self {
+        Self::new([vec![Impact::Name.line().matching(names)]])
+    }
+
+    pub(super) fn occurs_in(&self, text: &SearchText<'_>) -> bool {
+        !self.find(text).is_empty()
     }
 
     pub fn has_rule(&self, id: &str) -> bool {

@@ -114,7 +114,7 @@ fn access_lines(ids: &HostIds) -> Vec<KnownLine> {
             "IOException: Host is down",
             "IOException: Remote I/O error",
         ]),
-        host_error("file-busy").matching(&["Device or resource busy", ": Resource busy", "EBUSY"]),
+        host_error("file-busy").matching(&["Device or resource busy", ": Resource busy"]),
         host_error("no-mmap").matching(&[
             "IOException: Invalid argument && .map0(",
             "IOException: No such device && .map0(",

@@ -1,8 +1,15 @@
 //! The errors of the scripts, the container and the JVM that start a broker.
 
-use super::catalog::Impact::{Degrades, Exit, Fails, Symptom};
+use super::catalog::Impact::{Degrades, Exit, Fails, Harms, Symptom};
 use super::catalog::{KnownLine, UNKNOWN};
 use super::host::{JVM_GIVES_UP, host_error, note};
+
+/// Creates the line with which a node that had data finds its store empty. The broker then starts
+/// as a new one, without a warning.
+pub(crate) fn empty_restart() -> KnownLine {
+    let line = Harms.text("restarted-empty").cure("restarted-empty");
+    line.when(|line| line.had_data)
+}
 
 /// Returns the errors that precede those of the host, because they contain the same words but have
 /// another cure.

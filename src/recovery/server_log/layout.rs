@@ -28,7 +28,7 @@ pub(super) fn parse_log_line(line: &str) -> ParsedLine {
     let line = line.trim_start_matches('\u{feff}').trim();
     parse_json_line(line).unwrap_or_else(|| {
         let (header, message) = match split_at_level(line) {
-            Some((header, rest)) => (header, strip_class_suffix(strip_thread_prefix(rest))),
+            Some((header, rest)) => (header, split_class_suffix(strip_thread_prefix(rest)).0),
             None => line.split_once(" - ").unwrap_or(("", line)),
         };
         ParsedLine {
@@ -93,8 +93,8 @@ fn strip_thread_prefix(rest: &str) -> &str {
     }
 }
 
-/// Removes `(class)` or `(class) [thread]` from the end.
-fn strip_class_suffix(message: &str) -> &str {
+/// Separates a message from the class at its end, in `(class)` or `(class) [thread]`.
+pub(super) fn split_class_suffix(message: &str) -> (&str, Option<&str>) {
     let thread = message
         .rsplit_once(") [")
         .filter(|_| message.ends_with(']'));
@@ -103,8 +103,8 @@ fn strip_class_suffix(message: &str) -> &str {
     let is_class =
         |class: &str| class.starts_with(char::is_alphabetic) && class.chars().all(is_name);
     match open.and_then(|open| open.rsplit_once(" (")) {
-        Some((message, class)) if is_class(class) => message,
-        _ => message,
+        Some((message, class)) if is_class(class) => (message, Some(class)),
+        _ => (message, None),
     }
 }
 

@@ -9,7 +9,6 @@
 //! | module | responsibility |
 //! |---|---|
 //! | `catalog` | Gives a broker's log lines a meaning and a cure. |
-//! | `clues` | Finds a next step for an error that the catalog lacks. |
 //! | `compare` | Compares a real log with the simulated startup, line by line. |
 //! | [`explain`] | Explains a log without its store. |
 //! | `host` | The errors of the operating system, the JVM and the network. |
@@ -24,7 +23,6 @@
 //! depends on the machine or the time, and `*` is any sequence of words.
 
 pub(crate) mod catalog;
-pub(crate) mod clues;
 mod compare;
 pub mod explain;
 pub(crate) mod host;

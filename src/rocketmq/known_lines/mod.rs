@@ -8,11 +8,9 @@
 //! | `startup` | Settings, the loading of files, and recovery |
 //! | `running` | Disk limits, refused sends, dispatch and replication |
 //! | `wrappers` | Lines that say what failed, but not why |
-//! | `frames` | The part that logged an unknown error |
 //! | `protocol` | The error codes that nodes and clients exchange |
 //! | `unrelated` | Harmless lines, and those about clients and other nodes |
 
-mod frames;
 mod protocol;
 mod running;
 mod startup;
@@ -21,6 +19,7 @@ mod wrappers;
 
 use super::ids;
 use super::startup::common::store_log::lines;
+use crate::recovery::Fact;
 use crate::recovery::server_log::RecoveryLogMarkers;
 use crate::recovery::server_log::catalog::Impact::{Launch, Ready, Routine};
 use crate::recovery::server_log::catalog::{KnownLine, KnownLines, LogCatalog};
@@ -87,7 +86,7 @@ pub(super) fn catalog() -> LogCatalog {
             "broker.conf",
         ],
         lines: KnownLines::new(groups),
-        clues: frames::clues(),
+        terms: KnownLines::of_names(unrelated::TERMS),
         log_files: "~/logs/rocketmqlogs/broker.log, store.log, storeerror.log",
     }
 }
@@ -105,6 +104,14 @@ fn progress_lines() -> Vec<KnownLine> {
             "/abort create OK",
             "/abort already exists",
         ]),
+        // A store that fails to load reports the offset 0, although it still has its files.
+        Routine
+            .line()
+            .simulated(&lines::LOAD_OVER)
+            .changes_data(|before, facts| {
+                let end = facts.get("offset").and_then(Fact::as_number);
+                before.max(end.unwrap_or_default())
+            }),
         Routine.line().generic().matching(&[
             "For more information, please visit the url",
             "See http* for further details",

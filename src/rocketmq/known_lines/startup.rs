@@ -6,6 +6,7 @@ use crate::recovery::ids::samples;
 use crate::recovery::server_log::catalog::Impact::{Context, Degrades, Fails, Harmless, Harms};
 use crate::recovery::server_log::catalog::KnownLine;
 use crate::recovery::server_log::host::{host_error, note};
+use crate::recovery::server_log::launch::empty_restart;
 use crate::rocketmq::startup::common::store_log::lines;
 use crate::rocketmq::{ids, rules};
 
@@ -357,6 +358,10 @@ fn progress_lines() -> Vec<KnownLine> {
             .line()
             .id(rules::QUEUE_FILES.id)
             .simulated(&lines::QUEUE_LOADED),
+        empty_restart()
+            .needs(CONF_FILES)
+            .simulated(&lines::NO_LOG)
+            .changes_data(|_, _| 0),
         Harmless
             .text("new-store")
             .id(rules::NO_LOG.id)

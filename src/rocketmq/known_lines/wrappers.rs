@@ -1,8 +1,12 @@
 //! The lines that say what failed, but not why. Their exception, or an earlier line, has the cause.
 
-use crate::recovery::server_log::catalog::Impact::{Symptom, Wrapper};
+use crate::recovery::server_log::catalog::Impact::{Exit, Symptom, Wrapper};
 use crate::recovery::server_log::catalog::{KnownLine, UNKNOWN};
 use crate::rocketmq::startup::common::store_log::lines;
+
+/// The broker stops a service that it never started, so it has given up its startup.
+const SHUTDOWN_BEFORE_START: &str =
+    "Try to shutdown service thread:PullRequestHoldService started:false";
 
 /// Returns the consequences of a store that could not be loaded.
 pub(super) fn symptoms() -> Vec<KnownLine> {
@@ -32,7 +36,7 @@ pub(super) fn symptoms() -> Vec<KnownLine> {
                 "NullPointerException && ScheduleMessageService.configFilePath",
                 "Try to shutdown service thread:AllocateMappedFileService && INFO main",
                 "BrokerController.getMessageStore()\" is null",
-                "Try to shutdown service thread:PullRequestHoldService started:false",
+                SHUTDOWN_BEFORE_START,
             ]),
     ]
 }
@@ -148,7 +152,8 @@ fn service_lines() -> Vec<KnownLine> {
             "closeMaster exception",
             "Close the selector of",
         ]),
-        wrapper("op.start").matching(&[
+        Exit.text("op.start").generic().matching(&[
+            SHUTDOWN_BEFORE_START,
             "Failed to initialize && BrokerController",
             "BrokerController#initialize: unexpected error occurs",
         ]),

@@ -2,6 +2,7 @@
 
 mod cases;
 mod startups;
+mod unknown;
 
 use crate::scratch::{cases, stdout};
 use serde_json::{Value, json};
@@ -67,6 +68,11 @@ fn alarms(answer: &Value) -> Vec<&str> {
     let events = answer["events"].as_array().unwrap().iter();
     let serious = events.filter(|event| event["severity"] != "info");
     serious.map(|event| event["id"].as_str().unwrap()).collect()
+}
+
+/// Explains a log in `tests/cases/logs/field`.
+fn explain_field_log(name: &str) -> Value {
+    explain_path(&cases().join("logs/field").join(name))
 }
 
 fn queues_line(ahead: u32) -> String {
@@ -352,4 +358,65 @@ fn a_warning_of_the_jvm_is_harmless_but_hides_no_exception() {
     assert!(alarms(&explain(warning)).is_empty());
     let exception = "java.lang.IllegalStateException: odd\n\tat a.B.c(B.java:1)\n";
     assert_eq!(alarms(&explain([warning, exception].concat())), ["unknown"]);
+}
+
+#[test]
+fn standard_input_is_read_if_no_file_is_named() {
+    let output = run(&["explain", "--json"], KAFKA_CRC.as_bytes());
+    assert_eq!(checked_answer(&output), explain(KAFKA_CRC));
+}
+
+#[test]
+fn a_cure_that_can_lose_data_says_so() {
+    for (log, step, cost) in [
+        (
+            "WARN main - physic disk maybe full soon 0.93, so mark disk full",
+            "fileReservedTime",
+            "even if no consumer has read them",
+        ),
+        (
+            "WARN main - disk space will be full soon, but delete file failed.",
+            "fileReservedTime",
+            "even if no consumer has read them",
+        ),
+        (
+            "ERROR Found directory /d/lost+found, 'lost+found' is not in the form of topic-partition",
+            "subdirectory",
+            "will start without its messages",
+        ),
+        (
+            "ERROR Failed to create or validate data directory /d",
+            "Create the directory",
+            "will start without its records",
+        ),
+        (
+            "ERROR No readable meta.properties files found.",
+            "format",
+            "will start without its records",
+        ),
+        (
+            "WARN Segment 7 contains future timestamp(s), making it ineligible to be deleted",
+            "retention.bytes",
+            "even if no consumer has read them",
+        ),
+        (
+            "ERROR parcels-0: NOT_ENOUGH_REPLICAS",
+            "min.insync.replicas",
+            "can lose acknowledged records",
+        ),
+        (
+            "ERROR Fetch offset 7 is out of range for partition parcels-0",
+            "auto.offset.reset",
+            "skips the records",
+        ),
+        (
+            "ERROR java.io.IOException: No locks available (kafka.log.LogManager)",
+            "Move the store",
+            "will start without its messages",
+        ),
+    ] {
+        let answer = explain(log);
+        let cure = answer["events"][0]["cure"].as_str().unwrap();
+        assert!(cure.contains(step) && cure.contains(cost), "{log}: {cure}");
+    }
 }

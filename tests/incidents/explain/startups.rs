@@ -1,6 +1,6 @@
 //! Tests what `explain` concludes from the order of lines: resolved failures, nodes and startups.
 
-use super::{KAFKA_CRC, alarms, explain, explain_path};
+use super::{KAFKA_CRC, alarms, explain, explain_field_log, explain_path};
 use serde_json::{Value, json};
 use std::fs;
 
@@ -144,4 +144,67 @@ fn other_programs_in_a_combined_log_are_left_out() {
     let log =
         format!("db-1 | ERROR No space left on device\nkafka-1 | {LAUNCH}kafka-1 | {STARTED}");
     assert_eq!(explain(log)["events"], json!([]));
+}
+
+#[test]
+fn a_failure_that_a_later_startup_resolved_needs_no_attention() {
+    let answer = explain_field_log("permission-resolved.txt");
+    assert_eq!(alarms(&answer), [""; 0]);
+    let headline = answer["headline"].as_str().unwrap();
+    assert!(headline.contains("shows a completed startup"), "{headline}");
+}
+
+#[test]
+fn the_last_failure_leads_the_earlier_ones() {
+    let full = "ERROR java.io.IOException: No space left on device\n";
+    let answer = explain([LAUNCH, full, LAUNCH, LOCKED].concat());
+    assert_eq!(alarms(&answer), ["k-no-space", "k-lock-held"]);
+    let headline = answer["headline"].as_str().unwrap();
+    assert!(headline.contains("already locked"), "{headline}");
+}
+
+#[test]
+fn a_broker_that_comes_back_without_its_data_needs_attention() {
+    let answer = explain_field_log("windows-crash-then-empty.txt");
+    assert_eq!(alarms(&answer), ["restarted-empty"]);
+    assert_eq!(last_startups(&answer), ["completed"]);
+}
+
+#[test]
+fn an_empty_kafka_is_normal_if_it_is_new_or_has_deleted_its_partitions() {
+    let created = "INFO Created log for partition parcels-0 in /d/parcels-0 with properties {}\n";
+    let deleted = "INFO Deleted log for partition parcels-0 in /d/parcels-0.ab-delete.\n";
+    let run = |node, count| {
+        format!(
+            "{LAUNCH}INFO [BrokerServer id={node}] Starting broker\n{LOADING}INFO Loaded {count} logs in 9ms\n{STARTED}"
+        )
+    };
+    for (count, between, next_node, is_loss) in [
+        (0, "", 1, false),
+        (0, created, 1, true),
+        (1, deleted, 1, false),
+        (2, deleted, 1, true),
+        (2, "", 2, false),
+    ] {
+        let log = run(1, count) + between + &run(next_node, 0);
+        let expected = Vec::from_iter(is_loss.then_some("restarted-empty"));
+        assert_eq!(alarms(&explain(&log)), expected, "{log}");
+    }
+}
+
+#[test]
+fn an_empty_rocketmq_is_normal_only_if_it_never_had_messages() {
+    let run = |line: &str, offset: u32| {
+        format!(
+            "INFO main - last shutdown normally\n{line}INFO main - load over, and the max phy offset = {offset}\n"
+        )
+    };
+    let empty = run(
+        "WARN main - The commitlog files are deleted, and delete the consume queue files\n",
+        0,
+    );
+    assert_eq!(alarms(&explain(empty.repeat(2))), [""; 0]);
+    // The second startup failed to load the store, and so reported the offset 0.
+    let log = run("", 900) + &run("", 0) + &empty;
+    assert_eq!(alarms(&explain(log)), ["restarted-empty"]);
 }

@@ -1,10 +1,10 @@
 //! Keeps a limited number of events for one node, by folding those of one kind.
 
 use super::startup::Moment;
-use super::{ExplainedLine, Relevance};
-use crate::recovery::server_log::catalog::{Impact, LogCatalog, UNKNOWN, text_key};
+use super::{ExplainedLine, LOGGER, METHOD, Relevance};
+use crate::recovery::server_log::catalog::{Impact, UNKNOWN, text_key};
 use crate::recovery::server_log::paste::Entry;
-use crate::recovery::{Facts, Severity};
+use crate::recovery::{Fact, Facts, Severity};
 
 /// Further lines of one kind are counted with the last event, although they have other subjects.
 const MAX_SUBJECTS: usize = 5;
@@ -69,22 +69,13 @@ impl Event {
         self
     }
 
-    /// Takes the texts and the next steps from the clues in `entry`, if it has any.
-    pub fn attributed(mut self, catalog: &LogCatalog, entry: &Entry) -> Self {
-        let clues = Vec::from_iter(catalog.clues.find(entry));
-        if !clues.is_empty() {
-            let texts = clues.iter().flat_map(|clue| clue.texts.clone());
-            self.line.texts = texts.chain([text_key("inexact")]).collect();
-            let mut cures = clues.iter().filter_map(|clue| clue.cure.clone());
-            // A line without its exception still calls for the rest of the log.
-            let earlier = self
-                .line
-                .cure
-                .take()
-                .filter(|_| self.impact == Impact::Symptom);
-            self.line.cure = cures.next();
-            self.line.further_cure = cures.next().or(earlier);
+    /// Adds the component that logged `entry`, and the method that threw its exception.
+    pub fn with_origin(mut self, entry: &Entry) -> Self {
+        for (name, value) in [(LOGGER, entry.logger()), (METHOD, entry.throwing_method())] {
+            let fact = value.map(|value| (name.into(), Fact::text(shorten(value))));
+            self.line.facts.extend(fact);
         }
+        self.line.texts.push(text_key("origin"));
         self
     }
 
@@ -130,6 +121,12 @@ impl Events {
 
     /// Resolves the events that a completed startup overcomes. It brings back no lost data.
     pub fn resolve(&mut self, completed: &Moment) {
+        // A symptom would outlast its resolved cause as a line whose cause is unknown.
+        let causes = self.0.iter().filter(|event| event.is_cause());
+        let explained = Vec::from_iter(causes.map(|event| event.moment.startup));
+        self.0.retain(|event| {
+            event.impact != Impact::Symptom || !explained.contains(&event.moment.startup)
+        });
         for event in &mut self.0 {
             let needs_restart = match event.impact {
                 Impact::Waits => false,
@@ -146,6 +143,14 @@ impl Events {
                 event.line.cure = None;
                 event.line.relevance = Relevance::Note;
             }
+        }
+    }
+
+    /// Ranks the failures before a startup after its own, because they are not why the log ends.
+    pub fn demote_before(&mut self, startup: u64) {
+        let events = self.0.iter_mut();
+        for event in events.filter(|event| event.moment.startup < startup) {
+            event.line.relevance = event.line.relevance.max(Relevance::KnownProblem);
         }
     }
 

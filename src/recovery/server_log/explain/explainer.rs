@@ -86,16 +86,14 @@ impl LogExplainer {
         Ok(())
     }
 
-    /// Returns the most relevant error, which is of use even if no text shows a broker.
+    /// Returns the most relevant known error, which is of use even if no text shows a broker.
     pub fn chief_error(&self) -> Option<ExplainedLine> {
         let nodes = self.logs.iter().flat_map(|log| &log.nodes);
         let scans = nodes.flat_map(BTreeMap::values);
-        let events = scans.flat_map(NodeScan::errors);
+        let events = scans.flat_map(NodeScan::lines);
         events
-            .filter(|event| event.cure.is_some())
-            // An unknown error has several texts only if it has a clue.
-            .filter(|event| event.is_recognised || event.texts.len() > 1)
-            .min_by_key(|event| (!event.is_recognised, event.rank()))
+            .filter(|event| event.cure.is_some() && event.is_recognised)
+            .min_by_key(|event| event.rank())
             .cloned()
     }
 
@@ -176,8 +174,8 @@ impl Log {
             let is_routine = matches!(entry.level, Level::Info | Level::Debug);
             scan.has_terms |= most == 0
                 && !is_routine
-                && (catalog.clues.has_term(&text)
-                    || catalog.clues.has_term(&SearchText::new(node)));
+                && (catalog.terms.occurs_in(&text)
+                    || catalog.terms.occurs_in(&SearchText::new(node)));
             scan.read(
                 Source {
                     catalog,

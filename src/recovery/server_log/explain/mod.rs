@@ -15,8 +15,12 @@ mod startup;
 pub(crate) use explainer::LogExplainer;
 
 use super::catalog::UNKNOWN;
-use crate::recovery::{Facts, Severity};
+use crate::recovery::{Fact, Facts, Severity};
 use serde::{Deserialize, Serialize};
+
+/// The names of the facts that say where an unknown line comes from.
+const LOGGER: &str = "logger";
+const METHOD: &str = "method";
 
 /// What a broker's logs show.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -91,7 +95,8 @@ pub struct ExplainedLine {
     /// The key of the text that says what to do.
     #[serde(default)]
     pub cure: Option<String>,
-    /// The key of a second step, if the cause is unknown and the line has two clues.
+    /// Always `None`, because a line has one cure.
+    #[doc(hidden)]
     #[serde(default)]
     pub further_cure: Option<String>,
     /// True if the operating system or the JVM is the cause, and not the store's contents.
@@ -111,7 +116,7 @@ pub enum Relevance {
     KnownFailure,
     /// The node gave up with this line, so a problem that it survived is not the cause.
     UnknownExit,
-    /// The node continued after this known problem.
+    /// The node continued after this problem, or started again.
     KnownProblem,
     UnknownException,
     Symptom,
@@ -142,6 +147,12 @@ impl ExplainedLine {
     /// Returns true if the line's cause is not known.
     pub fn is_unknown(&self) -> bool {
         self.id == UNKNOWN
+    }
+
+    /// Returns the logger or thread of an unknown line, or else the method that threw its exception.
+    pub(crate) fn component(&self) -> Option<&str> {
+        let fact = self.facts.get(LOGGER).or(self.facts.get(METHOD));
+        fact.and_then(Fact::as_text)
     }
 
     /// Returns a key that sorts the lines that need attention first, and then by relevance.

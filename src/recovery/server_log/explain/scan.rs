@@ -38,6 +38,8 @@ pub(super) struct NodeScan {
     startup: Startup,
     recovery: RecoveryProgress,
     last_completion: Option<Moment>,
+    /// The amount of data that the store had, and when a line last showed it.
+    data: (i64, Moment),
     /// The line with which the current startup or its recovery began.
     beginning: Option<Event>,
     /// The first unknown text since the last completed startup.
@@ -67,7 +69,7 @@ impl NodeScan {
             self.evidence = self.evidence.saturating_add(1);
         }
         self.has_known_lines |= !matches.is_empty();
-        matches.retain(|found| found.known.impact != Impact::Name);
+        matches.retain(|found| has_meaning(found, entry));
         self.has_levels |= entry.level != Level::None;
         self.has_info_lines |= entry.level == Level::Info;
         let has = |impact| matches.iter().any(|found| found.known.impact == impact);
@@ -77,6 +79,9 @@ impl NodeScan {
         }
         self.track_beginning(source, is_launch);
         self.startup.is_launched |= has(Impact::Underway) && self.startup.has_begun_recovery;
+        let data_after =
+            |found: &LineMatch<'_>| Some(found.known.data_after?(self.data.0, &found.facts));
+        let data = matches.iter().find_map(data_after);
         // At these levels the broker mentions only exceptions that it has handled.
         let is_routine = entry.level == Level::Debug
             || entry.level == Level::Info && entry.trace.is_none() && matches.is_empty();
@@ -84,6 +89,9 @@ impl NodeScan {
             self.note_unread(source);
         } else {
             self.explain(source, matches);
+        }
+        if let Some(amount) = data {
+            self.data = (amount, self.moment(source));
         }
         if is_ready {
             self.startup.complete();
@@ -159,7 +167,7 @@ impl NodeScan {
     fn read_part(&mut self, source: Source<'_>, part: Option<Entry>) {
         if let Some(entry) = &part {
             let mut matches = source.catalog.lines.find(&SearchText::new(&entry.text));
-            matches.retain(|found| found.known.impact != Impact::Name);
+            matches.retain(|found| has_meaning(found, entry));
             self.explain(Source { entry, ..source }, matches);
         }
     }
@@ -184,6 +192,7 @@ impl NodeScan {
                 has_exception: source.entry.trace.is_some(),
                 root_exception: source.entry.root_exception().map(|(_, text)| text),
                 has_info_lines: self.has_info_lines,
+                had_data: self.data.0 > 0 && self.data.1.precedes(&self.moment(source), false),
             };
             (found.known.condition)(&context).then_some((found, subject))
         });
@@ -328,16 +337,13 @@ impl NodeScan {
             (Some(_), None) => ("no-reason", "earlier"),
             (None, None) => ("unknown", "unknown"),
         };
-        let mut event = self.new_event(source, offset, impact).explained(text, cure);
+        let event = self.new_event(source, offset, impact);
+        let mut event = event.explained(text, cure).with_origin(entry);
         if let Some(own) = exception
             .and(operation)
             .and_then(|wrapper| wrapper.cure.clone())
         {
             event.line.cure = Some(own);
-        }
-        // The reason for an exit without an exception is in an earlier line.
-        if exception.is_some() || !exits {
-            event = event.attributed(source.catalog, entry);
         }
         event.line.relevance = match impact {
             Impact::Waits => Relevance::UnknownWarning,
@@ -354,20 +360,14 @@ impl NodeScan {
 
     /// Keeps the first unknown text, unless later text without a level reads like an error.
     fn note_unread(&mut self, source: Source<'_>) {
-        let Source { catalog, entry, .. } = source;
+        let entry = source.entry;
         let is_error = !self.has_unread_error
             && entry.level == Level::None
             && (entry.has_frames || reads_like_error(&entry.text));
         if self.unread.is_none() || is_error {
             let event = self.new_event(source, 0, Impact::Degrades);
-            let event = event.explained("unread", "unread");
-            self.unread = Some(if is_error {
-                event
-                    .explained("unknown", "unknown")
-                    .attributed(catalog, entry)
-            } else {
-                event
-            });
+            let text = if is_error { "unknown" } else { "unread" };
+            self.unread = Some(event.explained(text, text).with_origin(entry));
             self.has_unread_error = is_error;
         }
     }
@@ -395,13 +395,9 @@ impl NodeScan {
         self.has_unread_error || !self.events.0.is_empty()
     }
 
-    /// Yields the events so far, and unknown text that reads like an error.
-    pub fn errors(&self) -> impl Iterator<Item = &ExplainedLine> {
-        let unread = self
-            .unread
-            .iter()
-            .filter(|_| self.has_unread_error && self.events.0.is_empty());
-        self.events.0.iter().chain(unread).map(|event| &event.line)
+    /// Yields the events so far.
+    pub fn lines(&self) -> impl Iterator<Item = &ExplainedLine> {
+        self.events.0.iter().map(|event| &event.line)
     }
 
     pub fn finish(mut self) -> ScanResult {
@@ -427,6 +423,9 @@ impl NodeScan {
             }
             _ => LoggedStartup::NotShown,
         };
+        if ending == LoggedStartup::Failed {
+            self.events.demote_before(startup.number);
+        }
         let events = &mut self.events.0;
         match (ending, self.beginning) {
             (LoggedStartup::Interrupted, Some(beginning)) => {
@@ -469,6 +468,20 @@ fn relevance_of(known: &KnownLine, impact: Impact) -> Relevance {
     }
 }
 
+/// Returns false for a name. The wording of an error can also be a part of a partition's name, as
+/// in `invalid_record-0`.
+fn has_meaning(found: &LineMatch<'_>, entry: &Entry) -> bool {
+    let ends_name = |letter: char| !letter.is_ascii_alphanumeric() && !"._-".contains(letter);
+    let rest = entry.text.get(found.span.start..).unwrap_or_default();
+    let word = rest.split(ends_name).next().unwrap_or_default();
+    let parts = word.trim_end_matches('.').rsplit_once('-');
+    let is_in_partition = parts.is_some_and(|(topic, number)| {
+        topic.len() >= found.span.len() && number.parse::<u32>().is_ok()
+    });
+    found.known.impact != Impact::Name && !is_in_partition
+}
+
+/// Decides only whether unknown text without a level is shown, and never what it means.
 fn reads_like_error(text: &str) -> bool {
     const WORDS: &[&str] = &[
         "error",

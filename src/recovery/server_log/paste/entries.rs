@@ -1,6 +1,7 @@
 //! Groups the lines of one node into entries: a logged line with its stack trace, or a bare trace.
 
 use super::prefix::{Level, level_of, skip_decoration, time_of};
+use crate::recovery::server_log::layout::split_class_suffix;
 use crate::recovery::server_log::search::normalize;
 use std::ops::Range;
 
@@ -75,6 +76,49 @@ impl Entry {
         let frame = frames.find(|at| line.get(*at..).is_some_and(is_frame));
         Some((start, line.get(..frame.unwrap_or(line.len()))?))
     }
+
+    /// Returns the class that logged the entry, or its thread if the layout has only that.
+    pub fn logger(&self) -> Option<&str> {
+        let message = self.text.get(..self.trace.unwrap_or(self.text.len()))?;
+        let mut suffixes = message
+            .lines()
+            .filter_map(|line| split_class_suffix(line).1);
+        let suffix = suffixes.find(|name| is_class(name));
+        suffix.or_else(|| name_after_level(message.lines().next()?))
+    }
+
+    /// Returns the first method in the frames of the deepest exception that is not the runtime's.
+    pub fn throwing_method(&self) -> Option<&str> {
+        const RUNTIME: [&str; 5] = ["java.", "javax.", "jdk.", "sun.", "scala."];
+        let from = self.root_exception().map_or(0, |(start, _)| start);
+        let lines = self.text.get(from..)?.lines();
+        let frames = lines.flat_map(|line| line.split("at ").skip(1));
+        frames
+            .filter(|frame| is_method(frame))
+            .filter_map(|frame| frame.split('(').next()?.rsplit('/').next())
+            .find(|method| !RUNTIME.iter().any(|package| method.starts_with(package)))
+    }
+}
+
+/// Returns the name in `LEVEL name - `, or the class in `LEVEL class`. A thread in brackets may
+/// precede either.
+fn name_after_level(line: &str) -> Option<&str> {
+    let header = level_of(line)?.1.trim_start_matches([']', ' ']);
+    let thread = header
+        .strip_prefix('[')
+        .and_then(|rest| rest.split_once("] "));
+    let (word, rest) = thread.map_or(header, |(_, rest)| rest).split_once(' ')?;
+    let name = word.trim_end_matches(':');
+    (rest.starts_with("- ") || is_class(name)).then_some(name)
+}
+
+/// Returns true for the qualified name of a class other than an exception.
+fn is_class(name: &str) -> bool {
+    let is_name = |letter: char| letter.is_ascii_alphanumeric() || "._$".contains(letter);
+    let class = name.rsplit_once('.').map_or("", |(_, class)| class);
+    class.starts_with(char::is_uppercase)
+        && name.chars().all(is_name)
+        && exception_start(name).is_none()
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
