@@ -90,6 +90,8 @@ pub struct StepReference {
 const AFTER_REPAIR: &str = "afterRepair";
 /// The fact that marks an unplaced loose file as a log file that was never written.
 const PREALLOCATED: &str = "preallocated";
+/// The fact that names a setting whose value is followed by a space.
+const SPACED: &str = "spaced";
 
 impl Finding {
     /// Limits a result that lacks findings because of `error`. The store's own record of failed
@@ -232,6 +234,19 @@ impl Finding {
             None,
             facts! { given = given, needs = needs },
         )
+    }
+
+    /// Notes that the finding exists only because a space follows the value of the setting `key`.
+    /// The settings file then seems to have the right value.
+    pub(crate) fn caused_by_space(mut self, key: Option<&'static str>) -> Self {
+        self.facts
+            .extend(key.map(|key| (SPACED.into(), key.into())));
+        self
+    }
+
+    /// Returns the setting that [`Self::caused_by_space`] has noted.
+    pub(crate) fn spaced_setting(&self) -> Option<&str> {
+        self.facts.get(SPACED).and_then(Fact::as_text)
     }
 
     /// Marks the finding as one about something that is not simulated, so that the predicted result

@@ -108,6 +108,29 @@ fn a_number_that_rocketmq_cannot_parse_means_its_default() {
     );
 }
 
+/// Returns the text of `recover` on one line, from the label `Fix` on.
+fn from_fix(store: &Scratch) -> String {
+    let output = store.run("recover");
+    let words = stdout(&output).split_whitespace();
+    Vec::from_iter(words.skip_while(|word| *word != "Fix")).join(" ")
+}
+
+#[test]
+fn the_fix_names_a_space_after_a_value() {
+    for (lines, key) in [
+        ("mappedFileSizeCommitLog=65536", "mappedFileSizeCommitLog"),
+        ("namesrvAddr=a:9876", "namesrvAddr"),
+        ("brokerRole=SLAVE\nbrokerId=1", "brokerId"),
+    ] {
+        let named = format!("the space after the value of {key}");
+        for (end, is_spaced) in [(" ", true), (" # a comment", false)] {
+            let fix = from_fix(&rocketmq("4.9.7", &format!("{lines}{end}")));
+            assert!(fix.starts_with("Fix"), "{lines}{end}");
+            assert_eq!(fix.contains(&named), is_spaced, "{fix}");
+        }
+    }
+}
+
 #[test]
 fn a_bad_value_from_the_user_is_still_an_error() {
     let store = rocketmq("4.9.7", "fileReservedTime=48h").with("--set fileReservedTime=48h");
@@ -241,12 +264,30 @@ fn kafka_exits_at_listeners_and_timeouts_that_contradict_each_other() {
          listener.security.protocol.map=INSIDE:PLAINTEXT,CONTROLLER:PLAINTEXT\ninter.broker.listener.name=INSIDE",
     ));
     for (line, cause) in [
-        ("listeners=PLAINTEXT://:9092", "⊆ listeners"),
+        (
+            "listeners=PLAINTEXT://:9092",
+            "CONTROLLER is missing from listeners",
+        ),
+        (
+            "listeners=PLAINTEXT://:9092,CONTROLLER://:9093,OUTSIDE://:9094",
+            "Add the listener OUTSIDE to listener.security.protocol.map",
+        ),
+        (
+            "advertised.listeners=PLAINTEXT://a:9092,OUTSIDE://a:9094",
+            "OUTSIDE is missing from listeners",
+        ),
+        (
+            "inter.broker.listener.name=CONTROLLER",
+            "∉ controller.listener.names",
+        ),
         ("listeners=PLAINTEXT://:9093,CONTROLLER://:9093", "PORT"),
         ("listeners=localhost:9092", "NAME://HOST:PORT"),
         ("advertised.listeners=PLAINTEXT://0.0.0.0:9092", "0.0.0.0"),
         ("controller.listener.names=", "controller.listener.names"),
-        ("inter.broker.listener.name=INSIDE", "advertised.listeners"),
+        (
+            "inter.broker.listener.name=INSIDE",
+            "INSIDE is missing from advertised.listeners",
+        ),
         ("controller.quorum.voters=1@127.0.0.1:9094", "PORT"),
         ("process.roles=", "process.roles"),
         ("replica.lag.time.max.ms=300", "replica.fetch.wait.max.ms"),
@@ -275,6 +316,19 @@ fn rocketmq_exits_if_dledger_has_no_peers() {
         &rocketmq("4.9.7", "enableDLegerCommitLog=true"),
         "dLegerPeers",
     );
+}
+
+#[test]
+fn dledger_over_an_older_commit_log_is_refused_for_that_reason() {
+    let store = incident("rocketmq-dledger-power-cut").with("--store n0/store");
+    let older = store.store.join("n0/store/commitlog");
+    fs::create_dir_all(&older).unwrap();
+    fs::write(older.join("00000000000000000000"), [1; 4096]).unwrap();
+    let end = json(&store, "recover")["end"].take();
+    assert_eq!(end["kind"], "unreadable");
+    let sentence = end["sentence"].as_str().unwrap();
+    assert!(sentence.contains("an older commit log"), "{sentence}");
+    assert!(from_fix(&store).contains("Keep commitlog"));
 }
 
 #[test]

@@ -51,16 +51,15 @@ pub(crate) fn startup_blocking_setting_findings(
     if !invalid_settings.is_empty() {
         return invalid_settings;
     }
-    let violation =
-        setting_conflict(store, options).or_else(|| config_file_violation(options, release));
-    if let Some((setting, requirement)) = violation {
-        return vec![Finding::unmet_setting_dependency(setting, requirement)];
-    }
-    Vec::from_iter(changed_voters_finding(store, options, release))
+    let finding = setting_conflict(store, options)
+        .map(constraints::unmet)
+        .or_else(|| config_file_violation(options, release))
+        .or_else(|| changed_voters_finding(store, options, release));
+    Vec::from_iter(finding)
 }
 
-/// Returns the first constraint that `server.properties` violates, if that file was provided.
-fn config_file_violation(options: &RecoveryOptions, release: &Release) -> Option<SettingViolation> {
+/// Reports the first constraint that `server.properties` violates, if that file was provided.
+fn config_file_violation(options: &RecoveryOptions, release: &Release) -> Option<Finding> {
     options.file_settings.as_ref()?;
     constraints::first_violated_constraint(&options.settings, &|line| release.is_since(line))
 }

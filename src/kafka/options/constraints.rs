@@ -5,6 +5,8 @@
 
 use super::file::{VOTERS, ZOOKEEPER, is_provided, split_list};
 use crate::decode::java;
+use crate::facts;
+use crate::recovery::{Fact, Finding};
 use crate::sort::CollectBTree;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -55,18 +57,38 @@ pub(crate) type IsSince<'r> = &'r dyn Fn(&str) -> bool;
 
 const PROTOCOLS: [&str; 4] = ["PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"];
 
-/// Returns the first constraint that the settings violate. A constraint on a value from a config
+/// Reports the first constraint that the settings violate. A constraint on a value from a config
 /// provider is not checked.
 pub(crate) fn first_violated_constraint(
     settings: &Settings,
     is_since: IsSince<'_>,
-) -> Option<SettingViolation> {
+) -> Option<Finding> {
     role_violation(settings, is_since)
         .or_else(|| timeout_violation(settings))
         .or_else(|| cleaner_violation(settings))
         .or_else(|| network_violation(settings, is_since))
         .or_else(|| rebalance_violation(settings, is_since))
+        .map(unmet)
         .or_else(|| listener_violation(settings, is_since))
+}
+
+/// Creates the finding that the broker exits because of a violation.
+pub(crate) fn unmet((setting, requirement): SettingViolation) -> Finding {
+    Finding::unmet_setting_dependency(setting, requirement)
+}
+
+/// Reports the first listener that the setting `source` names and the setting `list` lacks.
+fn missing_listener(
+    violation: SettingViolation,
+    (source, names): (&'static str, &BTreeSet<String>),
+    (list, listed): (&'static str, &BTreeSet<String>),
+) -> Option<Finding> {
+    let listener = Fact::text(names.difference(listed).next()?);
+    let mut finding = unmet(violation);
+    finding
+        .facts
+        .extend(facts! { listener = listener, source = source, list = list });
+    Some(finding)
 }
 
 /// Returns true if the settings violate a constraint of any version. The check uses the versions
@@ -244,21 +266,21 @@ fn has_voter_port_without_listener(settings: &Settings, bound: &[Listener<'_>]) 
 
 /// Returns the first violated listener constraint. Without a `listeners` line nothing is checked,
 /// because a start script often supplies that setting with `--override`.
-fn listener_violation(settings: &Settings, is_since: IsSince<'_>) -> Option<SettingViolation> {
+fn listener_violation(settings: &Settings, is_since: IsSince<'_>) -> Option<Finding> {
     const FORM: &str = "NAME://HOST:PORT,...";
     // A value from a config provider is unknown, so it cannot be compared.
     if LISTENER_KEYS.iter().any(|key| is_provided(settings, key)) {
         return None;
     }
     let Some(bound_text) = settings.get("listeners") else {
-        return default_listener_violation(settings);
+        return default_listener_violation(settings).map(unmet);
     };
     let Some(bound) = parse_listeners(bound_text) else {
-        return Some(("listeners", FORM));
+        return Some(unmet(("listeners", FORM)));
     };
     let advertised_text = settings.get("advertised.listeners").unwrap_or(bound_text);
     let Some(advertised) = parse_listeners(advertised_text) else {
-        return Some(("advertised.listeners", FORM));
+        return Some(unmet(("advertised.listeners", FORM)));
     };
     let has_role =
         |role| split_list(setting_text(settings, "process.roles")).any(|name| name == role);
@@ -277,8 +299,8 @@ fn listener_violation(settings: &Settings, is_since: IsSince<'_>) -> Option<Sett
         .bound_violation()
         .or_else(|| config.controller_violation(is_since))
         .or_else(|| config.advertised_violation())
-        .or_else(|| config.wildcard_violation(is_since))
-        .or_else(|| config.voter_violation())
+        .or_else(|| config.wildcard_violation(is_since).map(unmet))
+        .or_else(|| config.voter_violation().map(unmet))
 }
 
 /// Checks a controller without `listeners`, which binds only `PLAINTEXT`. Some container images
@@ -305,58 +327,65 @@ struct ListenerConfig<'s> {
 
 impl ListenerConfig<'_> {
     /// Checks that the bound listeners are distinct, and that each has a security protocol.
-    fn bound_violation(&self) -> Option<SettingViolation> {
+    fn bound_violation(&self) -> Option<Finding> {
         let is_kraft = self.is_controller || self.is_kraft_broker;
         if is_kraft && self.controller_names.is_empty() {
-            return Some(("process.roles", "controller.listener.names"));
+            return Some(unmet(("process.roles", "controller.listener.names")));
         }
         if self.bound_names.len() < self.bound.len() {
-            return Some(("listeners", "NAME ≠ NAME"));
+            return Some(unmet(("listeners", "NAME ≠ NAME")));
         }
         if has_shared_port(&self.bound) {
-            return Some(("listeners", "PORT ≠ PORT"));
+            return Some(unmet(("listeners", "PORT ≠ PORT")));
         }
         let names_with_protocol =
             listener_names_with_protocol(self.settings, &self.bound_names, &self.controller_names);
-        if !self.bound_names.is_subset(&names_with_protocol) {
-            return Some(("listeners", "NAME ∈ listener.security.protocol.map"));
-        }
-        None
+        missing_listener(
+            ("listeners", "NAME ∈ listener.security.protocol.map"),
+            ("listeners", &self.bound_names),
+            ("listener.security.protocol.map", &names_with_protocol),
+        )
     }
 
     /// Checks that a node binds the controller listeners if and only if it is a controller.
-    fn controller_violation(&self, is_since: IsSince<'_>) -> Option<SettingViolation> {
+    fn controller_violation(&self, is_since: IsSince<'_>) -> Option<Finding> {
         const CONTROLLER: &str = "process.roles=controller";
         if !self.is_controller {
             let binds_controller_listener = !self.controller_names.is_disjoint(&self.bound_names);
-            return (self.is_kraft_broker && binds_controller_listener).then_some((
-                "process.roles=broker",
-                "controller.listener.names ∉ listeners",
-            ));
+            return (self.is_kraft_broker && binds_controller_listener).then(|| {
+                unmet((
+                    "process.roles=broker",
+                    "controller.listener.names ∉ listeners",
+                ))
+            });
         }
         // The broker compares these names as they are written with the upper-case names of its
         // listeners.
         let has_lower_case_name = setting_text(self.settings, "controller.listener.names")
             .contains(|letter: char| letter.is_ascii_lowercase());
         if has_lower_case_name && is_since("3.1") {
-            return Some((CONTROLLER, "controller.listener.names=[A-Z]"));
+            return Some(unmet((CONTROLLER, "controller.listener.names=[A-Z]")));
         }
-        if !self.controller_names.is_subset(&self.bound_names) {
-            return Some((CONTROLLER, "controller.listener.names ⊆ listeners"));
-        }
-        if !self.is_kraft_broker && !self.bound_names.is_subset(&self.controller_names) {
-            return Some((CONTROLLER, "listeners ⊆ controller.listener.names"));
-        }
-        None
+        let unbound = missing_listener(
+            (CONTROLLER, "controller.listener.names ⊆ listeners"),
+            ("controller.listener.names", &self.controller_names),
+            ("listeners", &self.bound_names),
+        );
+        let unused = missing_listener(
+            (CONTROLLER, "listeners ⊆ controller.listener.names"),
+            ("listeners", &self.bound_names),
+            ("controller.listener.names", &self.controller_names),
+        );
+        unbound.or(unused.filter(|_| !self.is_kraft_broker))
     }
 
     /// Checks that a broker advertises its inter-broker listener, and only listeners that it binds.
-    fn advertised_violation(&self) -> Option<SettingViolation> {
+    fn advertised_violation(&self) -> Option<Finding> {
         const INTER_BROKER: &str = "inter.broker.listener.name";
         let inter_broker_listener = self.settings.get(INTER_BROKER);
         let inter_broker_protocol = self.settings.get("security.inter.broker.protocol");
         if inter_broker_listener.is_some() && inter_broker_protocol.is_some() {
-            return Some((INTER_BROKER, "security.inter.broker.protocol = ∅"));
+            return Some(unmet((INTER_BROKER, "security.inter.broker.protocol = ∅")));
         }
         let is_controller_only = self.is_controller && !self.is_kraft_broker;
         if is_controller_only {
@@ -367,13 +396,21 @@ impl ListenerConfig<'_> {
             .map_or("PLAINTEXT", |name| name.trim());
         let mut broker_names = listener_names(&self.advertised);
         broker_names.retain(|name| !self.controller_names.contains(name));
-        if !broker_names.contains(&inter_broker_name.to_ascii_uppercase()) {
-            return Some((INTER_BROKER, "NAME ∈ advertised.listeners"));
+        // A controller's listener can be advertised, and still not serve the brokers.
+        let inter_broker_name = inter_broker_name.to_ascii_uppercase();
+        if self.controller_names.contains(&inter_broker_name) {
+            return Some(unmet((INTER_BROKER, "NAME ∉ controller.listener.names")));
         }
-        if !broker_names.is_subset(&self.bound_names) {
-            return Some(("advertised.listeners", "NAME ∈ listeners"));
-        }
-        None
+        let unadvertised = missing_listener(
+            (INTER_BROKER, "NAME ∈ advertised.listeners"),
+            (INTER_BROKER, &BTreeSet::from([inter_broker_name])),
+            ("advertised.listeners", &broker_names),
+        );
+        unadvertised.or(missing_listener(
+            ("advertised.listeners", "NAME ∈ listeners"),
+            ("advertised.listeners", &broker_names),
+            ("listeners", &self.bound_names),
+        ))
     }
 
     /// Checks that no listener is advertised with the wildcard address, which clients cannot reach.

@@ -29,12 +29,12 @@ pub fn findings(store: &Store, options: &RecoveryOptions, release: &Release) -> 
 /// finding for the first that fails.
 fn check_settings(options: &RecoveryOptions, release: &Release) -> Option<Finding> {
     let settings = file::resolve_effective_settings(options, &Settings::default());
-    if settings
-        .get(NAME_SERVERS)
-        .is_some_and(|servers| !accepts_name_servers(servers, release))
+    if let Some(servers) = settings.get(NAME_SERVERS)
+        && !accepts_name_servers(servers, release)
     {
-        let expected = "HOST:PORT;HOST:PORT".to_owned();
-        return Some(Finding::invalid_setting(NAME_SERVERS, expected));
+        let is_spaced = accepts_name_servers(servers.trim_end(), release);
+        let finding = Finding::invalid_setting(NAME_SERVERS, "HOST:PORT;HOST:PORT".to_owned());
+        return Some(finding.caused_by_space(is_spaced.then_some(NAME_SERVERS)));
     }
     // A missing `brokerId` defaults to 0, the master's id, only if the role comes from
     // `broker.conf`. Otherwise the id is unknown.
@@ -46,10 +46,10 @@ fn check_settings(options: &RecoveryOptions, release: &Release) -> Option<Findin
     let is_slave = settings.get("brokerRole") == Some("SLAVE");
     let has_controller = settings.is_enabled("enableControllerMode");
     if is_slave && has_master_id && !has_controller {
-        return Some(Finding::unmet_setting_dependency(
-            "brokerRole=SLAVE",
-            "brokerId > 0",
-        ));
+        let written = options.settings.get("brokerId");
+        let is_spaced = written.and_then(|id| java::parse_long(id.trim_end())) > Some(0);
+        let finding = Finding::unmet_setting_dependency("brokerRole=SLAVE", "brokerId > 0");
+        return Some(finding.caused_by_space(is_spaced.then_some("brokerId")));
     }
     let has_dledger = settings.is_enabled("enableDLegerCommitLog");
     if has_controller && has_dledger && release.is_since("5.1.1") {

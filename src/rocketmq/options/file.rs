@@ -15,7 +15,7 @@ use crate::broker::RecoveryOptions;
 use crate::decode::java;
 use crate::decode::properties::has_malformed_unicode_escape;
 use crate::facts;
-use crate::recovery::{Fact, Finding, Severity};
+use crate::recovery::{Fact, Facts, Finding, Severity};
 use crate::rocketmq::ids;
 use crate::rocketmq::release::Release;
 use std::borrow::Cow;
@@ -353,7 +353,12 @@ impl<'o> SettingsReader<'o> {
             let is_true = value.eq_ignore_ascii_case("true");
             if !is_true && !value.eq_ignore_ascii_case("false") {
                 let is_meant = value.trim().eq_ignore_ascii_case("false");
-                self.report(ids::CONF_READ_AS_FALSE, !is_meant, facts! { key = setting });
+                let is_spaced = value.trim_end().eq_ignore_ascii_case("true");
+                let finding =
+                    line_finding(ids::CONF_READ_AS_FALSE, !is_meant, facts! { key = setting });
+                self.resolved
+                    .findings
+                    .push(finding.caused_by_space(is_spaced.then_some(setting)));
             }
             self.set(setting, &is_true);
         }
@@ -362,11 +367,11 @@ impl<'o> SettingsReader<'o> {
     /// Applies a numeric setting from the configuration file. A value that does not parse leaves
     /// the default, and is reported.
     fn read_number_line(&mut self, setting: &'static str, value: &str, default: i64) {
-        let parsed = match setting {
+        let parse = |value| match setting {
             "brokerId" => java::parse_long(value),
             _ => java::parse_int(value).map(i64::from),
         };
-        match parsed {
+        match parse(value) {
             // `Settings` takes only positive values, and raises 1 to the broker's minimum.
             Some(..=0) if CLAMPED_SETTINGS.contains(&setting) => {
                 self.set(setting, &1);
@@ -381,9 +386,7 @@ impl<'o> SettingsReader<'o> {
             Some(number) => self.set(setting, &number),
             None => {
                 self.override_inferred_size(setting, default);
-                // A value that fails only because of its spaces may still have meant the default.
-                let differs_from_default = java::parse_long(value.trim()) != Some(default);
-                self.report_bad_value(setting, default.to_string(), differs_from_default);
+                self.report_bad_value(setting, &default, parse(value.trim()).as_ref());
             }
         }
     }
@@ -395,7 +398,8 @@ impl<'o> SettingsReader<'o> {
         };
         if setting == "brokerRole" && !ROLES.contains(&value) {
             let [default, ..] = ROLES;
-            return self.report_bad_value(setting, default.to_owned(), value.trim() != default);
+            let trimmed = ROLES.iter().find(|role| **role == value.trim());
+            return self.report_bad_value(setting, &default, trimmed);
         }
         if setting == "deleteWhen" && !super::is_hour_list(value) {
             self.report(ids::CONF_RETENTION_FAILS, true, facts! {});
@@ -444,21 +448,36 @@ impl<'o> SettingsReader<'o> {
         }
     }
 
-    fn report_bad_value(&mut self, setting: &'static str, default: String, matters: bool) {
-        let facts = facts! { key = setting, default = Fact::word(default) };
-        self.report(ids::CONF_VALUE_IGNORED, matters, facts);
-    }
-
-    fn report(&mut self, id: &str, matters: bool, facts: crate::recovery::Facts) {
-        let severity = if matters {
-            Severity::Warning
-        } else {
-            Severity::Info
-        };
+    /// Reports a value that the broker ignores. `trimmed` is the value that it would have read
+    /// without the spaces, which may be the default anyway.
+    fn report_bad_value<V: PartialEq + ToString>(
+        &mut self,
+        setting: &'static str,
+        default: &V,
+        trimmed: Option<&V>,
+    ) {
+        let facts = facts! { key = setting, default = Fact::word(default.to_string()) };
+        let finding = line_finding(ids::CONF_VALUE_IGNORED, trimmed != Some(default), facts);
         self.resolved
             .findings
-            .push(Finding::new(id, severity, None, facts));
+            .push(finding.caused_by_space(trimmed.and(Some(setting))));
     }
+
+    fn report(&mut self, id: &str, matters: bool, facts: Facts) {
+        self.resolved
+            .findings
+            .push(line_finding(id, matters, facts));
+    }
+}
+
+/// Creates a finding about a line of `broker.conf`. It is a warning only if the line `matters`.
+fn line_finding(id: &str, matters: bool, facts: Facts) -> Finding {
+    let severity = if matters {
+        Severity::Warning
+    } else {
+        Severity::Info
+    };
+    Finding::new(id, severity, None, facts)
 }
 
 /// Returns true for a setting that gives a file size or a capacity. Its value must be positive, and

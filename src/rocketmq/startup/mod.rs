@@ -55,6 +55,7 @@ use super::format::layout::{self, FileRole, Layout, QueueKey};
 use super::options::Settings;
 use super::release::ConfirmOffset;
 use crate::decode::num::pos_of;
+use crate::facts;
 use crate::recovery::replay::map::{Lane, LaneKind, MapFile, StoreMap};
 use crate::recovery::replay::sub_steps::SubStepRecorder;
 use crate::recovery::replay::trace::{Change, Mark, TraceRecorder};
@@ -108,6 +109,7 @@ pub(crate) enum StartupError {
     /// text with key `end.<id>` explains why.
     Unsupported {
         id: &'static str,
+        facts: Facts,
     },
     Unreadable(ReadError),
 }
@@ -470,7 +472,12 @@ impl StartupError {
         let (kind, rule, facts, unread) = match self {
             Self::Refused { rule, facts } => (EndKind::Refused, Some(rule), facts, None),
             Self::Hangs { rule, facts } => (EndKind::Hangs, Some(rule), facts, None),
-            Self::Unsupported { id } => return StartupEnd::without_verdict(id),
+            Self::Unsupported { id, facts } => {
+                return StartupEnd {
+                    facts,
+                    ..StartupEnd::without_verdict(id)
+                };
+            }
             Self::Unreadable(error) => (EndKind::Unreadable, None, Facts::new(), Some(error)),
         };
         StartupEnd {
@@ -490,8 +497,18 @@ impl StartupContext<'_> {
     pub(crate) fn ensure_log_is_supported(&self) -> StartupResult {
         self.store.is_listed()?;
         if self.settings.dledger_commit_log && self.supported_dledger_dir().is_none() {
+            let older = layout::commit_log_dir();
+            let has_older_log = self
+                .store
+                .list(&older)
+                .is_some_and(|files| !files.is_empty());
             return Err(StartupError::Unsupported {
                 id: "beside.dledger",
+                facts: if has_older_log {
+                    facts! { older = &older }
+                } else {
+                    Facts::new()
+                },
             });
         }
         Ok(())

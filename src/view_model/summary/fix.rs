@@ -4,6 +4,7 @@ use super::{SummaryContext, basis, join_sentences};
 use crate::advice::AdviceReason;
 use crate::facts;
 use crate::language::{Language, Sentence, keys};
+use crate::recovery::edit::Edit;
 use crate::recovery::effect::Cure;
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::plan::{FROM_BACKUP, Plan};
@@ -73,10 +74,29 @@ fn advise_without_repair(context: &SummaryContext<'_>, plan: &Plan) -> Vec<Sente
         .collect()
 }
 
+/// Names the settings that a plan needs. The settings file may seem to have one already, but with a
+/// space after its value.
+fn advise_settings(context: &SummaryContext<'_>, plan: &Plan) -> Vec<Sentence> {
+    let is_planned = |key: &&str| {
+        let mut steps = plan.steps();
+        steps.any(|step| matches!(step, Edit::Set { setting, .. } if setting == key))
+    };
+    let findings = context.outcome.findings.iter();
+    let spaced = findings
+        .filter_map(Finding::spaced_setting)
+        .filter(is_planned);
+    let mut sentences = plans::describe_settings(plan, context.language);
+    sentences.extend(
+        spaced
+            .map(|key| context.sentence(keys::FIX_REMOVE_SPACE, &facts! { key = key.to_owned() })),
+    );
+    sentences
+}
+
 /// Says to repair or configure the store, and how many messages that saves and still loses.
 fn advise_repair(context: &SummaryContext<'_>, plan: &Plan) -> Vec<Sentence> {
     let mut sentences = match context.verdict.action {
-        AdvisedAction::Configure => plans::describe_settings(plan, context.language),
+        AdvisedAction::Configure => advise_settings(context, plan),
         _ => vec![context.text(keys::FIX_REPAIR)],
     };
     let saved = plans::messages_saved(context.plans).unwrap_or(0);
