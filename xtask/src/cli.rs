@@ -116,9 +116,9 @@ pub fn parse<'a>(arguments: impl IntoIterator<Item = &'a str>) -> Result<Task> {
 }
 
 const LIVE_USAGE: &str = "\
-cargo xtask live [--kind plans|startup|resend|replicas|fillers|mutations]
+cargo xtask live [--kind plans|startup|resend|replicas|fillers|mutations|ageing]
                         [--broker rocketmq|kafka [--release R]…] [--topology NAME]
-                        [--power-failures on|off]
+                        [--power-failures on|off] [--stores new|aged]
                         [--seeds N] [--seed-base S] [--jobs N] [--work FOLDER]";
 
 fn command() -> Command {

@@ -3,13 +3,14 @@
 use super::{
     files,
     java::{self, Installation},
-    layout::{Setup, Topology},
+    layout::{Past, Setup, Topology},
     readers::Mismatch,
     sandbox::{Process, Sandbox},
     settings::{self, Settings},
 };
 use crate::{Result, oracle::Broker};
 use std::{
+    ffi::OsStr,
     fs,
     path::{Path, PathBuf},
     process::Command,
@@ -25,6 +26,11 @@ const KAFKA_CLUSTER_ID: &str = "q1Sh-9_ISia_zwGINzRvyQ";
 /// Returns where a node keeps its store in the folder of a run.
 pub fn store_of(folder: &Path, node: usize) -> PathBuf {
     folder.join(format!("store{node}"))
+}
+
+/// Returns where the settings file of a node is in the folder of a run.
+pub fn conf_of(folder: &Path, node: usize) -> PathBuf {
+    folder.join(format!("node{node}.conf"))
 }
 
 /// Returns where ZooKeeper or the separate controller keeps its data in the folder of a run.
@@ -82,6 +88,11 @@ impl<'a> Cluster<'a> {
     /// Lets every later process see the mounts of a namespace.
     pub fn use_mounts(&mut self, namespace: PathBuf) {
         self.sandbox.mounts = Some(namespace);
+    }
+
+    /// Gives every later Java process an environment variable.
+    pub fn set_variable(&mut self, name: &'static str, value: impl AsRef<OsStr>) {
+        self.sandbox.variables.push((name, value.as_ref().into()));
     }
 
     /// Starts the client `Traffic`, `Drain` or `Resume`, which first pauses at the stage `ready`.
@@ -217,8 +228,14 @@ impl<'a> Cluster<'a> {
                 "-Drocketmq.client.rebalance.waitInterval=2000".into(),
             ]);
         } else {
+            // The log of an aged broker is kept as an example of an ordinary one.
+            let level = match self.setup.has(Past::Aged) {
+                true => "info",
+                false => "warn",
+            };
             arguments.extend([
-                "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn".into(),
+                format!("-Dorg.slf4j.simpleLogger.defaultLogLevel={level}"),
+                "-Dorg.slf4j.simpleLogger.log.org.apache.kafka.clients=warn".into(),
                 "-Dorg.slf4j.simpleLogger.log.kafka.server.KafkaRaftServer=info".into(),
                 "-Dorg.slf4j.simpleLogger.log.kafka.server.KafkaServer=info".into(),
                 "-Dorg.slf4j.simpleLogger.log.kafka.log=info".into(),

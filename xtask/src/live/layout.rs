@@ -83,6 +83,8 @@ pub enum Past {
     RecreatedTopic,
     /// storescope has repaired a zeroed page, and the broker has run on the repaired copy.
     Repair,
+    /// The brokers have lived through simulated days. No other history is combined with this one.
+    Aged,
 }
 
 impl Past {
@@ -102,6 +104,7 @@ impl Past {
             Self::Compaction => "compaction",
             Self::RecreatedTopic => "recreated",
             Self::Repair => "repair",
+            Self::Aged => "aged",
         }
     }
 
@@ -135,7 +138,33 @@ impl Setup {
         only: Option<Topology>,
         seed: u32,
     ) -> Result<Self> {
+        let layouts = Self::draw_all(broker, releases, seed / SEEDS_PER_DRAW);
+        Self::choose(layouts, broker, releases, only, seed)
+    }
+
+    /// Returns an aged layout. A life runs all nodes in one JVM, which not every topology allows.
+    pub fn draw_aged(
+        broker: Broker,
+        releases: &[&str],
+        only: Option<Topology>,
+        seed: u32,
+    ) -> Result<Self> {
+        use Topology::*;
         let mut layouts = Self::draw_all(broker, releases, seed / SEEDS_PER_DRAW);
+        layouts.retain(|setup| matches!(setup.topology, Single | Disks | Replicated));
+        for setup in &mut layouts {
+            setup.history = Some([Past::Aged].into());
+        }
+        Self::choose(layouts, broker, releases, only, seed)
+    }
+
+    fn choose(
+        mut layouts: Vec<Self>,
+        broker: Broker,
+        releases: &[&str],
+        only: Option<Topology>,
+        seed: u32,
+    ) -> Result<Self> {
         layouts.retain(|setup| only.is_none_or(|topology| setup.topology == topology));
         // The seeds take the layouts in turn, so the first ones, which cost least, get most.
         let turn = (seed % 15) as usize;

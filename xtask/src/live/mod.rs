@@ -1,13 +1,16 @@
 //! `cargo xtask live`: tests storescope's advice against whole brokers with real clients.
 //!
 //! docs/development/live-trials.md describes the trials. The plan trials are in [`trial`] and
-//! [`judge`], and the other kinds are in [`startup`], [`salvage`], [`fillers`] and [`mutations`].
+//! [`judge`], and the other kinds are in [`startup`], [`salvage`], [`fillers`], [`mutations`] and
+//! [`ageing`].
 
+mod ageing;
 mod cluster;
 mod damage;
 mod disk;
 mod events;
 mod evidence;
+mod explanation;
 mod faults;
 mod files;
 mod fillers;
@@ -82,9 +85,17 @@ pub fn run(options: &Options) -> Result<ExitCode> {
         .map(|(setup, _)| (setup.name(), setup))
         .collect();
     let setups: Vec<&Setup> = setups.into_values().collect();
+    let lives = options.biographies(&trials)?;
+    let upgrades = lives.iter().flat_map(|life| &life.upgraded);
     let mut installations = BTreeMap::new();
-    for setup in &setups {
+    for setup in upgrades.map(|it| &it.setup).chain(setups.iter().copied()) {
         installations.insert(setup.release_name(), Installation::prepare(&work, setup)?);
+    }
+    if options.kind == Kind::Ageing {
+        let results = in_parallel(&lives, options.jobs, |life| {
+            life.run(&storescope, &work, &installations)
+        });
+        return Ok(exit_code(ageing::report(&work, results)?));
     }
     let installed = |setup: &Setup| &installations[&setup.release_name()];
     let has_kafka = setups

@@ -1,6 +1,7 @@
 //! The command line of `cargo xtask live`, and the trials that it selects.
 
 use super::{
+    ageing::Biography,
     layout::{SEEDS_PER_DRAW, Setup, Topology},
     mutations::{Design, SEEDS_PER_DESIGN},
 };
@@ -19,6 +20,7 @@ pub enum Kind {
     Replicas,
     Fillers,
     Mutations,
+    Ageing,
 }
 
 impl Kind {
@@ -30,10 +32,10 @@ impl Kind {
             "replicas" => Self::Replicas,
             "fillers" => Self::Fillers,
             "mutations" => Self::Mutations,
+            "ageing" => Self::Ageing,
             _ => {
-                return Err(
-                    "--kind needs plans, startup, resend, replicas, fillers or mutations".into(),
-                );
+                let kinds = "plans, startup, resend, replicas, fillers, mutations or ageing";
+                return Err(format!("--kind needs {kinds}").into());
             }
         })
     }
@@ -42,6 +44,7 @@ impl Kind {
     pub fn seeds_per_block(self) -> u32 {
         match self {
             Self::Mutations => SEEDS_PER_DESIGN,
+            Self::Ageing => 1,
             _ => SEEDS_PER_DRAW,
         }
     }
@@ -53,6 +56,7 @@ impl Kind {
             (Self::Resend, _) => 10,
             (Self::Fillers, _) => 20,
             (Self::Mutations, _) => 100,
+            (Self::Ageing, _) => 5,
             (Self::Replicas, Broker::RocketMq) => 5,
             (Self::Replicas, Broker::Kafka) => 6,
         }
@@ -60,8 +64,9 @@ impl Kind {
 
     fn default_releases(self, broker: Broker) -> &'static [&'static str] {
         match (self, broker) {
-            (Self::Plans, Broker::RocketMq) => ROCKETMQ_RELEASES,
+            (Self::Plans | Self::Ageing, Broker::RocketMq) => ROCKETMQ_RELEASES,
             (Self::Plans, Broker::Kafka) => KAFKA_RELEASES,
+            (Self::Ageing, Broker::Kafka) => &["3.9.2", "4.1.1", "4.4.0"],
             (_, Broker::RocketMq) => &["4.9.7", "5.3.3"],
             (_, Broker::Kafka) => &["3.9.2", "4.1.1"],
         }
@@ -89,6 +94,7 @@ pub struct Options {
     releases: Vec<String>,
     topology: Option<Topology>,
     pub power_failures: bool,
+    aged: bool,
     seeds: Option<u32>,
     pub seed_base: Option<u32>,
     pub jobs: usize,
@@ -103,6 +109,7 @@ impl Default for Options {
             releases: Vec::new(),
             topology: None,
             power_failures: true,
+            aged: false,
             seeds: None,
             seed_base: None,
             jobs: 4,
@@ -119,6 +126,7 @@ impl Options {
             "--release",
             "--topology",
             "--power-failures",
+            "--stores",
             "--seeds",
             "--seed-base",
             "--jobs",
@@ -145,6 +153,13 @@ impl Options {
                     _ => return Err("--power-failures needs on or off".into()),
                 }
             }
+            "--stores" => {
+                self.aged = match value {
+                    "aged" => true,
+                    "new" => false,
+                    _ => return Err("--stores needs new or aged".into()),
+                }
+            }
             "--seeds" => self.seeds = Some(positive()?),
             "--seed-base" => self.seed_base = Some(positive()?),
             "--jobs" => self.jobs = positive()? as usize,
@@ -168,6 +183,9 @@ impl Options {
         };
         if self.topology.is_some() && self.kind != Kind::Plans {
             return Err("--topology needs --kind plans".into());
+        }
+        if self.aged && !matches!(self.kind, Kind::Plans | Kind::Mutations) {
+            return Err("--stores aged needs --kind plans or mutations".into());
         }
         let mut trials = Vec::new();
         for broker in brokers {
@@ -199,13 +217,24 @@ impl Options {
     pub fn designs(&self, trials: &[(Setup, u32)]) -> Result<Vec<(Design, Vec<u32>)>> {
         let mut all: Vec<(Design, Vec<u32>)> = Vec::new();
         for (setup, seed) in trials {
-            let design = Design::draw(setup.broker, &self.releases(setup.broker), *seed)?;
+            let mut design = Design::draw(setup.broker, &self.releases(setup.broker), *seed)?;
+            if self.aged {
+                design = design.aged();
+            }
             match all.iter_mut().find(|it| it.0.name() == design.name()) {
                 Some((_, seeds)) => seeds.push(*seed),
                 None => all.push((design, vec![*seed])),
             }
         }
         Ok(all)
+    }
+
+    /// Returns the life of each ageing trial, and none for another kind.
+    pub fn biographies(&self, trials: &[(Setup, u32)]) -> Result<Vec<Biography>> {
+        let lives = trials.iter().filter(|_| self.kind == Kind::Ageing);
+        lives
+            .map(|(it, seed)| Biography::draw(it.broker, &self.releases(it.broker), *seed))
+            .collect()
     }
 
     fn releases(&self, broker: Broker) -> Vec<&str> {
@@ -220,6 +249,10 @@ impl Options {
         let releases = self.releases(broker);
         let topology = match self.kind {
             Kind::Mutations => return Ok(Design::draw(broker, &releases, seed)?.setup),
+            Kind::Ageing => return Ok(Design::of_life(broker, &releases, seed)?.setup),
+            Kind::Plans if self.aged => {
+                return Setup::draw_aged(broker, &releases, self.topology, seed);
+            }
             Kind::Plans => return Setup::draw(broker, &releases, self.topology, seed),
             Kind::Replicas => Topology::Replicated,
             Kind::Startup | Kind::Resend | Kind::Fillers => Topology::Single,
@@ -238,6 +271,7 @@ impl Options {
         words.extend(self.releases.iter().map(|it| format!("--release {it}")));
         words.extend(self.topology.map(|it| format!("--topology {}", it.name())));
         words.extend((!self.power_failures).then(|| "--power-failures off".into()));
+        words.extend(self.aged.then(|| "--stores aged".into()));
         format!("{} --seed-base {seed} --seeds 1", words.join(" "))
     }
 }

@@ -1,12 +1,14 @@
 //! Runs new brokers through their history and their traffic, and kills them.
 
 use super::{
-    cluster::{self, Cluster},
+    ageing::{Life, Story},
+    cluster::{self, Cluster, EVENTS_FILE},
     damage::{Damage, Target},
     disk::Disks,
     files,
     java::Installation,
     layout::{Past, Setup, Topology},
+    mutations::{Census, Design},
     operator::Operator,
     records,
     sandbox::Process,
@@ -61,9 +63,15 @@ pub fn record(
         recorder.cluster.use_mounts(disks.namespace());
         recorder.disks = Some(disks);
     }
+    let earlier_traffic = match setup.has(Past::Aged) {
+        true => recorder.age(installation)?,
+        false => String::new(),
+    };
     let mut client = recorder.start()?;
     recorder.make_history(&mut client, tools.storescope)?;
     recorder.run_until_killed(client)?;
+    let events = folder.join(EVENTS_FILE);
+    fs::write(&events, earlier_traffic + &fs::read_to_string(&events)?)?;
     if let Some(disks) = &recorder.disks {
         let stores = recorder.damageable_stores();
         stores.iter().try_for_each(|store| disks.unpack(store))?;
@@ -95,12 +103,41 @@ impl Recorder<'_> {
     fn settings(&self, node: usize) -> Settings {
         let mut all = settings::of_node(self.setup, node, &cluster::store_of(self.folder, node));
         all.extend(settings::for_recording(self.setup));
+        if self.setup.has(Past::Aged) {
+            // Retention must not delete the messages that the life has left.
+            all.remove("deleteWhen");
+        }
         all
+    }
+
+    /// Takes the nodes through a life and stops them. Returns their messages as events of traffic.
+    fn age(&self, installation: &Installation) -> Result<String> {
+        let design = Design::for_plans(self.setup);
+        let mut cluster = Cluster::new(self.setup, installation, self.folder)?;
+        let mut reachable = self.folder.to_owned();
+        if let Some(disks) = &self.disks {
+            cluster.use_mounts(disks.namespace());
+            reachable = disks.reach(self.folder);
+        }
+        let story = Story::short(&design, design.number);
+        let mut life = Life::new(story, &design, cluster, self.folder)?;
+        life.reachable = reachable;
+        life.live()?;
+        let (mut host, survey) = life.into_present();
+        host.require(self.folder, "stop", &[])?;
+        let mut events = String::new();
+        for ((queue, id), offsets) in Census::parse(&survey)?.messages {
+            let (topic, _) = queue.rsplit_once('-').ok_or("a queue has no number")?;
+            let offset = offsets[0];
+            events += &format!("send\t{id}\t{topic}\tplain\t0\nack\t{id}\t{queue}\t{offset}\n");
+        }
+        Ok(events)
     }
 
     fn start(&mut self) -> Result<Process> {
         let setup = self.setup;
-        if setup.broker == Broker::Kafka && setup.topology != Topology::ZooKeeper {
+        let is_kraft = setup.broker == Broker::Kafka && setup.topology != Topology::ZooKeeper;
+        if is_kraft && !setup.has(Past::Aged) {
             self.cluster.format_controller()?;
             for node in 0..setup.nodes() {
                 self.cluster.format(node, &self.settings(node))?;

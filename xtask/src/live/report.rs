@@ -1,6 +1,9 @@
 //! Collects the judgements of each trial and prints them as one table.
 
-use super::{faults::Applied, judge::Rescue, layout::Setup, prediction::Advice, table};
+use super::{
+    explanation::Relevance, faults::Applied, judge::Rescue, layout::Setup, prediction::Advice,
+    table,
+};
 use std::{
     path::{Path, PathBuf},
     time::Duration,
@@ -9,7 +12,7 @@ use std::{
 /// The violations that a judgement found, or `None` if it could not be made.
 type Findings = Option<Vec<String>>;
 
-const HEADER: [&str; 18] = [
+const HEADER: [&str; 19] = [
     "release",
     "topology",
     "history",
@@ -27,6 +30,7 @@ const HEADER: [&str; 18] = [
     "(d) list",
     "(e) effects",
     "(f) best",
+    "(g) cause",
     "time",
 ];
 
@@ -56,6 +60,8 @@ pub struct Verdict {
     pub loss_list: Findings,
     pub unnamed_effects: Findings,
     pub better_plans: Findings,
+    /// This is judged only on aged stores.
+    pub relevance: Option<Relevance>,
     pub error: Option<String>,
     pub duration: Duration,
 }
@@ -84,18 +90,21 @@ impl Verdict {
             loss_list: None,
             unnamed_effects: None,
             better_plans: None,
+            relevance: None,
             error: None,
             duration: Duration::ZERO,
         }
     }
 
     fn failures(&self) -> Vec<String> {
+        let wrong_cause = self.relevance.map(|it| Vec::from_iter(it.failure()));
         let judgements = [
             ('a', &self.harm),
             ('b', &self.original_changed),
             ('d', &self.loss_list),
             ('e', &self.unnamed_effects),
             ('f', &self.better_plans),
+            ('g', &wrong_cause),
         ];
         let mut failures: Vec<_> = self
             .error
@@ -154,7 +163,7 @@ impl Verdict {
         lines.join("\n    ")
     }
 
-    fn row(&self) -> [String; 18] {
+    fn row(&self) -> [String; 19] {
         let or_dash = |cell: Option<String>| cell.unwrap_or_else(|| "-".into());
         let count = |count: Option<usize>| or_dash(count.map(|count| count.to_string()));
         let mark = |findings: &Findings| match findings {
@@ -188,6 +197,7 @@ impl Verdict {
             mark(&self.loss_list),
             mark(&self.unnamed_effects),
             mark(&self.better_plans),
+            or_dash(self.relevance.map(|it| it.name().into())),
             format!("{} s", self.duration.as_secs()),
         ]
     }

@@ -6,7 +6,7 @@
 use super::{files, java::HEAP_MIB};
 use crate::Result;
 use std::{
-    ffi::OsStr,
+    ffi::{OsStr, OsString},
     fs::{self, File},
     io::{BufRead, BufReader, Write},
     path::{Path, PathBuf},
@@ -78,6 +78,8 @@ pub struct Sandbox {
     pub user: Option<u32>,
     /// Processes join the mount namespace of this file, which only root can arrange.
     pub mounts: Option<PathBuf>,
+    /// Java gets these environment variables.
+    pub variables: Vec<(&'static str, OsString)>,
 }
 
 impl Sandbox {
@@ -92,6 +94,7 @@ impl Sandbox {
             holder,
             user: None,
             mounts: None,
+            variables: Vec::new(),
         })
     }
 
@@ -123,6 +126,7 @@ impl Sandbox {
         let child = command
             .args(["--pdeathsig", "KILL", "java"])
             .args(arguments)
+            .envs(self.variables.iter().cloned())
             .current_dir(folder)
             .stdin(Stdio::piped())
             .stderr(output.try_clone()?)
@@ -194,7 +198,30 @@ impl Process {
 
     /// Stops the process without closing its connections.
     pub fn freeze(&self) -> Result<()> {
-        self.signal("STOP")
+        self.signal("STOP")?;
+        // A thread stops only when its system call returns.
+        let deadline = Instant::now() + Duration::from_secs(60);
+        while self.has_running_thread()? {
+            if Instant::now() > deadline {
+                return Err(self.failure("does not stop"));
+            }
+            thread::sleep(Duration::from_millis(10));
+        }
+        Ok(())
+    }
+
+    fn has_running_thread(&self) -> Result<bool> {
+        for task in fs::read_dir(format!("/proc/{}/task", self.child.id()))? {
+            // A thread that has exited since the listing has no status.
+            let Ok(status) = fs::read_to_string(task?.path().join("stat")) else {
+                continue;
+            };
+            let state = status.rsplit_once(") ").map(|(_, rest)| rest);
+            if !state.is_some_and(|it| it.starts_with(['T', 'Z', 'X'])) {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 
     pub fn thaw(&self) -> Result<()> {

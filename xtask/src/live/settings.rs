@@ -1,6 +1,6 @@
 //! The configuration of each node. Settings that are not listed here keep the broker's default.
 
-use super::layout::{Setup, Topology};
+use super::layout::{Past, Setup, Topology};
 use crate::{Result, oracle::Broker};
 use std::{collections::BTreeMap, fs, path::Path};
 
@@ -124,6 +124,14 @@ fn of_kafka_node(setup: &Setup, node: usize, directories: &[String]) -> Settings
             controller(id)
         ),
     }));
+    if setup.has(Past::Aged) {
+        // Retention can only delete segments that have rolled, and metadata that has a snapshot.
+        all.extend(parse(
+            "log.roll.hours=48
+             metadata.log.segment.ms=172800000
+             metadata.log.max.record.bytes.between.snapshots=6000",
+        ));
+    }
     if let (Topology::Separate, [data, metadata]) = (setup.topology, directories) {
         all.extend(parse(&format!(
             "log.dirs={data}\nmetadata.log.dir={metadata}"
@@ -200,6 +208,27 @@ pub fn for_recording(setup: &Setup) -> Settings {
                           log.retention.check.interval.ms=1000
                           log.cleaner.backoff.ms=1000"
             .into(),
+    })
+}
+
+/// Returns the settings that let a broker catch up within seconds after its clock has jumped.
+pub fn for_life(broker: Broker) -> Settings {
+    parse(match broker {
+        Broker::RocketMq => {
+            "cleanResourceInterval=500
+             deleteCommitLogFilesInterval=10
+             deleteConsumeQueueFilesInterval=5
+             registerNameServerPeriod=10000"
+        }
+        Broker::Kafka => {
+            "log.retention.check.interval.ms=1000
+             log.segment.delete.delay.ms=3000
+             log.flush.start.offset.checkpoint.interval.ms=3000
+             offsets.retention.check.interval.ms=3000
+             producer.id.expiration.check.interval.ms=3000
+             transaction.remove.expired.transaction.cleanup.interval.ms=3000
+             group.initial.rebalance.delay.ms=0"
+        }
     })
 }
 

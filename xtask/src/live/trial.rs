@@ -4,10 +4,12 @@ use super::{
     cluster::EVENTS_FILE,
     events::Observation,
     evidence::Evidence,
+    explanation::Relevance,
     faults::Faults,
     files::{self, Fingerprint},
     in_place,
     judge::{self, Judge},
+    layout::Past,
     operator::Operator,
     outcome::Outcome,
     prediction::{Plan, Prediction, Storescope},
@@ -109,6 +111,16 @@ impl<'a> Trial<'a> {
         let (storescope, prediction) = self.operator.consult(&self.original, self.folder)?;
         verdict.command = storescope.command_line("plan");
         verdict.advice = Some(prediction.advice.clone());
+        if setup.has(Past::Aged) {
+            let (undamaged, faults) =
+                (self.recording.store(node), verdict.faults.details.join(" "));
+            verdict.relevance = Some(Relevance::of(
+                &storescope,
+                &undamaged,
+                &faults,
+                self.folder,
+            )?);
+        }
         verdict.original_changed =
             Some(self.restore_if_changed(&fingerprint, "storescope", &[])?);
         if !prediction.consistent {

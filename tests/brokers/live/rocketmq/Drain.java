@@ -100,7 +100,11 @@ final class Drain {
             events.write("blocked", "push on Idle-0", "it skips new messages");
         }
         Map<MessageQueue, Long> lastIntact = new HashMap<>();
-        for (MessageQueue queue : userQueues()) {
+        List<MessageQueue> queues = userQueues();
+        if (Layout.has("aged")) {
+            queues.addAll(agedQueues());
+        }
+        for (MessageQueue queue : queues) {
             events.write("start", name(queue), reader.minOffset(queue));
             for (MessageExt message : readIntact(queue)) {
                 events.write("stored", message.getKeys(), clients.isNew(message));
@@ -276,6 +280,17 @@ final class Drain {
             offset = next;
         }
         return intact;
+    }
+
+    /** Returns the queues that the broker's earlier life has left. */
+    private List<MessageQueue> agedQueues() throws Exception {
+        List<MessageQueue> queues = new ArrayList<>();
+        for (String topic : Clients.startAdmin().fetchAllTopicList().getTopicList()) {
+            if (topic.startsWith("aged-")) {
+                queues.addAll(reader.fetchSubscribeMessageQueues(topic));
+            }
+        }
+        return queues;
     }
 
     private static List<MessageQueue> userQueues() {

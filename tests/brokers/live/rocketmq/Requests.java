@@ -12,12 +12,12 @@ import org.apache.rocketmq.remoting.protocol.RemotingCommand;
  * store to the next. A queue is named `TOPIC-ID`.
  */
 final class Requests {
-    private static final int SEND_MESSAGE = 10;
-    private static final int PULL_MESSAGE = 11;
-    private static final int QUERY_CONSUMER_OFFSET = 14;
-    private static final int UPDATE_CONSUMER_OFFSET = 15;
+    static final int SEND_MESSAGE = 10;
+    static final int PULL_MESSAGE = 11;
+    static final int QUERY_CONSUMER_OFFSET = 14;
+    static final int UPDATE_CONSUMER_OFFSET = 15;
     private static final int UPDATE_AND_CREATE_TOPIC = 17;
-    private static final int HAS_SUBSCRIPTION = 4;
+    static final int HAS_SUBSCRIPTION = 4;
     private static final NettyRemotingClient CLIENT =
         new NettyRemotingClient(new NettyClientConfig());
 
@@ -66,20 +66,20 @@ final class Requests {
         return fields == null ? -1 : Long.parseLong(fields.getOrDefault(name, "-1"));
     }
 
-    private static RemotingCommand require(RemotingCommand response) throws IOException {
+    static RemotingCommand require(RemotingCommand response) throws IOException {
         if (response.getCode() != 0) {
             throw new IOException("code " + response.getCode() + ": " + response.getRemark());
         }
         return response;
     }
 
-    private static RemotingCommand call(
+    static RemotingCommand call(
         int code, String queue, byte[] body, Map<String, Object> fields) throws Exception {
         RemotingCommand request = RemotingCommand.createRequestCommand(code, null);
         int dash = queue.lastIndexOf('-');
         request.addExtField("topic", queue.substring(0, dash));
         request.addExtField("queueId", queue.substring(dash + 1));
-        request.addExtField("consumerGroup", "billing");
+        request.addExtField("consumerGroup", Rounds.GROUP);
         // Without a template, a send cannot create a topic that the broker has forgotten.
         request.addExtField("defaultTopic", "none");
         fields.forEach((name, value) -> request.addExtField(name, value.toString()));

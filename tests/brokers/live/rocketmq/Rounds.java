@@ -4,6 +4,7 @@ import java.util.Map;
 
 /** Writes the small store of the mutation trials, one round at a time. */
 final class Rounds {
+    static final String GROUP = "billing";
     static final String LIGHT_TOPIC = "%LMQ%box";
     private static final int MESSAGES = 8;
     /** From this round on, the topic `Later` exists, and delays outlast the recording. */

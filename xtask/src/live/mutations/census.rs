@@ -11,7 +11,7 @@ use std::{
 /// The queue and the id of a message.
 type Message = (String, String);
 
-/// The events of `Rounds.java` or `Census.java`.
+/// The events of `Rounds.java`, `Census.java` or `Survey.java`.
 #[derive(Default)]
 pub struct Census {
     /// The offsets of each message. A producer that does not know the offset gives -1.
@@ -48,7 +48,11 @@ impl Census {
     }
 
     pub fn queues(&self) -> BTreeSet<String> {
-        self.messages.keys().map(|it| it.0.clone()).collect()
+        let with_messages = self.messages.keys().map(|it| &it.0);
+        with_messages
+            .chain(self.committed.keys())
+            .cloned()
+            .collect()
     }
 
     fn last_commit(&self, queue: &str) -> i64 {
@@ -134,7 +138,7 @@ impl Harm {
         for (message, offsets) in &written.messages {
             if let Some(found) = read.messages.get(message) {
                 shifted += usize::from(offsets[0] >= 0 && !found.contains(&offsets[0]));
-                repeated += usize::from(found.len() > 1);
+                repeated += usize::from(found.len() > offsets.len());
             } else {
                 let is_shown = traces.is_none_or(|it| it.show(message, offsets[0], read));
                 harm.lost += 1;

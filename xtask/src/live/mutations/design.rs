@@ -3,13 +3,14 @@
 use crate::{
     Result,
     live::{
-        layout::{Setup, Topology},
+        cluster,
+        layout::{Past, Setup, Topology},
         settings::{self, Settings},
     },
     oracle::Broker,
 };
 use fastrand::Rng;
-use std::{collections::BTreeSet, path::Path};
+use std::{collections::BTreeSet, fs, path::Path};
 
 /// This many consecutive seeds share a recording.
 pub const SEEDS_PER_DESIGN: u32 = 20;
@@ -57,15 +58,21 @@ const KAFKA: &[Switch] = &[
     ("compaction", "log.cleaner.min.cleanable.ratio=0.01"),
 ];
 
+#[derive(Clone)]
 pub struct Design {
     pub setup: Setup,
     pub features: Vec<&'static str>,
-    number: u32,
+    pub number: u32,
+    /// The nodes keep the settings of their setup, because plan trials continue on their stores.
+    is_for_plans: bool,
 }
 
 impl Design {
     pub fn draw(broker: Broker, releases: &[&str], seed: u32) -> Result<Self> {
-        let number = seed / SEEDS_PER_DESIGN;
+        Self::numbered(broker, releases, seed / SEEDS_PER_DESIGN)
+    }
+
+    fn numbered(broker: Broker, releases: &[&str], number: u32) -> Result<Self> {
         let mut random = Rng::with_seed(number.into());
         let runs_on = |feature: &str, release: &str| {
             !(matches!(feature, "rocksdb" | "timers") && release.starts_with("4."))
@@ -94,7 +101,61 @@ impl Design {
             setup,
             features,
             number,
+            is_for_plans: false,
         })
+    }
+
+    pub fn aged(mut self) -> Self {
+        self.setup.history = Some([Past::Aged].into());
+        self
+    }
+
+    /// Returns the design of an ageing trial. Five consecutive seeds have every main switch.
+    pub fn of_life(broker: Broker, releases: &[&str], seed: u32) -> Result<Self> {
+        let mut design = Self::numbered(broker, releases, seed)?.aged();
+        // Every aged KRaft node has snapshots, so ZooKeeper takes the turn of that switch.
+        if switches(broker)[seed as usize % IN_TURN].0 == "snapshots"
+            && let Some(release) = releases.iter().find(|it| it.starts_with("3."))
+        {
+            design.setup.release = (*release).into();
+            design.setup.topology = Topology::ZooKeeper;
+            design.features = vec!["zookeeper"];
+        }
+        Ok(design.with_default_timers())
+    }
+
+    /// Returns the design of the life that precedes a recording for plan trials.
+    pub fn for_plans(setup: &Setup) -> Self {
+        let design = Self {
+            setup: setup.clone(),
+            features: match setup.topology {
+                Topology::Disks => vec!["paths"],
+                _ => Vec::new(),
+            },
+            number: crc32fast::hash(setup.name().as_bytes()),
+            is_for_plans: true,
+        };
+        design.with_default_timers()
+    }
+
+    /// Returns `None` for ZooKeeper, which later releases do not support.
+    pub fn upgraded_to(&self, release: &str) -> Option<Self> {
+        let mut design = self.clone();
+        design.setup.release = release.into();
+        (self.setup.topology != Topology::ZooKeeper).then(|| design.with_default_timers())
+    }
+
+    fn with_default_timers(mut self) -> Self {
+        let is_default =
+            self.setup.broker == Broker::RocketMq && !self.setup.release.starts_with("4.");
+        if is_default && !self.has("timers") {
+            self.features.push("timers");
+        }
+        self
+    }
+
+    pub fn has(&self, feature: &str) -> bool {
+        self.features.contains(&feature)
     }
 
     pub fn name(&self) -> String {
@@ -105,6 +166,17 @@ impl Design {
     /// Returns the settings of a node that a trial may change.
     pub fn settings(&self, node: usize) -> Settings {
         let mut all = settings::of_node(&self.setup, node, Path::new(FOLDER));
+        if self.is_for_plans {
+            all.extend(settings::parse(match self.setup.broker {
+                Broker::RocketMq => "reviveQueueNum=8",
+                Broker::Kafka => "controlled.shutdown.enable=false",
+            }));
+            return all;
+        }
+        if self.setup.broker == Broker::RocketMq && self.setup.has(Past::Aged) {
+            let sizes = "maxHashSlotNum=200\nmaxIndexNum=1000\nmappedFileSizeTimerLog=8192";
+            all.extend(settings::parse(sizes));
+        }
         all.extend(settings::parse(match self.setup.broker {
             Broker::RocketMq => "mappedFileSizeCommitLog=65536\nmappedFileSizeConsumeQueue=600",
             Broker::Kafka => {
@@ -157,8 +229,21 @@ impl Design {
                  num.io.threads=2"
             }
         });
+        if self.setup.has(Past::Aged) {
+            all.extend(settings::for_life(self.setup.broker));
+        }
         all.extend(own.clone());
         settings::to_text(&all).replace(FOLDER, &folder.to_string_lossy())
+    }
+
+    /// Writes the settings of a node beside its store in the folder of a run, and returns the path.
+    pub fn write_settings(&self, node: usize, folder: &Path) -> Result<String> {
+        let (file, store) = (
+            cluster::conf_of(folder, node),
+            cluster::store_of(folder, node),
+        );
+        fs::write(&file, self.settings_text(&self.settings(node), &store))?;
+        Ok(file.display().to_string())
     }
 }
 

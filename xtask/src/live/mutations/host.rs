@@ -12,7 +12,7 @@ use crate::{
 };
 use std::{
     fs,
-    path::Path,
+    path::{Path, PathBuf},
     thread,
     time::{Duration, Instant},
 };
@@ -45,6 +45,12 @@ impl<'a> Host<'a> {
         command: &str,
         words: &[String],
     ) -> Result<Option<String>> {
+        let file = self.begin(folder, command, words)?;
+        self.finish(&file)
+    }
+
+    /// Starts a command, and returns the file of its events.
+    pub fn begin(&mut self, folder: &Path, command: &str, words: &[String]) -> Result<PathBuf> {
         let mut process = match self.process.take() {
             Some(process) => process,
             None => {
@@ -61,15 +67,28 @@ impl<'a> Host<'a> {
                 words.join("\t")
             ))?;
         }
+        self.process = Some(process);
+        Ok(file)
+    }
+
+    /// Waits for the command that writes `file`, with the result of [`Self::ask`].
+    pub fn finish(&mut self, file: &Path) -> Result<Option<String>> {
+        let mut process = self.process.take().ok_or("no command has begun")?;
         let deadline = Instant::now() + HANG_TIME;
         while process.is_running()? && Instant::now() < deadline {
-            if let Some(events) = fs::read_to_string(&file)?.strip_suffix(LAST_EVENT) {
+            if let Some(events) = Self::events(file)? {
                 self.process = Some(process);
-                return Ok(Some(events.into()));
+                return Ok(Some(events));
             }
             thread::sleep(Duration::from_millis(100));
         }
         Ok(None)
+    }
+
+    /// Returns the events of a command, or `None` if it has not ended.
+    pub fn events(file: &Path) -> Result<Option<String>> {
+        let text = fs::read_to_string(file)?;
+        Ok(text.strip_suffix(LAST_EVENT).map(String::from))
     }
 
     /// Runs a command on undamaged stores.
@@ -99,8 +118,6 @@ impl<'a> Host<'a> {
             return task();
         };
         process.freeze()?;
-        // A thread stops only when its system call returns.
-        thread::sleep(Duration::from_millis(200));
         task()?;
         process.thaw()
     }

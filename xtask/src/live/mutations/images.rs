@@ -7,10 +7,12 @@ use super::{
 use crate::{
     Result,
     live::{
+        ageing::{Life, Story},
         cluster::{self, Cluster, EVENTS_FILE},
         disk::{self, Disks},
         files,
         java::Installation,
+        layout::Past,
     },
 };
 use std::{
@@ -71,9 +73,16 @@ pub fn record(
     let keep = |image: Image| {
         host::copy_nodes(design, &design.settings(0), &source, &image.folder(folder)).map(drop)
     };
-    let mut host = Host::new(cluster);
-    create(&mut host, design, "own", &live)?;
-    let mut events = String::new();
+    let (mut host, mut events) = if design.setup.has(Past::Aged) {
+        let mut life = Life::new(Story::short(design, design.number), design, cluster, &live)?;
+        life.reachable = source.clone();
+        life.live()?;
+        life.into_present()
+    } else {
+        let mut host = Host::new(cluster);
+        create(&mut host, design, "own", &live)?;
+        (host, String::new())
+    };
     for round in 1..=ROUNDS {
         if let Some(disks) = &disks {
             stores.iter().try_for_each(|it| disks.write_back(it))?;
@@ -116,10 +125,7 @@ fn create(host: &mut Host, design: &Design, name: &str, folder: &Path) -> Result
     fs::create_dir_all(folder)?;
     let mut words = vec![name.to_owned()];
     for node in 0..design.setup.nodes() {
-        let file = folder.join(format!("node{node}.conf"));
-        let store = cluster::store_of(folder, node);
-        fs::write(&file, design.settings_text(&design.settings(node), &store))?;
-        words.push(file.display().to_string());
+        words.push(design.write_settings(node, folder)?);
     }
     host.require(folder, "create", &words).map(drop)
 }

@@ -8,22 +8,26 @@ mod host;
 mod images;
 mod mutation;
 
+pub use answer::Answer;
+pub use census::Census;
 pub use design::{Design, SEEDS_PER_DESIGN};
+pub use host::Host;
 
 use super::{
     cluster::{self, Cluster, EVENTS_FILE},
+    explanation::Relevance,
     files,
     java::Installation,
+    layout::Past,
     prediction::Storescope,
     recorder::Tools,
     settings::Settings,
     table::Row,
 };
 use crate::Result;
-use answer::{Answer, FALSE_ALARM};
-use census::{Census, Harm, Traces};
+use answer::FALSE_ALARM;
+use census::{Harm, Traces};
 use fastrand::Rng;
-use host::Host;
 use images::{Image, ROUNDS};
 use serde::{Deserialize, Serialize};
 use std::{
@@ -33,11 +37,20 @@ use std::{
     time::Duration,
 };
 
-pub const HEADER: &[&str] = &["features", "state", "change", "storescope", "broker"];
+pub const HEADER: &[&str] = &[
+    "features",
+    "state",
+    "change",
+    "storescope",
+    "broker",
+    "cause",
+];
 /// A restarted broker rewrites its checkpoints and offsets within this time.
 const RESTART_TIME: Duration = Duration::from_secs(13);
 /// Retention would change the advice for an older recording.
 const RECORDING_LIFE: Duration = Duration::from_secs(20 * 3600);
+/// The next messages of an aged store expire six hours after its life.
+const AGED_RECORDING_LIFE: Duration = Duration::from_secs(4 * 3600);
 const BROKER_FAILS: &str = "blocked\texits or hangs";
 /// This folder of a trial has the nodes as storescope sees them.
 const GIVEN: &str = "given";
@@ -45,6 +58,9 @@ const GIVEN: &str = "given";
 /// What a seed did, and what the broker made of it. A rerun only asks storescope again.
 #[derive(Deserialize, Serialize)]
 struct Experiment {
+    /// This is the folder of the recording that was mutated.
+    #[serde(default)]
+    image: String,
     state: String,
     change: String,
     has_lost_power: bool,
@@ -74,7 +90,9 @@ pub fn run(
         true => "mutations",
         false => "mutations-no-power-failures",
     };
-    let (setup, folder) = (&design.setup, work.join(kind).join(design.name()));
+    let setup = &design.setup;
+    let age = if setup.has(Past::Aged) { "-aged" } else { "" };
+    let folder = work.join(format!("{kind}{age}")).join(design.name());
     let mut batch = match Batch::prepare(tools, design, installation, &folder) {
         Ok(batch) => batch,
         Err(error) => return vec![Row::of(setup, 0, &folder, |_| Err(error))],
@@ -105,7 +123,11 @@ impl<'a> Batch<'a> {
     ) -> Result<Self> {
         let recording = folder.join("recording");
         let events = recording.join(EVENTS_FILE);
-        if !events.exists() || events.metadata()?.modified()?.elapsed()? > RECORDING_LIFE {
+        let life = match design.setup.has(Past::Aged) {
+            true => AGED_RECORDING_LIFE,
+            false => RECORDING_LIFE,
+        };
+        if !events.exists() || events.metadata()?.modified()?.elapsed()? > life {
             eprintln!("Recording {}", design.name());
             files::recreate(folder)?;
             images::record(design, installation, tools.power_failures, &recording)?;
@@ -119,24 +141,23 @@ impl<'a> Batch<'a> {
         })
     }
 
-    fn ask(&self, stores: &[PathBuf], folder: &Path) -> Result<Answer> {
-        let storescope = Storescope {
+    fn storescope<'b>(&'b self, stores: &'b [PathBuf]) -> Storescope<'b> {
+        Storescope {
             program: self.tools.storescope,
             store: &stores[0],
             options: vec!["--broker".into(), self.design.setup.release_name().into()],
             peers: stores[1..].to_vec(),
-        };
-        Answer::of(&storescope, folder)
+        }
     }
 
     fn judge_unchanged(&self, image: Image, row: &mut Row) -> Result<()> {
         let folder = image.folder(&self.recording);
-        let answer = self.ask(&[cluster::store_of(&folder, 0)], &folder)?;
+        let answer = Answer::of(&self.storescope(&[cluster::store_of(&folder, 0)]), &folder)?;
         let features = self.design.features.join("+");
         row.cells = vec![features, image.name(), "none".into(), answer.describe()];
-        // storescope does not simulate light message queues, and must say so.
-        let is_right = match self.design.features.contains(&"lmq") {
-            true => answer.action == "unknown",
+        // storescope does not simulate light message queues, so it promises nothing for them.
+        let is_right = match self.design.has("lmq") {
+            true => answer.action == "start",
             false => answer.is_all_clear,
         };
         if !is_right {
@@ -169,7 +190,8 @@ impl<'a> Batch<'a> {
         let nodes =
             (0..self.design.setup.nodes()).filter(|it| *it == 0 || experiment.gives_all_nodes);
         let stores = Vec::from_iter(nodes.map(|it| cluster::store_of(&folder.join(GIVEN), it)));
-        let answer = self.ask(&stores, folder)?;
+        let storescope = self.storescope(&stores);
+        let answer = Answer::of(&storescope, folder)?;
         let traces = experiment
             .may_leave_no_trace
             .then(|| Traces::in_stores(&stores));
@@ -182,11 +204,17 @@ impl<'a> Batch<'a> {
         row.cells = vec![
             self.design.features.join("+"),
             experiment.state,
-            experiment.change,
+            experiment.change.clone(),
             answer.describe(),
             harm.describe(),
         ];
         row.failures.extend(answer.fault(&harm).map(String::from));
+        if self.design.setup.has(Past::Aged) {
+            let undamaged = cluster::store_of(&self.recording.join(&experiment.image), 0);
+            let relevance = Relevance::of(&storescope, &undamaged, &experiment.change, folder)?;
+            row.cells.push(relevance.name().into());
+            row.failures.extend(relevance.failure());
+        }
         Ok(())
     }
 
@@ -219,6 +247,7 @@ impl<'a> Batch<'a> {
         }
         let has_lost_power = image == Image::PowerFailure;
         Ok(Experiment {
+            image: image.name(),
             state: image.name() + if restarts { ", restarted" } else { "" },
             change: mutation.description,
             has_lost_power,

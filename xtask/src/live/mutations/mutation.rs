@@ -42,8 +42,9 @@ pub fn change_files(
         let is_directory = path.iter().count() == 1;
         let (verb, may_leave_no_trace) = match random.usize(..4) {
             0 => {
+                let is_oldest = is_oldest_log_file(store, &target)?;
                 files::remove(&target)?;
-                ("removed", path.ends_with("commitlog/00000000000000000000"))
+                ("removed", is_oldest)
             }
             1 if empty(&target)? => ("emptied", false),
             2 if replace(&target, &older.join(path))? => ("older", is_directory),
@@ -55,6 +56,14 @@ pub fn change_files(
             may_leave_no_trace,
         });
     }
+}
+
+/// Returns true for the first file of a commit log, which can be spread over several folders.
+fn is_oldest_log_file(store: &Path, target: &Path) -> Result<bool> {
+    let mut log = files::below(store)?;
+    log.retain(|file| file.parent().is_some_and(|it| it.ends_with("commitlog")));
+    let oldest = log.iter().min_by_key(|file| file.file_name());
+    Ok(oldest.is_some_and(|file| file == target))
 }
 
 /// Groups the files and folders whose paths differ only in digits, so that a kind with many files
