@@ -40,7 +40,8 @@ final class Host {
             case "stop-node" -> nodes.stop(arguments.get(0));
             case "live" -> Day.live(events,
                 Integer.parseInt(arguments.get(0)), arguments.subList(1, arguments.size()));
-            case "survey" -> Survey.take(events, arguments);
+            case "survey" -> Survey.take(events,
+                Integer.parseInt(arguments.get(0)), arguments.subList(1, arguments.size()));
             case "write" -> Rounds.write(events, arguments.get(0),
                 Integer.parseInt(arguments.get(1)), arguments.subList(2, arguments.size()));
             case "read" -> Census.take(events,

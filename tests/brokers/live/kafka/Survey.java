@@ -15,8 +15,8 @@ final class Survey {
     private Survey() {
     }
 
-    /** A partition that does not exist is left out. */
-    static void take(Events events, List<String> queues) throws InterruptedException {
+    /** A partition that does not exist is left out. The leaders answer, whichever node is named. */
+    static void take(Events events, int node, List<String> queues) throws InterruptedException {
         Harness.retry("every partition", () -> read(events, queues));
     }
 

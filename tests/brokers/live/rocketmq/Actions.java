@@ -137,7 +137,7 @@ final class Actions {
         long offset = Math.max(0, Requests.number(Requests.call(Requests.QUERY_CONSUMER_OFFSET,
             queue, null, Map.of("consumerGroup", group)), "offset"));
         for (int left = limit; left > 0;) {
-            RemotingCommand response = Survey.pull(group, queue, offset, Math.min(left, BATCH));
+            RemotingCommand response = Survey.pull(0, group, queue, offset, Math.min(left, BATCH));
             long next = Requests.number(response, "nextBeginOffset");
             if (next < 0 && queue.startsWith(RETRY_PREFIX)) {
                 return;

@@ -75,6 +75,11 @@ final class Requests {
 
     static RemotingCommand call(
         int code, String queue, byte[] body, Map<String, Object> fields) throws Exception {
+        return call(0, code, queue, body, fields);
+    }
+
+    static RemotingCommand call(int node, int code, String queue, byte[] body,
+        Map<String, Object> fields) throws Exception {
         RemotingCommand request = RemotingCommand.createRequestCommand(code, null);
         int dash = queue.lastIndexOf('-');
         request.addExtField("topic", queue.substring(0, dash));
@@ -84,6 +89,6 @@ final class Requests {
         request.addExtField("defaultTopic", "none");
         fields.forEach((name, value) -> request.addExtField(name, value.toString()));
         request.setBody(body);
-        return CLIENT.invokeSync(Clients.MASTER, request, 30_000);
+        return CLIENT.invokeSync(Election.address(node), request, 30_000);
     }
 }

@@ -5,7 +5,7 @@ import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 
-/** Lists what the master serves. Unlike a {@link Census}, it sends no message. */
+/** Lists what one node serves. Unlike a {@link Census}, it sends no message. */
 final class Survey {
     private static final int BATCH = 32;
 
@@ -13,7 +13,7 @@ final class Survey {
     }
 
     /** A queue that does not exist is left out. */
-    static void take(Events events, List<String> queues) throws Exception {
+    static void take(Events events, int node, List<String> queues) throws Exception {
         for (String queue : queues) {
             // A message of a light queue has the offset of its ordinary queue.
             boolean isLight = queue.startsWith(Rounds.LIGHT_TOPIC);
@@ -21,7 +21,7 @@ final class Survey {
             long next = 0;
             while (next > offset) {
                 offset = next;
-                RemotingCommand response = pull(Rounds.GROUP, queue, offset, BATCH);
+                RemotingCommand response = pull(node, Rounds.GROUP, queue, offset, BATCH);
                 next = Requests.number(response, "nextBeginOffset");
                 for (MessageExt it : messages(response)) {
                     if (Payload.isIntact(it.getKeys(), it.getBody())) {
@@ -30,19 +30,19 @@ final class Survey {
                     }
                 }
             }
-            long committed = next < 0 || isLight ? -1 : Requests.committed(queue);
+            long committed = next < 0 || isLight || node > 0 ? -1 : Requests.committed(queue);
             if (committed >= 0) {
                 events.write("committed", queue, committed);
             }
         }
     }
 
-    static RemotingCommand pull(String group, String queue, long offset, int count)
+    static RemotingCommand pull(int node, String group, String queue, long offset, int count)
         throws Exception {
-        return Requests.call(Requests.PULL_MESSAGE, queue, null, Map.of("consumerGroup", group,
-            "queueOffset", offset, "maxMsgNums", count, "sysFlag", Requests.HAS_SUBSCRIPTION,
-            "commitOffset", 0, "suspendTimeoutMillis", 0, "subscription", "*", "subVersion", 0,
-            "expressionType", "TAG"));
+        return Requests.call(node, Requests.PULL_MESSAGE, queue, null, Map.of(
+            "consumerGroup", group, "queueOffset", offset, "maxMsgNums", count,
+            "sysFlag", Requests.HAS_SUBSCRIPTION, "commitOffset", 0, "suspendTimeoutMillis", 0,
+            "subscription", "*", "subVersion", 0, "expressionType", "TAG"));
     }
 
     static List<MessageExt> messages(RemotingCommand response) {

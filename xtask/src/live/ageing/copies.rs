@@ -6,11 +6,12 @@ use crate::{
         cluster, files,
         mutations::{Census, Design},
     },
+    oracle::Broker,
 };
 use fastrand::Rng;
 use serde::{Deserialize, Serialize};
 use std::{
-    collections::BTreeSet,
+    collections::{BTreeMap, BTreeSet},
     fs,
     path::{Path, PathBuf},
     time::Duration,
@@ -104,9 +105,10 @@ impl Copies {
     }
 
     /// Expects of each new copy those of its acknowledged messages that the survivor serves.
-    pub fn settle(&mut self, survey: &str) -> Result<()> {
-        let served = Census::parse(survey)?;
+    pub fn settle(&mut self, broker: Broker, surveys: &BTreeMap<usize, String>) -> Result<()> {
         for (copy, acknowledged) in self.pending.drain(..) {
+            let survey = surveys.get(&read_from(broker, copy.node));
+            let served = Census::parse(survey.ok_or("the copied node has no survey")?)?;
             let mut expected = String::new();
             for message @ (queue, id) in served.messages.keys() {
                 if acknowledged.messages.contains_key(message) {
@@ -117,6 +119,14 @@ impl Copies {
             self.settled.push(copy);
         }
         Ok(())
+    }
+}
+
+/// Returns the node that a survey asks about `node`. Kafka's clients always read from the leaders.
+pub fn read_from(broker: Broker, node: usize) -> usize {
+    match broker {
+        Broker::RocketMq => node,
+        Broker::Kafka => 0,
     }
 }
 

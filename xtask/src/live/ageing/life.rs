@@ -2,7 +2,7 @@
 
 use super::{
     clock::{Clock, HOUR},
-    copies::{Copies, Moment},
+    copies::{self, Copies, Moment},
     story::{Outage, Step, Story},
 };
 use crate::{
@@ -15,7 +15,7 @@ use crate::{
     oracle::Broker,
 };
 use std::{
-    collections::{BTreeSet, HashMap},
+    collections::{BTreeMap, BTreeSet, HashMap},
     fs::{self, File},
     io,
     path::{Path, PathBuf},
@@ -52,8 +52,8 @@ pub struct Life<'a> {
     durations: HashMap<&'static str, Duration>,
     /// These are the events of all actions so far.
     events: String,
-    /// These are the events of the last survey.
-    served: String,
+    /// These are the events of the last survey of each node that has its own readers.
+    served: BTreeMap<usize, String>,
 }
 
 impl<'a> Life<'a> {
@@ -80,7 +80,7 @@ impl<'a> Life<'a> {
             commands: 0,
             durations: HashMap::new(),
             events: String::new(),
-            served: String::new(),
+            served: BTreeMap::new(),
         })
     }
 
@@ -102,10 +102,13 @@ impl<'a> Life<'a> {
     }
 
     /// Returns the host, and what its brokers serve and must never serve as events of a census.
-    pub fn into_present(self) -> (Host<'a>, String) {
+    pub fn into_present(mut self) -> (Host<'a>, String) {
         let lines = self.events.split_inclusive('\n');
         let aborted: String = lines.filter(|it| it.starts_with("aborted\t")).collect();
-        (self.host, self.served + &aborted)
+        (
+            self.host,
+            self.served.remove(&0).unwrap_or_default() + &aborted,
+        )
     }
 
     pub fn failed_actions(&self) -> usize {
@@ -168,14 +171,20 @@ impl<'a> Life<'a> {
         self.events += &events;
         thread::sleep((self.durations["live"] + SETTLE_TIME).saturating_sub(began.elapsed()));
         if is_last || self.copies.is_some() {
-            self.served = self.command("survey", &step.queues, 0)?;
+            let broker = self.design.setup.broker;
+            let nodes = self.running.iter().map(|&it| copies::read_from(broker, it));
+            for node in BTreeSet::from_iter(nodes) {
+                let words = [&[node.to_string()], &step.queues[..]].concat();
+                let events = self.command("survey", &words, 0)?;
+                self.served.insert(node, events);
+            }
         }
         self.settle_copies()
     }
 
     fn settle_copies(&mut self) -> Result<()> {
-        let mut copies = self.copies.iter_mut();
-        copies.try_for_each(|copies| copies.settle(&self.served))
+        let (mut copies, broker) = (self.copies.iter_mut(), self.design.setup.broker);
+        copies.try_for_each(|copies| copies.settle(broker, &self.served))
     }
 
     /// A recovery can itself lose messages, so these copies are compared with the survey before it.

@@ -64,10 +64,7 @@ impl Verdict {
         if informed.action != "start" || bare.action != "start" {
             let saved = folder.join("broker.txt");
             if !saved.exists() {
-                fs::write(
-                    &saved,
-                    start_broker(design, installation, &folder, copy.at)?,
-                )?;
+                fs::write(&saved, start_broker(design, installation, life, copy)?)?;
             }
             broker = Some(fs::read_to_string(saved)?);
         }
@@ -84,13 +81,15 @@ impl Verdict {
     }
 }
 
-/// Starts all nodes in a new JVM at the time `at`, and says what they lose.
+/// Starts all nodes in a new JVM at the time of the copy, and says what they lose.
 fn start_broker(
     design: &Design,
     installation: &Installation,
-    copy: &Path,
-    at: u64,
+    life: &Path,
+    copy: &StoreCopy,
 ) -> Result<String> {
+    let node = copies::read_from(design.setup.broker, copy.node);
+    let (at, copy) = (copy.at, &copy.folder(life));
     let expected = Census::parse(&fs::read_to_string(copy.join(EXPECTED_FILE))?)?;
     let run = copy.join("run");
     let settings_files = copies::copy_cluster(design, copy, &run)?;
@@ -101,7 +100,7 @@ fn start_broker(
     Clock::new(&run, lag)?.install(&mut cluster);
     let mut host = Host::new(cluster);
     let lost = match host.ask(&run, "start", &settings_files)? {
-        Some(_) => count_lost(&mut host, &run, &expected)?,
+        Some(_) => count_lost(&mut host, &run, node, &expected)?,
         None => None,
     };
     drop(host);
@@ -116,12 +115,18 @@ fn start_broker(
 }
 
 /// Returns `None` if the broker exits or hangs.
-fn count_lost(host: &mut Host, run: &Path, expected: &Census) -> Result<Option<usize>> {
-    let queues = Vec::from_iter(expected.queues());
+fn count_lost(
+    host: &mut Host,
+    run: &Path,
+    node: usize,
+    expected: &Census,
+) -> Result<Option<usize>> {
+    let mut words = vec![node.to_string()];
+    words.extend(expected.queues());
     let mut lost = None;
     for _ in 0..SURVEYS {
         thread::sleep(SURVEY_INTERVAL);
-        let Some(events) = host.ask(run, "survey", &queues)? else {
+        let Some(events) = host.ask(run, "survey", &words)? else {
             return Ok(None);
         };
         let served = Census::parse(&events)?.messages;
