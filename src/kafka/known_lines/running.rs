@@ -21,6 +21,7 @@ pub(super) fn lines() -> Vec<KnownLine> {
     let groups = [
         metadata_lines(),
         replica_lines(),
+        election_lines(),
         fetch_offset_lines(),
         corruption_lines(),
         segment_lines(),
@@ -123,14 +124,32 @@ fn replica_lines() -> Vec<KnownLine> {
             "Received invalid partition leader epoch entry",
             "Append from Raft leader did not set the batch epoch correctly",
         ]),
-        Harms
-            .text("k-unclean-election")
-            .cure("replicas")
-            .matching(&[
-                "There's potential data loss",
-                "UNCLEAN partition change for {partition}",
-                "Triggering unclean leader election for offline partition {partition}",
-            ]),
+    ]
+}
+
+/// Returns the lines about unclean elections. The controller also calls a change unclean if the
+/// partition gets no leader, an eligible leader, or one that a reassignment has just added.
+fn election_lines() -> Vec<KnownLine> {
+    const CHANGE: &[&str] = &["UNCLEAN partition change for {partition}"];
+    let unclean = || Harms.text("k-unclean-election").cure("replicas");
+    vec![
+        note("k-leader-returns")
+            .matching(CHANGE)
+            .and("leader: -1 -> {leader}, * lastKnownElr: [{last}] ->")
+            .when(|line| {
+                line.number("leader")
+                    .is_some_and(|leader| line.number("last") == Some(leader))
+            }),
+        unclean().matching(CHANGE).and("RECOVERED -> RECOVERING"),
+        note("k-leader-change").matching(&[
+            "UNCLEAN partition change for && leader: # -> -1,",
+            "UNCLEAN partition change for && , elr: [",
+            "UNCLEAN partition change for && addingReplicas: [#] -> []",
+        ]),
+        unclean().matching(CHANGE).matching(&[
+            "There's potential data loss",
+            "Triggering unclean leader election for offline partition {partition}",
+        ]),
     ]
 }
 
@@ -302,6 +321,10 @@ fn segment_lines() -> Vec<KnownLine> {
                 "NoSuchFileException: *-future && Utils.flushDir(",
                 "NoSuchFileException: *-delete && Utils.flushDir(",
             ]),
+        // An empty segment has only the time of its file, which the broker may have just created.
+        Context
+            .line()
+            .matching(&["size=0, * contains future timestamp(s)"]),
         Degrades
             .text("k-future-timestamp")
             .id(ids::K_RETENTION_BLOCKED)

@@ -91,6 +91,10 @@ fn disk_lines() -> Vec<KnownLine> {
             .id(OTHER)
             .matching(RECLAIM)
             .when(|line| line.number("percent") >= Some(0)),
+        Harmless
+            .text("first-dispatch")
+            .id(OTHER)
+            .matching(&["The reputFromOffset=0 is smaller than"]),
         undispatched().matching(&[
             "this usually indicate that the dispatch behind too much",
             "[TooSmallCqOffset] maxPhysicalPosInLogicQueue",

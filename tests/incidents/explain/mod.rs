@@ -420,3 +420,13 @@ fn a_cure_that_can_lose_data_says_so() {
         assert!(cure.contains(step) && cure.contains(cost), "{log}: {cure}");
     }
 }
+
+#[test]
+fn only_a_segment_with_records_blocks_retention_with_its_timestamp() {
+    for (size, expected) in [(0, None), (900, Some("k-retention-blocked"))] {
+        let answer = explain(format!(
+            "WARN LogSegment(baseOffset=2, size={size}, lastModifiedTime=7) contains future timestamp(s), making it ineligible to be deleted"
+        ));
+        assert_eq!(alarms(&answer), Vec::from_iter(expected));
+    }
+}
