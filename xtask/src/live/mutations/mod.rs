@@ -58,9 +58,6 @@ const GIVEN: &str = "given";
 /// What a seed did, and what the broker made of it. A rerun only asks storescope again.
 #[derive(Deserialize, Serialize)]
 struct Experiment {
-    /// This is the folder of the recording that was mutated.
-    #[serde(default)]
-    image: String,
     state: String,
     change: String,
     has_lost_power: bool,
@@ -203,14 +200,19 @@ impl<'a> Batch<'a> {
         );
         row.cells = vec![
             self.design.features.join("+"),
-            experiment.state,
+            experiment.state.clone(),
             experiment.change.clone(),
             answer.describe(),
             harm.describe(),
         ];
         row.failures.extend(answer.fault(&harm).map(String::from));
         if self.design.setup.has(Past::Aged) {
-            let undamaged = cluster::store_of(&self.recording.join(&experiment.image), 0);
+            // A power failure is one of the injected faults, so its image is not undamaged.
+            let image = match experiment.state.starts_with(&Image::Stopped.name()) {
+                true => Image::Stopped,
+                false => Image::Killed(ROUNDS),
+            };
+            let undamaged = cluster::store_of(&image.folder(&self.recording), 0);
             let relevance = Relevance::of(&storescope, &undamaged, &experiment.change, folder)?;
             row.cells.push(relevance.name().into());
             row.failures.extend(relevance.failure());
@@ -247,7 +249,6 @@ impl<'a> Batch<'a> {
         }
         let has_lost_power = image == Image::PowerFailure;
         Ok(Experiment {
-            image: image.name(),
             state: image.name() + if restarts { ", restarted" } else { "" },
             change: mutation.description,
             has_lost_power,
