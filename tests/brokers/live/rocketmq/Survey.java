@@ -22,7 +22,9 @@ final class Survey {
             while (next > offset) {
                 offset = next;
                 RemotingCommand response = pull(node, Rounds.GROUP, queue, offset, BATCH);
-                next = Requests.number(response, "nextBeginOffset");
+                // A slave does not correct an offset that is before the start of the queue.
+                next = Math.max(Requests.number(response, "nextBeginOffset"),
+                    Requests.number(response, "minOffset"));
                 for (MessageExt it : messages(response)) {
                     if (Payload.isIntact(it.getKeys(), it.getBody())) {
                         events.write(

@@ -91,6 +91,9 @@ fn start_broker(
     let node = copies::read_from(design.setup.broker, copy.node);
     let (at, copy) = (copy.at, &copy.folder(life));
     let expected = Census::parse(&fs::read_to_string(copy.join(EXPECTED_FILE))?)?;
+    if expected.messages.is_empty() {
+        return Err("the surviving broker served no message, so the alarm cannot be judged".into());
+    }
     let run = copy.join("run");
     let settings_files = copies::copy_cluster(design, copy, &run)?;
     let mut cluster = Cluster::new(&design.setup, installation, &run)?;
