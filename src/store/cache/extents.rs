@@ -56,31 +56,39 @@ pub(super) fn slice_for_range<'b>(
 }
 
 impl CachedExtents {
+    /// Yields each extent that overlaps `range`, with its start and the overlap.
+    fn overlapping(&self, range: Range<u64>) -> impl Iterator<Item = (u64, &Extent, Range<u64>)> {
+        // The last extent that starts before the range may reach into it.
+        let preceding = self.by_start.range(..range.start).next_back();
+        let candidates = preceding
+            .into_iter()
+            .chain(self.by_start.range(range.clone()));
+        candidates.filter_map(move |(&start, extent)| {
+            let overlap = start.max(range.start)..start.saturating_add(extent.len()).min(range.end);
+            (!overlap.is_empty()).then_some((start, extent, overlap))
+        })
+    }
+
+    /// Returns the parts of `range` that are not cached.
+    pub fn gaps(&self, range: Range<u64>) -> Vec<Range<u64>> {
+        let (mut gaps, mut covered_to) = (Vec::new(), range.start);
+        for (_, _, overlap) in self.overlapping(range.clone()) {
+            gaps.extend((covered_to < overlap.start).then_some(covered_to..overlap.start));
+            covered_to = overlap.end;
+        }
+        gaps.extend((covered_to < range.end).then_some(covered_to..range.end));
+        gaps
+    }
+
     /// Copies the cached bytes at file offset `offset` into `buf`, and returns the file ranges that
     /// are not cached.
     pub fn fill(&self, offset: u64, buf: &mut [u8]) -> Vec<Range<u64>> {
-        let extents = &self.by_start;
-        let end = offset.saturating_add(u64_of(buf.len()));
-        // The last extent that starts before `offset` may reach into the range.
-        let preceding = extents.range(..offset).next_back();
-        let mut gaps = Vec::new();
-        let mut covered_to = offset;
-        for (&start, extent) in preceding.into_iter().chain(extents.range(offset..end)) {
-            let overlap = start.max(covered_to)..start.saturating_add(extent.len()).min(end);
-            if overlap.is_empty() {
-                continue;
-            }
-            if covered_to < overlap.start {
-                gaps.push(covered_to..overlap.start);
-            }
+        let range = offset..offset.saturating_add(u64_of(buf.len()));
+        for (start, extent, overlap) in self.overlapping(range.clone()) {
             let start_in_extent = usize_of(overlap.start.saturating_sub(start));
             extent.copy_to(start_in_extent, slice_for_range(buf, offset, &overlap));
-            covered_to = overlap.end;
         }
-        if covered_to < end {
-            gaps.push(covered_to..end);
-        }
-        gaps
+        self.gaps(range)
     }
 
     /// Caches bytes that were just read from the file, as far as the memory budget allows.

@@ -4,7 +4,7 @@ use super::extents::{CachedExtents, slice_for_range};
 use super::scans::{ScanRecordings, ScanSource};
 use super::tail::{self, TrailingZerosTracker};
 use super::{MemoryBudget, SharedCacheState};
-use crate::decode::num::u64_of;
+use crate::decode::num::{u64_of, usize_of};
 use crate::store::find::end_of_data;
 use crate::store::stripes::{RecordTotals, ScanTask, StripeResults, TotalsKind};
 use crate::store::{ReadAt, ReadError};
@@ -78,13 +78,13 @@ impl CachedFile {
         })
     }
 
-    /// Caches bytes that a scan has copied from the file.
-    fn keep_excerpt(&self, offset: u64, bytes: &[u8]) {
+    /// Caches a record that a scan has copied from the file.
+    fn keep_record(&self, offset: u64, bytes: &[u8]) {
         let mut extents = self.extents.borrow_mut();
-        let mut bytes = bytes.to_vec();
-        for gap in extents.fill(offset, &mut bytes) {
-            let bytes = slice_for_range(&mut bytes, offset, &gap);
-            extents.insert(gap.start, bytes, &self.shared.record_budget);
+        for gap in extents.gaps(offset..offset.saturating_add(u64_of(bytes.len()))) {
+            let [from, to] = [gap.start, gap.end].map(|at| usize_of(at.saturating_sub(offset)));
+            let part = bytes.get(from..to).unwrap_or_default();
+            extents.insert(gap.start, part, &self.shared.record_budget);
         }
     }
 
@@ -131,7 +131,7 @@ impl ReadAt for CachedFile {
         let this = self.this.upgrade()?;
         let is_table_scan = !task.look.has_independent_records() && task.size() == self.size();
         let source = if (is_table_scan && self.is_long_table()) || !self.fits_in_memory() {
-            let keep = move |offset, bytes: &[u8]| this.keep_excerpt(offset, bytes);
+            let keep = move |offset, bytes: &[u8]| this.keep_record(offset, bytes);
             ScanSource::Host(self.inner.clone(), Box::new(keep))
         } else if task.look.has_independent_records() || is_table_scan {
             ScanSource::Memory(this)
