@@ -29,6 +29,7 @@ use crate::recovery::result::basis::Basis;
 use crate::recovery::result::claim::Claim;
 use crate::recovery::result::losses::LossEvidence;
 use crate::recovery::result::plan::Plan;
+use crate::recovery::retention::RetentionForecast;
 use crate::recovery::{Finding, Outcome};
 
 /// The decision about one store, without its words.
@@ -73,6 +74,15 @@ impl<'a> Verdict<'a> {
     /// Proves that `plan` is harmless, or returns the most serious objection.
     pub(crate) fn all_clear<'s>(&'s self, plan: &'s Plan) -> Result<AllClear, Objection<'s>> {
         AllClear::prove(plan, &self.basis, self.outcome.is_limited())
+    }
+
+    /// Returns the forecast with the findings that are history for this store. The forecast alone
+    /// cannot tell whether an outage or damage has misled retention.
+    pub(crate) fn judge_retention(&self, mut forecast: RetentionForecast) -> RetentionForecast {
+        for finding in &mut forecast.findings {
+            finding.history &= self.action == AdvisedAction::Start;
+        }
+        forecast
     }
 
     /// Returns the finding behind the action. It gives the headline, the cause and the fix, unless

@@ -31,11 +31,12 @@ pub use intact_messages::IntactMessages;
 pub use open::{OpenError, names_file_path};
 pub use repaired::{PathUse, path_use};
 
+use crate::advice::Verdict;
 use crate::broker::salvage::{ExportSelection, ExportSummary};
 use crate::broker::{BadRequest, RecoveryOptions, RecoveryResult};
 use crate::brokers::{self, OpenedStore};
 use crate::contents::consumer_offsets::ConsumerOffsets;
-use crate::recovery::result::advice::{Advice, AdvisedAction};
+use crate::recovery::result::advice::Advice;
 use crate::recovery::result::check_report::CheckReport;
 use crate::recovery::result::losses::{Loss, LossCount};
 use crate::recovery::result::plan::Plan;
@@ -44,7 +45,7 @@ use crate::recovery::retention::RetentionForecast;
 use crate::recovery::{Outcome, Progress};
 use crate::salvage;
 use crate::store::{ReadError, Store};
-use crate::view_model::{advice, text};
+use crate::view_model::text;
 use crate::what_if::SimulationError;
 use crate::what_if::assessment::{AssessmentScope, record_assessment};
 use assessment::Assessment;
@@ -162,18 +163,36 @@ impl Analysis {
     }
 
     /// Returns the analysis with the scope's current time as its startup time, unless the options
-    /// give one. The plans are shared, because they already assume that time.
+    /// give one.
     pub(crate) fn starting_now(&self) -> Self {
+        self.sharing_plans(self.options_with_startup_time().at)
+    }
+
+    /// Returns the analysis in which only the plans assume the startup time. The rest of its
+    /// outcome is then the same at any time.
+    pub(crate) fn without_startup_time(&self) -> Self {
+        self.sharing_plans(None)
+    }
+
+    /// Returns the analysis with `at` in its options. The plans keep their time, and so are shared.
+    fn sharing_plans(&self, at: Option<i64>) -> Self {
         Self {
             opened: self.opened.clone(),
             unedited: self.unedited.clone(),
-            options: self.options_with_startup_time(),
+            options: RecoveryOptions {
+                at,
+                ..self.options.clone()
+            },
+            scope: AssessmentScope {
+                now_ms: self.options_with_startup_time().at,
+                ..self.scope
+            },
+            with_state: self.with_state,
             answers: Answers {
                 assessment: self.answers.assessment.clone(),
                 consumer_offsets: self.answers.consumer_offsets.clone(),
                 ..Answers::default()
             },
-            ..*self
         }
     }
 
@@ -241,10 +260,17 @@ impl Analysis {
         self.answers.startup.get()?.as_ref().ok()
     }
 
+    /// The plans rest on a startup at their own time, even if the options give none. A timer that
+    /// was simulated at another time would hide the messages that it skips.
     fn assessment(&self, progress: &mut dyn FnMut(Progress)) -> Result<&Assessment, BadRequest> {
-        let started = self.startup(progress)?;
-        let assess = || Rc::new(Assessment::new(self, started, progress));
-        Ok(self.answers.assessment.get_or_init(assess))
+        if let Some(known) = self.answers.assessment.get() {
+            return Ok(known);
+        }
+        let lacks_time = self.options.at.is_none() && self.scope.now_ms.is_some();
+        let at_current_time = lacks_time.then(|| self.starting_now().with_state(false));
+        let timed = at_current_time.as_ref().unwrap_or(self);
+        let assessment = Assessment::new(timed, timed.startup(progress)?, progress);
+        Ok(self.answers.assessment.get_or_init(|| Rc::new(assessment)))
     }
 
     /// Returns the ways to start the broker, best first. There are none if the startup could not be
@@ -260,22 +286,15 @@ impl Analysis {
     /// versions. If a file could not be read for the plans, the advice is "unknown" and a finding
     /// says why.
     pub fn outcome(&self, progress: &mut dyn FnMut(Progress)) -> Result<Outcome, BadRequest> {
-        let mut outcome = self.outcome_without_retention(progress)?;
+        let mut outcome = self.startup(progress)?.outcome.clone();
         if let Some(at) = self.options.at
-            && let Some(mut forecast) = self.retention(at)
+            && let Some(forecast) = self.retention(at)
         {
-            // The forecast alone cannot tell whether an outage or damage has misled retention.
-            let may_start = outcome
-                .advice
-                .as_ref()
-                .is_some_and(|advice| advice.action == AdvisedAction::Start);
-            for finding in &mut forecast.findings {
-                finding.history &= may_start;
-            }
+            let plans = self.assessment(progress)?.plans.as_deref().ok();
+            let forecast = Verdict::new(&outcome, plans).judge_retention(forecast);
             outcome.add_retention(at, forecast);
-            let plans = self.assessment(progress)?.plans.as_deref();
-            advice::record_problems(&mut outcome, plans.ok());
         }
+        self.record_assessment(&mut outcome, progress)?;
         text::fill_sentences(&mut outcome);
         Ok(outcome)
     }
@@ -296,16 +315,6 @@ impl Analysis {
     pub fn dump(&self, line: &mut dyn FnMut(serde_json::Value)) -> Result<(), ReadError> {
         let (store, options) = (self.store(), &self.options);
         brokers::model_for(store, options).dump_log_as_json(store, options, line)
-    }
-
-    /// Like [`Self::outcome`], without the forecast of retention and without the sentences.
-    pub(crate) fn outcome_without_retention(
-        &self,
-        progress: &mut dyn FnMut(Progress),
-    ) -> Result<Outcome, BadRequest> {
-        let mut outcome = self.startup(progress)?.outcome.clone();
-        self.record_assessment(&mut outcome, progress)?;
-        Ok(outcome)
     }
 
     fn record_assessment(

@@ -33,6 +33,9 @@ pub enum Request {
     Add { files: Vec<String> },
     /// Runs the recovery. The page sends this request after it has added the last file.
     Recover { asked: RecoveryOptions },
+    /// Like [`Self::Recover`], for a broker that is about to start: the startup time defaults to
+    /// the worker's clock. The outcome's options name that time.
+    RecoverNow { asked: RecoveryOptions },
     /// Requests a preview while the browser is still listing files. The reply is
     /// [`Response::Foreseen`], unless the file names are not enough for a preview.
     Glance { asked: RecoveryOptions },

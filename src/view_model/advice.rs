@@ -43,7 +43,7 @@ pub(crate) fn record_advice(outcome: &mut Outcome, plans: Option<&[Plan]>) {
 }
 
 /// Groups the outcome's findings. The first problem is the summary's cause, if it has one.
-pub(crate) fn record_problems(outcome: &mut Outcome, plans: Option<&[Plan]>) {
+fn record_problems(outcome: &mut Outcome, plans: Option<&[Plan]>) {
     let mut all = problems(&outcome.findings, &outcome.broker);
     if let Some((sentence, ids)) = leading_cause(outcome, plans) {
         let is_explained = |problem: &mut Problem| {

@@ -34,8 +34,8 @@ pub struct AssessmentScope {
     /// Also look for repair plans that only shorten the startup. Such plans never change the
     /// recommended action.
     pub faster_plans: bool,
-    /// The current time in Unix milliseconds. Retention is simulated for it unless a startup time
-    /// was given.
+    /// The current time in Unix milliseconds. The plans assume a startup at this time, unless the
+    /// options give another.
     pub now_ms: Option<i64>,
 }
 

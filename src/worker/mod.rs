@@ -123,7 +123,10 @@ impl<H: WorkerHost> RequestHandler<H> {
             Request::Open { build, .. } => self.reset_for_new_input(&build),
             // The host itself stores the added files, so there is nothing to do here.
             Request::Add { .. } => {}
-            Request::Recover { asked: options } => self.open_and_recover(options)?,
+            Request::Recover { asked } => self.open_and_recover(asked, None)?,
+            Request::RecoverNow { asked } => {
+                self.open_and_recover(asked, Some(self.host.now_ms()))?
+            }
             Request::Glance { asked: options } => self.send_listing_preview(&options)?,
             Request::OutcomePart | Request::Hear => self.receive_outcome_chunk(text)?,
             Request::OutcomeComplete { asked, losses } | Request::Learn { asked, losses } => {
@@ -181,11 +184,16 @@ impl<H: WorkerHost> RequestHandler<H> {
         Ok(())
     }
 
-    /// Opens and recovers a store. The first result for a large store may assume that its
-    /// preallocated space holds only zeros.
-    fn open_and_recover(&mut self, options: RecoveryOptions) -> Result<(), String> {
+    /// Opens and recovers a store, by default at the time `now_ms`. The first result for a large
+    /// store may assume that its preallocated space holds only zeros.
+    fn open_and_recover(
+        &mut self,
+        options: RecoveryOptions,
+        now_ms: Option<i64>,
+    ) -> Result<(), String> {
         let has_idle_time = self.host.verifies_zeros_when_idle();
         let session = self.open_with_options(&options, OpenPurpose::Recovery)?;
+        let options = session.with_default_time(&options, now_ms);
         let is_large = session.input.bytes() >= verify::MIN_STORE_BYTES;
         session
             .cache
@@ -390,6 +398,7 @@ impl<H: WorkerHost> RequestHandler<H> {
         let startup = self.session_mut()?.analysis.startup(progress);
         let recovery = Rc::clone(startup.map_err(|error| error.to_string())?);
         let mut outcome = recovery.outcome.clone();
+        outcome.options.at = self.session_mut()?.analysis.options().at;
         text::fill_sentences(&mut outcome);
         self.send_outcome(&outcome);
         self.session_mut()?.set_own_recovery(&recovery, outcome);

@@ -53,6 +53,8 @@ pub struct StoreSession {
     /// The progress of verifying preallocated file space that was assumed to be zeros. `None` if
     /// there is nothing to verify.
     pub verification: Option<TrailingZerosCheckProgress>,
+    /// True if the startup time comes from the clock, and not from the user or the input.
+    follows_clock: bool,
 }
 
 /// The maximum number of intermediate states to record for animating one recovery step. The
@@ -71,12 +73,36 @@ impl StoreSession {
             analysis,
             cache,
             verification: None,
+            follows_clock: false,
             outcome: None,
             after_load: None,
             after_reput: None,
             is_counted: false,
             lost: Ok(LossTable::default()),
             browse_state: BrowseState::default(),
+        }
+    }
+
+    /// Returns `options` with the input's settings, and with `now_ms` as the startup time if neither
+    /// gives one. A capsule keeps the time at which it was analysed.
+    pub fn with_default_time(
+        &mut self,
+        options: &RecoveryOptions,
+        now_ms: Option<i64>,
+    ) -> RecoveryOptions {
+        let opened = self.analysis.opened();
+        let mut options = options.with_config(opened.conf.as_ref());
+        let now_ms = now_ms.filter(|_| options.at.is_none() && opened.capsule.is_none());
+        self.follows_clock = now_ms.is_some();
+        options.at = options.at.or(now_ms);
+        options
+    }
+
+    /// Returns the options of a scenario, completed by the input's settings and the startup time.
+    fn scenario_options(&self, asked: &RecoveryOptions) -> RecoveryOptions {
+        RecoveryOptions {
+            at: asked.at.or(self.analysis.options().at),
+            ..asked.with_config(self.analysis.opened().conf.as_ref())
         }
     }
 
@@ -98,10 +124,10 @@ impl StoreSession {
     /// Stores the result of a recovery that another worker ran, so that this worker can answer
     /// questions about it.
     pub fn set_outcome_from_other_worker(&mut self, outcome: Outcome, options: &RecoveryOptions) {
-        let with_conf = options.with_config(self.analysis.opened().conf.as_ref());
+        let options = &self.with_default_time(options, outcome.options.at);
         // With unchanged options, `outcome` only adds detail to the current result, so the cached
         // search and recovery stay valid.
-        if self.outcome.is_none() || *self.analysis.options() != with_conf {
+        if self.outcome.is_none() || self.analysis.options() != options {
             self.browse_state = BrowseState::new(&outcome, options);
             self.analysis.restart(options);
         }
@@ -180,7 +206,7 @@ impl StoreSession {
         (losses, sentence)
     }
 
-    /// Searches for repair plans. With `now_ms`, retention is simulated for that time.
+    /// Searches for repair plans. They assume a startup at `now_ms`, unless the options give a time.
     fn plans(
         &mut self,
         now_ms: Option<i64>,
@@ -197,21 +223,24 @@ impl StoreSession {
             .map_err(|error| error.to_string())
     }
 
-    /// Returns the outcome with its advice as JSON. The losses are those that the page shows, which
-    /// include an edit's.
+    /// Returns what `recover --json` prints for the same options. For an edited store, the losses
+    /// include those of the edits.
     fn outcome_json(
         &mut self,
         now_ms: i64,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<String, String> {
-        let losses = self.outcome()?.losses;
         self.analysis.set_scope(AssessmentScope::at(now_ms));
-        let outcome = self
-            .analysis
-            .outcome_without_retention(progress)
-            .map_err(|bad| bad.to_string())?;
-        let mut outcome = Outcome { losses, ..outcome };
-        text::fill_sentences(&mut outcome);
+        // The first outcome keeps the plans in this session, so that the second one shares them.
+        let mut outcome = self.analysis.outcome(progress);
+        if self.follows_clock {
+            outcome = self.analysis.without_startup_time().outcome(progress);
+        }
+        let mut outcome = outcome.map_err(|bad| bad.to_string())?;
+        if !self.analysis.options().has_no_store_edits() {
+            outcome.losses = self.outcome()?.losses;
+            text::fill_sentences(&mut outcome);
+        }
         Ok(text::outcome_json(&outcome))
     }
 
@@ -401,9 +430,7 @@ impl StoreSession {
         mut what_if: WhatIf,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<Answer, String> {
-        what_if.asked = what_if
-            .asked
-            .with_config(self.analysis.opened().conf.as_ref());
+        what_if.asked = self.scenario_options(&what_if.asked);
         let outcome = self.outcome()?;
         let summary = what_if
             .recover(self.analysis.store(), progress)
@@ -416,9 +443,7 @@ impl StoreSession {
         mut what_if: WhatIf,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<Answer, String> {
-        what_if.asked = what_if
-            .asked
-            .with_config(self.analysis.opened().conf.as_ref());
+        what_if.asked = self.scenario_options(&what_if.asked);
         let outcome = self.outcome()?;
         let store = if what_if.asked.has_no_store_edits() {
             &self.input

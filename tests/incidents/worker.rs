@@ -1,5 +1,5 @@
-//! The page's worker and the command line must agree on every recorded store,
-//! given the same startup time.
+//! The page's worker and the command line must agree on every recorded store, when the page
+//! takes the startup time from its clock.
 
 use crate::advice::{incident, json};
 use crate::scratch::cases;
@@ -14,12 +14,14 @@ use storescope::protocol::{Answer, Question, Request, Response};
 use storescope::store::Store;
 use storescope::worker::{RequestHandler, WorkerHost};
 
-/// 2027-01-05T00:00Z. Retention applies to the stores by then, so the clock matters.
+/// 2027-01-05T00:00Z. Retention and timers affect the stores by then, so the clock matters.
 const NOW_MS: i64 = 1_799_107_200_000;
 
 struct Page {
     store: PathBuf,
     json: RefCell<Value>,
+    /// The losses that the page shows beside its timeline.
+    counted: RefCell<Value>,
 }
 
 impl WorkerHost for Page {
@@ -33,12 +35,13 @@ impl WorkerHost for Page {
     fn prefetch_input_files(&self) {}
 
     fn send_response(&self, response: &Response, _: Option<Vec<u8>>) {
-        if let Response::Answered {
-            answer: Answer::Json(text),
-            ..
-        } = response
-        {
-            self.json.replace(serde_json::from_str(text).unwrap());
+        match response {
+            Response::Answered {
+                answer: Answer::Json(text),
+                ..
+            } => drop(self.json.replace(serde_json::from_str(text).unwrap())),
+            Response::Counted { losses, .. } => drop(self.counted.replace(json!(losses))),
+            _ => {}
         }
     }
 
@@ -51,23 +54,29 @@ impl WorkerHost for Page {
     }
 }
 
-/// Asks as the page does once a startup time is set. Without one, the worker applies its clock
-/// to retention but not to RocketMQ's timer, so the two are known to differ.
+/// Returns the outcome that the page exports, with the losses that it shows as `shown`.
 fn outcome_on_page(store: PathBuf) -> Value {
     let page = Rc::new(Page {
         store,
         json: RefCell::default(),
+        counted: RefCell::default(),
     });
     let mut worker = RequestHandler::new(page.clone());
-    let asked = RecoveryOptions {
-        at: Some(NOW_MS),
-        ..RecoveryOptions::default()
-    };
-    worker.answer(Request::Recover { asked }, "").unwrap();
+    let asked = RecoveryOptions::default();
+    worker.answer(Request::RecoverNow { asked }, "").unwrap();
     for question in [Question::PlansNow, Question::Json] {
         worker.answer(Request::Ask { id: 1, question }, "").unwrap();
     }
-    page.json.take()
+    let mut outcome = page.json.take();
+    outcome["shown"] = page.counted.take();
+    outcome
+}
+
+#[test]
+fn the_page_counts_the_timed_messages_that_a_long_outage_skips() {
+    let outcome = outcome_on_page(incident("rocketmq-5.3.3-killed").store.clone());
+    assert_eq!(outcome["shown"]["undelivered"], 365);
+    assert_eq!(outcome["losses"]["undelivered"], 365);
 }
 
 /// One store in eight is compared, and all of them if `EVERY` is set.
@@ -86,10 +95,9 @@ fn the_worker_gives_the_verdict_and_the_counts_of_the_command_line() {
     };
     let differences = |name: &String| {
         let store = incident(name).with(&format!("--at {NOW_MS}"));
-        let outcomes = [
-            outcome_on_page(store.store.clone()),
-            json(&store, "recover"),
-        ];
+        let mut of_command = json(&store, "recover");
+        of_command["shown"] = of_command["losses"].clone();
+        let outcomes = [outcome_on_page(store.store.clone()), of_command];
         assert!(outcomes[0]["advice"].is_object(), "{name}");
         let members = [
             "/advice/action",
@@ -97,6 +105,7 @@ fn the_worker_gives_the_verdict_and_the_counts_of_the_command_line() {
             "/advice/claims",
             "/advice/dependsOn",
             "/losses",
+            "/shown",
             "/counts",
             "/ledger",
         ];

@@ -103,15 +103,11 @@ impl Args {
     }
 
     /// Returns the options for the simulated startup. The startup time is `--at`, or else the
-    /// current time. Output that must be reproducible, such as JSON or a report, does not use the
-    /// current time.
+    /// current time. JSON that describes the steps of a startup must be the same on every run, so
+    /// only its advice and losses use the current time.
     pub fn startup_options(&self) -> RecoveryOptions {
-        let now = match self.command {
-            Command::Capsule => now_ms(),
-            Command::Offsets | Command::Report => None,
-            _ if self.json || self.csv => None,
-            _ => now_ms(),
-        };
+        let describes_steps = matches!(self.command, Command::Recover | Command::Check);
+        let now = now_ms().filter(|_| !(self.json && describes_steps));
         RecoveryOptions {
             at: self.options.at.or(now),
             ..self.options.clone()

@@ -53,6 +53,7 @@ fn parse_request<'f>(
     let (message, attachment) = decode_frame(frame).ok_or("malformed request frame")?;
     let mut request = Request::from_json(message).map_err(|error| error.to_string())?;
     if let Request::Recover { asked: options }
+    | Request::RecoverNow { asked: options }
     | Request::Glance { asked: options }
     | Request::OutcomeComplete { asked: options, .. } = &mut request
     {

@@ -199,8 +199,8 @@ impl App {
             load.options.clone_from(options);
         }
         load.stage = LoadStage::Starting;
-        let options = load.options.clone();
-        if let Err(error) = self.recover_new_input(files, &options) {
+        let (options, starts_now) = (load.options.clone(), is_own(&load.source));
+        if let Err(error) = self.recover_new_input(files, options, starts_now) {
             self.fail_load(FailureCause::WorkerCrash(CrashReason::Error(error)));
         }
     }
@@ -209,13 +209,14 @@ impl App {
     fn recover_new_input(
         &mut self,
         files: Rc<InputFiles>,
-        options: &RecoveryOptions,
+        options: RecoveryOptions,
+        starts_now: bool,
     ) -> Result<(), String> {
         self.preview_worker = None;
         self.files = files;
         self.summary = None;
         self.workers.open_store(&self.files)?;
-        self.workers.recover(options)
+        self.workers.recover(options, starts_now)
     }
 
     /// Ends the current load and shows the failure screen.
@@ -344,7 +345,7 @@ impl App {
         // Start with the summary of the current store. The worker sends a new summary only if it
         // opens a different store.
         self.summary = Some(current.summary.clone());
-        if let Err(error) = self.workers.recover(&options) {
+        if let Err(error) = self.workers.recover(options, is_own(&current.source)) {
             self.fail_load(FailureCause::WorkerCrash(CrashReason::Error(error)));
         }
     }
@@ -391,4 +392,9 @@ fn reject_empty_input(files: Rc<InputFiles>) -> Result<Rc<InputFiles>, FailureCa
         return Err(FailureCause::EmptyInput);
     }
     Ok(files)
+}
+
+/// Returns true for the user's own files, on which a broker may be about to start.
+fn is_own(source: &StoreSource) -> bool {
+    matches!(source, StoreSource::Own(_))
 }

@@ -192,8 +192,8 @@ pub struct LoadedStore {
     /// The JSON chunks of the outcome, kept for forwarding to other workers.
     pub chunks: Rc<[(OutcomeDetail, JsValue)]>,
     pub outcome: Outcome,
-    /// Findings about the data that retention would delete within an hour if the broker started
-    /// now. They are kept apart from the outcome, which does not depend on the clock.
+    /// Findings about the data that retention will delete within an hour of the startup. They
+    /// arrive after the outcome.
     pub retention_findings: Vec<Finding>,
     pub replay: Rc<ReplayCache>,
     pub layout: Rc<TimelineLayout>,
@@ -210,6 +210,14 @@ impl LoadedStore {
     /// the current time therefore matters. Returns false for a sample or an exported analysis.
     pub fn is_users_live_store(&self) -> bool {
         matches!(self.source, StoreSource::Own(_)) && self.summary.capsule.is_none()
+    }
+
+    /// Returns the options with the startup time that the recovery used, which may be the clock's.
+    pub fn options_with_startup_time(&self) -> RecoveryOptions {
+        RecoveryOptions {
+            at: self.outcome.options.at,
+            ..self.options.clone()
+        }
     }
 
     /// Returns false for an exported analysis that omits the files. Nothing can then be repaired,

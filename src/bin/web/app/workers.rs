@@ -101,12 +101,15 @@ impl Workers {
         Ok(())
     }
 
-    /// Starts the recovery of the open store.
-    pub fn recover(&mut self, options: &RecoveryOptions) -> Result<(), String> {
+    /// Starts the recovery of the open store. With `starts_now`, the startup time defaults to the
+    /// current time.
+    pub fn recover(&mut self, asked: RecoveryOptions, starts_now: bool) -> Result<(), String> {
         self.busy = true;
-        let options = options.clone();
         self.get_or_start(WorkerRole::Recover)?
-            .send(Request::Recover { asked: options });
+            .send(match starts_now {
+                true => Request::RecoverNow { asked },
+                false => Request::Recover { asked },
+            });
         Ok(())
     }
 
@@ -167,7 +170,7 @@ impl Workers {
         match role {
             // The recovered state of the files was lost with the old worker, so the new worker
             // repeats the recovery before it answers.
-            WorkerRole::Recover => self.recover(&loaded.options),
+            WorkerRole::Recover => self.recover(loaded.options_with_startup_time(), false),
             WorkerRole::Inspect | WorkerRole::Compare => Ok(()),
         }
     }

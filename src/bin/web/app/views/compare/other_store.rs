@@ -50,7 +50,7 @@ fn options_for_other_store(other: Option<&StoreSummary>, loaded: &LoadedStore) -
         release: Some(broker.release_option(&broker.release)),
         settings: loaded.options.settings.clone(),
         topics: loaded.options.topics.clone(),
-        at: loaded.options.at,
+        at: loaded.outcome.options.at,
         ..RecoveryOptions::default()
     }
 }

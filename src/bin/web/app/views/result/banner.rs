@@ -228,13 +228,17 @@ fn render_replicas_prompt(view: &ViewProps, basis: &Basis) -> Html {
     }
 }
 
-/// Offers to simulate the startup right after the crash, if the copy is so old that retention by
-/// today's date affects the result.
+/// Offers to simulate the startup right after the crash, if the copy is so old that today's date
+/// affects retention or timed messages.
 fn render_crash_time_prompt(view: &ViewProps, basis: &Basis) -> Option<Html> {
     const DAY_MS: i64 = 86_400_000;
     let crash = basis.unflushed_after?;
     let is_old = (js_sys::Date::now() as i64).saturating_sub(crash) > DAY_MS;
-    if !is_old || view.route.asked.at.is_some() || view.loaded.retention_findings.is_empty() {
+    let loaded = &view.loaded;
+    let skips_timers = (loaded.outcome.losses).is_some_and(|losses| losses.undelivered > 0);
+    let date_matters =
+        !loaded.retention_findings.is_empty() || skips_timers && loaded.is_users_live_store();
+    if !is_old || view.route.asked.at.is_some() || !date_matters {
         return None;
     }
     let options = RecoveryOptions {
