@@ -52,7 +52,12 @@ pub(super) fn add_wrong_delay_offset_findings(
     }
     let stored_offsets = config::read_delay_queue_offsets(original, release.known)?;
     let suspects = suspect_delay_queues(&running, &recovery.outcome, settings, &stored_offsets)?;
-    let correct_offsets = derive_delay_offsets_from_log(original, &running, &suspects)?;
+    // A crash repeats the deliveries since the file was last saved. After an outage, those can be
+    // of messages that were long overdue.
+    let saved_ms = last_store_time(&recovery.outcome)
+        .filter(|_| !are_delay_offsets_lost(&recovery.outcome))
+        .map_or(i64::MAX, |time| time.saturating_sub(TOLERANCE_MS));
+    let correct_offsets = derive_delay_offsets_from_log(original, &running, &suspects, saved_ms)?;
 
     // A queue that was not checked against the log can still have an offset past its end.
     let unchecked_queues = stored_offsets
@@ -63,7 +68,7 @@ pub(super) fn add_wrong_delay_offset_findings(
         let offsets = DelayQueueOffsets {
             queue_id,
             stored: stored_offsets.get(&queue_id).copied().unwrap_or(0),
-            correct: correct_offsets.get(&queue_id).copied(),
+            delivered: correct_offsets.get(&queue_id).copied(),
             range: running.offset_range(topics::SCHEDULE, queue_id),
         };
         findings.extend(offsets.finding(original, release));
@@ -107,9 +112,27 @@ struct DelayQueueOffsets {
     queue_id: i32,
     /// The offset in `delayOffset.json`.
     stored: i64,
-    /// The offset that the log shows, if the queue was checked against it.
-    correct: Option<i64>,
+    /// What the log shows, if the queue was checked against it.
+    delivered: Option<Deliveries>,
     range: LogEnds,
+}
+
+/// How far the log shows that one delay queue was delivered.
+#[derive(Clone, Copy)]
+struct Deliveries {
+    /// The offset after the last delivered message.
+    next: i64,
+    /// The same, without the deliveries that are too recent to have been saved.
+    saved: i64,
+}
+
+impl Deliveries {
+    fn up_to(offset: i64) -> Self {
+        Self {
+            next: offset,
+            saved: offset,
+        }
+    }
 }
 
 impl DelayQueueOffsets {
@@ -120,12 +143,12 @@ impl DelayQueueOffsets {
         // Since 4.9.2 the broker corrects an offset that is past the end of its queue.
         let is_stuck = *stored > range.max_offset && !release.is_since("4.9.2");
         let skipped_messages = self
-            .correct
-            .map_or(0, |correct| pos_of(resume_offset.saturating_sub(correct)));
+            .delivered
+            .map_or(0, |it| pos_of(resume_offset.saturating_sub(it.next)));
         // The file is at fault only if its own offset is too low, and not merely the queue's end.
         let repeats_messages = self
-            .correct
-            .is_some_and(|correct| correct > resume_offset.max(*stored));
+            .delivered
+            .is_some_and(|it| it.saved > resume_offset.max(*stored));
         let (id, severity) = if is_stuck {
             (ids::DELAY_OFFSET_STUCK, Severity::Warning)
         } else if skipped_messages > 0 {
@@ -144,8 +167,8 @@ impl DelayQueueOffsets {
             end = range.max_offset,
             messages = skipped_messages,
         };
-        if let Some(correct) = self.correct {
-            facts.extend(facts! { right = correct });
+        if let Some(delivered) = self.delivered {
+            facts.extend(facts! { right = delivered.next });
         }
         let location = Location::whole(&path, original.get(&path).map_or(0, |file| file.size()));
         Some(Finding::new(id, severity, Some(location), facts))
@@ -179,12 +202,13 @@ fn derive_delay_offsets_from_log(
     original: &Store,
     running: &RunningBroker<'_>,
     queue_ids: &[i32],
-) -> Result<BTreeMap<i32, i64>, ReadError> {
+    saved_ms: i64,
+) -> Result<BTreeMap<i32, Deliveries>, ReadError> {
     if queue_ids.is_empty() {
         return Ok(BTreeMap::new());
     }
-    let next_offsets = NextDelayOffsets.run(original)?;
-    let end_of = |queue_id| running.offset_range(topics::SCHEDULE, queue_id).max_offset;
+    let next_offsets = NextDelayOffsets { saved_ms }.run(original)?;
+    let end_of = |id| Deliveries::up_to(running.offset_range(topics::SCHEDULE, id).max_offset);
     let offset_of = |id| next_offsets.get(&id).copied().unwrap_or_else(|| end_of(id));
     Ok(queue_ids
         .iter()
@@ -194,10 +218,13 @@ fn derive_delay_offsets_from_log(
 
 /// Searches for the next offset to deliver in each delay queue that has a message in the log.
 #[derive(PartialEq)]
-struct NextDelayOffsets;
+struct NextDelayOffsets {
+    /// The time up to which `delayOffset.json` should have recorded every delivery.
+    saved_ms: i64,
+}
 
 impl LogSearch for NextDelayOffsets {
-    type Found = BTreeMap<i32, i64>;
+    type Found = BTreeMap<i32, Deliveries>;
 
     fn scan(&self, store: &Store) -> Result<Self::Found, ReadError> {
         let mut next_offsets = BTreeMap::new();
@@ -209,7 +236,9 @@ impl LogSearch for NextDelayOffsets {
             };
             if record.is_in_topic(topics::SCHEDULE) {
                 let (queue_id, offset) = (record.stored.queue_id, record.stored.queue_offset);
-                next_offsets.entry(queue_id).or_insert(offset);
+                next_offsets
+                    .entry(queue_id)
+                    .or_insert(Deliveries::up_to(offset));
                 if let Some(form) = MessageForm::of(&record) {
                     waiting.insert(form, record.offset, (queue_id, offset));
                 }
@@ -217,9 +246,12 @@ impl LogSearch for NextDelayOffsets {
                 && may_follow_staged_message(&record)
                 && let Some(form) = MessageForm::of(&record)
                 && let Some((queue_id, delivered)) = waiting.take_predecessor(&form)
-                && let Some(next_offset) = next_offsets.get_mut(&queue_id)
+                && let Some(deliveries) = next_offsets.get_mut(&queue_id)
             {
-                *next_offset = delivered.saturating_add(1).max(*next_offset);
+                deliveries.next = delivered.saturating_add(1).max(deliveries.next);
+                if record.store_timestamp <= Some(self.saved_ms) {
+                    deliveries.saved = deliveries.next;
+                }
             }
             Ok(())
         })?;

@@ -10,13 +10,13 @@ use walkdir::WalkDir;
 const DAY_MS: i64 = 86_400_000;
 
 /// Yields the name, version, time and state of each aged store.
-fn index() -> impl Iterator<Item = [&'static str; 4]> {
+pub fn index() -> impl Iterator<Item = [&'static str; 4]> {
     let lines = include_str!("../cases/history/index.tsv").lines().skip(1);
     lines.map(|line| Vec::from_iter(line.split('\t')).try_into().unwrap())
 }
 
 /// Unpacks an aged store for a startup `days` after its copy. The first two options are that time.
-fn aged(name: &str, days: i64) -> Scratch {
+pub fn aged(name: &str, days: i64) -> Scratch {
     let [_, broker, time, _] = index().find(|row| row[0] == name).unwrap();
     let time = time.parse::<i64>().unwrap() + days * DAY_MS;
     let mut store = Scratch::unpack(&format!("history/{name}")).with(&format!("--at {time}"));
@@ -115,6 +115,13 @@ fn offsets_still_warns_about_an_abandoned_group() {
     let offsets = json(&aged("rocketmq-abandoned-group", 0), "offsets");
     let mut findings = offsets["findings"].as_array().unwrap().iter();
     assert!(findings.any(|it| it["history"] == true && it["severity"] == "warning"));
+}
+
+/// The broker had just delivered delayed messages that were hours overdue. Any crash repeats those.
+#[test]
+fn a_crash_directly_after_overdue_deliveries_needs_no_repair() {
+    let advice = advice(&aged("rocketmq-killed-after-outage", 0));
+    assert_eq!(advice["action"], "start", "{advice}");
 }
 
 #[test]
