@@ -150,11 +150,11 @@ impl Outcome {
         self.ledger.total.bytes > LARGE_LOG_BYTES
     }
 
-    /// Returns true if the startup truncates intact records of a partition, and then fails.
+    /// Returns true if the startup truncates intact messages, and then fails.
     pub(crate) fn truncates_before_failing(&self) -> bool {
         self.end.kind == EndKind::Refused
             && !self.end.is_loaded()
-            && self.partitions.iter().any(|log| log.cut_readable.bytes > 0)
+            && self.ledger.cut_readable.bytes > 0
     }
 
     /// Yields the findings about things that are not simulated, of any severity.

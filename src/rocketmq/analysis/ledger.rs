@@ -37,11 +37,8 @@ pub(crate) struct SkippedMessages {
     pub place: Location,
 }
 
-/// Classifies every byte of the commit log. All bytes count as unread unless the store `is_loaded`.
-pub(crate) fn classify_log(
-    broker: &StartupContext<'_>,
-    is_loaded: bool,
-) -> Result<ClassifiedLog, ReadError> {
+/// Classifies every byte of the commit log. All bytes count as unread if recovery did not complete.
+pub(crate) fn classify_log(broker: &StartupContext<'_>) -> Result<ClassifiedLog, ReadError> {
     let mut log = ClassifiedLog::default();
     log.ledger.kept = Amount::NONE;
     let mut tails = TailTotals::default();
@@ -61,7 +58,7 @@ pub(crate) fn classify_log(
             .iter()
             .find(|scanned| scanned.path == path);
         let is_after_end = log_end.is_some_and(|end| file_start >= end);
-        if !is_loaded || (scanned.is_none() && !is_after_end) {
+        if !broker.scan.is_complete || (scanned.is_none() && !is_after_end) {
             log.ledger.unread.bytes = log.ledger.unread.bytes.saturating_add(file.size());
             continue;
         }

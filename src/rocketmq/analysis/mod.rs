@@ -241,7 +241,7 @@ impl StartupContext<'_> {
         } else {
             StartupEnd::started()
         };
-        let log = match ledger::classify_log(self, is_loaded) {
+        let log = match ledger::classify_log(self) {
             Ok(log) => log,
             Err(error) => {
                 // The losses cannot be counted, so the read error replaces the simulated result.
@@ -249,6 +249,13 @@ impl StartupContext<'_> {
                 ClassifiedLog::default()
             }
         };
+        // The losses of a failed startup are found in the files that it has truncated.
+        if !is_loaded && log.ledger.cut_readable.bytes > 0 {
+            stages.push(Stage {
+                name: StageName::Load,
+                after: self.disk.clone(),
+            });
+        }
         // Ignore a read error in the index files, so that the result of the startup is still
         // reported.
         let lost_index_entries = index_lost::count_lost_entries(self).unwrap_or_default();

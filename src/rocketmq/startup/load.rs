@@ -95,6 +95,7 @@ impl StartupContext<'_> {
         self.load_checkpoint()?;
         self.load_index(mode == RecoveryMode::Normal)?;
         self.recover(mode)?;
+        self.scan.is_complete = true;
         let offset = self.max_phy_offset();
         for line in [&lines::RECOVERED, &lines::LOAD_OVER] {
             self.store_log.print(line, || facts! { offset = offset });

@@ -56,6 +56,8 @@ pub(crate) struct LogScanState {
     pub queues_ahead: Option<i64>,
     /// The result for each scanned file, from which the analysis computes how many bytes are kept.
     pub files: Vec<ScannedFile>,
+    /// True once recovery has truncated the log and the queues. A later failure does not undo that.
+    pub is_complete: bool,
     /// True if the store has no commit log file.
     pub no_log: bool,
     /// A digest of the queue entries that the valid messages should have, according to the

@@ -69,7 +69,7 @@ use std::ops::Range;
 const PROGRESS_INTERVAL_BYTES: u64 = 8 << 20;
 
 /// Passes each lost message to `visit`. `original` is the input store, and `recovery` ran on it or
-/// on an edited copy. A recovery that fails in `load()` loses nothing.
+/// on an edited copy. A failed startup loses only what it has truncated.
 ///
 /// Returns the number of queue entries that point to bytes that a consumer cannot decode. At such
 /// an entry the consumer discards the rest of its pull, or continues decoding at the wrong byte.
@@ -167,7 +167,12 @@ pub(crate) fn scan_losses(
     if log_range.skips_old_files {
         queues.forget_entries_before(log_range.start)?;
     }
-    let mut report_loss = |loss| visit(with_input_location(loss, input, &renames));
+    let is_loaded = recovery.outcome.end.is_loaded();
+    let mut report_loss = |loss: Loss| {
+        if is_loaded || loss.fate == LossFate::Cut {
+            visit(with_input_location(loss, input, &renames));
+        }
+    };
 
     let mut finder = LossFinder {
         original: normalized,
