@@ -71,6 +71,8 @@ pub use crate::recovery::result::claim::{Claim, ClaimState, ClaimSubject, Stated
 #[doc(inline)]
 pub use crate::recovery::result::damage::{DamageKind, NamedDamage, RecordInspection};
 #[doc(inline)]
+pub use crate::recovery::result::destruction::Destruction;
+#[doc(inline)]
 pub use crate::recovery::result::effects::StartupSideEffects;
 #[doc(inline)]
 pub use crate::recovery::result::losses::{

@@ -9,16 +9,19 @@
 //! | `reason` | Derives the action from a startup and its plans. |
 //! | `problems` | Groups findings under their cause. |
 //! | `replicas` | Decides the action for a group of nodes. |
+//! | `guard` | Decides whether an unattended startup is held back. |
 //! | `status` | Gives the exit status of each answer. |
 
 mod all_clear;
 mod compat;
+mod guard;
 pub(crate) mod problems;
 mod reason;
 pub(crate) mod replicas;
 mod status;
 
 pub(crate) use all_clear::{AllClear, Objection};
+pub use guard::{AcceptedLosses, GuardDecision};
 pub(crate) use reason::AdviceReason;
 pub use status::Status;
 

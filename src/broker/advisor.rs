@@ -4,12 +4,16 @@ use super::{RecoveryOptions, RecoveryResult};
 use crate::recovery::ids::node_roles;
 use crate::recovery::result::basis::{Premise, PremiseState};
 use crate::recovery::result::claim::Claim;
+use crate::recovery::result::destruction::Destruction;
 use crate::recovery::result::effects::StartupSideEffects;
 use crate::recovery::result::losses::Loss;
 use crate::recovery::result::plan::{ManualPrerequisite, Repair};
 use crate::recovery::{Finding, Progress};
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeSet;
+
+/// Reads the log, and passes each message that a startup loses to the given function.
+pub type LossSearch<'a> = &'a mut dyn FnMut(&mut dyn FnMut(Loss)) -> Result<(), ReadError>;
 
 /// Predicts what applications will receive after a startup. For a broker without an advisor, the
 /// recommended action is "unknown".
@@ -40,6 +44,26 @@ pub trait StartupImpactAnalyzer {
         visit: &mut dyn FnMut(Loss),
         progress: &mut dyn FnMut(Progress),
     ) -> Result<StartupImpact, ReadError>;
+
+    /// Returns the intact data that the startup destroys, and that no replica will resend. By
+    /// default, that is what it truncates. `search` is slow, so it is called only if there is any.
+    fn destruction(
+        &self,
+        _store: &Store,
+        started: &RecoveryResult,
+        _options: &RecoveryOptions,
+        search: LossSearch<'_>,
+    ) -> Result<Destruction, ReadError> {
+        let mut destruction = Destruction::default();
+        if started.outcome.ledger.cut_readable.bytes > 0 {
+            search(&mut |loss| {
+                if Destruction::is_truncation(&loss) {
+                    destruction.add_loss(&loss);
+                }
+            })?;
+        }
+        Ok(destruction)
+    }
 
     /// Returns what the broker's own files and settings show about the premises of the advice.
     fn assess_premises(

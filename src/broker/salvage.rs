@@ -28,6 +28,12 @@ pub trait Salvager {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<ExportSummary, ReadError>;
 
+    /// Returns the log offset of the first record that an earlier startup truncated, if the broker
+    /// leaves such records in its files and new messages have not overwritten them all.
+    fn start_of_truncated_remains(&self, _store: &Store) -> Result<Option<i64>, ReadError> {
+        Ok(None)
+    }
+
     /// Returns findings about the truncations that earlier startups made, as far as the store's
     /// files show them.
     fn earlier_truncations(

@@ -2,6 +2,7 @@
 //! twice or get stuck at.
 
 mod claims;
+mod destruction;
 mod expiry;
 mod impact;
 mod other_nodes;
@@ -16,13 +17,14 @@ use super::analysis::stray;
 use super::format::layout;
 use super::{consumer_offsets, repairs};
 use crate::broker::advisor::{
-    BrokerPremises, SimulatedStartup, StartupImpact, StartupImpactAnalyzer,
+    BrokerPremises, LossSearch, SimulatedStartup, StartupImpact, StartupImpactAnalyzer,
 };
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::decode::num::u64_of;
 use crate::kafka::ids;
 use crate::recovery::edit::Edit;
 
+use crate::recovery::result::destruction::Destruction;
 use crate::recovery::result::losses::{Loss, LossFate, Slot};
 
 use crate::recovery::{Finding, Location, Progress};
@@ -87,6 +89,19 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
         match trial.started.memory.downcast_ref::<LoadedBroker>() {
             Some(loaded) => impact::assess_impact(trial, loaded, visit, progress),
             None => Ok(StartupImpact::default()),
+        }
+    }
+
+    fn destruction(
+        &self,
+        store: &Store,
+        started: &RecoveryResult,
+        options: &RecoveryOptions,
+        search: LossSearch<'_>,
+    ) -> Result<Destruction, ReadError> {
+        match started.memory.downcast_ref::<LoadedBroker>() {
+            Some(loaded) => destruction::destruction(store, started, loaded, options.at, search),
+            None => Ok(Destruction::default()),
         }
     }
 

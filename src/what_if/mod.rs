@@ -8,6 +8,7 @@ mod claims;
 mod combinations;
 mod compat;
 pub(crate) mod damage;
+pub(crate) mod destruction;
 pub mod lab;
 pub mod logs;
 pub mod nodes;

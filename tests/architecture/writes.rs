@@ -34,12 +34,14 @@ fn only_the_listed_files_write_to_a_disk() {
         "src/bin/storescope/store_writer/tests/",
         // This is an output file, whose path has been checked to be outside every store.
         "src/bin/storescope/unfinished_file.rs",
+        // This creates the folder of `guard --save` outside every store, and deletes its own capsules.
+        "src/bin/storescope/commands/guard/saved.rs",
         // This creates unnamed files in the system's temporary folder.
         "src/store/disk.rs",
     ];
     assert_absent(&["src"], &writers, &WRITING_CALLS);
     let only_temporary = &WRITING_CALLS[..WRITING_CALLS.len() - 1];
-    assert_absent(&writers[3..], &[], only_temporary);
+    assert_absent(&writers[4..], &[], only_temporary);
 }
 
 #[test]

@@ -20,6 +20,8 @@ mod failed_reads;
 mod figures;
 #[cfg(unix)]
 mod fillers;
+#[cfg(target_os = "linux")]
+mod guard;
 #[cfg(unix)]
 mod history;
 #[cfg(unix)]

@@ -2,6 +2,7 @@
 
 use super::broker_version;
 use super::clock::now_ms;
+use super::commands::guard::{self, GuardOptions};
 use super::grammar::{COMMANDS, COMPLETIONS, CommandSpec, OPTIONS, STORE_OPTIONS, build_cli};
 use super::output_file::{NULL_DEVICE, OutputFile};
 use super::paths::group_into_stores;
@@ -67,6 +68,7 @@ pub struct Args {
     /// The file that receives the result instead of standard output.
     output_file: Option<OutputFile>,
     pub open: OpenArgs,
+    pub guard: GuardOptions,
     pub language: Language,
     pub unredacted: bool,
     /// With `report`: the author's own notes.
@@ -179,11 +181,14 @@ pub enum ParseResult {
     Text(String),
     /// A syntax error with its usage lines.
     Usage(String),
+    /// Why the child process of `guard` cannot use its settings file or its broker version.
+    UnusableForGuard(String),
 }
 
 /// Parses the arguments of this process. The error is a message about an invalid value.
 pub fn parse_args() -> Result<ParseResult, String> {
-    let arguments = move_command_to_front(std::env::args_os().collect());
+    let mut arguments = move_command_to_front(std::env::args_os().collect());
+    let broker_command = split_off_broker_command(&mut arguments);
     let matches = match build_cli().try_get_matches_from(&arguments) {
         Ok(matches) => matches,
         Err(error) if !error.use_stderr() => return Ok(ParseResult::Text(error.to_string())),
@@ -191,7 +196,17 @@ pub fn parse_args() -> Result<ParseResult, String> {
     };
     let (name, matches) = matches.subcommand().ok_or("a command is missing")?;
     if let Some(spec) = COMMANDS.iter().find(|spec| spec.name == name) {
-        return build_args(spec, matches).map(|args| ParseResult::Call(Box::new(args)));
+        let is_checker = spec.command == Command::Guard && matches.contains_id(flags::READER);
+        if is_checker {
+            guard::exit_with_parent();
+        }
+        let mut args = match build_args(spec, matches) {
+            Err(reason) if is_checker => return Ok(ParseResult::UnusableForGuard(reason)),
+            built => built?,
+        };
+        args.guard.command = broker_command;
+        args.guard.checker_arguments = arguments.split_off(1);
+        return Ok(ParseResult::Call(Box::new(args)));
     }
     // The only other subcommand prints a completion script.
     let shell: &clap_complete::Shell = matches.get_one("shell").ok_or("a shell is missing")?;
@@ -212,14 +227,33 @@ fn usage_message(arguments: &[OsString], error: clap::Error) -> String {
     escaped_error.unwrap_or(error).to_string()
 }
 
+fn takes_value(word: &str) -> bool {
+    let mut options = OPTIONS.iter();
+    word == "-o" || options.any(|(name, value, _)| value.is_some() && word == format!("--{name}"))
+}
+
+/// Removes `--` and what follows it from the arguments of `guard`, and returns the latter.
+fn split_off_broker_command(arguments: &mut Vec<OsString>) -> Vec<OsString> {
+    let is_guard = |spec: &CommandSpec| {
+        spec.command == Command::Guard && arguments.get(1).is_some_and(|word| word == spec.name)
+    };
+    let mut index = if COMMANDS.iter().any(is_guard) {
+        2
+    } else {
+        arguments.len()
+    };
+    while let Some(word) = arguments.get(index).filter(|word| *word != "--") {
+        index += 1 + usize::from(takes_value(&word.to_string_lossy()));
+    }
+    arguments
+        .drain(index.min(arguments.len())..)
+        .skip(1)
+        .collect()
+}
+
 /// Moves the subcommand to the front, because the user may type options before it. `--version`
 /// anywhere overrides all other arguments.
 fn move_command_to_front(mut arguments: Vec<OsString>) -> Vec<OsString> {
-    let takes_value = |word: &str| {
-        let mut options = OPTIONS.iter();
-        word == "-o"
-            || options.any(|(name, value, _)| value.is_some() && word == format!("--{name}"))
-    };
     let (mut command, mut index) = (None, 1);
     while let Some(word) = arguments.get(index).map(|word| word.to_string_lossy()) {
         match &*word {
@@ -277,6 +311,11 @@ impl<'a> GivenOptions<'a> {
         }
     }
 
+    fn values(&self, name: &str) -> Vec<&'a str> {
+        let uses = self.0.iter().filter(|(option, _)| *option == name);
+        uses.map(|(_, value)| *value).collect()
+    }
+
     fn has(&self, name: &str) -> bool {
         self.value(name).is_some()
     }
@@ -293,7 +332,16 @@ impl<'a> GivenOptions<'a> {
 /// Validates the arguments of one command, reads the files that its options name, and queues a note
 /// for each option that has no effect. The error is a message about an invalid value.
 fn build_args(spec: &CommandSpec, matches: &ArgMatches) -> Result<Args, String> {
-    let given = GivenOptions(options_in_argument_order(matches));
+    let mut given = GivenOptions(options_in_argument_order(matches));
+    let guard = match spec.command {
+        Command::Guard => GuardOptions::parse(|name| given.values(name))?,
+        _ => GuardOptions::default(),
+    };
+    // An unknown version or an unreadable settings file must not keep the broker from starting, so
+    // only the child process of `guard` reads them.
+    if spec.command == Command::Guard && !guard.is_checker {
+        (given.0).retain(|(name, _)| ![flags::BROKER, flags::CONF].contains(name));
+    }
     if given.has(flags::WITH) && spec.command != Command::Compare {
         return Err("--with is for compare".to_owned());
     }
@@ -338,6 +386,7 @@ fn build_args(spec: &CommandSpec, matches: &ArgMatches) -> Result<Args, String> 
             .unwrap_or_default(),
         right,
         open: parse_open_args(&given, matches)?,
+        guard,
         path: first_path(matches).cloned().unwrap_or_default(),
         paths,
         other_stores,

@@ -1,5 +1,6 @@
 //! The long names of the command-line options.
 
+pub const ACCEPT: &str = "accept";
 pub const AT: &str = "at";
 pub const BROKER: &str = "broker";
 pub const CONF: &str = "conf";
@@ -16,6 +17,7 @@ pub const IN_PLACE: &str = "in-place";
 pub const JSON: &str = "json";
 pub const LANGUAGE: &str = "language";
 pub const LOST: &str = "lost";
+pub const MAX_LOSS: &str = "max-loss";
 pub const NO_REDACT: &str = "no-redact";
 pub const OUTPUT: &str = "output";
 pub const PLAN: &str = "plan";
@@ -23,12 +25,14 @@ pub const PORT: &str = "port";
 pub const READER: &str = "reader";
 pub const REPLICAS: &str = "replicas";
 pub const REVERT: &str = "revert";
+pub const SAVE: &str = "save";
 pub const SET: &str = "set";
 pub const SETTINGS: &str = "settings";
 pub const SH: &str = "sh";
 pub const SPEED: &str = "speed";
 pub const STATE: &str = "state";
 pub const STORE: &str = "store";
+pub const TIMEOUT: &str = "timeout";
 pub const UNDO: &str = "undo";
 pub const USER: &str = "user";
 pub const USER_MESSAGES: &str = "user-messages";

@@ -24,6 +24,7 @@ pub enum Command {
     Export,
     Replicas,
     Explain,
+    Guard,
 }
 
 /// The syntax and the help of one subcommand.
@@ -60,7 +61,7 @@ pub const STORE_OPTIONS: [&str; 9] = [
     flags::AT,
 ];
 
-pub const COMMANDS: [CommandSpec; 14] = [
+pub const COMMANDS: [CommandSpec; 15] = [
     CommandSpec {
         command: Command::Recover,
         name: "recover",
@@ -149,6 +150,28 @@ Only --in-place and --revert change the store. After an interruption, run the sa
 Exit status: 0 nothing to repair, or the result was verified and `recover` advises starting it, or
 the repair was reverted; 1 the changes were only printed, or the result is incomplete, is not as
 promised or needs attention; 3 the store was not changed, because of a refusal or an error.",
+    },
+    CommandSpec {
+        command: Command::Guard,
+        name: "guard",
+        about: "Run the broker's command, unless its startup would destroy intact data",
+        paths: "PATH...",
+        options: &[
+            flags::SAVE,
+            flags::TIMEOUT,
+            flags::MAX_LOSS,
+            flags::ACCEPT,
+            flags::LANGUAGE,
+            flags::READER,
+        ],
+        details: "\
+Example:
+  storescope guard /data/store --conf broker.conf --save /var/log/storescope -- mqbroker -c broker.conf
+
+If the check fails or times out, the broker starts after a warning.
+
+Exit status: that of COMMAND, or 0 without one; 3 the arguments are malformed; 4 the startup was held
+back.",
     },
     CommandSpec {
         command: Command::Losses,
@@ -310,7 +333,7 @@ Examples:
 ];
 
 /// Each option's name, the name of its value if it takes one, and its help.
-pub const OPTIONS: [(&str, Option<&str>, &str); 35] = [
+pub const OPTIONS: [(&str, Option<&str>, &str); 39] = [
     (
         flags::VERBOSE,
         None,
@@ -413,8 +436,27 @@ pub const OPTIONS: [(&str, Option<&str>, &str); 35] = [
         Some("N"),
         "The port to listen on [default: any free port]",
     ),
-    // This option is internal: `open` passes it to the child process that it starts for each web
-    // worker in the browser.
+    (
+        flags::SAVE,
+        Some("DIR"),
+        "Before an unclean or held startup, save a redacted capsule in this folder",
+    ),
+    (
+        flags::TIMEOUT,
+        Some("SECONDS"),
+        "Start the broker if there is no decision after this time [default: 60]",
+    ),
+    (
+        flags::MAX_LOSS,
+        Some("N"),
+        "Let a startup destroy up to N user messages [default: 0]",
+    ),
+    (
+        flags::ACCEPT,
+        Some("TOKEN"),
+        "Accept the loss for which a hold printed this token [also: STORESCOPE_ACCEPT]",
+    ),
+    // This option is internal: `open` and `guard` pass it to their child processes.
     (flags::READER, None, ""),
     (
         flags::FULL,
@@ -543,9 +585,16 @@ fn build_subcommand(spec: &CommandSpec) -> clap::Command {
             .help(help)
             .hide(is_internal || !spec.uses_option(name))
     });
+    let command = match spec.command {
+        Command::Guard => " [-- COMMAND...]",
+        _ => "",
+    };
     clap::Command::new(spec.name)
         .about(spec.about)
-        .override_usage(format!("storescope {} {usage} [OPTIONS]", spec.name))
+        .override_usage(format!(
+            "storescope {} {usage} [OPTIONS]{command}",
+            spec.name
+        ))
         .arg(path)
         .arg(others)
         .args(options)

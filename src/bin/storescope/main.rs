@@ -52,6 +52,7 @@ fn main() -> ExitCode {
             error.lines().for_each(terminal::print_stderr_line);
             ExitCode::from(EXIT_FAILED)
         }
+        Ok(ParseResult::UnusableForGuard(reason)) => commands::guard::reject_arguments(reason),
         Err(error) => usage_error(&error),
     };
     terminal::print_notes();
@@ -77,6 +78,7 @@ fn run_command(args: Args) -> ExitCode {
         Command::Compare => commands::compare::run(&args),
         Command::Open => run_open_command(&args),
         Command::Explain => commands::explain::run(&args),
+        Command::Guard => commands::guard::run(&args),
         Command::Repair => commands::repair::run(args),
         Command::Replicas => commands::replicas::run(&args),
     }

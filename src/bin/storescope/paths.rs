@@ -17,7 +17,8 @@ pub fn group_into_stores(
     let apart = || paths.iter().map(|path| vec![path.clone()]).collect();
     match (command, paths.len()) {
         (_, ..=1) | (Command::Replicas, _) => Ok(apart()),
-        (Command::Explain, _) => Ok(vec![paths.to_vec()]),
+        // `guard` reads its paths only in its child process.
+        (Command::Explain | Command::Guard, _) => Ok(vec![paths.to_vec()]),
         (Command::Compare, 2) if !has_second_startup => Ok(apart()),
         (Command::Plan | Command::Repair | Command::Open, _) => Ok(group_by_broker(paths)),
         (Command::Compare | Command::Offsets, _) => match group_by_broker(paths) {
@@ -60,7 +61,7 @@ fn group_by_broker(paths: &[PathBuf]) -> Vec<Vec<PathBuf>> {
 
 /// Fails unless all paths are directories of one broker. A partition may be in two of them, because
 /// the analysis reports that.
-fn require_one_broker(paths: &[PathBuf]) -> Result<(), String> {
+pub fn require_one_broker(paths: &[PathBuf]) -> Result<(), String> {
     let mut earlier: Vec<(&PathBuf, DirectoryIdentity)> = Vec::new();
     for path in paths {
         let identity = identify(path);

@@ -135,7 +135,9 @@ impl<'t> AffectedPartitions<'t> {
     }
 
     fn check_segments(&self, scan: &LossScanResult) -> Result<SegmentChecks, ReadError> {
-        let mut checks = SegmentChecks::run(self.trial, self.loaded)?;
+        let trial = self.trial;
+        let mut checks =
+            SegmentChecks::run(trial.edited, trial.examined, trial.started, self.loaded)?;
         checks.gap = self.gap.clone().or(checks.gap);
         // Damage to a segment explains why its index does not match, and is reported already.
         let is_undamaged = self.last_added.is_none()

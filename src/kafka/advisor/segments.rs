@@ -4,7 +4,7 @@
 //! Only the end of each file is read, so these checks run on a log of any size. `check` verifies
 //! every entry.
 
-use crate::broker::advisor::SimulatedStartup;
+use crate::broker::RecoveryResult;
 use crate::decode::calendar::DAY_MS;
 use crate::facts;
 use crate::kafka::analysis::consumer::{LoadedBroker, ServedPartition};
@@ -22,7 +22,7 @@ use crate::recovery::result::claim::Checked;
 use crate::recovery::result::plan::Repair;
 use crate::recovery::{Finding, Location, Severity};
 use crate::store::overlay::Overlay;
-use crate::store::{ReadError, StorePath};
+use crate::store::{ReadError, Store, StorePath};
 use std::ops::Range;
 
 /// The most batches that are read after a segment's last index entry. By default there is an entry
@@ -39,33 +39,49 @@ pub(super) struct SegmentChecks {
     pub mismatch: Option<Finding>,
     /// The first offsets that are missing between two segments.
     pub gap: Option<Finding>,
-    /// The folder and base offset of each segment that is newer than its time index says.
-    misdated: Vec<(StorePath, i64)>,
+    pub misdated: Vec<MisdatedSegment>,
+}
+
+/// A segment that is newer than its time index says.
+pub(super) struct MisdatedSegment {
+    pub dir: StorePath,
+    pub base_offset: i64,
+    /// The timestamp of its last batch.
+    pub newest_ms: i64,
+}
+
+impl MisdatedSegment {
+    fn file(&self, extension: &str) -> StorePath {
+        layout::segment_file_path(&self.dir, self.base_offset, extension, NO_SUFFIX)
+    }
 }
 
 impl SegmentChecks {
-    pub fn run(trial: &SimulatedStartup<'_>, loaded: &LoadedBroker) -> Result<Self, ReadError> {
+    /// Checks the segments of `store`. Gaps are left to the search for losses after the segments
+    /// that it reads, which are those in `examined`.
+    pub fn run(
+        store: &Store,
+        examined: &Store,
+        recovery: &RecoveryResult,
+        loaded: &LoadedBroker,
+    ) -> Result<Self, ReadError> {
         let mut checks = Self::default();
-        let Some(stage) = trial.started.stages.first() else {
+        let Some(stage) = recovery.stages.first() else {
             return Ok(checks);
         };
         let progress = &mut |_| {};
-        let mut broker = loaded.context_for_reading(trial.edited, &stage.after, progress);
-        let cleaned = CheckpointedEnds::read(trial.edited, &loaded.policy)?.cleaned;
+        let mut broker = loaded.context_for_reading(store, &stage.after, progress);
+        let cleaned = CheckpointedEnds::read(store, &loaded.policy)?.cleaned;
         let logs = loaded.partitions.iter();
         for log in logs.filter(|log| !log.is_stray && log.name.mark == DirSuffix::None) {
-            let compacted_to = history::compacted_to(
-                trial.edited,
-                &log.dir,
-                cleaned.get(log.dir.as_str()).copied(),
-            );
+            let compacted_to =
+                history::compacted_to(store, &log.dir, cleaned.get(log.dir.as_str()).copied());
             let mut next_bases = log.segments.keys().skip(1);
             for segment in log.segments.values() {
                 let end = checks.check_indexes(&mut broker, &stage.after, log, segment)?;
-                // The search for losses finds the gaps after the segments that it reads.
                 if let (Some(end), Some(&next)) = (end, next_bases.next())
                     && end.max(log.start).max(compacted_to) < next
-                    && trial.examined.get(&segment.path()).is_none()
+                    && examined.get(&segment.path()).is_none()
                 {
                     checks
                         .gap
@@ -117,11 +133,15 @@ impl SegmentChecks {
         if limits.deletes
             && limits.max_age_ms().is_some()
             && let Some(indexed) = newest_record_timestamp(broker, segment)
-            && none_if_thrown(tail.last.max_timestamp(&path))?
-                > Some(indexed.saturating_add(MAX_TIME_ERROR_MS))
+            && let Some(newest_ms) = none_if_thrown(tail.last.max_timestamp(&path))?
+            && newest_ms > indexed.saturating_add(MAX_TIME_ERROR_MS)
             && none_if_thrown(batches.ensure_valid(&tail.last))?.is_some()
         {
-            self.misdated.push((log.dir.clone(), base));
+            self.misdated.push(MisdatedSegment {
+                dir: log.dir.clone(),
+                base_offset: base,
+                newest_ms,
+            });
         }
         Ok((!tail.is_compacted).then_some(tail.end))
     }
@@ -129,17 +149,16 @@ impl SegmentChecks {
     /// Returns the repair that makes startup rebuild the wrong time indexes. It does so only for a
     /// segment without an offset index.
     pub fn time_index_repair(&self) -> Option<Repair> {
-        let paths = self.misdated.iter().flat_map(|(dir, base)| {
-            [layout::INDEX, layout::TIME_INDEX]
-                .map(|extension| layout::segment_file_path(dir, *base, extension, NO_SUFFIX))
-        });
+        let indexes = [layout::INDEX, layout::TIME_INDEX];
+        let paths =
+            (self.misdated.iter()).flat_map(|it| indexes.map(|extension| it.file(extension)));
         (!self.misdated.is_empty())
             .then(|| Repair::new(ids::REPAIR_TIME_INDEXES, paths.map(Edit::delete).collect()))
     }
 
     pub fn into_results(self) -> [Checked; 3] {
-        let misdated = self.misdated.first().map(|(dir, base)| {
-            let path = layout::segment_file_path(dir, *base, layout::TIME_INDEX, NO_SUFFIX);
+        let misdated = self.misdated.first().map(|segment| {
+            let path = segment.file(layout::TIME_INDEX);
             let facts = facts! { path = &path, segments = self.misdated.len() };
             Finding::new(
                 ids::K_TIME_INDEX_STALE,

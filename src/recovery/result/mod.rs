@@ -12,6 +12,7 @@
 //! | [`effects`] | What a startup does to applications, apart from losses. |
 //! | [`damage`] | What happened to the bytes of a damaged record. |
 //! | [`losses`] | Lost messages and their counts. |
+//! | [`destruction`] | The intact data that a startup destroys. |
 //! | [`partition`] | What recovery does to each partition. |
 //! | [`preview`] | An early result for a store of any size. |
 //! | [`outcome`] | The result of a recovery. |
@@ -29,6 +30,7 @@ pub mod check_report;
 pub mod claim;
 pub mod coverage;
 pub mod damage;
+pub mod destruction;
 pub mod difference;
 pub mod effects;
 pub mod losses;

@@ -43,6 +43,10 @@ impl Salvager for RocketMqSalvager {
         export::export(store, started, options, selection, line, progress)
     }
 
+    fn start_of_truncated_remains(&self, store: &Store) -> Result<Option<i64>, ReadError> {
+        Ok(EarlierLogTruncation::find(store)?.map(|truncation| truncation.survivors_from))
+    }
+
     fn earlier_truncations(
         &self,
         store: &Store,

@@ -32,13 +32,18 @@ fn measure(storescope: &Path, real: &RealBroker, name: &str) -> Result<()> {
     let crashed = real.crashed_store()?;
     let damaged = stores::with_recent_zeroed_page(&crashed)?;
     let (mut of_broker, mut of_crashed, mut of_damaged) = (Vec::new(), Vec::new(), Vec::new());
+    let mut of_guard = Vec::new();
     for _ in 0..ROUNDS {
+        of_guard.push(Cost::of_storescope(storescope, "guard", &crashed)?);
         of_damaged.push(Cost::of_storescope(storescope, "recover", &damaged)?);
         of_broker.push(real.recovery_cpu_seconds(&crashed)?);
         of_crashed.push(Cost::of_storescope(storescope, "recover", &crashed)?);
     }
     let broker_seconds = median(of_broker);
     println!("| {name}, the broker's recovery | {broker_seconds:.1} CPU-seconds | |");
+    let guard = Cost::typical(&of_guard);
+    let (seconds, ratio) = (guard.cpu_seconds, guard.cpu_seconds / broker_seconds);
+    println!("| {name}, after a crash: `guard` | {seconds:.1} CPU-seconds, {ratio:.2}× | 0.5× |");
     for (state, store, runs, limit) in [
         ("after a crash", crashed, of_crashed, 1),
         ("with one page zeroed", damaged, of_damaged, 2),

@@ -63,7 +63,7 @@ pub fn run(args: &Args, mut analysis: Analysis) -> ExitCode {
 }
 
 /// Analyses the store, writes its capsule to `output`, and returns the exit status of the outcome.
-fn pack_and_write(
+pub fn pack_and_write(
     args: &Args,
     analysis: &mut Analysis,
     output: &Path,

@@ -6,6 +6,7 @@ pub mod compare;
 pub mod dump;
 pub mod explain;
 pub mod export;
+pub mod guard;
 pub mod losses;
 pub mod offsets;
 pub mod plan;

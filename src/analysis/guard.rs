@@ -1,0 +1,40 @@
+//! The answers that a check before each startup needs. They cost little more than the simulated
+//! startup, because no plan is searched.
+
+use super::Analysis;
+use crate::broker::BadRequest;
+use crate::recovery::Progress;
+use crate::recovery::result::destruction::Destruction;
+use crate::view_model::summary::happened::is_crash;
+use crate::what_if::SimulationError;
+use crate::what_if::destruction::find_destruction;
+
+impl Analysis {
+    /// Returns the intact data that the startup truncates or deletes, and that no replica will
+    /// resend. Retention counts only where damage misleads it, and needs a startup time.
+    pub fn destruction(
+        &self,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<Destruction, SimulationError> {
+        let recovery = self.startup(progress)?;
+        let options = self.options_with_startup_time();
+        Ok(find_destruction(
+            self.store(),
+            recovery,
+            &options,
+            progress,
+        )?)
+    }
+
+    /// Returns true if the broker treats its last shutdown as a crash.
+    pub fn has_crashed(&self) -> Result<bool, BadRequest> {
+        Ok(is_crash(&self.startup(&mut drop)?.outcome))
+    }
+
+    /// Returns true if retention will delete log files within an hour of the startup.
+    pub fn deletes_expired_files(&self) -> Result<bool, BadRequest> {
+        self.startup(&mut drop)?;
+        let forecast = (self.options_with_startup_time().at).and_then(|at| self.retention(at));
+        Ok(forecast.is_some_and(|forecast| forecast.log_files_deleted() > 0))
+    }
+}

@@ -1,0 +1,56 @@
+//! The options that only `guard` uses.
+
+use crate::flags;
+use std::ffi::OsString;
+use std::path::PathBuf;
+use std::time::Duration;
+use storescope::advice::AcceptedLosses;
+
+/// The variable that accepts a loss where the command line is hard to change, as in a pod.
+pub const ACCEPT_VARIABLE: &str = "STORESCOPE_ACCEPT";
+
+const DEFAULT_TIMEOUT: Duration = Duration::from_secs(60);
+
+/// The parsed options of `guard`.
+#[derive(Clone, Default)]
+pub struct GuardOptions {
+    pub save_folder: Option<PathBuf>,
+    pub timeout: Duration,
+    pub accepted: AcceptedLosses,
+    /// The broker's command, which follows `--`.
+    pub command: Vec<OsString>,
+    /// The arguments before `--`, which the child process receives.
+    pub checker_arguments: Vec<OsString>,
+    /// True in that child process.
+    pub is_checker: bool,
+}
+
+impl GuardOptions {
+    /// Parses the options. `values_of` returns every value that an option was given, in order.
+    pub fn parse<'a>(values_of: impl Fn(&str) -> Vec<&'a str>) -> Result<Self, String> {
+        let last = |name| values_of(name).pop();
+        let given_tokens = values_of(flags::ACCEPT).into_iter().map(str::to_owned);
+        let tokens = given_tokens.chain(std::env::var(ACCEPT_VARIABLE).ok());
+        Ok(Self {
+            save_folder: last(flags::SAVE).map(PathBuf::from),
+            timeout: last(flags::TIMEOUT).map_or(Ok(DEFAULT_TIMEOUT), parse_timeout)?,
+            accepted: AcceptedLosses {
+                max_messages: last(flags::MAX_LOSS).map_or(Ok(0), parse_max_loss)?,
+                tokens: tokens.map(|token| token.trim().to_owned()).collect(),
+            },
+            is_checker: last(flags::READER).is_some(),
+            ..Self::default()
+        })
+    }
+}
+
+fn parse_timeout(text: &str) -> Result<Duration, String> {
+    let seconds = text.parse().ok().filter(|seconds| *seconds > 0.0);
+    let timeout = seconds.and_then(|seconds| Duration::try_from_secs_f64(seconds).ok());
+    timeout.ok_or_else(|| format!("--timeout takes a positive number of seconds, and got {text}"))
+}
+
+fn parse_max_loss(text: &str) -> Result<u64, String> {
+    text.parse()
+        .map_err(|_| format!("--max-loss takes a number of messages, and got {text}"))
+}
