@@ -25,6 +25,7 @@ pub fn run(results: &Results) {
             results.check(Suite::Fmt, "lint of the Java benchmark", bench::lint);
             results.check(Suite::Fmt, "lint of the Python client", live::lint_python);
             results.check(Suite::Fmt, "lint of the Go client", live::lint_go);
+            results.check(Suite::Fmt, "lint of the shifted clock", live::lint_c);
             browsers
         });
         let page = scope.spawn(|| build_page(results));

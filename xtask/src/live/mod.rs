@@ -194,6 +194,18 @@ pub fn lint_python() -> Result<()> {
     Readers::in_folder(&workspace::target_dir()?.join("live")).lint_python()
 }
 
+/// Runs Cppcheck on the library that shifts a broker's clock.
+pub fn lint_c() -> Result<()> {
+    let cppcheck = prerequisites::ensure_program("cppcheck", &["cppcheck"])?;
+    let mut command = std::process::Command::new(cppcheck);
+    command.args([
+        "--enable=warning,portability",
+        "--error-exitcode=1",
+        "--quiet",
+    ]);
+    workspace::run(command.arg(java::sources().join("clock.c")))
+}
+
 /// Applies `task` to every item on `jobs` threads and returns the results in order.
 fn in_parallel<'a, T: Sync, R: Send + Sync>(
     items: &'a [T],
