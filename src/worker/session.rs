@@ -83,7 +83,7 @@ impl StoreSession {
         }
     }
 
-    /// Returns `options` with the input's settings, and with `now_ms` as the startup time if neither
+    /// Returns `options` with the input's settings. `now_ms` is the startup time if neither
     /// gives one. A capsule keeps the time at which it was analysed.
     pub fn with_default_time(
         &mut self,
@@ -206,7 +206,7 @@ impl StoreSession {
         (losses, sentence)
     }
 
-    /// Searches for repair plans. They assume a startup at `now_ms`, unless the options give a time.
+    /// Searches for repair plans. They assume a startup at `now_ms` if the options give no time.
     fn plans(
         &mut self,
         now_ms: Option<i64>,

@@ -181,7 +181,8 @@ fn has_bare_option(text: &str) -> bool {
 #[test]
 fn the_page_shows_no_terminal_option() {
     /// The texts that only the command line prints, and one that names an option of Docker.
-    const EXEMPT: [&str; 6] = [
+    const EXEMPT: [&str; 7] = [
+        "guard.",
         "repair.",
         "screen.",
         "candidates.assumed",

@@ -34,7 +34,7 @@ fn only_the_listed_files_write_to_a_disk() {
         "src/bin/storescope/store_writer/tests/",
         // This is an output file, whose path has been checked to be outside every store.
         "src/bin/storescope/unfinished_file.rs",
-        // This creates the folder of `guard --save` outside every store, and deletes its own capsules.
+        // This creates the folder of `--save` outside every store, and deletes its own capsules.
         "src/bin/storescope/commands/guard/saved.rs",
         // This creates unnamed files in the system's temporary folder.
         "src/store/disk.rs",

@@ -2,8 +2,9 @@
 
 use super::broker_version;
 use super::clock::now_ms;
-use super::commands::guard::{self, GuardOptions};
+use super::exit::exit_with_parent;
 use super::grammar::{COMMANDS, COMPLETIONS, CommandSpec, OPTIONS, STORE_OPTIONS, build_cli};
+use super::guard_options::GuardOptions;
 use super::output_file::{NULL_DEVICE, OutputFile};
 use super::paths::group_into_stores;
 use super::repair_mode::Mode;
@@ -198,7 +199,7 @@ pub fn parse_args() -> Result<ParseResult, String> {
     if let Some(spec) = COMMANDS.iter().find(|spec| spec.name == name) {
         let is_checker = spec.command == Command::Guard && matches.contains_id(flags::READER);
         if is_checker {
-            guard::exit_with_parent();
+            exit_with_parent();
         }
         let mut args = match build_args(spec, matches) {
             Err(reason) if is_checker => return Ok(ParseResult::UnusableForGuard(reason)),

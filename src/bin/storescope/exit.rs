@@ -1,7 +1,8 @@
 //! The exit statuses, and how the program ends on an error.
 
 use super::terminal::{self, EXIT_FAILED, print_error};
-use std::process::ExitCode;
+use std::process::{self, ExitCode};
+use std::{io, thread};
 use storescope::advice::Status;
 use storescope::types::SimulationError;
 
@@ -40,4 +41,14 @@ pub fn usage_error(error: &str) -> ExitCode {
     print_error(error);
     terminal::print_stderr_line("For more information, try 'storescope --help'.");
     ExitCode::from(EXIT_FAILED)
+}
+
+/// Ends this child process when its parent ends, even if it is waiting for a file by then. The
+/// parent must hold a pipe to its standard input, and never write to it.
+pub fn exit_with_parent() {
+    thread::spawn(|| {
+        // An error means the same as the end of the input.
+        let _ = io::copy(&mut io::stdin(), &mut io::sink());
+        process::exit(EXIT_FAILED.into());
+    });
 }

@@ -18,6 +18,14 @@ pub fn watch(store: &Store) {
     OPENED.with_borrow_mut(|opened| opened.push(store.emptied()));
 }
 
+/// Fails with the first failed read of `store`, if there is one.
+pub fn require_none(store: &Store, language: Language) -> Result<(), String> {
+    match failed_read_findings(store).first() {
+        Some(finding) => Err(language.finding(finding).to_string()),
+        None => Ok(()),
+    }
+}
+
 /// Queues a note for the failed reads, and returns the exit status. After a failed read, it is 1 in
 /// place of 0.
 pub fn report(status: ExitCode, language: Language) -> ExitCode {

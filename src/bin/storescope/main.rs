@@ -16,6 +16,7 @@ mod exit;
 mod failed_reads;
 mod flags;
 mod grammar;
+mod guard_options;
 mod input;
 mod open;
 mod output_file;

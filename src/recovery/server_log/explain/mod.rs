@@ -149,7 +149,7 @@ impl ExplainedLine {
         self.id == UNKNOWN
     }
 
-    /// Returns the logger or thread of an unknown line, or else the method that threw its exception.
+    /// Returns the logger or thread of an unknown line, or the method that threw its exception.
     pub(crate) fn component(&self) -> Option<&str> {
         let fact = self.facts.get(LOGGER).or(self.facts.get(METHOD));
         fact.and_then(Fact::as_text)

@@ -1,29 +1,19 @@
-//! The child process of `guard`. It reports its decision first, and does the slower work afterwards.
+//! The child process of `guard`. It reports its decision before it does any slower work.
 
 use super::{Report, message, saved};
 use crate::args::Args;
-use crate::input;
 use crate::terminal::EXIT_FAILED;
+use crate::{failed_reads, input, paths};
 use std::io::{self, Write};
 use std::path::PathBuf;
-use std::{process, thread};
+use std::process;
 use storescope::Analysis;
 use storescope::advice::GuardDecision;
-use storescope::brokers::failed_read_findings;
 use storescope::facts;
 use storescope::language::keys;
 use storescope::recovery::Outcome;
 use storescope::recovery::result::outcome::EndKind;
 use storescope::view_model::summary::summary;
-
-/// Ends this process when its parent ends, even if it is waiting for a file by then.
-pub fn exit_with_parent() {
-    thread::spawn(|| {
-        // The parent never writes, so the end of the input or an error means that it is gone.
-        let _ = io::copy(&mut io::stdin(), &mut io::sink());
-        process::exit(EXIT_FAILED.into());
-    });
-}
 
 /// Checks the store. This ends the process, because the parent prints every note.
 pub fn run(args: &Args) -> ! {
@@ -66,9 +56,7 @@ fn check(mut args: Args) -> Result<(), String> {
         message::cause_and_cure(&args, &analysis, &destruction).map(|it| send(&Report::Details(it)))
     } else {
         // A file that could not be read may hide a truncation.
-        if let Some(failure) = failed_read_findings(analysis.store()).first() {
-            return Err(language.finding(failure).to_string());
-        }
+        failed_reads::require_none(analysis.store(), language)?;
         let line = message::start(decision, &destruction, &recovery.outcome, language);
         send(&Report::Start(line.clone()));
         advise_on_retention(&args, &analysis, &line)
@@ -103,11 +91,12 @@ fn open_unless_new(args: &mut Args) -> Result<Option<Analysis>, String> {
     if args.paths.is_empty() {
         return Ok(None);
     }
-    crate::paths::require_one_broker(&args.paths)?;
+    paths::require_one_broker(&args.paths)?;
     let analysis = input::open_for_command(args)?;
-    let is_empty = analysis.store().files().next().is_none()
-        && failed_read_findings(analysis.store()).is_empty();
-    Ok((!is_empty).then_some(analysis))
+    if analysis.store().files().next().is_some() {
+        return Ok(Some(analysis));
+    }
+    failed_reads::require_none(analysis.store(), args.language).map(|()| None)
 }
 
 /// Fails unless the simulated startup is that of the one broker whose files these are.

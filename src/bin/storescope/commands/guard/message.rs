@@ -1,10 +1,10 @@
 //! The lines in which `guard` states its decision. They are not wrapped, because they go to a log.
 
 use super::checker::text_of;
-use super::options::ACCEPT_VARIABLE;
 use crate::args::Args;
 use crate::commands::screen::shell_quote;
 use crate::flags;
+use crate::guard_options::ACCEPT_VARIABLE;
 use std::path::Path;
 use storescope::Analysis;
 use storescope::advice::GuardDecision;

@@ -6,18 +6,15 @@
 //!
 //! | module | responsibility |
 //! |---|---|
-//! | `options` | Parses the options of this command. |
 //! | `checker` | Analyses the store in the child process. |
 //! | `message` | Words the decision. |
 //! | `saved` | Keeps a bounded number of capsules in the `--save` folder. |
 
 mod checker;
 mod message;
-mod options;
 mod saved;
 
-pub use checker::{exit_with_parent, reject_arguments};
-pub use options::GuardOptions;
+pub use checker::reject_arguments;
 
 use crate::args::Args;
 use crate::flags;
