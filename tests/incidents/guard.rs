@@ -267,7 +267,10 @@ fn a_crash_loop_keeps_the_first_capsule_and_foreign_files() {
         saved_capsules(&store)
     };
     let first = crash(0).remove(0);
-    let kept = (1..25).map(crash).last().unwrap();
+    for number in 1..25 {
+        crash(number);
+    }
+    let kept = saved_capsules(&store);
     assert_eq!(kept.len(), 20 + 1);
     assert!(kept.contains(&first) && kept.contains(&foreign));
 }
