@@ -319,6 +319,16 @@ impl Analysis {
         brokers::model_for(store, options).dump_log_as_json(store, options, line)
     }
 
+    /// Like [`Self::outcome`], without the forecast of retention and without the sentences.
+    pub(crate) fn outcome_without_retention(
+        &self,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<Outcome, BadRequest> {
+        let mut outcome = self.startup(progress)?.outcome.clone();
+        self.record_assessment(&mut outcome, progress)?;
+        Ok(outcome)
+    }
+
     fn record_assessment(
         &self,
         outcome: &mut Outcome,

@@ -223,8 +223,8 @@ impl StoreSession {
             .map_err(|error| error.to_string())
     }
 
-    /// Returns what `recover --json` prints for the same options. For an edited store, the losses
-    /// include those of the edits.
+    /// Returns the outcome with its advice as JSON. As with `recover --json`, the clock affects
+    /// only the advice and the losses. For an edited store, those include the edits' losses.
     fn outcome_json(
         &mut self,
         now_ms: i64,
@@ -232,15 +232,16 @@ impl StoreSession {
     ) -> Result<String, String> {
         self.analysis.set_scope(AssessmentScope::at(now_ms));
         // The first outcome keeps the plans in this session, so that the second one shares them.
-        let mut outcome = self.analysis.outcome(progress);
+        let mut outcome = self.analysis.outcome_without_retention(progress);
         if self.follows_clock {
-            outcome = self.analysis.without_startup_time().outcome(progress);
+            let timeless = self.analysis.without_startup_time();
+            outcome = timeless.outcome_without_retention(progress);
         }
         let mut outcome = outcome.map_err(|bad| bad.to_string())?;
         if !self.analysis.options().has_no_store_edits() {
             outcome.losses = self.outcome()?.losses;
-            text::fill_sentences(&mut outcome);
         }
+        text::fill_sentences(&mut outcome);
         Ok(text::outcome_json(&outcome))
     }
 
