@@ -75,8 +75,10 @@ fn outcome_on_page(store: PathBuf) -> Value {
 #[test]
 fn the_page_counts_the_timed_messages_that_a_long_outage_skips() {
     let outcome = outcome_on_page(incident("rocketmq-5.3.3-killed").store.clone());
-    assert_eq!(outcome["shown"]["undelivered"], 365);
-    assert_eq!(outcome["losses"]["undelivered"], 365);
+    for losses in [&outcome["shown"], &outcome["losses"]] {
+        let count = |name: &str| losses[name].as_u64().unwrap();
+        assert_eq!(count("undelivered") - count("internal"), 365);
+    }
 }
 
 /// One store in eight is compared, and all of them if `EVERY` is set.
