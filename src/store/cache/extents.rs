@@ -51,30 +51,33 @@ pub(super) fn slice_for_range<'b>(
     offset: u64,
     range: &Range<u64>,
 ) -> &'b mut [u8] {
-    let [from, to] = [range.start, range.end].map(|at| usize_of(at.saturating_sub(offset)));
-    buf.get_mut(from..to).unwrap_or_default()
+    buf.get_mut(indexes_of(range, offset)).unwrap_or_default()
+}
+
+/// Returns the indexes of the file range `range` in a buffer that starts at file offset `offset`.
+fn indexes_of(range: &Range<u64>, offset: u64) -> Range<usize> {
+    usize_of(range.start.saturating_sub(offset))..usize_of(range.end.saturating_sub(offset))
 }
 
 impl CachedExtents {
-    /// Yields each extent that overlaps `range`, with its start and the overlap.
-    fn overlapping(&self, range: Range<u64>) -> impl Iterator<Item = (u64, &Extent, Range<u64>)> {
+    /// Passes each extent that overlaps `range` to `visit`, with its start and the overlap. Returns
+    /// the parts of `range` that are not cached.
+    fn visit_overlaps(
+        &self,
+        range: Range<u64>,
+        mut visit: impl FnMut(u64, &Extent, &Range<u64>),
+    ) -> Vec<Range<u64>> {
+        let (mut gaps, mut covered_to) = (Vec::new(), range.start);
         // The last extent that starts before the range may reach into it.
         let preceding = self.by_start.range(..range.start).next_back();
-        let candidates = preceding
-            .into_iter()
-            .chain(self.by_start.range(range.clone()));
-        candidates.filter_map(move |(&start, extent)| {
+        let inside = self.by_start.range(range.clone());
+        for (&start, extent) in preceding.into_iter().chain(inside) {
             let overlap = start.max(range.start)..start.saturating_add(extent.len()).min(range.end);
-            (!overlap.is_empty()).then_some((start, extent, overlap))
-        })
-    }
-
-    /// Returns the parts of `range` that are not cached.
-    pub fn gaps(&self, range: Range<u64>) -> Vec<Range<u64>> {
-        let (mut gaps, mut covered_to) = (Vec::new(), range.start);
-        for (_, _, overlap) in self.overlapping(range.clone()) {
-            gaps.extend((covered_to < overlap.start).then_some(covered_to..overlap.start));
-            covered_to = overlap.end;
+            if !overlap.is_empty() {
+                visit(start, extent, &overlap);
+                gaps.extend((covered_to < overlap.start).then_some(covered_to..overlap.start));
+                covered_to = overlap.end;
+            }
         }
         gaps.extend((covered_to < range.end).then_some(covered_to..range.end));
         gaps
@@ -84,11 +87,19 @@ impl CachedExtents {
     /// are not cached.
     pub fn fill(&self, offset: u64, buf: &mut [u8]) -> Vec<Range<u64>> {
         let range = offset..offset.saturating_add(u64_of(buf.len()));
-        for (start, extent, overlap) in self.overlapping(range.clone()) {
+        self.visit_overlaps(range, |start, extent, overlap| {
             let start_in_extent = usize_of(overlap.start.saturating_sub(start));
-            extent.copy_to(start_in_extent, slice_for_range(buf, offset, &overlap));
+            extent.copy_to(start_in_extent, slice_for_range(buf, offset, overlap));
+        })
+    }
+
+    /// Like [`Self::insert`], for bytes of which some may be cached already.
+    pub fn insert_missing(&mut self, offset: u64, bytes: &[u8], budget: &MemoryBudget) {
+        let range = offset..offset.saturating_add(u64_of(bytes.len()));
+        for gap in self.visit_overlaps(range, |_, _, _| {}) {
+            let part = bytes.get(indexes_of(&gap, offset)).unwrap_or_default();
+            self.insert(gap.start, part, budget);
         }
-        self.gaps(range)
     }
 
     /// Caches bytes that were just read from the file, as far as the memory budget allows.

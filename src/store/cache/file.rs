@@ -4,7 +4,7 @@ use super::extents::{CachedExtents, slice_for_range};
 use super::scans::{ScanRecordings, ScanSource};
 use super::tail::{self, TrailingZerosTracker};
 use super::{MemoryBudget, SharedCacheState};
-use crate::decode::num::{u64_of, usize_of};
+use crate::decode::num::u64_of;
 use crate::store::find::end_of_data;
 use crate::store::stripes::{RecordTotals, ScanTask, StripeResults, TotalsKind};
 use crate::store::{ReadAt, ReadError};
@@ -81,11 +81,7 @@ impl CachedFile {
     /// Caches a record that a scan has copied from the file.
     fn keep_record(&self, offset: u64, bytes: &[u8]) {
         let mut extents = self.extents.borrow_mut();
-        for gap in extents.gaps(offset..offset.saturating_add(u64_of(bytes.len()))) {
-            let [from, to] = [gap.start, gap.end].map(|at| usize_of(at.saturating_sub(offset)));
-            let part = bytes.get(from..to).unwrap_or_default();
-            extents.insert(gap.start, part, &self.shared.record_budget);
-        }
+        extents.insert_missing(offset, bytes, &self.shared.record_budget);
     }
 
     fn find_trailing_zeros_start(&self) -> u64 {
