@@ -1,6 +1,7 @@
 //! The intact data that a startup truncates or deletes, and that no replica will resend.
 
 use super::losses::{Loss, LossFate};
+use crate::decode::hex;
 use sha2::{Digest, Sha256};
 
 /// What a startup destroys. Data that is already damaged or missing does not count, and neither
@@ -50,7 +51,6 @@ impl Destruction {
     pub fn token(&self) -> String {
         const TOKEN_BYTES: usize = 8;
         let digest = self.digest.clone().finalize();
-        let bytes = digest.iter().take(TOKEN_BYTES);
-        bytes.map(|byte| format!("{byte:02x}")).collect()
+        hex(digest.get(..TOKEN_BYTES).unwrap_or_default())
     }
 }

@@ -121,7 +121,7 @@ fn initial_url_fragment(names: &[String], options: &RecoveryOptions) -> String {
 fn random_token() -> std::io::Result<String> {
     let mut bytes = [0; 16];
     getrandom::fill(&mut bytes)?;
-    Ok(bytes.iter().map(|byte| format!("{byte:02x}")).collect())
+    Ok(storescope::decode::hex(&bytes))
 }
 
 #[cfg(test)]

@@ -137,8 +137,9 @@ fn state_of(analysis: &Analysis) -> Result<String, String> {
     }
     let outcome = &analysis.startup(&mut drop).map_err(text_of)?.outcome;
     digest.update(serde_json::to_vec(&(&outcome.marks, outcome.ledger)).map_err(text_of)?);
-    let bytes = digest.finalize().into_iter().take(STATE_DIGITS / 2);
-    Ok(bytes.map(|byte| format!("{byte:02x}")).collect())
+    Ok(storescope::decode::hex(
+        &digest.finalize()[..STATE_DIGITS / 2],
+    ))
 }
 
 #[cfg(test)]
