@@ -107,10 +107,13 @@ impl Args {
 
     /// Returns the options for the simulated startup. The startup time is `--at`, or else the
     /// current time. JSON that describes the steps of a startup must be the same on every run, so
-    /// only its advice and losses use the current time.
+    /// only its advice and losses use the current time. `compare` uses it on neither side.
     pub fn startup_options(&self) -> RecoveryOptions {
-        let describes_steps = matches!(self.command, Command::Recover | Command::Check);
-        let now = now_ms().filter(|_| !(self.json && describes_steps));
+        let now = match self.command {
+            Command::Compare => None,
+            Command::Recover | Command::Check if self.json => None,
+            _ => now_ms(),
+        };
         RecoveryOptions {
             at: self.options.at.or(now),
             ..self.options.clone()
