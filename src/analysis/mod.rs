@@ -172,8 +172,12 @@ impl Analysis {
 
     /// Returns the analysis in which only the plans assume the startup time. The rest of its
     /// outcome is then the same at any time.
-    pub(crate) fn without_startup_time(&self) -> Self {
-        self.sharing_plans(None)
+    pub(crate) fn without_startup_time(
+        &self,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<Self, BadRequest> {
+        self.assessment(progress)?;
+        Ok(self.sharing_plans(None))
     }
 
     /// Returns the analysis with `at` in its options. The plans keep their time, and so are shared.

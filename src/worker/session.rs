@@ -231,12 +231,11 @@ impl StoreSession {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<String, String> {
         self.analysis.set_scope(AssessmentScope::at(now_ms));
-        // The first outcome keeps the plans in this session, so that the second one shares them.
-        let mut outcome = self.analysis.outcome_without_retention(progress);
-        if self.follows_clock {
-            let timeless = self.analysis.without_startup_time();
-            outcome = timeless.outcome_without_retention(progress);
-        }
+        let outcome = match self.follows_clock {
+            true => (self.analysis.without_startup_time(progress))
+                .and_then(|timeless| timeless.outcome_without_retention(progress)),
+            false => self.analysis.outcome_without_retention(progress),
+        };
         let mut outcome = outcome.map_err(|bad| bad.to_string())?;
         if !self.analysis.options().has_no_store_edits() {
             outcome.losses = self.outcome()?.losses;
