@@ -2,7 +2,7 @@
 //! startup, because no plan is searched.
 
 use super::Analysis;
-use crate::broker::BadRequest;
+use crate::broker::{BadRequest, RecoveryOptions};
 use crate::recovery::Progress;
 use crate::recovery::result::destruction::Destruction;
 use crate::view_model::summary::happened::is_crash;
@@ -10,6 +10,16 @@ use crate::what_if::SimulationError;
 use crate::what_if::destruction::find_destruction;
 
 impl Analysis {
+    /// Returns an analysis of the same store that is faster, because it leaves out the side effects
+    /// of the startup. It answers only [`Self::destruction`], [`Self::has_crashed`],
+    /// [`Self::deletes_expired_files`] and how the startup ends.
+    pub fn for_guard(&self) -> Self {
+        self.with_options(&RecoveryOptions {
+            omits_side_effects: true,
+            ..self.options().for_trial()
+        })
+    }
+
     /// Returns the intact data that the startup truncates or deletes, and that no replica will
     /// resend. Retention counts only where damage misleads it, and needs a startup time.
     pub fn destruction(

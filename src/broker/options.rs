@@ -58,6 +58,11 @@ pub struct RecoveryOptions {
     #[doc(hidden)]
     #[serde(skip)]
     pub is_trial: bool,
+    /// True if only the end of this recovery and its losses are used. RocketMQ's redeliveries, lost
+    /// index entries and other hazards are then not searched for.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub omits_side_effects: bool,
 }
 
 impl RecoveryOptions {

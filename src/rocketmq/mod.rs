@@ -210,6 +210,9 @@ fn analyse_deferred_delivery(
     release: &Release,
 ) {
     let _ = timer::simulate_recovery(store, recovery, options, release);
+    if options.omits_side_effects {
+        return;
+    }
     let _ = redelivery::add_duplicate_delivery_findings(store, recovery, release);
     let settings = settings_of(store, options);
     if open::replication::is_fixed_slave(store, options, &settings) {

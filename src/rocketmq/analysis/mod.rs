@@ -78,7 +78,7 @@ pub fn simulate_startup(
     findings.append(&mut resolved.findings);
     findings.extend(auxiliary::findings(store, &layout, &resolved.options));
     findings.extend(preflight::findings(store, options, &release));
-    broker.add_startup_findings(&run, &release, &mut findings);
+    broker.add_startup_findings(&run, options, &release, &mut findings);
 
     let mut result = broker.into_result(run, &layout, &release);
     let or_read_failure = |error| Some(Finding::failed_read(error));
@@ -258,7 +258,10 @@ impl StartupContext<'_> {
         }
         // Ignore a read error in the index files, so that the result of the startup is still
         // reported.
-        let lost_index_entries = index_lost::count_lost_entries(self).unwrap_or_default();
+        let lost_index_entries = match options.omits_side_effects {
+            true => LostIndexEntries::default(),
+            false => index_lost::count_lost_entries(self).unwrap_or_default(),
+        };
         StartupRun {
             end,
             stages,
@@ -274,13 +277,15 @@ impl StartupContext<'_> {
     fn add_startup_findings(
         &mut self,
         run: &StartupRun,
+        options: &RecoveryOptions,
         release: &Release,
         findings: &mut Vec<Finding>,
     ) {
         findings.extend(run.missing_peers.clone());
         self.adjust_findings_for_dledger(release, findings);
         findings.append(&mut self.observations.findings);
-        if run.is_loaded {
+        let or_read_failure = |error| vec![Finding::failed_read(error)];
+        if run.is_loaded && !options.omits_side_effects {
             let hazards = hazards::find_hazards(
                 self,
                 &run.end,
@@ -288,8 +293,9 @@ impl StartupContext<'_> {
                 run.lost_index_entries,
                 findings,
             );
-            let or_read_failure = |error| vec![Finding::failed_read(error)];
             findings.extend(hazards.unwrap_or_else(or_read_failure));
+        }
+        if run.is_loaded {
             let membership = membership::epoch_and_identity_findings(self);
             findings.extend(membership.unwrap_or_else(or_read_failure));
         }

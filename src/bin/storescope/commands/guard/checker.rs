@@ -46,9 +46,10 @@ fn check(mut args: Args) -> Result<(), String> {
     if args.guard.save_folder.is_none() {
         analysis.expect_single_recovery();
     }
-    let recovery = analysis.startup(&mut drop).map_err(text_of)?.clone();
+    let quick = analysis.for_guard();
+    let recovery = quick.startup(&mut drop).map_err(text_of)?;
     require_result(&args, &analysis, &recovery.outcome)?;
-    let destruction = analysis.destruction(&mut drop).map_err(text_of)?;
+    let destruction = quick.destruction(&mut drop).map_err(text_of)?;
     let decision = GuardDecision::of(&destruction, &args.guard.accepted);
     let is_held = decision == GuardDecision::Hold;
     let advised = if is_held {
@@ -59,13 +60,16 @@ fn check(mut args: Args) -> Result<(), String> {
         failed_reads::require_none(analysis.store(), language)?;
         let line = message::start(decision, &destruction, &recovery.outcome, language);
         send(&Report::Start(line.clone()));
-        advise_on_retention(&args, &analysis, &line)
+        match quick.deletes_expired_files().map_err(text_of)? {
+            true => advise_on_retention(&args, &analysis, &line),
+            false => Ok(()),
+        }
     };
     if let Err(reason) = advised {
         send(&Report::Failure(reason));
     }
     match &args.guard.save_folder {
-        Some(folder) if is_held || analysis.has_crashed().map_err(text_of)? => {
+        Some(folder) if is_held || quick.has_crashed().map_err(text_of)? => {
             let capsule =
                 saved::save_once(&args, &mut analysis, folder, is_held).map_err(|why| {
                     let path = folder.display().to_string();
@@ -115,9 +119,7 @@ fn require_result(args: &Args, analysis: &Analysis, outcome: &Outcome) -> Result
 
 /// Retention by the settings never holds a startup, but the line names any advice against it.
 fn advise_on_retention(args: &Args, analysis: &Analysis, line: &str) -> Result<(), String> {
-    if analysis.deletes_expired_files().map_err(text_of)?
-        && let Some(advice) = message::advice_against_starting(analysis, args.language)?
-    {
+    if let Some(advice) = message::advice_against_starting(analysis, args.language)? {
         send(&Report::Start(format!("{line} {advice}")));
     }
     Ok(())
