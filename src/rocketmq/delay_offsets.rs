@@ -52,12 +52,7 @@ pub(super) fn add_wrong_delay_offset_findings(
     }
     let stored_offsets = config::read_delay_queue_offsets(original, release.known)?;
     let suspects = suspect_delay_queues(&running, &recovery.outcome, settings, &stored_offsets)?;
-    // A crash repeats the deliveries since the file was last saved. After an outage, those can be
-    // of messages that were long overdue.
-    let saved_ms = last_store_time(&recovery.outcome)
-        .filter(|_| !are_delay_offsets_lost(&recovery.outcome))
-        .map_or(i64::MAX, |time| time.saturating_sub(TOLERANCE_MS));
-    let correct_offsets = derive_delay_offsets_from_log(original, &running, &suspects, saved_ms)?;
+    let correct_offsets = derive_delay_offsets_from_log(original, &running, &suspects)?;
 
     // A queue that was not checked against the log can still have an offset past its end.
     let unchecked_queues = stored_offsets
@@ -112,27 +107,9 @@ struct DelayQueueOffsets {
     queue_id: i32,
     /// The offset in `delayOffset.json`.
     stored: i64,
-    /// What the log shows, if the queue was checked against it.
-    delivered: Option<Deliveries>,
+    /// The offset after the last delivered message, if the queue was checked against the log.
+    delivered: Option<i64>,
     range: LogEnds,
-}
-
-/// How far the log shows that one delay queue was delivered.
-#[derive(Clone, Copy)]
-struct Deliveries {
-    /// The offset after the last delivered message.
-    next: i64,
-    /// The same, without the deliveries that are too recent to have been saved.
-    saved: i64,
-}
-
-impl Deliveries {
-    fn up_to(offset: i64) -> Self {
-        Self {
-            next: offset,
-            saved: offset,
-        }
-    }
 }
 
 impl DelayQueueOffsets {
@@ -144,11 +121,9 @@ impl DelayQueueOffsets {
         let is_stuck = *stored > range.max_offset && !release.is_since("4.9.2");
         let skipped_messages = self
             .delivered
-            .map_or(0, |it| pos_of(resume_offset.saturating_sub(it.next)));
+            .map_or(0, |next| pos_of(resume_offset.saturating_sub(next)));
         // The file is at fault only if its own offset is too low, and not merely the queue's end.
-        let repeats_messages = self
-            .delivered
-            .is_some_and(|it| it.saved > resume_offset.max(*stored));
+        let repeats_messages = self.delivered > Some(resume_offset.max(*stored));
         let (id, severity) = if is_stuck {
             (ids::DELAY_OFFSET_STUCK, Severity::Warning)
         } else if skipped_messages > 0 {
@@ -168,7 +143,7 @@ impl DelayQueueOffsets {
             messages = skipped_messages,
         };
         if let Some(delivered) = self.delivered {
-            facts.extend(facts! { right = delivered.next });
+            facts.extend(facts! { right = delivered });
         }
         let location = Location::whole(&path, original.get(&path).map_or(0, |file| file.size()));
         Some(Finding::new(id, severity, Some(location), facts))
@@ -202,13 +177,12 @@ fn derive_delay_offsets_from_log(
     original: &Store,
     running: &RunningBroker<'_>,
     queue_ids: &[i32],
-    saved_ms: i64,
-) -> Result<BTreeMap<i32, Deliveries>, ReadError> {
+) -> Result<BTreeMap<i32, i64>, ReadError> {
     if queue_ids.is_empty() {
         return Ok(BTreeMap::new());
     }
-    let next_offsets = NextDelayOffsets { saved_ms }.run(original)?;
-    let end_of = |id| Deliveries::up_to(running.offset_range(topics::SCHEDULE, id).max_offset);
+    let next_offsets = NextDelayOffsets.run(original)?;
+    let end_of = |id| running.offset_range(topics::SCHEDULE, id).max_offset;
     let offset_of = |id| next_offsets.get(&id).copied().unwrap_or_else(|| end_of(id));
     Ok(queue_ids
         .iter()
@@ -218,13 +192,10 @@ fn derive_delay_offsets_from_log(
 
 /// Searches for the next offset to deliver in each delay queue that has a message in the log.
 #[derive(PartialEq)]
-struct NextDelayOffsets {
-    /// The time up to which `delayOffset.json` should have recorded every delivery.
-    saved_ms: i64,
-}
+struct NextDelayOffsets;
 
 impl LogSearch for NextDelayOffsets {
-    type Found = BTreeMap<i32, Deliveries>;
+    type Found = BTreeMap<i32, i64>;
 
     fn scan(&self, store: &Store) -> Result<Self::Found, ReadError> {
         let mut next_offsets = BTreeMap::new();
@@ -236,9 +207,7 @@ impl LogSearch for NextDelayOffsets {
             };
             if record.is_in_topic(topics::SCHEDULE) {
                 let (queue_id, offset) = (record.stored.queue_id, record.stored.queue_offset);
-                next_offsets
-                    .entry(queue_id)
-                    .or_insert(Deliveries::up_to(offset));
+                next_offsets.entry(queue_id).or_insert(offset);
                 if let Some(form) = MessageForm::of(&record) {
                     waiting.insert(form, record.offset, (queue_id, offset));
                 }
@@ -246,12 +215,9 @@ impl LogSearch for NextDelayOffsets {
                 && may_follow_staged_message(&record)
                 && let Some(form) = MessageForm::of(&record)
                 && let Some((queue_id, delivered)) = waiting.take_predecessor(&form)
-                && let Some(deliveries) = next_offsets.get_mut(&queue_id)
+                && let Some(next) = next_offsets.get_mut(&queue_id)
             {
-                deliveries.next = delivered.saturating_add(1).max(deliveries.next);
-                if record.store_timestamp <= Some(self.saved_ms) {
-                    deliveries.saved = deliveries.next;
-                }
+                *next = delivered.saturating_add(1).max(*next);
             }
             Ok(())
         })?;
@@ -272,7 +238,7 @@ pub(super) fn delay_offset_file_repair(
         .iter()
         .filter_map(corrected_level_and_offset)
         .collect();
-    if corrections.is_empty() {
+    if corrections.is_empty() || only_lags(outcome) {
         return None;
     }
     // The store records a failed read, which is reported as a finding of its own.
@@ -294,6 +260,17 @@ pub(super) fn delay_offset_file_repair(
         bytes: HexBytes(json.into_bytes()),
     };
     Some(Repair::new(ids::REPAIR_DELAY_OFFSETS_CORRECTED, vec![edit]))
+}
+
+/// Returns true if `delayOffset.json` is intact, and skips no message. The broker then only repeats
+/// deliveries, as it does after any crash or on a slave, which is no reason to hold it back.
+fn only_lags(outcome: &Outcome) -> bool {
+    let path = layout::delay_offset_file();
+    let is_fault = |finding: &Finding| {
+        let is_about_file = finding.place.as_ref().is_some_and(|it| it.file == path);
+        is_about_file && finding.is_serious() && finding.id != ids::HAZARD_DELAYED_TWICE
+    };
+    !are_delay_offsets_lost(outcome) && !outcome.findings.iter().any(is_fault)
 }
 
 /// Returns the delay level and its correct offset, if `finding` says that the stored one differs.
