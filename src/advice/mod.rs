@@ -27,6 +27,7 @@ pub use status::Status;
 
 use crate::recovery::effect::Cure;
 use crate::recovery::finding::FindingRole;
+use crate::recovery::harm::Harm;
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::basis::Basis;
 use crate::recovery::result::claim::Claim;
@@ -88,6 +89,12 @@ impl<'a> Verdict<'a> {
         forecast
     }
 
+    /// Returns true if the advised plan does less of `harm` than starting the store as it is.
+    pub(crate) fn avoids(&self, harm: Harm) -> bool {
+        let plans = self.advised_plan().zip(self.unrepaired);
+        plans.is_some_and(|(advised, as_it_is)| advised.amount_of(harm) < as_it_is.amount_of(harm))
+    }
+
     /// Returns the finding behind the action. It gives the headline, the cause and the fix, unless
     /// a failed startup or a loss does.
     pub(crate) fn leading_finding(&self) -> Option<&'a Finding> {
@@ -96,28 +103,35 @@ impl<'a> Verdict<'a> {
             .into_iter()
             .find_map(|plan| plan?.prerequisite.as_ref());
         let required = prerequisite.map(|first| &first.finding);
-        let mut contradictions = self.unrepaired.into_iter().flat_map(Plan::contradictions);
-        let worst_hazard = || {
-            outcome
-                .hazards()
-                .min_by_key(|hazard| hazard.effect().map(|effect| effect.harm))
-        };
         match (self.reason, self.action) {
             (AdviceReason::Precondition(finding), _) => Some(finding),
             (AdviceReason::Limited, _) => outcome.limits().find(|limit| limit.is_serious()),
-            (_, AdvisedAction::Start) => contradictions.next().or(required),
+            (_, AdvisedAction::Start) => self.contradictions().next().or(required),
             (_, AdvisedAction::Unknown) => required,
-            (_, AdvisedAction::Repair) => {
-                let mut notes = self.unrepaired.into_iter().flat_map(|plan| &plan.notes);
-                contradictions
-                    .find(|finding| finding.has_cure(Cure::Repair))
-                    .or_else(worst_hazard)
-                    .or(required)
-                    .or_else(|| notes.find(|note| note.is(FindingRole::OutdatedRepair)))
-                    .or_else(|| outcome.findings.iter().find(|it| it.is_serious()))
-            }
-            _ => required.or_else(worst_hazard),
+            (_, AdvisedAction::Repair) => self.reason_for_repair(required),
+            _ => required.or_else(|| most_harmful(outcome.hazards())),
         }
+    }
+
+    /// Returns the finding that the advised repair cures. The price of any crash, such as
+    /// redeliveries, explains only a repair that lowers it.
+    fn reason_for_repair(&self, required: Option<&'a Finding>) -> Option<&'a Finding> {
+        let can_explain = |finding: &&Finding| {
+            harm_of(finding).is_some_and(|harm| harm.ranks_plans() || self.avoids(harm))
+        };
+        let is_repairable = |finding: &&Finding| finding.has_cure(Cure::Repair);
+        let notes = || self.unrepaired.into_iter().flat_map(|plan| &plan.notes);
+        let harms = self.outcome.hazards().chain(notes().filter(is_repairable));
+        let mut serious = self.outcome.findings.iter().filter(|it| it.is_serious());
+        (self.contradictions().find(is_repairable))
+            .or_else(|| most_harmful(harms.filter(can_explain)))
+            .or(required.filter(can_explain))
+            .or_else(|| notes().find(|note| note.is(FindingRole::OutdatedRepair)))
+            .or_else(|| serious.find(can_explain))
+    }
+
+    fn contradictions(&self) -> impl Iterator<Item = &'a Finding> + use<'a> {
+        self.unrepaired.into_iter().flat_map(Plan::contradictions)
     }
 
     /// Returns true if the only sign of a loss is that groups have read past the end of a log.
@@ -134,4 +148,12 @@ impl<'a> Verdict<'a> {
                     .all(|loss| loss.evidence == LossEvidence::Offset)
         })
     }
+}
+
+fn harm_of(finding: &Finding) -> Option<Harm> {
+    finding.effect().map(|effect| effect.harm)
+}
+
+fn most_harmful<'f>(findings: impl Iterator<Item = &'f Finding>) -> Option<&'f Finding> {
+    findings.min_by_key(|finding| harm_of(finding))
 }

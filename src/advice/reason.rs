@@ -1,6 +1,6 @@
 //! Derives the advice from a startup and the plans that were tried for it.
 
-use super::all_clear::AllClear;
+use super::all_clear::{AllClear, Objection};
 use crate::recovery::edit::Edit;
 use crate::recovery::finding::{Finding, FindingRole};
 use crate::recovery::result::advice::AdvisedAction;
@@ -83,11 +83,20 @@ impl AdviceReason<'_> {
     }
 }
 
-/// Returns true if only features limit the result, and everything that is simulated is in order. A
-/// capsule from before comparisons were counted keeps the advice that it was saved with.
+/// Returns true if only features limit the result, and everything that is simulated is in order
+/// apart from the price of a crash. A capsule from before comparisons were counted keeps the advice
+/// that it was saved with.
 fn is_harmless_within_limits(outcome: &Outcome, best: &Plan, basis: &Basis) -> bool {
+    let is_harmless = match AllClear::prove(best, basis, false) {
+        Ok(_) => true,
+        Err(Objection::Precaution | Objection::TornBytes(_)) => {
+            best.contradictions().next().is_none()
+                && AdviceReason::Follow(best).action(outcome) == AdvisedAction::Start
+        }
+        Err(_) => false,
+    };
     let mut limits = outcome.limits().filter(|limit| limit.is_serious());
     limits.all(|limit| limit.is(FindingRole::UnsimulatedFeature))
         && best.claims.iter().any(|claim| claim.compared.is_some())
-        && AllClear::prove(best, basis, false).is_ok()
+        && is_harmless
 }

@@ -16,6 +16,7 @@
 //! | [`contents`] | browsing and searching the data in a store |
 //! | [`open`] | assembling a store from the input files |
 //! | `history` | which topics an operator has deleted, created again or reduced |
+//! | `outlived_queues` | the queues that a slave keeps after their topic was deleted |
 //! | [`analysis`] | analysis of the result: losses, hazards and byte totals |
 //! | [`timer`] | recovery of the timer wheel, and its effect on scheduled messages |
 //! | [`consumer_offsets`] | the offsets at which consumers resume |
@@ -47,6 +48,7 @@ mod known_lines;
 mod offset_resets;
 pub mod open;
 pub mod options;
+mod outlived_queues;
 mod redelivery;
 pub mod release;
 pub mod repairs;

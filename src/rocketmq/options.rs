@@ -55,6 +55,8 @@ pub struct Settings {
     /// default.
     pub dledger_index_file_size: i32,
     pub compaction: CompactionOptions,
+    /// False if the settings show that the node has never copied its log from another one.
+    pub may_be_follower: bool,
     /// `enableControllerMode`: a controller assigns this node's role.
     pub controller_mode: bool,
     pub transient_store_pool: bool,
@@ -194,6 +196,7 @@ impl Default for Settings {
                 is_no_copy: false,
             },
             dledger_commit_log: false,
+            may_be_follower: false,
             dledger_index_file_size: 160 << 20,
             compaction: CompactionOptions {
                 enable: true,
@@ -603,6 +606,10 @@ pub fn resolve_options(
         }
     }
 
+    let is_role_unknown = options.file_settings.is_none() && options.replicas.is_none();
+    settings.may_be_follower = settings.controller_mode
+        || settings.dledger_commit_log
+        || (effective.get("brokerRole")).map_or(is_role_unknown, |role| role == "SLAVE");
     let used = describe_settings(&settings, &effective, &inferred_keys);
     Ok(ResolvedOptions {
         options: settings,

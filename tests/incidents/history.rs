@@ -124,6 +124,56 @@ fn a_crash_directly_after_overdue_deliveries_needs_no_repair() {
     assert_eq!(advice["action"], "start", "{advice}");
 }
 
+/// The master deleted a topic and created it again. The real slave served the same messages before
+/// and after its restart. On a master, only a recovery leaves such a queue.
+#[test]
+fn a_queue_that_outlived_its_topic_is_history_only_on_a_slave() {
+    let mut slave = aged("rocketmq-slave-outlived-queue", 0);
+    assert!(is_all_clear(&advice(&slave)));
+    assert!(problems(&slave).concat().contains("queue-outlived"));
+    slave.options.truncate(2);
+    assert_eq!(advice(&slave)["action"], "start");
+    let master = slave.with("--set brokerRole=ASYNC_MASTER");
+    assert_eq!(advice(&master)["action"], "repair");
+}
+
+/// The clock jumped before the broker had saved its last deliveries.
+#[test]
+fn an_intact_delay_offset_file_that_lags_holds_no_startup_back() {
+    let advice = advice(&aged("rocketmq-lmq-delay-offsets-lag", 0));
+    assert_eq!(advice["action"], "start", "{advice}");
+}
+
+/// The stores also have the side effects of any crash, which no repair is needed for.
+#[test]
+fn the_cause_is_what_the_repair_cures() {
+    for (name, lost, cause) in [
+        ("rocketmq-deleted-topic", "consumequeue/Idle/0/", "Idle/0"),
+        (
+            "rocketmq-deleted-topic",
+            "consumequeue/%DLQ%g_push/0/",
+            "%DLQ%g_push/0",
+        ),
+        (
+            "kafka-retention",
+            ".txnindex",
+            "transaction indexes of tx-0",
+        ),
+    ] {
+        let store = aged(name, 0).with("--replicas 1");
+        for entry in Vec::from_iter(WalkDir::new(&store.store).into_iter().map(Result::unwrap)) {
+            let path = entry.path().to_str().unwrap().replace('\\', "/");
+            if path.contains(lost) {
+                fs::remove_file(entry.path()).unwrap();
+            }
+        }
+        let outcome = json(&store, "recover");
+        let sentence = outcome["problems"][0]["sentence"].as_str().unwrap();
+        assert_eq!(outcome["advice"]["action"], "repair", "{lost}");
+        assert!(sentence.contains(cause), "{sentence}");
+    }
+}
+
 #[test]
 fn a_long_outage_holds_the_startup_back() {
     for name in ["kafka-retention", "rocketmq-abandoned-group"] {

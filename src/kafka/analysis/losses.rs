@@ -70,8 +70,8 @@ pub(crate) struct ConsumerVisibleProblems {
     pub aborted_delivered: u64,
     pub committed_hidden: u64,
     pub transactions_changed: u64,
-    /// One warning for each transaction that the index marks as aborted although it committed or
-    /// its outcome is unknown.
+    /// Warnings about the first transactions that the index marks as aborted although they
+    /// committed or their outcome is unknown, and about the first aborted one that it lacks.
     pub notes: Vec<Finding>,
     /// The places at which a compacted log has lost at least one user record, and the files cannot
     /// show how many.
@@ -95,8 +95,8 @@ impl ConsumerVisibleProblems {
     }
 
     /// Counts the transactions whose outcome differs from what the transaction `index` says after
-    /// startup, and adds a note for the first few that it hides. Only the stable offsets count,
-    /// because `read_committed` consumers read no others.
+    /// startup, and adds notes about the first few. Only the stable offsets count, because
+    /// `read_committed` consumers read no others.
     fn record_changed_transaction_outcomes(
         &mut self,
         history: &TransactionHistory,
@@ -122,13 +122,17 @@ impl ConsumerVisibleProblems {
                 .is_some_and(|offsets| offsets.contains(span.last));
             match span.outcome {
                 TransactionOutcome::Aborted if !is_hidden => {
+                    if self.aborted_delivered == 0 {
+                        let id = ids::PLAN_SHOWS_TRANSACTION;
+                        self.notes.push(transaction_note(id, &partition.dir, span));
+                    }
                     self.aborted_delivered = self.aborted_delivered.saturating_add(span.records);
                 }
                 TransactionOutcome::Committed | TransactionOutcome::Unknown if is_hidden => {
                     self.committed_hidden = self.committed_hidden.saturating_add(span.records);
                     if self.notes.len() < MAX_FINDINGS {
-                        self.notes
-                            .push(hidden_transaction_finding(&partition.dir, span));
+                        let id = ids::PLAN_HIDES_TRANSACTION;
+                        self.notes.push(transaction_note(id, &partition.dir, span));
                     }
                 }
                 _ => continue,
@@ -150,7 +154,7 @@ fn note_about_places(id: &str, places: &[Location]) -> Option<Finding> {
     ))
 }
 
-fn hidden_transaction_finding(dir: &StorePath, span: &TransactionSpan) -> Finding {
+fn transaction_note(id: &str, dir: &StorePath, span: &TransactionSpan) -> Finding {
     let facts = facts! {
         path = dir,
         records = span.records,
@@ -158,7 +162,7 @@ fn hidden_transaction_finding(dir: &StorePath, span: &TransactionSpan) -> Findin
         last = Fact::word(span.last.to_string()),
         producer = Fact::word(span.producer.to_string()),
     };
-    Finding::new(ids::PLAN_HIDES_TRANSACTION, Severity::Warning, None, facts)
+    Finding::new(id, Severity::Warning, None, facts)
 }
 
 /// Passes every lost record to `visit`, using the `committed` offsets as further evidence of what

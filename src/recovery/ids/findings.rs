@@ -254,6 +254,7 @@ findings! {
         pub(crate) STALE_IN_LINE = "stale-in-line",
         pub(crate) STARTUP_LOSES = "startup-loses",
         pub(crate) ZERO_LENGTH = "zero-length",
+        pub(crate) PLAN_HIDES_TRANSACTION = "plan-hides-transaction",
     }
     [NextStartup, LostMessages, Guessed, Precaution] {
         pub(crate) K_HALF_WRITTEN = "k-half-written",
@@ -330,6 +331,11 @@ findings! {
         pub(crate) ROCKSDB_TABLE = "rocksdb-table",
     }
 
+    // Consumers receive aborted records.
+    [NextStartup, AbortedDelivered, Measured, Repair] {
+        pub(crate) PLAN_SHOWS_TRANSACTION = "plan-shows-transaction",
+    }
+
     // Consumers get stuck, or read from the wrong position.
     [NextStartup, BlockedConsumers, Measured, Repair] {
         pub(crate) HAZARD_MIN_OFFSET = "hazard-min-offset",
@@ -373,6 +379,7 @@ findings! {
         pub(crate) HAZARD_OFFSET_AGAIN = "hazard-offset-again",
         pub(crate) UNIT_SHIFTED = "unit-shifted",
         pub(crate) K_POSITION_CUT_BACK = "k-position-cut-back",
+        pub(crate) PLAN_QUEUES_RESTART = "plan-queues-restart",
     }
     [Past, ShiftedOffsets, Measured, Nothing] {
         pub(crate) OFFSETS_REUSED = "offsets-reused",
@@ -487,10 +494,8 @@ findings! {
         pub(crate) DEPENDS_ON_VERSION = "depends-on-version",
         pub(crate) VERSIONS_UNTRIED = "versions-untried",
         pub(crate) PLAN_BACKUP_MAY_LAG = "plan-backup-may-lag",
-        pub(crate) PLAN_HIDES_TRANSACTION = "plan-hides-transaction",
         pub(crate) PLAN_OUTDATED_FILLERS = "plan-outdated-fillers" as OutdatedRepair,
         pub(crate) PLAN_PADDING_LIMIT = "plan-padding-limit",
-        pub(crate) PLAN_QUEUES_RESTART = "plan-queues-restart",
         pub(crate) PLAN_REPLICA_MAY_HELP = "plan-replica-may-help",
         pub(crate) PLAN_REPLICA_MAY_LAG = "plan-replica-may-lag",
         pub(crate) PLAN_UNCOUNTED_LOSS = "plan-uncounted-loss",
@@ -629,6 +634,7 @@ findings! {
         pub(crate) RETENTION_OVERDUE = "retention-overdue",
         pub(crate) FIRST_ENTRY_EXPIRED = "first-entry-expired",
         pub(crate) JOINED_LATE = "joined-late",
+        pub(crate) QUEUE_OUTLIVED = "queue-outlived" as WithholdsMessages,
         pub SERVER_LOG_DAMAGED = "server-log-damaged" as InputNote,
         pub SETTING_IGNORED = "setting-ignored" as InputNote,
         pub(crate) SETTING_NOT_FOLLOWED = "setting-not-followed" as UnsimulatedFeature,

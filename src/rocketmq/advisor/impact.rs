@@ -17,7 +17,8 @@ use crate::rocketmq::analysis::losses::QueueDefects;
 use crate::rocketmq::analysis::retention::forecast_retention_after_startup;
 use crate::rocketmq::contents::inspect::settings_of;
 use crate::rocketmq::contents::running::{BrokerStateAfterStartup, RunningBroker};
-use crate::rocketmq::format::{layout, topics};
+use crate::rocketmq::format::layout::{self, QueueKey};
+use crate::rocketmq::format::topics;
 use crate::rocketmq::offset_resets::{self, OffsetResets};
 use crate::rocketmq::open::detect_version::detect_version;
 use crate::rocketmq::open::{parts, replication};
@@ -188,16 +189,33 @@ impl<'s> ImpactAnalysis<'s> {
             is_resolved,
         );
         let unresolved = findings.filter(|finding| !is_resolved(finding));
-        let stuck_note = self.defects.stuck_at_zero.as_ref().map(|queue| {
-            let facts = facts! { queue = Fact::queue(queue.label()) };
-            Finding::new(ids::FIRST_ENTRY_EXPIRED, Severity::Info, None, facts).into_history()
-        });
+        let history_of = |id, severity, queue: &Option<QueueKey>| {
+            let facts = facts! { queue = Fact::queue(queue.as_ref()?.label()) };
+            Some(Finding {
+                history: true,
+                ..Finding::new(id, severity, None, facts)
+            })
+        };
+        let defects = &self.defects;
+        let of_queues = [
+            history_of(
+                ids::FIRST_ENTRY_EXPIRED,
+                Severity::Info,
+                &defects.stuck_at_zero,
+            ),
+            history_of(ids::QUEUE_OUTLIVED, Severity::Warning, &defects.outlived),
+        ];
         let stalls = unresolved.clone().any(Finding::predicts_hang);
         Ok(StartupImpact {
             blocking: self.defects.blocking,
             effects,
             claims,
-            history: history::summarize(self.offsets.findings.iter().chain(&stuck_note)),
+            history: history::summarize(
+                self.offsets
+                    .findings
+                    .iter()
+                    .chain(of_queues.iter().flatten()),
+            ),
             required_repair: None,
             stalls,
             prerequisite: ManualPrerequisite::most_urgent(unresolved),

@@ -284,7 +284,10 @@ fn explain_lost_message(
     if specific_cause.is_some() {
         return specific_cause;
     }
-    let fallback = ProblemExplanation::from(context.sentence(fallback_key, &location?));
+    let mut facts = location?;
+    let queue = format!("{}/{}", loss.topic, loss.slot.queue_number());
+    facts.extend(facts! { queue = Fact::queue(queue) });
+    let fallback = ProblemExplanation::from(context.sentence(fallback_key, &facts));
     if matches!(loss.fate, LossFate::Gone | LossFate::Damaged) {
         return Some(name_damage(context, loss.place.as_ref()).then(fallback));
     }
@@ -576,17 +579,23 @@ pub(super) fn explain_finding(
     ProblemExplanation::from_finding(finding, sentence)
 }
 
-/// Names the damaged file and offset. Both are inferred from the first edit of the advised repair.
+/// Names the damaged file and offset. Both are inferred from the first edit of the advised repair,
+/// unless that repair replaces files in many folders and so does not single one out.
 fn infer_damage_from_repair(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
-    let (key, place) = match context.verdict.advised_plan()?.steps().next()? {
+    let edits = &context.verdict.advised_plan()?.remedies.first()?.edits;
+    let (key, place) = match edits.first()? {
         Edit::Write { path, offset, .. } => (
             keys::CAUSE_REPAIRED_BYTES,
             Location::before(path, *offset, 0),
         ),
-        other => (
-            keys::CAUSE_REPAIRED_FILE,
-            Location::before(other.path()?, 0, 0),
-        ),
+        other => {
+            let path = other.path()?;
+            let mut paths = edits.iter().filter_map(Edit::path);
+            if paths.any(|edited| edited.parent() != path.parent()) {
+                return None;
+            }
+            (keys::CAUSE_REPAIRED_FILE, Location::before(path, 0, 0))
+        }
     };
     Some(
         context

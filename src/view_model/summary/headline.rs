@@ -159,8 +159,7 @@ fn worst_harm_headline(context: &SummaryContext<'_>) -> Option<Sentence> {
                 || plans::messages_saved(context.plans).is_some()
         }
         Harm::Retention => true,
-        _ => (context.verdict.advised_plan())
-            .is_some_and(|plan| plan.amount_of(harm) < amount_of(harm)),
+        _ => context.verdict.avoids(harm),
     };
     let headline_for = |harm| {
         let key = match harm {
@@ -191,7 +190,7 @@ fn headline_without_count(context: &SummaryContext<'_>) -> Sentence {
         .is_some_and(Plan::copies_from_replica);
     let avoided = |harm| {
         let amount = context.verdict.unrepaired?.amount_of(harm);
-        (context.verdict.advised_plan()?.amount_of(harm) < amount).then_some(amount)
+        context.verdict.avoids(harm).then_some(amount)
     };
     match context.verdict.action {
         AdvisedAction::Restore => context.text(keys::SUMMARY_WAIT_RESTORE),

@@ -12,8 +12,10 @@ use crate::recovery::result::outcome::{EndKind, StartupEnd};
 use crate::recovery::{Location, Rule};
 use crate::rocketmq::format::consume_queue::{self, UNIT, UNIT_U64, Unit};
 use crate::rocketmq::format::dledger;
+use crate::rocketmq::format::layout::QueueKey;
 use crate::rocketmq::history::FormerMessages;
 use crate::rocketmq::ids;
+use crate::rocketmq::outlived_queues::OutlivedQueues;
 use crate::rocketmq::release::{NormalDispatch, ReputStart, SupportedRelease};
 use crate::rocketmq::rules;
 use crate::rocketmq::startup::StartupContext;
@@ -202,6 +204,13 @@ impl ScannedMessage<'_> {
     fn queue(&self) -> String {
         format!("{}/{}", self.topic, self.request.queue_id)
     }
+
+    fn key(&self) -> QueueKey {
+        QueueKey {
+            topic: self.topic.to_owned(),
+            id: self.request.queue_id,
+        }
+    }
 }
 
 /// The missing or misplaced message with the highest queue offset in its queue.
@@ -256,6 +265,7 @@ fn collect_unqueued(
 ) -> Result<UnqueuedByReason, ReadError> {
     let mut unqueued = UnqueuedByReason::default();
     let mut former = FormerMessages::new(broker.store, broker.settings.release)?;
+    let mut outlived = OutlivedQueues::new(broker.store, broker.settings, &former.history);
     for_each_scanned_message(broker, |message| {
         let reason = match queues.match_entry(&message)? {
             EntryMatch::AtQueueOffset => {
@@ -272,6 +282,14 @@ fn collect_unqueued(
                     message.offset,
                     Some(message.request.store_timestamp),
                 )? =>
+            {
+                return Ok(());
+            }
+            _ if outlived.hides(
+                &message.key(),
+                message.request.queue_offset,
+                message.offset,
+            )? =>
             {
                 return Ok(());
             }

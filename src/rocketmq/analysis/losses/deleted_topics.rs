@@ -9,7 +9,7 @@
 
 use super::queues::QueueBeforeAndAfterRecovery;
 use super::records::{self, Record};
-use crate::rocketmq::history::FormerMessages;
+use crate::rocketmq::history::{FormerMessages, History};
 
 use crate::facts;
 use crate::recovery::{Fact, Finding, Location, Severity};
@@ -44,6 +44,10 @@ impl<'s> DeletedTopics<'s> {
             has_restarted: BTreeMap::new(),
             earlier_messages: BTreeMap::new(),
         })
+    }
+
+    pub fn history(&self) -> &History {
+        &self.former.history
     }
 
     /// Returns true if `record` belongs to a deleted topic with the name of `queue`. Records must

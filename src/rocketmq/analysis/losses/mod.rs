@@ -46,6 +46,7 @@ use crate::rocketmq::format::layout::{FileRole, Layout, QueueKey};
 use crate::rocketmq::format::{message, topics};
 use crate::rocketmq::open::parts::is_queue_unknown;
 use crate::rocketmq::options::Settings;
+use crate::rocketmq::outlived_queues::OutlivedQueues;
 use crate::rocketmq::startup::metadata::config;
 use crate::rocketmq::startup::queues::special_queues::RocksDbAndBatchQueues;
 use crate::rocketmq::startup::queues::unit_summary::SummarizedQueueFile;
@@ -102,6 +103,8 @@ pub(crate) struct QueueDefects {
     pub restarted: Option<Finding>,
     /// The first queue that still serves the entry of the log's deleted first message.
     pub stuck_at_zero: Option<QueueKey>,
+    /// The first queue whose entries of a deleted topic hide the messages of its successor.
+    pub outlived: Option<QueueKey>,
 }
 
 #[derive(Clone, Copy, Default)]
@@ -174,6 +177,7 @@ pub(crate) fn scan_losses(
         }
     };
 
+    let deleted_topics = DeletedTopics::new(normalized, settings.release)?;
     let mut finder = LossFinder {
         original: normalized,
         log_start: log_range.start,
@@ -184,7 +188,8 @@ pub(crate) fn scan_losses(
         special_queues: RocksDbAndBatchQueues::detect(&Layout::of(normalized), settings),
         max_overshoot: i64::from(settings.mapped_file_size_commit_log),
         undelivered: memory.map(|memory| &memory.undelivered),
-        deleted_topics: DeletedTopics::new(normalized, settings.release)?,
+        outlived: OutlivedQueues::new(normalized, settings, deleted_topics.history()),
+        deleted_topics,
         unidentified_tail: Vec::new(),
         defects: QueueDefects::default(),
         classifier: LossClassifier::new(
@@ -369,6 +374,7 @@ struct LossFinder<'a, 's> {
     /// The log offsets of the messages that the timer wheel never delivers.
     undelivered: Option<&'a BTreeSet<i64>>,
     deleted_topics: DeletedTopics<'s>,
+    outlived: OutlivedQueues<'s>,
     /// The torn records after the last identified one. An earlier one is not listed here, because a
     /// gap in its queue can show it.
     unidentified_tail: Vec<Loss>,
@@ -511,6 +517,10 @@ impl<'s> LossFinder<'_, 's> {
             queue.next_deleted_offset = queue_offset.checked_add(1);
             return Ok(());
         }
+        if !is_truncated && self.is_hidden_by_outlived_queue(queue, record)? {
+            (self.defects.outlived).get_or_insert_with(|| queue.key.clone());
+            return Ok(());
+        }
         // The message that a filler replaces was lost before this startup, which therefore cannot
         // lose it.
         let is_filler = record.stored.sys_flag == message::FILLER_FLAG;
@@ -519,6 +529,18 @@ impl<'s> LossFinder<'_, 's> {
             return Ok(());
         }
         self.report_unless_served(queue, record, queue_offset)
+    }
+
+    /// Returns true if the running slave had not put `record` at its queue offset either.
+    fn is_hidden_by_outlived_queue(
+        &mut self,
+        queue: &mut QueueBeforeAndAfterRecovery<'s>,
+        record: &Record<'_>,
+    ) -> Result<bool, ReadError> {
+        let queue_offset = record.stored.queue_offset;
+        Ok(self.outlived.is_possible()
+            && queue.original.number_of(record.offset)? != Some(queue_offset)
+            && (self.outlived).hides(&queue.key, queue_offset, record.offset)?)
     }
 
     /// Reports the message at `queue_offset` as lost, unless the recovered broker serves it with
