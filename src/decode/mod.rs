@@ -5,7 +5,7 @@ pub mod calendar;
 mod charset;
 mod compat;
 pub mod crc;
-#[cfg(target_arch = "wasm32")]
+#[cfg(any(target_arch = "wasm32", test))]
 #[allow(
     clippy::indexing_slicing,
     clippy::arithmetic_side_effects,

@@ -54,8 +54,8 @@ fn run_remaining_builds(results: &Results) {
     results.test(Suite::Native, "documentation examples", doc_tests);
     // Selected together with storescope, xtask would get other features, and its dependencies would
     // be compiled again.
-    let selection = ["--package=xtask", "--package=crc-fold", "--tests"];
-    if let Some(tasks) = build(results, &[Suite::Native], "xtask and crc-fold", &selection) {
+    let selection = ["--package=xtask", "--tests"];
+    if let Some(tasks) = build(results, &[Suite::Native], "xtask", &selection) {
         test_natively(results, &tasks);
     }
     for target in [portability::WINDOWS, portability::MACOS] {
