@@ -15,23 +15,12 @@ mod build {
     pub mod version;
 }
 
-/// The readers of the test cases, which supply the stores of the lessons.
 #[cfg(feature = "page")]
-#[allow(dead_code, reason = "the tests use the rest")]
-#[rustfmt::skip] // it would look for these in `build/`
-mod tests {
-    pub mod fixtures {
-        pub mod case;
-        pub mod kafka_archive;
-    }
-}
-
+use build::{embedded_page, site};
 use build::{texts, version};
 use std::path::{Path, PathBuf};
 use std::{env, fs};
 use texts::Sentences;
-#[cfg(feature = "page")]
-use {build::embedded_page, build::site, tests::fixtures as cases};
 
 type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;
 

@@ -4,7 +4,5 @@ pub mod site;
 pub mod texts;
 pub mod version;
 
-use fixtures as cases;
-
 /// The result of a step. Errors are only printed for the user, so a message is enough.
 pub type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;

@@ -1,8 +1,8 @@
 //! The samples that real brokers wrote with default settings. Each is the archive of a test case,
 //! which the page opens like any archive.
 
-use super::sample_file;
-use crate::{Result, cases::case::StoreFiles};
+use super::sample_file::{self, SampleStore};
+use crate::Result;
 use serde_json::{Value, json};
 use std::{fs, io, path::Path};
 
@@ -22,7 +22,7 @@ pub fn write(root: &Path, samples: &Path) -> Result<()> {
     for (id, name, release) in SAMPLES {
         let archive = fs::read(root.join("tests/cases/incidents").join(name))?;
         rows.push(json!({ "id": id, "release": release, "bytes": unpacked_bytes(&archive)?, "default_settings": true }));
-        let store = StoreFiles {
+        let store = SampleStore {
             files: [(name.to_owned(), archive)].into(),
             dirs: Vec::new(),
         };

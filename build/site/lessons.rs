@@ -4,12 +4,9 @@
 //! The index of samples lists the lessons after the sample stores, sorted by file name. The packed
 //! files are not committed, because their stores are test cases that real brokers wrote.
 
-use super::sample_file;
-use crate::{
-    Result,
-    cases::{case, kafka_archive},
-};
-use case::StoreFiles;
+use super::case_stores;
+use super::sample_file::{self, SampleStore};
+use crate::Result;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use std::{fs, path::Path};
@@ -83,30 +80,23 @@ pub fn write(root: &Path, samples: &Path) -> Result<()> {
 }
 
 /// Loads the store of a test case, and returns it with the name of the release that wrote it.
-fn load_case_store(root: &Path, path: &str) -> Result<(String, StoreFiles)> {
-    let missing = || format!("there is no case {path}");
+fn load_case_store(root: &Path, path: &str) -> Result<(String, SampleStore)> {
     let mut parts = path.splitn(3, '/');
     let (Some(family), Some(release), Some(name)) = (parts.next(), parts.next(), parts.next())
     else {
-        return Err(missing().into());
+        return Err(format!("there is no case {path}").into());
     };
-    let store = if family == "kafka" {
-        let kept = kafka_archive::of_release(root, release);
-        let case = kept.into_iter().find(|case| case.name == name);
-        without_absent_partitions(case.ok_or_else(missing)?.unpacked)
-    } else {
-        let folder = case::cases_folder(root).join(release).join(name);
-        if !folder.exists() {
-            return Err(missing().into());
-        }
-        case::store_in(&folder)
+    let store = match family {
+        "kafka" => case_stores::kafka(root, release, name).map(without_absent_partitions),
+        _ => case_stores::rocketmq(root, release, name),
     };
+    let store = store.map_err(|error| format!("cannot read the case {path}: {error}"))?;
     Ok((format!("{family}-{release}"), store))
 }
 
 /// A Kafka case keeps only some partitions of a larger directory. This removes the others from its
 /// checkpoints, so that a lesson does not open with a warning about them.
-fn without_absent_partitions(mut store: StoreFiles) -> StoreFiles {
+fn without_absent_partitions(mut store: SampleStore) -> SampleStore {
     let folders = store.files.keys().filter_map(|path| path.split_once('/'));
     let folders: Vec<String> = folders.map(|(folder, _)| folder.to_owned()).collect();
     let is_present = |entry: &&str| {

@@ -1,6 +1,7 @@
 //! Builds the static site from its sources. Both `cargo xtask` and `build.rs` (with the feature
 //! `page`) use this module.
 
+mod case_stores;
 mod compact;
 pub mod default_stores;
 mod lessons;

@@ -1,16 +1,25 @@
 //! The `.store` file of a sample: the length of a JSON header (four bytes, big-endian), the header
 //! with every path and size, and then the contents of the files in that order.
 
-use crate::{Result, cases::case::StoreFiles};
+use crate::Result;
 use serde_json::json;
+use std::collections::BTreeMap;
+
+/// The files of a sample by path. Directories are listed too, because an empty one affects
+/// recovery.
+#[derive(Default)]
+pub struct SampleStore {
+    pub files: BTreeMap<String, Vec<u8>>,
+    pub dirs: Vec<String>,
+}
 
 /// Returns the total size of the files in bytes.
-pub fn size(store: &StoreFiles) -> usize {
+pub fn size(store: &SampleStore) -> usize {
     store.files.values().map(Vec::len).sum()
 }
 
 /// Encodes a store as a `.store` file.
-pub fn pack(store: &StoreFiles) -> Result<Vec<u8>> {
+pub fn pack(store: &SampleStore) -> Result<Vec<u8>> {
     let files: Vec<_> = store
         .files
         .iter()
@@ -30,7 +39,7 @@ mod tests {
     #[test]
     fn the_header_describes_the_packed_files() -> Result<()> {
         let files = [("a".to_owned(), vec![1, 2]), ("b/c".to_owned(), vec![3])];
-        let packed = pack(&StoreFiles {
+        let packed = pack(&SampleStore {
             files: files.into(),
             dirs: vec!["b".to_owned()],
         })?;

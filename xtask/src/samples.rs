@@ -6,7 +6,7 @@
 use crate::{
     Result,
     cases::{case, kafka_archive},
-    site::sample_file::{pack, size},
+    site::sample_file::{SampleStore, pack, size},
     workspace,
 };
 use case::{Case, StoreFiles};
@@ -44,7 +44,11 @@ struct Sample {
     case: &'static str,
     /// The broker and its version, such as `rocketmq-4.9.3`.
     release: String,
-    store: StoreFiles,
+    store: SampleStore,
+}
+
+fn sample_store(StoreFiles { files, dirs }: StoreFiles) -> SampleStore {
+    SampleStore { files, dirs }
 }
 
 fn all() -> Vec<Sample> {
@@ -53,7 +57,7 @@ fn all() -> Vec<Sample> {
         id,
         case,
         release: format!("rocketmq-{RELEASE}"),
-        store: Case::open(&folder.join(case)).store(),
+        store: sample_store(Case::open(&folder.join(case)).store()),
     });
     let mut kept = kafka_archive::of_release(workspace::root(), KAFKA_RELEASE);
     let kafka = KAFKA_SAMPLES.map(|(id, case)| {
@@ -63,7 +67,7 @@ fn all() -> Vec<Sample> {
             id,
             case,
             release: format!("kafka-{KAFKA_RELEASE}"),
-            store: kept.unpacked,
+            store: sample_store(kept.unpacked),
         }
     });
     rocketmq.into_iter().chain(kafka).collect()

@@ -9,7 +9,8 @@ use std::process::Command;
 #[test]
 fn the_documented_commands_that_need_the_page_show_it() -> Result<()> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
-    let store = case::store_in(&case::cases_folder(&root).join("4.9.3/crash-crc-last-file"));
+    let store =
+        case::Case::open(&case::cases_folder(&root).join("4.9.3/crash-crc-last-file")).store();
     let folder = TempDir::new("manual", |folder| {
         store.write_to(&folder.join("store"));
         store.write_to(&folder.join("other-store"));
