@@ -1,4 +1,4 @@
-// A worker of the browser's crew (src/bin/reader/worker_pool.rs): it streams stripes of a file, and hands what comes to a lane.
+// A worker of the browser's crew (src/bin/web/file_io/worker_pool.rs): it streams stripes of a file, and hands what comes to a lane.
 
 import { initSync, Lane } from "./reader.js";
 

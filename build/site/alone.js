@@ -16,7 +16,7 @@ self.unfold = async () => {
 
   const capsule = document.getElementById("capsule-inside").textContent;
   if (capsule) {
-    // As if somebody had dropped it: src/bin/shared/landing/handoff.rs.
+    // As if somebody had dropped it: src/bin/web/landing/handoff.rs.
     const zip = await fetch(`data:;base64,${capsule}`);
     self["storescope-handed"] = [[[], [new File([await zip.blob()], "capsule.zip")]]];
   }

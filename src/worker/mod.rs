@@ -8,7 +8,7 @@
 //! | `browse` | Answers the browsing queries, and resumes message searches. |
 //! | `verify` | Reads the unused space of the files after a provisional result. |
 //!
-//! A [`WorkerHost`] supplies the environment: a web worker (`src/bin/reader`), or the machine that
+//! A [`WorkerHost`] supplies the environment: the web worker `reader`, or the machine that
 //! has the store (`storescope open`).
 
 mod browse;

@@ -135,12 +135,12 @@ const EXCEPTIONS: &[(&str, &[(&str, &str)])] = &[
     ),
     (
         "The read is a prefetch of several files. Each is read again when it is needed, and that error is returned.",
-        &[("bin/reader/blob_file", "read")],
+        &[("bin/web/file_io/blob_file", "read")],
     ),
     (
         "Another function has the same name, and returns no read error.",
         &[
-            ("bin/reader/pipe", "load"),
+            ("bin/web/file_io/pipe", "load"),
             ("bin/storescope/unfinished_file", "open"),
             ("brokers/last_startup", "read"),
             ("brokers/nodes", "open"),

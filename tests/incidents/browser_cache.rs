@@ -1,6 +1,6 @@
 //! The page's block cache, over files in memory that count their reads.
 
-#[path = "../../src/bin/reader/block_cache.rs"]
+#[path = "../../src/bin/web/file_io/block_cache.rs"]
 mod block_cache;
 
 use block_cache::{BlockCache, BlockSource, should_cache};

@@ -14,7 +14,7 @@
 //! | `totals` | Lets later scans skip the records that one scan has verified. |
 //!
 //! Each broker implements [`RecordScanner`] for its record format. The browser's workers are in
-//! `src/bin/reader`.
+//! `src/bin/web/file_io`.
 
 mod threads;
 mod totals;

@@ -4,27 +4,16 @@
 //! Every worker can answer every request. The page decides which worker simulates the recovery and
 //! which one answers queries about the input files.
 
-mod reader {
-    pub mod blob_file;
-    pub mod blob_writer;
-    pub mod block_cache;
-    pub mod pass_through_scanner;
-    pub mod pipe;
-    pub mod read_ahead;
-    pub mod worker_pool;
-}
-mod shared {
-    pub mod js;
-    pub mod wire;
-}
+mod file_io;
+mod js;
+mod wire;
 
+use file_io::blob_file::{self, BlobFile, StoreReader};
+use file_io::blob_writer::BlobWriter;
+use file_io::read_ahead::ReadAhead;
+use file_io::worker_pool::{self, WorkerPool};
 use gloo::timers::callback::Timeout;
 use js_sys::Array;
-use reader::blob_file::{self, BlobFile, StoreReader};
-use reader::blob_writer::BlobWriter;
-use reader::read_ahead::ReadAhead;
-use reader::worker_pool::{self, WorkerPool};
-use shared::{js, wire};
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use storescope::language::{Language, fetched};

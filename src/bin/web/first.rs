@@ -4,17 +4,14 @@
 //! The application loads in the background and takes over whatever the user has dropped, picked or
 //! opened in the meantime.
 
-mod shared {
-    pub mod js;
-    pub mod landing;
-}
+mod js;
+mod landing;
 
 use gloo::events::EventListener;
 use landing::drag_drop::{DropEvent, DroppedOrPickedFiles};
 use landing::preferences::{self, Theme};
 use landing::samples::{self, Sample};
 use landing::{RootProps, drag_drop, handoff, icons, load_language_or_english};
-use shared::{js, landing};
 use storescope::language::{Language, keys};
 use web_sys::Event;
 use yew::prelude::*;
