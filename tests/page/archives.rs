@@ -1,10 +1,9 @@
 //! A store gives the same outcome in a directory and in every kind of archive. Archives are
 //! untrusted: escaping paths, links, false sizes and truncation only produce findings.
 
-use crate::support::case::StoreFiles;
-use crate::support::program::{OnDisk, exit_status, storescope};
+use crate::support::archives::{Entry, entries_of, gz, input_files, tar_of, zip_of, zst};
 use crate::support::{case, recovery_options, store_of};
-use rawzip::{CompressionMethod, ZipArchiveWriter, path::EntryPath};
+use rawzip::CompressionMethod;
 use std::fs::{self, File};
 use std::io::{Seek, SeekFrom, Write};
 use std::rc::Rc;
@@ -15,94 +14,6 @@ use storescope::recovery::Outcome;
 use storescope::recovery::result::outcome::EndKind;
 use storescope::store::archive::{self, ArchiveError, Limits, SkipReason};
 use storescope::store::{ReadAt, ReadError, Store, StorePath};
-
-/// The name and contents of an archive entry. A directory has no contents.
-pub type Entry<'e> = (&'e str, Option<&'e [u8]>);
-
-pub fn tar_of(entries: &[Entry<'_>]) -> Vec<u8> {
-    let mut tar = tar::Builder::new(Vec::new());
-    for (name, body) in entries {
-        let mut header = tar::Header::new_gnu();
-        header.set_mode(0o644);
-        header.set_entry_type(match body {
-            Some(_) => tar::EntryType::Regular,
-            None => tar::EntryType::Directory,
-        });
-        let body = body.unwrap_or_default();
-        header.set_size(body.len() as u64);
-        if name.starts_with('/') || name.contains("..") {
-            // Write the name directly, because the tar crate refuses unsafe names.
-            header.as_mut_bytes()[..name.len()].copy_from_slice(name.as_bytes());
-            header.set_cksum();
-            tar.append(&header, body).unwrap();
-        } else {
-            tar.append_data(&mut header, name, body).unwrap();
-        }
-    }
-    tar.into_inner().unwrap()
-}
-
-pub fn zip_of(entries: &[Entry<'_>], method: CompressionMethod) -> Vec<u8> {
-    let mut zip = ZipArchiveWriter::new(Vec::new());
-    for (name, body) in entries {
-        let Some(body) = body else {
-            zip.new_dir(format!("{name}/").as_str()).create().unwrap();
-            continue;
-        };
-        let (mut entry, config) = zip
-            .new_file(EntryPath::verbatim(name.as_bytes()))
-            .compression_method(method)
-            .start()
-            .unwrap();
-        let descriptor = if method == CompressionMethod::DEFLATE {
-            let level = flate2::Compression::fast();
-            let mut writer = config.wrap(flate2::write::DeflateEncoder::new(&mut entry, level));
-            writer.write_all(body).unwrap();
-            let (encoder, descriptor) = writer.finish().unwrap();
-            encoder.finish().unwrap();
-            descriptor
-        } else {
-            let mut writer = config.wrap(&mut entry);
-            writer.write_all(body).unwrap();
-            writer.finish().unwrap().1
-        };
-        entry.finish(descriptor).unwrap();
-    }
-    zip.finish().unwrap()
-}
-
-pub fn gz(bytes: &[u8]) -> Vec<u8> {
-    let mut gz = flate2::GzBuilder::new()
-        .filename("store.tar")
-        .write(Vec::new(), flate2::Compression::fast());
-    gz.write_all(bytes).unwrap();
-    gz.finish().unwrap()
-}
-
-pub fn zst(bytes: &[u8]) -> Vec<u8> {
-    ruzstd::encoding::compress_to_vec(bytes, ruzstd::encoding::CompressionLevel::Fastest)
-}
-
-/// Returns a store's directories and files as archive entries under `folder/`.
-pub fn entries_of<'u>(
-    store: &'u StoreFiles,
-    names: &'u mut Vec<String>,
-    folder: &str,
-) -> Vec<Entry<'u>> {
-    names.extend(store.dirs.iter().map(|dir| format!("{folder}{dir}")));
-    names.extend(store.files.keys().map(|path| format!("{folder}{path}")));
-    let bodies = store.files.values().map(|body| Some(body.as_slice()));
-    let bodies = store.dirs.iter().map(|_| None).chain(bodies);
-    names.iter().map(String::as_str).zip(bodies).collect()
-}
-
-pub fn input_files(files: &[(&str, Vec<u8>)]) -> Store {
-    let mut store = Store::new("dropped");
-    for (path, bytes) in files {
-        store.insert(StorePath::new(path), Rc::new(bytes.clone()));
-    }
-    store
-}
 
 pub fn recovered(opened: &OpenedStore, asked: &RecoveryOptions) -> Outcome {
     let recovered = brokers::recover(&opened.store, asked, true, &mut |_| {});
@@ -618,27 +529,6 @@ fn a_zst_with_a_wrong_checksum_is_not_a_store() {
     };
     assert_eq!(with_sum(sum), EndKind::Started);
     assert_eq!(with_sum(sum ^ 1), EndKind::Unreadable);
-}
-
-/// After a clean shutdown, recovery does not read the damaged file, but a consumer would.
-#[test]
-fn a_zip_with_a_damaged_file_gets_a_verdict_and_the_exit_status_for_unreadable_input() {
-    let store = case("clean-shutdown").store();
-    let mut names = Vec::new();
-    let mut zip = zip_of(
-        &entries_of(&store, &mut names, ""),
-        CompressionMethod::DEFLATE,
-    );
-    let log = b"commitlog/00000000000000000000";
-    let start = zip.windows(log.len()).position(|name| name == log).unwrap();
-    zip[start + log.len() + 600] ^= 0x10;
-    let folder = OnDisk::empty("zip");
-    let path = folder.0.join("store.zip");
-    fs::write(&path, zip).unwrap();
-    let done = storescope(&["recover", path.to_str().unwrap()]);
-    assert_eq!(exit_status(&done), 3);
-    let said = String::from_utf8(done.stderr).unwrap();
-    assert!(said.contains("the archive is damaged at"), "{said}");
 }
 
 #[test]

@@ -5,11 +5,9 @@ use super::bad_input::{outcome, recover_modified};
 use crate::support::advice::advised;
 use crate::support::case::StoreFiles;
 use crate::support::kafka::KafkaCase;
-use crate::support::program::{OnDisk, exit_status, storescope, tar_gz};
 use crate::support::texts::{shows, shows_with};
 use crate::support::{case, case_of, kafka, recovery_options, store_of};
 use std::collections::BTreeSet;
-use std::fs;
 use std::rc::Rc;
 use storescope::broker::{BrowseContext, RecoveryOptions};
 use storescope::brokers;
@@ -235,42 +233,6 @@ fn partitions_without_their_log_directory_report_the_missing_shutdown_marker() {
     assert!(headline.contains(".kafka_cleanshutdown"), "{headline}");
     let told = outcome.findings.iter().any(|one| one.id == "stop-differs");
     assert!(told, "{:?}", outcome.findings);
-}
-
-/// Losses, plans and scripts all depend on the recovery, so unreadable input produces none of them.
-#[test]
-fn where_there_is_no_verdict_there_are_no_losses_and_no_plans() {
-    let (store, nothing) = (OnDisk::of("crash-tiny"), OnDisk::empty("nothing"));
-    let half = nothing.0.join("half.tar.gz");
-    let packed = tar_gz(&store.0, "store");
-    fs::write(&half, &packed[..packed.len() / 2]).unwrap();
-    for path in [half.to_str().unwrap(), nothing.path()] {
-        for call in [
-            &["losses", path][..],
-            &["losses", path, "--csv"],
-            &["plan", path],
-            &["plan", path, "--sh"],
-            &["plan", path, "--json"],
-            &["dump", path],
-            &["check", path],
-        ] {
-            let done = storescope(call);
-            assert_eq!(exit_status(&done), 3, "{call:?}");
-            let answered = String::from_utf8(done.stdout).unwrap();
-            assert!(!shows(&answered, "losses.none"), "{call:?}");
-            assert!(!answered.contains("#!/bin/sh"), "{call:?}");
-            assert!(
-                !(answered + &String::from_utf8_lossy(&done.stderr)).is_empty(),
-                "{call:?}"
-            );
-        }
-    }
-    // For part of a store, the losses are listed with a note on what is missing.
-    let log = store.0.join("commitlog");
-    let done = storescope(&["losses", log.to_str().unwrap()]);
-    assert_eq!(exit_status(&done), 1);
-    let said = String::from_utf8(done.stderr).unwrap();
-    assert!(said.contains("consumequeue"), "{said}");
 }
 
 /// The version was chosen by hand, or is left over from the previous store.

@@ -1,17 +1,13 @@
 //! Stores, archives and broker logs in the forms in which people bring them. Each gives the result
 //! of the plain form, or names the cause.
 
-use super::archives::{
-    content, entries_of, gz, input_files, input_findings, recovered, tar_of, zip_of, zst,
-};
+use super::archives::{content, input_findings, recovered};
+use crate::support::archives::{entries_of, gz, input_files, tar_of, zip_of, zst};
 use crate::support::case::StoreFiles;
 use crate::support::kafka::KafkaCase;
 use crate::support::kafka_archive::server_logs;
-use crate::support::program::{OnDisk, exit_status, storescope};
 use crate::support::{case, kafka, recovery_options, root, store_of};
 use rawzip::CompressionMethod;
-use std::io::Write;
-use std::process::{Command, Stdio};
 use storescope::broker::RecoveryOptions;
 use storescope::brokers::{self, OpenedStore};
 use storescope::recovery::server_log::compare_server_log;
@@ -179,42 +175,6 @@ fn links_are_followed_inside_an_archive_and_entries_keep_their_times() {
         assert_names(&opened, "tar -h");
         assert!(opened.store.is_listed().is_err(), "{target}");
     }
-}
-
-#[test]
-fn an_archive_on_standard_input_gives_the_result_of_its_folder() {
-    let folder = OnDisk::of("crash-tiny");
-    let expected = storescope(&["losses", folder.path(), "--csv"]);
-    let paths = ["-", "/dev/stdin"];
-    for path in &paths[..if cfg!(unix) { 2 } else { 1 }] {
-        let mut call = Command::new(env!("CARGO_BIN_EXE_storescope"));
-        call.args(["losses", path, "--csv"])
-            .stdin(Stdio::piped())
-            .stdout(Stdio::piped());
-        let mut child = call.spawn().unwrap();
-        child
-            .stdin
-            .take()
-            .unwrap()
-            .write_all(&tar_with(&tiny(), "store/"))
-            .unwrap();
-        let output = child.wait_with_output().unwrap();
-        assert_eq!(
-            (exit_status(&output), output.stdout),
-            (exit_status(&expected), expected.stdout.clone()),
-            "{path}"
-        );
-    }
-    let elsewhere = OnDisk::empty("report");
-    let report = elsewhere.0.join("report.md");
-    let archive = std::fs::File::open(root().join("tests/cases/archives/store.tar.xz")).unwrap();
-    let mut call = Command::new(env!("CARGO_BIN_EXE_storescope"));
-    let output = call
-        .args(["report", "-", "-o"])
-        .arg(&report)
-        .stdin(archive)
-        .output();
-    assert!(report.is_file(), "{output:?}");
 }
 
 #[test]

@@ -3,6 +3,7 @@
 #![allow(dead_code, reason = "each test program uses a part of it")]
 
 pub mod advice;
+pub mod archives;
 pub mod auxiliary;
 pub mod cache;
 pub mod checks;

@@ -3,7 +3,8 @@
 
 mod targets;
 
-use super::archives::{content, entries_of, gz, tar_of, zip_of};
+use super::archives::content;
+use crate::support::archives::{entries_of, gz, tar_of, zip_of};
 use crate::support::case::{entries, unpack};
 use crate::support::damage::SeededRng;
 use crate::support::kafka::KafkaCase;

@@ -1,7 +1,7 @@
 //! Compares two replicas to show what is lost by keeping one of them. The input is their stores or
 //! their `offsets` files.
 
-use super::cli::json;
+use super::commands::json;
 use crate::support::kafka_archive;
 use crate::support::program::{OnDisk, exit_status, storescope};
 use crate::support::texts::{shows, shows_with};

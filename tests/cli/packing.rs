@@ -1,10 +1,14 @@
 //! A store gives the same result however it was packed and named, or the cause is reported.
 
-use super::archives::{Entry, entries_of, gz, tar_of, zip_of, zst};
 use super::folder::{Answer, Folder, KAFKA, ROCKETMQ};
+use crate::support::archives::{Entry, entries_of, gz, tar_of, zip_of, zst};
 use crate::support::case::StoreFiles;
+use crate::support::program::{OnDisk, exit_status, storescope};
 use crate::support::{case, root};
 use rawzip::CompressionMethod;
+use std::fs;
+use std::io::Write;
+use std::process::{Command, Stdio};
 use tar::Header;
 
 const NO_CRC: &[u8] = b"brokerName=a\ncheckCRCOnRecover=false\n";
@@ -169,9 +173,66 @@ fn a_gzipped_commit_log_file_is_dumped_like_the_plain_one() {
     );
     folder.write(name, bytes);
     let mut encoder = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
-    std::io::Write::write_all(&mut encoder, bytes).unwrap();
+    encoder.write_all(bytes).unwrap();
     folder.write(&gzipped, encoder.finish().unwrap());
     let expected = folder.run(&["dump", name]).stdout;
     assert!(String::from_utf8_lossy(&expected).contains("TopicA"));
     assert_eq!(folder.run(&["dump", &gzipped]).stdout, expected);
+}
+
+#[test]
+fn an_archive_on_standard_input_gives_the_result_of_its_folder() {
+    let folder = OnDisk::of("crash-tiny");
+    let expected = storescope(&["losses", folder.path(), "--csv"]);
+    let paths = ["-", "/dev/stdin"];
+    for path in &paths[..if cfg!(unix) { 2 } else { 1 }] {
+        let mut call = Command::new(env!("CARGO_BIN_EXE_storescope"));
+        call.args(["losses", path, "--csv"])
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped());
+        let mut child = call.spawn().unwrap();
+        child
+            .stdin
+            .take()
+            .unwrap()
+            .write_all(&tar(&case("crash-tiny").store(), "store/", &[]))
+            .unwrap();
+        let output = child.wait_with_output().unwrap();
+        assert_eq!(
+            (exit_status(&output), output.stdout),
+            (exit_status(&expected), expected.stdout.clone()),
+            "{path}"
+        );
+    }
+    let elsewhere = OnDisk::empty("report");
+    let report = elsewhere.0.join("report.md");
+    let archive = fs::File::open(root().join("tests/cases/archives/store.tar.xz")).unwrap();
+    let mut call = Command::new(env!("CARGO_BIN_EXE_storescope"));
+    let output = call
+        .args(["report", "-", "-o"])
+        .arg(&report)
+        .stdin(archive)
+        .output();
+    assert!(report.is_file(), "{output:?}");
+}
+
+/// After a clean shutdown, recovery does not read the damaged file, but a consumer would.
+#[test]
+fn a_zip_with_a_damaged_file_gets_a_verdict_and_the_exit_status_for_unreadable_input() {
+    let store = case("clean-shutdown").store();
+    let mut names = Vec::new();
+    let mut zip = zip_of(
+        &entries_of(&store, &mut names, ""),
+        CompressionMethod::DEFLATE,
+    );
+    let log = b"commitlog/00000000000000000000";
+    let start = zip.windows(log.len()).position(|name| name == log).unwrap();
+    zip[start + log.len() + 600] ^= 0x10;
+    let folder = OnDisk::empty("zip");
+    let path = folder.0.join("store.zip");
+    fs::write(&path, zip).unwrap();
+    let done = storescope(&["recover", path.to_str().unwrap()]);
+    assert_eq!(exit_status(&done), 3);
+    let said = String::from_utf8(done.stderr).unwrap();
+    assert!(said.contains("the archive is damaged at"), "{said}");
 }

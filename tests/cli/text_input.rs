@@ -1,7 +1,7 @@
 //! Settings and other text, as editors save them and as people type them.
 
-use super::archives::input_files;
 use super::folder::{Answer, Folder, KAFKA, ROCKETMQ};
+use crate::support::archives::input_files;
 use crate::support::program::exit_status;
 use serde_json::Value;
 use std::fs;
