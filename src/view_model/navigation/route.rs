@@ -345,6 +345,7 @@ impl Route {
             STARTUP_TIME => options.at = value.parse().ok(),
             REPLICAS => options.replicas = value.parse().ok().filter(|copies| *copies > 0),
             USER => options.user = value.parse().ok(),
+            DISK_USAGE => options.disk_usage = value.parse().ok().filter(|used| *used <= 100),
             FILE_SETTINGS => options.file_settings = serde_json::from_str(value).ok(),
             TOPICS => options.topics = serde_json::from_str(value).unwrap_or_default(),
             EDITS => options.edits = serde_json::from_str(value).unwrap_or_default(),
@@ -433,6 +434,7 @@ impl FragmentBuilder {
         self.add_optional(STARTUP_TIME, options.at);
         self.add_optional(REPLICAS, options.replicas);
         self.add_optional(USER, options.user);
+        self.add_optional(DISK_USAGE, options.disk_usage);
         if !options.topics.is_empty()
             && let Ok(topics) = serde_json::to_string(&options.topics)
         {
@@ -458,6 +460,8 @@ const STARTUP_TIME: &str = "at";
 const USER: &str = "user";
 /// The URL parameter for the number of copies of the data.
 const REPLICAS: &str = "replicas";
+/// The URL parameter for the usage of the broker's disk, in percent.
+const DISK_USAGE: &str = "disk-usage";
 /// The URL parameter for the per-topic settings.
 const TOPICS: &str = "topics";
 const EDITS: &str = "edits";
@@ -611,6 +615,7 @@ mod tests {
                                 .map(|_| ["odd = & key".to_owned()].into()),
                             store: chosen.as_ref().map(|_| "a/b c".to_owned()),
                             replicas: chosen.as_ref().map(|_| 3),
+                            disk_usage: chosen.as_ref().map(|_| 92),
                             user: chosen.as_ref().map(|_| "3000:0".parse().unwrap()),
                             edits: vec![Edit::delete(StorePath::new("abort & \"%\" 商店"))],
                             actions: vec![SimulatedWriteOrFault::Delete {
