@@ -2,7 +2,7 @@
 //! line.
 
 use crate::support::case::StoreFiles;
-use crate::support::program::exit_status;
+use crate::support::program::{exit_status, program, storescope_in};
 use crate::support::{case, kafka};
 use serde_json::{Value, json};
 use std::ffi::OsStr;
@@ -47,20 +47,21 @@ impl Folder {
     }
 
     pub fn command(&self) -> Command {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_storescope"));
+        let mut command = program();
         command.current_dir(self.0.path());
         command
     }
 
     pub fn run(&self, arguments: &[&str]) -> Output {
-        self.command().args(arguments).output().unwrap()
+        storescope_in(self.0.path(), arguments)
     }
 
     /// Runs `recover --json` on a path below this directory.
     pub fn recover(&self, path: impl AsRef<OsStr>, options: &[&str]) -> Answer {
         let mut command = self.command();
-        command.args(["recover", "--json"]).arg(path).args(options);
-        let output = command.output().unwrap();
+        command.args(["recover", "--json"]).arg(&path);
+        command.args(fixtures::disk::usage_option(&self.path(path.as_ref())));
+        let output = command.args(options).output().unwrap();
         Answer {
             status: exit_status(&output),
             json: serde_json::from_slice(&output.stdout).unwrap_or_default(),

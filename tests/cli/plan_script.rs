@@ -16,7 +16,7 @@ use storescope::language::{Language, escape};
 use storescope::recovery::edit::Edit;
 use storescope::report::script;
 
-/// Returns the installed shells. BusyBox runs with its own utilities.
+/// Returns `sh` and the other installed shells. BusyBox runs with its own utilities.
 fn shells() -> Vec<Vec<&'static str>> {
     let shells = [
         vec!["dash"],
@@ -25,7 +25,10 @@ fn shells() -> Vec<Vec<&'static str>> {
         vec!["sh"],
     ];
     let is_installed = |shell: &Vec<&str>| Command::new(shell[0]).arg("--help").output().is_ok();
-    shells.into_iter().filter(is_installed).collect()
+    let (installed, missing): (Vec<_>, Vec<_>) = shells.into_iter().partition(is_installed);
+    assert!(installed.contains(&vec!["sh"]));
+    println!("these shells are not installed, and not tested: {missing:?}");
+    installed
 }
 
 struct Script {

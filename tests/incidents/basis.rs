@@ -5,6 +5,7 @@ use crate::advice::{action, incident, json, local_plans, problems, steps};
 use crate::scratch::{Scratch, stdout};
 use serde_json::{Value, json};
 use std::fs;
+use std::process::Command;
 use storescope::broker::RecoveryOptions;
 use storescope::recovery::result::advice::{Advice, AdvisedAction};
 use storescope::store::{DiskUsage, disk};
@@ -48,14 +49,9 @@ fn a_healthy_store_states_every_premise_and_stays_green() {
     assert_eq!(store.run("recover").status.code(), Some(0));
     let healthy = advice(&store);
     let subjects = ["version", "settings", "files", "role", "space", "owners"];
-    let space = if cfg!(target_os = "linux") {
-        "read"
-    } else {
-        "unknown"
-    };
     assert_eq!(
         subjects.map(|subject| state(&healthy, subject)),
-        ["inferred", "unknown", "read", "read", space, "inferred"]
+        ["inferred", "unknown", "read", "read", "given", "inferred"]
     );
     assert_eq!(healthy["dependsOn"], json!([]));
     let given = advice(
@@ -195,16 +191,14 @@ fn after_a_crash_the_advice_says_what_the_files_cannot_show() {
     ));
 }
 
-/// If this fails, other tests get advice on retention that they do not expect.
+/// The other tests state the usage, so that the host's disk cannot change their results.
 #[test]
-fn the_stores_of_the_tests_are_below_the_disk_threshold_for_retention() {
-    let store = incident("rocketmq-4.4.0-clean-shutdown");
-    let files = disk::open(&store.store, &mut drop).unwrap();
-    let percent = files.disk().unwrap().percent();
-    assert!(
-        percent <= 75,
-        "the disk is {percent}% full; set TMPDIR to a folder on an emptier one"
-    );
+fn the_disk_is_measured_if_its_usage_is_not_given() {
+    let store = incident("kafka-healthy");
+    let mut program = Command::new(env!("CARGO_BIN_EXE_storescope"));
+    program.args(["recover", "--json"]).arg(&store.store);
+    let outcome: Value = serde_json::from_slice(&program.output().unwrap().stdout).unwrap();
+    assert_eq!(state(&outcome["advice"], "space"), "read");
 }
 
 /// Returns the advice and the ids of the problems that `check` finds, for a store on a disk of 300

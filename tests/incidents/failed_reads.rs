@@ -1,7 +1,7 @@
 //! A failed read is always named, and never leaves the advice to start or to repair.
 
 use crate::advice::{LOG, incident};
-use crate::scratch::cases;
+use crate::scratch::{cases, list};
 use std::collections::BTreeSet;
 use std::fs::{self, File};
 use std::ops::Range;
@@ -20,7 +20,7 @@ use storescope::recovery::{Location, Outcome};
 use storescope::salvage::{self, Node};
 use storescope::store::as_zip::write_zip;
 use storescope::store::stripes::{ScanTask, ScanThreadPool, StripeResults};
-use storescope::store::{ReadAt, ReadError, Store, StorePath, disk};
+use storescope::store::{ReadAt, ReadError, Store, StorePath};
 use storescope::what_if::assessment::{AssessmentScope, assess_and_record_advice};
 
 const CAUSE: &str = "Input/output error";
@@ -58,10 +58,6 @@ impl ReadAt for FailingFile {
         self.file.read_exact_at(buf, offset).unwrap();
         Ok(())
     }
-}
-
-fn list(folder: &Path) -> Store {
-    disk::open(folder, &mut |_| {}).unwrap()
 }
 
 /// Assesses the store in `folder` while the bytes `bad` of one file are unreadable. Returns `None`

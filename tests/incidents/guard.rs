@@ -20,6 +20,7 @@ const HELD: i32 = 4;
 fn bare_guard(store: &Scratch, flags: &str) -> Command {
     let mut command = Command::new(PROGRAM);
     command.args(["guard", "--at", STARTUP_TIME]);
+    command.args(fixtures::disk::usage_option(&store.store));
     command.arg(&store.store).args(&store.options);
     command.args(flags.split_whitespace());
     command.current_dir(store.folder.path());

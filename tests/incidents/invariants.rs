@@ -4,7 +4,7 @@
 use crate::advice::incident;
 use crate::figures::figures_agree;
 use crate::missing_values::no_text_has_a_missing_value;
-use crate::scratch::{Scratch, cases};
+use crate::scratch::{Scratch, cases, list};
 use crate::screen::checked_screen;
 use crate::tracks::diagrams_agree;
 use rayon::prelude::*;
@@ -16,7 +16,6 @@ use storescope::recovery::edit::{self, Edit};
 use storescope::recovery::result::advice::AdvisedAction;
 use storescope::recovery::result::losses::Loss;
 use storescope::recovery::result::plan::Plan;
-use storescope::store::disk;
 use storescope::what_if::assessment::AssessmentScope;
 use storescope::{Analysis, brokers};
 
@@ -34,7 +33,7 @@ const SLOW_STORES: [&str; 2] = [
 type Verdict = Result<bool, String>;
 
 pub fn analyse(store: &Scratch) -> Analysis {
-    let opened = brokers::open(disk::open(&store.store, &mut drop).unwrap());
+    let opened = brokers::open(list(&store.store));
     let options = RecoveryOptions {
         at: Some(STARTUP_TIME_MS),
         ..RecoveryOptions::default()

@@ -1,13 +1,12 @@
 //! The work of the search for plans, counted in simulated startups.
 
 use crate::advice::incident;
-use storescope::Analysis;
 
 /// Every plan for this store does harm, so the search cannot end early.
 #[test]
 fn a_search_without_an_optimal_plan_simulates_few_startups() {
     let store = incident("rocketmq-restarted-after-zeroed-page");
-    let analysis = Analysis::open(&store.store, &Default::default()).unwrap();
+    let analysis = store.open();
     let mut reports = Vec::new();
     let plans = analysis
         .plans(&mut |progress| reports.push((progress.bytes, progress.of)))

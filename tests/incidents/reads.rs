@@ -246,7 +246,8 @@ pub fn mib_read(command: &str, store: &Path) -> u64 {
     let script = r#""$0" "$@" >/dev/null 2>&1; [ $? -le 1 ] && cat /proc/$$/io"#;
     let mut shell = std::process::Command::new("sh");
     shell.args(["-c", script, env!("CARGO_BIN_EXE_storescope"), command]);
-    let output = shell.arg(store).output().unwrap();
+    shell.arg(store).args(fixtures::disk::usage_option(store));
+    let output = shell.output().unwrap();
     let mut lines = crate::scratch::stdout(&output).lines();
     let bytes = lines.find_map(|line| line.strip_prefix("rchar: "));
     bytes.expect("the command failed").parse::<u64>().unwrap() / MIB

@@ -13,7 +13,6 @@ use std::io::{self, Write};
 use std::os::unix::fs::{MetadataExt, PermissionsExt, symlink};
 use std::path::Path;
 use std::process::{Command, Output, Stdio};
-use storescope::Analysis;
 use storescope::recovery::edit::{Edit, HexBytes};
 use storescope::store::StorePath;
 use walkdir::WalkDir;
@@ -69,7 +68,7 @@ fn nothing_about_the_old_state_follows_a_repair() {
 #[test]
 fn a_step_that_hides_intact_messages_is_noticed() {
     let store = rocketmq_case("crash-intact");
-    let analysis = Analysis::open(&store.store, &Default::default()).unwrap();
+    let analysis = store.open();
     let path = StorePath::new("commitlog/00000000000000065536");
     let total = analysis.intact_messages_in_files_of(&[Edit::delete(path.clone())]);
     // A blank record at the beginning ends the file, although it overwrites only one message.
@@ -237,6 +236,7 @@ fn a_signal_says_not_to_start_the_broker_yet() {
         let mut command = Command::new(env!("CARGO_BIN_EXE_storescope"));
         command
             .args(["repair", "--at", STARTUP_TIME])
+            .args(fixtures::disk::USAGE_OPTION)
             .arg(&store.store);
         command
             .args(&store.options)

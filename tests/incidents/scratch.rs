@@ -5,6 +5,9 @@ use std::fs::{self, File};
 use std::io::{BufReader, Read};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
+use storescope::Analysis;
+use storescope::broker::RecoveryOptions;
+use storescope::store::{DiskUsage, Store, disk};
 use tempfile::TempDir;
 use walkdir::WalkDir;
 
@@ -16,13 +19,15 @@ pub fn cases() -> PathBuf {
 }
 
 /// Runs storescope on a store or a capsule. `call` is the command and its flags, separated by
-/// spaces.
+/// spaces. The startup time and the disk usage are fixed unless `options` gives them.
 pub fn run(call: &str, path: &Path, options: &[String]) -> Output {
     let has_time = options.iter().any(|option| option == "--at");
     let mut words = call.split(' ');
     let output = Command::new(env!("CARGO_BIN_EXE_storescope"))
+        .env_remove("COLUMNS")
         .args(words.next())
         .arg(path)
+        .args(fixtures::disk::usage_option(path))
         .args(["--at", STARTUP_TIME].iter().filter(|_| !has_time))
         .args(options)
         .args(words)
@@ -30,6 +35,20 @@ pub fn run(call: &str, path: &Path, options: &[String]) -> Output {
         .unwrap();
     assert!(matches!(output.status.code(), Some(0..=3)), "{output:?}");
     output
+}
+
+/// Replaces the measured usage of a store's disk with the one that [`run`] states.
+pub fn with_fixed_disk_usage(mut files: Store) -> Store {
+    const BYTES_PER_PERCENT: u64 = 10 << 30;
+    let used = u64::from(fixtures::disk::USAGE_PERCENT) * BYTES_PER_PERCENT;
+    let free = 100 * BYTES_PER_PERCENT - used;
+    files.set_disk_usage(Some(DiskUsage { used, free }));
+    files
+}
+
+/// Lists a directory for the library, with a fixed disk usage.
+pub fn list(folder: &Path) -> Store {
+    with_fixed_disk_usage(disk::open(folder, &mut drop).unwrap())
 }
 
 pub fn stdout(output: &Output) -> &str {
@@ -94,6 +113,15 @@ impl Scratch {
     pub fn with(mut self, options: &str) -> Self {
         self.options.extend(options.split(' ').map(str::to_owned));
         self
+    }
+
+    /// Opens the store in the library, with default options and a fixed disk usage.
+    pub fn open(&self) -> Analysis {
+        let options = RecoveryOptions {
+            disk_usage: Some(fixtures::disk::USAGE_PERCENT),
+            ..RecoveryOptions::default()
+        };
+        Analysis::open(&self.store, &options).unwrap()
     }
 
     pub fn run(&self, call: &str) -> Output {

@@ -13,6 +13,7 @@ pub fn checked_screen(name: &str, store: &Scratch, language: &str) -> String {
         .current_dir(store.folder.path())
         .env_remove("COLUMNS")
         .args(["recover", "store", "--language", language])
+        .args(fixtures::disk::USAGE_OPTION)
         .args(&store.options)
         .output()
         .unwrap();

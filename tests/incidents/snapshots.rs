@@ -15,6 +15,7 @@ fn terminal(store: &Scratch, language: &str, arguments: &[&str]) -> String {
         .current_dir(store.folder.path())
         .env_remove("COLUMNS")
         .args(arguments)
+        .args(fixtures::disk::USAGE_OPTION)
         .args(["--at", STARTUP_TIME, "--language", language])
         .output()
         .unwrap();
@@ -39,7 +40,7 @@ fn mask_paths_and_version(text: &str, store: &Scratch) -> String {
         .replace("`[version]`", "[version]")
 }
 
-/// Replaces the rest of the basis after the premise about free space. It names the user who
+/// Replaces the rest of the basis after the premise about disk usage. It names the user who
 /// unpacked the store, which also moves the line breaks.
 fn mask_owner(text: &str) -> String {
     let first_after = |from: usize, needles: [&'static str; 2]| {
@@ -47,7 +48,7 @@ fn mask_owner(text: &str) -> String {
         needles.into_iter().filter_map(find).min().unwrap()
     };
     let (basis, _) = first_after(0, ["Basis", "依据"]);
-    let (start, last_word) = first_after(basis, ["checked.", "间。"]);
+    let (start, last_word) = first_after(basis, ["usage.", "定。"]);
     let (end, _) = first_after(start, ["\n\n", "\n---"]);
     format!("{}{last_word} [owner]{}", &text[..start], &text[end..])
 }

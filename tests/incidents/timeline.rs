@@ -2,12 +2,12 @@
 //! its playback shows the work.
 
 use crate::advice::incident;
+use crate::scratch::list;
 use std::collections::BTreeSet;
 use storescope::broker::RecoveryOptions;
 use storescope::language::Language;
 use storescope::recovery::Outcome;
 use storescope::recovery::replay::rule::Phase;
-use storescope::store::disk;
 use storescope::view_model::common::steps::{self, StepRow};
 use storescope::view_model::layout::animation::{self, Frame};
 use storescope::view_model::layout::replay::ReplayCache;
@@ -18,7 +18,7 @@ use storescope::{Analysis, brokers};
 
 fn recover(name: &str) -> (Outcome, Overview, Vec<StepRow>) {
     let store = incident(name);
-    let opened = brokers::open(disk::open(&store.store, &mut drop).unwrap());
+    let opened = brokers::open(list(&store.store));
     let analysis = Analysis::new(
         opened,
         &RecoveryOptions::default(),

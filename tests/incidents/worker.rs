@@ -2,7 +2,7 @@
 //! takes the startup time from its clock.
 
 use crate::advice::{incident, json};
-use crate::scratch::cases;
+use crate::scratch::{cases, with_fixed_disk_usage};
 use rayon::prelude::*;
 use serde_json::{Value, json};
 use std::cell::RefCell;
@@ -29,6 +29,7 @@ impl WorkerHost for Page {
 
     fn input_files(&self) -> Result<Store, String> {
         Analysis::list_files(std::slice::from_ref(&self.store), &mut drop)
+            .map(with_fixed_disk_usage)
             .map_err(|error| error.to_string())
     }
 

@@ -34,6 +34,7 @@ impl OnDisk {
         Command::new(env!("CARGO_BIN_EXE_storescope"))
             .arg(command)
             .arg(&self.folder)
+            .args(fixtures::disk::USAGE_OPTION)
             .args(["--broker", "kafka-3.9.2", "--settings", &settings])
             .args(more)
             .output()

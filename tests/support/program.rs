@@ -38,9 +38,32 @@ impl Drop for OnDisk {
     }
 }
 
-/// Runs the program with some arguments.
+/// Returns a command for the program. It ignores the variables of the user who runs the tests.
+pub fn program() -> Command {
+    let mut program = Command::new(env!("CARGO_BIN_EXE_storescope"));
+    program
+        .env_remove("COLUMNS")
+        .env_remove("STORESCOPE_ACCEPT");
+    program
+}
+
+/// Runs the program with some arguments, in the repository root.
 pub fn storescope(arguments: &[&str]) -> Output {
-    Command::new(env!("CARGO_BIN_EXE_storescope"))
+    storescope_in(super::root(), arguments)
+}
+
+/// Runs the program in `folder`. If an argument names a directory, the disk usage is stated.
+pub fn storescope_in(folder: &Path, arguments: &[&str]) -> Output {
+    let has_directory =
+        (arguments.iter()).any(|word| !word.is_empty() && folder.join(word).is_dir());
+    let mut arguments = arguments.to_vec();
+    if has_directory {
+        // The option must precede any `--` and `--with`, and should follow the command.
+        let at = usize::from(!arguments[0].starts_with('-'));
+        arguments.splice(at..at, fixtures::disk::USAGE_OPTION);
+    }
+    program()
+        .current_dir(folder)
         .args(arguments)
         .output()
         .unwrap()

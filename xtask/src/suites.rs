@@ -149,23 +149,9 @@ fn test_command(test: &Executable) -> Result<Command> {
     command.current_dir(&test.package);
     command.env("CARGO_MANIFEST_DIR", &test.package);
     command.env("CARGO_TARGET_DIR", workspace::target_dir()?);
-    command.envs(folder_on_roomy_disk()?.map(|folder| ("TMPDIR", folder)));
     // The tests start thousands of short processes, and the kernel would clear huge pages for each.
     command.env("MIMALLOC_ALLOW_THP", "0");
     Ok(command)
-}
-
-/// Returns a folder for the stores of the tests. On a disk that is over 75% full, RocketMQ's
-/// retention would change their advice.
-fn folder_on_roomy_disk() -> Result<Option<PathBuf>> {
-    const NEEDED_BYTES: u64 = 4 << 30;
-    let folders = [env::temp_dir(), workspace::target_dir()?, "/dev/shm".into()];
-    Ok(folders.into_iter().find(|folder| {
-        fs4::statvfs(folder).is_ok_and(|disk| {
-            let usable = disk.total_space() - disk.free_space() + disk.available_space();
-            disk.available_space() > usable / 4 + NEEDED_BYTES
-        })
-    }))
 }
 
 type Variables = Vec<(&'static str, PathBuf)>;

@@ -25,6 +25,7 @@ fn a_dropped_store_gets_the_advice_and_basis_of_the_command_line() -> Result<()>
         let store = stores::incident(name)?;
         let output = Command::new(command_line()?)
             .args(["recover", "--json", "--at", stores::STARTUP_TIME])
+            .args(fixtures::disk::USAGE_OPTION)
             .arg(&store.0)
             .output()?;
         let expected: Value = serde_json::from_slice(&output.stdout)?;

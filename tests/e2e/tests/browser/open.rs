@@ -58,7 +58,8 @@ fn a_store_read_in_place_gives_the_same_result_as_a_dropped_one() -> Result<()> 
     dropped.wait_for_element("#drop")?;
     dropped.drop_store(&store.0)?;
 
-    let page = Page::open(&store.0, &["--broker", "rocketmq-4.9.3"])?;
+    let options = [["--broker", "rocketmq-4.9.3"], fixtures::disk::USAGE_OPTION];
+    let page = Page::open(&store.0, options.as_flattened())?;
     let browser = Browser::start()?;
     browser.goto(page.url())?;
     browser.wait_for_element(".workbench")?;
@@ -135,7 +136,7 @@ fn an_old_store_gets_advice_on_retention() -> Result<()> {
     for path in files(&store.0)?.keys() {
         File::options().write(true).open(path)?.set_modified(then)?;
     }
-    let page = Page::open(&store.0, &[])?;
+    let page = Page::open(&store.0, &fixtures::disk::USAGE_OPTION)?;
     let browser = Browser::start()?;
     browser.goto(page.url())?;
     browser.wait_for("what to do", |browser| {

@@ -195,6 +195,7 @@ fn real_stores_give_the_same_outcome_with_any_worker_pool() -> Result<()> {
         assert!(read["byCrew"].as_u64() > Some(0), "{pool}");
         let output = Command::new(&storescope)
             .args(["recover", "--json"])
+            .args(fixtures::disk::USAGE_OPTION)
             .arg(&store.0)
             .output()?;
         let expected: Value = serde_json::from_slice(&output.stdout)?;

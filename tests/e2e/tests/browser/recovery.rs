@@ -236,6 +236,7 @@ fn twenty_stores_give_the_outcome_of_the_command_line_byte_for_byte() -> Result<
         let ours = browser.outcome_json()?;
         let line = Command::new(&storescope)
             .arg("recover")
+            .args(fixtures::disk::USAGE_OPTION)
             .arg(&store.0)
             .arg("--json")
             .output()?;

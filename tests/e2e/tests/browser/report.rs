@@ -53,6 +53,7 @@ fn lines(report: &str) -> Vec<&str> {
 fn of_command_line(store: &Path, file: &Path) -> Result<String> {
     let status = Command::new(e2e::command_line()?)
         .arg("report")
+        .args(fixtures::disk::USAGE_OPTION)
         .arg(store)
         .arg("-o")
         .arg(file)

@@ -75,6 +75,7 @@ fn assert_clear(browser: &Browser, file: &str) -> Result<Vec<String>> {
 fn assert_same_action_as_the_command_line(browser: &Browser, store: &Path) -> Result<()> {
     let output = Command::new(command_line()?)
         .arg("recover")
+        .args(fixtures::disk::USAGE_OPTION)
         .arg(store)
         .args(["--json", "--at", stores::STARTUP_TIME])
         .output()?;
