@@ -59,7 +59,7 @@ struct Profile {
 }
 
 impl Build {
-    /// Runs `cargo build` or `cargo check`, and prints its diagnostics. Cargo repeats the warnings
+    /// Runs `cargo build` or `cargo clippy`, and prints its diagnostics. Cargo repeats the warnings
     /// of crates that are already up to date.
     pub fn run(mut cargo: Command) -> Result<Self> {
         cargo.args(["--locked", "--keep-going", "--message-format=json"]);

@@ -1,8 +1,8 @@
-//! `cargo xtask test`: runs all suites, even after a failure, and ends with one line of
-//! totals.
+//! `cargo xtask test` and `cargo xtask lint`: each runs its suites, even after a failure, and ends
+//! with one line of totals.
 
 use crate::{
-    Result, prerequisites, suites,
+    Result, lints, prerequisites, suites,
     tally::{CargoTestOutput, Tally},
 };
 use std::{
@@ -32,6 +32,12 @@ impl Suite {
         Self::Browser,
     ];
 
+    /// The suites of `cargo xtask test`. They need only Rust, a C compiler and the browsers.
+    pub const TESTS: [Self; 2] = [Self::Native, Self::Browser];
+
+    /// The suites of `cargo xtask lint`.
+    pub const LINTS: [Self; 3] = [Self::Fmt, Self::Lint, Self::Portability];
+
     /// Returns the name that selects the suite.
     pub fn name(self) -> &'static str {
         match self {
@@ -50,16 +56,19 @@ impl Suite {
         if matches!(self, Self::Lint | Self::Browser) {
             prerequisites::ensure_wasm_target()?;
         }
-        prerequisites::ensure_component("clippy", "clippy")?;
+        if Self::LINTS.contains(&self) {
+            prerequisites::ensure_component("clippy", "clippy")?;
+        }
         prerequisites::ensure_c_compiler()
     }
 }
 
-/// Runs all suites, or only one. The last line of output has the totals and nothing else.
-pub fn run(only: Option<Suite>) -> ExitCode {
-    let (chosen, others): (Vec<_>, Vec<_>) = Suite::ALL
-        .into_iter()
-        .partition(|suite| only.is_none_or(|only| only == *suite));
+/// Runs the `suites` of a task, or instead `only` one, which may belong to the other task. The last
+/// line of output has the totals and nothing else.
+pub fn run(suites: &[Suite], only: Option<Suite>) -> ExitCode {
+    let chosen = only.map_or_else(|| suites.to_vec(), |only| vec![only]);
+    let others = suites.iter().filter(|suite| !chosen.contains(suite));
+    let others: Vec<_> = others.map(|suite| suite.name()).collect();
     let (sender, tallies) = mpsc::channel();
     let results = Results {
         chosen,
@@ -74,6 +83,7 @@ pub fn run(only: Option<Suite>) -> ExitCode {
             .is_some()
     });
     if has_tools {
+        lints::run(&results);
         suites::run(&results);
     }
     drop(results);
@@ -92,8 +102,7 @@ pub fn run(only: Option<Suite>) -> ExitCode {
         println!("ignored tests: {}", sum.ignored);
     }
     if !others.is_empty() {
-        let names: Vec<_> = others.into_iter().map(Suite::name).collect();
-        println!("not run: {}", names.join(", "));
+        println!("not run: {}", others.join(", "));
     }
     if !failed.is_empty() {
         println!("failed: {}", failed.join(", "));

@@ -34,6 +34,7 @@ pub enum Task {
         until_stdin_closes: bool,
     },
     Test(Option<Suite>),
+    Lint(Option<Suite>),
     Texts,
     Samples,
     Pictures,
@@ -84,6 +85,7 @@ pub fn parse<'a>(arguments: impl IntoIterator<Item = &'a str>) -> Result<Task> {
             until_stdin_closes: options.get_flag("until-stdin-closes"),
         },
         "test" => Task::Test(value(options, "only")),
+        "lint" => Task::Lint(value(options, "only")),
         "texts" => Task::Texts,
         "samples" => Task::Samples,
         "pictures" => Task::Pictures,
@@ -125,6 +127,8 @@ fn command() -> Command {
     let task = |name: &'static str, about: &'static str| Command::new(name).about(about);
     let debug = || flag("debug", "Build the page as the browser tests do");
     let broker = || choice("broker", "BROKER", &Broker::ALL, Broker::name);
+    let only_suite =
+        || choice("only", "SUITE", &Suite::ALL, Suite::name).help("Run only this suite");
     let seeds = |default: u32| {
         option("seeds", "N")
             .value_parser(value_parser!(u32))
@@ -158,8 +162,8 @@ fn command() -> Command {
                 .arg(flag("as-built", "Serve dist/ without building it"))
                 .group(ArgGroup::new("profile").args(["release", "quick", "debug", "as-built"]))
                 .arg(flag("until-stdin-closes", "Exit when standard input closes")),
-            task("test", "Run all checks and tests, as CI does")
-                .arg(choice("only", "SUITE", &Suite::ALL, Suite::name).help("Run only this suite")),
+            task("test", "Run the suites `native` and `browser` (needs Chromium and Firefox)").arg(only_suite()),
+            task("lint", "Run the suites `fmt`, `lint` and `portability` (needs Java, Maven, Python, Go and Cppcheck)").arg(only_suite()),
             task("texts", "Write the page's texts and lessons for Trunk (Trunk.toml runs this)"),
             task("samples", "Generate the page's sample stores from the test cases"),
             task("pictures", "Take the screenshots in docs/ (needs a browser)"),
@@ -278,6 +282,9 @@ mod tests {
             ("serve --quick", serve(8080, Some(Profile::Quick), false)),
             ("serve --as-built", serve(8080, None, false)),
             ("test --only browser", Task::Test(Some(Suite::Browser))),
+            ("test --only lint", Task::Test(Some(Suite::Lint))),
+            ("lint", Task::Lint(None)),
+            ("lint --only fmt", Task::Lint(Some(Suite::Fmt))),
             ("release", Task::Release(Vec::new())),
             (
                 "release --platform windows-x86_64",

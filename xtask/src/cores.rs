@@ -1,4 +1,4 @@
-//! Shares the cores between the builds and the test programs of `cargo xtask test`.
+//! Shares the cores between the builds and the test programs of `cargo xtask test` and `lint`.
 //!
 //! Each Cargo would otherwise start a compiler for every core. Processes that take turns on a core
 //! evict each other's data from its caches, which slows them all.

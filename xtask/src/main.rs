@@ -1,4 +1,5 @@
-//! `cargo xtask`: builds, serves and tests the project. It needs only rustup and a C compiler.
+//! `cargo xtask`: builds, serves, tests and lints the project. It needs only rustup and a C
+//! compiler.
 //!
 //! Each task installs the other tools that it needs (the wasm target, rustfmt, Clippy, browsers),
 //! or says in one line what to install. See [`prerequisites`].
@@ -10,6 +11,7 @@ mod cli;
 mod compiler;
 mod cores;
 mod fuzz;
+mod lints;
 mod live;
 mod log_lines;
 mod matrix;
@@ -35,6 +37,7 @@ mod web_build;
 mod workspace;
 
 use build_steps::{Result, site, texts, version};
+use checks::Suite;
 use cli::Task;
 use fixtures as cases;
 use std::{env, path::Path, process::ExitCode};
@@ -79,7 +82,8 @@ fn run(task: Task) -> Result<ExitCode> {
             }
             serve::serve(&dist, port)?;
         }
-        Task::Test(only) => return Ok(checks::run(only)),
+        Task::Test(only) => return Ok(checks::run(&Suite::TESTS, only)),
+        Task::Lint(only) => return Ok(checks::run(&Suite::LINTS, only)),
         Task::Texts => {
             let folder = env::var_os("TRUNK_STAGING_DIR")
                 .ok_or("TRUNK_STAGING_DIR is not set; this task is meant to be run by Trunk")?;

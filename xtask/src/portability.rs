@@ -1,7 +1,7 @@
 //! Runs Clippy on the library and the program for Windows and macOS, with the feature `page`, and
 //! on xtask for Windows. Nothing is linked or run.
 
-use crate::{Result, cargo_build::Build, compiler, prerequisites, workspace};
+use crate::{Result, cargo_build::Build, prerequisites, workspace};
 use std::process::Command;
 
 pub const WINDOWS: &str = "x86_64-pc-windows-gnu";
@@ -13,13 +13,13 @@ const C_LIBRARIES: [&str; 1] = ["mimalloc"];
 
 /// Lints for one target. In a single run for both, each would get the other's Cargo features.
 pub fn check(target: &str) -> Result<()> {
-    Build::run(cargo_for("check", target)?)?.require_no_warnings()
+    Build::run(cargo_for("clippy", target)?)?.require_no_warnings()
 }
 
 /// Returns a Cargo command for another target, and installs its standard library if necessary.
 pub fn cargo_for(subcommand: &str, target: &str) -> Result<Command> {
     prerequisites::ensure_target(target)?;
-    let mut cargo = compiler::cargo()?;
+    let mut cargo = workspace::cargo()?;
     // Building the real page takes minutes and does not affect the lints, so the build script
     // embeds another file in its place.
     cargo.env("STORESCOPE_PAGE", workspace::root().join("index.html"));

@@ -206,8 +206,7 @@ fn apt_get(arguments: &[&str]) -> Result<()> {
     let mut apt_get = Command::new("apt-get");
     apt_get
         .env("DEBIAN_FRONTEND", "noninteractive")
-        // The browsers are installed on another thread than Java, and only one installation can run
-        // at a time.
+        // Only one installation can run at a time.
         .args(["-o", "DPkg::Lock::Timeout=600"])
         .args(arguments);
     workspace::run(&mut apt_get)
