@@ -2,21 +2,22 @@
 //! send.
 //!
 //! It answers GET and HEAD on the loopback interface, and reads nothing outside its directory. It
-//! has no caching, range requests or keep-alive. If you need those, put `dist/` on a real server
-//! with the same headers.
-//!
-//! It does not use axum and tower-http because every first `cargo xtask serve` has to compile
-//! xtask. They bring in about 30 more crates, including tokio and hyper, which would add an
-//! estimated 30 CPU-seconds.
+//! has no caching or range requests. If you need those, put `dist/` on a real server with the same
+//! headers.
 
 use crate::{Result, site::content_type};
+use axum::{
+    Router,
+    http::{Method, StatusCode, Uri, header},
+    response::{IntoResponse, Response},
+};
+use percent_encoding::percent_decode_str;
 use std::{
     fs,
-    io::{self, BufRead, BufReader, Read, Write},
-    net::{Ipv4Addr, TcpListener, TcpStream},
+    io::{self, Write},
+    net::{Ipv4Addr, TcpListener},
     path::{Path, PathBuf},
     process, thread,
-    time::Duration,
 };
 
 /// The port that is tried first if the user names none.
@@ -24,10 +25,6 @@ pub const DEFAULT_PORT: u16 = 8080;
 
 /// The number of further ports to try if the requested one is in use.
 const MORE_PORTS: u16 = 100;
-
-/// The limit for a request's headers. A browser sends far less.
-const REQUEST_HEAD_LIMIT_BYTES: u64 = 64 * 1024;
-const REQUEST_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The headers of every response. `Trunk.toml` repeats them for `trunk serve`.
 const HEADERS: [(&str, &str); 6] = [
@@ -52,14 +49,20 @@ pub fn serve(dist: &Path, port: u16) -> Result<()> {
     let listener = listen(port)?;
     println!("serving http://{}/", listener.local_addr()?);
     io::stdout().flush()?; // another program may be waiting for this line on a pipe
-    for connection in listener.incoming() {
-        let dist = dist.to_owned();
-        // Errors are ignored, because browsers often disconnect in the middle of a response.
-        thread::spawn(move || {
-            connection.and_then(|connection| handle_connection(connection, &dist))
-        });
-    }
-    Ok(())
+    Ok(answer_requests(listener, dist.to_owned())?)
+}
+
+fn answer_requests(listener: TcpListener, dist: PathBuf) -> io::Result<()> {
+    let handler =
+        move |method: Method, uri: Uri| async move { respond(&method, uri.path(), &dist) };
+    listener.set_nonblocking(true)?;
+    let runtime = tokio::runtime::Builder::new_current_thread()
+        .enable_all()
+        .build()?;
+    runtime.block_on(async {
+        let listener = tokio::net::TcpListener::from_std(listener)?;
+        axum::serve(listener, Router::new().fallback(handler)).await
+    })
 }
 
 /// Exits the process when standard input closes. That happens when the parent process ends, even if
@@ -82,83 +85,30 @@ fn listen(port: u16) -> Result<TcpListener> {
     Err(format!("port {port} and the {MORE_PORTS} after it are all in use").into())
 }
 
-fn handle_connection(mut connection: TcpStream, dist: &Path) -> io::Result<()> {
-    connection.set_read_timeout(Some(REQUEST_TIMEOUT))?;
-    let request = read_request(&connection)?;
-    let response = respond(&request, dist);
-    connection.write_all(response.head().as_bytes())?;
-    if request.method != "HEAD" {
-        connection.write_all(&response.body)?;
-    }
-    Ok(())
+fn respond(method: &Method, target: &str, dist: &Path) -> Response {
+    let own_headers = [
+        (header::ALLOW, "GET, HEAD"),
+        (header::CACHE_CONTROL, "no-store"),
+    ];
+    (HEADERS, own_headers, read_file(method, target, dist)).into_response()
 }
 
-struct Request {
-    method: String,
-    target: String,
-}
-
-/// Reads the request line, and skips the headers.
-fn read_request(connection: &TcpStream) -> io::Result<Request> {
-    let mut reader = BufReader::new(connection.take(REQUEST_HEAD_LIMIT_BYTES));
-    let mut first = String::new();
-    reader.read_line(&mut first)?;
-    let mut line = String::new();
-    while reader.read_line(&mut line)? > 0 && !line.trim_end().is_empty() {
-        line.clear();
+/// Returns the requested file with its media type, or a status with its reason.
+fn read_file(
+    method: &Method,
+    target: &str,
+    dist: &Path,
+) -> std::result::Result<Response, (StatusCode, &'static str)> {
+    if !matches!(*method, Method::GET | Method::HEAD) {
+        return Err((
+            StatusCode::METHOD_NOT_ALLOWED,
+            "only GET and HEAD are served\n",
+        ));
     }
-    let mut words = first.split_whitespace().map(str::to_owned);
-    Ok(Request {
-        method: words.next().unwrap_or_default(),
-        target: words.next().unwrap_or_default(),
-    })
-}
-
-struct Response {
-    status: &'static str,
-    content_type: &'static str,
-    body: Vec<u8>,
-}
-
-impl Response {
-    fn text(status: &'static str, text: &str) -> Self {
-        Self {
-            status,
-            content_type: "text/plain; charset=utf-8",
-            body: text.into(),
-        }
-    }
-
-    fn head(&self) -> String {
-        let mut head = format!(
-            "HTTP/1.1 {}\r\nContent-Type: {}\r\nContent-Length: {}\r\n\
-             Allow: GET, HEAD\r\nCache-Control: no-store\r\nConnection: close\r\n",
-            self.status,
-            self.content_type,
-            self.body.len()
-        );
-        for (name, value) in HEADERS {
-            head += &format!("{name}: {value}\r\n");
-        }
-        head + "\r\n"
-    }
-}
-
-fn respond(request: &Request, dist: &Path) -> Response {
-    if !matches!(request.method.as_str(), "GET" | "HEAD") {
-        return Response::text("405 Method Not Allowed", "only GET and HEAD are served\n");
-    }
-    let Some(file) = requested_file(&request.target) else {
-        return Response::text("400 Bad Request", "invalid path\n");
-    };
-    match fs::read(dist.join(&file)) {
-        Ok(body) => Response {
-            status: "200 OK",
-            content_type: content_type(&file),
-            body,
-        },
-        Err(_) => Response::text("404 Not Found", "there is no such file\n"),
-    }
+    let file = requested_file(target).ok_or((StatusCode::BAD_REQUEST, "invalid path\n"))?;
+    let body = fs::read(dist.join(&file))
+        .map_err(|_| (StatusCode::NOT_FOUND, "there is no such file\n"))?;
+    Ok(([(header::CONTENT_TYPE, content_type(&file))], body).into_response())
 }
 
 /// Returns the requested file's path relative to the served directory, or `None` if the path would
@@ -186,25 +136,21 @@ fn file_name(encoded: &str) -> Option<String> {
 /// Decodes `%XX` escapes. Sample stores need this, because RocketMQ has topics such as
 /// `%RETRY%group`.
 fn percent_decoded(encoded: &str) -> Option<String> {
-    let mut decoded = Vec::with_capacity(encoded.len());
-    let mut rest = encoded.bytes();
-    while let Some(byte) = rest.next() {
-        decoded.push(match byte {
-            b'%' => hex_digit(rest.next()?)? << 4 | hex_digit(rest.next()?)?,
-            _ => byte,
-        });
-    }
-    String::from_utf8(decoded).ok()
-}
-
-fn hex_digit(character: u8) -> Option<u8> {
-    let digit = char::from(character).to_digit(16)?;
-    u8::try_from(digit).ok()
+    // The decoder would keep a malformed escape as it is.
+    let is_escape = |rest: &str| rest.bytes().take(2).filter(u8::is_ascii_hexdigit).count() == 2;
+    let decoded = percent_decode_str(encoded).decode_utf8().ok()?;
+    encoded
+        .split('%')
+        .skip(1)
+        .all(is_escape)
+        .then(|| decoded.into_owned())
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::workspace;
+    use std::net::TcpStream;
 
     #[test]
     fn the_default_icon_of_a_browser_is_the_icon_of_the_page() {
@@ -250,23 +196,67 @@ mod tests {
         }
     }
 
-    #[test]
-    fn only_reading_is_allowed() {
-        let request = Request {
-            method: "POST".into(),
-            target: "/".into(),
-        };
-        let response = respond(&request, Path::new("nowhere"));
-        assert!(response.status.starts_with("405"));
+    /// Sends one request to a new server for `static/`. Returns the headers and the body.
+    fn exchange(request: &str) -> Result<(String, String)> {
+        let listener = listen(0)?;
+        let address = listener.local_addr()?;
+        assert!(address.ip().is_loopback());
+        thread::spawn(|| answer_requests(listener, workspace::root().join("static")));
+        let mut connection = TcpStream::connect(address)?;
+        write!(
+            connection,
+            "{request} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"
+        )?;
+        let response = io::read_to_string(connection)?;
+        let (headers, body) = response.split_once("\r\n\r\n").ok_or("no headers")?;
+        Ok((format!("{headers}\r\n"), body.to_owned()))
     }
 
     #[test]
-    fn every_response_has_the_security_headers() {
-        let head = Response::text("404 Not Found", "").head();
-        for (name, value) in HEADERS {
-            assert!(head.contains(&format!("\r\n{name}: {value}\r\n")), "{name}");
+    fn a_file_is_served_with_its_type_and_length() -> Result<()> {
+        let icon = fs::read_to_string(workspace::root().join("static/icon.svg"))?;
+        for (request, expected) in [("GET /icon.svg?1", icon.as_str()), ("HEAD /icon.svg", "")] {
+            let (headers, body) = exchange(request)?;
+            assert!(
+                headers.contains("content-type: image/svg+xml\r\n"),
+                "{headers}"
+            );
+            assert!(
+                headers.contains(&format!("content-length: {}\r\n", icon.len())),
+                "{headers}"
+            );
+            assert_eq!(body, expected);
         }
-        assert!(head.ends_with("\r\n\r\n"));
+        Ok(())
+    }
+
+    #[test]
+    fn only_reading_is_allowed() -> Result<()> {
+        let (headers, _) = exchange("POST /icon.svg")?;
+        assert!(headers.starts_with("HTTP/1.1 405"), "{headers}");
+        assert!(headers.contains("allow: GET, HEAD\r\n"), "{headers}");
+        Ok(())
+    }
+
+    #[test]
+    fn every_response_has_the_security_headers() -> Result<()> {
+        for (request, status) in [
+            ("GET /icon.svg", 200),
+            ("GET /../Cargo.toml", 400),
+            ("GET /missing", 404),
+            ("PUT /icon.svg", 405),
+        ] {
+            let (headers, _) = exchange(request)?;
+            assert!(
+                headers.starts_with(&format!("HTTP/1.1 {status}")),
+                "{headers}"
+            );
+            for (name, value) in HEADERS {
+                let line = format!("\r\n{}: {value}\r\n", name.to_lowercase());
+                assert!(headers.contains(&line), "{request}: {name}");
+            }
+        }
+        Ok(())
     }
 
     #[test]
