@@ -6,7 +6,17 @@ use crate::store::Store;
 
 /// The kind of broker that a directory belongs to, with what it shows about that broker, or else
 /// the reason why that is unknown.
-pub struct DirectoryIdentity(Result<(&'static str, DirectoryEvidence), String>);
+pub struct DirectoryIdentity(Result<(&'static str, DirectoryEvidence), IdentityError>);
+
+/// The reason why a directory's broker is unknown.
+#[derive(Debug, thiserror::Error)]
+enum IdentityError {
+    /// The directory or one of its files cannot be read, for this reason.
+    #[error("{0}")]
+    Unreadable(String),
+    #[error("no file in {0}, such as meta.properties, shows its broker")]
+    NoEvidence(String),
+}
 
 /// How two directories are related.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -22,7 +32,7 @@ pub enum DirectoryRelation {
 impl DirectoryIdentity {
     /// Returns the identity of a path that cannot be listed.
     pub fn unknown(why: String) -> Self {
-        Self(Err(why))
+        Self(Err(IdentityError::Unreadable(why)))
     }
 
     /// Reads the identity of a directory, whose name in messages is `shown`. Only its top two
@@ -40,8 +50,8 @@ impl DirectoryIdentity {
             return Self::unknown(format!("{shown}/{path}: {}", error.why));
         }
         Self(found.ok_or_else(|| match directory.is_listed() {
-            Err(error) => error.to_string(),
-            Ok(()) => format!("no file in {shown}, such as meta.properties, shows its broker"),
+            Err(error) => IdentityError::Unreadable(error.to_string()),
+            Ok(()) => IdentityError::NoEvidence(shown.to_owned()),
         }))
     }
 
@@ -49,7 +59,7 @@ impl DirectoryIdentity {
     pub fn relation_to(&self, other: &Self) -> DirectoryRelation {
         let ((our_family, ours), (their_family, theirs)) = match (&self.0, &other.0) {
             (Ok(ours), Ok(theirs)) => (ours, theirs),
-            (Err(why), _) | (_, Err(why)) => return DirectoryRelation::Separate(why.clone()),
+            (Err(why), _) | (_, Err(why)) => return DirectoryRelation::Separate(why.to_string()),
         };
         let shared = ours.parts.intersection(&theirs.parts).next();
         DirectoryRelation::Separate(match (&ours.node, &theirs.node, shared) {

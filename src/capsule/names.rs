@@ -11,7 +11,7 @@ use crate::evidence::Evidence;
 use crate::evidence::aliases::{AliasTable, Aliases};
 use crate::facts;
 use crate::recovery::{Finding, Severity, ids};
-use crate::store::{ReadAt, Store, StorePath};
+use crate::store::{ReadAt, ReadError, Store, StorePath};
 use sha2::{Digest, Sha256};
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -53,8 +53,8 @@ pub(super) fn find_alias_table(
     for (path, file) in input_files.files().filter(|(path, _)| is_names_file(path)) {
         let table = match read_alias_table(file, path) {
             Ok(table) => table,
-            Err(reason) => {
-                warnings.push(warning(ids::NAMES_UNREADABLE, path, reason));
+            Err(error) => {
+                warnings.push(warning(ids::NAMES_UNREADABLE, path, error.to_string()));
                 continue;
             }
         };
@@ -79,11 +79,20 @@ pub(super) fn find_alias_table(
     }
 }
 
+/// The reason why a names file cannot be used. Its finding names the file.
+#[derive(Debug, thiserror::Error)]
+enum NamesError {
+    #[error("{}", .0.why)]
+    Read(#[from] ReadError),
+    #[error(transparent)]
+    Json(#[from] serde_json::Error),
+}
+
 /// Parses a names file, which may begin with a byte order mark.
-fn read_alias_table(file: &Rc<dyn ReadAt>, path: &StorePath) -> Result<AliasTable, String> {
-    let bytes = read_member(file, path).map_err(|error| error.why)?;
+fn read_alias_table(file: &Rc<dyn ReadAt>, path: &StorePath) -> Result<AliasTable, NamesError> {
+    let bytes = read_member(file, path)?;
     let json = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(&bytes);
-    serde_json::from_slice(json).map_err(|error| error.to_string())
+    Ok(serde_json::from_slice(json)?)
 }
 
 fn warning(id: &'static str, path: &StorePath, reason: String) -> Finding {

@@ -59,7 +59,7 @@ fn read_capsule(
         &evidence_path,
     )?;
     let mut evidence = stored::decode(&encoded, manifest.evidence_version)
-        .map_err(|reason| ReadError::of_file(&evidence_path, reason))?;
+        .map_err(|error| ReadError::of_file(&evidence_path, error.to_string()))?;
     if !manifest.with_names {
         let fingerprint = names::fingerprint(manifest.made, &encoded);
         restore_real_names(input_files, &fingerprint, &mut manifest, &mut evidence);

@@ -187,7 +187,7 @@ impl PackedCapsule {
     pub fn write(&self, to: impl Write) -> Result<(), String> {
         let manifest =
             serde_json::to_vec_pretty(&self.manifest).map_err(|error| error.to_string())?;
-        let evidence = stored::encode(&self.evidence)?;
+        let evidence = stored::encode(&self.evidence).map_err(|error| error.to_string())?;
         let files = [
             (MANIFEST_FILE, &*manifest),
             (EVIDENCE_FILE, &evidence),

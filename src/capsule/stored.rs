@@ -15,32 +15,41 @@ const MIGRATIONS: [fn(&mut Value); 1] = [drop_fake_clean_shutdown_plans];
 
 pub(super) const VERSION: usize = MIGRATIONS.len().saturating_add(1);
 
+/// The reason why stored evidence cannot be read.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum EvidenceError {
+    #[error(
+        "its evidence has version {0}, and this storescope reads versions up to {VERSION}; use a newer storescope"
+    )]
+    UnknownVersion(usize),
+    #[error("the capsule is damaged: {0}")]
+    Encoding(#[from] rmpv::decode::Error),
+    #[error("the capsule is damaged: {0}")]
+    Migration(#[from] rmpv::encode::Error),
+    #[error("the capsule is damaged: {0}")]
+    Fields(#[from] serde_json::Error),
+}
+
 /// Serializes analysis results as MessagePack, in the current format version.
-pub(super) fn encode(evidence: &Evidence) -> Result<Vec<u8>, String> {
-    rmp_serde::to_vec_named(evidence).map_err(|error| error.to_string())
+pub(super) fn encode(evidence: &Evidence) -> Result<Vec<u8>, rmp_serde::encode::Error> {
+    rmp_serde::to_vec_named(evidence)
 }
 
 /// Deserializes analysis results that were stored in format `version`, and migrates them if that
 /// version is an older one.
-pub(super) fn decode(mut bytes: &[u8], version: usize) -> Result<Evidence, String> {
-    let damaged = |error: &dyn std::fmt::Display| format!("the capsule is damaged: {error}");
-    let Some(migrations) = version
+pub(super) fn decode(mut bytes: &[u8], version: usize) -> Result<Evidence, EvidenceError> {
+    let migrations = version
         .checked_sub(1)
         .and_then(|done| MIGRATIONS.get(done..))
-    else {
-        return Err(format!(
-            "its evidence has version {version}, and this storescope reads versions up to {VERSION}; use a newer storescope"
-        ));
-    };
+        .ok_or(EvidenceError::UnknownVersion(version))?;
     if migrations.is_empty() {
-        return deserialize(bytes).map_err(|error| damaged(&error));
+        return Ok(deserialize(bytes)?);
     }
-    let mut value = rmpv::decode::read_value_with_max_depth(&mut bytes, MAX_DEPTH)
-        .map_err(|error| damaged(&error))?;
+    let mut value = rmpv::decode::read_value_with_max_depth(&mut bytes, MAX_DEPTH)?;
     migrations.iter().for_each(|migrate| migrate(&mut value));
     let mut migrated = Vec::new();
-    rmpv::encode::write_value(&mut migrated, &value).map_err(|error| damaged(&error))?;
-    deserialize(&migrated).map_err(|error| damaged(&error))
+    rmpv::encode::write_value(&mut migrated, &value)?;
+    Ok(deserialize(&migrated)?)
 }
 
 /// Decodes MessagePack by way of JSON. The program has a JSON decoder for these types anyway, and a

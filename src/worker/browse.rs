@@ -1,6 +1,7 @@
 //! Answers the browsing queries: messages, consume queue entries, index entries and simulated
 //! look-ups.
 
+use super::error::WorkerError;
 use crate::broker::{BrowseContext, RecoveryOptions};
 use crate::brokers;
 use crate::brokers::message_search::MessageSearch;
@@ -37,7 +38,7 @@ impl BrowseState {
 
     /// Answers a browsing query on `store`, which holds the files before or after recovery. Any
     /// other kind of question is an error.
-    pub fn answer(&mut self, store: &Store, question: Question) -> Result<Answer, String> {
+    pub fn answer(&mut self, store: &Store, question: Question) -> Result<Answer, WorkerError> {
         let options = &self.options;
         let broker = brokers::model_for(store, options);
         let context = BrowseContext::of(store, options, &self.recovered_log);
@@ -85,7 +86,7 @@ impl BrowseState {
                 needle,
                 budget,
             } => Answer::Seek(seek_bytes(store, &place, &needle, budget)),
-            _ => return Err("not a browsing query".to_owned()),
+            _ => return Err(WorkerError::NotBrowsing),
         })
     }
 

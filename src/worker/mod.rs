@@ -4,15 +4,17 @@
 //!
 //! | module | responsibility |
 //! |---|---|
+//! | `error` | Lists the reasons why a request fails. |
 //! | `session` | Holds the state of the open store, and answers questions about it. |
 //! | `browse` | Answers the browsing queries, and resumes message searches. |
 //! | `verify` | Reads the unused space of the files after a provisional result. |
 //!
-//! A [`WorkerHost`] supplies the environment: the web worker `reader`, or the machine that
-//! has the store (`storescope open`).
+//! A [`WorkerHost`] supplies the environment: the web worker `reader`, or the machine that has the
+//! store (`storescope open`).
 
 mod browse;
 mod compat;
+mod error;
 mod session;
 mod verify;
 
@@ -37,6 +39,7 @@ use crate::what_if::assessment::AssessmentScope;
 use crate::what_if::{lab, nodes};
 use crate::{Analysis, brokers, facts, salvage};
 
+use error::WorkerError;
 use session::StoreSession;
 use std::io::Write;
 use std::rc::Rc;
@@ -91,7 +94,6 @@ enum OpenPurpose {
     Query,
 }
 
-const NOTHING_OPEN: &str = "no store is open";
 /// The minimum interval between progress messages. Each one makes the page redraw, which takes CPU
 /// time from the scan.
 const PROGRESS_INTERVAL_MS: i64 = 300;
@@ -111,14 +113,23 @@ impl<H: WorkerHost> RequestHandler<H> {
         self.host.send_response(response, None);
     }
 
+    fn input_files(&self) -> Result<Store, WorkerError> {
+        self.host.input_files().map_err(WorkerError::Input)
+    }
+
     /// Returns the session of the open store, or an error if no store is open.
-    fn session_mut(&mut self) -> Result<&mut StoreSession, String> {
-        self.session.as_mut().ok_or_else(|| NOTHING_OPEN.to_owned())
+    fn session_mut(&mut self) -> Result<&mut StoreSession, WorkerError> {
+        self.session.as_mut().ok_or(WorkerError::NothingOpen)
     }
 
     /// Handles one request, and posts the responses to the host. `text` is the string that was
     /// attached to the request.
     pub fn answer(&mut self, request: Request, text: &str) -> Result<(), String> {
+        self.handle_request(request, text)
+            .map_err(|error| error.to_string())
+    }
+
+    fn handle_request(&mut self, request: Request, text: &str) -> Result<(), WorkerError> {
         match request {
             Request::Open { build, .. } => self.reset_for_new_input(&build),
             // The host itself stores the added files, so there is nothing to do here.
@@ -154,17 +165,16 @@ impl<H: WorkerHost> RequestHandler<H> {
     }
 
     /// Sends a preview of the startup, if the names and sizes of the files give one.
-    fn send_listing_preview(&self, options: &RecoveryOptions) -> Result<(), String> {
-        if let Some(preview) = brokers::preview_from_listing(self.host.input_files()?, options) {
+    fn send_listing_preview(&self, options: &RecoveryOptions) -> Result<(), WorkerError> {
+        if let Some(preview) = brokers::preview_from_listing(self.input_files()?, options) {
             self.send(&Response::Foreseen(Box::new(preview)));
         }
         Ok(())
     }
 
     /// Adds one chunk to the recovery result that the page forwards from another worker.
-    fn receive_outcome_chunk(&mut self, json: &str) -> Result<(), String> {
-        let ForwardedResponse::Part(chunk) =
-            serde_json::from_str(json).map_err(|error| error.to_string())?;
+    fn receive_outcome_chunk(&mut self, json: &str) -> Result<(), WorkerError> {
+        let ForwardedResponse::Part(chunk) = serde_json::from_str(json)?;
         chunk.merge_into(&mut self.received_outcome);
         Ok(())
     }
@@ -174,11 +184,8 @@ impl<H: WorkerHost> RequestHandler<H> {
         &mut self,
         options: &RecoveryOptions,
         losses: Option<LossCount>,
-    ) -> Result<(), String> {
-        let received = self
-            .received_outcome
-            .take()
-            .ok_or("no outcome was received")?;
+    ) -> Result<(), WorkerError> {
+        let received = self.received_outcome.take().ok_or(WorkerError::NoOutcome)?;
         let session = self.open_with_options(options, OpenPurpose::Query)?;
         session.set_outcome_from_other_worker(Outcome { losses, ..received }, options);
         Ok(())
@@ -190,7 +197,7 @@ impl<H: WorkerHost> RequestHandler<H> {
         &mut self,
         options: RecoveryOptions,
         now_ms: Option<i64>,
-    ) -> Result<(), String> {
+    ) -> Result<(), WorkerError> {
         let has_idle_time = self.host.verifies_zeros_when_idle();
         let session = self.open_with_options(&options, OpenPurpose::Recovery)?;
         let options = session.with_default_time(&options, now_ms);
@@ -218,7 +225,7 @@ impl<H: WorkerHost> RequestHandler<H> {
 
     /// Does the work that must precede the answer to a question: verifies assumed zeros, announces
     /// long reads to the host, and counts the losses.
-    fn prepare_for(&mut self, question: &Question) -> Result<(), String> {
+    fn prepare_for(&mut self, question: &Question) -> Result<(), WorkerError> {
         // The current result may assume zeros in preallocated file space. Verify them before an
         // export, which cannot be corrected later.
         if is_export(question) {
@@ -241,7 +248,7 @@ impl<H: WorkerHost> RequestHandler<H> {
     }
 
     /// Answers a question, and posts its progress and its answer under `id`.
-    fn answer_question(&mut self, id: u32, question: Question) -> Result<(), String> {
+    fn answer_question(&mut self, id: u32, question: Question) -> Result<(), WorkerError> {
         self.prepare_for(&question)?;
         let mut report_progress =
             throttled_progress(self.host.clone(), move |Progress { bytes, of }| {
@@ -274,27 +281,26 @@ impl<H: WorkerHost> RequestHandler<H> {
         ours: &ConsumerOffsets,
         options: &RecoveryOptions,
         progress: &mut dyn FnMut(Progress),
-    ) -> Result<Answer, String> {
-        let theirs = nodes::read_node_offsets(self.host.input_files()?, options, progress);
+    ) -> Result<Answer, WorkerError> {
+        let theirs = nodes::read_node_offsets(self.input_files()?, options, progress);
         let comparison = theirs.and_then(|theirs| nodes::compare_nodes(ours, &theirs));
         Ok(Answer::OtherNode(comparison.map(Box::new)))
     }
 
     /// Compares all nodes in the input. Each has its own settings file, so only the broker release
     /// is taken from the open store's options.
-    fn compare_replicas(&self, progress: &mut dyn FnMut(Progress)) -> Result<Answer, String> {
+    fn compare_replicas(&self, progress: &mut dyn FnMut(Progress)) -> Result<Answer, WorkerError> {
         let session = self.session.as_ref();
         let options = RecoveryOptions {
             release: session.and_then(|session| session.analysis.options().release.clone()),
             ..RecoveryOptions::default()
         };
-        let comparison =
-            salvage::compare_nodes_in_input(self.host.input_files()?, &options, progress);
+        let comparison = salvage::compare_nodes_in_input(self.input_files()?, &options, progress);
         Ok(Answer::Replicas(comparison.map(Box::new)))
     }
 
     /// Returns the open store. If none is open, opens the best candidate among the input files.
-    fn current_store(&mut self) -> Result<&mut StoreSession, String> {
+    fn current_store(&mut self) -> Result<&mut StoreSession, WorkerError> {
         let options = match &self.session {
             Some(session) => session.analysis.options().clone(),
             None => RecoveryOptions::default(),
@@ -307,7 +313,7 @@ impl<H: WorkerHost> RequestHandler<H> {
         &mut self,
         options: &RecoveryOptions,
         purpose: OpenPurpose,
-    ) -> Result<&mut StoreSession, String> {
+    ) -> Result<&mut StoreSession, WorkerError> {
         let is_open = self.session.as_ref().is_some_and(|session| {
             brokers::options_open_same_store(session.analysis.options(), options)
         });
@@ -339,7 +345,7 @@ impl<H: WorkerHost> RequestHandler<H> {
         &self,
         options: &RecoveryOptions,
         purpose: OpenPurpose,
-    ) -> Result<StoreSession, String> {
+    ) -> Result<StoreSession, WorkerError> {
         let mut progress: Box<dyn FnMut(Progress)> = match purpose {
             OpenPurpose::Recovery => {
                 self.host.prefetch_input_files();
@@ -347,9 +353,11 @@ impl<H: WorkerHost> RequestHandler<H> {
             }
             OpenPurpose::Query => Box::new(|_| {}),
         };
-        let (mut opened, cache) = brokers::SUPPORTED
-            .open_with_read_cache(self.host.input_files()?, options, &mut *progress)
-            .map_err(|error| error.to_string())?;
+        let (mut opened, cache) = brokers::SUPPORTED.open_with_read_cache(
+            self.input_files()?,
+            options,
+            &mut *progress,
+        )?;
         let (edited, loss_baseline) = apply_edits(&opened.store, options)?;
         let input = std::mem::replace(&mut opened.store, edited);
         opened.findings.extend(edit_findings(options));
@@ -363,7 +371,7 @@ impl<H: WorkerHost> RequestHandler<H> {
 
     /// Recovers the open store, and sends the page a preview, the result, the losses and the
     /// retention hazards, each as soon as it is known.
-    fn recover_and_send_results(&mut self, options: &RecoveryOptions) -> Result<(), String> {
+    fn recover_and_send_results(&mut self, options: &RecoveryOptions) -> Result<(), WorkerError> {
         let mut report_progress = throttled_progress(self.host.clone(), progress_response);
         self.session_mut()?.analysis.restart(options);
         self.send_startup_preview()?;
@@ -382,8 +390,12 @@ impl<H: WorkerHost> RequestHandler<H> {
     }
 
     /// Sends a preview of the open store's startup, if its broker gives one.
-    fn send_startup_preview(&self) -> Result<(), String> {
-        let analysis = &self.session.as_ref().ok_or(NOTHING_OPEN)?.analysis;
+    fn send_startup_preview(&self) -> Result<(), WorkerError> {
+        let analysis = &self
+            .session
+            .as_ref()
+            .ok_or(WorkerError::NothingOpen)?
+            .analysis;
         if let Some(preview) = brokers::preview_startup(analysis.store(), analysis.options()) {
             self.send(&Response::Foreseen(Box::new(preview)));
         }
@@ -394,9 +406,9 @@ impl<H: WorkerHost> RequestHandler<H> {
     fn recover_and_send_outcome(
         &mut self,
         progress: &mut dyn FnMut(Progress),
-    ) -> Result<Rc<RecoveryResult>, String> {
+    ) -> Result<Rc<RecoveryResult>, WorkerError> {
         let startup = self.session_mut()?.analysis.startup(progress);
-        let recovery = Rc::clone(startup.map_err(|error| error.to_string())?);
+        let recovery = Rc::clone(startup?);
         let mut outcome = recovery.outcome.clone();
         outcome.options.at = self.session_mut()?.analysis.options().at;
         text::fill_sentences(&mut outcome);
@@ -454,10 +466,12 @@ impl<H: WorkerHost> RequestHandler<H> {
 
 /// Applies the user's edits, and then the simulated writes and faults. Returns the resulting store
 /// and, if anything was applied, the store that its losses are counted against.
-fn apply_edits(input: &Store, options: &RecoveryOptions) -> Result<(Store, Option<Store>), String> {
-    let edited = edit::apply(input, &options.edits).map_err(|error| error.to_string())?;
-    let after_actions = lab::apply_actions(&edited, options, &options.actions)
-        .map_err(|error| error.to_string())?;
+fn apply_edits(
+    input: &Store,
+    options: &RecoveryOptions,
+) -> Result<(Store, Option<Store>), WorkerError> {
+    let edited = edit::apply(input, &options.edits)?;
+    let after_actions = lab::apply_actions(&edited, options, &options.actions)?;
     let loss_baseline = if options.has_no_store_edits() {
         None
     } else if options.actions.is_empty() {

@@ -1,7 +1,7 @@
 //! The state of the open store, and the answers to questions about it.
 
-use super::NOTHING_OPEN;
 use super::browse::BrowseState;
+use super::error::WorkerError;
 use super::verify::TrailingZerosCheckProgress;
 use crate::broker::salvage::{ExportSelection, ExportSummary};
 use crate::broker::{BrokerModel, RecoveryOptions, RecoveryResult};
@@ -211,16 +211,13 @@ impl StoreSession {
         &mut self,
         now_ms: Option<i64>,
         progress: &mut dyn FnMut(Progress),
-    ) -> Result<Vec<Plan>, String> {
+    ) -> Result<Vec<Plan>, WorkerError> {
         self.analysis.set_scope(AssessmentScope {
             faster_plans: true,
             now_ms,
             ..AssessmentScope::default()
         });
-        let plans = self.analysis.plans(progress);
-        plans
-            .map(<[Plan]>::to_vec)
-            .map_err(|error| error.to_string())
+        Ok(self.analysis.plans(progress)?.to_vec())
     }
 
     /// Returns the outcome with its advice as JSON. As with `recover --json`, the clock affects
@@ -229,14 +226,14 @@ impl StoreSession {
         &mut self,
         now_ms: i64,
         progress: &mut dyn FnMut(Progress),
-    ) -> Result<String, String> {
+    ) -> Result<String, WorkerError> {
         self.analysis.set_scope(AssessmentScope::at(now_ms));
         let outcome = match self.follows_clock {
             true => (self.analysis.without_startup_time(progress))
                 .and_then(|timeless| timeless.outcome_without_retention(progress)),
             false => self.analysis.outcome_without_retention(progress),
         };
-        let mut outcome = outcome.map_err(|bad| bad.to_string())?;
+        let mut outcome = outcome?;
         if !self.analysis.options().has_no_store_edits() {
             outcome.losses = self.outcome()?.losses;
         }
@@ -273,7 +270,7 @@ impl StoreSession {
         now_ms: i64,
         download: &mut Option<F>,
         progress: &mut dyn FnMut(Progress),
-    ) -> Result<Answer, String> {
+    ) -> Result<Answer, WorkerError> {
         Ok(match question {
             Question::Look {
                 place,
@@ -317,8 +314,8 @@ impl StoreSession {
             Question::StepsOf { file } => {
                 Answer::StepsOf(file_rows::steps_affecting(self.outcome()?, &file))
             }
-            Question::Plans => Answer::Plans(self.plans(None, progress)),
-            Question::PlansNow => Answer::Plans(self.plans(Some(now_ms), progress)),
+            Question::Plans => Answer::Plans(for_page(self.plans(None, progress))),
+            Question::PlansNow => Answer::Plans(for_page(self.plans(Some(now_ms), progress))),
             Question::Remedies => self.list_repairs(progress)?,
             other => self.answer_export_or_browse(other, now_ms, download, progress)?,
         })
@@ -331,7 +328,7 @@ impl StoreSession {
         now_ms: i64,
         download: &mut Option<F>,
         progress: &mut dyn FnMut(Progress),
-    ) -> Result<Answer, String> {
+    ) -> Result<Answer, WorkerError> {
         Ok(match question {
             Question::Json => Answer::Json(self.outcome_json(now_ms, progress)?),
             Question::Report(options) => {
@@ -364,12 +361,14 @@ impl StoreSession {
                 let summary = self.export_messages(&selection, out, progress)?;
                 Ok((PENDING_URL, summary))
             })),
-            Question::Link => Answer::Link(self.export_capsule_for_link(now_ms, progress)),
+            Question::Link => {
+                Answer::Link(for_page(self.export_capsule_for_link(now_ms, progress)))
+            }
             other => self.browse(other)?,
         })
     }
 
-    fn browse(&mut self, question: Question) -> Result<Answer, String> {
+    fn browse(&mut self, question: Question) -> Result<Answer, WorkerError> {
         // If the startup failed before it reached the requested stage, browse an empty store.
         let empty = Store::default();
         let store = match question.required_snapshot() {
@@ -381,11 +380,11 @@ impl StoreSession {
         self.browse_state.answer(store, question)
     }
 
-    fn outcome(&self) -> Result<&Outcome, String> {
-        self.outcome.as_ref().ok_or_else(|| NOTHING_OPEN.to_owned())
+    fn outcome(&self) -> Result<&Outcome, WorkerError> {
+        self.outcome.as_ref().ok_or(WorkerError::NothingOpen)
     }
 
-    fn records_around(&self, offset: i64, bytes: u64) -> Result<Answer, String> {
+    fn records_around(&self, offset: i64, bytes: u64) -> Result<Answer, WorkerError> {
         let outcome = self.outcome()?;
         let store = self.analysis.store();
         Ok(Answer::Records(
@@ -403,11 +402,8 @@ impl StoreSession {
         Ok(PowerLossRisk::of(&unflushed))
     }
 
-    fn check_store(&mut self, progress: &mut dyn FnMut(Progress)) -> Result<Answer, String> {
-        let damage = self
-            .analysis
-            .damage(progress)
-            .map_err(|error| error.to_string())?;
+    fn check_store(&mut self, progress: &mut dyn FnMut(Progress)) -> Result<Answer, WorkerError> {
+        let damage = self.analysis.damage(progress)?;
         Ok(Answer::Check(Box::new(damage.clone())))
     }
 
@@ -417,7 +413,7 @@ impl StoreSession {
         Answer::Positions(offsets.map(Box::new).map_err(|error| error.to_string()))
     }
 
-    fn check_server_log(&self, pasted: Option<&String>) -> Result<Answer, String> {
+    fn check_server_log(&self, pasted: Option<&String>) -> Result<Answer, WorkerError> {
         let outcome = self.outcome()?;
         let log = pasted.or(self.analysis.opened().own_log.as_ref());
         let comparison = log
@@ -429,7 +425,7 @@ impl StoreSession {
         &self,
         mut what_if: WhatIf,
         progress: &mut dyn FnMut(Progress),
-    ) -> Result<Answer, String> {
+    ) -> Result<Answer, WorkerError> {
         what_if.asked = self.scenario_options(&what_if.asked);
         let outcome = self.outcome()?;
         let summary = what_if
@@ -442,7 +438,7 @@ impl StoreSession {
         &self,
         mut what_if: WhatIf,
         progress: &mut dyn FnMut(Progress),
-    ) -> Result<Answer, String> {
+    ) -> Result<Answer, WorkerError> {
         what_if.asked = self.scenario_options(&what_if.asked);
         let outcome = self.outcome()?;
         let store = if what_if.asked.has_no_store_edits() {
@@ -461,12 +457,11 @@ impl StoreSession {
         options: &ReportOptions,
         now_ms: i64,
         progress: &mut dyn FnMut(Progress),
-    ) -> Result<String, String> {
+    ) -> Result<String, WorkerError> {
         self.analysis.set_scope(AssessmentScope::at(now_ms));
         let evidence = self
             .analysis
-            .evidence_for_output(options.with_names, progress)
-            .map_err(|error| error.to_string())?;
+            .evidence_for_output(options.with_names, progress)?;
         Ok(report::report(evidence, options))
     }
 
@@ -487,11 +482,8 @@ impl StoreSession {
         releases.onward.into_iter().map(to_owned).collect()
     }
 
-    fn list_repairs(&mut self, progress: &mut dyn FnMut(Progress)) -> Result<Answer, String> {
-        let recovery = self
-            .analysis
-            .startup(progress)
-            .map_err(|error| error.to_string())?;
+    fn list_repairs(&mut self, progress: &mut dyn FnMut(Progress)) -> Result<Answer, WorkerError> {
+        let recovery = self.analysis.startup(progress)?;
         let repairs = what_if::plans::available_repairs(
             self.analysis.store(),
             recovery,
@@ -508,18 +500,16 @@ impl StoreSession {
         language: Language,
         zip: &mut impl Write,
         progress: &mut dyn FnMut(Progress),
-    ) -> Result<Script, String> {
+    ) -> Result<Script, WorkerError> {
         // The browser does not reveal the store's path on disk, so the repair script is generated
         // without a path.
         let location = None;
         let store = self.analysis.store();
-        let layout = salvage::copy_layout(store, self.analysis.options(), plan, location)
-            .map_err(|error| error.to_string())?;
+        let layout = salvage::copy_layout(store, self.analysis.options(), plan, location)?;
         let script =
-            script::script_for_layout(plan, unrepaired, location, &layout, language, progress)
-                .map_err(|error| error.to_string())?
+            script::script_for_layout(plan, unrepaired, location, &layout, language, progress)?
                 .with_notice(self.edited_notice(language));
-        script::write_script_zip(&script, plan, zip).map_err(|error| error.to_string())?;
+        script::write_script_zip(&script, plan, zip)?;
         Ok(script)
     }
 
@@ -550,7 +540,7 @@ impl StoreSession {
         lines: ExportFormat,
         text: &mut impl Write,
         progress: &mut dyn FnMut(Progress),
-    ) -> Result<(), String> {
+    ) -> Result<(), WorkerError> {
         let notice = self.edited_notice(Language::English);
         let notice = notice.map(|notice| lines.format_notice_line(&notice.to_string()));
         let mut top = notice.as_deref().into_iter().chain(lines.head());
@@ -564,9 +554,8 @@ impl StoreSession {
                     .try_for_each(|loss| writeln!(text, "{}", lines.row(&loss)));
             }
         };
-        let read = self.query_losses(progress, |lost, again| lost.each(filter, again, write));
-        read.map_err(|error| error.to_string())?;
-        written.map_err(|error| error.to_string())
+        self.query_losses(progress, |lost, again| lost.each(filter, again, write))?;
+        Ok(written?)
     }
 
     /// Writes the selected messages as JSON Lines. They are read from the files as they were before
@@ -576,7 +565,7 @@ impl StoreSession {
         selection: &ExportSelection,
         lines: &mut impl Write,
         progress: &mut dyn FnMut(Progress),
-    ) -> Result<ExportSummary, String> {
+    ) -> Result<ExportSummary, WorkerError> {
         let mut written = Ok(());
         let write = &mut |line: &str| {
             if written.is_ok() {
@@ -584,8 +573,8 @@ impl StoreSession {
             }
         };
         let summary = self.analysis.export(selection, write, progress);
-        written.map_err(|error| error.to_string())?;
-        summary.map_err(|error| error.to_string())
+        written?;
+        Ok(summary?)
     }
 
     fn export_edited_store_as_tar(
@@ -594,12 +583,12 @@ impl StoreSession {
         now_ms: i64,
         tar: &mut impl Write,
         progress: &mut dyn FnMut(Progress),
-    ) -> Result<String, String> {
-        let store = edit::apply(self.analysis.store(), steps).map_err(|error| error.to_string())?;
+    ) -> Result<String, WorkerError> {
+        let store = edit::apply(self.analysis.store(), steps)?;
         let of = store.bytes();
         let mut report_progress = |bytes| progress(Progress { bytes, of });
         let now_s = now_ms.unsigned_abs() / 1000;
-        write_tar(&store, now_s, tar, &mut report_progress).map_err(|error| error.to_string())?;
+        write_tar(&store, now_s, tar, &mut report_progress)?;
         Ok(PENDING_URL)
     }
 
@@ -616,19 +605,18 @@ impl StoreSession {
         now_ms: i64,
         capsule: &mut impl Write,
         progress: &mut dyn FnMut(Progress),
-    ) -> Result<(String, Option<String>), String> {
+    ) -> Result<(String, Option<String>), WorkerError> {
         self.analysis.set_scope(AssessmentScope::at(now_ms));
         let answers = self
             .analysis
             .starting_now()
-            .evidence_for_output(with_names, progress);
-        let answers = answers.map_err(|error| error.to_string())?;
-        let packed = pack(self.analysis.store(), answers, now_ms, with_names);
-        let packed = packed.map_err(|error| error.to_string())?;
-        match page {
-            Some(page) => packed.write_page(page, capsule)?,
-            None => packed.write(capsule)?,
-        }
+            .evidence_for_output(with_names, progress)?;
+        let packed = pack(self.analysis.store(), answers, now_ms, with_names)?;
+        let written = match page {
+            Some(page) => packed.write_page(page, capsule),
+            None => packed.write(capsule),
+        };
+        written.map_err(WorkerError::Capsule)?;
         let names = (!packed.table.is_empty()).then(|| packed.table_as_json());
         Ok((PENDING_URL, names))
     }
@@ -638,7 +626,7 @@ impl StoreSession {
         &mut self,
         now_ms: i64,
         progress: &mut dyn FnMut(Progress),
-    ) -> Result<String, String> {
+    ) -> Result<String, WorkerError> {
         let with_names = false;
         let page = None;
         let mut zip = Vec::new();
@@ -689,10 +677,15 @@ impl StoreSession {
 /// Lets `write` fill a new download, and stores that in `file` if it succeeds.
 fn write_download<F: Default, T>(
     file: &mut Option<F>,
-    write: impl FnOnce(&mut F) -> Result<T, String>,
+    write: impl FnOnce(&mut F) -> Result<T, WorkerError>,
 ) -> Result<T, String> {
     let mut download = F::default();
-    let value = write(&mut download)?;
+    let value = for_page(write(&mut download))?;
     *file = Some(download);
     Ok(value)
+}
+
+/// Replaces an error by its message, which is how an [`Answer`] holds it.
+fn for_page<T>(result: Result<T, WorkerError>) -> Result<T, String> {
+    result.map_err(|error| error.to_string())
 }

@@ -2,6 +2,7 @@
 //! of its files holds only zeros. The worker verifies that between requests, and recovers again if
 //! it was wrong.
 
+use super::error::WorkerError;
 use super::{RequestHandler, WorkerHost};
 use crate::protocol::{Response, TrailingZeroOffsets};
 
@@ -30,6 +31,10 @@ impl<H: WorkerHost> RequestHandler<H> {
     /// Reads the next part of the file space that was assumed to be zeros, and reports progress.
     /// After the last part the result is final. Recovery is repeated first if any part held data.
     pub fn verify_next_trailing_zeros_chunk(&mut self) -> Result<(), String> {
+        self.verify_next_chunk().map_err(|error| error.to_string())
+    }
+
+    fn verify_next_chunk(&mut self) -> Result<(), WorkerError> {
         let Some(session) = &mut self.session else {
             return Ok(());
         };
@@ -59,9 +64,9 @@ impl<H: WorkerHost> RequestHandler<H> {
 
     /// Reads all remaining file space that was assumed to be zeros, so that the recovery result is
     /// final.
-    pub(super) fn finish_verification(&mut self) -> Result<(), String> {
+    pub(super) fn finish_verification(&mut self) -> Result<(), WorkerError> {
         while self.is_provisional() {
-            self.verify_next_trailing_zeros_chunk()?;
+            self.verify_next_chunk()?;
         }
         Ok(())
     }

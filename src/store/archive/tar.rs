@@ -77,7 +77,7 @@ pub(super) fn list_entries(
         }
         let entry = match TarEntry::parse(offset, Header::from_byte_slice(&block), &extended) {
             Ok(entry) => entry,
-            Err(reason) => return Ok(Some(damage_at(offset, &reason))),
+            Err(error) => return Ok(Some(damage_at(offset, &error.to_string()))),
         };
         offset = match process_entry(&file, &entry, &mut extended, listing) {
             Ok(next_header) => next_header,
@@ -185,12 +185,12 @@ struct TarEntry {
 }
 
 impl TarEntry {
-    fn parse(at: u64, header: &Header, extended: &ExtendedHeader) -> Result<Self, String> {
+    fn parse(at: u64, header: &Header, extended: &ExtendedHeader) -> std::io::Result<Self> {
         let text = text::decode_path;
         let len = match extended.len {
             Some(len) => len,
             None if is_volume_label(header.entry_type()) => 0,
-            None => header.entry_size().map_err(|error| error.to_string())?,
+            None => header.entry_size()?,
         };
         let name = extended.name.clone();
         let link = extended.link.clone();
