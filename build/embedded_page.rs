@@ -76,7 +76,6 @@ fn nested_cargo(root: &Path, target_dir: &Path) -> Command {
         .env("CARGO_TARGET_DIR", target_dir)
         .env("CARGO_BUILD_BUILD_DIR", target_dir)
         // This repeats `.cargo/config.toml`, which is not part of the package.
-        .env("CARGO_ENCODED_RUSTFLAGS", "-Ctarget-feature=+simd128")
-        .env_remove("RUSTC_WORKSPACE_WRAPPER");
+        .env("CARGO_ENCODED_RUSTFLAGS", "-Ctarget-feature=+simd128");
     cargo
 }

@@ -26,7 +26,7 @@ const VALUE: &str = "1";
 
 /// Prints each message that is not known, and fails if there is one.
 pub fn run(broker: Broker, release: &str) -> Result<ExitCode> {
-    let storescope = program::named_or(|| oracle::build_storescope("dev"))?;
+    let storescope = program::named_or(|| oracle::build_storescope("test"))?;
     let folder = workspace::target_dir()?.join("log-lines");
     let folder = folder.join(format!("{}-{release}", broker.name()));
     unpack_sources(broker, release, &folder)?;

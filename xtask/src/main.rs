@@ -8,7 +8,6 @@ mod bench;
 mod cargo_build;
 mod checks;
 mod cli;
-mod compiler;
 mod cores;
 mod fuzz;
 mod lints;
@@ -45,11 +44,7 @@ use web_build::Profile;
 
 fn main() -> ExitCode {
     let arguments: Vec<String> = env::args().skip(1).collect();
-    let result = if compiler::is_called_by_cargo() {
-        compiler::run(&arguments)
-    } else {
-        cli::parse(arguments.iter().map(String::as_str)).and_then(run)
-    };
+    let result = cli::parse(arguments.iter().map(String::as_str)).and_then(run);
     result.unwrap_or_else(|error| {
         eprintln!("error: {error}");
         ExitCode::FAILURE

@@ -52,7 +52,7 @@ pub fn run(options: &Options) -> Result<ExitCode> {
     // replace the original.
     let name = format!("matrix-storescope-{}", std::process::id());
     let storescope = workspace::target_dir()?.join(name);
-    let built = program::named_or(|| oracle::build_storescope("dev"))?;
+    let built = program::named_or(|| oracle::build_storescope("test"))?;
     fs::copy(built, &storescope)?;
     let matrix = Matrix {
         storescope: &storescope,

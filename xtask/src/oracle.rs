@@ -113,7 +113,7 @@ pub fn run(options: &Options) -> Result<ExitCode> {
         "{} {release}, seeds {base} to {last} (to repeat this run, add --seed-base {base})",
         broker.name()
     );
-    let storescope = build_storescope("dev")?;
+    let storescope = build_storescope("test")?;
     let scratch =
         workspace::target_dir()?.join(format!("oracle-{}-{release}-{base}", broker.name()));
     let mut sum = Tally::default();
@@ -146,8 +146,8 @@ pub fn fresh_seed() -> Result<u32> {
     Ok(FIRST_FRESH_SEED + u32::try_from(now.as_millis() % 1_000_000_000)?)
 }
 
-/// Builds the command-line program with a Cargo profile, and returns its path. `dev` builds
-/// fastest, and `release` runs fastest.
+/// Builds the command-line program with a Cargo profile, and returns its path. `test` shares its
+/// output with the tests, and `release` runs fastest.
 pub fn build_storescope(profile: &str) -> Result<PathBuf> {
     let mut cargo = workspace::cargo()?;
     cargo.args(["build", "--locked", "--profile", profile]);

@@ -4,7 +4,7 @@ use crate::{
     Result,
     cargo_build::{Build, Executable},
     checks::{Results, Suite},
-    compiler, cores, prerequisites,
+    cores, prerequisites,
     site::{self, Profile, wasm},
     web_build, workspace,
 };
@@ -56,7 +56,7 @@ fn run_remaining_tests(results: &Results) {
 fn build(results: &Results, needed_by: &[Suite], title: &str, selection: &[&str]) -> Option<Build> {
     let suite = *needed_by.iter().find(|suite| results.is_chosen(**suite))?;
     let build = results.prepare(suite, &format!("build of {title}"), || {
-        let mut cargo = compiler::cargo()?;
+        let mut cargo = workspace::cargo()?;
         cargo.arg("build").args(selection);
         Build::run(cargo)
     })?;
@@ -67,7 +67,8 @@ fn build(results: &Results, needed_by: &[Suite], title: &str, selection: &[&str]
 }
 
 fn build_storescope(results: &Results) -> Option<Build> {
-    let mut selection = vec!["--package=storescope", "--bin=storescope"];
+    // This is what `cargo test` builds, so the two share their output.
+    let mut selection = vec!["--package=storescope", "--profile=test", "--bin=storescope"];
     if results.is_chosen(Suite::Native) {
         selection.push("--tests");
     }
@@ -91,7 +92,7 @@ fn build_page(results: &Results) -> Option<()> {
 }
 
 fn doc_tests() -> Result<Command> {
-    let mut cargo = compiler::cargo()?;
+    let mut cargo = workspace::cargo()?;
     cargo.args(["test", "--locked", "--doc"]);
     Ok(cargo)
 }

@@ -16,7 +16,7 @@ pub fn root() -> &'static Path {
 /// Returns the subdirectory of the target directory that Cargo uses for a profile.
 pub fn folder_of(profile: &str) -> &str {
     match profile {
-        "dev" => "debug",
+        "dev" | "test" => "debug",
         named => named,
     }
 }

@@ -112,7 +112,7 @@ pub fn command_line() -> Result<PathBuf> {
     if let Some(program) = env::var_os("STORESCOPE") {
         return Ok(program.into());
     }
-    let selection = ["--package", "storescope", "--bin", "storescope"];
+    let selection = ["--package=storescope", "--bin=storescope", "--profile=test"];
     let built = BUILT.get_or_init(|| build(&selection).map_err(|error| error.to_string()));
     Ok(built.clone()?)
 }

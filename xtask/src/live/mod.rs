@@ -74,7 +74,7 @@ pub fn run(options: &Options) -> Result<ExitCode> {
     // A host that cannot isolate the brokers should fail before anything is downloaded.
     sandbox::Sandbox::new()?;
     prerequisites::ensure_java()?;
-    let storescope = program::named_or(|| oracle::build_storescope("dev"))?;
+    let storescope = program::named_or(|| oracle::build_storescope("test"))?;
     let work = match &options.work {
         Some(folder) => path::absolute(folder)?,
         None => workspace::target_dir()?.join("live"),
