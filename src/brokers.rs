@@ -43,7 +43,6 @@ use crate::lesson::{self, Lesson};
 use crate::recovery::server_log::explain::LogExplanation;
 use crate::recovery::{Fact, Finding, Progress, Severity, history, ids};
 use crate::rocketmq::RocketMq;
-use crate::sort::StableSort;
 use crate::store::cache::Cache;
 use crate::store::{DiskUsage, ReadAt, ReadError, Store, StorePath};
 
@@ -353,7 +352,7 @@ impl<'b> BrokerList<'b> {
             .iter()
             .map(|broker| broker.server_log_file_name())
             .collect();
-        names.stable_sort_by_key(|name| {
+        names.sort_by_cached_key(|name| {
             likeliest.is_none_or(|broker| broker.server_log_file_name() != *name)
         });
         let mut names = names.into_iter();
@@ -369,7 +368,7 @@ impl<'b> BrokerList<'b> {
                 self.is_store(input, folder) && !self.only_mirrors_a_store(input, folder)
             })
             .collect();
-        folders.stable_sort_by_key(|folder| (folder.as_str().split('/').count(), folder.clone()));
+        folders.sort_by_cached_key(|folder| (folder.as_str().split('/').count(), folder.clone()));
         folders
     }
 

@@ -42,7 +42,6 @@
 //!
 //! | module | responsibility |
 //! |---|---|
-//! | `sort` | Sorts slices with one shared copy of the algorithm. |
 //! | `tool` | Holds the version of the running program. |
 //! | `decode` | Decodes bytes into named fields. |
 //! | `store` | Reads the input files from directories or archives, and keeps simulated writes in memory. |
@@ -123,7 +122,6 @@ pub mod rocketmq;
 pub mod rocksdb;
 #[doc(hidden)]
 pub mod salvage;
-mod sort;
 #[doc(hidden)]
 pub mod store;
 #[doc(hidden)]

@@ -6,7 +6,6 @@
 use crate::decode::num::long_of;
 use crate::recovery::finding::FindingRole;
 use crate::recovery::{Fact, Finding, Severity, ids};
-use crate::sort::StableSort;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
@@ -72,7 +71,7 @@ fn merge_adjacent_damage(findings: &[Finding], has_partitions: bool) -> Vec<Dama
             ranges.push(DamagedRange { log, bytes, cause });
         }
     }
-    ranges.stable_sort_by_key(|range| (range.log, range.bytes.start));
+    ranges.sort_by_key(|range| (range.log, range.bytes.start));
     ranges.dedup_by(|next, range| {
         let is_adjacent = next.log == range.log && next.bytes.start <= range.bytes.end;
         if is_adjacent {

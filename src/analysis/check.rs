@@ -10,7 +10,6 @@ use crate::recovery::result::basis::Basis;
 use crate::recovery::result::check_report::CheckReport;
 use crate::recovery::result::plan::Plan;
 use crate::recovery::{Finding, Outcome, Progress, Severity, history, ids};
-use crate::sort::StableSort;
 use crate::view_model::{advice, text};
 
 impl Analysis {
@@ -55,9 +54,7 @@ impl Analysis {
         for plan in plans {
             history::append_new_findings(&mut report.findings, &plan.history);
         }
-        report
-            .findings
-            .stable_sort_by_key(|finding| finding.severity);
+        report.findings.sort_by_key(|finding| finding.severity);
         text::fill_finding_sentences(&mut report.findings);
         Ok(CheckReport {
             losses: outcome.losses,

@@ -7,7 +7,6 @@ use crate::contents::log_records::{LogPoint, LogRecord};
 use crate::contents::loss_map::{DamagedRange, DiagramRowLosses, LossClass, LossMap};
 use crate::evidence::Evidence;
 use crate::recovery::{Location, Outcome};
-use crate::sort::StableSort;
 use crate::store::ReadError;
 use crate::what_if::damage::diagnose;
 
@@ -148,6 +147,6 @@ fn suspects(losses: Option<&DiagramRowLosses>, truncations: &[i64]) -> Vec<Suspe
             LossClass::Unreachable | LossClass::Undelivered => None,
         }));
     }
-    suspects.stable_sort_by_key(|suspect| suspect.from);
+    suspects.sort_by_key(|suspect| suspect.from);
     suspects
 }

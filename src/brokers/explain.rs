@@ -7,7 +7,6 @@ use crate::facts;
 use crate::recovery::server_log::PASTED_FILE;
 use crate::recovery::server_log::explain::{ExplainedLine, LogExplainer, LogExplanation};
 use crate::recovery::{Fact, Finding, Progress, Severity, ids};
-use crate::sort::StableSort;
 use crate::store::archive::ArchiveFormat;
 use crate::store::{ReadAt, ReadError, Store, StorePath, read_range};
 use std::cmp::Reverse;
@@ -171,7 +170,7 @@ impl LogReader<'_> {
     ) -> Result<(), ReadError> {
         let files = input.files().filter(|(path, _)| may_be_log(path));
         let mut files = Vec::from_iter(files.map(|file| (server_log::rotation_of(file.0), file)));
-        files.stable_sort_by_key(|((log, age), _)| (log.clone(), Reverse(age.clone())));
+        files.sort_by_cached_key(|((log, age), _)| (log.clone(), Reverse(age.clone())));
         let sizes = files.iter().map(|(_, (_, file))| file.size());
         let (mut bytes, of) = (0u64, sizes.fold(0, u64::saturating_add));
         for ((log, _), (path, file)) in files {

@@ -3,7 +3,6 @@
 use super::{BrokerList, OpenedStore};
 use crate::broker::RecoveryOptions;
 use crate::recovery::Progress;
-use crate::sort::CollectBTree;
 use crate::store::{Store, StorePath};
 use std::collections::BTreeSet;
 
@@ -79,7 +78,7 @@ fn node_folders(stores: &[StorePath]) -> BTreeSet<StorePath> {
         let name = store.below(&common_ancestor)?.split('/').next()?;
         (!name.is_empty()).then(|| common_ancestor.join(name))
     };
-    stores.iter().filter_map(node_folder_of).collect_btree()
+    stores.iter().filter_map(node_folder_of).collect()
 }
 
 #[cfg(test)]

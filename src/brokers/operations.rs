@@ -13,7 +13,6 @@ use crate::recovery::result::outcome::{BrokerUsed, EndKind, SCHEMA, StartupEnd};
 use crate::recovery::result::preview::StartupPreview;
 use crate::recovery::retention::RetentionForecast;
 use crate::recovery::{Fact, Finding, Outcome, Progress, Severity, ids};
-use crate::sort::StableSort;
 use crate::store::{ReadError, Store, StorePath};
 
 /// Simulates the broker's startup on a store. With `with_state`, the outcome also includes the
@@ -244,9 +243,7 @@ pub fn consumer_offsets(
     let mut positions =
         model_for(original, options).consumer_offsets(original, started, options)?;
     failed_reads::add_failed_read_findings(original, &mut positions.findings);
-    positions
-        .findings
-        .stable_sort_by_key(|finding| finding.severity);
+    positions.findings.sort_by_key(|finding| finding.severity);
     Ok(ConsumerOffsets {
         schema: SCHEMA.to_owned(),
         broker: Some(started.outcome.broker.clone()),
@@ -279,9 +276,7 @@ pub fn check(
         Err(error) => checked.findings.push(Finding::failed_read(error)),
     }
     failed_reads::add_failed_read_findings(store, &mut checked.findings);
-    checked
-        .findings
-        .stable_sort_by_key(|finding| finding.severity);
+    checked.findings.sort_by_key(|finding| finding.severity);
     Ok(checked)
 }
 
@@ -312,8 +307,6 @@ pub fn check_store_with_outcome(
         report.findings.splice(0..0, findings);
     }
     failed_reads::add_failed_read_findings(store, &mut report.findings);
-    report
-        .findings
-        .stable_sort_by_key(|finding| finding.severity);
+    report.findings.sort_by_key(|finding| finding.severity);
     Ok(report)
 }

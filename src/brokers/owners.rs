@@ -6,7 +6,6 @@
 use crate::broker::{BrokerModel, BrokerUnixUser, RecoveryOptions, RequiredFileAccess};
 use crate::facts;
 use crate::recovery::{Fact, Finding, Location, Severity, ids};
-use crate::sort::CollectBTree;
 use crate::store::access::Ownership;
 use crate::store::{Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
@@ -136,7 +135,7 @@ impl<'s> Permissions<'s> {
     /// Reports those of `files` and their folders for which the broker lacks a permission. Paths
     /// that stop startup take precedence over those that fail later.
     fn denied_access_finding(&self, files: &[StorePath]) -> Option<Finding> {
-        let paths: BTreeSet<StorePath> = files.iter().flat_map(path_and_ancestors).collect_btree();
+        let paths: BTreeSet<StorePath> = files.iter().flat_map(path_and_ancestors).collect();
         let stops_startup = |path: &&StorePath| self.denies_access_at_startup(path);
         let fails_later = |path: &&StorePath| self.denies_access_after_startup(path);
         self.warning(

@@ -4,7 +4,6 @@ use crate::decode::text;
 use crate::facts;
 use crate::recovery::server_log::PASTED_FILE;
 use crate::recovery::{Finding, Severity, ids};
-use crate::sort::StableSort;
 use crate::store::archive::{self, ArchiveFormat, Limits};
 use crate::store::{ReadAt, ReadError, Store, StorePath, read_range};
 use std::cmp::Reverse;
@@ -55,7 +54,7 @@ fn log_files_newest_first<'s>(
         .files()
         .filter_map(|(path, file)| Some((rotation_age(path.name(), name)?, path, file)))
         .collect();
-    files.stable_sort_by_key(|(age, ..)| age.clone());
+    files.sort_by_cached_key(|(age, ..)| age.clone());
     // Keep only one broker's logs, because the input may hold several. RocketMQ moves its rotated
     // logs into the subdirectory `otherdays`.
     let Some((_, newest_path, _)) = files.first() else {

@@ -7,7 +7,6 @@ use crate::broker::identity::SettingsEvidence;
 use crate::broker::{BrokerConf, BrokerModel};
 use crate::facts;
 use crate::recovery::{Fact, Finding, Severity, ids};
-use crate::sort::StableSort;
 use crate::store::failed_reads::FailedReads;
 use crate::store::surroundings::FolderAbove;
 use crate::store::{NearbyFiles, Store, StorePath};
@@ -98,7 +97,7 @@ impl SettingsSearch<'_> {
         }
         // Among files that fit equally well, prefer a master's. A slave can fetch lost messages
         // again, so mistaking a master for a slave would understate the loss.
-        candidates.stable_sort_by_key(|file| (file.rank(), file.evidence.is_slave));
+        candidates.sort_by_cached_key(|file| (file.rank(), file.evidence.is_slave));
         let conf = candidates.first().map(|best| best.conf.clone());
         (conf, other_files_finding(&candidates, &passed_over))
     }

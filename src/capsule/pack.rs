@@ -4,7 +4,6 @@
 use super::{
     BYTES_FILE, EVIDENCE_FILE, MANIFEST_FILE, Manifest, ManifestFile, SCHEMA, names, stored,
 };
-use crate::sort::{CollectBTree, StableSort};
 
 use crate::evidence::Evidence;
 use crate::evidence::aliases::{AliasTable, Aliases};
@@ -149,9 +148,7 @@ fn read_included_bytes(store: &Store, ranges: &RangesByFile) -> Result<Vec<u8>, 
 /// Describes each file of the store, with its checksum and its included `ranges`.
 fn manifest_files(store: &Store, evidence: &Evidence, ranges: &RangesByFile) -> Vec<ManifestFile> {
     let inputs = evidence.inputs.iter().flatten();
-    let checksums: BTreeMap<_, _> = inputs
-        .map(|input| (&input.path, &input.sha256))
-        .collect_btree();
+    let checksums: BTreeMap<_, _> = inputs.map(|input| (&input.path, &input.sha256)).collect();
     let start_and_length =
         |range: &Range<u64>| (range.start, range.end.saturating_sub(range.start));
     store
@@ -275,7 +272,7 @@ fn referenced_input_locations(evidence: &Evidence) -> impl Iterator<Item = &Loca
 
 /// Sorts ranges and merges those that overlap or touch.
 fn merge_ranges(pieces: &mut Vec<Range<u64>>) {
-    pieces.stable_sort_by_key(|piece| piece.start);
+    pieces.sort_by_key(|piece| piece.start);
     let mut merged: Vec<Range<u64>> = Vec::new();
     for piece in pieces.drain(..) {
         match merged.last_mut() {

@@ -3,7 +3,6 @@
 
 use crate::recovery::result::damage::DamageKind;
 use crate::recovery::result::losses::{Loss, LossFate, Slot};
-use crate::sort::StableSort;
 use crate::store::StorePath;
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
@@ -68,7 +67,7 @@ impl LossRanges {
         self.ranges = self.ranges();
         let pairs = self.ranges.iter().zip(self.ranges.iter().skip(1));
         let mut gaps: Vec<i64> = pairs.map(|(a, b)| b.from.saturating_sub(a.to)).collect();
-        gaps.stable_sort_by_key(|gap| Reverse(*gap));
+        gaps.sort_by_key(|gap| Reverse(*gap));
         if let Some(&gap) = gaps.get(kept) {
             merge_ranges(&mut self.ranges, gap);
             self.is_merged = true;
@@ -78,7 +77,7 @@ impl LossRanges {
     /// Returns the ranges in order.
     pub(crate) fn ranges(&self) -> Vec<LossRange> {
         let mut ranges = self.ranges.clone();
-        ranges.stable_sort();
+        ranges.sort();
         merge_ranges(&mut ranges, 0);
         ranges
     }

@@ -6,7 +6,6 @@
 
 use super::consumer_offsets::{ConsumerOffsets, GroupProgress, LogEnds, QueueEnds};
 use crate::decode::num::{long_len, pos_of};
-use crate::sort::CollectBTree;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -215,7 +214,7 @@ impl NodePairComparison {
         let (Some(left), Some(right)) = (&left.queues, &right.queues) else {
             return;
         };
-        let queues: BTreeSet<_> = left.keys().chain(right.keys()).collect_btree();
+        let queues: BTreeSet<_> = left.keys().chain(right.keys()).collect();
         for queue in queues {
             let left_ends = left.get(queue).copied();
             let right_ends = right.get(queue).copied();
@@ -237,7 +236,7 @@ impl NodePairComparison {
             .committed
             .keys()
             .chain(right.committed.keys())
-            .collect_btree();
+            .collect();
         let mut left_rollback = GroupOffsetRollback::default();
         let mut right_rollback = GroupOffsetRollback::default();
         for key in keys {

@@ -4,7 +4,6 @@
 //! a trailing `\` continues the line. Escapes such as `\t`, `\n` and `\u00e9` are decoded. The
 //! encoding is ISO-8859-1. If a key occurs twice, the last value wins.
 
-use crate::sort::CollectBTree;
 use std::collections::BTreeMap;
 
 /// A `\u` escape lacks its four hexadecimal digits, which makes Java reject the entire file.
@@ -20,7 +19,7 @@ pub fn properties(bytes: &[u8]) -> BTreeMap<String, String> {
     parse(bytes)
         .into_iter()
         .map(|(key, value)| (key, value.unwrap_or_else(|error| error.lossy_text)))
-        .collect_btree()
+        .collect()
 }
 
 /// Returns the keys and values in the form in which capsules and links store a broker's settings.
@@ -33,7 +32,7 @@ pub(crate) fn stored_settings(bytes: &[u8]) -> BTreeMap<String, String> {
             Ok(text) => (key, text.replace(char::REPLACEMENT_CHARACTER, "?")),
             Err(error) => (key, error.lossy_text),
         })
-        .collect_btree()
+        .collect()
 }
 
 /// Returns true if a value of [`stored_settings`] had a malformed `\u` escape.

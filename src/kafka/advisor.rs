@@ -28,7 +28,6 @@ use crate::recovery::result::destruction::Destruction;
 use crate::recovery::result::losses::{Loss, LossFate, Slot};
 
 use crate::recovery::{Finding, Location, Progress};
-use crate::sort::CollectBTree;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -250,7 +249,7 @@ fn partitions_with_filler(trial: &SimulatedStartup<'_>) -> BTreeSet<StorePath> {
         .filter(|edit| matches!(edit, Edit::Write { .. }));
     writes
         .filter_map(|edit| Some(edit.path()?.parent()))
-        .collect_btree()
+        .collect()
 }
 
 /// Reports that an earlier startup renamed every partition to `-stray` because their metadata was

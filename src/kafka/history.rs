@@ -10,7 +10,6 @@ use super::open::cluster_image::ClusterImage;
 use super::open::directories::read_offset_checkpoint;
 use super::startup::batches::{BatchReader, read_small_file};
 use super::startup::none_if_thrown;
-use crate::sort::CollectBTree;
 use crate::store::{ReadError, Store, StorePath};
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
@@ -195,7 +194,7 @@ impl<'a> RetainedMetadata<'a> {
             })
             .map(|(topic, _, number, _)| StorePath::new(&format!("{topic}-{number}")))
             .filter(|dir| pending.contains(dir) && !known.contains(dir))
-            .collect_btree())
+            .collect())
     }
 }
 
@@ -224,7 +223,7 @@ pub(crate) fn recently_deleted_partitions(store: &Store) -> BTreeSet<StorePath> 
         .filter_map(|dir| layout::parse_dir_name(dir.as_str(), &DirSuffix::ALL))
         .filter(|name| name.mark == DirSuffix::Delete)
         .map(|name| StorePath::new(&name.topic_partition()))
-        .collect_btree()
+        .collect()
 }
 
 /// Returns the partitions that an offset checkpoint lists. A corrupt one lists none.
@@ -233,7 +232,7 @@ fn listed_partitions(store: &Store, checkpoint: &str) -> BTreeSet<StorePath> {
         .into_iter()
         .flatten()
         .map(|(topic, partition, _)| StorePath::new(&format!("{topic}-{partition}")))
-        .collect_btree()
+        .collect()
 }
 
 /// Returns the offset before which compaction may have removed records from the log in `dir`. The
@@ -255,7 +254,7 @@ fn segment_bases(folder: &Store, ending: &str) -> BTreeSet<i64> {
         .files()
         .filter(|(path, _)| path.name().ends_with(ending))
         .filter_map(|(path, _)| layout::offset_from_name(path.name()).ok())
-        .collect_btree()
+        .collect()
 }
 
 /// Returns the id in a partition's `partition.metadata`. A corrupt file shows none, and recovery

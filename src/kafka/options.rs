@@ -11,7 +11,6 @@ use crate::decode::java;
 use crate::decode::num::pos_of;
 use crate::recovery::Fact;
 use crate::recovery::result::outcome::{OptionsUsed, SettingSource};
-use crate::sort::CollectBTree;
 use crate::store::{Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -182,7 +181,7 @@ impl TopicSettings {
         ]
         .into_iter()
         .map(|(key, value)| (key.to_owned(), Fact::word(value)))
-        .collect_btree()
+        .collect()
     }
 
     fn segment_config(&self, policy: &ReleaseBehavior) -> SegmentConfig {
@@ -354,7 +353,7 @@ pub(super) fn resolve_settings(
         .reported_values()
         .into_keys()
         .map(|key| (key, SettingSource::Default))
-        .collect_btree();
+        .collect();
     if let Some(size) = preallocated_index_size(store) {
         settings.default.segment_index_bytes = size;
         assumed.insert(SEGMENT_INDEX_BYTES.to_owned(), SettingSource::Files);
@@ -461,7 +460,7 @@ fn preallocated_index_size(store: &Store) -> Option<i64> {
     let indexes = indexes.filter(|(path, _)| path.as_str().ends_with(layout::INDEX));
     let last: BTreeMap<StorePath, _> = indexes
         .map(|(path, file)| (path.parent(), (path, file)))
-        .collect_btree();
+        .collect();
     last.into_values()
         .filter(|(_, file)| file.size() >= 8)
         .filter(|(_, file)| {

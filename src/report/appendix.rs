@@ -13,7 +13,6 @@ use crate::recovery::replay::rule::{Phase, StepKind};
 use crate::recovery::replay::trace::{Mark, StoreSnapshotPoint};
 use crate::recovery::result::outcome::{Fate, FileFate, SettingSource};
 use crate::recovery::{Fact, Finding, Severity, Step, ids};
-use crate::sort::StableSort;
 use crate::view_model::common::broker_terms::broker_specific_text_key;
 use crate::view_model::common::steps;
 use crate::view_model::compare::side_by_side;
@@ -58,7 +57,7 @@ pub(super) fn write_appendix(report: &ReportContext<'_>, document: &mut Document
 
 /// Returns the rows of the findings, the most severe first. Repeated findings share a row.
 fn finding_rows(mut findings: Vec<&Finding>, language: Language) -> Vec<[Sentence; 3]> {
-    findings.stable_sort_by_key(|finding| finding.severity);
+    findings.sort_by_key(|finding| finding.severity);
     let mut groups: Vec<Vec<&Finding>> = Vec::new();
     for finding in findings {
         let is_alike = |other: &&Finding| {
@@ -210,7 +209,7 @@ fn decisive_step_rows(report: &ReportContext<'_>) -> Vec<[Sentence; 4]> {
             }
         }
     }
-    rows.stable_sort_by_key(|(number, _)| *number);
+    rows.sort_by_key(|(number, _)| *number);
     rows.into_iter().map(|(_, row)| row).collect()
 }
 
@@ -324,7 +323,7 @@ fn write_changed_files(report: &ReportContext<'_>, document: &mut Document) {
         .iter()
         .filter(|file| !matches!(file.fate, Fate::Kept | Fate::Ignored))
         .collect();
-    files.stable_sort_by_key(|file| {
+    files.sort_by_cached_key(|file| {
         let is_log = file.is_log_file();
         // `false` sorts first.
         (file.fate != Fate::Refused, !is_log, file.fate != Fate::Cut)

@@ -10,7 +10,6 @@ use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::outcome::EndKind;
 use crate::recovery::versions::release::VersionSource;
 use crate::recovery::{Fact, Facts};
-use crate::sort::StableSort;
 use crate::view_model::common::broker_terms::broker_specific_text_key;
 use crate::view_model::results::{consumer_offsets, losses, plans, reconcile};
 use crate::view_model::summary::happened::{is_crash, what_happened};
@@ -167,7 +166,7 @@ fn write_warnings(report: &ReportContext<'_>, summary: &Summary, document: &mut 
     // Warnings about retention come first, because data that is deleted soon after startup matters
     // more than what recovery itself does.
     let mut warnings: Vec<_> = summary.warnings.iter().collect();
-    warnings.stable_sort_by_key(|warning| !warning.finding.is_later());
+    warnings.sort_by_cached_key(|warning| !warning.finding.is_later());
     let mut items: Vec<Sentence> = warnings
         .iter()
         .take(MAX_WARNINGS)

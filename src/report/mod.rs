@@ -36,7 +36,6 @@ use crate::language::Language;
 use crate::language::escape::escape_control_keeping_lines;
 use crate::recovery::Outcome;
 use crate::recovery::replay::map::StoreStateAtStep;
-use crate::sort::CollectBTree;
 use crate::store::StorePath;
 use crate::view_model::summary::edited_notice;
 use crate::view_model::{advice, text};
@@ -132,7 +131,7 @@ fn remove_unused_inputs(evidence: &mut Evidence) {
         .iter()
         .filter(|file| inputs::is_used_by_recovery(file))
         .map(|file| &file.path)
-        .collect_btree();
+        .collect();
     input_files.retain(|input| used_paths.contains(&input.path));
 }
 

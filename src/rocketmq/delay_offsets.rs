@@ -28,7 +28,6 @@ use crate::recovery::edit::{Edit, HexBytes};
 use crate::recovery::result::plan::Repair;
 use crate::recovery::{Fact, Finding, Location, Outcome, Severity};
 use crate::rocketmq::ids;
-use crate::sort::CollectBTree;
 use crate::store::{ReadError, Store};
 use std::collections::BTreeMap;
 
@@ -184,10 +183,7 @@ fn derive_delay_offsets_from_log(
     let next_offsets = NextDelayOffsets.run(original)?;
     let end_of = |id| running.offset_range(topics::SCHEDULE, id).max_offset;
     let offset_of = |id| next_offsets.get(&id).copied().unwrap_or_else(|| end_of(id));
-    Ok(queue_ids
-        .iter()
-        .map(|&id| (id, offset_of(id)))
-        .collect_btree())
+    Ok(queue_ids.iter().map(|&id| (id, offset_of(id))).collect())
 }
 
 /// Searches for the next offset to deliver in each delay queue that has a message in the log.
@@ -247,7 +243,7 @@ pub(super) fn delay_offset_file_repair(
     let mut offsets_by_level: BTreeMap<i64, i64> = stored_offsets
         .into_iter()
         .map(|(queue_id, offset)| (i64::from(queue_id).saturating_add(1), offset))
-        .collect_btree();
+        .collect();
     offsets_by_level.extend(corrections);
     // The text is built by hand, because the broker's format has unquoted numeric keys.
     let entries: Vec<String> = offsets_by_level

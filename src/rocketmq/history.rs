@@ -12,7 +12,6 @@ use super::startup::metadata::config::{self, LoadedConfig};
 use crate::broker::RecoveryOptions;
 use crate::decode::Cursor;
 use crate::decode::num::long_len;
-use crate::sort::CollectBTree;
 use crate::store::{ReadError, Store, StorePath, read_at_most};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -65,7 +64,7 @@ impl History {
             (name.clone(), count.unwrap_or(i32::MAX))
         });
         Self {
-            topics: Some(queue_counts.collect_btree()),
+            topics: Some(queue_counts.collect()),
             last_change_ms: version("timestamp"),
             other_changes: version("counter").map(|all| all.saturating_sub(created)),
         }
@@ -124,7 +123,7 @@ fn topics_with_queue_files(store: &Store) -> BTreeSet<&str> {
             queue.contains('/').then_some(topic)
         })
         .filter(|topic| !topics::is_internal(topic) && !topics::is_light_queue(topic))
-        .collect_btree()
+        .collect()
 }
 
 /// Returns the log offset of the first message of `topic`, if all its queues still begin at offset
@@ -159,9 +158,8 @@ pub(crate) fn may_have_joined_late(
     let has_first_message = entries
         .iter()
         .any(|(_, entry)| entry.offset == 0 && entry.is_valid() && *entry != Unit::BLANK);
-    let padded_topics: BTreeSet<StorePath> = padded
-        .map(|(path, _)| path.parent().parent())
-        .collect_btree();
+    let padded_topics: BTreeSet<StorePath> =
+        padded.map(|(path, _)| path.parent().parent()).collect();
     Ok(padded_topics.len() > 1 && !has_first_message)
 }
 

@@ -18,7 +18,6 @@ use crate::decode::num::pos_of;
 use crate::facts;
 use crate::recovery::{Fact, Finding, Severity};
 use crate::rocketmq::ids;
-use crate::sort::CollectBTree;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -145,7 +144,7 @@ fn committed_queues_without_files(
     let queues_with_files: BTreeSet<QueueKey> = losses::queue_files(store)
         .into_iter()
         .map(|(_, queue, _)| queue)
-        .collect_btree();
+        .collect();
     let tables = ConfigTables::of(&config::load(store, release.known)?, release);
     let committed_offsets = &tables.positions;
     for ((_group, topic), offsets) in committed_offsets {

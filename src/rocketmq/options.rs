@@ -16,7 +16,6 @@ use crate::decode::{java, num};
 use crate::recovery::result::outcome::{OptionsUsed, SettingSource};
 use crate::recovery::versions::release::ActiveRules;
 use crate::recovery::{Fact, Finding};
-use crate::sort::CollectBTree;
 use crate::store::{Store, StorePath};
 use std::collections::BTreeMap;
 
@@ -631,7 +630,7 @@ fn describe_settings(
             let source = assumed_source(key, effective, inferred_keys)?;
             Some((key.to_owned(), source))
         })
-        .collect_btree();
+        .collect();
     OptionsUsed {
         settings: displayed_keys()
             .filter_map(|key| Some((key.to_owned(), settings.display_value(key)?)))

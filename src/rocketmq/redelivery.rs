@@ -22,7 +22,6 @@ use crate::decode::num::{pos_of, u64_of};
 use crate::facts;
 use crate::recovery::{Fact, Finding, Hazard, Location, Outcome, Severity};
 use crate::rocketmq::ids;
-use crate::sort::CollectBTree;
 use crate::store::{ReadError, ReadWindow, Store};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -121,7 +120,7 @@ pub(super) fn skipped_delayed_messages_finding(
         let Some(since) = messages.iter().map(|message| message.not_before).min() else {
             continue;
         };
-        let keys: BTreeSet<&[u8]> = messages.iter().map(|it| &*it.key).collect_btree();
+        let keys: BTreeSet<&[u8]> = messages.iter().map(|it| &*it.key).collect();
         let delivered = reader.find_keys_stored_since(&topic, id, since, &keys)?;
         skipped.extend(
             messages
@@ -387,8 +386,7 @@ impl QueueReader<'_> {
         let mut duplicates: Vec<&DelayedOrHalfMessage> = Vec::new();
         for ((topic, queue_id), messages) in by_queue {
             let earliest_time = messages.iter().map(|message| message.not_before).min();
-            let keys: BTreeSet<&[u8]> =
-                messages.iter().map(|message| &*message.key).collect_btree();
+            let keys: BTreeSet<&[u8]> = messages.iter().map(|message| &*message.key).collect();
             let mut delivered_keys =
                 self.find_keys_stored_since(topic, *queue_id, earliest_time.unwrap_or(0), &keys)?;
             for message in messages {

@@ -19,7 +19,6 @@ use super::record_log::{NextRecord, RecordLog};
 use super::varint::SliceReader;
 use super::{DamageKind, DatabaseResult, damaged_file_error};
 use crate::decode::num::usize_of;
-use crate::sort::CollectBTree;
 use crate::store::{Store, StorePath};
 use std::collections::BTreeMap;
 
@@ -188,7 +187,7 @@ pub fn write_ahead_logs(store: &Store, folder: &StorePath) -> BTreeMap<u64, Stor
         let number = entry.name.strip_suffix(".log")?.parse().ok()?;
         Some((number, folder.join(&entry.name)))
     });
-    numbered.collect_btree()
+    numbered.collect()
 }
 
 /// Reads the next edit of the manifest at `path`, or returns `None` at its end.

@@ -14,7 +14,6 @@ use crate::contents::rows::Explanation;
 use crate::facts;
 use crate::recovery::result::outcome::EndKind;
 use crate::recovery::{Fact, Outcome, Progress};
-use crate::sort::CollectBTree;
 use crate::store::{ReadError, Store};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -55,7 +54,7 @@ pub fn compare(
     let names: BTreeSet<&String> = simulated
         .iter()
         .flat_map(|node| node.copies.keys())
-        .collect_btree();
+        .collect();
     let mut on_entry = progress_reporter(nodes, progress);
     let mut has_shared_log = false;
     let mut recreated = Vec::new();
@@ -137,7 +136,7 @@ fn group_by_log_id(copies: Vec<ReplicaCopy<'_>>) -> Vec<Vec<ReplicaCopy<'_>>> {
     let ids: BTreeSet<&str> = copies
         .iter()
         .filter_map(|(_, copy)| copy.unique_log_id())
-        .collect_btree();
+        .collect();
     if ids.len() <= 1 {
         return vec![copies];
     }
@@ -264,9 +263,9 @@ fn are_known_replicas<'c>(
     };
     let with_messages: BTreeSet<usize> = copies
         .filter_map(|copy| copy.last.is_some().then_some(copy.node))
-        .collect_btree();
+        .collect();
     let sharing: BTreeSet<(usize, usize)> =
-        logs.clone().flat_map(|log| &log.sharing).collect_btree();
+        logs.clone().flat_map(|log| &log.sharing).copied().collect();
     Ok(are_connected(&Vec::from_iter(with_messages), |a, b| {
         is_named(a) && is_named(b) && !diverge(a, b) || sharing.contains(&(a.min(b), a.max(b)))
     }))

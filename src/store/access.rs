@@ -1,7 +1,6 @@
 //! The owners and modes of files and folders, on hosts that report them.
 
 use super::StorePath;
-use crate::sort::CollectBTree;
 use std::collections::BTreeMap;
 
 /// The owner, group and permissions of one path.
@@ -88,7 +87,7 @@ impl OwnershipMap {
         let inner =
             inner.filter_map(|(path, access)| Some((StorePath::new(path.below(dir)?), *access)));
         Self {
-            differing: top.into_iter().chain(inner).collect_btree(),
+            differing: top.into_iter().chain(inner).collect(),
             ..*self
         }
     }

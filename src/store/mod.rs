@@ -32,7 +32,6 @@ pub(crate) use scratch::{ScratchFile, TEMP_FILE, TempFileFactory};
 pub use surroundings::NearbyFiles;
 pub use window::{PAGE, ReadWindow};
 
-use crate::sort::{CollectBTree, StableSort};
 use serde::{Deserialize, Serialize};
 use std::any::Any;
 use std::cmp::Ordering;
@@ -272,7 +271,7 @@ impl Store {
 
     /// Adds many files at once. It is fastest if they are in path order.
     pub fn extend(&mut self, files: impl Iterator<Item = (StorePath, Rc<dyn ReadAt>)>) {
-        let mut files: BTreeMap<_, _> = files.collect_btree();
+        let mut files: BTreeMap<_, _> = files.collect();
         let mut last = "";
         for path in files.keys() {
             let (dir, _) = path.split_parent_and_name();
@@ -429,7 +428,7 @@ impl Store {
         let dirs = direct_children(dir, self.dirs.range(&first..))
             .map(|name| DirEntry { name, is_dir: true });
         let mut entries: Vec<DirEntry> = files.chain(dirs).collect();
-        entries.stable_sort();
+        entries.sort();
         Some(entries)
     }
 

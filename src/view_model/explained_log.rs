@@ -8,7 +8,6 @@ use crate::recovery::server_log::explain::{
     ExplainedLine, LogExplanation, LoggedNode, LoggedStartup, Relevance,
 };
 use crate::recovery::{Facts, Severity};
-use crate::sort::StableSort;
 use serde_json::{Value, json};
 
 /// Names the most important cause, or says why nothing needs attention.
@@ -80,7 +79,7 @@ pub fn refusal(error: Option<&ExplainedLine>, language: Language) -> Sentence {
 /// Returns the events in the order in which to read them: causes, unknown lines, harmless lines.
 pub fn by_importance(log: &LogExplanation) -> Vec<&ExplainedLine> {
     let mut events = Vec::from_iter(&log.events);
-    events.stable_sort_by_key(|event| event.rank());
+    events.sort_by_cached_key(|event| event.rank());
     events
 }
 

@@ -9,7 +9,6 @@ use crate::broker::RecoveryOptions;
 use crate::brokers;
 pub use crate::contents::log_pair::{EntryTotals, LogComparison};
 use crate::decode::num::u64_of;
-use crate::sort::CollectBTree;
 use crate::store::{ReadError, Store};
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::BuildHasher;
@@ -29,7 +28,7 @@ pub fn compare(
     right: (&Store, &RecoveryOptions),
 ) -> Result<Vec<LogComparison>, ReadError> {
     let (left, right) = (digest_logs(left)?, digest_logs(right)?);
-    let names: BTreeSet<&String> = left.keys().chain(right.keys()).collect_btree();
+    let names: BTreeSet<&String> = left.keys().chain(right.keys()).collect();
     let none = LogDigest::new();
     let of = |name: &String| {
         let (left, right) = (left.get(name), right.get(name));
@@ -75,7 +74,7 @@ fn compare_log(name: &str, left: &LogDigest, right: &LogDigest) -> LogComparison
         only_right: EntryTotals::default(),
         other_bytes: EntryTotals::default(),
     };
-    let offsets: BTreeSet<i64> = left.keys().chain(right.keys()).copied().collect_btree();
+    let offsets: BTreeSet<i64> = left.keys().chain(right.keys()).copied().collect();
     for offset in offsets {
         let left_entry = left.get(&offset).copied();
         let right_entry = right.get(&offset).copied();

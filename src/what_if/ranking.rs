@@ -3,7 +3,6 @@
 
 use crate::recovery::harm::Harm;
 use crate::recovery::result::plan::{ExpectedPlanResult, Plan, STARTS_ONCE};
-use crate::sort::StableSort;
 
 /// Returns the sort key of a plan: its amounts of harm, the most serious kind first. Less is better
 /// in every position.
@@ -90,7 +89,7 @@ pub(super) fn is_displaced_by(plan: &Plan, earlier: &Plan) -> bool {
 /// Returns the plans worth offering, best first. `unrepaired` is always included, as the last one.
 pub(super) fn rank_plans(unrepaired: Plan, mut repairs: Vec<Plan>) -> Vec<Plan> {
     repairs.retain(|plan| is_worth_offering(plan, &unrepaired));
-    repairs.stable_sort_by_key(preference);
+    repairs.sort_by_cached_key(preference);
     let mut offered: Vec<Plan> = Vec::new();
     for plan in repairs {
         if !offered.iter().any(|better| dominates(better, &plan)) {

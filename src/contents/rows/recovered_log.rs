@@ -6,7 +6,6 @@ use crate::recovery::replay::map::LaneKind;
 use crate::recovery::replay::rule::Phase;
 use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::recovery::result::partition::PartitionFate;
-use crate::sort::CollectBTree;
 use crate::store::StorePath;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -109,7 +108,7 @@ fn file_write_positions_after(outcome: &Outcome, until: Phase) -> BTreeMap<Store
     });
     files
         .map(|file| (file.file.path.clone(), file.wrote))
-        .collect_btree()
+        .collect()
 }
 
 /// What recovery does to a row.

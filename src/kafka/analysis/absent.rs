@@ -15,7 +15,6 @@ use crate::kafka::startup::batches::read_small_file;
 use crate::recovery::result::claim::{Checked, ClaimSubject};
 use crate::recovery::result::partition::PartitionFate;
 use crate::recovery::{Finding, Location, Severity};
-use crate::sort::CollectBTree;
 use crate::store::{Store, StorePath};
 use std::collections::BTreeSet;
 
@@ -84,7 +83,7 @@ impl AbsenceCheck<'_> {
     /// the checkpoints count only without it.
     fn check_partitions(&self) -> Checked {
         let expected: BTreeSet<StorePath> = match self.replicas.assigned_partitions() {
-            Some(assigned) => assigned.iter().cloned().collect_btree(),
+            Some(assigned) => assigned.iter().cloned().collect(),
             None => checkpointed_partitions(self.store),
         };
         let mut absent = expected.clone();
@@ -234,7 +233,7 @@ impl<'a> LogFolder<'a> {
     /// replaces it, so a name with a further suffix counts as present.
     fn absent_segment(&self, needed_from: i64) -> Option<Absence> {
         let segments = self.files_where(|name| name.contains(layout::LOG));
-        let bases: BTreeSet<i64> = segments.map(|(base, _)| base).collect_btree();
+        let bases: BTreeSet<i64> = segments.map(|(base, _)| base).collect();
         let is_needed = |base: i64| {
             bases
                 .range(base..)

@@ -24,7 +24,6 @@ use crate::recovery::Progress;
 use crate::recovery::result::claim::{Checked, ClaimSubject};
 use crate::recovery::result::effects::ReplicationRole;
 use crate::recovery::versions::release::ActiveRules;
-use crate::sort::{CollectBTree, StableSort};
 use crate::store::overlay::Overlay;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 use std::collections::BTreeMap;
@@ -99,7 +98,7 @@ impl OpenTransaction {
             })
         });
         let mut open: Vec<Self> = open.collect();
-        open.stable_sort_by_key(|open| open.first_offset);
+        open.sort_by_key(|open| open.first_offset);
         open
     }
 }
@@ -110,7 +109,7 @@ fn last_offsets_of_producers(log: &PartitionLog) -> BTreeMap<i64, i64> {
     let sequenced = batches.filter(|(_, batch)| batch.last_sequence >= 0);
     sequenced
         .map(|(id, batch)| (id, batch.last_offset))
-        .collect_btree()
+        .collect()
 }
 
 /// The in-memory state of a broker that has loaded its logs.

@@ -30,7 +30,6 @@ use crate::kafka::startup::{BrokerException, StartupContext};
 use crate::recovery::result::effects::ReplicationRole;
 use crate::recovery::result::losses::{Loss, LossEvidence, LossFate, LossKind, Slot};
 use crate::recovery::{Fact, Finding, Location, Progress, Severity};
-use crate::sort::StableSort;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
@@ -369,7 +368,7 @@ pub(crate) fn input_segments(
         segments.retain(|old| !(segment.base..=last_offset).contains(&old.base));
         segments.push(segment);
     }
-    segments.stable_sort_by_key(|segment| segment.base);
+    segments.sort_by_key(|segment| segment.base);
     Ok(segments)
 }
 

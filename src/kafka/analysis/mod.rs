@@ -74,7 +74,6 @@ use crate::recovery::result::partition::PartitionFate;
 use crate::recovery::result::preview::StartupPreview;
 use crate::recovery::versions::release::ActiveRules;
 use crate::recovery::{Fact, Finding, Location, Progress, Severity, Trace};
-use crate::sort::{CollectBTree, StableSort};
 use crate::store::find::end_of_data;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
@@ -246,7 +245,7 @@ impl LoadAnalysis {
         if has_started {
             findings.extend(serving_findings(broker, &self.loaded, &self.partitions));
         }
-        findings.stable_sort_by_key(|finding| finding.severity);
+        findings.sort_by_key(|finding| finding.severity);
         findings
     }
 
@@ -619,7 +618,7 @@ impl StartupContext<'_> {
     /// Returns what startup does to each file, including the files that it creates.
     fn file_fates(&self, end: &StartupEnd) -> Vec<FileFate> {
         let input_paths = self.store.files().map(|(path, _)| path);
-        let paths: BTreeSet<&StorePath> = input_paths.chain(self.disk.paths()).collect_btree();
+        let paths: BTreeSet<&StorePath> = input_paths.chain(self.disk.paths()).collect();
         let refused_path = match (&end.kind, end.facts.get("path")) {
             (EndKind::Refused, Some(path)) => path.as_text(),
             _ => None,

@@ -13,7 +13,6 @@ use crate::kafka::startup::batches::read_small_file;
 use crate::kafka::startup::observations::OffsetCheckpoint;
 use crate::recovery::result::partial_log::MissingLogFilesCause;
 use crate::recovery::{Facts, Finding, Location, Severity};
-use crate::sort::CollectBTree;
 use crate::store::StorePath;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -23,7 +22,7 @@ pub(crate) fn missing_file_findings(broker: &StartupContext<'_>) -> Vec<Finding>
         .logs
         .iter()
         .filter_map(|log| Some((&log.dir, log.producers.first_unstable_offset()?)))
-        .collect_btree();
+        .collect();
     let mut findings = Vec::new();
     let mut missing_segment_causes = Vec::new();
     // These partitions lack only segments that startup does not read.

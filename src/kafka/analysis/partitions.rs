@@ -20,7 +20,6 @@ use crate::kafka::startup::observations::{LoadFailure, PartitionLoadOutcome};
 use crate::recovery::result::outcome::BeforeAfter;
 use crate::recovery::result::partition::{PartitionFate, PartitionVerdict, sort_worst_first};
 use crate::recovery::{Finding, Location};
-use crate::sort::CollectBTree;
 use crate::store::StorePath;
 use layout::{DirSuffix, PartitionDirName};
 use std::collections::{BTreeMap, BTreeSet};
@@ -40,7 +39,7 @@ impl StartupContext<'_> {
             .partition_loads
             .iter()
             .map(|load| (&load.dir, load))
-            .collect_btree();
+            .collect();
         let logs = self.loaded_logs();
         // A malformed checkpoint gives no offsets. `corrupt_late_checkpoint_findings` reports it.
         let high_watermarks = self
@@ -51,7 +50,7 @@ impl StartupContext<'_> {
             .keys()
             .filter(|dir| self.partition_name(dir).is_some())
             .chain(partition_loads.keys().copied())
-            .collect_btree();
+            .collect();
         let mut partitions = Vec::new();
         for dir in folders {
             let load = partition_loads.get(dir).copied();

@@ -15,7 +15,6 @@ use crate::kafka::startup::producers::ProducerEntry;
 use crate::kafka::startup::segment::LogSegment;
 use crate::kafka::startup::{BrokerException, StartupContext, StartupResult};
 use crate::recovery::result::outcome::{EndKind, StartupEnd};
-use crate::sort::CollectBTree;
 use crate::store::find::is_zeros;
 use crate::store::overlay::Overlay;
 use crate::store::{ReadAt, StorePath};
@@ -73,7 +72,7 @@ fn files_in_folder(disk: &Overlay, dir: &StorePath) -> FilesByName {
             let file = disk.find(&dir.join(&name))?;
             Some((name, disk.shared(file)))
         })
-        .collect_btree()
+        .collect()
 }
 
 /// Returns the state of a producer. Each of its batches is an array of the first and last sequence
@@ -124,7 +123,7 @@ fn snapshot_json(file: &dyn ReadAt, quirks: ProducerQuirks) -> Value {
                         ),
                     )
                 })
-                .collect_btree();
+                .collect();
             by_id.into_values().collect()
         }
         Err(bad) => json!({"error": format!("{bad:?}")}),
@@ -297,7 +296,7 @@ impl StartupContext<'_> {
         let dirs: BTreeSet<String> = entries
             .filter(|entry| entry.is_dir)
             .map(|entry| entry.name)
-            .collect_btree();
+            .collect();
         let original = Overlay::over(self.store);
         dirs.iter()
             .map(|dir| self.partition_json(&original, &root.join(dir), log_states.get(dir)))
@@ -415,7 +414,7 @@ impl StartupContext<'_> {
     fn partition_json(&self, original: &Overlay, dir: &StorePath, state: Option<&Value>) -> Value {
         let before = files_in_folder(original, dir);
         let after = files_in_folder(&self.disk, dir);
-        let names: BTreeSet<&String> = before.keys().chain(after.keys()).collect_btree();
+        let names: BTreeSet<&String> = before.keys().chain(after.keys()).collect();
         let mut changes = Map::new();
         let mut segment_fates = Vec::new();
         for name in names {

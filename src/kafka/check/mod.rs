@@ -29,7 +29,6 @@ use crate::kafka::ids;
 use crate::recovery::finding_collector::FindingCollector;
 use crate::recovery::result::check_report::{CheckReport, CheckTotals};
 use crate::recovery::{Fact, Facts, Finding, Location, Outcome, Progress, Severity};
-use crate::sort::StableSort;
 use crate::store::find::{end_of_data, end_of_data_before};
 use crate::store::{ReadAt, ReadError, Store, StorePath, read_at_most};
 
@@ -67,7 +66,7 @@ pub(super) fn audit_with_settings(
     let startup_hazards = outcome.hazards().filter(|hazard| !hazard.is_later());
     findings.extend(startup_hazards.cloned());
     findings.extend(metadata::metadata_log_integrity_finding(outcome));
-    findings.stable_sort_by_key(|finding| finding.severity);
+    findings.sort_by_key(|finding| finding.severity);
     CheckReport::new(&outcome.broker, audit.totals, findings, unread)
 }
 

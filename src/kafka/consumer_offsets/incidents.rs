@@ -15,7 +15,6 @@ use crate::kafka::ids;
 use crate::kafka::release::GroupCoordinatorBehavior;
 use crate::recovery::finding_collector::FindingCollector;
 use crate::recovery::{Fact, Finding, Location, Severity};
-use crate::sort::CollectBTree;
 use crate::store::{ReadError, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -36,10 +35,7 @@ pub(super) fn report_load_failure(
     failed: &CoordinatorFailure,
     before: &BTreeMap<CommitKey, OffsetCommit>,
 ) {
-    let groups: BTreeSet<&str> = before
-        .keys()
-        .map(|read| read.group.as_str())
-        .collect_btree();
+    let groups: BTreeSet<&str> = before.keys().map(|read| read.group.as_str()).collect();
     let place = failed.location.clone();
     let place = place.unwrap_or_else(|| Location::whole(dir, 0));
     let facts =

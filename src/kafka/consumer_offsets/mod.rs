@@ -38,7 +38,6 @@ use crate::recovery::finding_collector::FindingCollector;
 use crate::recovery::result::effects::ReplicationRole;
 use crate::recovery::result::partition::PartitionFate;
 use crate::recovery::retention::Downtime;
-use crate::sort::{CollectBTree, StableSort};
 use crate::store::{ReadError, Store};
 use coordinator::{CommitKey, CoordinatorState, OffsetCommit};
 use std::collections::{BTreeMap, BTreeSet};
@@ -100,7 +99,7 @@ fn merge_findings(
         .cloned()
         .collect();
     findings.extend(consumer_findings.finish());
-    findings.stable_sort_by_key(incidents::predates_this_startup);
+    findings.sort_by_cached_key(incidents::predates_this_startup);
     findings
 }
 
@@ -222,7 +221,7 @@ impl<'s> ConsumerOffsetAnalysis<'s> {
         let fates_by_dir: BTreeMap<&str, &PartitionFate> = fates
             .iter()
             .map(|fate| (fate.name.as_str(), fate))
-            .collect_btree();
+            .collect();
         let mut ranges = Vec::new();
         for ((topic, partition), log) in &mut self.logs {
             let log_end = log.end;
@@ -273,7 +272,7 @@ impl<'s> ConsumerOffsetAnalysis<'s> {
             rows.extend(partition_rows);
         }
         let key = |row: &GroupProgress| (row.group.clone(), row.topic.clone(), row.queue_id);
-        rows.stable_sort_by_key(key);
+        rows.sort_by_cached_key(key);
         Ok(rows)
     }
 
@@ -364,7 +363,7 @@ impl<'s> ConsumerOffsetAnalysis<'s> {
         state: &CoordinatorState,
         input_state: &CoordinatorState,
     ) -> BTreeSet<CommitKey> {
-        let mut keys: BTreeSet<CommitKey> = state.commits().keys().cloned().collect_btree();
+        let mut keys: BTreeSet<CommitKey> = state.commits().keys().cloned().collect();
         keys.extend(input_state.commits().keys().cloned());
         for (topic, partition) in self.logs.keys() {
             keys.extend(state.commit_keys_of_subscribers(topic, *partition));

@@ -14,7 +14,6 @@ use crate::kafka::format::record::{DecodedRecords, Record};
 use crate::kafka::startup::BrokerException;
 use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
 use crate::recovery::ids::dump_markers;
-use crate::sort::StableSort;
 use crate::store::{ReadError, Store};
 use serde_json::{Map, Value as Json, json};
 
@@ -67,7 +66,7 @@ fn segments_sorted_by_partition<'s>(
     options: &RecoveryOptions,
 ) -> Vec<SegmentFile<'s>> {
     let mut segments = list_segment_files(store, options);
-    segments.stable_sort_by_key(|segment| (segment.path.parent(), segment.path));
+    segments.sort_by_cached_key(|segment| (segment.path.parent(), segment.path));
     segments
 }
 

@@ -21,7 +21,6 @@ use crate::kafka::ids;
 use crate::recovery::Location;
 use crate::recovery::replay::map::LaneKind;
 use crate::recovery::replay::trace::StoreSnapshotPoint;
-use crate::sort::StableSort;
 use crate::store::{ReadError, ReadWindow, Store, StorePath};
 
 /// The column names of a partition's index table, which shows the entries of both its offset and
@@ -100,7 +99,7 @@ fn partition_index_paths(store: &Store, dir: &StorePath) -> Vec<StorePath> {
             (IndexFileKind::Aborted, _) => None,
         })
         .collect();
-    found.stable_sort();
+    found.sort();
     found.into_iter().map(|(_, path)| path).collect()
 }
 

@@ -25,7 +25,6 @@ use crate::kafka::startup::index::{MappedIndex, MappedIndexKind, log_position_of
 use crate::kafka::startup::segment::look_up::find_batch_for_offset;
 use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::recovery::{Facts, Location};
-use crate::sort::StableSort;
 use crate::store::overlay::Overlay;
 use crate::store::{ReadError, Store, StorePath};
 
@@ -46,7 +45,7 @@ pub fn fetch(
         .filter(|log| log.path.parent() == dir)
         .filter_map(Segment::new)
         .collect();
-    segments.stable_sort_by_key(|segment| segment.base);
+    segments.sort_by_key(|segment| segment.base);
     let mut tracer = FetchTracer {
         disk: Overlay::over(store),
         store,

@@ -14,7 +14,6 @@ use crate::kafka::format::schema::{self, Members, SchemaValue};
 use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
 use crate::kafka::startup::{BrokerException, StartupResult};
 use crate::recovery::Location;
-use crate::sort::CollectBTree;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -168,7 +167,7 @@ impl ClusterImage {
         let segments: BTreeMap<i64, StorePath> = names()
             .filter(|name| name.ends_with(layout::LOG))
             .filter_map(|name| Some((layout::offset_from_name(name).ok()?, dir.join(name))))
-            .collect_btree();
+            .collect();
         if let Some((snapshot, name)) = newest_snapshot {
             replay.replay_snapshot(store, &dir.join(name), snapshot.end_offset)?;
         } else if segments.keys().next() != Some(&0) {
@@ -197,7 +196,7 @@ impl ClusterImage {
             .filter_map(|name| self.brokers.get(name));
         set.flatten()
             .map(|(key, value)| (key.clone(), value.clone()))
-            .collect_btree()
+            .collect()
     }
 
     /// Returns true if the partition is assigned to `broker` (`LogManager#isStrayKraftReplica`).
@@ -221,7 +220,7 @@ impl ClusterImage {
 
     /// Returns the ids of all topics.
     pub(crate) fn topic_ids(&self) -> BTreeSet<&str> {
-        self.topics.keys().map(String::as_str).collect_btree()
+        self.topics.keys().map(String::as_str).collect()
     }
 
     /// Applies a metadata record. It is ignored if its fields could not be decoded, or if the

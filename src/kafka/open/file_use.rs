@@ -6,7 +6,6 @@ use crate::kafka::release::{IndexMmapTiming, ReleaseBehavior};
 use crate::kafka::startup::batches::read_small_file;
 use crate::kafka::startup::log_dir::parse_offset_checkpoint;
 use crate::recovery::ids::file_roles;
-use crate::sort::CollectBTree;
 use crate::store::{Store, StorePath};
 use std::collections::BTreeMap;
 
@@ -69,7 +68,7 @@ fn recovery_point_segment_bases(
     store
         .files()
         .filter_map(|(path, _)| segment_up_to_point(path))
-        .collect_btree()
+        .collect()
 }
 
 /// Returns whether the broker writes `path`, only reads it, or does not use it.

@@ -15,7 +15,6 @@ use crate::kafka::options::file::has_process_roles;
 use crate::kafka::startup::batches::read_small_file;
 use crate::recovery::Finding;
 
-use crate::sort::{CollectBTree, StableSort};
 use crate::store::{Store, StorePath};
 use base64::Engine;
 use base64::alphabet::URL_SAFE;
@@ -219,7 +218,7 @@ pub fn conflicting_dir_ids_finding(input: &Store, folder: &StorePath) -> Option<
         .files()
         .filter(|(path, _)| marker_files.contains(&path.name()))
         .map(|(path, _)| path.parent())
-        .collect_btree();
+        .collect();
     let metadata_logs = log_dirs.iter().filter(|dir| has_metadata_log(input, dir));
     if metadata_logs.count() != 1 {
         return None;
@@ -278,7 +277,7 @@ fn find_error_in_directories(input: &Store, folders: &[&StorePath]) -> Option<Me
             has_metadata_log: has_metadata_log(input, folder),
         })
         .collect();
-    dirs.stable_sort_by_key(|dir| !dir.has_metadata_log);
+    dirs.sort_by_key(|dir| !dir.has_metadata_log);
     find_meta_properties_error(&dirs, None)
 }
 

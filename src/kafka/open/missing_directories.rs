@@ -9,7 +9,6 @@ use crate::kafka::format::layout::{self, DirSuffix, META_PROPERTIES};
 use crate::kafka::ids;
 use crate::kafka::options::file::split_list;
 use crate::recovery::{Fact, Finding, Severity};
-use crate::sort::CollectBTree;
 use crate::store::{Store, StorePath};
 use std::collections::BTreeSet;
 
@@ -85,7 +84,7 @@ pub(crate) fn configured_directories(options: &RecoveryOptions) -> BTreeSet<&str
     let metadata = setting("metadata.log.dir").map(|path| path.trim());
     let paths = split_list(data).chain(metadata);
     let paths = paths.map(|path| path.trim_end_matches(['/', '\\']));
-    paths.filter(|path| !path.is_empty()).collect_btree()
+    paths.filter(|path| !path.is_empty()).collect()
 }
 
 fn directory_in_settings(store: &Store, configured: &BTreeSet<&str>) -> Option<Finding> {
@@ -160,5 +159,5 @@ fn provided_directory_ids(store: &Store) -> BTreeSet<String> {
     joined_directories
         .chain([store])
         .filter_map(|directory| read_property(directory, &path, "directory.id"))
-        .collect_btree()
+        .collect()
 }

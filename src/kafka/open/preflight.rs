@@ -21,7 +21,6 @@ use crate::kafka::options::file::{self, VOTERS, ZOOKEEPER};
 use crate::kafka::release::Release;
 use crate::kafka::startup::batches::read_small_file;
 use crate::recovery::{Fact, Finding, Location, Severity};
-use crate::sort::CollectBTree;
 use crate::store::{Store, StorePath};
 use std::collections::BTreeSet;
 
@@ -119,7 +118,7 @@ fn configured_voters(options: &RecoveryOptions) -> BTreeSet<i64> {
         .settings
         .get(VOTERS)
         .and_then(|voters| file::parse_voters(voters));
-    voters.into_iter().flatten().collect_btree()
+    voters.into_iter().flatten().collect()
 }
 
 /// Returns the first conflict between settings, as a pair: the configured setting, and what that

@@ -7,7 +7,6 @@ use super::file::{VOTERS, ZOOKEEPER, is_provided, split_list};
 use crate::decode::java;
 use crate::facts;
 use crate::recovery::{Fact, Finding};
-use crate::sort::CollectBTree;
 use std::collections::{BTreeMap, BTreeSet};
 
 type Settings = BTreeMap<String, String>;
@@ -109,7 +108,7 @@ fn setting_text<'s>(settings: &'s Settings, key: &str) -> &'s str {
 fn role_violation(settings: &Settings, is_since: IsSince<'_>) -> Option<SettingViolation> {
     let is_set = |key| !setting_text(settings, key).is_empty();
     let roles = || split_list(setting_text(settings, "process.roles"));
-    let repeats_role = roles().collect_btree::<BTreeSet<_>>().len() < roles().count();
+    let repeats_role = roles().collect::<BTreeSet<_>>().len() < roles().count();
     if repeats_role && is_since("2.8") && !is_since("4.2") {
         return Some(("process.roles", "ROLE ≠ ROLE"));
     }
@@ -218,7 +217,7 @@ fn parse_listeners(value: &str) -> Option<Vec<Listener<'_>>> {
 }
 
 fn listener_names(listeners: &[Listener<'_>]) -> BTreeSet<String> {
-    listeners.iter().map(|own| own.name.clone()).collect_btree()
+    listeners.iter().map(|own| own.name.clone()).collect()
 }
 
 /// Returns true if two listeners share a port, which only an IPv4 and an IPv6 address may do.
@@ -237,14 +236,12 @@ fn listener_names_with_protocol(
 ) -> BTreeSet<String> {
     if let Some(map) = settings.get("listener.security.protocol.map") {
         let names = split_list(map).filter_map(|entry| entry.split(':').next());
-        return names
-            .map(|name| name.trim().to_ascii_uppercase())
-            .collect_btree();
+        return names.map(|name| name.trim().to_ascii_uppercase()).collect();
     }
     let is_secured = |name: &String| name != "PLAINTEXT" && PROTOCOLS.contains(&name.as_str());
     let has_secured = bound.union(controllers).any(is_secured);
     let implied = controllers.iter().filter(|_| !has_secured).cloned();
-    implied.chain(PROTOCOLS.map(str::to_owned)).collect_btree()
+    implied.chain(PROTOCOLS.map(str::to_owned)).collect()
 }
 
 /// Returns true if this node's own entry in `controller.quorum.voters` names a local port on which

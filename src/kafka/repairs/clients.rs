@@ -10,7 +10,6 @@ use crate::kafka::startup::batches::read_small_file;
 use crate::recovery::edit::Edit;
 use crate::recovery::result::losses::Loss;
 use crate::recovery::{Fact, Finding, Severity};
-use crate::sort::CollectBTree;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -22,7 +21,7 @@ pub(crate) fn padding_notes(
 ) -> Result<Vec<Finding>, ReadError> {
     let edits = trial.remedies.iter().flat_map(|repair| &repair.edits);
     let writes = edits.filter(|edit| matches!(edit, Edit::Write { .. }));
-    let paths: BTreeSet<&StorePath> = writes.filter_map(Edit::path).collect_btree();
+    let paths: BTreeSet<&StorePath> = writes.filter_map(Edit::path).collect();
     let mut notes = Vec::new();
     for path in paths {
         let policy = strictest_possible(&loaded.policy, trial.edited, path);

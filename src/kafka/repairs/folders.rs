@@ -8,7 +8,6 @@ use crate::kafka::open::directories::{CHECKPOINTS, read_offset_checkpoint};
 use crate::kafka::open::replicas::NodeReplicationState;
 use crate::kafka::startup::batches::read_small_file;
 use crate::recovery::result::plan::Repair;
-use crate::sort::CollectBTree;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -57,7 +56,7 @@ pub(super) fn move_partition_back(
 /// from the metadata log, or else from the checkpoints.
 fn missing_partitions(store: &Store) -> Result<BTreeMap<String, Option<String>>, ReadError> {
     let known = topic_ids(store)?.into_iter();
-    let mut known: BTreeMap<_, _> = known.map(|(name, id)| (name, Some(id))).collect_btree();
+    let mut known: BTreeMap<_, _> = known.map(|(name, id)| (name, Some(id))).collect();
     if known.is_empty() {
         let paths = CHECKPOINTS.map(StorePath::new);
         let entries = paths
@@ -71,7 +70,7 @@ fn missing_partitions(store: &Store) -> Result<BTreeMap<String, Option<String>>,
         NodeReplicationState::read(store, &RecoveryOptions::default()).assigned_partitions()
     {
         // The broker would delete the folder of another node's partition as a stray.
-        let assigned: BTreeSet<&str> = assigned.iter().map(StorePath::as_str).collect_btree();
+        let assigned: BTreeSet<&str> = assigned.iter().map(StorePath::as_str).collect();
         known.retain(|name, _| assigned.contains(name.as_str()));
     }
     known.insert(layout::METADATA_DIR.to_owned(), None);
@@ -83,7 +82,7 @@ fn missing_partitions(store: &Store) -> Result<BTreeMap<String, Option<String>>,
 fn unloadable_log_folders(store: &Store) -> BTreeSet<StorePath> {
     let paths = store.files().map(|(path, _)| path);
     let segments = paths.filter(|path| is_segment_named_by_offset(path) && !is_own_file(path));
-    segments.map(StorePath::parent).collect_btree()
+    segments.map(StorePath::parent).collect()
 }
 
 /// Returns true for `eu-orders-0.bak` and the `partition` `orders-0`, if `eu-orders-0` exists.

@@ -40,7 +40,6 @@ use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader, read_small
 use crate::kafka::writing::batch::{BatchHeaderFields, encode_batch};
 use crate::recovery::edit::{self, Edit, HexBytes};
 use crate::recovery::result::plan::Repair;
-use crate::sort::CollectBTree;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -488,7 +487,7 @@ type LostTopics = BTreeMap<(String, [u8; 16]), BTreeMap<i32, i32>>;
 fn encode_lost_topics(store: &Store, topics: LostTopics, node: i32) -> Vec<Vec<u8>> {
     let compacted: BTreeSet<String> = compacted_topics(store)
         .chain(layout::INTERNAL_TOPICS.map(str::to_owned))
-        .collect_btree();
+        .collect();
     let mut records = Vec::new();
     for ((topic, id), epochs) in topics {
         records.push(topic_record(&topic, &id));

@@ -42,7 +42,6 @@ use crate::recovery::result::effects::ReplicationRole;
 use crate::recovery::result::losses::{Loss, LossFate};
 use crate::recovery::result::plan::Repair;
 use crate::recovery::{Location, Outcome};
-use crate::sort::CollectBTree;
 use crate::store::{ReadError, Store, StorePath};
 use filler::TargetBroker;
 use message_limit::merge_raised_limits;
@@ -264,7 +263,7 @@ pub(super) fn available_repairs(
         repairs.push(Repair::new(ids::REPAIR_LOG_START_RIGHT, vec![edit]));
     }
 
-    let served: BTreeSet<StorePath> = served_partitions(store, policy).collect_btree();
+    let served: BTreeSet<StorePath> = served_partitions(store, policy).collect();
     repairs.extend(rename_misnamed_segments(store, policy, &served)?);
     // Without the clean shutdown file, the broker recovers its logs.
     if !has_crashed {
@@ -349,9 +348,7 @@ fn damage_positions(damaged: &[Loss]) -> BTreeMap<&StorePath, Vec<u64>> {
     let is_there = |loss: &&Loss| matches!(loss.fate, LossFate::Damaged | LossFate::Gone);
     let places = damaged.iter().filter(is_there);
     let places = places.filter_map(|loss| loss.place.as_ref());
-    let places: BTreeSet<_> = places
-        .map(|place| (&place.file, place.offset))
-        .collect_btree();
+    let places: BTreeSet<_> = places.map(|place| (&place.file, place.offset)).collect();
     let mut by_file: BTreeMap<&StorePath, Vec<u64>> = BTreeMap::new();
     for (path, at) in places {
         by_file.entry(path).or_default().push(at);
@@ -363,7 +360,7 @@ fn damage_positions(damaged: &[Loss]) -> BTreeMap<&StorePath, Vec<u64>> {
 /// replicas have different segment boundaries.
 pub(super) fn partitions_to_restore(damaged: &[Loss]) -> BTreeSet<StorePath> {
     let places = damaged.iter().filter_map(|loss| loss.place.as_ref());
-    places.map(|place| place.file.parent()).collect_btree()
+    places.map(|place| place.file.parent()).collect()
 }
 
 /// Returns the partition folders that the broker loads and serves.
@@ -486,7 +483,7 @@ fn topic_ids(store: &Store) -> Result<BTreeMap<String, String>, ReadError> {
     let image = ClusterImage::read_past_damage(store)?;
     let partitions = image.iter().flat_map(ClusterImage::partitions);
     let ids = partitions.map(|(topic, id, number, _)| (format!("{topic}-{number}"), id.to_owned()));
-    Ok(ids.collect_btree())
+    Ok(ids.collect())
 }
 
 /// Returns the right contents of the `partition.metadata` at `path`, from the metadata log's `ids`

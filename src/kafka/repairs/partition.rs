@@ -9,7 +9,6 @@ use crate::kafka::analysis::offset_evidence::{scan_known_offsets, scan_offsets};
 use crate::kafka::analysis::transactions::{MissingTransactionMarker, TransactionHistory};
 use crate::kafka::format::layout;
 use crate::recovery::edit::{self, Edit};
-use crate::sort::StableSort;
 use crate::store::{ReadError, Store, StorePath};
 
 /// The repair of one partition.
@@ -53,7 +52,7 @@ pub(super) fn repair_partition(
     let has_new_holes = !holes.is_empty();
     let outdated = &repaired.outdated_fillers;
     holes.extend(removal::holes_for_outdated_fillers(store, outdated)?);
-    holes.stable_sort_by_key(|hole| (hole.path.clone(), hole.position));
+    holes.sort_by_cached_key(|hole| (hole.path.clone(), hole.position));
 
     let only_replaces_fillers = !is_damaged && !has_new_holes;
     let edits = filler::close_holes(restored, broker, &holes)?;

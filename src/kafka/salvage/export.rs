@@ -29,7 +29,6 @@ use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
 use crate::kafka::{advisor, consumer_offsets, repairs};
 use crate::recovery::result::losses::Loss;
 use crate::recovery::{Location, Progress};
-use crate::sort::{CollectBTree, StableSort};
 use crate::store::{ReadError, Store, StorePath};
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
@@ -232,7 +231,7 @@ fn log_start_offsets(loaded: &LoadedBroker) -> BTreeMap<&StorePath, i64> {
         .partitions
         .iter()
         .map(|log| (&log.dir, log.start))
-        .collect_btree()
+        .collect()
 }
 
 /// Returns the offsets of the lost user records that are still readable, by partition. Destroyed
@@ -280,7 +279,7 @@ fn user_partitions(store: &Store) -> Vec<(PartitionDirName, &StorePath)> {
             || name.topic == layout::METADATA_TOPIC;
         !is_internal && matches!(name.mark, DirSuffix::None | DirSuffix::Stray)
     });
-    partitions.stable_sort_by_key(|(name, _)| {
+    partitions.sort_by_cached_key(|(name, _)| {
         (
             name.topic.clone(),
             name.partition,

@@ -25,7 +25,6 @@ use crate::kafka::release::SegmentReadMode;
 use crate::recovery::Location;
 use crate::recovery::edit::Edit;
 use crate::recovery::result::effects::ReplicationRole;
-use crate::sort::CollectBTree;
 use crate::store::{ReadError, Store, StorePath, read_range};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -138,7 +137,7 @@ fn assigned_and_present_partitions(
         !dir.as_str().contains('/') && layout::parse_dir_name(dir.as_str(), &[]).is_some()
     });
     let present = present.filter(|dir| !retired.contains(dir));
-    assigned.chain(present.cloned()).collect_btree()
+    assigned.chain(present.cloned()).collect()
 }
 
 /// Returns the offsets in the checkpoint file `name`, by partition. A missing or corrupt file gives
@@ -153,7 +152,7 @@ fn read_checkpoint_offsets(store: &Store, name: &str) -> Result<BTreeMap<String,
     let entries = entries.into_iter();
     Ok(entries
         .map(|(topic, partition, offset)| (format!("{topic}-{partition}"), offset))
-        .collect_btree())
+        .collect())
 }
 
 impl LogReplica for PartitionReplica {

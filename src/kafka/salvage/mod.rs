@@ -24,7 +24,6 @@ use crate::recovery::history::MAX_LISTED;
 use crate::recovery::result::damage::RecordInspection;
 use crate::recovery::result::plan::Plan;
 use crate::recovery::{Facts, Finding, Progress, Severity, server_log};
-use crate::sort::CollectBTree;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeMap;
 
@@ -137,7 +136,7 @@ impl Salvager for KafkaSalvager {
             .partitions
             .iter()
             .filter_map(|fate| Some((fate.name.clone(), fate.log_end.after?)));
-        fates.chain(ends).collect_btree()
+        fates.chain(ends).collect()
     }
 }
 

@@ -15,7 +15,6 @@ use crate::kafka::options::file::split_list;
 use crate::kafka::startup::batches::read_small_file;
 use crate::recovery::edit::{self, Edit};
 use crate::recovery::result::plan::Plan;
-use crate::sort::CollectBTree;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -197,7 +196,7 @@ fn entries_of(
         .filter(|(topic, number, _)| {
             directory.is_dir(&StorePath::new(&format!("{topic}-{number}")))
         })
-        .collect_btree()
+        .collect()
 }
 
 fn top_level_name(path: &StorePath) -> StorePath {

@@ -27,7 +27,6 @@ use crate::kafka::startup::batches::BatchReader;
 use crate::recovery::history::MAX_LISTED;
 use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::recovery::{Fact, Finding, Location, Severity};
-use crate::sort::StableSort;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -416,7 +415,7 @@ pub(super) fn truncated_segments(
             truncated.push(segment);
         }
     }
-    truncated.stable_sort_by_key(|segment| segment.base);
+    truncated.sort_by_key(|segment| segment.base);
     Ok(truncated)
 }
 

@@ -12,7 +12,6 @@ use crate::kafka::format::layout::{self, DirSuffix, PartitionDirName};
 use crate::kafka::release::{DeletedDirParsing, ReleaseBehavior};
 use crate::kafka::rules;
 use crate::recovery::{Fact, Location, Rule};
-use crate::sort::{CollectBTree, StableSort};
 use crate::store::StorePath;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -153,7 +152,7 @@ impl StartupContext<'_> {
                 segments.push((base_offset, self.disk.size(file)));
             }
         }
-        segments.stable_sort();
+        segments.sort();
         let first_later =
             segments.partition_point(|(base_offset, _)| *base_offset <= recovery_point);
         let unflushed = segments.iter().skip(first_later.saturating_sub(1));
@@ -595,10 +594,10 @@ pub(crate) fn parse_offset_checkpoint(
         None => entries.len(),
         Some(_) => {
             let partitions = entries.iter().map(|(topic, id, _)| (topic, id));
-            partitions.collect_btree::<BTreeSet<_>>().len()
+            partitions.collect::<BTreeSet<_>>().len()
         }
     };
     let entries = checkpoint::counted_entries(bytes, offset_entry, count)?;
     let by_name = |(topic, partition, offset)| (format!("{topic}-{partition}"), offset);
-    Ok(entries.into_iter().map(by_name).collect_btree())
+    Ok(entries.into_iter().map(by_name).collect())
 }

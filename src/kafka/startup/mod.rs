@@ -47,7 +47,6 @@ use crate::recovery::result::outcome::EntryCounts;
 use crate::recovery::server_log::PendingLogLines;
 use crate::recovery::versions::release::ActiveRules;
 use crate::recovery::{Fact, Facts, Location, Progress, Rule};
-use crate::sort::CollectBTree;
 use crate::store::overlay::{FileNo, Overlay};
 use crate::store::{ReadError, Store, StorePath};
 use axis::SegmentDiagramLayout;
@@ -220,7 +219,7 @@ impl<'s> StartupContext<'s> {
     /// Returns every loaded log, including the metadata log, by folder.
     pub(crate) fn loaded_logs(&self) -> BTreeMap<&StorePath, &PartitionLog> {
         let all = self.logs.iter().chain(&self.metadata_log);
-        all.map(|log| (&log.dir, log)).collect_btree()
+        all.map(|log| (&log.dir, log)).collect()
     }
 
     /// Returns true if the simulated broker takes the recovery branch `rule`: `condition` holds and

@@ -3,7 +3,6 @@
 
 use super::StartupContext;
 use crate::recovery::Rule;
-use crate::sort::CollectBTree;
 use crate::store::{ReadAt, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -65,7 +64,7 @@ impl StartupObservations {
     /// corrupt.
     pub fn indexes_rebuilt(&self, dir: &StorePath) -> usize {
         self.walks.get(dir).map_or(0, |(_, rebuilt)| {
-            rebuilt.iter().collect_btree::<BTreeSet<i64>>().len()
+            rebuilt.iter().collect::<BTreeSet<_>>().len()
         })
     }
 

@@ -17,7 +17,6 @@ use crate::kafka::format::snapshot::{self, SnapshotEntry, SnapshotError};
 use crate::kafka::release::{ProducerHashTableKind, ProducerQuirks};
 use crate::kafka::rules;
 use crate::recovery::{Fact, Location};
-use crate::sort::{CollectBTree, StableSort};
 use crate::store::StorePath;
 use std::collections::{BTreeMap, VecDeque};
 
@@ -383,7 +382,7 @@ impl ProducerState {
         self.entries
             .iter()
             .map(|(id, entry)| (*id, entry))
-            .collect_btree()
+            .collect()
     }
 
     /// Returns the first offset of the oldest transaction that is open or ended above the high
@@ -691,15 +690,15 @@ impl ProducerState {
             // newest entry.
             ProducerHashTableKind::Scala2_12 => {
                 entries.reverse();
-                entries.stable_sort_by_key(|entry| std::cmp::Reverse(slot(entry)));
+                entries.sort_by_cached_key(|entry| std::cmp::Reverse(slot(entry)));
             }
             // Scala 2.13 keeps each slot sorted by hash.
-            ProducerHashTableKind::Scala2_13 => entries.stable_sort_by_key(|entry| {
+            ProducerHashTableKind::Scala2_13 => entries.sort_by_cached_key(|entry| {
                 let hash = spread_hash(java_long_hash(entry.producer_id));
                 (slot(entry), hash.cast_signed())
             }),
             // Java iterates within a slot from the oldest entry.
-            ProducerHashTableKind::Java => entries.stable_sort_by_key(slot),
+            ProducerHashTableKind::Java => entries.sort_by_cached_key(slot),
         }
         entries
     }

@@ -9,7 +9,6 @@
 
 pub use super::fact::{Fact, Facts};
 use super::rule::{Phase, Rule, RuleCitation, StepKind};
-use crate::sort::CollectBTree;
 use crate::store::StorePath;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
@@ -386,7 +385,7 @@ impl TraceRecorder {
     pub fn finish(self) -> (Arc<Trace>, BTreeMap<RuleId, RuleCitation>) {
         let rules = self.rules.into_iter();
         let citations = rules.map(|(id, usage)| (id.into(), usage.rule.into()));
-        (self.trace.into(), citations.collect_btree())
+        (self.trace.into(), citations.collect())
     }
 
     /// Returns the steps recorded so far.

@@ -7,7 +7,6 @@ pub use super::outcome::{AffectedMessageCount, ComparedVerdictField};
 use super::outcome::{Amount, EntryCounts, FileFate, Ledger, Outcome};
 use crate::recovery::ids::totals;
 use crate::recovery::replay::trace::{Change, Mark, Step};
-use crate::sort::CollectBTree;
 use crate::store::StorePath;
 use serde::{Deserialize, Serialize};
 use similar::DiffOp;
@@ -118,7 +117,7 @@ pub fn compare_verdict_fields(left: &Outcome, right: &Outcome) -> Vec<ComparedVe
         right_rule: right.end.rule.clone(),
     }];
 
-    let marks: BTreeSet<&Mark> = left.marks.keys().chain(right.marks.keys()).collect_btree();
+    let marks: BTreeSet<&Mark> = left.marks.keys().chain(right.marks.keys()).collect();
     for mark in marks {
         fields.push(ComparedVerdictField::Mark {
             mark: mark.clone(),
@@ -151,7 +150,8 @@ pub fn compare_verdict_fields(left: &Outcome, right: &Outcome) -> Vec<ComparedVe
     let hazard_ids: BTreeSet<&String> = left_hazards
         .keys()
         .chain(right_hazards.keys())
-        .collect_btree();
+        .copied()
+        .collect();
     for id in hazard_ids {
         fields.push(ComparedVerdictField::Hazard {
             hazard: id.clone(),

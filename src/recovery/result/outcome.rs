@@ -14,7 +14,6 @@ use crate::recovery::replay::trace::{Mark, RuleId, Step, Trace};
 use crate::recovery::retention::{RetentionForecast, ScheduledDeletion};
 use crate::recovery::versions::release::VersionSource;
 use crate::recovery::versions::release::{Release, ReleaseRuleSet};
-use crate::sort::CollectBTree;
 use crate::store::overlay::Overlay;
 use crate::store::{ReadError, StorePath};
 use serde::{Deserialize, Serialize};
@@ -326,7 +325,7 @@ impl OptionsUsed {
         let settings = self.settings.iter();
         settings
             .map(|(key, value)| (key.clone(), value.to_string()))
-            .collect_btree()
+            .collect()
     }
 }
 

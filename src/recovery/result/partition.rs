@@ -2,7 +2,6 @@
 
 use super::amount::{Amount, BeforeAfter};
 use crate::recovery::replay::trace::RuleId;
-use crate::sort::StableSort;
 use serde::{Deserialize, Serialize};
 
 /// The result of loading a partition. The worst sorts first.
@@ -99,7 +98,7 @@ impl PartitionFate {
 
 /// Sorts partitions with the worst first: by verdict, then by truncated bytes, then by name.
 pub fn sort_worst_first(partitions: &mut [PartitionFate]) {
-    partitions.stable_sort_by(|one, two| {
+    partitions.sort_by(|one, two| {
         one.verdict
             .cmp(&two.verdict)
             .then_with(|| two.cut_bytes().cmp(&one.cut_bytes()))

@@ -7,7 +7,6 @@ use super::template::{self, LineMatchTolerance};
 use crate::recovery::Outcome;
 use crate::recovery::replay::fact::{Fact, Facts};
 use crate::recovery::replay::trace::LogLine;
-use crate::sort::StableSort;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -78,7 +77,7 @@ impl ServerLogCheck {
     }
 
     fn sort_differences_first(&mut self) {
-        self.lines.stable_sort_by_key(|line| match line.says {
+        self.lines.sort_by_key(|line| match line.says {
             LineMatch::Other { .. } | LineMatch::Alone => 0,
             LineMatch::Before { .. } => 1,
             LineMatch::Same { .. } => 2,

@@ -7,7 +7,6 @@ use crate::facts;
 use crate::recovery::ids::version_sources;
 use crate::recovery::replay::rule::{Rule, VersionNumber, first_version_in_line, is_between};
 use crate::recovery::{Finding, Location, Severity};
-use crate::sort::StableSort;
 use crate::store::{ReadError, Store};
 
 /// A broker release whose recovery behaviour is simulated separately (a rule set), and was tested
@@ -36,7 +35,7 @@ pub trait ReleaseRuleSet: Copy + PartialEq + 'static {
         let rows = Self::PROVED.iter().map(|known| known.row());
         let names = rows.flat_map(|row| row.also.iter().copied().chain([row.name]));
         let mut names: Vec<_> = names.collect();
-        names.stable_sort_by_key(|name| parse_version(name, Self::MOST_PARTS));
+        names.sort_by_cached_key(|name| parse_version(name, Self::MOST_PARTS));
         names
     }
 
@@ -293,7 +292,7 @@ impl<K: ReleaseRuleSet> DetectedVersion<K> {
     pub fn from_hints(mut hints: Vec<VersionHint>) -> Self {
         // Lower bounds come first, because a feature that is present is better evidence than one
         // that is absent.
-        hints.stable_sort_by_key(|hint| matches!(hint.bound, VersionBound::Until(_)));
+        hints.sort_by_cached_key(|hint| matches!(hint.bound, VersionBound::Until(_)));
         let mut candidates = K::PROVED.to_vec();
         let mut since = None;
         let mut findings = Vec::new();

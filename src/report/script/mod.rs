@@ -17,7 +17,6 @@ use crate::recovery::edit::Edit;
 use crate::recovery::replay::reserved_names;
 use crate::recovery::result::plan::{ExpectedPlanResult, Plan};
 use crate::recovery::{Fact, Progress};
-use crate::sort::CollectBTree;
 use crate::store::as_zip::write_zip;
 use crate::store::find::end_of_data;
 use crate::store::{ReadError, Store, StorePath};
@@ -286,7 +285,7 @@ fn folders_to_create(
         .cloned()
         .chain(ancestors)
         .filter(|folder| !folder.as_str().is_empty() && !is_lost_and_found(folder))
-        .collect_btree()
+        .collect()
 }
 
 /// Adds the command that copies and verifies one file. A name with control characters is also

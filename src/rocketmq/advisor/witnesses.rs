@@ -25,7 +25,6 @@ use crate::rocketmq::startup::metadata::config_in_rocksdb::{
     has_metadata_database, version_counter,
 };
 use crate::rocketmq::timer::{offset_without_target, read_checkpoint};
-use crate::sort::CollectBTree;
 use crate::store::{ReadError, StorePath};
 use std::collections::BTreeSet;
 
@@ -98,7 +97,7 @@ impl Witnesses<'_> {
         let consumed: BTreeSet<(&str, i32)> = rows
             .filter(|row| row.consumer_offset.is_some())
             .map(|row| (row.topic.as_str(), row.queue_id))
-            .collect_btree();
+            .collect();
         Ok(self.offsets.topics.iter().any(|queue| {
             let (topic, id) = (queue.topic.as_str(), queue.queue_id);
             if topic == topics::SCHEDULE {

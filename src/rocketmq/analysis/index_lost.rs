@@ -10,7 +10,6 @@ use crate::rocketmq::format::index_file::IndexEntry;
 use crate::rocketmq::startup::StartupContext;
 use crate::rocketmq::startup::key_index::index_service::IndexFile;
 use crate::rocketmq::startup::key_index::lazy_rebuild::RebuiltIndexFile;
-use crate::sort::StableSort;
 use crate::store::{ReadAt, ReadError};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -57,7 +56,7 @@ pub(crate) fn count_lost_entries(
         .collect::<Result<_, _>>()?;
     let rebuilt = remaining_files.iter().flat_map(|file| &file.rebuilt);
     let mut added = Vec::from_iter(rebuilt.flat_map(RebuiltIndexFile::added_entries));
-    added.stable_sort_by_key(|entries| *entries.log_offsets.start());
+    added.sort_by_key(|entries| *entries.log_offsets.start());
     let first_added = added
         .first()
         .map_or(i64::MAX, |entries| *entries.log_offsets.start());

@@ -45,7 +45,6 @@ use crate::recovery::result::outcome::{
 use crate::recovery::result::preview::StartupPreview;
 use crate::recovery::{Fact, Finding, Location, Progress, Severity};
 use crate::rocketmq::ids;
-use crate::sort::StableSort;
 use crate::store::{Store, StorePath};
 use index_lost::LostIndexEntries;
 use ledger::ClassifiedLog;
@@ -406,7 +405,7 @@ impl StartupContext<'_> {
     /// Takes the map of the files, with one store time per log offset, in order of offset.
     fn take_store_map(&mut self) -> StoreMap {
         let mut map = std::mem::take(&mut self.diagram.before);
-        map.clock.stable_sort();
+        map.clock.sort();
         map.clock.dedup_by_key(|(offset, _)| *offset);
         map
     }

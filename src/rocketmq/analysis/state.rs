@@ -18,7 +18,6 @@ use crate::rocketmq::startup::key_index::index_service::{IndexFile, slots_crc};
 use crate::rocketmq::startup::key_index::lazy_rebuild::for_each_index_entry;
 use crate::rocketmq::startup::queues::consume_queues::ConsumeQueue;
 use crate::rocketmq::startup::recover::RecoveryMode;
-use crate::sort::StableSort;
 use crate::store::{ReadError, ReadWindow, StorePath};
 use serde_json::{Map, Value, json};
 
@@ -39,7 +38,7 @@ fn sort_log_lines(lines: Vec<String>) -> Vec<String> {
         .any(|part| line.contains(part))
     };
     for block in lines.chunk_by_mut(|a, b| of_folder(a) && of_folder(b)) {
-        block.stable_sort();
+        block.sort();
     }
     renumber_new_file_placeholders(&mut lines);
     lines
@@ -383,7 +382,7 @@ fn log_dir_entry_names(broker: &StartupContext<'_>) -> Vec<String> {
             names.push(entry.name);
         }
     }
-    names.stable_sort();
+    names.sort();
     names
 }
 

@@ -8,7 +8,6 @@ use crate::recovery::replay::trace::{Change, LaneMove, Step};
 use crate::recovery::{Finding, Location, Outcome, Severity};
 use crate::rocketmq::ids;
 use crate::rocketmq::rules;
-use crate::sort::StableSort;
 
 /// Returns the findings of the check and of the recovery together, the most severe first. Those
 /// about harm that occurs only after startup are left out.
@@ -29,7 +28,7 @@ pub(super) fn merge_findings(collector: FindingCollector, outcome: &Outcome) -> 
         .cloned()
         .collect();
     findings.extend(recovery_findings);
-    findings.stable_sort_by_key(|finding| {
+    findings.sort_by_cached_key(|finding| {
         let location = finding.place.as_ref();
         let file_and_offset = location.map(|location| (location.file.clone(), location.offset));
         (finding.severity, file_and_offset)

@@ -23,7 +23,6 @@ use crate::rocketmq::rules;
 use crate::rocketmq::startup::record::check_message::{InvalidRecord, RecordCheckResult};
 use crate::rocketmq::startup::record::log_walker::LogWalker;
 use crate::rocketmq::startup::record::reject::RejectReason;
-use crate::sort::StableSort;
 use crate::store::find::{end_of_data_before, search};
 use crate::store::{ReadAt, ReadError, ReadWindow, StorePath};
 
@@ -157,7 +156,7 @@ fn log_files(context: &CheckContext<'_>, layout: &Layout) -> Result<Vec<LogFile>
             _ => None,
         })
         .collect();
-    files.stable_sort_by_key(|file| file.start);
+    files.sort_by_key(|file| file.start);
     let mut log_continues = false;
     for file in files.iter_mut().rev() {
         file.is_log_tail = !log_continues;

@@ -23,7 +23,6 @@ use crate::rocketmq::history::FormerMessages;
 use crate::rocketmq::ids;
 use crate::rocketmq::startup::queues::special_queues::RocksDbAndBatchQueues;
 use crate::rocketmq::startup::record::check_message::SCHEDULE_TOPIC;
-use crate::sort::StableSort;
 use crate::store::find::end_of_data;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 use foldhash::fast::FixedState;
@@ -157,7 +156,7 @@ impl<'s> QueueChecker<'s> {
             }
         }
         for queue in &mut checker.queues {
-            queue.files.stable_sort_by_key(|file| file.start);
+            queue.files.sort_by_key(|file| file.start);
             queue.check_sizes_and_gaps(context, findings);
             if let Some(message_end) = queue.last_message_end(log_range.end)? {
                 checker.queued_log_end = checker.queued_log_end.max(message_end);

@@ -47,7 +47,6 @@ use crate::recovery::finding_collector::FindingCollector;
 use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::recovery::{Finding, Outcome, Severity};
 use crate::rocketmq::ids;
-use crate::sort::{CollectBTree, StableSort};
 use crate::store::{ReadError, Store, StorePath};
 pub(crate) use duplicates::count_redelivered;
 pub use duplicates::delivered_twice;
@@ -114,7 +113,7 @@ pub fn analyse_offsets(
     let queues = &offsets.topics;
     controller::report_unconfirmed_messages(original, &running, queues, release, &mut collector)?;
     offsets.findings.extend(collector.finish());
-    offsets.findings.stable_sort_by_key(finding_rank);
+    offsets.findings.sort_by_cached_key(finding_rank);
     Ok(offsets)
 }
 
@@ -391,7 +390,7 @@ fn consumer_progress_rows(
         queue_budget = queue_budget.saturating_sub(configured_ids.len());
         let queue_ids: BTreeSet<i32> = configured_ids
             .chain(committed_offsets.keys().copied())
-            .collect_btree();
+            .collect();
         for queue_id in queue_ids {
             let committed_offset = committed_offsets.get(&queue_id).copied();
             rows.push(consumer_progress_row(

@@ -3,7 +3,6 @@
 use crate::rocketmq::format::{fastjson, layout};
 use crate::rocketmq::release::Release;
 use crate::rocketmq::startup::metadata::config::LoadedConfig;
-use crate::sort::CollectBTree;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -92,7 +91,7 @@ pub fn parse_committed_offsets(json: &Value) -> CommittedOffsets {
         let queues = queues.as_object().into_iter().flatten();
         let queues = queues
             .filter_map(|(id, offset)| Some((fastjson::int_key(id)?, fastjson::long(offset)?)));
-        offsets.insert((group.to_owned(), topic.to_owned()), queues.collect_btree());
+        offsets.insert((group.to_owned(), topic.to_owned()), queues.collect());
     }
     offsets
 }

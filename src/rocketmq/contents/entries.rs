@@ -21,7 +21,6 @@ use crate::rocketmq::format::message::{self, Transaction};
 use crate::rocketmq::format::{consume_queue, index_file};
 use crate::rocketmq::options::Settings;
 use crate::rocketmq::startup::record::check_message::SCHEDULE_TOPIC;
-use crate::sort::StableSort;
 use crate::store::find::end_of_data;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 
@@ -125,7 +124,7 @@ fn sorted_queue_files(store: &Store, name: &str) -> Vec<(i64, StorePath)> {
         .iter()
         .filter_map(|entry| Some((java::parse_long(&entry.name)?, dir.join(&entry.name))))
         .collect();
-    files.stable_sort();
+    files.sort();
     files
 }
 

@@ -20,7 +20,6 @@ use crate::recovery::replay::trace::StoreSnapshotPoint;
 use crate::rocketmq::format::{consume_queue, index_file};
 use crate::rocketmq::options::Settings;
 use crate::rocketmq::release::Release;
-use crate::sort::StableSort;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 
 /// The maximum number of results of a query (`maxMsgsNumBatch`).
@@ -121,7 +120,7 @@ impl KeySearch<'_> {
 
     /// Reads the messages of the matching entries, in log order.
     fn read_matches(mut self) -> Result<Vec<KeyMatch>, ReadError> {
-        self.matched_offsets.stable_sort();
+        self.matched_offsets.sort();
         self.matched_offsets
             .iter()
             .map(|&offset| read_match(offset, self.query, &mut self.log, self.snapshot))

@@ -32,7 +32,6 @@ use crate::rocketmq::startup::record::check_message::{
 use crate::rocketmq::startup::record::log_walker::LogWalker;
 use crate::rocketmq::startup::record::reject::RejectReason;
 use crate::rocketmq::startup::record::summary::integrity_options;
-use crate::sort::CollectBTree;
 use crate::store::find::{self, end_of_data};
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath, read_at_most};
 use serde_json::{Map, Value as Json, json};
@@ -298,7 +297,7 @@ fn message_json(decoded: &DecodedMessage<'_>, file_name: &str, position: u64) ->
     let properties = (tail.properties_len > 0).then(|| {
         message::properties(tail.properties)
             .map(|(name, value)| (message::decode_text(name), message::decode_text(value)))
-            .collect_btree::<BTreeMap<_, _>>()
+            .collect::<BTreeMap<_, _>>()
     });
     json!({
         "file": file_name,

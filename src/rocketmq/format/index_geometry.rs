@@ -3,7 +3,6 @@
 use super::index_file::{ENTRY, HEADER, IndexHeader, SLOT, read_header};
 use super::layout::{FileRole, Layout};
 use crate::decode::num::{pos_of, u64_of, usize_of};
-use crate::sort::StableSort;
 use crate::store::{ReadAt, Store};
 
 /// Infers the slot and entry counts from the store's index files, by finding counts that put every
@@ -32,7 +31,7 @@ pub fn infer_slot_and_entry_counts(
     }
     // Try the index files with the most entries first, because more entries rule out more wrong
     // slot counts.
-    candidates.stable_sort_by_key(|(_, header)| std::cmp::Reverse(header.index_count));
+    candidates.sort_by_key(|(_, header)| std::cmp::Reverse(header.index_count));
     candidates
         .iter()
         .take(MAX_FILES_TRIED)

@@ -14,7 +14,6 @@ use crate::rocketmq::format::auxiliary::AuxiliaryStore;
 use crate::rocketmq::format::layout;
 use crate::rocketmq::format::message;
 use crate::rocketmq::ids;
-use crate::sort::CollectBTree;
 use crate::store::{ReadWindow, Store, StorePath};
 use std::collections::BTreeSet;
 
@@ -178,7 +177,7 @@ fn log_file_names(input: &Store, folder: &StorePath) -> BTreeSet<String> {
         .into_iter()
         .map(|entry| entry.name)
         .filter(|name| is_offset(name) && input.get(&folder.join(name)).is_some())
-        .collect_btree()
+        .collect()
 }
 
 fn begins_with_a_record(input: &Store, path: &StorePath) -> bool {

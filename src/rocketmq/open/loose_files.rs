@@ -15,7 +15,6 @@ use crate::rocketmq::format::consume_queue::{self, UNIT, UNIT_U64};
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
 use crate::rocketmq::format::message::{self, FRAME_LEN, MessageVersion};
 use crate::rocketmq::ids;
-use crate::sort::{CollectBTree, StableSort};
 use crate::store::find::end_of_data;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 use std::collections::BTreeSet;
@@ -55,7 +54,7 @@ pub(crate) fn place_files_beside_folders(store: &mut Store) -> Vec<Finding> {
         !parts.iter().any(|part| folder.as_str().contains(part))
     };
     let mut findings = place_files(store, is_loose);
-    let known: BTreeSet<&StorePath> = before.files().map(|(path, _)| path).collect_btree();
+    let known: BTreeSet<&StorePath> = before.files().map(|(path, _)| path).collect();
     let after = Layout::of(store);
     let moved = after.files().filter(|(path, _)| !known.contains(path));
     findings.extend(placed_finding(store, moved.map(|(_, role)| role)));
@@ -66,7 +65,7 @@ pub(crate) fn place_files_beside_folders(store: &mut Store) -> Vec<Finding> {
 /// taken. Returns findings about unreadable files and about queue files that cannot be placed.
 fn place_files(store: &mut Store, is_selected: impl Fn(&StorePath) -> bool) -> Vec<Finding> {
     let (mut files, mut findings) = identify_loose_files(store, is_selected);
-    files.stable_sort_by_key(|loose| placement_order(&loose.kind, &loose.path));
+    files.sort_by_cached_key(|loose| placement_order(&loose.kind, &loose.path));
     let lacks_queue_folders = !store.is_dir(&layout::consume_queue_dir());
     // Queue files sort last, so every log file is in place when the first of them lists the log.
     let mut cached_log = None;

@@ -22,7 +22,6 @@ use crate::rocketmq::analysis::losses::records::{self, Record, RecordDetail, Sca
 use crate::rocketmq::format::message::BLANK_MAGIC;
 use crate::rocketmq::format::{layout, topics};
 use crate::rocketmq::ids;
-use crate::sort::CollectBTree;
 use crate::store::{ReadError, ReadWindow, Store, StorePath, read_range};
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -88,7 +87,7 @@ pub(super) fn restore_or_fill_damaged_ranges(
     let located: BTreeMap<i64, &Loss> = lost
         .iter()
         .filter_map(|loss| Some((loss.physical_offset?, loss)))
-        .collect_btree();
+        .collect();
     let mut survey = survey_log(&gapless_store, lost, &located, with_property_crc)?;
     for damage in &survey.damaged_ranges {
         let Some(file) = gapless_store.get(&damage.file) else {

@@ -11,7 +11,6 @@ use crate::rocketmq::ids;
 use crate::rocketmq::offset_resets::find_queues_without_files;
 use crate::rocketmq::options::Settings;
 use crate::rocketmq::release::Release;
-use crate::sort::CollectBTree;
 use crate::store::{ReadError, Store};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -89,8 +88,5 @@ pub(super) fn queues_absent_from_log(
             Ok(())
         })?;
     }
-    Ok(idle
-        .into_values()
-        .flat_map(BTreeMap::into_values)
-        .collect_btree())
+    Ok(idle.into_values().flat_map(BTreeMap::into_values).collect())
 }

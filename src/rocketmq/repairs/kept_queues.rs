@@ -12,7 +12,6 @@ use crate::rocketmq::format::layout::{self, FileRole, Layout, QueueKey};
 use crate::rocketmq::ids;
 use crate::rocketmq::open::multi_dispatch;
 use crate::rocketmq::options::Settings;
-use crate::sort::{CollectBTree, StableSort};
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeSet;
 
@@ -66,9 +65,7 @@ fn irreplaceable_paths(
     let root = layout::consume_queue_dir();
     let has_multi_dispatch = multi_dispatch::find_evidence(store)?.is_some();
     let can_stay = |queue: &QueueKey| is_loadable(store, queue, settings);
-    let mut queues: BTreeSet<QueueKey> = find_idle_queues(store, can_stay)?
-        .into_keys()
-        .collect_btree();
+    let mut queues: BTreeSet<QueueKey> = find_idle_queues(store, can_stay)?.into_keys().collect();
     let mut kept = BTreeSet::new();
     for (path, role) in Layout::of(store).files() {
         match role {
@@ -114,7 +111,7 @@ fn paths_except(store: &Store, folder: &StorePath, kept: &BTreeSet<StorePath>) -
     let opened = holders.iter().chain([folder]);
     let mut paths: Vec<_> = opened.flat_map(|open| children(store, open)).collect();
     paths.retain(|path| !kept.contains(path) && !holders.contains(path));
-    paths.stable_sort();
+    paths.sort();
     paths
 }
 

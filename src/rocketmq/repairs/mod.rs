@@ -34,7 +34,6 @@ use crate::recovery::result::effects::ReplicationRole;
 use crate::recovery::result::losses::Loss;
 use crate::recovery::result::plan::Repair;
 use crate::rocketmq::ids;
-use crate::sort::CollectBTree;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeSet;
 
@@ -184,7 +183,7 @@ pub fn files_to_restore(
     starts
         .chain(missing.into_iter().flatten())
         .map(|start| dir.join(&layout::file_name(start)))
-        .collect_btree()
+        .collect()
 }
 
 #[doc(hidden)]

@@ -6,7 +6,6 @@ use crate::rocketmq::analysis::losses::identity::MessageForm;
 use crate::rocketmq::analysis::losses::records::Record;
 use crate::rocketmq::format::message::{self, Transaction};
 use crate::rocketmq::format::topics;
-use crate::sort::StableSort;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
@@ -78,7 +77,7 @@ impl<'l> LostMessagesWithoutLogOffset<'l> {
     pub fn into_ranges(self) -> Vec<(Range<i64>, &'l Loss)> {
         let queues = self.queues.into_values().flat_map(BTreeMap::into_values);
         let mut all: Vec<_> = queues.flat_map(|gaps| gaps.closed).collect();
-        all.stable_sort_by_key(|(range, _)| range.end);
+        all.sort_by_key(|(range, _)| range.end);
         all
     }
 }
@@ -125,7 +124,7 @@ impl CommittedTransactions {
     pub fn take_before(&mut self, offset: i64, limit: usize) -> Vec<i64> {
         let earlier = self.committed.iter().filter(|(_, at)| **at < offset);
         let mut earlier: Vec<(i64, i64)> = earlier.map(|(half, at)| (*at, *half)).collect();
-        earlier.stable_sort();
+        earlier.sort();
         let halves: Vec<i64> = earlier
             .into_iter()
             .rev()

@@ -21,7 +21,6 @@ use crate::recovery::history::MAX_LISTED;
 use crate::recovery::result::damage::RecordInspection;
 use crate::recovery::{Fact, Finding, Progress, Severity, server_log};
 use crate::rocketmq::ids;
-use crate::sort::CollectBTree;
 use crate::store::{ReadError, Store, StorePath, read_range};
 use std::collections::BTreeMap;
 use truncation::EarlierLogTruncation;
@@ -119,7 +118,7 @@ impl Salvager for RocketMqSalvager {
         memory
             .map(|memory| (LOG_NAME.to_owned(), memory.log.max_offset()))
             .into_iter()
-            .collect_btree()
+            .collect()
     }
 }
 
@@ -140,10 +139,7 @@ fn group_identity(store: &Store) -> Result<GroupIdentity, ReadError> {
     let configured = |key| Some((key, store.host_settings.get(key)?.trim().to_owned()));
     // A cluster has many groups, so its name alone identifies none.
     Ok(match configured(BROKER_NAME) {
-        Some(name) => [name]
-            .into_iter()
-            .chain(configured(CLUSTER_NAME))
-            .collect_btree(),
+        Some(name) => [name].into_iter().chain(configured(CLUSTER_NAME)).collect(),
         None => GroupIdentity::new(),
     })
 }

@@ -15,7 +15,6 @@ use crate::rocketmq::format::consume_queue::{self, UNIT_U64, Unit};
 use crate::rocketmq::format::layout::QueueKey;
 use crate::rocketmq::ids;
 use crate::rocketmq::startup::queues::unit_summary::SummarizedQueueFile;
-use crate::sort::{CollectBTree, StableSort};
 use crate::store::{ReadError, ReadWindow, Store, StorePath};
 use std::collections::{BTreeMap, VecDeque};
 
@@ -71,7 +70,7 @@ pub(super) fn stale_entries_after_truncation(
 pub(super) fn infer_truncation(store: &Store) -> Result<Vec<Finding>, ReadError> {
     let files = queue_files(store);
     let mut suspects = find_suspect_entries(store, &files)?;
-    suspects.stable_sort_by_key(|entry| entry.log_offset);
+    suspects.sort_by_key(|entry| entry.log_offset);
     suspects.dedup_by_key(|entry| entry.log_offset);
     if suspects.len() < MIN_STALE_ENTRIES {
         return Ok(Vec::new());
@@ -183,7 +182,7 @@ fn find_suspect_entries<'s>(
     let last_files: BTreeMap<&QueueKey, &QueueFile> = files
         .iter()
         .map(|file @ (_, queue, _)| (queue, file))
-        .collect_btree();
+        .collect();
     let log_files = records::commit_log_files(store);
     let mut suspects = Vec::new();
     // All queues share this buffer, because a new one for each queue causes many page faults.

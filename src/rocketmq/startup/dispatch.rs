@@ -21,7 +21,6 @@ use crate::rocketmq::format::consume_queue::{UNIT, Unit};
 use crate::rocketmq::format::layout::file_name;
 use crate::rocketmq::format::message::{self, Transaction};
 use crate::rocketmq::rules;
-use crate::sort::StableSort;
 use crate::store::StorePath;
 use crate::store::overlay::FileNo;
 use std::cell::OnceCell;
@@ -154,7 +153,7 @@ impl StartupContext<'_> {
             .iter()
             .map(|(rule, count)| (RuleId::Borrowed(rule.id), *count))
             .collect();
-        counts.stable_sort_by(|(left, _), (right, _)| left.cmp(right));
+        counts.sort_by(|(left, _), (right, _)| left.cmp(right));
         let queue_rule = match self.rocksdb {
             Some(_) => &rules::ROCKSDB_PUT,
             None => &rules::DISPATCH_QUEUED,

@@ -9,7 +9,6 @@ use crate::recovery::result::losses::{Loss, LossFate};
 use crate::rocketmq::contents::running::RunningBroker;
 use crate::rocketmq::format::topics;
 use crate::rocketmq::options::Settings;
-use crate::sort::CollectBTree;
 use crate::store::ReadError;
 use std::collections::BTreeMap;
 
@@ -30,7 +29,7 @@ pub(crate) fn remove_enqueued(
         return Ok(());
     }
     let offsets = losses.iter().filter_map(|loss| loss.physical_offset);
-    let mut due_times: BTreeMap<i64, Option<i64>> = offsets.map(|it| (it, None)).collect_btree();
+    let mut due_times: BTreeMap<i64, Option<i64>> = offsets.map(|it| (it, None)).collect();
     // The prediction has already accounted for the slots that a late startup skips.
     let timer = recover_files(running.disk, settings, 0)?;
     for file in &timer.log.files.files {

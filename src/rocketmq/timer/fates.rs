@@ -21,7 +21,6 @@ use crate::rocketmq::analysis::losses::records::{self, RecordDetail, ScanItem};
 use crate::rocketmq::contents::running::RunningBroker;
 use crate::rocketmq::format::timer::MAGIC_DELETE;
 use crate::rocketmq::startup::TIMER_TOPIC;
-use crate::sort::CollectBTree;
 use crate::store::{ReadError, ReadWindow, Store};
 use foldhash::{HashMap, HashSet};
 use memchr::memmem::Finder;
@@ -147,7 +146,7 @@ pub fn predict_message_deliveries(
         running,
         cancelled,
         times,
-        reenqueued: reenqueued.map(|it| it.queue_entry.offset).collect_btree(),
+        reenqueued: reenqueued.map(|it| it.queue_entry.offset).collect(),
         possibly_delivered: Vec::new(),
         prediction: TimerDeliveryPrediction {
             unexamined_count: count_beyond_read_limit(&gaps),
@@ -162,7 +161,7 @@ pub fn predict_message_deliveries(
     let never_dequeued: BTreeMap<i64, &TimerEntry> = scheduled
         .map(|entry| (entry.queue_entry.offset, entry))
         .filter(|(offset, _)| !dequeues.contains_key(offset))
-        .collect_btree();
+        .collect();
     for entry in never_dequeued.values() {
         predictor.add_never_dequeued(entry)?;
     }

@@ -15,7 +15,6 @@ use crate::rocketmq::ids;
 use crate::rocketmq::options::Settings;
 use crate::rocketmq::release::SupportedRelease;
 use crate::rocketmq::startup::TIMER_TOPIC;
-use crate::sort::StableSort;
 use crate::store::overlay::Overlay;
 use crate::store::{ReadError, StorePath};
 
@@ -82,7 +81,7 @@ fn affected_messages_finding(id: &str, messages: &[AffectedMessage]) -> Option<F
         .iter()
         .filter(|message| !topics::is_internal(&message.properties.topic));
     let mut messages: Vec<&AffectedMessage> = user_messages.collect();
-    messages.stable_sort_by_key(|message| (message.due, message.offset));
+    messages.sort_by_key(|message| (message.due, message.offset));
     let first = messages.first()?;
     let last = messages.last()?;
     let key = first

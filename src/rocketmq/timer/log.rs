@@ -6,7 +6,6 @@ use crate::decode::{Cursor, java};
 use crate::rocketmq::format::layout;
 use crate::rocketmq::format::timer::{self, BLANK_MAGIC, LOG_RECORD, TimerLogRecord};
 use crate::rocketmq::startup::common::mapped_file_queue::{MappedFile, MappedFileQueue};
-use crate::sort::CollectBTree;
 use crate::store::overlay::{LastUsedFileReadBuffer, Overlay};
 use crate::store::{ReadError, ReadWindow, StorePath};
 use std::collections::BTreeMap;
@@ -91,7 +90,7 @@ impl TimerLog {
     pub fn write_positions(&self) -> BTreeMap<StorePath, u64> {
         let files = self.files.files.iter();
         let end = |file: &MappedFile| (self.disk.path(file.file), pos_of(file.wrote.into()));
-        files.map(end).collect_btree()
+        files.map(end).collect()
     }
 
     /// Truncates the log at `offset` (`truncateDirtyFiles`).

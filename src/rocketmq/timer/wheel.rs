@@ -4,7 +4,6 @@
 use crate::decode::Cursor;
 use crate::decode::num::{java_div, java_rem, long_of, pos_of, u64_of, usize_of};
 use crate::rocketmq::format::timer::{self, SLOT, WHEEL_LENGTH, WheelSlot};
-use crate::sort::StableSort;
 use crate::store::find::is_zeros;
 use crate::store::{ReadAt, ReadError, ReadWindow};
 use std::collections::BTreeMap;
@@ -116,7 +115,7 @@ impl TimerWheel {
             .filter(|(place, at, _)| *at >= ms && self.slot_index(*at) == **place)
             .map(|(_, ms, slot)| (ms, *slot))
             .collect();
-        slots.stable_sort_by_key(|(ms, _)| *ms);
+        slots.sort_by_key(|(ms, _)| *ms);
         slots
     }
 

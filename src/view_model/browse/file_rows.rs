@@ -11,7 +11,6 @@ use crate::recovery::replay::rule::StepKind;
 use crate::recovery::result::outcome::{Fate, FileFate};
 use crate::recovery::retention::{DeletionReason, ScheduledDeletion};
 use crate::recovery::{Change, Outcome, Step};
-use crate::sort::StableSort;
 use crate::store::StorePath;
 use crate::view_model::Tone;
 use crate::view_model::common::broker_terms::broker_specific_text_key;
@@ -85,7 +84,7 @@ pub fn steps_affecting(outcome: &Outcome, path: &StorePath) -> Vec<Step> {
         .iter()
         .filter(|step| involves_file(step, path, file_index))
         .collect();
-    steps.stable_sort_by_key(|step| severity_rank(step.kind));
+    steps.sort_by_cached_key(|step| severity_rank(step.kind));
     steps.into_iter().take(MAX_ITEMS).cloned().collect()
 }
 

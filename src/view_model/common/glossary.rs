@@ -5,7 +5,6 @@
 use crate::language::{Language, Sentence, TextStyle, sentence};
 use crate::recovery::Facts;
 use crate::recovery::result::outcome::BrokerUsed;
-use crate::sort::StableSort;
 
 /// The glossary of one broker: every spelling in lower case, longest first, with the key of the
 /// text that defines it.
@@ -34,7 +33,7 @@ impl Glossary {
                 small.map(move |one| (one, key))
             })
             .collect();
-        spellings.stable_sort_by_key(|(spelling, _)| std::cmp::Reverse(spelling.len()));
+        spellings.sort_by_key(|(spelling, _)| std::cmp::Reverse(spelling.len()));
         Self(spellings)
     }
 

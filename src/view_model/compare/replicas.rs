@@ -6,7 +6,6 @@ use crate::facts;
 use crate::language::{Language, Sentence, keys};
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::{Fact, Facts};
-use crate::sort::CollectBTree;
 use crate::view_model::Tone;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -59,7 +58,7 @@ pub fn replica_advice(comparison: &ReplicaComparison, language: Language) -> Rep
             leader: None,
         };
     }
-    let leaders: BTreeSet<usize> = logs.map(|log| log.leader).collect_btree();
+    let leaders: BTreeSet<usize> = logs.map(|log| log.leader).collect();
     let leader = if leaders.len() == 1 {
         leaders.first().copied()
     } else {

@@ -15,7 +15,6 @@ use crate::recovery::result::difference::{
 };
 use crate::recovery::result::outcome::{Amount, EndKind, Outcome};
 use crate::recovery::{Fact, Step};
-use crate::sort::StableSort;
 use crate::view_model::common::steps;
 use crate::view_model::results::verdict::{self, Amounts};
 use serde::{Deserialize, Serialize};
@@ -211,7 +210,7 @@ pub fn describe_main_difference(
 /// to compare, and only that difference remains.
 fn worst_first(differs: &[ComparedVerdictField]) -> Vec<&ComparedVerdictField> {
     let mut sorted = Vec::from_iter(differs);
-    sorted.stable_sort_by_key(|differs| (harm_of(differs), importance_rank(differs)));
+    sorted.sort_by_cached_key(|differs| (harm_of(differs), importance_rank(differs)));
     if let Some(ComparedVerdictField::End {
         right: EndKind::Unreadable,
         ..

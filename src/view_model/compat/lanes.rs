@@ -3,7 +3,6 @@
 
 use crate::recovery::replay::map::{EntryLogRange, LaneState, StoreStateAtStep};
 use crate::recovery::replay::trace::LaneMove;
-use crate::sort::StableSort;
 use crate::view_model::common::scale::Scale;
 use crate::view_model::layout::log_bars;
 use crate::view_model::{Bar, Tone};
@@ -78,7 +77,7 @@ pub fn index_bars(
     let mut all: Vec<Bar> = index
         .flat_map(|lane| queue_or_index_bars(lane, end, scale, title))
         .collect();
-    all.stable_sort_by_key(|bar| match bar.tone {
+    all.sort_by_key(|bar| match bar.tone {
         Tone::Trusted => 0,
         Tone::Lost => 1,
         _ => 2,

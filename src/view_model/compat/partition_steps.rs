@@ -9,7 +9,6 @@ use crate::recovery::replay::lane::is_internal_topic;
 use crate::recovery::replay::rule::{Phase, StepKind};
 use crate::recovery::result::partition::{PartitionFate, PartitionVerdict};
 use crate::recovery::{Change, Fact, Outcome, Step};
-use crate::sort::StableSort;
 use crate::view_model::browse::partitions;
 use crate::view_model::common::steps::{self, StepGroup};
 use crate::view_model::results::overview::Overview;
@@ -101,7 +100,7 @@ impl PartitionRun {
 
 /// Sorts runs by their steps, and merges those that belong in one group.
 fn merge_runs(mut runs: Vec<PartitionRun>) -> Vec<PartitionRun> {
-    runs.stable_sort();
+    runs.sort();
     let mut merged: Vec<PartitionRun> = Vec::new();
     for next in runs {
         match merged.last_mut() {
@@ -211,7 +210,7 @@ fn describe_segments(outcome: &Outcome, group: &StepGroup, language: Language) -
 pub fn startup_phases(outcome: &Outcome) -> Vec<PhaseSection> {
     let fates = &outcome.partitions;
     let mut partition_steps: Vec<(u32, u32)> = fates.iter().filter_map(|fate| fate.steps).collect();
-    partition_steps.stable_sort();
+    partition_steps.sort();
     let truncations = worst_truncation_steps(outcome);
     let is_scanned = fates.iter().any(|fate| fate.walked_bytes > 0);
     let partition_phase = if is_scanned {

@@ -10,7 +10,6 @@ use crate::language::{Language, keys, numbers};
 use crate::recovery::replay::map::{FileState, LaneState, StoreStateAtStep};
 use crate::recovery::replay::trace::Mark;
 use crate::recovery::{Fact, Location, Outcome};
-use crate::sort::StableSort;
 use crate::view_model::common::broker_terms::{broker_specific_text_key, broker_text};
 use crate::view_model::common::scale::{self, AxisTick, Scale};
 use crate::view_model::layout::lanes::{self, LaneRow};
@@ -331,7 +330,7 @@ fn checkpoint_markers(
         (time > 0).then(|| marker_line(scale, offset, name, title))
     };
     let mut output: Vec<MarkerLine> = now.marks.iter().filter_map(of_mark).collect();
-    output.stable_sort_by(|a, b| a.x.total_cmp(&b.x));
+    output.sort_by(|a, b| a.x.total_cmp(&b.x));
     output
 }
 

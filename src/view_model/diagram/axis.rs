@@ -5,7 +5,6 @@ use crate::contents::loss_map::LossMap;
 use crate::recovery::Outcome;
 use crate::recovery::replay::map::StoreStateAtStep;
 use crate::recovery::replay::trace::LaneMove;
-use crate::sort::StableSort;
 use crate::view_model::common::scale::MAX_BREAKS;
 use crate::view_model::layout::timeline::{self, TimelineLayout};
 use std::cmp::Reverse;
@@ -52,7 +51,7 @@ impl CollapsedAxis {
     /// longest gaps qualify, and only if they would crowd out the data.
     fn from_active_ranges((start, end): (i64, i64), mut ranges: Vec<(i64, i64)>) -> Self {
         ranges.retain(|(from, to)| from <= to && *to >= start && *from <= end);
-        ranges.stable_sort();
+        ranges.sort();
         let active = ranges
             .iter()
             .copied()
@@ -66,9 +65,9 @@ impl CollapsedAxis {
             return Self::default();
         }
         gaps.retain(|gap| crowds_out_data(length(gap), active_bytes));
-        gaps.stable_sort_by_key(|gap| Reverse(length(gap)));
+        gaps.sort_by_cached_key(|gap| Reverse(length(gap)));
         gaps.truncate(MAX_BREAKS);
-        gaps.stable_sort();
+        gaps.sort();
         Self {
             active: active.map(|(from, to)| (from.max(start), to.min(end))),
             breaks: gaps,

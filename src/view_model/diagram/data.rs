@@ -9,7 +9,6 @@ use crate::recovery::replay::lane::is_internal_topic;
 use crate::recovery::replay::map::{LaneState, StoreStateAtStep};
 use crate::recovery::result::coverage::QueueCoverage;
 use crate::recovery::result::partition::{PartitionFate, PartitionVerdict};
-use crate::sort::StableSort;
 use crate::view_model::common::scale::Scale;
 use crate::view_model::layout::lane_filter::QueueRowFilter;
 use crate::view_model::layout::timeline::TimelineLayout;
@@ -142,7 +141,7 @@ impl DiagramData {
         let has_partitions = outcome.broker.has_partitions();
         let mut members = topics_or_partitions(outcome, layout, &losses);
         members
-            .stable_sort_by_key(|member| Reverse(member.importance(outcome, final_state, &losses)));
+            .sort_by_cached_key(|member| Reverse(member.importance(outcome, final_state, &losses)));
         // Damage in one of Kafka's internal partitions is as serious as any other, so a damaged one
         // is listed with the user partitions.
         let (internal, user) = members.into_iter().partition(|member| {
@@ -250,7 +249,7 @@ impl DiagramData {
             *lost = lost.saturating_add(row.user);
         }
         let mut topics: Vec<_> = topics.into_iter().collect();
-        topics.stable_sort_by_key(|(topic, lost)| (is_internal_topic(topic), Reverse(*lost)));
+        topics.sort_by_cached_key(|(topic, lost)| (is_internal_topic(topic), Reverse(*lost)));
         topics
     }
 

@@ -11,7 +11,6 @@ use super::svg::{
 use crate::contents::loss_map::{DiagramRowLosses, LossClass, LossRange};
 use crate::language::numbers;
 use crate::recovery::replay::map::StoreStateAtStep;
-use crate::sort::StableSort;
 use crate::view_model::common::scale::Scale;
 use crate::view_model::layout::log_bars::LogRegion;
 
@@ -286,7 +285,7 @@ impl RowGeometry {
         label: &dyn Fn(&PaintedRange) -> String,
     ) -> Vec<Element> {
         let mut spans = spans.to_vec();
-        spans.stable_sort_by_key(|span| match span.paint {
+        spans.sort_by_cached_key(|span| match span.paint {
             Paint::Loss(class) => Some(class),
             _ => None,
         });

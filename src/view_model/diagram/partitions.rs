@@ -17,7 +17,6 @@ use crate::facts;
 use crate::language::{keys, numbers};
 use crate::recovery::replay::map::StoreStateAtStep;
 use crate::recovery::result::partition::PartitionFate;
-use crate::sort::StableSort;
 use crate::view_model::common::broker_terms::broker_text;
 use crate::view_model::common::scale::Scale;
 
@@ -295,7 +294,7 @@ fn draw_single_partition(
     };
 
     // Losses are drawn last, so that they are on top.
-    spans.stable_sort_by_key(|span| span.paint.is_loss());
+    spans.sort_by_key(|span| span.paint.is_loss());
 
     let middle = track.band.y + track.band.height / 2.0;
     let axis = format!("M{:.1} {middle:.1}H{:.1}", track.left, track.right());

@@ -14,7 +14,6 @@ use crate::facts;
 use crate::language::{keys, numbers};
 use crate::recovery::replay::map::StoreStateAtStep;
 use crate::recovery::replay::trace::LaneMove;
-use crate::sort::StableSort;
 use crate::view_model::layout::lane_filter::QueueRowFilter;
 use crate::view_model::layout::timeline;
 
@@ -238,7 +237,7 @@ impl<'d> DiagramRow<'d> {
         let mut ranges: Vec<_> = losses
             .flat_map(|losses| loss_ranges(input, losses))
             .collect();
-        ranges.stable_sort();
+        ranges.sort();
         let labelled = merge_touching_losses(ranges, track)
             .into_iter()
             .map(|(class, range)| {

@@ -4,7 +4,6 @@ use crate::decode::num::long_of;
 use crate::recovery::replay::map::{FileState, LaneKind, StoreStateAtStep};
 use crate::recovery::replay::scanned_ranges::ScannedRanges;
 use crate::recovery::replay::trace::Mark;
-use crate::sort::StableSort;
 use crate::view_model::Tone;
 use crate::view_model::common::scale::Scale;
 use serde::{Deserialize, Serialize};
@@ -179,8 +178,8 @@ impl LogLayout {
             files: files.map(span).collect(),
             dropped: truncated.to_vec(),
         };
-        log.files.stable_sort_by_key(|span| span.from);
-        log.dropped.stable_sort();
+        log.files.sort_by_key(|span| span.from);
+        log.dropped.sort();
         log
     }
 

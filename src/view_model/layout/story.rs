@@ -9,7 +9,6 @@ use crate::recovery::replay::rule::{Phase, StepKind};
 use crate::recovery::replay::trace::LaneMove;
 use crate::recovery::result::partition::{PartitionFate, PartitionVerdict};
 use crate::recovery::{Change, Fact, Facts, Outcome, Step};
-use crate::sort::StableSort;
 use crate::view_model::browse::partitions;
 use crate::view_model::common::broker_terms::broker_specific_text_key;
 use crate::view_model::common::steps::StepRow;
@@ -89,7 +88,7 @@ pub fn chapters(
         .filter_map(|(step, subject)| Some((step?, subject)))
         .collect();
     starts.retain(|(step, _)| failure.is_none_or(|failure| *step <= failure));
-    starts.stable_sort();
+    starts.sort();
     let ends = starts
         .iter()
         .skip(1)

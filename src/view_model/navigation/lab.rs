@@ -17,7 +17,6 @@ use crate::recovery::lab_action::{
 use crate::recovery::result::difference::ComparedVerdictField;
 use crate::recovery::result::outcome::SettingSource;
 use crate::recovery::{Fact, Location, Outcome};
-use crate::sort::StableSort;
 use crate::store::StorePath;
 use crate::view_model::common::broker_terms;
 use crate::view_model::compare::side_by_side::{self, ComparedValue, RecoveryComparison};
@@ -219,7 +218,7 @@ pub fn main_differences(before: &RecoveryComparison, language: Language) -> Vec<
     const MAX_RANK: u8 = 4;
     let mut differs: Vec<&ComparedVerdictField> = before.differs.iter().collect();
     differs.retain(|differs| side_by_side::importance_rank(differs) <= MAX_RANK);
-    differs.stable_sort_by_key(|differs| side_by_side::importance_rank(differs));
+    differs.sort_by_cached_key(|differs| side_by_side::importance_rank(differs));
     let swap_sides = |differs: &ComparedVerdictField| {
         // The comparison has the current recovery on the left. Swap the sides, so that the earlier
         // value is shown first.

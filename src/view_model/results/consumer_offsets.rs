@@ -9,7 +9,6 @@ use crate::facts;
 use crate::language::{Language, Sentence, keys, numbers};
 use crate::recovery::finding::FindingRole;
 use crate::recovery::{Fact, Finding, Severity};
-use crate::sort::StableSort;
 use std::collections::BTreeMap;
 
 /// Returns the consumer offsets as lines for a terminal: findings, source files, groups, and then
@@ -138,9 +137,7 @@ pub fn totals_by_group(consumer_offsets: &ConsumerOffsets) -> Vec<GroupTotals<'_
         totals.waiting = totals.waiting.saturating_add(row.diff.unwrap_or(0).max(0));
     }
     let mut groups: Vec<GroupTotals<'_>> = groups.into_values().collect();
-    groups.stable_sort_by_key(|totals| {
-        std::cmp::Reverse((totals.never, totals.again, totals.waiting))
-    });
+    groups.sort_by_key(|totals| std::cmp::Reverse((totals.never, totals.again, totals.waiting)));
     groups
 }
 

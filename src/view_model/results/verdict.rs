@@ -11,7 +11,6 @@ use crate::recovery::replay::map::StoreStateAtStep;
 use crate::recovery::result::outcome::{EndKind, EntryCounts};
 use crate::recovery::result::partial_log;
 use crate::recovery::{Fact, Facts, Finding, Outcome, Severity, ids};
-use crate::sort::CollectBTree;
 use crate::view_model::Tone;
 use crate::view_model::common::broker_terms::{broker_specific_text_key, broker_text};
 use crate::view_model::common::steps;
@@ -66,7 +65,7 @@ pub(crate) fn describe_unchecked_parts(outcome: &Outcome, language: Language) ->
         .limits()
         .filter(|finding| finding.severity < Severity::Info)
         .map(|finding| language.plain(&format!("limit.{}", finding.id), &finding.facts))
-        .collect_btree();
+        .collect();
     if names.is_empty() {
         return Sentence::plain("");
     }

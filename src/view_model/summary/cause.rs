@@ -21,7 +21,6 @@ use crate::recovery::result::losses::{Loss, LossEvidence, LossFate, Slot};
 use crate::recovery::result::outcome::{EndKind, FileFate};
 use crate::recovery::result::partition::{PartitionFate, PartitionVerdict};
 use crate::recovery::{Fact, Facts, Finding, Location, Outcome, Severity, Step, ids};
-use crate::sort::StableSort;
 use crate::store::StorePath;
 use crate::view_model::browse::partitions;
 use crate::view_model::common::steps;
@@ -239,7 +238,7 @@ fn capitalized(mut sentence: Sentence) -> Sentence {
 fn explain_losses(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
     let first_losses = &context.verdict.unrepaired?.first_losses;
     let mut ranked: Vec<&Loss> = first_losses.iter().collect();
-    ranked.stable_sort_by_key(|loss| {
+    ranked.sort_by_cached_key(|loss| {
         Reverse((
             loss.is_user_message(),
             context.losses.count_for_fate(loss.fate),

@@ -4,7 +4,6 @@ use super::{SummaryContext, Warning};
 use crate::language::keys;
 use crate::recovery::Finding;
 use crate::recovery::result::plan::Plan;
-use crate::sort::StableSort;
 use std::collections::BTreeSet;
 
 /// Returns the warnings without duplicate texts. The first warning of each kind comes before all
@@ -56,8 +55,8 @@ pub(super) fn warnings(
     let (mut first_of_kind, mut repetitions): (Vec<_>, Vec<_>) =
         warnings.partition(|warning| seen_ids.insert(warning.finding.id.clone()));
     let severity = |warning: &Warning| warning.finding.severity;
-    first_of_kind.stable_sort_by_key(severity);
-    repetitions.stable_sort_by_key(severity);
+    first_of_kind.sort_by_cached_key(severity);
+    repetitions.sort_by_cached_key(severity);
     first_of_kind.extend(repetitions);
     name_plans(&mut first_of_kind, context);
     first_of_kind

@@ -19,7 +19,6 @@ use crate::kafka::startup::epochs::LeaderEpochs;
 use crate::kafka::startup::index::SavedEntries;
 use crate::kafka::startup::producers::{BATCHES_KEPT, ProducerState};
 use crate::kafka::startup::{StartupContext, StartupResult};
-use crate::sort::StableSort;
 use crate::store::cache::MemoryBudget;
 use crate::store::same_bytes::{have_same_origin, have_same_prefix};
 use crate::store::{ReadAt, ReadError, StorePath};
@@ -336,7 +335,7 @@ impl LogSegment {
         let path = self.path();
         let mut batches = BatchReader::for_headers(&*prefix.file, &path, 0, self.size);
         let mut histories = Vec::from_iter(prefix.history.producers.values());
-        histories.stable_sort_by_key(|producer| producer.first_position);
+        histories.sort_by_key(|producer| producer.first_position);
         for batch in histories.iter().flat_map(|producer| &producer.last_batches) {
             self.update_producers(broker, producers, &mut batches, batch)?;
         }

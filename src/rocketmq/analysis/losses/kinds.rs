@@ -13,7 +13,6 @@ use super::records::Record;
 use crate::recovery::result::losses::{Loss, LossKind};
 use crate::rocketmq::format::message::{self, property_value};
 use crate::rocketmq::format::topics;
-use crate::sort::StableSort;
 use foldhash::fast::FixedState;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
@@ -202,7 +201,7 @@ impl<'v> LossClassifier<'v> {
     /// had not been delivered, so they count as user messages.
     pub fn report_remaining_pending_losses(&mut self) {
         let mut pending: Vec<_> = std::mem::take(&mut self.staged).into_values().collect();
-        pending.stable_sort_by_key(|pending| pending.loss.physical_offset);
+        pending.sort_by_key(|pending| pending.loss.physical_offset);
         for loss in pending {
             self.emit_user_loss(loss);
         }

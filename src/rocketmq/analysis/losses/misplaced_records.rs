@@ -7,7 +7,6 @@ use super::open_input_queues;
 use super::records::{self, Record, RecordDetail, ScanItem};
 use crate::recovery::Location;
 use crate::rocketmq::format::layout::QueueKey;
-use crate::sort::CollectBTree;
 use crate::store::{ReadError, Store};
 use std::collections::BTreeSet;
 
@@ -76,7 +75,7 @@ fn without_queue_neighbours(mut records: Vec<MisplacedRecord>) -> Vec<MisplacedR
     let slots: BTreeSet<(QueueKey, i64)> = records
         .iter()
         .map(|record| (record.queue.clone(), record.queue_offset))
-        .collect_btree();
+        .collect();
     records.retain(|record| {
         let is_listed = |queue_offset| slots.contains(&(record.queue.clone(), queue_offset));
         !is_listed(record.queue_offset.saturating_sub(1))

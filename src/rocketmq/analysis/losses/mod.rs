@@ -53,7 +53,6 @@ use crate::rocketmq::startup::queues::unit_summary::SummarizedQueueFile;
 use crate::rocketmq::startup::record::dispatch_request::DispatchProperties;
 use crate::rocketmq::startup::record::run_totals::RunTotals;
 use crate::rocketmq::startup::rocksdb_store::rocksdb_queues;
-use crate::sort::{CollectBTree, StableSort};
 use crate::store::stripes::RecordTotals as _;
 use crate::store::{ReadError, ReadWindow, Store, StorePath};
 use corrupt_ranges::CorruptRanges;
@@ -294,7 +293,7 @@ fn compared_log_range(
 pub(crate) fn write_position_by_file(outcome: &Outcome) -> BTreeMap<&StorePath, u64> {
     let present = outcome.files.iter().filter(|file| file.after.is_some());
     let written = present.filter_map(|file| Some((&file.path, file.written?)));
-    written.collect_btree()
+    written.collect()
 }
 
 /// Indexes all entries in the queue files of the input. These files share their read buffers'
@@ -350,7 +349,7 @@ pub(crate) fn queue_files(store: &Store) -> Vec<(StorePath, QueueKey, i64)> {
         _ => None,
     });
     let mut files: Vec<_> = files.collect();
-    files.stable_sort_by_key(|(_, _, start)| *start);
+    files.sort_by_key(|(_, _, start)| *start);
     files
 }
 

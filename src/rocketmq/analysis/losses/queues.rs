@@ -11,7 +11,6 @@ use super::records::{MIN_RECORD_SIZE, Record, is_queue_id};
 use crate::rocketmq::format::layout::QueueKey;
 use crate::rocketmq::format::message;
 use crate::rocketmq::startup::record::run_totals::{QueueTotals, RunTotals};
-use crate::sort::StableSort;
 use crate::store::ReadError;
 use foldhash::fast::FixedState;
 use std::collections::HashMap;
@@ -456,7 +455,7 @@ impl<'s> RecordQueueResolver<'s> {
             }
         }
         // The queue that skips the fewest messages wins, and a tie identifies no queue.
-        candidates.stable_sort();
+        candidates.sort();
         match *candidates.as_slice() {
             [(_, index)] => Some(index),
             [(fewest, index), (second_fewest, _), ..] if fewest < second_fewest => Some(index),
@@ -510,7 +509,7 @@ impl QueueBeforeAndAfterRecovery<'_> {
     /// Returns the numbers of the recovered queue entries that are not yet known to point to a
     /// valid message of the right size.
     pub fn unverified_entries(&mut self) -> Vec<Range<i64>> {
-        self.verified.stable_sort_by_key(|run| run.start);
+        self.verified.sort_by_key(|run| run.start);
         let mut others = Vec::new();
         for numbers in self.recovered.ascending_entry_ranges() {
             let mut next = numbers.start;

@@ -26,7 +26,6 @@ use crate::rocketmq::startup::record::run_totals::RunTotals;
 use crate::rocketmq::startup::record::summary::{
     RecordSummaries, RecordSummary, integrity_options,
 };
-use crate::sort::StableSort;
 use crate::store::stripes::RecordTotals as _;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 use std::ops::Range;
@@ -301,7 +300,7 @@ pub fn commit_log_files(store: &Store) -> Vec<(i64, StorePath)> {
         _ => None,
     });
     let mut files: Vec<_> = starts.collect();
-    files.stable_sort();
+    files.sort();
     files
 }
 

@@ -13,7 +13,6 @@ use crate::rocketmq::ids;
 use crate::rocketmq::startup::record::check_message::{
     NeedMore, RecordCheckOptions, RecordCheckResult, check_message,
 };
-use crate::sort::StableSort;
 use crate::store::{ReadError, ReadWindow};
 use std::ops::Range;
 
@@ -67,8 +66,7 @@ impl CheckedQueue<'_> {
         findings: &mut FindingCollector,
     ) -> Result<(), ReadError> {
         // `matched_range_end` uses a binary search.
-        self.matched
-            .stable_sort_by_key(|range| (range.start, range.end));
+        self.matched.sort_by_key(|range| (range.start, range.end));
         // Copy the file extents, because reading an entry borrows the queue mutably.
         let extents: Vec<(i64, u64)> = self
             .files

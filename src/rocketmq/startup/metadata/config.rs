@@ -17,7 +17,6 @@ use crate::rocketmq::ids;
 use crate::rocketmq::release::SupportedRelease;
 use crate::rocketmq::rules;
 use crate::rocketmq::startup::{StartupContext, StartupResult};
-use crate::sort::CollectBTree;
 use crate::store::find::end_of_data;
 use crate::store::{ReadError, Store, StorePath};
 use serde_json::{Value, json};
@@ -200,7 +199,7 @@ impl LoadedConfig {
                 fastjson::long(offset)?,
             ))
         });
-        queues.collect_btree()
+        queues.collect()
     }
 
     fn without_content(name: &'static str) -> Self {

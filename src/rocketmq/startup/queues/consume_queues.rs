@@ -22,7 +22,6 @@ use crate::rocketmq::startup::common::store_log::lines;
 use crate::rocketmq::startup::{
     MAX_PHY_OFFSET_OF_CONSUME_QUEUE, NO_OFFSET, StartupContext, StartupResult,
 };
-use crate::sort::StableSort;
 use crate::store::overlay::Overlay;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 use foldhash::fast::FixedState;
@@ -220,7 +219,7 @@ impl ConsumeQueues {
             (java::hash(&topic.name), first, &topic.queues)
         });
         let mut topics: Vec<_> = topics.collect();
-        topics.stable_sort_by_key(|(_, first, _)| *first);
+        topics.sort_by_key(|(_, first, _)| *first);
         java::hash_map_order(TOPIC_TABLE_BINS, topics, |(hash, _, _)| *hash)
             .into_iter()
             .flat_map(|(_, _, ids)| {
@@ -228,7 +227,7 @@ impl ConsumeQueues {
                     .iter()
                     .map(|(id, queue_index)| (*id, *queue_index))
                     .collect();
-                ids.stable_sort_by_key(|(_, queue_index)| *queue_index);
+                ids.sort_by_key(|(_, queue_index)| *queue_index);
                 java::hash_map_order(QUEUE_TABLE_BINS, ids, |(id, _)| *id)
             })
             .map(|(_, queue_index)| queue_index)

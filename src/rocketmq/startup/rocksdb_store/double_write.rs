@@ -20,7 +20,6 @@ use crate::rocketmq::rules;
 use crate::rocketmq::startup::record::dispatch_request::DispatchRequest;
 use crate::rocketmq::startup::{StartupContext, StartupResult};
 use crate::rocksdb::{Database, DatabaseError};
-use crate::sort::StableSort;
 use crate::store::StorePath;
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -72,7 +71,7 @@ impl CopiedQueue {
     pub fn count_missing(&self, wanted: Range<i64>) -> i64 {
         let mut runs = self.offset_ranges.clone();
         runs.push(wanted.end..wanted.end);
-        runs.stable_sort_by_key(|run| run.start);
+        runs.sort_by_key(|run| run.start);
         let (mut lacking, mut at) = (0i64, wanted.start);
         for run in runs {
             let gap = run.start.min(wanted.end).saturating_sub(at);

@@ -30,7 +30,6 @@ use crate::rocketmq::startup::key_index::lazy_rebuild::DispatchRecord;
 use crate::rocketmq::startup::{NO_OFFSET, StartupContext, StartupResult};
 use crate::rocksdb::write_ahead::WalRecoveryMode;
 use crate::rocksdb::{Database, DatabaseError, OpenOptions};
-use crate::sort::StableSort;
 use crate::store::overlay::FileNo;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 use std::collections::BTreeMap;
@@ -522,7 +521,7 @@ impl StartupContext<'_> {
                 is_in_range
             },
         )?;
-        starts.stable_sort();
+        starts.sort();
         starts.dedup();
         Ok(starts)
     }

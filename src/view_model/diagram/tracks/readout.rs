@@ -11,7 +11,6 @@ use crate::recovery::replay::lane::is_internal_topic;
 use crate::recovery::replay::map::StoreStateAtStep;
 use crate::recovery::replay::trace::LaneMove;
 use crate::recovery::result::losses::Slot;
-use crate::sort::StableSort;
 use crate::view_model::browse::message_filter::format_term;
 use crate::view_model::common::broker_terms::broker_text;
 use crate::view_model::diagram::damage::{self, DESTROYED};
@@ -266,7 +265,7 @@ pub fn filter_text(slice: &LogSlice) -> String {
 /// Returns the messages of a selection by topic: the user's topics first, and then by losses.
 pub fn selection_table(input: &DiagramInput<'_>, topics: &[TopicTotals]) -> DiagramTable {
     let mut topics: Vec<_> = topics.iter().collect();
-    topics.stable_sort_by_key(|totals| {
+    topics.sort_by_cached_key(|totals| {
         (
             is_internal_topic(&totals.topic),
             Reverse((totals.lost, totals.intact)),
