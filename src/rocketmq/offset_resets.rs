@@ -7,7 +7,7 @@ use super::consumer_offsets::tables::ConfigTables;
 use super::contents::running::RunningBroker;
 use super::format::layout::{self, Layout, QueueKey};
 use super::format::topics;
-use super::history::may_have_joined_late;
+use super::history::{History, generation_start, may_have_joined_late};
 use super::open::replication;
 use super::options::Settings;
 use super::release::Release;
@@ -138,14 +138,16 @@ fn committed_queues_without_files(
     release: &Release,
 ) -> Result<BTreeMap<QueueKey, i64>, ReadError> {
     let mut highest_offsets = BTreeMap::new();
-    if store.has_loose_queues || records::log_start(store) == 0 {
+    let log_start = records::log_start(store);
+    if store.has_loose_queues || log_start == 0 {
         return Ok(highest_offsets);
     }
     let queues_with_files: BTreeSet<QueueKey> = losses::queue_files(store)
         .into_iter()
         .map(|(_, queue, _)| queue)
         .collect();
-    let tables = ConfigTables::of(&config::load(store, release.known)?, release);
+    let config_files = config::load(store, release.known)?;
+    let tables = ConfigTables::of(&config_files, release);
     let committed_offsets = &tables.positions;
     for ((_group, topic), offsets) in committed_offsets {
         // Batch queues have their files in another folder, so they would all seem to be missing.
@@ -167,5 +169,15 @@ fn committed_queues_without_files(
             }
         }
     }
-    Ok(highest_offsets)
+    // If the topic's other queues began in the log, it may have been created again. The committed
+    // offsets are then those of the deleted topic, and the queue has not had a message yet.
+    let has_deletions =
+        History::of(store, &config_files, release.known).allows_deletion_after(None);
+    let mut idle = BTreeMap::new();
+    for (queue, offset) in highest_offsets {
+        if !has_deletions || generation_start(store, &queue.topic)? < Some(log_start) {
+            idle.insert(queue, offset);
+        }
+    }
+    Ok(idle)
 }

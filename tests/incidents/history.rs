@@ -137,6 +137,13 @@ fn a_queue_that_outlived_its_topic_is_history_only_on_a_slave() {
     assert_eq!(advice(&master)["action"], "repair");
 }
 
+/// Only one queue of the new topic has a message yet, and a group has offsets in the deleted one.
+#[test]
+fn an_unused_queue_of_a_recreated_topic_needs_no_repair() {
+    let advice = advice(&aged("rocketmq-topic-just-recreated", 0));
+    assert_eq!(advice["action"], "start", "{advice}");
+}
+
 /// The clock jumped before the broker had saved its last deliveries.
 #[test]
 fn an_intact_delay_offset_file_that_lags_holds_no_startup_back() {
