@@ -144,11 +144,16 @@ fn an_unused_queue_of_a_recreated_topic_needs_no_repair() {
     assert_eq!(advice["action"], "start", "{advice}");
 }
 
-/// The clock jumped before the broker had saved its last deliveries.
 #[test]
-fn an_intact_delay_offset_file_that_lags_holds_no_startup_back() {
-    let advice = advice(&aged("rocketmq-lmq-delay-offsets-lag", 0));
-    assert_eq!(advice["action"], "start", "{advice}");
+fn an_intact_delay_offset_file_that_lags_needs_only_a_precaution() {
+    for name in ["rocketmq-deleted-topic", "rocketmq-lmq-healthy"] {
+        let store = aged(name, 0);
+        let path = store.store.join("config/delayOffset.json");
+        fs::write(path, r#"{"offsetTable":{1:1}}"#).unwrap();
+        let advice = advice(&store);
+        assert_eq!(advice["action"], "start", "{advice}");
+        assert!(says(&advice, "delivered twice"), "{advice}");
+    }
 }
 
 /// The stores also have the side effects of any crash, which no repair is needed for.
