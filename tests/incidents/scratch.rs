@@ -23,11 +23,17 @@ pub fn cases() -> PathBuf {
 pub fn run(call: &str, path: &Path, options: &[String]) -> Output {
     let has_time = options.iter().any(|option| option == "--at");
     let mut words = call.split(' ');
+    // The copy of an archive is a directory, whose disk is measured too.
+    let makes_copy = call.contains("--copy") || options.iter().any(|option| option == "--copy");
+    let usage = match makes_copy {
+        true => &fixtures::disk::USAGE_OPTION,
+        false => fixtures::disk::usage_option(path),
+    };
     let output = Command::new(env!("CARGO_BIN_EXE_storescope"))
         .env_remove("COLUMNS")
         .args(words.next())
         .arg(path)
-        .args(fixtures::disk::usage_option(path))
+        .args(usage)
         .args(["--at", STARTUP_TIME].iter().filter(|_| !has_time))
         .args(options)
         .args(words)

@@ -74,7 +74,10 @@ fn a_report_has_a_summary_the_times_of_all_losses_the_source_and_the_errors_of_c
         .filter_map(|line| line.strip_prefix("## "))
         .collect();
     assert_eq!(headings, ["What happened", "Cause", "Impact", "Action"]);
-    assert!(summary.split_whitespace().count() < 450, "{summary}");
+    // The basis names the user who runs the tests.
+    let lines = summary.lines().filter(|line| !line.starts_with("**Basis"));
+    let words = lines.flat_map(str::split_whitespace).count();
+    assert!(words < 425, "{words} words: {summary}");
     let (first_screen, _) = summary.split_once("<details>").unwrap();
     assert!(
         first_screen.lines().count() <= 36 && !first_screen.contains("| --"),
