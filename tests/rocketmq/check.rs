@@ -541,6 +541,7 @@ fn every_kind_of_finding_has_a_test() {
                 "retention-overdue",
                 "first-entry-expired",
                 "joined-late",
+                "queue-outlived",
                 "topics-deleted",
                 "second-startup-fails",
                 "setting-escape",
