@@ -560,6 +560,9 @@ impl StartupContext<'_> {
             pending.begin_record(record, key_number);
             pending
         });
+        if let Some(hash) = key_hash {
+            pending.add_to_digest(hash, record.request.commit_log_offset);
+        }
         let slot = key_hash.map(|hash| hash.checked_rem(self.index.slot_count).unwrap_or(0));
         let slot_state = pending.put(slot, file.header.index_count)?;
         // The broker treats a slot that refers to no existing entry as free.

@@ -141,8 +141,31 @@ struct IndexedRecordRange {
     entries: u64,
     /// The range of the records' `physicalOffset` fields.
     offsets: RangeInclusive<i64>,
-    /// The digests of a run of ordinary records; see [`AddedEntries::digests`].
-    digests: Option<[IndexEntryDigest; 2]>,
+    digests: RangeDigests,
+}
+
+#[derive(Clone, Copy)]
+enum RangeDigests {
+    /// The range is a run of ordinary records; see [`AddedEntries::digests`].
+    OfRun([IndexEntryDigest; 2]),
+    /// The records were dispatched one by one. The digest is empty if their keys were not hashed.
+    OfRecords(IndexEntryDigest),
+}
+
+impl RangeDigests {
+    /// Returns true if the range can take another record. Comparing a digest reads all its entries
+    /// at once, so their number is limited.
+    fn has_room(self) -> bool {
+        const MAX_ENTRIES: u64 = 1 << 16;
+        matches!(self, Self::OfRecords(digest) if digest.count < MAX_ENTRIES)
+    }
+
+    fn known(self) -> Option<[IndexEntryDigest; 2]> {
+        match self {
+            Self::OfRun(digests) => Some(digests),
+            Self::OfRecords(digest) => (digest.count > 0).then_some([digest; 2]),
+        }
+    }
 }
 
 /// What is known about the entries of consecutive records without reading them.
@@ -174,7 +197,7 @@ impl PendingIndexEntries {
             Some(last)
                 if last.log_file == record.log_file
                     && last.end_position == record.position
-                    && last.digests.is_none() =>
+                    && last.digests.has_room() =>
             {
                 last.end_position = end_position;
                 let least = *last.offsets.start();
@@ -188,7 +211,7 @@ impl PendingIndexEntries {
                 keys_to_skip,
                 entries: 0,
                 offsets: offset..=offset,
-                digests: None,
+                digests: RangeDigests::OfRecords(IndexEntryDigest::default()),
             }),
         }
     }
@@ -203,7 +226,7 @@ impl PendingIndexEntries {
             keys_to_skip: 0,
             entries: digest.count,
             offsets: run.log_offsets.start..=run.last_log_offset,
-            digests: Some([digest, run.index_entries(false).digest]),
+            digests: RangeDigests::OfRun([digest, run.index_entries(false).digest]),
         });
     }
 
@@ -235,6 +258,16 @@ impl PendingIndexEntries {
     /// more keys will be added.
     pub fn close(&mut self) {
         self.slots.pages = Vec::new();
+    }
+
+    /// Adds the key hash and the log offset of the next entry to the digest of its range.
+    #[inline]
+    pub fn add_to_digest(&mut self, key_hash: i32, log_offset: i64) {
+        if let Some(last) = self.ranges.last_mut()
+            && let RangeDigests::OfRecords(digest) = &mut last.digests
+        {
+            digest.add(key_hash, log_offset);
+        }
     }
 
     /// Adds index entry number `count` to hash slot `slot`, for the record being dispatched.
@@ -419,7 +452,7 @@ impl RebuiltIndexFile {
     pub fn added_entries(&self) -> impl Iterator<Item = AddedEntries> {
         self.ranges.iter().map(|(_, range)| AddedEntries {
             log_offsets: range.offsets.clone(),
-            digests: range.digests,
+            digests: range.digests.known(),
         })
     }
 
