@@ -71,7 +71,7 @@ fn check(mut args: Args) -> Result<(), String> {
     match &args.guard.save_folder {
         Some(folder) if is_held || quick.has_crashed().map_err(text_of)? => {
             let capsule =
-                saved::save_once(&args, &mut analysis, folder, is_held).map_err(|why| {
+                saved::save_once(&args, &quick, &mut analysis, folder, is_held).map_err(|why| {
                     let path = folder.display().to_string();
                     language.plain(keys::GUARD_NOT_SAVED, &facts! { path = path, why = why })
                 })?;

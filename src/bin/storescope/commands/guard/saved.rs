@@ -67,16 +67,17 @@ impl CapsuleName {
 }
 
 /// Saves a redacted capsule unless the folder has one for this state of the store, and returns its
-/// path.
+/// path. `quick` identifies that state, so `analysis` does no work for a capsule that exists.
 pub fn save_once(
     args: &Args,
+    quick: &Analysis,
     analysis: &mut Analysis,
     folder: &Path,
     is_held: bool,
 ) -> Result<PathBuf, String> {
     create_outside_stores(args, folder)?;
     let mut names = list_capsules(folder).map_err(text_of)?;
-    let state = state_of(analysis)?;
+    let state = state_of(quick)?;
     if let Some(known) = names.iter().find(|name| name.state == state) {
         return Ok(folder.join(known.file_name()));
     }
