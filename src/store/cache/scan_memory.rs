@@ -5,7 +5,8 @@
 //! properties repeat from record to record. Without such a file, the oldest output in memory is
 //! compressed to make room. A caller that expects no second scan can turn both off.
 //!
-//! Output that cannot be kept or read back costs only time, because the log is then scanned again.
+//! Output that cannot be kept or read back costs only time, because its records are then scanned
+//! again. Their totals have a budget of their own, so that most later scans can skip them.
 
 use super::MemoryBudget;
 use crate::decode::num::u64_of;

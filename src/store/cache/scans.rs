@@ -8,7 +8,7 @@ use super::scan_memory::{RecordedNotes, ScanMemory};
 use crate::decode::num::usize_of;
 use crate::store::ReadAt;
 use crate::store::stripes::{
-    AddUpRecords, RecordScanner, RecordTotals, ScanTask, StripeResults, StripeScanState,
+    AddUpRecords, RecordScanner, RecordTotals, ScanBuffer, ScanTask, StripeResults, StripeScanState,
     TotalsKind, VerifiedRecordRange,
 };
 use std::cell::{OnceCell, RefCell};
@@ -22,8 +22,9 @@ struct RecordedResult {
     /// it and `records`.
     from: u64,
     records: Range<u64>,
-    notes: RecordedNotes,
-    /// Computed from the notes on first use, or as they go to the temporary file.
+    /// `None` if there was room only for the totals, with which most later scans pass the records.
+    notes: Option<RecordedNotes>,
+    /// Computed from the notes on first use, or at once if the notes are not kept in memory.
     totals: OnceCell<Option<Rc<dyn RecordTotals>>>,
 }
 
@@ -45,6 +46,12 @@ impl ScanRecording {
         later.next().map(|(_, result)| result)
     }
 
+    /// Returns the result that a scan gets next when it has reached `offset`.
+    fn next_from(&self, offset: u64) -> Option<&RecordedResult> {
+        self.first_ending_after(offset)
+            .filter(|result| result.from <= offset)
+    }
+
     /// Records the result of a scan that had reached `from`, if `memory` has room for it.
     fn insert(&mut self, from: u64, result: &VerifiedRecordRange, memory: &ScanMemory) {
         // A file that is scanned a second time may well be scanned a third time.
@@ -52,16 +59,17 @@ impl ScanRecording {
             memory.set_keeps_overflow(true);
         }
         self.scanned_to = self.scanned_to.max(result.stop);
-        let Some(notes) = memory.keep(&result.notes) else {
-            return;
-        };
-        // Reading spilled notes back would cost more than adding them up now.
+        let notes = memory.keep(&result.notes);
+        // Getting the notes back would cost more than adding them up now.
         let totals = match self.add_up {
-            Some(add_up) if notes.is_spilled() => {
+            Some(add_up) if notes.as_ref().is_none_or(RecordedNotes::is_spilled) => {
                 OnceCell::from(memory.keep_totals(add_up, || Some(&result.notes)))
             }
             _ => OnceCell::new(),
         };
+        if notes.is_none() && totals.get().is_none_or(Option::is_none) {
+            return;
+        }
         let recorded = RecordedResult {
             from,
             records: result.start..result.stop,
@@ -112,7 +120,7 @@ impl ScanRecordings {
         };
         // Callers start scans early so that they run in the background, so do not wait for the
         // first result to be requested.
-        if replay.next_recorded().is_none() {
+        if replay.recording.borrow().next_from(replay.at).is_none() {
             replay.live = Some(replay.start_scan());
         }
         Box::new(replay)
@@ -135,7 +143,7 @@ impl ScanRecordings {
         let result = recording
             .first_ending_after(offset)
             .filter(|result| result.records.start == offset)?;
-        let add_up = || memory.keep_totals(kind.add_up, || result.notes.to_vec());
+        let add_up = || memory.keep_totals(kind.add_up, || result.notes.as_ref()?.to_vec());
         result.totals.get_or_init(add_up).clone()
     }
 }
@@ -183,14 +191,35 @@ impl Iterator for ScanReplay {
 impl ScanReplay {
     fn next_recorded(&self) -> Option<VerifiedRecordRange> {
         let recording = self.recording.borrow();
-        let result = recording
-            .first_ending_after(self.at)
-            .filter(|result| result.from <= self.at)?;
+        let result = recording.next_from(self.at)?;
+        let notes = match &result.notes {
+            Some(notes) => notes.to_vec()?,
+            None => self.scan_again(&result.records)?,
+        };
         Some(VerifiedRecordRange {
             start: result.records.start,
             stop: result.records.end,
-            notes: result.notes.to_vec()?,
+            notes,
         })
+    }
+
+    /// Returns the notes of verified records. A parallel scan would read far beyond them, although
+    /// the caller usually passes the following records by their totals.
+    fn scan_again(&self, records: &Range<u64>) -> Option<Vec<u8>> {
+        let (ScanSource::Host(file, _) | ScanSource::Memory(file)) = &self.source;
+        let mut bytes = vec![0; usize_of(records.end.saturating_sub(records.start))];
+        // After a read error, the caller scans the file instead, which reports the error.
+        if file.read_exact_at(records.start, &mut bytes).is_err() {
+            return None;
+        }
+        let buffer = ScanBuffer {
+            bytes: &bytes,
+            left: file.size().saturating_sub(records.start),
+            until: bytes.len(),
+        };
+        let mut notes = Vec::new();
+        let progress = self.task.look.scan_records(buffer, &mut notes);
+        (progress.good == bytes.len()).then_some(notes)
     }
 
     fn scan_and_record_next(&mut self) -> Option<VerifiedRecordRange> {
@@ -282,6 +311,72 @@ fn scan_on_this_thread(file: Rc<dyn ReadAt>, task: ScanTask) -> StripeResults {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::store::stripes::ScanProgress;
+
+    /// Accepts every byte as a record, and copies it as its notes.
+    struct CopyingScanner;
+
+    impl RecordScanner for CopyingScanner {
+        fn find_first_record(&self, _: &[u8], _: u64) -> Option<usize> {
+            Some(0)
+        }
+
+        fn scan_records(&self, buffer: ScanBuffer<'_>, notes: &mut Vec<u8>) -> ScanProgress {
+            let good = buffer.bytes.len().min(buffer.until);
+            notes.extend(&buffer.bytes[..good]);
+            let needs = (good < buffer.until).then_some(1);
+            ScanProgress { good, needs }
+        }
+
+        fn serialize_for_worker(&self) -> String {
+            LENGTHS.scanner.to_owned()
+        }
+
+        fn has_independent_records(&self) -> bool {
+            true
+        }
+    }
+
+    struct Length(u64);
+
+    impl RecordTotals for Length {
+        fn record_bytes(&self) -> u64 {
+            self.0
+        }
+
+        fn memory_bytes(&self) -> u64 {
+            8
+        }
+    }
+
+    const LENGTHS: TotalsKind = TotalsKind {
+        scanner: "copy",
+        add_up: |notes| Some(Rc::new(Length(notes.len() as u64))),
+    };
+
+    #[test]
+    fn totals_outlast_notes_that_do_not_fit() {
+        let bytes: Vec<u8> = (0..4u32 << 20).map(|at| (at % 251) as u8).collect();
+        let file = Rc::new(bytes.clone());
+        let (recordings, memory) = (ScanRecordings::default(), Rc::new(ScanMemory::new(0, None)));
+        let scan = || {
+            let task = ScanTask {
+                part: 0..file.size(),
+                look: std::sync::Arc::new(CopyingScanner),
+            };
+            recordings.replay_or_scan(ScanSource::Memory(file.clone()), task, &memory)
+        };
+        let first = scan();
+        assert!(recordings.totals_at(0, &LENGTHS, &memory).is_none());
+        let first: Vec<_> = first.collect();
+        assert!(first.len() > 1);
+        for result in &first {
+            let totals = recordings.totals_at(result.start, &LENGTHS, &memory);
+            assert_eq!(totals.unwrap().record_bytes(), result.stop - result.start);
+        }
+        assert!(scan().eq(first));
+        assert!(scan().flat_map(|result| result.notes).eq(bytes));
+    }
 
     #[test]
     fn discarded_results_are_kept_when_they_are_scanned_again() {
