@@ -5,7 +5,8 @@
 
 use super::block_cache::{self, BlockCache, BlockSource};
 use super::read_ahead::{self, ReadAhead};
-use js_sys::{Array, Uint8Array};
+use crate::js;
+use js_sys::{Array, ArrayBuffer, Function, Uint8Array};
 use std::cell::{OnceCell, RefCell};
 use std::ops::Range;
 use std::rc::Rc;
@@ -18,18 +19,26 @@ use web_sys::{Blob, File, FileReaderSync};
 struct BlobReader(FileReaderSync);
 
 impl BlobReader {
-    /// Reads all `ranges` in one call, which costs about half as much as a call for each.
-    fn read_array(&self, ranges: &[(&Blob, Range<u64>)]) -> Result<Uint8Array, String> {
+    /// Fills `into` with all `ranges` in one call, which costs about half of a call for each.
+    fn read_into(&self, ranges: &[(&Blob, Range<u64>)], into: &mut [u8]) -> Result<(), String> {
         let buffer = concatenate(ranges).and_then(|blob| self.0.read_as_array_buffer(&blob));
-        let buffer = buffer.map_err(|error| crate::js::error_message(&error))?;
-        let len: u64 = ranges
-            .iter()
-            .map(|(_, range)| range.end - range.start)
-            .sum();
-        match u64::from(buffer.byte_length()) {
-            read if read == len => Ok(Uint8Array::new(&buffer)),
-            read => Err(format!("the browser returned {read} of {len} bytes")),
+        let buffer = buffer.map_err(|error| js::error_message(&error))?;
+        let (read, len) = (buffer.byte_length() as usize, into.len());
+        if read != len {
+            return Err(format!("the browser returned {read} of {len} bytes"));
         }
+        Uint8Array::new(&buffer).copy_to(into);
+        free(&buffer);
+        Ok(())
+    }
+}
+
+/// Frees a buffer at once, if the browser can. The garbage collector lets hundreds of megabytes
+/// pile up while the worker computes.
+fn free(buffer: &ArrayBuffer) {
+    if let Some(transfer) = js::get_property(buffer, "transfer") {
+        // After a failure, the garbage collector frees the buffer.
+        let _ = Function::from(transfer).call1(buffer, &0.into());
     }
 }
 
@@ -37,7 +46,13 @@ impl BlockSource for BlobReader {
     type File = Blob;
 
     fn read(&self, ranges: &[(&Blob, Range<u64>)]) -> Result<Vec<u8>, String> {
-        Ok(self.read_array(ranges)?.to_vec())
+        let len: u64 = ranges
+            .iter()
+            .map(|(_, range)| range.end - range.start)
+            .sum();
+        let mut bytes = vec![0; len as usize];
+        self.read_into(ranges, &mut bytes)?;
+        Ok(bytes)
     }
 }
 
@@ -118,7 +133,7 @@ impl BlobFile {
             .is_none()
         {
             let range = offset..offset + buf.len() as u64;
-            blobs.read_array(&[(&self.blob, range)])?.copy_to(buf);
+            blobs.read_into(&[(&self.blob, range)], buf)?;
         }
         Ok(())
     }
