@@ -68,6 +68,26 @@ fn an_asynchronous_master_diverges_from_its_slave_under_every_local_plan() {
     }
 }
 
+/// A power failure took the master's last messages and their queue entries. It started without a
+/// trace of them, and wrote new messages at offsets that its slave had already filled.
+#[test]
+fn a_master_diverges_from_a_slave_that_has_more_of_the_log() {
+    const LOG_END: u64 = 3_317_846;
+    let [master, slave] = [(); 2].map(|()| recording("rocketmq-5.3.3-slave", "rocketmq-5.3.3"));
+    let master = master
+        .with("--set brokerRole=ASYNC_MASTER --set brokerId=0")
+        .with(slave.store.to_str().unwrap());
+    let diverges = || {
+        let mut plans = local_plans(&master).into_iter();
+        let unchanged = plans.find(|plan| steps(plan).all(|step| step["do"] != "write"));
+        unchanged.unwrap()["expect"]["replicasDiverge"].take()
+    };
+    assert_eq!(diverges(), 0);
+    let log = slave.store.join(LOG);
+    overwrite(&log, LOG_END, &read::<100>(&log, 0));
+    assert_eq!(diverges(), 1);
+}
+
 #[test]
 fn a_synchronous_master_restores_from_its_slave_and_gets_no_filler() {
     let store =

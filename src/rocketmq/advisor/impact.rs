@@ -13,7 +13,7 @@ use crate::recovery::result::losses::{Loss, LossCount, LossFate, Slot};
 use crate::recovery::result::plan::{ManualPrerequisite, ONLY_WITHOUT_REPLICAS};
 use crate::recovery::retention::RetentionForecast;
 use crate::recovery::{Fact, Finding, Progress, Severity, history};
-use crate::rocketmq::analysis::losses::QueueDefects;
+use crate::rocketmq::analysis::losses::{QueueDefects, records};
 use crate::rocketmq::analysis::retention::forecast_retention_after_startup;
 use crate::rocketmq::contents::inspect::settings_of;
 use crate::rocketmq::contents::running::{BrokerStateAfterStartup, RunningBroker};
@@ -27,6 +27,7 @@ use crate::rocketmq::options::file::{
     resolve_effective_settings, unset_format_finding, unset_size_finding,
 };
 use crate::rocketmq::release::Release;
+use crate::rocketmq::startup::PROCESS_OFFSET;
 use crate::rocketmq::startup::metadata::config;
 use crate::rocketmq::{consumer_offsets, early_delivery, ids, redelivery, repairs, timer};
 use crate::store::ReadError;
@@ -313,7 +314,7 @@ impl<'s> ImpactAnalysis<'s> {
             internal_offsets_shifted: shifted.internal,
             fillers: defects.fillers,
             deleted_by_retention: self.retention.log_files_deleted(),
-            replicas_diverge: u64::from(self.replicas_diverge()),
+            replicas_diverge: u64::from(self.replicas_diverge() || self.is_slave_ahead()?),
             ..StartupSideEffects::default()
         })
     }
@@ -350,6 +351,29 @@ impl<'s> ImpactAnalysis<'s> {
         let changes_log = self.truncates() || self.writes_fillers();
         let may_have_replicas = self.role != ReplicationRole::OnlyCopy;
         (may_have_slaves && changes_log) || (may_have_replicas && self.losses.log_lacks_messages)
+    }
+
+    /// Returns true if a given slave has a record where this master will write its next one.
+    fn is_slave_ahead(&self) -> Result<bool, ReadError> {
+        let end = self.startup.started.outcome.marks.get(&PROCESS_OFFSET);
+        let (Some(end), ReplicationRole::Source) = (end.and_then(|it| it.after), self.role) else {
+            return Ok(false);
+        };
+        for slave in self.startup.edited.replicas.iter() {
+            let files = records::commit_log_files(slave);
+            let Some((start, path)) = files.iter().rfind(|(start, _)| *start <= end) else {
+                continue;
+            };
+            let (offset, mut size) = (end.abs_diff(*start), [0; 4]);
+            let file = slave.get(path);
+            if let Some(file) = file.filter(|it| offset.saturating_add(4) <= it.size()) {
+                (file.read_exact_at(offset, &mut size)).map_err(|it| it.in_file(path.as_str()))?;
+            }
+            if size != [0; 4] {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 
     /// Yields the findings that can require an action before the startup.
