@@ -356,7 +356,8 @@ impl<'s> ImpactAnalysis<'s> {
     /// Returns true if a given slave has a record where this master will write its next one.
     fn is_slave_ahead(&self) -> Result<bool, ReadError> {
         let end = self.startup.started.outcome.marks.get(&PROCESS_OFFSET);
-        let (Some(end), ReplicationRole::Source) = (end.and_then(|it| it.after), self.role) else {
+        let is_master = !self.settings.may_be_follower;
+        let Some(end) = end.and_then(|end| end.after).filter(|_| is_master) else {
             return Ok(false);
         };
         for slave in self.startup.edited.replicas.iter() {
