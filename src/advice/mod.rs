@@ -8,11 +8,13 @@
 //! | `all_clear` | Proves that a startup is harmless. |
 //! | `reason` | Derives the action from a startup and its plans. |
 //! | `problems` | Groups findings under their cause. |
+//! | `check` | Adds the reasons for the advice to the findings of a check. |
 //! | `replicas` | Decides the action for a group of nodes. |
 //! | `guard` | Decides whether an unattended startup is held back. |
 //! | `status` | Gives the exit status of each answer. |
 
 mod all_clear;
+pub(crate) mod check;
 mod compat;
 mod guard;
 pub(crate) mod problems;
@@ -117,7 +119,7 @@ impl<'a> Verdict<'a> {
     /// redeliveries, explains only a repair that lowers it.
     fn reason_for_repair(&self, required: Option<&'a Finding>) -> Option<&'a Finding> {
         let can_explain = |finding: &&Finding| {
-            harm_of(finding).is_some_and(|harm| harm.ranks_plans() || self.avoids(harm))
+            (finding.harm()).is_some_and(|harm| harm.ranks_plans() || self.avoids(harm))
         };
         let is_repairable = |finding: &&Finding| finding.has_cure(Cure::Repair);
         let notes = || self.unrepaired.into_iter().flat_map(|plan| &plan.notes);
@@ -150,10 +152,6 @@ impl<'a> Verdict<'a> {
     }
 }
 
-fn harm_of(finding: &Finding) -> Option<Harm> {
-    finding.effect().map(|effect| effect.harm)
-}
-
 fn most_harmful<'f>(findings: impl Iterator<Item = &'f Finding>) -> Option<&'f Finding> {
-    findings.min_by_key(|finding| harm_of(finding))
+    findings.min_by_key(|finding| finding.harm())
 }

@@ -49,6 +49,9 @@ pub struct LossRanges {
     ranges: Vec<LossRange>,
     /// The number of messages whose offset is not known.
     pub unplaced: u64,
+    /// The number of user messages among `unplaced`.
+    #[serde(default)]
+    pub(crate) unplaced_user: u64,
     /// True if some range also covers other offsets.
     pub(crate) is_merged: bool,
 }
@@ -58,6 +61,12 @@ const KEPT_RANGES: usize = 24;
 const KEPT_DESTROYED_RANGES: usize = 128;
 
 impl LossRanges {
+    /// Returns the number of user messages, with or without a known offset.
+    pub(crate) fn user_messages(&self) -> u64 {
+        let placed = self.ranges.iter().map(|range| range.user);
+        placed.fold(self.unplaced_user, u64::saturating_add)
+    }
+
     /// Adds a range. Beyond twice `kept` ranges, those with the smallest gaps are merged.
     fn add(&mut self, range: LossRange, kept: usize) {
         self.ranges.push(range);
@@ -136,7 +145,10 @@ impl DiagramRowLosses {
                 },
                 kept,
             ),
-            None => ranges.unplaced = ranges.unplaced.saturating_add(messages),
+            None => {
+                ranges.unplaced = ranges.unplaced.saturating_add(messages);
+                ranges.unplaced_user = ranges.unplaced_user.saturating_add(user);
+            }
         }
         let of_queue = self
             .user_by_queue

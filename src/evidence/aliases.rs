@@ -12,6 +12,7 @@ use crate::decode::hex;
 use crate::recovery::Outcome;
 use crate::recovery::edit::HexBytes;
 use crate::recovery::replay::fact::{Fact, Facts, UserDataKind};
+use crate::recovery::replay::lane::internal_prefix;
 use crate::recovery::replay::map::{Lane, LaneKind};
 use crate::recovery::replay::reserved_names::{self, NameOrigin};
 use crate::recovery::replay::trace::{LogLine, Mark, RedactableName};
@@ -49,6 +50,8 @@ pub struct Aliases {
     /// True when undoing a redaction. No new placeholders are then assigned, and a name that is not
     /// in the table stays unchanged.
     is_restoring: bool,
+    /// True if the alias of an internal topic begins like its name.
+    keeps_internal_prefix: bool,
 }
 
 impl Aliases {
@@ -86,6 +89,14 @@ impl Aliases {
         outcome.apply(self);
     }
 
+    /// Returns aliases with which the Timeline folds the same topics as with the real names.
+    pub(super) fn for_picture() -> Self {
+        Self {
+            keeps_internal_prefix: true,
+            ..Self::default()
+        }
+    }
+
     /// Returns the name that replaces a topic in a redacted report, such as `topic-1`. The broker's
     /// internal topics keep their names.
     pub fn topic_alias(&mut self, name: &str) -> String {
@@ -95,7 +106,8 @@ impl Aliases {
         }
         self.get_or_assign(name, |aliases| {
             aliases.topics = aliases.topics.saturating_add(1);
-            format!("topic-{}", aliases.topics)
+            let prefix = internal_prefix(name).filter(|_| aliases.keeps_internal_prefix);
+            format!("{}topic-{}", prefix.unwrap_or_default(), aliases.topics)
         })
     }
 
@@ -302,7 +314,11 @@ impl Redact for Fact {
     fn apply(&mut self, aliases: &mut Aliases) {
         *self = match self {
             Self::Int(_) | Self::Word(_) => return,
-            Self::Name(UserDataKind::Path, path) => Self::path(aliases.path_alias(path)),
+            // A fact can list several paths.
+            Self::Name(UserDataKind::Path, paths) => {
+                let paths = paths.split(", ").map(|path| aliases.path_alias(path));
+                Self::path(Vec::from_iter(paths).join(", "))
+            }
             Self::Name(UserDataKind::Topic, topic) => Self::topic(aliases.topic_alias(topic)),
             Self::Name(UserDataKind::Queue, label) => Self::queue(aliases.queue_alias(label)),
             Self::Name(UserDataKind::Group, group) => Self::group(aliases.group_alias(group)),

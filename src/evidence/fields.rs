@@ -7,7 +7,10 @@ use crate::broker::RecoveryOptions;
 use crate::contents::consumer_offsets::{
     ConsumerOffsetFile, ConsumerOffsets, GroupProgress, NextDelivery, QueueEnds, ReplicaEpochState,
 };
-use crate::contents::loss_map::DamagedRange;
+use crate::contents::log_records::{
+    LogRecord, LogSlice, LogWindow, MessageIdentity, WindowRequest,
+};
+use crate::contents::loss_map::{DamagedRange, DiagramRowLosses, LossMap};
 use crate::contents::loss_table::LostTopic;
 use crate::contents::rows::Explanation;
 use crate::recovery::edit::Edit;
@@ -66,6 +69,39 @@ impl Evidence {
         plans.apply(aliases);
         checked.apply(aliases);
         positions.apply(aliases);
+    }
+}
+
+/// What a picture of the Timeline is drawn from, other than the state at a step.
+pub(crate) struct PictureEvidence {
+    pub outcome: Outcome,
+    pub losses: LossMap,
+    /// The folder of the shown partition, or the empty string for a commit log.
+    pub log: String,
+    pub records: Option<LogWindow>,
+    pub chosen: Option<Location>,
+    pub groups: Option<ConsumerOffsets>,
+}
+
+impl PictureEvidence {
+    /// Replaces all names with placeholders.
+    pub fn redacted(mut self) -> Self {
+        let aliases = &mut Aliases::for_picture();
+        let Self {
+            outcome,
+            losses,
+            log,
+            records,
+            chosen,
+            groups,
+        } = &mut self;
+        aliases.replace_in_outcome(outcome);
+        losses.apply(aliases);
+        by::topic(log, aliases);
+        records.apply(aliases);
+        chosen.apply(aliases);
+        groups.apply(aliases);
+        self
     }
 }
 
@@ -131,6 +167,13 @@ redactions! {
         store_timestamp, more
     }
     LostTopic { topic: topic, queues: keep, hours: keep; lost, readable, between, timeless, stored }
+    LogWindow { request, records, neighbours, times: keep; is_complete }
+    WindowRequest { slice, ticks: keep, focus: remove }
+    LogSlice { log: topic; from, to }
+    LogRecord { place, message; from, to, batch, time_ms, is_intact, loss }
+    MessageIdentity { topic: topic, key: remove; slot, is_indexed }
+    LossMap { rows: topic_keys, log, damage; last_time }
+    DiagramRowLosses { file, classes: keep, user_by_queue: keep; user }
     DamagedRange { log: path_unless_empty; from, to, bytes, kind, destroyed, is_lower_bound }
 
     Plan {

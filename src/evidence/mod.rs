@@ -16,6 +16,8 @@ mod fields;
 pub mod inputs;
 mod redact;
 
+pub(crate) use fields::PictureEvidence;
+
 use crate::broker::RecoveryOptions;
 use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::contents::loss_map::DamagedRange;

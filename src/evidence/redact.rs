@@ -4,6 +4,7 @@
 //! new field, at any depth, therefore does not compile until its author has said what it holds.
 
 use super::aliases::Aliases;
+use crate::contents::loss_map::{LossClass, LossRanges};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -62,6 +63,7 @@ impl Plain for i32 {}
 impl Plain for i64 {}
 impl Plain for u64 {}
 impl Plain for crate::contents::epochs::Epochs {}
+impl Plain for BTreeMap<LossClass, LossRanges> {}
 impl<T: Plain> Plain for Option<T> {}
 impl<T: Plain> Plain for Vec<T> {}
 impl<A: Plain, B: Plain> Plain for (A, B) {}
@@ -107,6 +109,14 @@ pub(super) mod by {
         for (mut key, value) in std::mem::take(map) {
             key.apply(aliases);
             map.insert(key, value);
+        }
+    }
+
+    /// The keys are topics, or the folders of partitions.
+    pub fn topic_keys(map: &mut BTreeMap<String, impl Redact>, aliases: &mut Aliases) {
+        for (topic, mut value) in std::mem::take(map) {
+            value.apply(aliases);
+            map.insert(aliases.topic_alias(&topic), value);
         }
     }
 

@@ -19,6 +19,7 @@ pub mod sentence;
 
 pub use sentence::{Sentence, TextSpan, TextStyle};
 
+use crate::decode::calendar;
 use crate::recovery::{Facts, Finding};
 use serde::{Deserialize, Serialize};
 
@@ -128,6 +129,31 @@ impl Language {
             return Sentence::plain(self.text(keys::SUMMARY_AFTER_REPAIR)).then(text);
         }
         text
+    }
+
+    /// Formats the day of a time in Unix milliseconds, in UTC: `26 Dec`, or `26 Dec 2026`.
+    pub(crate) fn day(self, ms: i64, with_year: bool) -> String {
+        let (year, month, day) = calendar::date_from_days(ms.div_euclid(calendar::DAY_MS));
+        let mut months = (1..).zip(self.text(keys::CALENDAR_MONTHS).split(','));
+        let month = months.find_map(|(number, name)| (number == month).then_some(name));
+        let mut facts = crate::facts! { day = day, month = month.unwrap_or("") };
+        if with_year {
+            facts.insert("year".into(), year.into());
+        }
+        self.plain(keys::CALENDAR_DAY, &facts)
+    }
+
+    /// Returns the first sentence of a finding's full text.
+    pub(crate) fn first_sentence(self, finding: &Finding) -> Sentence {
+        let key = finding.text_key();
+        let Some(template) = self.find(&key) else {
+            return Sentence::plain(&key);
+        };
+        let ends = [template.find(". "), template.find('。')];
+        let end = ends.into_iter().flatten().min();
+        let first = end.and_then(|end| template.get(..end));
+        sentence::fill(first.unwrap_or(template), &finding.facts, self)
+            .ended(self.text(keys::VERDICT_FULL_STOP))
     }
 
     /// Returns the text for a key with its placeholders filled and without styles, for attributes,

@@ -127,6 +127,12 @@ pub fn time_of_day(ms: i64) -> String {
     format!("{hours:02}:{minutes:02}:{seconds:02}.{millis:03}")
 }
 
+/// Like [`time_of_day`], without the milliseconds.
+pub(crate) fn time_of_day_in_seconds(ms: i64) -> String {
+    let (hours, minutes, seconds, _) = calendar::time_of_day(ms);
+    format!("{hours:02}:{minutes:02}:{seconds:02}")
+}
+
 #[doc(hidden)]
 pub use crate::language::compat::numbers::*;
 

@@ -103,6 +103,8 @@ pub enum FindingRole {
     SkipsLogDamage,
     /// Messages are kept from a live consumer, so `check` warns even if that is history.
     WithholdsMessages,
+    /// The last messages lack their queue or index entries, which a startup may rebuild.
+    MissingEntries,
 }
 
 /// What a claim is about. `docs/advice.md` says which files make each one.

@@ -131,6 +131,11 @@ impl Finding {
         self.facts.contains_key(AFTER_REPAIR)
     }
 
+    /// Returns true if the finding says how many messages it affects.
+    pub(crate) fn counts_messages(&self) -> bool {
+        self.facts.contains_key("messages")
+    }
+
     /// Creates a plain finding. Its English sentence is filled in later.
     pub fn new(id: &str, severity: Severity, place: Option<Location>, facts: Facts) -> Self {
         Self {
@@ -157,9 +162,13 @@ impl Finding {
         ids::find(&self.id).map(|(_, effect)| effect)
     }
 
+    pub(crate) fn harm(&self) -> Option<Harm> {
+        self.effect().map(|effect| effect.harm)
+    }
+
     /// Returns true if a service of the broker will hang because of this finding.
     pub(crate) fn predicts_hang(&self) -> bool {
-        self.is_serious() && self.effect().is_some_and(|it| it.harm == Harm::Hang)
+        self.is_serious() && self.harm() == Some(Harm::Hang)
     }
 
     /// Returns true if the table of findings gives this one the role.

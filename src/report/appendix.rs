@@ -2,8 +2,7 @@
 //! source references, files and settings.
 
 use super::document::{
-    Block, ColumnKey, Document, MAX_ROWS, count_cell, join_sentences, monospace,
-    optional_count_cell,
+    ColumnKey, Document, MAX_ROWS, count_cell, join_sentences, monospace, optional_count_cell,
 };
 use super::{ReportContext, consequences};
 use crate::evidence::inputs;
@@ -33,7 +32,6 @@ const STEPS_PER_RULE: usize = 3;
 
 /// Adds the appendix to the document.
 pub(super) fn write_appendix(report: &ReportContext<'_>, document: &mut Document) {
-    document.push(Block::Appendix(report.translate(keys::REPORT_APPENDIX)));
     consequences::write_consequences(report, document);
     write_findings(report, document);
     write_check_results(report, document);

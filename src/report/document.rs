@@ -12,12 +12,13 @@ pub(super) const MAX_ROWS: usize = 50;
 
 /// One part of a report, independent of the output format.
 pub(super) enum Block {
+    Title(String),
     /// The notice that the store was edited.
     Notice(Sentence),
     /// Labels and values that identify the analysis.
     Metadata(Vec<(&'static str, String)>),
-    /// Says whether the report contains real names.
-    Redaction(Sentence),
+    /// Says how the report was made, or whether it contains real names.
+    SmallPrint(Sentence),
     Headline(Tone, Sentence),
     Heading(&'static str),
     Paragraph(Sentence),
@@ -27,8 +28,8 @@ pub(super) enum Block {
     List(Vec<Sentence>),
     Table(Vec<Column>, Vec<Vec<Sentence>>),
     Picture,
-    /// Supporting blocks under a title. Markdown folds them, and HTML shows them without the title.
-    Details(&'static str, Vec<Block>),
+    /// A paragraph with a heading, which HTML puts beside it.
+    Labelled(&'static str, Sentence),
     /// Starts the appendix, on a new page.
     Appendix(&'static str),
 }
@@ -56,16 +57,6 @@ impl Document {
     /// Adds a block.
     pub fn push(&mut self, block: Block) {
         self.blocks.push(block);
-    }
-
-    /// Adds the blocks that `write` produces as supporting details. `title` is a translation key.
-    pub fn details(&mut self, title: &'static str, write: impl FnOnce(&mut Self)) {
-        let start = self.blocks.len();
-        write(self);
-        let blocks = self.blocks.split_off(start);
-        if !blocks.is_empty() {
-            self.push(Block::Details(self.language.text(title), blocks));
-        }
     }
 
     /// Adds a heading, given as a translation key.

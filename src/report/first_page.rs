@@ -1,56 +1,129 @@
-//! The first page of a report, written for any reader: what happened, the cause, the impact and the
-//! action to take.
+//! The first page of a report, written for any reader: when, what and how much. It gives no orders.
 
 use super::ReportContext;
-use super::document::{Block, ColumnKey, Document, count_cell, optional_count_cell};
+use super::document::{
+    Block, ColumnKey, Document, count_cell, join_sentences, optional_count_cell,
+};
 use crate::contents::loss_table::LostTopic;
 use crate::facts;
 use crate::language::{Sentence, keys, numbers};
+use crate::recovery::Fact;
 use crate::recovery::result::advice::AdvisedAction;
+use crate::recovery::result::basis::Basis;
 use crate::recovery::result::outcome::EndKind;
 use crate::recovery::versions::release::VersionSource;
-use crate::recovery::{Fact, Facts};
-use crate::view_model::common::broker_terms::broker_specific_text_key;
-use crate::view_model::results::{consumer_offsets, losses, plans, reconcile};
+use crate::view_model::Tone;
+use crate::view_model::results::{consumer_offsets, losses, reconcile};
 use crate::view_model::summary::happened::{is_crash, what_happened};
-use crate::view_model::summary::{Summary, edited_notice, summary};
+use crate::view_model::summary::{Summary, edited_notice};
 
 /// The first page shows at most this many warnings and topics. The appendix has the rest.
 const MAX_WARNINGS: usize = 6;
 const MAX_TOPICS: usize = 3;
 
 /// Adds the first page to the document.
-pub(super) fn write_first_page(report: &ReportContext<'_>, document: &mut Document) {
-    let evidence = report.evidence;
-    let language = report.language;
-    let plans = evidence.plans.as_deref();
-    let summary = summary(report.outcome, plans, &evidence.first_hour, language);
-    let notice = edited_notice(report.outcome, language);
+pub(super) fn write_first_page(
+    report: &ReportContext<'_>,
+    summary: &Summary,
+    document: &mut Document,
+) {
+    let (outcome, language) = (report.outcome, report.language);
+    let notice = edited_notice(outcome, language);
+    let method = match notice {
+        Some(_) => keys::REPORT_METHOD_EDITED,
+        None => keys::REPORT_METHOD,
+    };
+    document.push(Block::Title(title(report, summary)));
     document.blocks.extend(notice.map(Block::Notice));
     document.push(Block::Metadata(metadata_lines(report)));
-    document.push(Block::Redaction(redaction_notice(report)));
-    document.push(Block::Headline(summary.tone, summary.headline.clone()));
-    document.paragraph(summary.branches.clone());
+    document.push(Block::SmallPrint(redaction_notice(report)));
     write_author_notes(report, document);
-    let has_result = report.outcome.end.kind != EndKind::Unreadable;
+    let has_result = outcome.end.kind != EndKind::Unreadable;
     if has_result {
-        write_what_happened(report, document);
+        document.paragraph(what_happened(outcome, language));
+        document.push(Block::Picture);
     }
-    if let Some(cause) = &summary.cause {
-        document.heading(keys::REPORT_CAUSE);
-        document.paragraph([cause.clone()]);
+    let facts = [
+        (
+            keys::REPORT_IMPACT,
+            has_result.then(|| impact(report, summary)),
+        ),
+        (keys::REPORT_CAUSE, summary.cause.clone()),
+        (
+            keys::REPORT_RECOMMENDATION,
+            Some(recommendation(report, summary)),
+        ),
+    ];
+    for (label, text) in facts {
+        let label = report.translate(label);
+        document
+            .blocks
+            .extend(text.map(|text| Block::Labelled(label, text)));
     }
-    if has_result {
-        write_impact(report, &summary, document);
-    }
-    write_recommended_action(report, &summary, document);
-    document.details(keys::REPORT_DETAILS, |document| {
-        write_options(&summary, document);
-        write_counts_and_basis(&summary, document);
-        if has_result {
-            document.push(Block::Picture);
-        }
-    });
+    write_options(summary, document);
+    write_warnings(report, summary, document);
+    let notes = [method]
+        .into_iter()
+        .chain(is_crash(outcome).then_some(keys::REPORT_COPIED));
+    let notes = notes.map(|key| report.sentence(key, &facts! {}));
+    document.push(Block::SmallPrint(join_sentences(notes)));
+}
+
+/// Returns the time of the newest message, if it is known.
+fn last_write(report: &ReportContext<'_>) -> Option<i64> {
+    let basis = Basis::of(report.outcome, report.evidence.plans.as_deref());
+    let sampled = || report.outcome.map.clock.iter().map(|(_, time)| *time).max();
+    basis
+        .unflushed_after
+        .or_else(sampled)
+        .filter(|time| *time > 0)
+}
+
+/// Says how and when the broker stopped, and what the next startup costs.
+fn title(report: &ReportContext<'_>, summary: &Summary) -> String {
+    let outcome = report.outcome;
+    let losses = outcome.losses.unwrap_or_default();
+    let intact = losses.intact_lost_user_messages().min(summary.lost);
+    let destroyed = summary.lost.saturating_sub(intact);
+    let cost = match (outcome.end.kind, destroyed, intact) {
+        (EndKind::Unreadable, ..) => keys::REPORT_COST_UNKNOWN,
+        (EndKind::Refused | EndKind::Hangs, ..) => keys::REPORT_COST_DOWN,
+        (_, 1.., 1..) => keys::REPORT_COST_BOTH,
+        (_, 1.., 0) => keys::REPORT_COST_DESTROYED,
+        (_, 0, 1..) => keys::REPORT_COST_AT_RISK,
+        _ if summary.action == AdvisedAction::Unknown => keys::REPORT_COST_UNKNOWN,
+        _ if matches!(summary.tone, Tone::Verified | Tone::Trusted) => keys::REPORT_COST_NONE,
+        _ => keys::REPORT_COST_ATTENTION,
+    };
+    let cost = report.sentence(cost, &facts! { destroyed = destroyed, intact = intact });
+    let day = last_write(report).map(|time| report.language.day(time, true));
+    let key = match is_crash(outcome) {
+        true => keys::REPORT_TITLE_CRASH,
+        false => keys::REPORT_TITLE_STORE,
+    };
+    let facts = facts! {
+        family = &outcome.broker.family,
+        day = day.unwrap_or_default(),
+        cost = cost.to_string(),
+    };
+    report.language.plain(key, &facts)
+}
+
+/// States what is recommended. The appendix says how to do it.
+fn recommendation(report: &ReportContext<'_>, summary: &Summary) -> Sentence {
+    let key = match summary.action {
+        AdvisedAction::Start if summary.tone == Tone::Verified => keys::REPORT_START,
+        AdvisedAction::Start => keys::REPORT_ADVISES_CAUTION,
+        AdvisedAction::Repair => keys::REPORT_ADVISES_REPAIR,
+        AdvisedAction::Restore => keys::REPORT_ADVISES_RESTORE,
+        AdvisedAction::Configure => keys::REPORT_ADVISES_CONFIGURE,
+        AdvisedAction::Unknown => keys::REPORT_ADVISES_NOTHING,
+    };
+    let is_conditional = summary.branches.is_some() && summary.action != AdvisedAction::Start;
+    let keys = [key]
+        .into_iter()
+        .chain(is_conditional.then_some(keys::REPORT_ADVISES_ON_PREMISE));
+    join_sentences(keys.map(|key| report.sentence(key, &facts! {})))
 }
 
 /// Says whether the report contains the real names.
@@ -82,6 +155,10 @@ fn metadata_lines(report: &ReportContext<'_>) -> Vec<(&'static str, String)> {
     let at = report.evidence.asked.at.map(numbers::time);
     let lines = [
         (keys::REPORT_RELEASE, Some(release)),
+        (
+            keys::REPORT_LAST_WRITE,
+            last_write(report).map(numbers::time),
+        ),
         (keys::REPORT_STARTUP_TIME, at),
         (keys::REPORT_MADE, made),
         (
@@ -95,46 +172,19 @@ fn metadata_lines(report: &ReportContext<'_>) -> Vec<(&'static str, String)> {
         .collect()
 }
 
-fn broker_specific_sentence(report: &ReportContext<'_>, key: &str, facts: &Facts) -> Sentence {
-    let key = broker_specific_text_key(report.outcome, key, report.language);
-    report.language.sentence(&key, facts)
-}
-
-fn write_what_happened(report: &ReportContext<'_>, document: &mut Document) {
+/// Says how many messages are lost, when they were stored, and in which topics.
+fn impact(report: &ReportContext<'_>, summary: &Summary) -> Sentence {
     let outcome = report.outcome;
-    let is_edited = edited_notice(outcome, report.language).is_some();
-    let method = if is_edited {
-        keys::REPORT_METHOD_EDITED
-    } else {
-        keys::REPORT_METHOD
-    };
-    document.heading(keys::REPORT_HAPPENED);
-    let notes = is_crash(outcome)
-        .then_some(keys::REPORT_COPIED)
-        .into_iter()
-        .chain([method]);
-    let notes = notes.map(|key| broker_specific_sentence(report, key, &facts! {}));
-    document.paragraph(
-        what_happened(outcome, report.language)
-            .into_iter()
-            .chain(notes),
-    );
-}
-
-/// Adds the section on impact: how many messages are lost, in which topics, and the warnings.
-fn write_impact(report: &ReportContext<'_>, summary: &Summary, document: &mut Document) {
-    let outcome = report.outcome;
-    let language = report.language;
-    let mut sentences = vec![describe_impact(report, summary.lost)];
-    let plans = report.evidence.plans.as_deref().unwrap_or_default();
-    sentences.extend(reconcile::describe_unlisted_losses(plans, language));
-    if outcome.end.kind == EndKind::Started {
+    let is_down = outcome.end.kind != EndKind::Started;
+    let mut sentences =
+        Vec::from_iter(is_down.then(|| report.sentence(keys::REPORT_IMPACT_DOWN, &facts! {})));
+    if !is_down || outcome.truncates_before_failing() {
+        let plans = report.evidence.plans.as_deref().unwrap_or_default();
+        sentences.push(describe_impact(report, summary.lost));
+        sentences.extend(reconcile::describe_unlisted_losses(plans, report.language));
         sentences.extend(describe_affected_topics(report, &report.lost_topics));
     }
-    document.heading(keys::REPORT_IMPACT);
-    document.paragraph(sentences);
-
-    write_warnings(report, summary, document);
+    join_sentences(sentences)
 }
 
 /// Names the most serious effect of the startup. `lost` is the number of lost user messages.
@@ -142,9 +192,7 @@ fn describe_impact(report: &ReportContext<'_>, lost: u64) -> Sentence {
     let outcome = report.outcome;
     let losses = outcome.losses.unwrap_or_default();
     let refetched = losses.refetched_user_messages();
-    let key = if outcome.end.kind != EndKind::Started {
-        keys::REPORT_IMPACT_DOWN
-    } else if outcome.losses.is_none() {
+    let key = if outcome.losses.is_none() {
         keys::REPORT_IMPACT_UNKNOWN
     } else if lost > 0 && losses.intact_lost_user_messages() == 0 {
         keys::REPORT_IMPACT_MISSING
@@ -158,7 +206,7 @@ fn describe_impact(report: &ReportContext<'_>, lost: u64) -> Sentence {
         keys::REPORT_IMPACT_NONE
     };
     let facts = facts! { n = lost, refetched = refetched, bytes = losses.torn_bytes };
-    broker_specific_sentence(report, key, &facts)
+    report.sentence(key, &facts)
 }
 
 /// Lists the first warnings, the serious consumer incidents, and how many warnings are left out.
@@ -186,13 +234,12 @@ fn write_warnings(report: &ReportContext<'_>, summary: &Summary, document: &mut 
     let omitted = warnings.len().saturating_sub(MAX_WARNINGS);
     if omitted > 0 {
         let facts = facts! { n = omitted };
-        items.push(broker_specific_sentence(
-            report,
-            keys::REPORT_MORE_WARNINGS,
-            &facts,
-        ));
+        items.push(report.sentence(keys::REPORT_MORE_WARNINGS, &facts));
     }
-    document.list(items);
+    if !items.is_empty() {
+        document.heading(keys::GROUPS_WARNINGS);
+        document.list(items);
+    }
 }
 
 /// Says when the lost messages were stored, and which topics lose the most.
@@ -200,11 +247,7 @@ fn describe_affected_topics(report: &ReportContext<'_>, topics: &[LostTopic]) ->
     let spans = topics.iter().filter_map(|topic| topic.stored);
     let span = spans.reduce(|(from, to), (first, last)| (from.min(first), to.max(last)));
     let when = span.map(|(from, to)| {
-        broker_specific_sentence(
-            report,
-            keys::REPORT_IMPACT_STORED,
-            &facts! { from = from, to = to },
-        )
+        report.sentence(keys::REPORT_IMPACT_STORED, &facts! { from = from, to = to })
     });
     let names = topics.iter().take(MAX_TOPICS);
     let names: Vec<String> = names
@@ -219,32 +262,8 @@ fn describe_affected_topics(report: &ReportContext<'_>, topics: &[LostTopic]) ->
         _ => keys::REPORT_IMPACT_MOST_TOPICS,
     };
     let names = Fact::text(names.join(report.translate(keys::LOSSES_AND)));
-    let which = broker_specific_sentence(report, key, &facts! { n = topics.len(), names = names });
+    let which = report.sentence(key, &facts! { n = topics.len(), names = names });
     when.into_iter().chain([which]).collect()
-}
-
-fn write_recommended_action(
-    report: &ReportContext<'_>,
-    summary: &Summary,
-    document: &mut Document,
-) {
-    let language = report.language;
-    document.heading(keys::REPORT_ACTION);
-    let start = (summary.action == AdvisedAction::Start)
-        .then(|| broker_specific_sentence(report, keys::REPORT_START, &facts! {}));
-    document.paragraph(start.into_iter().chain(summary.fix.clone()));
-    let best = report
-        .evidence
-        .plans
-        .as_deref()
-        .and_then(plans::best_repair);
-    if let Some(best) = best
-        && summary.action == AdvisedAction::Repair
-    {
-        let how = broker_specific_sentence(report, keys::REPORT_HOW, &facts! {});
-        document.paragraph(plans::instructions(best, language).into_iter().chain([how]));
-    }
-    document.list(summary.conditions.clone());
 }
 
 fn write_options(summary: &Summary, document: &mut Document) {
@@ -266,21 +285,4 @@ fn write_options(summary: &Summary, document: &mut Document) {
         rows,
         usize::MAX,
     );
-}
-
-fn write_counts_and_basis(summary: &Summary, document: &mut Document) {
-    let rows = summary
-        .numbers
-        .iter()
-        .map(|(label, count)| [label.clone(), count_cell(*count)]);
-    document.table(
-        [
-            ColumnKey::Text(keys::REPORT_AS_IT_IS),
-            ColumnKey::Number(keys::REPORT_COUNT),
-        ],
-        rows,
-        usize::MAX,
-    );
-    let label = document.language.sentence(keys::REPORT_BASIS, &facts! {});
-    document.paragraph([label, summary.basis.clone()]);
 }

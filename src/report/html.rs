@@ -19,13 +19,14 @@ pub(super) fn render(report: &ReportContext<'_>) -> String {
         <meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'\">\n\
         <meta name=\"referrer\" content=\"no-referrer\">\n<meta name=\"viewport\" content=\"width=device-width\">\n\
         <meta name=\"color-scheme\" content=\"light dark\">\n<title>{title}</title>\n<style>\n{STYLE}</style>\n</head>\n<body>\n<main>\n\
-        <h1>{title}</h1>\n{body}\n</main>\n</body>\n</html>\n"
+        {body}\n</main>\n</body>\n</html>\n"
     )
 }
 
 /// Renders one block of a report as HTML, with all text escaped.
 fn render_block(report: &ReportContext<'_>, block: &Block) -> String {
     match block {
+        Block::Title(text) => format!("<h1>{}</h1>", escape_html(text)),
         Block::Notice(text) => format!("<p class=\"edited\">{}</p>", render_sentence(text)),
         Block::Metadata(lines) => render_metadata(lines),
         Block::Headline(tone, text) => {
@@ -40,14 +41,17 @@ fn render_block(report: &ReportContext<'_>, block: &Block) -> String {
         Block::Prose(text) => render_prose(text),
         Block::List(items) => render_list(items),
         Block::Table(columns, rows) => render_table(columns, rows),
-        Block::Picture => render_picture(report),
+        Block::Picture => format!(
+            "<figure class=\"picture\">{}</figure>",
+            picture::inline_svg(report)
+        ),
         Block::Appendix(text) => format!("<h2 class=\"appendix\">{}</h2>", escape_html(text)),
-        Block::Redaction(text) => format!("<p class=\"names\">{}</p>", render_sentence(text)),
-        // Only Markdown folds the details under their title. HTML shows them in place.
-        Block::Details(_, blocks) => blocks
-            .iter()
-            .map(|inner| render_block(report, inner))
-            .collect(),
+        Block::SmallPrint(text) => format!("<p class=\"names\">{}</p>", render_sentence(text)),
+        Block::Labelled(label, text) => format!(
+            "<section class=\"labelled\"><h2>{}</h2><p>{}</p></section>",
+            escape_html(label),
+            render_sentence(text)
+        ),
     }
 }
 
@@ -82,14 +86,6 @@ fn render_prose(text: &str) -> String {
         .filter(|part| !part.is_empty())
         .map(paragraph)
         .collect()
-}
-
-fn render_picture(report: &ReportContext<'_>) -> String {
-    let heading = escape_html(report.translate(keys::REPORT_PICTURE));
-    format!(
-        "<section class=\"picture\"><h2>{heading}</h2>{}</section>",
-        picture::diagram_with_legend_html(report)
-    )
 }
 
 /// Renders a table. Cells of numeric columns get the class `number`.

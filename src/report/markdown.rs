@@ -1,5 +1,5 @@
-//! Renders a report as Markdown for issue trackers and chats. The diagram, if there is one, is a
-//! separate file that the text links to.
+//! Renders a report as Markdown for issue trackers and chats. The diagram, if there is one, is an
+//! image that the text links to.
 
 use super::ReportContext;
 use super::document::{Block, Column};
@@ -13,8 +13,7 @@ pub(super) fn render(report: &ReportContext<'_>) -> String {
     let blocks = report.build_document_blocks();
     let is_appendix = |block: &Block| matches!(block, Block::Appendix(_));
     let mut pages = blocks.split_inclusive(is_appendix);
-    let mut parts = vec![format!("# {}", report.translate(keys::REPORT_TITLE))];
-    parts.extend(render_blocks(report, pages.next().unwrap_or_default()));
+    let mut parts = render_blocks(report, pages.next().unwrap_or_default());
     let appendix = pages.next().unwrap_or_default();
     for section in appendix.chunk_by(|_, next| !matches!(next, Block::Heading(_))) {
         match section {
@@ -44,11 +43,12 @@ fn render_details(report: &ReportContext<'_>, title: &str, blocks: &[Block]) -> 
 /// written for it.
 fn render_block(report: &ReportContext<'_>, block: &Block) -> Option<String> {
     Some(match block {
+        Block::Title(title) => format!("# {}", render_text(title)),
         Block::Notice(notice) => format!("> {}", render_sentence(notice)),
         Block::Metadata(items) => render_metadata(report, items),
         Block::Headline(_, headline) => format!("**{}**", render_text(&headline.to_string())),
         Block::Heading(heading) => format!("## {heading}"),
-        Block::Paragraph(text) | Block::Redaction(text) => render_sentence(text),
+        Block::Paragraph(text) | Block::SmallPrint(text) => render_sentence(text),
         Block::Prose(prose) => render_prose(prose),
         Block::List(items) => join_lines(
             items
@@ -60,7 +60,7 @@ fn render_block(report: &ReportContext<'_>, block: &Block) -> Option<String> {
             let file = report.options.picture.as_ref()?;
             format!("![{}]({file})", report.translate(keys::REPORT_PICTURE))
         }
-        Block::Details(title, blocks) => render_details(report, title, blocks),
+        Block::Labelled(label, text) => format!("## {label}\n\n{}", render_sentence(text)),
         Block::Appendix(heading) => format!("# {heading}"),
     })
 }

@@ -27,21 +27,6 @@ pub(super) fn escape_html(text: &str) -> Cow<'_, str> {
     Cow::Owned(escaped)
 }
 
-/// Returns an SVG file with a line of text above the picture.
-pub(super) fn svg_with_caption(svg: &str, caption: &str) -> String {
-    let size = svg.split_once("viewBox=\"0 0 ").and_then(|(_, rest)| {
-        let (width, height) = rest.split_once('"')?.0.split_once(' ')?;
-        Some((width.parse::<f64>().ok()?, height.parse::<f64>().ok()?))
-    });
-    let (width, height) = size.unwrap_or((1000.0, 400.0));
-    let inner = svg.replacen("<svg", &format!("<svg y=\"28\" height=\"{height}\""), 1);
-    format!(
-        "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {}\">\n<text y=\"16\" class=\"name\">{}</text>\n{inner}</svg>\n",
-        height + 28.0,
-        escape_html(caption)
-    )
-}
-
 #[cfg(test)]
 mod tests {
     use super::escape_html;

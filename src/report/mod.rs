@@ -2,11 +2,12 @@
 //!
 //! | module | job |
 //! |---|---|
-//! | `first_page` | what happened, the cause, the impact and the action |
+//! | `first_page` | when, what and how much, for any reader |
+//! | `operator` | what the operator should do |
 //! | `appendix`, [`consequences`] | losses, consumers, plans, findings, steps, files and settings |
 //! | `document` | the blocks that the first page and the appendix consist of |
 //! | `html`, `markdown` | lay out the blocks |
-//! | `picture` | the result diagram as SVG |
+//! | `picture` | the diagrams as SVG |
 //! | `markup` | the style sheet and the escaping for HTML and SVG |
 //! | [`loss_export`] | the lost messages as CSV or JSON lines |
 //! | [`script`] | a plan as a shell script |
@@ -26,18 +27,22 @@ mod html;
 pub mod loss_export;
 mod markdown;
 mod markup;
+mod operator;
 mod picture;
 pub mod script;
+
+pub use picture::timeline_svg;
 
 use crate::contents::loss_table::{LostTopic, LostTopics};
 use crate::evidence::Evidence;
 use crate::evidence::aliases::Aliases;
-use crate::language::Language;
 use crate::language::escape::escape_control_keeping_lines;
-use crate::recovery::Outcome;
+use crate::language::{Language, Sentence, keys};
 use crate::recovery::replay::map::StoreStateAtStep;
+use crate::recovery::{Facts, Outcome};
 use crate::store::StorePath;
-use crate::view_model::summary::edited_notice;
+use crate::view_model::common::broker_terms::broker_specific_text_key;
+use crate::view_model::summary::{edited_notice, summary};
 use crate::view_model::{advice, text};
 use consequences::AuthorNotes;
 use document::{Block, Document};
@@ -92,13 +97,7 @@ pub fn report(mut evidence: Evidence, options: &ReportOptions) -> String {
         Format::Html => html::render(&ReportContext::new(&evidence, options)),
         Format::Markdown => markdown::render(&ReportContext::new(&evidence, options)),
         Format::Json => render_json(evidence, options),
-        Format::Svg => {
-            let picture = picture::standalone_svg(&ReportContext::new(&evidence, options));
-            match edited_notice(&evidence.outcome, options.language) {
-                Some(notice) => markup::svg_with_caption(&picture, &notice.to_string()),
-                None => picture,
-            }
-        }
+        Format::Svg => picture::standalone_svg(&ReportContext::new(&evidence, options)),
     }
 }
 
@@ -211,12 +210,24 @@ impl<'r> ReportContext<'r> {
         self.language.text(key)
     }
 
+    /// Returns a text in the terms of this report's broker.
+    fn sentence(&self, key: &str, facts: &Facts) -> Sentence {
+        let key = broker_specific_text_key(self.outcome, key, self.language);
+        self.language.sentence(&key, facts)
+    }
+
     fn build_document_blocks(&self) -> Vec<Block> {
         let mut document = Document {
             language: self.language,
             blocks: Vec::new(),
         };
-        first_page::write_first_page(self, &mut document);
+        let Evidence {
+            plans, first_hour, ..
+        } = self.evidence;
+        let summary = summary(self.outcome, plans.as_deref(), first_hour, self.language);
+        first_page::write_first_page(self, &summary, &mut document);
+        document.push(Block::Appendix(self.translate(keys::REPORT_APPENDIX)));
+        operator::write_advice(self, &summary, &mut document);
         appendix::write_appendix(self, &mut document);
         document.blocks
     }

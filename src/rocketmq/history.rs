@@ -12,6 +12,7 @@ use super::startup::metadata::config::{self, LoadedConfig};
 use crate::broker::RecoveryOptions;
 use crate::decode::Cursor;
 use crate::decode::num::long_len;
+use crate::rocketmq::options::is_role_unknown;
 use crate::store::{ReadError, Store, StorePath, read_at_most};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -146,10 +147,7 @@ pub(crate) fn may_have_joined_late(
     store: &Store,
     options: &RecoveryOptions,
 ) -> Result<bool, ReadError> {
-    if options.file_settings.is_some()
-        || options.replicas.is_some()
-        || options.settings.contains_key("brokerRole")
-    {
+    if !is_role_unknown(options) {
         return Ok(false);
     }
     let entries = first_entries(store, &layout::consume_queue_dir())?;

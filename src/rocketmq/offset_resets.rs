@@ -173,11 +173,11 @@ fn committed_queues_without_files(
     // offsets are then those of the deleted topic, and the queue has not had a message yet.
     let has_deletions =
         History::of(store, &config_files, release.known).allows_deletion_after(None);
-    let mut idle = BTreeMap::new();
-    for (queue, offset) in highest_offsets {
-        if !has_deletions || generation_start(store, &queue.topic)? < Some(log_start) {
-            idle.insert(queue, offset);
+    let topics = highest_offsets.keys().filter(|_| has_deletions);
+    for topic in BTreeSet::from_iter(topics.map(|queue| queue.topic.clone())) {
+        if generation_start(store, &topic)? >= Some(log_start) {
+            highest_offsets.retain(|queue, _| queue.topic != topic);
         }
     }
-    Ok(idle)
+    Ok(highest_offsets)
 }

@@ -322,6 +322,15 @@ pub const UNSIMULATED_SETTINGS: [&str; 8] = [
 ];
 
 impl Settings {
+    /// Returns `deleteWhen` for a text. Hours of the day are no user data, so redaction keeps them.
+    pub(crate) fn deletion_hours(&self) -> Fact {
+        let mut hours = self.delete_when.split(';');
+        match hours.all(|hour| hour.parse::<u8>().is_ok_and(|hour| hour < 24)) {
+            true => Fact::word(self.delete_when.clone()),
+            false => Fact::text(&self.delete_when),
+        }
+    }
+
     /// Returns the branches of the broker's recovery logic that exist in the selected release,
     /// except the one that a test has disabled.
     pub fn rules(&self) -> ActiveRules<'_> {
@@ -605,10 +614,12 @@ pub fn resolve_options(
         }
     }
 
-    let is_role_unknown = options.file_settings.is_none() && options.replicas.is_none();
     settings.may_be_follower = settings.controller_mode
         || settings.dledger_commit_log
-        || (effective.get("brokerRole")).map_or(is_role_unknown, |role| role == "SLAVE");
+        || is_role_unknown(options)
+        || effective
+            .get("brokerRole")
+            .is_some_and(|role| role == "SLAVE");
     let used = describe_settings(&settings, &effective, &inferred_keys);
     Ok(ResolvedOptions {
         options: settings,
@@ -616,6 +627,13 @@ pub fn resolve_options(
         ignored,
         findings: effective.findings,
     })
+}
+
+/// Returns true if no option says whether the node is a master or a slave.
+pub(crate) fn is_role_unknown(options: &RecoveryOptions) -> bool {
+    options.file_settings.is_none()
+        && options.replicas.is_none()
+        && !options.settings.contains_key("brokerRole")
 }
 
 /// Returns the values of the displayed settings, and the source of each one that was assumed.

@@ -6,8 +6,11 @@
 //! [`crate::language`], under `rule.<id>`.
 
 use crate::recovery::ids::rule_ids;
+use crate::recovery::replay::rule::RuleCitation;
+use crate::recovery::replay::trace::RuleId;
 pub use crate::recovery::versions::release::ActiveRules;
 use crate::rules;
+use std::collections::BTreeMap;
 
 rules! {
     // Files that the broker reads before it opens its store
@@ -213,6 +216,23 @@ rules! {
     MADE_MASTER "reput.made-master" "AutoSwitchHAService#changeToMaster" Reput Choice "5.1.1";
     ABORT_MADE "start.abort-made" "DefaultMessageStore#createTempFile" Ready Notice "4.4";
     ABORT_BACKED_UP "start.abort-backed-up" "MixAll#string2File" Ready Notice "5.0";
+}
+
+/// The two methods that recover the commit log share many decisions, and the table cites only one
+/// of them for each. This cites the one that runs after a clean shutdown or after a crash.
+pub(crate) fn cite_method_that_runs(
+    citations: &mut BTreeMap<RuleId, RuleCitation>,
+    was_clean_shutdown: Option<bool>,
+) {
+    const METHODS: [&str; 2] = ["CommitLog#recoverAbnormally", "CommitLog#recoverNormally"];
+    let [abnormal, normal] = METHODS;
+    for citation in citations.values_mut() {
+        if let Some(was_clean) = was_clean_shutdown
+            && METHODS.contains(&&*citation.source)
+        {
+            citation.source = if was_clean { normal } else { abnormal }.into();
+        }
+    }
 }
 
 #[doc(hidden)]

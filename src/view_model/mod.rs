@@ -18,6 +18,8 @@
 //! | [`diagram`] | The diagrams as SVG element trees. |
 //! | [`navigation`] | Routes, sections, the command palette and the crash lab. |
 //! | [`summary`] | The summary of a result: action, cause, fix and numbers. |
+//! | [`costs`] | The last chapters of the Timeline's story: the cause and the losses. |
+//! | [`problems`] | The findings of a check, grouped by cause and by effect on the startup. |
 //! | [`advice`] | The summary as one paragraph. |
 //! | [`prediction`] | The question about a sample whose result is hidden. |
 //! | [`explained_log`] | The explanation of a log without its store. |
@@ -28,6 +30,7 @@ pub mod browse;
 pub mod common;
 pub mod compare;
 mod compat;
+pub mod costs;
 pub mod diagram;
 pub mod explained_log;
 #[cfg(test)]
@@ -35,6 +38,7 @@ pub(crate) mod fixture;
 pub mod layout;
 pub mod navigation;
 pub mod prediction;
+pub mod problems;
 pub mod results;
 pub mod summary;
 pub mod text;

@@ -403,8 +403,10 @@ impl StoreSession {
     }
 
     fn check_store(&mut self, progress: &mut dyn FnMut(Progress)) -> Result<Answer, WorkerError> {
-        let damage = self.analysis.damage(progress)?;
-        Ok(Answer::Check(Box::new(damage.clone())))
+        let mut report = self.analysis.damage(progress)?.clone();
+        let from_opening = self.analysis.opened().findings.iter().cloned();
+        report.findings.splice(0..0, from_opening);
+        Ok(Answer::Check(Box::new(report)))
     }
 
     fn resume_offsets(&mut self, now_ms: i64, progress: &mut dyn FnMut(Progress)) -> Answer {

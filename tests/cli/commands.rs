@@ -310,7 +310,7 @@ fn a_report_is_written_where_asked_and_never_into_the_store() {
     let folder = OnDisk::empty("reports");
     for (name, begins) in [
         ("a.html", "<!doctype html>"),
-        ("a.md", "# Broker recovery report"),
+        ("a.md", "# RocketMQ crash on "),
         ("a.json", "{"),
     ] {
         let file = folder.0.join(name);

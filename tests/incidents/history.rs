@@ -357,3 +357,13 @@ fn a_failed_startup_has_losses() {
     let advice = advice(&incident("kafka-powercut-jbod"));
     assert!(says(&advice, "truncate 323"), "{advice}");
 }
+
+/// Two months later, the timer also loses messages, but no advice prevents that.
+#[test]
+fn the_cause_is_about_the_setting_that_the_headline_asks_for() {
+    let output = aged("rocketmq-abandoned-group", 55).run("recover");
+    let (headline, rest) = stdout(&output).split_once("Cause").unwrap();
+    let (cause, _) = rest.split_once("Fix").unwrap();
+    assert!(headline.contains("retention would delete"), "{headline}");
+    assert!(cause.contains("etention"), "{cause}");
+}

@@ -71,6 +71,8 @@ mod snapshots;
 #[cfg(unix)]
 mod startup;
 #[cfg(unix)]
+mod story;
+#[cfg(unix)]
 mod timeline;
 mod tracks;
 #[cfg(target_os = "linux")]

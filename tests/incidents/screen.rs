@@ -73,16 +73,9 @@ fn a_report_has_a_summary_the_times_of_all_losses_the_source_and_the_errors_of_c
         .lines()
         .filter_map(|line| line.strip_prefix("## "))
         .collect();
-    assert_eq!(headings, ["What happened", "Cause", "Impact", "Action"]);
-    // The basis names the user who runs the tests.
-    let lines = summary.lines().filter(|line| !line.starts_with("**Basis"));
-    let words = lines.flat_map(str::split_whitespace).count();
+    assert_eq!(headings, ["Impact", "Cause", "Recommendation", "Warnings"]);
+    let words = summary.split_whitespace().count();
     assert!(words < 425, "{words} words: {summary}");
-    let (first_screen, _) = summary.split_once("<details>").unwrap();
-    assert!(
-        first_screen.lines().count() <= 36 && !first_screen.contains("| --"),
-        "{first_screen}"
-    );
     let mut folded = appendix.split("</details>").map(str::trim).skip(1);
     assert!(folded.all(|part| part.is_empty() || part.starts_with("<details>\n<summary>")));
     assert!(
@@ -137,7 +130,7 @@ fn the_diagram_of_a_report_shows_all_the_damage_among_more_than_ten_thousand_los
     let file = store.folder.path().join("report.svg");
     store.run(&format!("report -o {}", file.display()));
     let diagram = std::fs::read_to_string(file).unwrap();
-    for text in [">11734463<", ">11739615<", ">21:26:52<"] {
+    for text in [">11734463<", ">11739615<", ">25 Dec 21:26:52<"] {
         assert!(diagram.contains(text), "{text}");
     }
 }

@@ -32,12 +32,13 @@ macro_rules! ensure {
         }
     };
 }
+pub(crate) use ensure;
 
 /// What the page and its worker know about a store.
-struct Page<'a> {
-    analysis: &'a Analysis,
-    outcome: Outcome,
-    last: StoreStateAtStep,
+pub struct Page<'a> {
+    pub analysis: &'a Analysis,
+    pub outcome: Outcome,
+    pub last: StoreStateAtStep,
     layout: TimelineLayout,
     data: DiagramData,
     table: LossTable,
@@ -45,7 +46,7 @@ struct Page<'a> {
 }
 
 impl<'a> Page<'a> {
-    fn open(analysis: &'a Analysis) -> Self {
+    pub fn open(analysis: &'a Analysis) -> Self {
         let outcome = analysis.outcome(&mut drop).unwrap();
         let (mut lost, mut table) = (Vec::new(), LossTable::default());
         analysis
@@ -69,7 +70,7 @@ impl<'a> Page<'a> {
         }
     }
 
-    fn input(&self, language: Language) -> DiagramInput<'_> {
+    pub fn input(&self, language: Language) -> DiagramInput<'_> {
         DiagramInput {
             outcome: &self.outcome,
             ground: &self.layout,
@@ -80,7 +81,7 @@ impl<'a> Page<'a> {
     }
 
     /// Draws the tracks, reads what they ask for, and draws them again.
-    fn draw(
+    pub fn draw(
         &self,
         input: &DiagramInput<'_>,
         log: &str,
@@ -99,7 +100,7 @@ impl<'a> Page<'a> {
         (tracks::draw(input, &options), records)
     }
 
-    fn user_messages(&self, is_counted: impl Fn(&Loss) -> bool) -> u64 {
+    pub fn user_messages(&self, is_counted: impl Fn(&Loss) -> bool) -> u64 {
         let counted = self
             .lost
             .iter()
@@ -309,11 +310,11 @@ fn begins_in(loss: &Loss, slice: &LogSlice) -> bool {
         && log_of(loss) == slice.log
 }
 
-fn elements(diagram: &Diagram) -> impl Iterator<Item = &Element> {
+pub fn elements(diagram: &Diagram) -> impl Iterator<Item = &Element> {
     diagram.elements.iter().flat_map(Element::descendants)
 }
 
-fn texts(diagram: &Diagram) -> Vec<String> {
+pub fn texts(diagram: &Diagram) -> Vec<String> {
     let texts = elements(diagram).map(|element| element.text.replace('\u{a0}', " "));
     texts.filter(|text| !text.is_empty()).collect()
 }
@@ -336,6 +337,7 @@ pub fn diagrams_agree(analysis: &Analysis) -> Result<bool, String> {
             page.check_tooltips(&input, &tracks, &records)?;
         }
     }
+    crate::story::check(&page)?;
     page.check_damage(log)?;
     if let Some(&from) = landmarks.first() {
         let to = axis::extent(&english, log).1;

@@ -92,7 +92,7 @@ fn assessed(name: &str) -> Evidence {
 }
 
 #[test]
-fn page_one_has_the_action_the_cause_and_the_impact_and_the_appendix_has_the_source() {
+fn page_one_has_the_facts_and_the_appendix_has_the_orders_and_the_source() {
     let html = |name| {
         clean(&report(
             assessed(name),
@@ -102,14 +102,22 @@ fn page_one_has_the_action_the_cause_and_the_impact_and_the_appendix_has_the_sou
     let damaged = html("crash-crc-last-file");
     let (front, appendix) = damaged.split_once("class=\"appendix\"").unwrap();
     for words in [
-        "Do not start the broker yet: it would discard 4 messages.",
+        "RocketMQ crash on 16 Nov 2023: ",
         "offset 68869 in <code>commitlog/00000000000000065536</code>",
-        "storescope repair",
         "RocketMQ 4.9.3",
         "2026-03-02 14:02:11.902 UTC",
         "<svg viewBox=",
     ] {
         assert!(front.contains(words), "page one lacks {words}");
+    }
+    for order in [
+        "Do not start the broker yet: it would discard 4 messages.",
+        "storescope repair",
+    ] {
+        assert!(
+            !front.contains(order) && appendix.contains(order),
+            "{order}"
+        );
     }
     let unstyled = front.replace("<b>", "").replace("</b>", "");
     assert!(shows_with(

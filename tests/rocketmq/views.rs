@@ -13,7 +13,7 @@ use storescope::contents::rows::{
 };
 use storescope::recovery::replay::map::LaneKind;
 use storescope::recovery::replay::trace::StoreSnapshotPoint;
-use storescope::store::Store;
+use storescope::store::{Store, StorePath};
 
 fn dump(store: &Store) -> Vec<Value> {
     let mut lines = Vec::new();
@@ -328,6 +328,31 @@ fn entries_of_truncated_messages_are_wrong_before_startup_and_gone_after_it() {
         wrong(&after, StoreSnapshotPoint::AfterReput),
         Vec::<String>::new()
     );
+}
+
+#[test]
+fn entries_of_messages_that_retention_deleted_are_not_wrong() {
+    let case = case("clean-shutdown");
+    let mut store = store_of(case.store());
+    let oldest = StorePath::new("commitlog/00000000000000000000");
+    assert!(store.get(&oldest).is_some());
+    store.remove(&oldest);
+    let outcome = recover(&store, &recovery_options(&case)).outcome;
+    let asked = settings(&recovery_options(&case), &outcome);
+    let known = RecoveredLogState::of(&outcome);
+    let broker = brokers::broker_for(&store, &asked);
+    let context = || BrowseContext::of(&store, &asked, &known);
+    for kind in [LaneKind::Queue, LaneKind::Index] {
+        let mut expired = 0;
+        for lane in outcome.map.lanes.iter().filter(|lane| lane.kind == kind) {
+            let list = broker.list(context(), kind, &lane.name, StoreSnapshotPoint::Before);
+            for row in broker.entries(context(), &list.unwrap()).unwrap() {
+                assert_eq!(row.wrong, None, "{}: {row:?}", lane.name);
+                expired += usize::from(row.note.is_some_and(|note| note.id == "expired"));
+            }
+        }
+        assert!(expired > 0, "{kind:?}");
+    }
 }
 
 /// Looks up every key of an intact store with the broker's algorithm.

@@ -31,6 +31,7 @@ use crate::recovery::result::check_report::{CheckReport, CheckTotals};
 use crate::recovery::{Fact, Facts, Finding, Location, Outcome, Progress, Severity};
 use crate::store::find::{end_of_data, end_of_data_before};
 use crate::store::{ReadAt, ReadError, Store, StorePath, read_at_most};
+use std::collections::BTreeMap;
 
 /// Checks an entire log directory. `outcome` is a simulated startup, and is used to mark the
 /// findings that affect recovery.
@@ -60,8 +61,15 @@ pub(super) fn audit_with_settings(
     };
     let unread = audit.check_all_files().err();
     let mut findings = audit.findings.finish();
+    let kept_bytes = shortened_segments(outcome);
     for finding in &mut findings {
         finding.decisive = affects_recovery_decision(finding, outcome);
+        if let Some(place) = &finding.place
+            && let Some(kept) = kept_bytes.get(&place.file)
+            && *kept <= place.offset
+        {
+            finding.facts.extend(facts! { kept = *kept });
+        }
     }
     let startup_hazards = outcome.hazards().filter(|hazard| !hazard.is_later());
     findings.extend(startup_hazards.cloned());
@@ -114,6 +122,17 @@ fn is_valid_index_entry(batches: &[BatchSpan], offset: i64, position: i32) -> bo
 fn decode_offset_entry(entry: &[u8]) -> Option<(i32, i32)> {
     let mut cursor = Cursor::whole(entry);
     Some((cursor.i32().ok()?, cursor.i32().ok()?))
+}
+
+/// Returns how many bytes remain of each segment that the startup truncates or deletes.
+fn shortened_segments(outcome: &Outcome) -> BTreeMap<StorePath, u64> {
+    let last = outcome.map.at(&outcome.trace, u32::MAX);
+    let segments = last.files.iter().filter(|it| is_segment(&it.file.path));
+    let shortened = segments.filter_map(|segment| {
+        let kept = if segment.deleted { 0 } else { segment.wrote };
+        (kept < segment.file.size).then(|| (segment.file.path.clone(), kept))
+    });
+    shortened.collect()
 }
 
 /// Returns true if a recovery step made a decision based on the bytes that the finding is about.

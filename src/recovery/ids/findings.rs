@@ -179,10 +179,10 @@ findings! {
         pub(crate) FILES_IGNORED = "files-ignored",
         pub(crate) K_SNAPSHOT_SHORT = "k-snapshot-short" as TornSnapshot,
         pub(crate) LOG_BLANK = "log-blank" as LogDamage,
-        pub(crate) QUEUE_BEHIND = "queue-behind",
+        pub(crate) QUEUE_BEHIND = "queue-behind" as MissingEntries,
         pub(crate) QUEUE_FRONT_MISSING = "queue-front-missing",
         pub(crate) QUEUE_HOLE = "queue-hole",
-        pub(crate) QUEUE_MISSING = "queue-missing",
+        pub(crate) QUEUE_MISSING = "queue-missing" as MissingEntries,
     }
     [NextStartup, Unserved, Measured, RestoreLog] {
         pub(crate) HAZARD_QUEUES_DESTROYED = "hazard-queues-destroyed" in LogFiles,
@@ -427,7 +427,7 @@ findings! {
         pub(crate) ENTRY_OUT_OF_ORDER = "entry-out-of-order",
         pub(crate) ENTRY_WRONG_KEY = "entry-wrong-key" as FollowsLogDamage,
         pub(crate) HAZARD_INDEX_LOST = "hazard-index-lost",
-        pub(crate) INDEX_BEHIND = "index-behind",
+        pub(crate) INDEX_BEHIND = "index-behind" as MissingEntries,
         pub(crate) INDEX_HEADER = "index-header",
         pub(crate) INDEX_LOST = "index-lost",
         pub(crate) INDEX_SIZE = "index-size",

@@ -16,6 +16,11 @@ pub enum LaneKind {
 /// Returns true if a topic, queue or partition has a name that RocketMQ or Kafka reserves for its
 /// own use.
 pub(crate) fn is_internal_topic(name: &str) -> bool {
+    internal_prefix(name).is_some()
+}
+
+/// Returns the beginning of a name that makes it an internal topic.
+pub(crate) fn internal_prefix(name: &str) -> Option<&'static str> {
     const PREFIXES: [&str; 8] = [
         "__",
         "rmq_sys_",
@@ -26,7 +31,7 @@ pub(crate) fn is_internal_topic(name: &str) -> bool {
         "TRANS_CHECK_MAX_TIME_TOPIC",
         "%RETRY%",
     ];
-    PREFIXES.iter().any(|prefix| name.starts_with(prefix))
+    PREFIXES.into_iter().find(|prefix| name.starts_with(prefix))
 }
 
 /// One row of the store diagram: the log, one queue or one index file.

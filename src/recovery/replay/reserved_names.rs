@@ -5,12 +5,14 @@
 //! a recovery cannot be explained without it.
 
 /// The file and directory names that the brokers define.
-const NAMES: [&str; 41] = [
+const NAMES: [&str; 45] = [
     ".kafka_cleanshutdown",
     ".lock",
     "abort",
     "abort.bak",
     "batchconsumequeue",
+    "broker.conf",
+    "broker.properties",
     "brokerIdentity",
     "brokerIdentity-temp",
     "checkpoint",
@@ -27,6 +29,7 @@ const NAMES: [&str; 41] = [
     "consumerOffset.json.bak",
     "delayOffset.json",
     "delayOffset.json.bak",
+    "controller.properties",
     "epochFileCheckpoint",
     "epochFileCheckpoint.bak",
     "index",
@@ -39,6 +42,7 @@ const NAMES: [&str; 41] = [
     "recovery-point-offset-checkpoint",
     "replication-offset-checkpoint",
     "rocksdbstore",
+    "server.properties",
     "subscriptionGroup.json",
     "subscriptionGroup.json.bak",
     "timercheck",

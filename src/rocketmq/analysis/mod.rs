@@ -321,7 +321,8 @@ impl StartupContext<'_> {
         let dispatched_bytes = self.bytes_dispatched_after_load();
         let marks = self.observations.marks();
         self.recorder.append_log_to_last_step(self.store_log.take());
-        let (trace, rules) = self.recorder.finish();
+        let (trace, mut rules) = self.recorder.finish();
+        crate::rocketmq::rules::cite_method_that_runs(&mut rules, self.observations.last_exit_ok);
         let memory = BrokerStateAfterStartup {
             dispatched_bytes,
             checkpoint_time: (self.observations.checkpoint_before.as_ref())

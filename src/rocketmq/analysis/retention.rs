@@ -44,8 +44,6 @@ const MAX_FILES_PER_CHECK: usize = 10;
 /// How far in the future a modification time must be to get a warning.
 const FUTURE_TOLERANCE_MS: i64 = 24 * HOUR;
 const WEEK_HOURS: i64 = 7 * 24;
-/// The default of `deleteWhen`.
-pub(crate) const DEFAULT_DELETE_WHEN: &str = "04";
 
 /// Works out the ages of the commit log files. Files are identified by their position in the log.
 pub(crate) struct LogFileAges<'r> {
@@ -439,7 +437,7 @@ impl RetentionSimulation<'_> {
             bytes = self.size_of_files(files.start, files.end),
             until = newest_write_time.unwrap_or(0),
             hours = self.settings.file_reserved_time,
-            when = Fact::one_of(&[DEFAULT_DELETE_WHEN], &self.settings.delete_when),
+            when = self.settings.deletion_hours(),
             most = max_used_percent,
             full = disk.map_or(0, |disk| disk.percent()),
             enough = Fact::word(suggested_hours.to_string()),

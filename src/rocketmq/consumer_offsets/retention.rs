@@ -11,7 +11,7 @@ use crate::facts;
 use crate::recovery::finding_collector::FindingCollector;
 use crate::recovery::retention::Downtime;
 use crate::recovery::{Fact, Location, Severity};
-use crate::rocketmq::analysis::retention::{DEFAULT_DELETE_WHEN, LogFileAges};
+use crate::rocketmq::analysis::retention::LogFileAges;
 use crate::rocketmq::contents::running::RunningBroker;
 use crate::rocketmq::format::layout;
 use crate::rocketmq::ids;
@@ -226,7 +226,7 @@ impl<'r> UnreadMessageRetention<'r> {
         let mut facts = facts! {
             files = expired.count,
             hours = self.settings.file_reserved_time,
-            when = Fact::one_of(&[DEFAULT_DELETE_WHEN], &self.settings.delete_when),
+            when = self.settings.deletion_hours(),
             enough = Fact::word(suggested_hours.to_string()),
         };
         let mut unread = Vec::new();

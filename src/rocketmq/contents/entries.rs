@@ -230,7 +230,7 @@ pub(crate) fn queue_entry_row(
                 .or_else(|| truncated_reason(&message));
             row.target = Some(target_message_in_snapshot(&message, location));
         }
-        missing => row.wrong = missing_message_reason(&missing, entry.offset),
+        missing => explain_missing_message(&mut row, &missing, entry.offset),
     }
     Ok(row)
 }
@@ -269,13 +269,13 @@ fn target_message_in_snapshot(
     target
 }
 
-fn missing_message_reason(lookup: &MessageLookup<'_>, offset: i64) -> Option<Explanation> {
+fn explain_missing_message(row: &mut EntryRow, lookup: &MessageLookup<'_>, offset: i64) {
+    let reason = |id| Some(Explanation::new(id, facts! { offset = offset }));
     match lookup {
-        MessageLookup::NoFile => Some(Explanation::new("no-file", facts! { offset = offset })),
-        MessageLookup::NoMessage => {
-            Some(Explanation::new("no-message", facts! { offset = offset }))
-        }
-        MessageLookup::Message(_) => None,
+        MessageLookup::Expired => row.note = reason("expired"),
+        MessageLookup::NoFile => row.wrong = reason("no-file"),
+        MessageLookup::NoMessage => row.wrong = reason("no-message"),
+        MessageLookup::Message(_) => {}
     }
 }
 
@@ -360,7 +360,7 @@ pub(crate) fn index_row(
             row.wrong = key_hash_mismatch(&entry, &message).or_else(|| truncated_reason(&message));
             row.target = Some(target_message_in_snapshot(&message, location));
         }
-        missing => row.wrong = missing_message_reason(&missing, entry.phy_offset),
+        missing => explain_missing_message(&mut row, &missing, entry.phy_offset),
     }
     Ok(row)
 }

@@ -288,7 +288,7 @@ fn read_match(
         why: Explanation::new(why, facts! {}),
     };
     let message = match log.read_at(offset)? {
-        MessageLookup::NoFile => return Ok(without_message("no-file")),
+        MessageLookup::Expired | MessageLookup::NoFile => return Ok(without_message("no-file")),
         MessageLookup::NoMessage => return Ok(without_message("no-message")),
         MessageLookup::Message(message) => message,
     };
@@ -322,7 +322,7 @@ pub fn pull(
 ) -> Result<PullResponse, ReadError> {
     let mut log = MessageReader::new(store, recovered, settings);
     let queue = QueueReader::new(store, recovered, &request.queue, snapshot)?;
-    let (min_offset, max_offset) = queue.offset_range(log.min_offset())?;
+    let (min_offset, max_offset) = queue.offset_range(log.min_offset)?;
     let mut response = PullResponse {
         codes: subscription_tag_codes(&request.tags),
         min_offset,

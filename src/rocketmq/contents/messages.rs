@@ -703,12 +703,16 @@ pub(crate) struct MessageReader<'s> {
     dir: StorePath,
     file_size: i64,
     v6_hosts: bool,
+    /// The offset of the oldest file (`getMinOffset`).
+    pub(crate) min_offset: Option<i64>,
     /// The file and block that were read last.
     window: Option<(StorePath, ReadWindow<'s>)>,
 }
 
 /// The result of reading at a log offset.
 pub(crate) enum MessageLookup<'l> {
+    /// The offset is before the oldest file.
+    Expired,
     NoFile,
     /// The file exists, but no message begins at the offset.
     NoMessage,
@@ -777,21 +781,17 @@ impl<'l> LocatedMessage<'l> {
 impl<'s> MessageReader<'s> {
     /// Creates a reader for the commit log of a store.
     pub fn new(store: &'s Store, recovered: &'s RecoveredLogState, settings: &Settings) -> Self {
+        let files = log_files(store);
+        let oldest = files.first();
         Self {
             store,
             recovered,
+            min_offset: oldest.and_then(|(path, _)| java::parse_long(path.name())),
             dir: layout::log_dir(store),
             file_size: i64::from(settings.mapped_file_size_commit_log),
             v6_hosts: ActiveRules::of(settings.release).has(&rules::CHECK_V6_HOSTS),
             window: None,
         }
-    }
-
-    /// Returns the offset of the oldest file (`getMinOffset`).
-    pub fn min_offset(&self) -> Option<i64> {
-        let files = log_files(self.store);
-        let (path, _) = files.first()?;
-        java::parse_long(path.name())
     }
 
     /// Reads the message that begins at a log offset.
@@ -802,7 +802,10 @@ impl<'s> MessageReader<'s> {
         let file_start = log_offset.saturating_sub(java_rem(log_offset, self.file_size));
         let path = self.dir.join(&layout::file_name(file_start));
         let Some(file) = self.store.get(&path) else {
-            return Ok(MessageLookup::NoFile);
+            return Ok(match self.min_offset {
+                Some(min_offset) if log_offset < min_offset => MessageLookup::Expired,
+                _ => MessageLookup::NoFile,
+            });
         };
         // Reuse the window of the previous read if it is for the same file.
         self.window.take_if(|(cached_path, _)| *cached_path != path);

@@ -126,7 +126,7 @@ impl StartupContext<'_> {
         let mut changes = effects.changes;
         for queue_index in effects.queues {
             if let Some(queue) = self.queues.get_mut(queue_index)
-                && let Some(before) = queue.end_at_last_step.take()
+                && let Some(before) = queue.take_start_of_rebuilt()
             {
                 changes.push(lane_growth(queue.lane, before, queue.end()));
                 changes.extend(last_write_position(&queue.files));

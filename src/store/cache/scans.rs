@@ -8,8 +8,8 @@ use super::scan_memory::{RecordedNotes, ScanMemory};
 use crate::decode::num::usize_of;
 use crate::store::ReadAt;
 use crate::store::stripes::{
-    AddUpRecords, RecordScanner, RecordTotals, ScanBuffer, ScanTask, StripeResults, StripeScanState,
-    TotalsKind, VerifiedRecordRange,
+    AddUpRecords, RecordScanner, RecordTotals, ScanBuffer, ScanTask, StripeResults,
+    StripeScanState, TotalsKind, VerifiedRecordRange,
 };
 use std::cell::{OnceCell, RefCell};
 use std::collections::{BTreeMap, HashMap};

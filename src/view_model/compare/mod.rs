@@ -9,9 +9,11 @@
 //! | [`replicas`] | Which of several replicas should lead. |
 //! | [`side_by_side`] | The results and steps in which two recoveries differ. |
 //! | [`release_chips`] | Labels that say whether other releases recover differently. |
+//! | [`versions`] | The distinct results of all versions. |
 
 pub mod designs;
 pub mod nodes;
 pub mod release_chips;
 pub mod replicas;
 pub mod side_by_side;
+pub mod versions;

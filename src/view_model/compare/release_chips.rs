@@ -198,7 +198,10 @@ fn release_difference_label(
 
 /// Formats the chosen versions as ranges: `4.9–5.1, 5.5`. The patch number is left out if every
 /// patch of that minor version is chosen. `releases` must be in ascending order.
-fn format_version_ranges(releases: &[&String], is_chosen: impl Fn(&String) -> bool) -> String {
+pub(super) fn format_version_ranges(
+    releases: &[&String],
+    is_chosen: impl Fn(&String) -> bool,
+) -> String {
     let shorten = |release: &str| {
         let minor = minor_version(release);
         let mut patches = releases

@@ -115,7 +115,8 @@ pub fn comparison_rows(left: &Outcome, right: &Outcome, language: Language) -> V
     all.iter().map(line).collect()
 }
 
-fn startup_result_label(kind: EndKind, language: Language) -> &'static str {
+/// Says in a few words how a startup ends.
+pub fn startup_result_label(kind: EndKind, language: Language) -> &'static str {
     language.text(match kind {
         EndKind::Started => keys::DIFFERS_STARTS,
         EndKind::Refused => keys::DIFFERS_REFUSES,

@@ -26,7 +26,6 @@ const COUNTS_WIDTH: f64 = 64.0;
 const MIN_NAMES_WIDTH: f64 = 120.0;
 /// The vertical space below the heading of the queues, and above the index row.
 const SECTION_GAP: f64 = 4.0;
-const CHECKPOINT_LABEL_HEIGHT: f64 = 16.0;
 /// The position of the heading above the topics.
 const QUEUES_HEADING: VerticalExtent = VerticalExtent {
     y: LOG_BAND.y + LOG_BAND.height + 8.0,
@@ -83,12 +82,6 @@ pub(super) fn draw_commit_log_result(
         );
     }
     elements.extend(rebuilt_index_label(&index_track, &index));
-    if let Some(checkpoint) =
-        frame::checkpoint_lines(input, input.last, &log_track, (LOG_BAND.bottom(), y))
-    {
-        elements.push(checkpoint);
-        y += CHECKPOINT_LABEL_HEIGHT;
-    }
     if let Some(close_up) = draw_close_up(input, &log_track, &log_ranges, y) {
         elements.push(close_up);
         y += CloseUp::HEIGHT;

@@ -3,9 +3,11 @@
 use super::DiagramInput;
 use super::log_row::PaintedRange;
 use super::paint::Paint;
+use super::partition_log::PartitionLog;
 use crate::contents::loss_map::{DamagedRange, LossClass};
 use crate::facts;
 use crate::language::keys;
+use crate::recovery::Location;
 use crate::recovery::result::damage::DamageKind;
 
 pub(super) const DESTROYED: Paint = Paint::Loss(LossClass::Destroyed);
@@ -22,8 +24,28 @@ pub(super) fn at<'d>(input: &DiagramInput<'d>, log: &str, offset: i64) -> Option
     damage.find(|range| range.from == offset || (range.from..range.to).contains(&offset))
 }
 
+/// Returns the damage that some bytes of a log file are part of.
+pub(in crate::view_model) fn in_bytes<'d>(
+    input: &DiagramInput<'d>,
+    place: &Location,
+) -> Option<&'d DamagedRange> {
+    let files = &input.outcome.map.files;
+    let file = files.iter().find(|file| file.path == place.file)?;
+    if input.outcome.broker.has_partitions() {
+        // Bytes do not give record offsets, so only a segment's single damage is recognised.
+        let log = PartitionLog::named(input, place.file.parent().as_str())?;
+        let segment = log.segments().into_iter().find(|it| it.file == file)?;
+        let mut damage = (input.data.losses.damage_in(log.name))
+            .filter(|range| (segment.from..=segment.to).contains(&range.from));
+        return damage.next().filter(|_| damage.next().is_none());
+    }
+    let from = file.start.saturating_add_unsigned(place.offset);
+    let to = from.saturating_add_unsigned(place.length.max(1));
+    (input.data.losses.damage_in("")).find(|range| range.from < to && from < range.to)
+}
+
 /// Says what happened to the bytes, as in "4 KiB of zeros".
-pub(super) fn name(input: &DiagramInput<'_>, range: &DamagedRange) -> String {
+pub(in crate::view_model) fn name(input: &DiagramInput<'_>, range: &DamagedRange) -> String {
     let (key, bytes) = match range.kind {
         Some(DamageKind::Zeros(bytes)) => (keys::TRACKS_ZEROS, bytes),
         Some(DamageKind::FlippedBit) => (keys::TRACKS_FLIPPED_BIT, 0),

@@ -181,6 +181,17 @@ impl DiagramData {
         }
     }
 
+    pub(crate) fn losses(&self) -> &LossMap {
+        &self.losses
+    }
+
+    /// Returns the number of lost user messages that no range of the commit log contains, because
+    /// their offsets are unknown.
+    pub fn unplaced_user_losses(&self) -> u64 {
+        let classes = self.losses.log.classes.values();
+        classes.fold(0, |sum, lost| sum.saturating_add(lost.unplaced_user))
+    }
+
     /// Returns all topics or partitions, the most affected first.
     pub(super) fn members(&self) -> impl Iterator<Item = &TopicOrPartition> {
         self.user.iter().chain(&self.internal)

@@ -1,5 +1,5 @@
-//! Draws what surrounds the commit log in a diagram: the axes, the axis breaks, and the lines for
-//! processOffset and the checkpoint.
+//! Draws what surrounds the commit log in a diagram: the axes, the axis breaks, and the line for
+//! processOffset.
 
 use super::DiagramInput;
 use super::log_row::RowGeometry;
@@ -7,11 +7,9 @@ use super::paint::Paint;
 use super::svg::{Element, VerticalExtent, centred_text, group, path, rect, text, text_width};
 use crate::facts;
 use crate::language::{keys, numbers};
-use crate::recovery::replay::map::StoreStateAtStep;
 use crate::view_model::Tone;
 use crate::view_model::common::scale::{self, ScaleSegment};
 use crate::view_model::layout::log_bars::{PROCESS_OFFSET, process_offset};
-use crate::view_model::layout::timeline::offset_at_time;
 
 const OFFSETS_BASELINE: f64 = 11.0;
 const CLOCK_BASELINE: f64 = 25.0;
@@ -58,10 +56,10 @@ pub(super) fn time_axis(input: &DiagramInput<'_>, track: &RowGeometry) -> Option
         .chain(last)
         .filter(|(_, time)| *time > 0)
         .collect();
-    ends.dedup_by(|next, last| track.x(next.0) - track.x(last.0) < TICK_SPACING / 2.0);
+    ends.dedup_by(|next, last| track.x(next.0) - track.x(last.0) < TICK_SPACING);
     let ticks = ends.iter().map(|(offset, time_ms)| {
-        let time = numbers::time_of_day(*time_ms);
-        let seconds = time.split('.').next().unwrap_or(&time).to_owned();
+        let day = input.language.day(*time_ms, false);
+        let seconds = format!("{day} {}", numbers::time_of_day_in_seconds(*time_ms));
         centred_text(
             "mono",
             track.x(*offset),
@@ -108,10 +106,10 @@ fn draw_break(input: &DiagramInput<'_>, track: &RowGeometry, segment: &ScaleSegm
     // A side has a slanted edge only if the axis continues there.
     let mut edges = Vec::new();
     if from > track.scale.from {
-        edges.push(slanted_edge(x + EDGE_INSET));
+        edges.push(slanted_edge(x + EDGE_INSET, LOG_BAND));
     }
     if to < track.scale.to {
-        edges.push(slanted_edge(x + width - EDGE_INSET));
+        edges.push(slanted_edge(x + width - EDGE_INSET, LOG_BAND));
     }
     let layout = input.ground;
     let file_count = layout.log.between(from, to).len();
@@ -139,12 +137,12 @@ fn break_paint(input: &DiagramInput<'_>, offset: i64) -> Option<Paint> {
     })
 }
 
-/// Draws a slanted stripe across the log at `x`, which extends a little above and below the log.
-fn slanted_edge(x: f64) -> Element {
+/// Draws a slanted stripe across a row at `x`, which extends a little above and below the row.
+pub(super) fn slanted_edge(x: f64, band: VerticalExtent) -> Element {
     const OVERHANG: f64 = 3.0;
     let left = x - 4.0;
-    let bottom = LOG_BAND.bottom() + OVERHANG;
-    let height = LOG_BAND.height + 2.0 * OVERHANG;
+    let bottom = band.bottom() + OVERHANG;
+    let height = band.height + 2.0 * OVERHANG;
     path(
         "break-cut",
         format_args!("M{left:.1} {bottom}l4 -{height}h4l-4 {height}z"),
@@ -181,49 +179,4 @@ pub(super) fn process_offset_line(
         ),
     ];
     Some(group(class, parts).with_attribute("data-value", offset))
-}
-
-/// Draws the checkpoint's times as dashed lines, with one label below them. Each is at about the
-/// offset that was being written at that time.
-pub(super) fn checkpoint_lines(
-    input: &DiagramInput<'_>,
-    state: &StoreStateAtStep,
-    track: &RowGeometry,
-    (top, bottom): (f64, f64),
-) -> Option<Element> {
-    const LABEL_OFFSET: f64 = 12.0;
-    let mut clock = input.ground.monotonic_clock.clone();
-    let is_later = |(offset, time): &(i64, i64)| {
-        clock
-            .last()
-            .is_none_or(|last| last.0 < *offset && last.1 <= *time)
-    };
-    clock.extend(input.data.losses.last_time.filter(is_later));
-    let mut label_x = None;
-    let mut lines = Vec::new();
-    for (mark, time) in &state.marks {
-        if let Some(time) = time.filter(|time| *time > 0 && mark.0.ends_with("MsgTimestamp"))
-            && let Some(offset) =
-                offset_at_time(&clock, time).filter(|offset| track.scale.contains(*offset))
-        {
-            let x = track.x(offset);
-            label_x = Some(x.max(label_x.unwrap_or(x)));
-            lines.push(
-                path("", format_args!("M{x:.1} {top}V{bottom:.1}")).with_tooltip(format!(
-                    "{}: {}",
-                    mark.0,
-                    input.language.time(time)
-                )),
-            );
-        }
-    }
-    let caption = input.language.text(keys::DIAGRAM_CHECKPOINT).to_owned();
-    let label = centred_text(
-        "",
-        label_x?,
-        bottom + LABEL_OFFSET,
-        (0.0, track.right()),
-        caption,
-    );
-    Some(group("times", lines).with_children([label]))
 }

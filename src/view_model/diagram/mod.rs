@@ -17,7 +17,7 @@
 
 mod axis;
 mod commit_log;
-mod damage;
+pub(super) mod damage;
 pub mod data;
 mod frame;
 mod log_row;
@@ -57,6 +57,28 @@ impl Diagram {
         };
         let needs_legend = |paint: &Paint| has("data-paint", paint) && !has("data-names", paint);
         Paint::ALL.into_iter().filter(needs_legend).collect()
+    }
+
+    /// Draws the legend below the diagram, for a picture that leaves the page.
+    pub(crate) fn with_legend(mut self, language: Language) -> Self {
+        const SWATCH: f64 = 12.0;
+        const LINE: f64 = 20.0;
+        let (mut x, mut y) = (0.0, self.height + 8.0);
+        for paint in self.fills_needing_legend() {
+            let name = language.text(paint.legend_text_key());
+            let width = 2.0 * SWATCH + svg::text_width(name);
+            if x + width > self.width {
+                (x, y) = (0.0, y + LINE);
+            }
+            let band = svg::VerticalExtent { y, height: SWATCH };
+            let label = svg::text("count", x + SWATCH + 5.0, band.baseline(), name);
+            (self.elements).push(svg::group(
+                "legend",
+                [paint.draw_bar((x, SWATCH), band), label],
+            ));
+            (x, self.height) = (x + width, y + LINE);
+        }
+        self
     }
 }
 

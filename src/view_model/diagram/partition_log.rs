@@ -10,7 +10,7 @@ use crate::contents::loss_map::{DiagramRowLosses, LossClass};
 use crate::decode::num::long_of;
 use crate::recovery::replay::map::{MapFile, StoreStateAtStep};
 use crate::recovery::result::amount::BeforeAfter;
-use crate::recovery::result::partition::{PartitionFate, PartitionVerdict};
+use crate::recovery::result::partition::PartitionFate;
 use crate::view_model::layout::timeline::interpolate;
 
 const TRUNCATED: Paint = Paint::Loss(LossClass::Truncated);
@@ -102,7 +102,11 @@ impl<'p> PartitionLog<'p> {
             if let Some(previous) = segments.last_mut() {
                 previous.to = from.max(previous.from);
             }
-            let to = end.map_or(from, |end| end.max(from));
+            // A failed startup leaves the end unknown, but not how many records it has verified.
+            let bytes_end = file.start.saturating_add(long_of(file.size));
+            let verified = self.input.last.log.within(file.start, bytes_end);
+            let verified_to = verified.fold(from, |to, it| to.saturating_add_unsigned(it.messages));
+            let to = end.map_or(verified_to, |end| end.max(from));
             segments.push(Segment {
                 index,
                 file,
@@ -231,22 +235,5 @@ impl<'p> PartitionLog<'p> {
             |segments: &[Segment<'_>]| long_of(segments.iter().map(|it| it.file.size).sum());
         let (from, (_, to)) = (affected.first()?.from, self.extent());
         crowds_out_data(bytes(trusted), bytes(affected)).then_some((from, to))
-    }
-
-    /// Returns the one fill that stands for the partition after recovery.
-    pub fn summary_paint(&self) -> Paint {
-        if let Some(worst) = self
-            .losses
-            .and_then(|losses| losses.classes.keys().next_back())
-        {
-            return Paint::Loss(*worst);
-        }
-        match self.fate {
-            Some(fate) if fate.cut_bytes() > 0 => TRUNCATED,
-            Some(fate) if fate.verdict == PartitionVerdict::NotLoaded => Paint::NotReached,
-            Some(fate) if fate.walked_bytes > 0 => Paint::Verified,
-            Some(fate) if fate.bytes == 0 => Paint::Unused,
-            _ => Paint::Skipped,
-        }
     }
 }

@@ -12,7 +12,7 @@ use super::rows::{BAR_HEIGHT, DiagramRow, lost_column_heading, names_width};
 use super::svg::{Element, VerticalExtent, group, path, text, text_ending_at, text_width};
 use super::{Diagram, DiagramInput, DiagramTable, ExpandedRowGroups};
 use crate::contents::loss_map::LossClass;
-use crate::decode::num::{long_len, long_of};
+use crate::decode::num::long_of;
 use crate::facts;
 use crate::language::{keys, numbers};
 use crate::recovery::replay::map::StoreStateAtStep;
@@ -229,7 +229,7 @@ fn draw_row(
     let track = &columns.bars;
     let bars = match row.single_member() {
         Some(member) => draw_single_partition(input, &PartitionLog::new(input, member), track),
-        None => draw_collapsed_partitions(input, row, input.last, track),
+        None => draw_collapsed_partitions(input, row, (input.last, true), track),
     };
     group(
         "queue",
@@ -342,44 +342,43 @@ fn start_and_end_labels(partition: &PartitionLog<'_>, track: &RowGeometry) -> Ve
 }
 
 /// Draws a collapsed group of partitions as one stacked bar. Each colour's width is proportional to
-/// its number of partitions.
+/// its number of offsets in all of them.
 pub(super) fn draw_collapsed_partitions(
     input: &DiagramInput<'_>,
     row: &DiagramRow<'_>,
-    state: &StoreStateAtStep,
+    (state, is_final): (&StoreStateAtStep, bool),
     area: &RowGeometry,
 ) -> Vec<Element> {
     const INSET: f64 = 2.0;
-    let paints: Vec<Paint> = row
-        .members
-        .iter()
-        .map(|member| PartitionLog::new(input, member))
-        .map(|log| {
-            if log.is_loaded(state) {
-                log.summary_paint()
-            } else {
-                Paint::NotReached
+    let mut totals = Paint::ALL.map(|paint| (paint, 0i64));
+    for member in row.members {
+        for range in PartitionLog::new(input, member).painted_ranges(state, is_final) {
+            if let Some((_, total)) = totals.iter_mut().find(|(paint, _)| *paint == range.paint) {
+                *total = total.saturating_add(range.length());
             }
-        })
-        .collect();
+        }
+    }
+    let all = totals
+        .iter()
+        .map(|(_, total)| *total)
+        .fold(0, i64::saturating_add);
     let track = RowGeometry {
-        scale: Scale::new(0, long_len(paints.len()), area.scale.width),
+        scale: Scale::new(0, all.max(1), area.scale.width),
         ..area.with_vertical_position(area.band.y + INSET, area.band.height - 2.0 * INSET)
     };
-    let mut bars = Vec::new();
     let mut from = 0i64;
-    for paint in Paint::ALL {
-        let count = long_len(paints.iter().filter(|other| **other == paint).count());
-        if count == 0 {
-            continue;
-        }
-        let to = from.saturating_add(count);
-        let facts = facts! { n = count, state = input.language.text(paint.legend_text_key()) };
-        let bar = track.draw_bar(&PaintedRange { from, to, paint });
-        bars.push(bar.with_tooltip(input.language.plain(keys::DIAGRAM_PARTITIONS, &facts)));
-        from = to;
-    }
-    bars
+    let bars = totals
+        .into_iter()
+        .filter(|(_, total)| *total > 0)
+        .map(|(paint, total)| {
+            let range = PaintedRange::new(from, from.saturating_add(total), paint);
+            from = range.to;
+            let facts = facts! { n = total, state = input.state_name(paint) };
+            track
+                .draw_bar(&range)
+                .with_tooltip(input.phrase(keys::DIAGRAM_OFFSETS, &facts))
+        });
+    bars.collect()
 }
 
 /// Draws a magnified view of a partition's first lost offsets, with the name of the segment file

@@ -6,7 +6,7 @@ use crate::language::{Language, Sentence, keys};
 use crate::recovery::ids::RuleRole;
 use crate::recovery::replay::map::{LaneKind, StoreStateAtStep};
 use crate::recovery::replay::rule::{Phase, StepKind};
-use crate::recovery::replay::trace::LaneMove;
+use crate::recovery::replay::trace::{LaneMove, Mark};
 use crate::recovery::result::partition::{PartitionFate, PartitionVerdict};
 use crate::recovery::{Change, Fact, Facts, Outcome, Step};
 use crate::view_model::browse::partitions;
@@ -21,8 +21,11 @@ pub struct Chapter {
     pub last: u32,
     /// The step that explains the chapter.
     pub key_step: u32,
+    subject: Subject,
     text: &'static str,
     facts: Facts,
+    /// What the key step means for this store, if its own sentence does not say that.
+    detail: Option<(&'static str, Facts)>,
 }
 
 impl Chapter {
@@ -34,6 +37,17 @@ impl Chapter {
         )
     }
 
+    /// Says what follows from the key step for this store.
+    pub fn detail(&self, outcome: &Outcome, language: Language) -> Option<Sentence> {
+        let (text, facts) = self.detail.as_ref()?;
+        Some(language.sentence(&broker_specific_text_key(outcome, text, language), facts))
+    }
+
+    /// Returns true if recovery stops here before the end of the data.
+    pub fn stops_early(&self) -> bool {
+        self.subject == Subject::Stop && self.text != keys::CHAPTER_END_FOUND
+    }
+
     /// Returns true if the step is one of this chapter's.
     pub fn contains(&self, step: u32) -> bool {
         (self.first..=self.last).contains(&step)
@@ -41,7 +55,7 @@ impl Chapter {
 }
 
 /// The subject of a chapter. Of two that begin at one step, the later variant is told.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Subject {
     Shutdown,
     Load,
@@ -103,6 +117,16 @@ pub fn chapters(
     chapters.collect()
 }
 
+/// Returns the chapter that matters most: the failure, or else the damage, or else the choice of
+/// where the scan begins.
+pub fn main_chapter(chapters: &[Chapter]) -> Option<&Chapter> {
+    let about = |subject| chapters.iter().find(|chapter| chapter.subject == subject);
+    (about(Subject::Failure))
+        .or(chapters.iter().find(|chapter| chapter.stops_early()))
+        .or(about(Subject::FirstFile))
+        .or(about(Subject::OpenPartition))
+}
+
 /// Returns the rows at which stepping and playback stop: the key step of each folded chapter, and
 /// every step of the chapters that begin at a step in `unfolded`.
 pub fn stops(chapters: &[Chapter], unfolded: &BTreeSet<u32>) -> Vec<StepRow> {
@@ -132,6 +156,40 @@ pub fn stops(chapters: &[Chapter], unfolded: &BTreeSet<u32>) -> Vec<StepRow> {
         }
     }
     rows
+}
+
+/// The safety margin that RocketMQ subtracts from its checkpoint.
+pub(crate) const CHECKPOINT_MARGIN_MS: i64 = 3000;
+
+/// Returns the limit against which recovery last compares the fact `compared` of a log file, while
+/// it chooses the first file to scan.
+fn scan_limit(outcome: &Outcome, compared: &str) -> Option<i64> {
+    let mut choices = (outcome.trace.steps.iter()).filter(|step| step.phase == Phase::StartFile);
+    let comparison = choices.rfind(|step| step.facts.contains_key("limit"))?;
+    let limit = comparison.facts.get("limit")?.as_number();
+    limit.filter(|_| comparison.facts.contains_key(compared))
+}
+
+/// Returns a time of RocketMQ's checkpoint as the broker reads it. Recovery can change it later.
+pub(crate) fn stored_checkpoint_time(outcome: &Outcome, name: &'static str) -> Option<i64> {
+    let value_in = |step: &Step, name| {
+        step.changes.iter().find_map(|change| match change {
+            Change::Mark { mark, to, .. } if *mark == Mark::new(name) => *to,
+            _ => None,
+        })
+    };
+    let mut steps = outcome.trace.steps.iter();
+    let reading = steps.find(|step| value_in(step, "physicMsgTimestamp").is_some())?;
+    value_in(reading, name)
+}
+
+/// Returns the time by which the log and the queues were both flushed, if recovery subtracts the
+/// margin from it to choose the first file.
+pub(crate) fn flush_time_with_margin(outcome: &Outcome) -> Option<i64> {
+    let stored = |name| stored_checkpoint_time(outcome, name);
+    let flushed = stored("physicMsgTimestamp").min(stored("logicsMsgTimestamp"))?;
+    (flushed.saturating_sub(CHECKPOINT_MARGIN_MS) == scan_limit(outcome, "storeTimestamp")?)
+        .then_some(flushed)
 }
 
 fn first_where(steps: &[Step], is_it: &dyn Fn(&Step) -> bool) -> Option<u32> {
@@ -370,9 +428,43 @@ impl Narrator<'_> {
             first,
             last,
             key_step: key_step.unwrap_or(last),
+            subject,
             text,
             facts,
+            detail: match subject {
+                Subject::FirstFile => self.checkpoint_detail(),
+                Subject::Stop if text == keys::CHAPTER_END_FOUND => {
+                    Some((keys::CHAPTER_DETAIL_NOTHING_FOLLOWS, Facts::new()))
+                }
+                Subject::Stop => Some((keys::CHAPTER_DETAIL_TRUNCATES, Facts::new())),
+                Subject::OpenPartition => self.recovery_point_detail(),
+                _ => None,
+            },
         })
+    }
+
+    /// Says how the broker chooses the first file, if it compares the files with a limit.
+    fn checkpoint_detail(&self) -> Option<(&'static str, Facts)> {
+        if let Some(offset) = scan_limit(self.outcome, "offset") {
+            return Some((keys::CHAPTER_DETAIL_QUEUED, facts! { offset = offset }));
+        }
+        let (text, time) = match (
+            scan_limit(self.outcome, "storeTimestamp")?,
+            flush_time_with_margin(self.outcome),
+        ) {
+            (..=0, _) => (keys::CHAPTER_DETAIL_NEVER_FLUSHED, 0),
+            (_, Some(flushed)) => (keys::CHAPTER_DETAIL_MARGIN, flushed),
+            (limit, None) => (keys::CHAPTER_DETAIL_FLUSHED, limit),
+        };
+        Some((text, facts! { time = time }))
+    }
+
+    /// Relates the recovery point to the high watermark, if recovery scans the partition.
+    fn recovery_point_detail(&self) -> Option<(&'static str, Facts)> {
+        let fate = self.partition.filter(|fate| fate.walked_bytes > 0)?;
+        let (point, watermark) = (fate.recovery_point.before?, fate.high_watermark.before?);
+        let facts = facts! { point = point, watermark = watermark };
+        Some((keys::CHAPTER_DETAIL_RECOVERY_POINT, facts))
     }
 
     fn title(&self, subject: Subject, steps: &[Step]) -> (&'static str, Facts) {

@@ -7,6 +7,7 @@
 //! |---|---|
 //! | [`amounts`] | How much of the log is verified, truncated and not read. |
 //! | [`consumer_offsets`] | Where each consumer group resumes. |
+//! | [`groups`] | Which consumer groups need attention. |
 //! | [`export`] | The result of exporting messages. |
 //! | [`losses`] | Lost messages, one by one and as totals. |
 //! | [`plans`] | Repair plans and their side effects. |
@@ -19,6 +20,7 @@
 pub mod amounts;
 pub mod consumer_offsets;
 pub mod export;
+pub mod groups;
 pub mod losses;
 pub mod overview;
 pub mod plans;

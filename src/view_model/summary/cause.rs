@@ -16,6 +16,7 @@ use crate::recovery::replay::rule::{Phase, StepKind};
 use crate::recovery::replay::trace::StoreSnapshotPoint;
 
 use crate::advice::AdviceReason;
+use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::damage::DamageKind;
 use crate::recovery::result::losses::{Loss, LossEvidence, LossFate, Slot};
 use crate::recovery::result::outcome::{EndKind, FileFate};
@@ -70,10 +71,11 @@ pub(super) fn find_cause(context: &SummaryContext<'_>) -> Option<ProblemExplanat
         return Some(explain_finding(context, finding));
     }
     if context.outcome.end.kind != EndKind::Started {
-        return explain_failure(context);
+        return explain_failure(context).or_else(|| explain_other_problem(context));
     }
     explain_torn_snapshot(context)
         .or_else(|| explain_predicted_hang(context))
+        .or_else(|| explain_retention(context))
         .or_else(|| explain_losses(context))
         .or_else(|| explain_any_truncation(context))
         .or_else(|| explain_other_problem(context))
@@ -85,13 +87,24 @@ fn explain_torn_snapshot(context: &SummaryContext<'_>) -> Option<ProblemExplanat
     let finding = finding_with_role(context.outcome, FindingRole::TornSnapshot)?;
     Some(ProblemExplanation::from_finding(
         finding,
-        context.first_sentence(finding),
+        context.language.first_sentence(finding),
     ))
 }
 
 /// Explains why a part of the running broker hangs, which outranks the messages that it loses.
 fn explain_predicted_hang(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
     Some(explain_finding(context, context.predicted_hang()?))
+}
+
+/// Explains what retention would delete, if preventing that is the only advice. The headline and
+/// the fix are then about it, and not about losses that nothing can prevent.
+fn explain_retention(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
+    let verdict = &context.verdict;
+    let finding = verdict.leading_finding()?;
+    let is_only_advice = verdict.action == AdvisedAction::Configure
+        && verdict.advised_plan()?.is_unrepaired()
+        && (finding.is(FindingRole::UnreadExpires) || finding.harm() == Some(Harm::Retention));
+    is_only_advice.then(|| explain_finding(context, finding))
 }
 
 fn explain_no_result(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
@@ -574,7 +587,7 @@ pub(super) fn explain_finding(
 ) -> ProblemExplanation {
     let sentence = context
         .finding_text("problem", finding)
-        .unwrap_or_else(|| context.first_sentence(finding));
+        .unwrap_or_else(|| context.language.first_sentence(finding));
     ProblemExplanation::from_finding(finding, sentence)
 }
 

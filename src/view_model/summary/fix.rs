@@ -180,7 +180,16 @@ pub fn plan_conditions(plan: &Plan, language: Language) -> Vec<Sentence> {
 fn step_before_repair(context: &SummaryContext<'_>, plan: &Plan) -> Option<Sentence> {
     let first = plan.prerequisite.as_ref();
     if let Some(urgent) = first.filter(|first| first.action != AdvisedAction::Start) {
-        return Some(advise_on_finding(&urgent.finding, context.language));
+        let advice = advise_on_finding(&urgent.finding, context.language);
+        // The other views show the figures of the unrepaired store.
+        let unrepaired = context.verdict.unrepaired;
+        let without_repair = unrepaired.and_then(|plan| plan.prerequisite.as_ref());
+        let has_other_figures = urgent.finding.counts_messages()
+            && without_repair.is_none_or(|first| first.finding.facts != urgent.finding.facts);
+        return Some(match has_other_figures {
+            true => context.text(keys::SUMMARY_WITH_REPAIR).then(advice),
+            false => advice,
+        });
     }
     let findings = context.outcome.findings.iter();
     findings

@@ -92,7 +92,7 @@ fn scan_and_log_end(outcome: &Outcome, language: Language) -> Vec<String> {
     phrases
 }
 
-/// Says where the worst truncated partition, or the only partition, ends after recovery.
+/// Says where the only truncated partition, or the only partition, ends after recovery.
 fn partition_log_end(outcome: &Outcome, language: Language) -> Option<String> {
     let truncated: Vec<_> = outcome
         .partitions
@@ -101,12 +101,15 @@ fn partition_log_end(outcome: &Outcome, language: Language) -> Option<String> {
         .collect();
     let (key, partition) = match (truncated.as_slice(), outcome.partitions.as_slice()) {
         ([only], _) => (keys::HAPPENED_TRUNCATED, *only),
-        ([worst, ..], _) => (keys::HAPPENED_TRUNCATED_SEVERAL, *worst),
+        ([_, ..], _) => {
+            let facts = facts! { n = truncated.len() };
+            return Some(language.plain(keys::HAPPENED_TRUNCATED_SEVERAL, &facts));
+        }
         ([], [only]) => (keys::HAPPENED_ENDS, only),
         ([], []) => return None,
         ([], _) => return Some(language.text(keys::HAPPENED_NOT_TRUNCATED).to_owned()),
     };
     let log_end = partition.log_end.after?;
-    let facts = facts! { name = &partition.name, offset = log_end, n = truncated.len() };
+    let facts = facts! { name = &partition.name, offset = log_end };
     Some(language.plain(key, &facts))
 }

@@ -23,9 +23,15 @@ pub(super) fn summarize_earlier_truncation(context: &SummaryContext<'_>) -> Opti
     let intact_count = history::intact_truncated_message_count(finding);
     // Exporting the truncated messages that are still intact is more urgent than any plan.
     if intact_count > 0 {
+        let mut headline = context.count_sentence(keys::SUMMARY_COPY_NOW, intact_count);
+        // The other views count the losses of the next startup.
+        let next = context.losses.lost_user_messages();
+        if next > 0 && next != intact_count {
+            headline = headline.then(context.count_sentence(keys::SUMMARY_COPY_NOW_NEXT, next));
+        }
         return Some(Conclusion {
             tone: Tone::Lost,
-            headline: context.count_sentence(keys::SUMMARY_COPY_NOW, intact_count),
+            headline,
             cause,
             fix: join_sentences(advise_export(context)),
             is_fix_export: true,

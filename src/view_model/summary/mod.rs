@@ -263,22 +263,6 @@ impl<'r> SummaryContext<'r> {
         Some(self.language.sentence(&key, &finding.facts))
     }
 
-    /// Returns the first sentence of a finding's full text.
-    fn first_sentence(&self, finding: &Finding) -> Sentence {
-        let key = finding.text_key();
-        let Some(template) = self.language.find(&key) else {
-            return Sentence::plain(&key);
-        };
-        let ends = [template.find(". "), template.find('。')];
-        let first = ends
-            .into_iter()
-            .flatten()
-            .min()
-            .and_then(|end| template.get(..end));
-        crate::language::sentence::fill(first.unwrap_or(template), &finding.facts, self.language)
-            .ended(self.language.text(keys::VERDICT_FULL_STOP))
-    }
-
     /// Returns the findings about earlier truncations and ordinary history.
     fn past(&self) -> &'r [Finding] {
         self.verdict.unrepaired.map_or(&[], |plan| &plan.history)

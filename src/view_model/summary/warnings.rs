@@ -62,20 +62,19 @@ pub(super) fn warnings(
     first_of_kind
 }
 
-/// If a warning is about the repaired store, says which plan it and the other warnings of the same
+/// If a warning is about the repaired store, says which plan it and the other counts of the same
 /// harm belong to.
 fn name_plans(warnings: &mut [Warning], context: &SummaryContext<'_>) {
-    let harm = |warning: &Warning| warning.finding.effect().map(|effect| effect.harm);
     let repaired = warnings
         .iter()
         .find(|warning| warning.finding.is_after_repair());
-    let Some(shared_harm) = repaired.map(harm) else {
+    let Some(harm) = repaired.map(|warning| warning.finding.harm()) else {
         return;
     };
-    for warning in warnings
-        .iter_mut()
-        .filter(|warning| harm(warning) == shared_harm)
-    {
+    let is_compared = |finding: &Finding| {
+        finding.harm() == harm && (finding.is_after_repair() || finding.counts_messages())
+    };
+    for warning in warnings.iter_mut().filter(|it| is_compared(&it.finding)) {
         let plan = match warning.finding.is_after_repair() {
             true => keys::SUMMARY_AFTER_REPAIR,
             false => keys::SUMMARY_WITHOUT_REPAIR,
@@ -89,7 +88,7 @@ fn warning_for(context: &SummaryContext<'_>, finding: &Finding) -> Warning {
     let short = context
         .finding_text("warning", finding)
         .or_else(|| context.finding_text("headline", finding))
-        .unwrap_or_else(|| context.first_sentence(finding));
+        .unwrap_or_else(|| context.language.first_sentence(finding));
     Warning {
         short,
         finding: finding.clone(),

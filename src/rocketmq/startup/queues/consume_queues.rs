@@ -66,6 +66,7 @@ pub(crate) struct ConsumeQueue {
     /// The end of the queue at the last recorded trace step, or `None` if the queue has not changed
     /// since.
     pub end_at_last_step: Option<LaneEnd>,
+    rebuilt_at_last_step: u64,
     /// True once a trace step has reported an out-of-order entry in this queue. Later out-of-order
     /// entries are only counted.
     pub reported_out_of_order: bool,
@@ -139,6 +140,18 @@ impl ConsumeQueue {
             });
         }
         is_first
+    }
+
+    /// Returns where the entries that were rebuilt since the last step begin, if there are any.
+    /// That is not the queue's previous end if their queue offsets leave a gap.
+    pub fn take_start_of_rebuilt(&mut self) -> Option<LaneEnd> {
+        let before = self.end_at_last_step.take()?;
+        let added = self.rebuilt.saturating_sub(self.rebuilt_at_last_step);
+        self.rebuilt_at_last_step = self.rebuilt;
+        Some(LaneEnd {
+            entries: self.end().entries.saturating_sub_unsigned(added),
+            ..before
+        })
     }
 }
 
@@ -375,6 +388,7 @@ impl StartupContext<'_> {
             next_in_rocksdb: None,
             lane,
             end_at_last_step: None,
+            rebuilt_at_last_step: 0,
             reported_out_of_order: false,
             rebuilt: 0,
             truncated_entries: 0,

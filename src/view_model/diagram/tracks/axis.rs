@@ -37,8 +37,23 @@ pub fn extent(input: &DiagramInput<'_>, log: &str) -> (i64, i64) {
 
 /// Returns the offsets that are shown until the user zooms: those that recovery works on.
 pub fn default_window(input: &DiagramInput<'_>, log: &str) -> (i64, i64) {
-    let affected = partition_window(input, log).or(input.data.range_affected_by_recovery());
+    // The margin shows that a commit log continues before the scan.
+    let with_margin = |(from, to): (i64, i64)| {
+        let earlier = from.saturating_sub(to.saturating_sub(from) / 5);
+        (earlier.max(extent(input, log).0), to)
+    };
+    let scanned = input.data.range_affected_by_recovery().map(with_margin);
+    let affected = partition_window(input, log).or(scanned);
+    let affected = affected.or_else(|| window_without_unused_space(input));
     (affected.filter(|(from, to)| from < to)).unwrap_or_else(|| extent(input, log))
+}
+
+/// Returns the written part of a commit log and a margin, if the rest would take most of the width.
+fn window_without_unused_space(input: &DiagramInput<'_>) -> Option<(i64, i64)> {
+    let (from, to) = (input.ground.from, input.ground.to);
+    let (_, end) = (input.data.axis.active).filter(|_| !input.outcome.broker.has_partitions())?;
+    let used = end.saturating_sub(from);
+    (used < to.saturating_sub(end)).then(|| (from, end.saturating_add(used / 5)))
 }
 
 /// Returns the offsets on which a partition opens, unless it opens on all of them.

@@ -148,12 +148,23 @@ impl<'c> Canvas<'c> {
         let ends = known.first().zip(known.last());
         let is_brief = ends.is_some_and(|((_, first), (_, last))| first.abs_diff(*last) < 10_000);
         let mut elements = Vec::new();
-        let mut free_from = 0.0;
+        let (mut free_from, mut shown_day) = (0.0, None);
         for &tick in &self.tracks.request.ticks {
-            let time = known.iter().find(|(offset, _)| *offset == tick);
-            let time = time.map(|(_, ms)| numbers::time_of_day(*ms)).map(|time| {
-                let seconds = time.split('.').next().filter(|_| !is_brief);
-                seconds.unwrap_or(&time).to_owned()
+            let time_ms = known
+                .iter()
+                .find(|(offset, _)| *offset == tick)
+                .map(|(_, ms)| *ms);
+            let day = time_ms.map(|ms| self.input.language.day(ms, false));
+            let time = time_ms.zip(day.as_ref()).map(|(ms, day)| {
+                let time = match is_brief {
+                    true => numbers::time_of_day(ms),
+                    false => numbers::time_of_day_in_seconds(ms),
+                };
+                if shown_day.as_ref() == Some(day) {
+                    time
+                } else {
+                    format!("{day} {time}")
+                }
             });
             let x = offsets.x(tick);
             let number_width = text_width(&tick.to_string());
@@ -164,7 +175,7 @@ impl<'c> Canvas<'c> {
             if is_taken || x < free_from || end > self.options.width {
                 continue;
             }
-            free_from = end + LINE;
+            (free_from, shown_day) = (end + LINE, day.or(shown_day));
             elements.push(text("tick", x, offsets.band.baseline(), tick.to_string()));
             elements.extend(time.map(|time| text("time", x, times.band.baseline(), time)));
             elements.push(path("line", format_args!("M{x:.1} {:.1}v4", self.y)));
@@ -221,6 +232,8 @@ impl<'c> Canvas<'c> {
                 |start: &i64| format!("M{:.1} {}v{}", row.x(*start), row.band.y, row.band.height);
             log.children
                 .push(path("file-edge", inner.map(edge).collect::<String>()));
+            // The labels are drawn over the edges.
+            log.children.sort_by_key(|child| child.tag == "text");
         }
         let mut records = self
             .resolved()

@@ -4,6 +4,7 @@
 //! |---|---|
 //! | [`axis`] | which offsets of which log are shown |
 //! | `canvas` | the bars, labels and axes that both brokers share |
+//! | `checkpoint` | the three times of a commit log's checkpoint |
 //! | `queues` | a commit log with its topics and its index |
 //! | `partition` | the list of partitions, and the chosen one |
 //! | `close_up` | the messages next to the damage |
@@ -11,6 +12,7 @@
 
 pub mod axis;
 mod canvas;
+mod checkpoint;
 mod close_up;
 mod partition;
 mod queues;

@@ -63,9 +63,15 @@ pub(super) fn draw(canvas: &mut Canvas<'_>) -> Option<i64> {
     let indexes = canvas.draw_track(name.to_owned(), &row, Subject::Ranges, ranges);
     canvas.add([group("index", [row_name(name, row.left, row.band)]).with_children(indexes)]);
 
-    draw_markers(canvas, keys::TRACKS_CHECKPOINTS, checkpoints(canvas, &log));
+    let end_line = marker.as_ref().map(|(end, _)| *end);
+    draw_markers(
+        canvas,
+        keys::TRACKS_CHECKPOINTS,
+        checkpoints(canvas, &log),
+        end_line,
+    );
     if options.groups.is_some() {
-        draw_markers(canvas, keys::TRACKS_GROUPS, groups(canvas, end));
+        draw_markers(canvas, keys::TRACKS_GROUPS, groups(canvas, end), end_line);
     }
     canvas.draw_log_end(marker, truncates);
     end
@@ -134,7 +140,7 @@ fn draw_list_row(canvas: &mut Canvas<'_>, row: &DiagramRow<'_>) {
             track.scale = Scale::new(from, to, track.scale.width);
             bars(&track, log.painted_ranges(state, is_final).into_iter())
         }
-        None => draw_collapsed_partitions(&input, row, state, &track),
+        None => draw_collapsed_partitions(&input, row, (state, is_final), &track),
     };
     let band = VerticalExtent {
         y: track.band.y - 4.0,
@@ -316,9 +322,14 @@ fn groups(canvas: &Canvas<'_>, end: Option<i64>) -> Vec<Marker> {
     markers
 }
 
-/// Draws a row of triangles. Each label takes the first free place next to its triangle, and the
-/// readout has those for which there is none.
-fn draw_markers(canvas: &mut Canvas<'_>, name_key: &'static str, mut markers: Vec<Marker>) {
+/// Draws a row of triangles. Each label takes the first place next to its triangle that is free of
+/// other labels and of the line at `end_line`. The readout has those for which there is none.
+fn draw_markers(
+    canvas: &mut Canvas<'_>,
+    name_key: &'static str,
+    mut markers: Vec<Marker>,
+    end_line: Option<i64>,
+) {
     const MAX_MARKERS: usize = 100;
     canvas.next_row(12.0, 0.0);
     let row: RowGeometry = canvas.next_line(LINE + 12.0);
@@ -333,6 +344,7 @@ fn draw_markers(canvas: &mut Canvas<'_>, name_key: &'static str, mut markers: Ve
         let none = canvas.input.language.text(keys::TRACKS_NO_MARKER);
         elements.push(text("count", row.left, row.band.baseline(), none));
     }
+    let line_x = end_line.map(|end| row.x(end));
     let mut taken: Vec<(f64, f64, f64)> = Vec::new();
     for Marker {
         offset,
@@ -348,6 +360,7 @@ fn draw_markers(canvas: &mut Canvas<'_>, name_key: &'static str, mut markers: Ve
             (centred, top + 24.0),
             (x + 8.0, top + 10.0),
             (x - 8.0 - width, top + 10.0),
+            (line_x.unwrap_or(x).min(x + width) - 4.0 - width, top + 24.0),
         ];
         let place = places.into_iter().find(|&(from, y)| {
             let collides =
@@ -355,6 +368,7 @@ fn draw_markers(canvas: &mut Canvas<'_>, name_key: &'static str, mut markers: Ve
             from >= row.left - 8.0
                 && from + width <= canvas.options.width
                 && !taken.iter().any(collides)
+                && line_x.is_none_or(|line| !(from..from + width).contains(&line))
         });
         taken.extend(place.map(|(from, y)| (from, from + width, y)));
         let triangle = path(class, format_args!("M{x:.1} {top}l6 10h-12z"));

@@ -1,11 +1,11 @@
 //! The tracks of a broker with one commit log: the overview, the log, its topics and its index.
 
 use super::canvas::{Canvas, LINE, bars};
-use super::{Subject, TrackOptions, close_up};
+use super::{Subject, TrackOptions, checkpoint, close_up};
 use crate::decode::num::{long_len, pos_of, usize_of};
 use crate::facts;
-use crate::language::keys;
-use crate::view_model::common::scale::{to_float, to_int};
+use crate::language::{keys, numbers};
+use crate::view_model::common::scale::{ScaleSegment, to_float, to_int};
 use crate::view_model::diagram::frame;
 use crate::view_model::diagram::log_row::{
     RowGeometry, log_ranges_at, row_name, scanned_log_ranges,
@@ -13,7 +13,9 @@ use crate::view_model::diagram::log_row::{
 use crate::view_model::diagram::rows::{
     DiagramRow, centre_line, lost_column_heading, queues_caption,
 };
-use crate::view_model::diagram::svg::{Element, group, path, shorten_to_width, text};
+use crate::view_model::diagram::svg::{
+    Element, VerticalExtent, group, path, shorten_to_width, text, text_ending_at,
+};
 use crate::view_model::layout::log_bars::{PROCESS_OFFSET, process_offset};
 use crate::view_model::results::consumer_offsets::{ResumePoints, resume_points};
 use std::collections::BTreeMap;
@@ -31,7 +33,7 @@ pub(super) fn row_capacity(options: &TrackOptions<'_>, density: f64) -> usize {
 /// Draws the tracks, and returns processOffset once recovery has set it.
 pub(super) fn draw(canvas: &mut Canvas<'_>) -> Option<i64> {
     /// The height of the overview, the axis and the lines of text.
-    const FIXED_HEIGHT: f64 = 130.0;
+    const FIXED_HEIGHT: f64 = 118.0;
     const LOG_AND_INDEX_HEIGHT: f64 = 74.0;
     let (input, options) = (canvas.input, canvas.options);
     let TrackOptions {
@@ -48,7 +50,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>) -> Option<i64> {
     );
     let rows_height = to_float(long_len(rows.len())) * (ROW_GAP + ROW_HEIGHT);
     canvas.fit(
-        FIXED_HEIGHT,
+        FIXED_HEIGHT + checkpoint::height(canvas),
         rows_height + LOG_AND_INDEX_HEIGHT + close_up::HEIGHT,
     );
     if !canvas.is_compact() {
@@ -65,35 +67,90 @@ pub(super) fn draw(canvas: &mut Canvas<'_>) -> Option<i64> {
     let ranges = log_ranges_at(&input, state, is_final, &scale).into_iter();
     let labelled = ranges.map(|range| (range, input.state_name(range.paint).to_owned()));
     let files = input.ground.log.between(scale.from, scale.to).iter();
+    let scan_start = checkpoint::ScanStart::find(canvas);
+    let log_time = checkpoint::LOG.reserve_line(canvas);
     canvas.draw_log(
         labelled.collect(),
         &files.map(|file| file.from).collect::<Vec<_>>(),
     );
 
+    let log_bottom = canvas.y - LINE;
+
     draw_heading(canvas);
-    let rows_top = canvas.y;
+    let queues_time = checkpoint::QUEUES.reserve_line(canvas);
     let readers = options.groups.map(resume_points).unwrap_or_default();
-    for row in &rows {
-        draw_topic(canvas, row, &readers);
+    for (index, row) in rows.iter().enumerate() {
+        let follows_label = index == 0 && queues_time.is_some();
+        draw_topic(
+            canvas,
+            row,
+            if follows_label { 0.0 } else { ROW_GAP },
+            &readers,
+        );
     }
-    let track = canvas.next_row(18.0, ROW_HEIGHT);
-    let name = input.language.text(keys::MAP_INDEX);
-    let ranges = DiagramRow::of_index(input.data).entry_ranges(&input, state);
+    let queues_bottom = canvas.y;
+    canvas.next_row(ROW_GAP, 0.0);
+    let index_time = checkpoint::INDEX.reserve_line(canvas);
+    draw_index(canvas);
+    let index_bottom = canvas.y;
+    canvas.draw_log_end(marker, !input.outcome.map.dirty.is_empty());
+    if let Some(line) = log_time {
+        let taken = line.draw(canvas, log_bottom);
+        canvas.add(scan_start.and_then(|start| start.draw(canvas, &line, taken)));
+    }
+    for (line, bottom) in [(queues_time, queues_bottom), (index_time, index_bottom)] {
+        if let Some(line) = line {
+            line.draw(canvas, bottom);
+        }
+    }
+    canvas.y += 4.0;
+    end
+}
+
+/// Returns true if the last column counts rebuilt entries, as it does unless messages are lost.
+fn counts_rebuilt(canvas: &Canvas<'_>) -> bool {
+    let (data, state) = (canvas.input.data, canvas.options.state);
+    let shows_losses = canvas.options.is_final && data.losses.log.user > 0;
+    !shows_losses
+        && data.coverage.is_none()
+        && (state.of_queues.rebuilt > 0 || state.of_index.rebuilt > 0)
+}
+
+/// Draws a row's number in the last column.
+fn count_label(canvas: &Canvas<'_>, row: &DiagramRow<'_>, band: VerticalExtent) -> Option<Element> {
+    let TrackOptions { state, width, .. } = canvas.options;
+    if !counts_rebuilt(canvas) {
+        return row
+            .lost_count_label(width, band)
+            .filter(|_| canvas.options.is_final);
+    }
+    let counts = (row.members.iter()).map(|member| member.sum_over_queues(state, |it| it.rebuilt));
+    let rebuilt = counts.fold(0, i64::saturating_add);
+    (rebuilt > 0).then(|| {
+        text_ending_at(
+            "rebuilt-count",
+            width,
+            band.baseline(),
+            numbers::grouped(rebuilt),
+        )
+        .with_attribute("data-rebuilt", rebuilt)
+    })
+}
+
+fn draw_index(canvas: &mut Canvas<'_>) {
+    let (input, track) = (canvas.input, canvas.next_row(0.0, ROW_HEIGHT));
+    let (name, row) = (
+        input.language.text(keys::MAP_INDEX),
+        DiagramRow::of_index(input.data),
+    );
+    let ranges = row.entry_ranges(&input, canvas.options.state);
     let index = group(
         "index",
         [row_name(name, track.left, track.band), centre_line(&track)],
     )
-    .with_children(canvas.draw_track(name.to_owned(), &track, Subject::KeyIndex, ranges));
+    .with_children(canvas.draw_track(name.to_owned(), &track, Subject::KeyIndex, ranges))
+    .with_children(count_label(canvas, &row, track.band));
     canvas.add([index]);
-    canvas.draw_log_end(marker, !input.outcome.map.dirty.is_empty());
-    canvas.add(frame::checkpoint_lines(
-        &input,
-        state,
-        &track,
-        (rows_top, canvas.y),
-    ));
-    canvas.y += LINE;
-    end
 }
 
 /// Draws the entire log, with a frame around the visible part.
@@ -117,6 +174,17 @@ fn draw_overview(canvas: &mut Canvas<'_>) {
         group("overview", bars(&row, ranges.into_iter()))
             .with_tooltip(input.language.text(keys::OVERVIEW_TITLE)),
     ]);
+    let breaks = row.scale.segments().filter(|segment| segment.is_break);
+    canvas.add(breaks.map(
+        |ScaleSegment {
+             from, to, x, width, ..
+         }| {
+            let facts =
+                facts! { from = from, to = to, files = input.ground.log.between(from, to).len() };
+            frame::slanted_edge(row.left + x + width / 2.0, row.band)
+                .with_tooltip(input.phrase(keys::DIAGRAM_BREAK, &facts))
+        },
+    ));
     let (from, to) = canvas.draw_window_frame(row);
     let (top, bottom) = (canvas.y + 3.0, canvas.y + LINE);
     let funnel = format!(
@@ -144,14 +212,22 @@ fn draw_heading(canvas: &mut Canvas<'_>) {
         text("count", row.left.max(120.0), row.band.baseline(), caption)
             .with_attribute("data-entries", "queues"),
     ]);
-    if options.is_final && input.data.losses.log.user > 0 {
+    if counts_rebuilt(canvas) {
+        let heading = input.language.text(keys::TRACKS_REBUILT);
+        canvas.add([text_ending_at(
+            "count",
+            options.width,
+            row.band.baseline(),
+            heading,
+        )]);
+    } else if options.is_final && input.data.losses.log.user > 0 {
         canvas.add([lost_column_heading(&input, options.width, row.band)]);
     }
 }
 
-fn draw_topic(canvas: &mut Canvas<'_>, row: &DiagramRow<'_>, readers: &ResumePoints) {
+fn draw_topic(canvas: &mut Canvas<'_>, row: &DiagramRow<'_>, gap: f64, readers: &ResumePoints) {
     let (input, options) = (canvas.input, canvas.options);
-    let track = canvas.next_row(ROW_GAP, ROW_HEIGHT);
+    let track = canvas.next_row(gap, ROW_HEIGHT);
     let label = match options.filter {
         Some(filter) => row.draw_button(&input, options.expanded, filter, &track),
         None => row.draw_label(&input, options.expanded, track.left, track.band),
@@ -170,10 +246,7 @@ fn draw_topic(canvas: &mut Canvas<'_>, row: &DiagramRow<'_>, readers: &ResumePoi
             ranges,
         ))
         .with_children(resume_markers(canvas, row, &track, readers))
-        .with_children(
-            row.lost_count_label(options.width, track.band)
-                .filter(|_| options.is_final),
-        );
+        .with_children(count_label(canvas, row, track.band));
     canvas.add([element]);
 }
 
@@ -199,12 +272,23 @@ fn resume_markers(
             }
         }
     }
+    // The names of several markers would overlap, so the readout gives those.
+    let is_only_one = by_pixel.len() == 1;
     let marker = |(x, groups): (i64, Vec<&str>)| {
-        path(
+        let label = input.phrase(keys::MAP_READER, &facts! { groups = groups.join(", ") });
+        let triangle = path(
             "mark reader",
             format_args!("M{x} {}l-5 -8h10z", track.band.y + 4.0),
-        )
-        .with_tooltip(input.phrase(keys::MAP_READER, &facts! { groups = groups.join(", ") }))
+        );
+        let (x, baseline) = (to_float(x), track.band.baseline());
+        let shown = shorten_to_width(&label, track.scale.width / 2.0 - LINE);
+        let name = match x < track.left + track.scale.width / 2.0 {
+            true => text("on-bar", x + 8.0, baseline, shown),
+            false => text_ending_at("on-bar", x - 8.0, baseline, shown),
+        };
+        [triangle.with_tooltip(label)]
+            .into_iter()
+            .chain(is_only_one.then_some(name))
     };
-    by_pixel.into_iter().map(marker).collect()
+    by_pixel.into_iter().flat_map(marker).collect()
 }

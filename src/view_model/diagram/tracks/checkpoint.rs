@@ -1,0 +1,210 @@
+//! Draws each time of a commit log's checkpoint on the track that it is about, and where it makes
+//! the scan begin. Only crash recovery uses these times.
+
+use super::canvas::{Canvas, LINE};
+use crate::facts;
+use crate::language::{keys, numbers};
+use crate::recovery::ids::RuleRole;
+use crate::view_model::diagram::log_row::RowGeometry;
+use crate::view_model::diagram::svg::{Element, group, path, shorten_to_width, text, text_width};
+use crate::view_model::layout::log_bars::process_offset;
+use crate::view_model::layout::story::{
+    CHECKPOINT_MARGIN_MS, flush_time_with_margin, stored_checkpoint_time,
+};
+use crate::view_model::layout::timeline::offset_at_time;
+
+/// The distance between a marker and its label.
+const GAP: f64 = 9.0;
+
+/// One time of the checkpoint: the broker's name for it, and the key of its label.
+#[derive(Clone, Copy)]
+pub(super) struct FlushTime(&'static str, &'static str);
+
+pub(super) const LOG: FlushTime = FlushTime("physicMsgTimestamp", keys::TRACKS_LOG_FLUSHED);
+pub(super) const QUEUES: FlushTime = FlushTime("logicsMsgTimestamp", keys::TRACKS_QUEUES_FLUSHED);
+pub(super) const INDEX: FlushTime = FlushTime("indexMsgTimestamp", keys::TRACKS_INDEX_FLUSHED);
+
+impl FlushTime {
+    /// Returns the time in the input, if recovery uses it.
+    fn stored(self, canvas: &Canvas<'_>) -> Option<i64> {
+        let outcome = canvas.input.outcome;
+        let time = stored_checkpoint_time(outcome, self.0)?;
+        let mut roles = outcome.rules.keys().map(|rule| RuleRole::of(rule));
+        roles
+            .any(|role| role == RuleRole::FindsCrash)
+            .then_some(time)
+    }
+
+    /// Reserves the line for the label, above the track.
+    pub fn reserve_line(self, canvas: &mut Canvas<'_>) -> Option<LabelLine> {
+        let time = self.stored(canvas)?;
+        let row = canvas.next_line(LINE);
+        Some(LabelLine {
+            of: self,
+            time,
+            row,
+        })
+    }
+}
+
+/// Returns the height of the three labels.
+pub(super) fn height(canvas: &Canvas<'_>) -> f64 {
+    let shown = [LOG, QUEUES, INDEX]
+        .into_iter()
+        .filter_map(|time| time.stored(canvas));
+    shown.map(|_| LINE).sum()
+}
+
+/// The line above a track, which has the label of a time.
+pub(super) struct LabelLine {
+    of: FlushTime,
+    time: i64,
+    row: RowGeometry,
+}
+
+impl LabelLine {
+    /// Returns the estimated offset of the time, or `None` if it precedes all known messages.
+    fn offset(&self, canvas: &Canvas<'_>) -> Option<i64> {
+        Self::offset_at(canvas, self.time)
+    }
+
+    fn offset_at(canvas: &Canvas<'_>, time: i64) -> Option<i64> {
+        let mut clock = canvas.input.ground.monotonic_clock.clone();
+        let last = clock.last().copied();
+        let is_later = |(offset, time): &(i64, i64)| {
+            last.is_none_or(|(last_offset, last_time)| last_offset < *offset && last_time <= *time)
+        };
+        clock.extend(canvas.input.data.losses.last_time.filter(is_later));
+        let (_, first_time) = clock.first()?;
+        offset_at_time(&clock, time).filter(|_| time >= *first_time)
+    }
+
+    fn label(&self, canvas: &Canvas<'_>, with_day: bool) -> String {
+        let language = canvas.input.language;
+        let clock = numbers::time_of_day_in_seconds(self.time);
+        let time = match (self.time, with_day) {
+            (..=0, _) => return language.plain(self.of.1, &facts! {}),
+            (_, true) => format!("{} {clock}", language.day(self.time, false)),
+            (_, false) => clock,
+        };
+        language.plain(self.of.1, &facts! { time = time })
+    }
+
+    /// Draws the time with a dashed line down to `bottom`, or names it at the edge that is nearest
+    /// to it. Returns the x coordinates that the label takes.
+    pub fn draw(&self, canvas: &mut Canvas<'_>, bottom: f64) -> (f64, f64) {
+        let (row, width) = (&self.row, canvas.options.width);
+        let offset = self.offset(canvas).filter(|_| self.time > 0);
+        let mut parts = Vec::new();
+        let (from, label) = match offset {
+            Some(offset) if row.scale.contains(offset) => {
+                let (x, label) = (row.x(offset), self.label(canvas, false));
+                let top = row.band.bottom() - 10.0;
+                parts.push(path(
+                    "marker",
+                    format_args!("M{x:.1} {:.1}l-5 -8h10z", top + 8.0),
+                ));
+                parts.push(path(
+                    "dashes",
+                    format_args!("M{x:.1} {:.1}V{bottom:.1}", top + 8.0),
+                ));
+                (self.beside(canvas, x, &label), label)
+            }
+            Some(offset) if offset > row.scale.to => {
+                let label = format!("{} ▸", self.label(canvas, true));
+                (row.right() - text_width(&label), label)
+            }
+            _ if self.time <= 0 => (row.left, self.label(canvas, false)),
+            _ => (row.left, format!("◂ {}", self.label(canvas, true))),
+        };
+        let label = shorten_to_width(&label, width);
+        let label_width = text_width(&label);
+        let from = from.min(width - label_width).max(0.0);
+        // A label on the left of its marker ends at it, however wide the font really is.
+        let is_on_left = offset.is_some_and(|offset| from + label_width < row.x(offset));
+        parts.push(match is_on_left {
+            true => text("", from + label_width, row.band.baseline(), label)
+                .with_attribute("text-anchor", "end"),
+            false => text("", from, row.band.baseline(), label),
+        });
+        let tooltip = format!("{}: {}", self.of.0, canvas.input.language.time(self.time));
+        canvas.add([group("times", parts)
+            .with_attribute("data-mark", self.of.0)
+            .with_tooltip(tooltip)]);
+        (from - 2.0 * GAP, from + label_width + 2.0 * GAP)
+    }
+
+    /// Returns where a label begins that is beside the marker at `x`, on the side where it stays
+    /// clear of the line at the end of the log.
+    fn beside(&self, canvas: &Canvas<'_>, x: f64, label: &str) -> f64 {
+        let width = text_width(label);
+        let end = process_offset(canvas.options.state).map(|end| self.row.x(end));
+        let is_clear = |from: &f64| {
+            let to = from + width;
+            *from >= self.row.left
+                && to <= canvas.options.width
+                && end.is_none_or(|end| !(*from..to).contains(&end))
+        };
+        let (left, right) = (x - GAP - width, x + GAP);
+        [left, right]
+            .into_iter()
+            .find(is_clear)
+            .unwrap_or(if left >= 0.0 { left } else { right })
+    }
+}
+
+/// Where the scan begins or, before the scan, the time that chooses its first file.
+pub(super) struct ScanStart {
+    offset: i64,
+    label_key: &'static str,
+    /// The marker's own line, if it is too close to the log's time to share that one.
+    own_row: Option<RowGeometry>,
+}
+
+impl ScanStart {
+    /// Finds the marker. It must be called before the line of the log's time is reserved.
+    pub fn find(canvas: &mut Canvas<'_>) -> Option<Self> {
+        LOG.stored(canvas)?;
+        let scanned = canvas.options.state.log.iter().map(|range| range.from);
+        if let Some(offset) = scanned.min() {
+            return Some(Self {
+                offset,
+                label_key: keys::TRACKS_SCAN_BEGINS,
+                own_row: None,
+            });
+        }
+        let flushed = flush_time_with_margin(canvas.input.outcome)?;
+        Some(Self {
+            offset: LabelLine::offset_at(canvas, flushed.saturating_sub(CHECKPOINT_MARGIN_MS))?,
+            label_key: keys::TRACKS_MARGIN,
+            own_row: Some(canvas.next_line(LINE)),
+        })
+    }
+
+    /// Draws the marker, unless its label would overlap the range `taken` of the line `shared`.
+    pub fn draw(
+        &self,
+        canvas: &Canvas<'_>,
+        shared: &LabelLine,
+        taken: (f64, f64),
+    ) -> Option<Element> {
+        let row = self.own_row.as_ref().unwrap_or(&shared.row);
+        let x = row.x(Some(self.offset).filter(|offset| row.scale.contains(*offset))?);
+        let label = canvas.input.language.text(self.label_key);
+        let width = text_width(label) * 1.1 + GAP;
+        let end = process_offset(canvas.options.state).map_or(row.right(), |end| row.x(end));
+        let is_free =
+            |from: f64| self.own_row.is_some() || from + width <= taken.0 || from >= taken.1;
+        let baseline = row.band.baseline();
+        let label = if is_free(x) && x + width <= end {
+            text("", x + 5.0, baseline, label)
+        } else if is_free(x - width) && x >= width {
+            text("", x - 5.0, baseline, label).with_attribute("text-anchor", "end")
+        } else {
+            return None;
+        };
+        let (top, bottom) = (row.band.y + 2.0, shared.row.band.bottom() + 2.0);
+        let line = path("", format_args!("M{x:.1} {top:.1}V{bottom:.1}"));
+        Some(group("scan-start", [line, label]))
+    }
+}

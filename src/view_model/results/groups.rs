@@ -1,0 +1,187 @@
+//! Sorts the consumer groups by how much attention they need, and each group's queues likewise.
+
+use super::consumer_offsets::{GroupTotals, totals_by_group};
+use crate::contents::consumer_offsets::{ConsumerOffsets, GroupProgress, QueueEnds};
+use crate::facts;
+use crate::language::{Language, Sentence, keys};
+use crate::recovery::replay::lane::is_internal_topic;
+use crate::recovery::result::outcome::BrokerUsed;
+use crate::recovery::{Fact, Finding};
+use crate::view_model::common::broker_terms::key_for_broker;
+use std::collections::BTreeMap;
+
+/// What a startup means for a group or for one of its queues. The most urgent sorts first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum ConsumerState {
+    /// The committed offset is higher than the end of the queue.
+    PastEnd,
+    Skips,
+    Repeats,
+    /// The files do not determine where the group resumes.
+    Undecided,
+    /// A warning names the group.
+    Warned,
+    /// Retention had already deleted the next message when the broker stopped.
+    Overtaken,
+    Resumes,
+}
+
+impl ConsumerState {
+    /// Returns true unless the group is as it would be on a broker that never stopped.
+    pub fn needs_attention(self) -> bool {
+        self < Self::Overtaken
+    }
+
+    /// Returns a label of a few words, or nothing for a group that simply resumes.
+    pub fn label(self, language: Language) -> &'static str {
+        language.text(match self {
+            Self::PastEnd => keys::GROUPS_PAST_END,
+            Self::Skips => keys::GROUPS_SKIPS,
+            Self::Repeats => keys::GROUPS_REPEATS,
+            Self::Undecided => keys::GROUPS_UNDECIDED,
+            Self::Warned => keys::GROUPS_WARNED,
+            Self::Overtaken => keys::GROUPS_OVERTAKEN,
+            Self::Resumes => return "",
+        })
+    }
+}
+
+/// A group's progress on one queue.
+pub struct GroupQueue<'o> {
+    pub progress: &'o GroupProgress,
+    /// `None` if the queue is not in this store.
+    pub ends: Option<&'o QueueEnds>,
+    pub state: ConsumerState,
+}
+
+impl<'o> GroupQueue<'o> {
+    fn new(progress: &'o GroupProgress, ends: Option<&'o QueueEnds>) -> Self {
+        let committed = progress.consumer_offset;
+        let first_before_startup =
+            ends.map(|ends| ends.before.map_or(ends.min_offset, |it| it.min_offset));
+        let is_lower = |low: Option<i64>, high: Option<i64>| {
+            low.zip(high).is_some_and(|(low, high)| low < high)
+        };
+        let state = if is_lower(progress.broker_offset, committed) {
+            ConsumerState::PastEnd
+        } else if is_lower(committed, first_before_startup) {
+            ConsumerState::Overtaken
+        } else if progress.next.skipped.is_some() {
+            ConsumerState::Skips
+        } else if progress.next.again.is_some() {
+            ConsumerState::Repeats
+        } else if ends.is_some() && committed.is_some() && progress.next.offset.is_none() {
+            ConsumerState::Undecided
+        } else {
+            ConsumerState::Resumes
+        };
+        Self {
+            progress,
+            ends,
+            state,
+        }
+    }
+
+    /// Returns the name `TOPIC/ID`.
+    pub fn name(&self) -> String {
+        format!("{}/{}", self.progress.topic, self.progress.queue_id)
+    }
+}
+
+/// A consumer group with its queues, the most urgent first.
+pub struct ConsumerGroup<'o> {
+    pub totals: GroupTotals<'o>,
+    pub queues: Vec<GroupQueue<'o>>,
+    /// The findings that name this group.
+    pub findings: Vec<&'o Finding>,
+    pub state: ConsumerState,
+}
+
+impl ConsumerGroup<'_> {
+    /// Returns true if the group reads only the broker's own topics.
+    pub fn is_internal(&self) -> bool {
+        (self.queues.iter()).all(|queue| is_internal_topic(&queue.progress.topic))
+    }
+
+    /// Returns true for a group of the user's that retention has not overtaken.
+    pub fn is_active(&self) -> bool {
+        !self.is_internal() && self.state != ConsumerState::Overtaken
+    }
+
+    /// Says what the startup does to the group.
+    pub fn describe(&self, broker: &BrokerUsed, language: Language) -> Sentence {
+        let count = |state| self.queues.iter().filter(|it| it.state == state).count();
+        let parts = [
+            (keys::GROUPS_SAYS_PAST_END, count(ConsumerState::PastEnd)),
+            (keys::GROUPS_SAYS_SKIPS, count(ConsumerState::Skips)),
+            (keys::GROUPS_SAYS_REPEATS, count(ConsumerState::Repeats)),
+            (keys::GROUPS_SAYS_UNDECIDED, count(ConsumerState::Undecided)),
+            (keys::GROUPS_SAYS_OVERTAKEN, count(ConsumerState::Overtaken)),
+            (keys::GROUPS_SAYS_RESUMES, count(ConsumerState::Resumes)),
+        ];
+        let sentences = parts.into_iter().filter(|(_, n)| *n > 0);
+        let sentences = sentences.map(|(key, n)| {
+            language.sentence(&key_for_broker(broker, key, language), &facts! { n = n })
+        });
+        sentences.fold(Sentence::default(), Sentence::then)
+    }
+}
+
+/// Returns the groups, the most urgent first.
+pub fn consumer_groups(offsets: &ConsumerOffsets) -> Vec<ConsumerGroup<'_>> {
+    let ends: BTreeMap<_, _> = (offsets.topics.iter())
+        .map(|ends| ((ends.topic.as_str(), ends.queue_id), ends))
+        .collect();
+    let mut queues_by_group: BTreeMap<&str, Vec<GroupQueue<'_>>> = BTreeMap::new();
+    for row in &offsets.groups {
+        let ends = ends.get(&(row.topic.as_str(), row.queue_id)).copied();
+        let queues = queues_by_group.entry(&row.group).or_default();
+        queues.push(GroupQueue::new(row, ends));
+    }
+    let group = |totals| {
+        let GroupTotals { group: name, .. } = totals;
+        let mut queues = queues_by_group.remove(name).unwrap_or_default();
+        queues.sort_by_cached_key(|queue| (queue.state, is_internal_topic(&queue.progress.topic)));
+        let names_group =
+            |it: &&Finding| it.facts.get("group").and_then(Fact::as_text) == Some(name);
+        let findings: Vec<_> = offsets.findings.iter().filter(names_group).collect();
+        let is_warned = findings.iter().any(|finding| finding.is_serious());
+        let states = queues.iter().map(|queue| queue.state);
+        let state = states
+            .chain(is_warned.then_some(ConsumerState::Warned))
+            .min();
+        ConsumerGroup {
+            totals,
+            queues,
+            findings,
+            state: state.unwrap_or(ConsumerState::Resumes),
+        }
+    };
+    let mut groups: Vec<_> = totals_by_group(offsets).into_iter().map(group).collect();
+    groups.sort_by_key(|group| group.state);
+    groups
+}
+
+/// Says how many of the active groups need attention.
+pub fn headline(groups: &[ConsumerGroup<'_>], language: Language) -> Sentence {
+    let active = groups.iter().filter(|group| group.is_active());
+    let urgent = active
+        .clone()
+        .filter(|it| it.state.needs_attention())
+        .count();
+    let active = active.count();
+    let key = match (active, urgent) {
+        _ if groups.is_empty() => keys::POSITIONS_NONE,
+        (0, _) => keys::GROUPS_NONE_ACTIVE,
+        (_, 0) => keys::GROUPS_ALL_RESUME,
+        _ => keys::GROUPS_ATTENTION,
+    };
+    language.sentence(key, &facts! { n = urgent, of = active })
+}
+
+/// Returns what to do about a finding, if anything is needed.
+pub fn remedy(finding: &Finding, language: Language) -> Option<Sentence> {
+    let key = format!("next.{}", finding.id);
+    language.find(&key).filter(|_| finding.is_serious())?;
+    Some(language.sentence(&key, &finding.facts))
+}
