@@ -1,4 +1,4 @@
-//! The samples that real brokers wrote with default settings. Each is the archive of a test case,
+//! The samples that complete brokers wrote for real clients. Each is the archive of a test case,
 //! which the page opens like any archive.
 
 use super::sample_file::{self, SampleStore};
@@ -6,21 +6,31 @@ use crate::Result;
 use serde_json::{Value, json};
 use std::{fs, io, path::Path};
 
-/// The id, the archive in `tests/cases/incidents`, and the broker version of each sample.
-const SAMPLES: [(&str, &str, &str); 2] = [
+/// The id, the archive in `tests/cases`, and the broker version of each sample.
+const SAMPLES: [(&str, &str, &str); 3] = [
     (
         "default-rocketmq",
-        "rocketmq-5.3.3-page-zeroed.tar.zst",
+        "incidents/rocketmq-5.3.3-page-zeroed.tar.zst",
         "rocketmq-5.3.3",
     ),
-    ("default-kafka", "kafka-page-zeroed.tar.zst", "kafka-4.1.1"),
+    (
+        "default-kafka",
+        "incidents/kafka-page-zeroed.tar.zst",
+        "kafka-4.1.1",
+    ),
+    (
+        "aged-rocketmq",
+        "history/rocketmq-abandoned-group.tar.zst",
+        "rocketmq-5.5.1",
+    ),
 ];
 
 /// Writes the samples into the folder of a built page, and puts them first in its index.
 pub fn write(root: &Path, samples: &Path) -> Result<()> {
     let mut rows = Vec::new();
-    for (id, name, release) in SAMPLES {
-        let archive = fs::read(root.join("tests/cases/incidents").join(name))?;
+    for (id, path, release) in SAMPLES {
+        let archive = fs::read(root.join("tests/cases").join(path))?;
+        let name = path.rsplit_once('/').map_or(path, |(_, name)| name);
         rows.push(json!({ "id": id, "release": release, "bytes": unpacked_bytes(&archive)?, "default_settings": true }));
         let store = SampleStore {
             files: [(name.to_owned(), archive)].into(),

@@ -99,7 +99,7 @@ macro_rules! lessons {
     ($($test:ident $id:literal $case:literal $real:expr;)*) => {
         $(#[test]
         fn $test() {
-            assert_lesson_answer($id, $case, $real($case));
+            assert_lesson_answer($id, $case, $real($case).into());
         })*
 
         #[test]
@@ -117,7 +117,7 @@ macro_rules! lessons {
 lessons! {
     lesson_basics "00-basics" "designs-torn" |case| ORDERS - BrokerResult::of(case).entries();
     lesson_abort "01-abort" "rmq-14-abort-extra" |case| BrokerResult::of(case).missing();
-    lesson_checkpoint "02-checkpoint" "rmq-07-checkpoint-zero" |case| BrokerResult::of(case).log_end();
+    lesson_checkpoint "02-checkpoint" "crash-checkpoint-between" |case| BrokerResult::of(case).log_end();
     lesson_start_file "03-start-file" "lesson-start-file" |case| BrokerResult::of(case).read();
     lesson_torn_tail "04-torn-tail" "rmq-01-half-message" |case| BrokerResult::of(case).log_end();
     lesson_one_bit "05-one-bit" "rmq-04-old-body" |case| BrokerResult::of(case).missing();
@@ -137,6 +137,12 @@ lessons! {
         count(real.queued().into_iter().take_while(|at| *at < first)) - READ
     };
     lesson_broadcast "17-broadcast" "lesson-broadcast" |case| count(BrokerResult::of(case).queued()) - WATCHED;
+    lesson_failed_startup "18-failed-startup" "rmq-06-short-file" |case| {
+        assert_eq!(BrokerResult::of(case).0["load"]["result"], false);
+        "refused"
+    };
+    lesson_kafka_torn_batch "19-kafka-torn-batch" "torn-tail" kafka_log_end;
+    lesson_kafka_high_watermark "20-kafka-high-watermark" "designs-torn" kafka_log_end;
 }
 
 /// The number of messages that were sent in `designs-torn`.
@@ -169,7 +175,7 @@ fn opened(id: &str) -> (OpenedStore, Lesson) {
     (opened, lesson)
 }
 
-fn assert_lesson_answer(id: &str, case: &str, real: i64) {
+fn assert_lesson_answer(id: &str, case: &str, real: Value) {
     let (opened, lesson) = opened(id);
     assert!(lesson.case.as_ref().unwrap().ends_with(case));
     let asked = RecoveryOptions::default();
@@ -181,13 +187,20 @@ fn assert_lesson_answer(id: &str, case: &str, real: i64) {
     let positions = serde_json::to_value(positions).unwrap();
 
     let answer = lesson.correct_answer(&outcome, &positions);
-    assert_eq!(answer, Some(real.into()), "{id}: the real broker's");
-    assert_page_shows_answer(id, real);
+    assert_eq!(answer, Some(real.clone()), "{id}: the real broker's");
+    if let Some(number) = real.as_i64() {
+        assert_page_shows_answer(id, number);
+    }
     let right = lesson.choices.iter().filter(|choice| choice.is == real);
     assert_eq!(right.count(), 1, "{id}: one choice is right");
-    let rule = lesson.rule.as_deref().unwrap();
     let steps = &recovered.outcome.trace.steps;
-    assert!(steps.iter().any(|step| step.rule == rule), "{id}: {rule}");
+    match lesson.rule.as_deref() {
+        Some(rule) => assert!(steps.iter().any(|step| step.rule == rule), "{id}: {rule}"),
+        None => assert!(
+            lesson.needs_consumer_offsets(),
+            "{id}: a step decides the answer"
+        ),
+    }
 
     for then in &lesson.tries {
         let changed = edit::apply(&opened.store, &then.edits).unwrap();
