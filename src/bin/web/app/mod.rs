@@ -530,13 +530,9 @@ impl App {
             return None;
         };
         let samples = self.samples.iter().flatten();
-        let lessons: Vec<&Sample> = samples.filter(|sample| sample.lesson.is_some()).collect();
-        let number = lessons.iter().position(|lesson| lesson.id == *id)? + 1;
-        Some(views::CoursePlace {
-            number,
-            lesson_count: lessons.len(),
-            next_fragment: lessons.get(number).map(|next| next.url_fragment()),
-        })
+        let lessons = Vec::from_iter(samples.filter(|sample| sample.lesson.is_some()).cloned());
+        let index = lessons.iter().position(|lesson| lesson.id == *id)?;
+        Some(views::CoursePlace { lessons, index })
     }
 
     fn file_actions(&self, ctx: &Context<Self>) -> FileActions {

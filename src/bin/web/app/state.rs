@@ -304,16 +304,14 @@ impl LoadedStore {
         }
     }
 
-    /// Returns the step that the timeline explains first: the step that a sample's description
-    /// highlights, or else the step that decides the verdict.
-    pub fn initial_step(&self) -> u32 {
-        let watched = match &self.source {
+    /// Returns the step that a sample's description highlights.
+    pub fn step_to_watch(&self) -> Option<u32> {
+        match &self.source {
             StoreSource::Sample(id) if self.options.has_no_store_edits() => {
                 stories::step_to_watch(id, &self.outcome.trace)
             }
             _ => None,
-        };
-        watched.unwrap_or(self.deciding_step)
+        }
     }
 
     /// Returns the glossary of this broker's terms, which the views show as tooltips.

@@ -65,7 +65,8 @@ pub async fn load_language_or_english(language: Language) -> Language {
 /// The parts of the landing page that vary.
 pub struct LandingContent<'c> {
     pub samples: &'c [Sample],
-    /// An example of a recovery. Without one, an empty card takes its place.
+    /// An example of a recovery. Until it has loaded, a list of what the page shows takes its
+    /// place.
     pub example: Option<Html>,
     /// The name of a local store that a link refers to, and that the user must drop.
     pub awaited_store: Option<&'c str>,
@@ -80,7 +81,6 @@ impl LandingContent<'_> {
         on_sample: &Callback<String>,
     ) -> Html {
         let text = |key| language.text(key);
-        let placeholder = || html! { <section class="card picture" aria-hidden="true"></section> };
         html! {
             <>
                 <main class="first">
@@ -89,17 +89,33 @@ impl LandingContent<'_> {
                             <div><h1>{ text(keys::FIRST_HEAD) }</h1><p>{ text(keys::FIRST_LEAD) }</p></div>
                             { render_drop_zone(self.awaited_store, language, on_files) }
                         </div>
-                        { self.example.unwrap_or_else(placeholder) }
+                        { self.example.unwrap_or_else(|| render_outlook(language)) }
                     </div>
                     if !self.samples.is_empty() {
-                        { render_course(self.samples, language, on_sample) }
                         { render_sample_stores(self.samples, language, on_sample) }
+                        { render_course(self.samples, language, on_sample) }
                         <p><a id="to-designs" href="#designs">{ text(keys::FIRST_DESIGNS) }</a></p>
                     }
                 </main>
                 <footer class="foot"><span>{ text(keys::FIRST_FOOT) }</span></footer>
             </>
         }
+    }
+}
+
+/// Lists the questions that the page answers.
+fn render_outlook(language: Language) -> Html {
+    let answers = [
+        keys::FIRST_SHOWS_ADVICE,
+        keys::FIRST_SHOWS_TIMELINE,
+        keys::FIRST_SHOWS_LOSSES,
+        keys::FIRST_SHOWS_CONSUMERS,
+    ];
+    html! {
+        <section class="card picture outlook">
+            <h2>{ language.text(keys::FIRST_SHOWS) }</h2>
+            <ul>{ for answers.map(|key| html! { <li>{ language.text(key) }</li> }) }</ul>
+        </section>
     }
 }
 
@@ -205,7 +221,10 @@ fn render_course(samples: &[Sample], language: Language, on_sample: &Callback<St
                 </span>
                 { next_button }
             </div>
-            <ol class="lessons">{ for links }</ol>
+            <details id="all-lessons">
+                <summary>{ language.text(keys::FIRST_LESSONS_LIST) }</summary>
+                <ol class="lessons">{ for links }</ol>
+            </details>
         </section>
     }
 }

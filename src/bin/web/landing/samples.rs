@@ -19,8 +19,8 @@ pub struct Sample {
     /// The title of the lesson (a quiz about this sample's recovery), if the sample has one.
     #[serde(default)]
     pub lesson: Option<LessonTitle>,
-    /// True if a full broker with default settings wrote the store. Such a sample opens in the
-    /// Result view, as a user's own store does.
+    /// True if a complete broker wrote the store. Such a sample opens in the Result view, as a
+    /// user's own store does.
     #[serde(default)]
     pub default_settings: bool,
 }

@@ -56,12 +56,25 @@ fn groups_show_their_offsets_and_can_be_compared_with_another_node() -> Result<(
     browser.click("#map-groups")?;
     browser.wait_for_element("#map [data-row='TopicA'] .reader")?;
     browser.show("positions")?;
-    let row = "#positions-groups tbody tr[data-group='orders']";
+    let row = "#positions-groups [data-row='group:orders']";
     browser.wait_for_element(row)?;
-    assert!(browser.exists(&format!("{row}.moved:first-child"))?);
-    assert_eq!(browser.data(&format!("{row}:not(.moved)"), "next")?, "30");
-    let clients = "#positions-groups tr[data-group='readers@10.0.0.7@DEFAULT']";
-    assert_eq!(browser.data(clients, "next")?, "12");
+    let past_end = browser.text(&format!("{row} + tr"))?;
+    assert!(
+        past_end.contains("TopicB/2") && has_text(&past_end, "groups.past-end", &[]),
+        "{past_end}"
+    );
+    let client = "group:readers@10.0.0.7@DEFAULT";
+    browser.click(&format!("[data-row='{client}']"))?;
+    for (group, offset) in [("group:orders", "30"), (client, "12")] {
+        browser.click(&format!("[data-row='{group}/TopicA/0']"))?;
+        browser.wait_for("the queue's details", |browser| {
+            Ok(has_text(
+                &browser.text("#row-panel")?,
+                "next.goes-on",
+                &[("offset", offset)],
+            ))
+        })?;
+    }
 
     // The other node is given only as a summary, in which TopicA has nine more messages.
     let other = json!({
@@ -72,6 +85,7 @@ fn groups_show_their_offsets_and_can_be_compared_with_another_node() -> Result<(
     let small = TempDir::new("other-node", |folder| {
         fs::write(folder.join("other.json"), other.to_string()).unwrap();
     })?;
+    browser.click("#compare-nodes summary")?;
     let zone = "#other-node";
     let show = "document.querySelector(arguments[0]).scrollIntoView({block: 'center'})";
     browser.js(show, &json!([zone]))?;
@@ -102,7 +116,7 @@ const BROKER_LOG: &str = "\
 fn a_pasted_log_is_compared_with_the_recovery_line_by_line() -> Result<()> {
     let (browser, _store) = drop_case("own-log", "clean-crc-middle-file", &[])?;
     browser.show("check")?;
-    browser.wait_for_element("#own-log-pasted")?;
+    browser.click("#own-log summary")?;
     browser.fill("#own-log-pasted", BROKER_LOG)?;
     browser.wait_data("#own-log-held", "same", "2")?;
     assert_eq!(browser.data("#own-log-held", "others")?, "1");

@@ -1,6 +1,7 @@
 //! Tests a lesson's grading and experiments, and the prediction of a sample's result.
 
 use e2e::{Browser, Page, Result};
+use serde_json::json;
 
 fn from_start_page(link: &str) -> Result<Browser> {
     let browser = Browser::start()?;
@@ -8,6 +9,10 @@ fn from_start_page(link: &str) -> Result<Browser> {
     browser.wait_for("the application", |browser| {
         Ok(browser.exists("#app .sample")? && !browser.exists("#first")?)
     })?;
+    browser.js(
+        "document.querySelectorAll('details').forEach(it => it.open = true)",
+        &json!([]),
+    )?;
     browser.click(link)?;
     browser.wait_for_element("#lesson .choice")?;
     assert!(!browser.exists("#verdict, #lesson-verdict, .choice.right")?);
@@ -44,4 +49,26 @@ fn a_sample_hides_its_result_until_it_is_predicted() -> Result<()> {
         "{advice}"
     );
     Ok(())
+}
+
+#[test]
+fn the_course_has_a_list_a_way_back_and_a_closing_summary() -> Result<()> {
+    let browser = from_start_page("#sample-20-kafka-high-watermark")?;
+    assert!(browser.exists("#lesson-next:disabled")? && !browser.exists("#course-closing")?);
+    browser.click("[data-choice='2']")?;
+    browser.wait_for_element("#course-closing")?;
+    let opens = |id: &str| {
+        browser.wait_for(id, |browser| {
+            browser.exists(&format!("#lesson-list [value*='{id}']:checked"))
+        })
+    };
+    browser.click("#lesson-previous")?;
+    opens("19-kafka-torn-batch")?;
+    browser.fill(
+        "#lesson-list",
+        "sample=18-failed-startup&release=rocketmq-4.9.3&view=lesson",
+    )?;
+    opens("18-failed-startup")?;
+    browser.click("[data-choice='1']")?;
+    browser.wait_data("#lesson-verdict", "right", "true")
 }

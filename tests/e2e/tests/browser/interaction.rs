@@ -50,13 +50,13 @@ fn press_view(browser: &Browser, view: &str) -> Result<()> {
 }
 
 /// Returns true if the focused element matches `css`.
-fn is_focused(browser: &Browser, css: &str) -> Result<bool> {
+pub fn is_focused(browser: &Browser, css: &str) -> Result<bool> {
     let script = "return document.activeElement?.matches(arguments[0]) ?? false";
     Ok(browser.js(script, &json!([css]))? == true)
 }
 
 /// Presses Tab until the focused element matches `css`.
-fn tab_to(browser: &Browser, css: &str) -> Result<()> {
+pub fn tab_to(browser: &Browser, css: &str) -> Result<()> {
     for _ in 0..200 {
         if is_focused(browser, css)? {
             return Ok(());
@@ -296,7 +296,11 @@ fn large_archive() -> Result<Vec<u8>> {
 /// deciding step.
 fn take_a_lesson(browser: &Browser) -> Result<()> {
     let lesson = "#sample-05-one-bit";
-    browser.wait_for_element(lesson)?;
+    browser.wait_for("the application", |browser| {
+        Ok(browser.exists("#app .sample")? && !browser.exists("#first")?)
+    })?;
+    tab_to(browser, "#all-lessons summary")?;
+    browser.press("Enter")?;
     tab_to(browser, lesson)?;
     browser.press("Enter")?;
     browser.wait_for_element("#lesson .choice")?;

@@ -24,7 +24,7 @@ const VIEWS: [(&str, &str); 13] = [
     ("bytes", "#byte-view .hex"),
     ("positions", "#positions-filter"),
     ("lab", "#lab-map"),
-    ("releases", "#beside-verdict"),
+    ("releases", "#releases-view[data-complete=true]"),
 ];
 
 fn assert_fits_every_width(browser: &Browser, content: &str) -> Result<()> {

@@ -74,6 +74,7 @@ fn a_capsule_opens_from_a_link_from_the_host_and_in_a_comparison() -> Result<()>
         fs::write(folder.join("case.zip"), &zip).unwrap();
     })?;
     let intact = Browser::at_sample("clean-stop", "&release=rocketmq-4.9.3&view=releases")?;
+    intact.click("#compare-stores summary")?;
     let zone = "#other-start";
     intact.wait_for_element(zone)?;
     let show = "document.querySelector(arguments[0]).scrollIntoView({block: 'center'})";

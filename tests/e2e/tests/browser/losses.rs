@@ -16,7 +16,7 @@ fn lost_messages_are_counted_listed_filtered_and_saved_with_their_names() -> Res
 
     browser.show("losses")?;
     browser.wait_data("#losses", "rows", &lost)?;
-    browser.click("#losses-view [data-only='is:readable']")?;
+    browser.fill("#lost-kinds", "is:readable")?;
     let readable = browser.outcome()?["losses"]["readable"].to_string();
     browser.wait_data("#losses", "rows", &readable)?;
     browser.click("#losses tbody tr[data-loss]")?;

@@ -117,19 +117,16 @@ fn the_selector_recovers_the_store_with_another_release() -> Result<()> {
 #[test]
 fn the_comparison_opens_the_release_that_differs_and_a_row_its_step() -> Result<()> {
     let browser = Browser::at_sample("refused", "&view=releases")?;
-    let row = "#beside-others [data-release='rocketmq-4.9.2'][data-differs]";
-    browser.wait_for_element(row)?;
-    let text = browser.text(row)?;
-    assert!(text.contains("4.9.2"), "{text}");
-    assert_text(
-        &text,
-        "candidates.end",
-        &[("right", english("differs.starts"))],
-    );
+    browser.wait_data("#releases-view", "complete", "true")?;
+    assert_text(&browser.text("#releases-view h1")?, "versions.differ", &[]);
+    let row = "#beside-others [data-row='rocketmq-4.9.2']";
     browser.click(&format!("{row} button"))?;
     browser.wait_data("#releases-view", "beside", "rocketmq-4.9.2")?;
+    let starts = [("right", english("differs.starts"))];
+    assert_text(&browser.text("#row-panel")?, "candidates.end", &starts);
     choose(&browser, "#beside", "rocketmq-5.1.4")?;
     browser.wait_data("#releases-view", "beside", "rocketmq-5.1.4")?;
+    browser.click("#side-by-side summary")?;
     let end = "#beside-verdict tr.otherwise[data-line='end']";
     browser.wait_for_element(end)?;
     assert!(browser.exists("#beside-verdict tr.otherwise[data-line='kept']")?);
@@ -144,6 +141,7 @@ fn the_comparison_opens_the_release_that_differs_and_a_row_its_step() -> Result<
     assert_eq!(outcome["trace"][step - 1]["rule"], "load.log-length");
 
     browser.js("history.back()", &json!([]))?;
+    browser.click("#side-by-side summary")?;
     let deleted = "#beside-steps tr[data-rule='load.empty-last-file'] [data-side='right']";
     browser.wait_for_element(deleted)?;
     let step = browser.data(deleted, "step")?;
@@ -189,7 +187,7 @@ fn a_link_leads_to_two_releases_side_by_side() -> Result<()> {
     let line = "#beside-verdict tr.otherwise[data-line='queueEntriesRebuilt']";
     browser.wait_for_element(line)?;
     let cells = |browser: &Browser| -> Result<Vec<String>> {
-        let script = "return [...document.querySelectorAll(arguments[0] + ' td')].map(cell => cell.innerText)";
+        let script = "return [...document.querySelectorAll(arguments[0] + ' td')].map(cell => cell.textContent)";
         let cells = browser.js(script, &json!([line]))?;
         let cells = cells.as_array().cloned().unwrap_or_default();
         Ok(cells
@@ -245,7 +243,8 @@ fn kafka_releases_can_be_compared_side_by_side() -> Result<()> {
     wait_release(&browser, "2.8.2")?;
     assert_eq!(browser.outcome()?["end"]["kind"], "refused");
     browser.show("releases")?;
-    browser.click("#beside-others [data-release^='kafka-3.1'] button")?;
+    browser.wait_data("#releases-view", "complete", "true")?;
+    browser.click("#beside-others tr:last-child button")?;
     browser.wait_for_element("#beside-verdict tr.otherwise[data-line='end']")?;
     for (rule, side) in [
         ("k.checkpoint-unreadable", "left"),
@@ -272,14 +271,12 @@ fn a_large_store_is_compared_only_on_request() -> Result<()> {
     browser.drop_store(&store.0)?;
     browser.show("releases")?;
     browser.wait_for_element("#beside-all")?;
-    assert_eq!(browser.count("#beside-others")?, 0);
+    assert_eq!(browser.count("#beside-others [data-row]")?, 1);
     choose(&browser, "#beside", "rocketmq-5.5.1")?;
     browser.wait_for_element("#beside-verdict tr.otherwise[data-line='end']")?;
     browser.click("#beside-all")?;
-    browser.wait_for("every release", |browser| {
-        Ok(browser.count("#beside-others tr[data-differs]")? == 13)
-    })?;
-
+    browser.wait_data("#releases-view", "complete", "true")?;
+    assert!(browser.count("#beside-others [data-row]")? > 1);
     Ok(())
 }
 
@@ -291,7 +288,7 @@ fn every_release_that_was_run_can_be_chosen_and_shows_its_cases() -> Result<()> 
     browser.drop_store(&store.0)?;
     assert!(browser.exists("option[value='rocketmq-4.9.4']")?);
     browser.show("releases")?;
-    browser.wait_for_element("#matrix")?;
+    browser.click("#tested-versions summary")?;
     let shown = browser.text("#matrix")?;
     let written = std::fs::read_to_string(root().join("docs/releases/rocketmq.tsv"))?;
     let line = written.lines().find(|line| line.starts_with("4.9.4"));

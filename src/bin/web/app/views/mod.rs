@@ -17,6 +17,7 @@ pub mod widgets;
 use crate::app::query::Query;
 use crate::app::query_sender::{ComparisonWorkerHandle, QuerySender};
 use crate::app::state::{LoadedStore, PtrEqRc};
+use crate::landing::samples::Sample;
 use crate::landing::sentence;
 use compare::background_runs::BackgroundSimulationQueue;
 use shell::workbench::Dialog;
@@ -69,11 +70,10 @@ pub struct ViewProps {
 /// The place of a lesson in the course.
 #[derive(Clone, PartialEq)]
 pub struct CoursePlace {
-    /// The lesson's number, from 1.
-    pub number: usize,
-    pub lesson_count: usize,
-    /// The URL fragment of the next lesson.
-    pub next_fragment: Option<String>,
+    /// All lessons, in order.
+    pub lessons: Vec<Sample>,
+    /// The index of the open one.
+    pub index: usize,
 }
 
 impl ViewProps {
@@ -113,6 +113,14 @@ impl ViewProps {
     /// Selects a location in a file.
     pub fn select(&self, location: Location) {
         self.on_navigate.emit(Navigation::Choose(Some(location)));
+    }
+
+    /// Returns the handler that selects a row of the current view's table. The route keeps the
+    /// row's key as the view's filter.
+    pub fn select_row(&self) -> Callback<String> {
+        let view = self.route.view;
+        self.on_navigate
+            .reform(move |key| Navigation::Filter(view, key))
     }
 
     /// Returns a click handler that navigates to a route.

@@ -3,6 +3,7 @@
 
 pub mod background_runs;
 mod other_store;
+mod release_rows;
 pub mod releases;
 pub mod run_progress;
 pub mod second_store;

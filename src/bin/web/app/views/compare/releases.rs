@@ -1,45 +1,74 @@
-//! Compares the shown recovery with the recovery of the same store by another release.
+//! The Compare view: the distinct results of all versions on the same files.
 
-use super::background_runs::{BackgroundJob, BackgroundRunMsg, ComparisonResult, ReleaseGroup};
+use super::background_runs::{BackgroundJob, BackgroundRunMsg};
 use super::other_store::render_store_comparison;
+use super::release_rows::ReleaseResults;
 use super::run_progress::{BackgroundRunProps, render_run_progress};
 use super::side_by_side_table::{ComparedRecovery, render_side_by_side};
 use super::test_matrix::TestedReleasesTable;
 use crate::app::views::ViewProps;
-use crate::app::views::sentence;
+use crate::app::views::sentence::render_sentence;
+use crate::app::views::widgets::grouped_table::{GroupedTable, use_folding};
 use crate::app::views::widgets::release_picker::{self, selected_release};
-use crate::app::views::widgets::table_head::render_table_head;
+use crate::app::views::widgets::table_screen::{TableScreen, render_folded};
 use storescope::facts;
-use storescope::language::{Language, keys};
-use storescope::view_model::compare::side_by_side;
+use storescope::language::{Sentence, keys};
+use storescope::recovery::Step;
+use storescope::view_model::common::steps;
+use storescope::view_model::compare::side_by_side::describe_differences;
 use storescope::view_model::navigation::route::{Navigation, View};
+use storescope::view_model::summary::consequence;
 use yew::prelude::*;
 
-/// Compares the shown recovery with that of the release that the route selects, or of a default
-/// one. The comparison with another store and the list of tested releases follow.
+/// Lists the results, and explains how the selected version differs from the shown one.
 #[component]
 pub fn ReleaseComparison(props: &BackgroundRunProps) -> Html {
     let view = &props.view;
-    let requested = use_requested_release(props);
-    let chosen = requested.or_else(|| default_release_to_compare(view));
-    let lead = view.language.sentence(
-        keys::BESIDE_LEAD,
-        &facts! { release = current_release_label(view) },
-    );
+    let language = view.language;
+    let chosen = use_requested_release(props).or_else(|| default_release_to_compare(view));
+    let results = ReleaseResults::new(view, chosen.as_deref());
+    let route = view.route.clone();
+    let table = GroupedTable {
+        id: "beside-others",
+        columns: results.columns(),
+        language,
+        folding: use_folding(),
+        selected: results.key_of_row_with(chosen.as_deref()),
+        on_select: view.on_navigate.reform(move |release| {
+            Navigation::To(Box::new(route.in_filtered(View::Releases, release)))
+        }),
+    };
+    let lead = html! {
+        if view.loaded.has_file_contents() {
+            <p>{ language.text(keys::VERSIONS_LEAD) }</p>
+            { render_run_progress(props) }
+            { render_idle_controls(props) }
+            { render_release_selector(chosen.as_deref(), view) }
+        }
+    };
+    let (panel, details) = match chosen.as_deref().and_then(|it| compared_recovery(it, view)) {
+        Some(Ok(other)) => {
+            let details = render_side_by_side(&current_release_label(view), &other, view);
+            let title = language.text(keys::VERSIONS_DETAILS);
+            let details = render_folded("side-by-side", title, false, details);
+            (render_panel(&other, view), details)
+        }
+        Some(Err(message)) => (
+            html! { <section><p class="problem-inline" role="alert">{ message }</p></section> },
+            Html::default(),
+        ),
+        None => Default::default(),
+    };
+    let other_store = language.text(keys::VERSIONS_OTHER_STORE);
     html! {
-        <div class="view releases-view" id="releases-view" data-beside={chosen.clone()}>
-            if view.loaded.has_file_contents() {
-                <p class="say">{ sentence::render_sentence(&lead) }</p>
-                <div class="toolbar">
-                    { render_release_selector(chosen.as_deref(), view) }
-                    { render_run_progress(props) }
-                    { render_idle_controls(props) }
-                </div>
-            }
-            { render_release_groups(chosen.as_deref(), view) }
-            { chosen.as_deref().map(|release| render_comparison_with(release, view)) }
-            { render_store_comparison(view) }
-            <TestedReleasesTable ..view.clone() />
+        <div class="view table-screen" id="releases-view" data-beside={chosen.clone()}
+             data-complete={results.is_complete().to_string()}>
+            <TableScreen {language} headline={results.headline()} {lead} {panel}>
+                { table.render(|rows| results.add_rows(rows)) }
+                { details }
+                { render_folded("compare-stores", other_store, false, render_store_comparison(view)) }
+                <TestedReleasesTable ..view.clone() />
+            </TableScreen>
         </div>
     }
 }
@@ -62,26 +91,66 @@ fn use_requested_release(props: &BackgroundRunProps) -> Option<String> {
     requested
 }
 
-/// Renders the comparison with another release, or nothing until its simulation has finished.
-fn render_comparison_with(release: &str, view: &ViewProps) -> Html {
+/// Returns the comparison with another release or why it failed, or `None` until its simulation has
+/// finished.
+fn compared_recovery<'v>(
+    release: &str,
+    view: &'v ViewProps,
+) -> Option<Result<ComparedRecovery<'v>, String>> {
     let name = view.loaded.outcome.broker.display_name(release);
-    match view.background.by_release.get(release) {
-        Some(Ok(comparison)) => {
-            let route = Some(view.route_with_release(release));
-            let other = ComparedRecovery {
-                name,
-                comparison,
-                route,
-            };
-            render_side_by_side(&current_release_label(view), &other, view)
+    Some(match view.background.by_release.get(release)? {
+        Ok(comparison) => Ok(ComparedRecovery {
+            name,
+            comparison,
+            route: Some(view.route_with_release(release)),
+        }),
+        Err(why) => {
+            Err((view.language).plain(keys::BESIDE_FAILED, &facts! { release = name, why = why }))
         }
-        Some(Err(error)) => {
-            let message = view
-                .language
-                .plain(keys::BESIDE_FAILED, &facts! { release = name, why = error });
-            html! { <p class="problem-inline" role="alert">{ message }</p> }
-        }
-        None => html! {},
+    })
+}
+
+/// Says what another version does, how its result differs, and where it first takes another step.
+fn render_panel(other: &ComparedRecovery<'_>, view: &ViewProps) -> Html {
+    let (language, comparison) = (view.language, other.comparison);
+    let shown = current_release_label(view);
+    let title = facts! { other = &other.name, shown = &shown };
+    let differences = match comparison.differs.is_empty() {
+        true => language.text(keys::DIFFERS_SAME).to_owned(),
+        false => describe_differences(&comparison.differs, language),
+    };
+    let step_of = |name: &str, step: &Option<Step>| {
+        let text = step.as_ref().map(|step| steps::sentence(step, language));
+        let text = text.unwrap_or_else(|| Sentence::plain(language.text(keys::BESIDE_NO_STEP)));
+        let colon = language.text(keys::VERDICT_COLON);
+        html! { <p><b>{ name }</b>{ colon }{ render_sentence(&text) }</p> }
+    };
+    let timeline = other
+        .route
+        .as_ref()
+        .map(|route| route.in_view(View::Recovery));
+    html! {
+        <>
+            <h2>{ language.plain(keys::VERSIONS_PANEL, &title) }</h2>
+            <section>
+                <p>{ render_sentence(&consequence(&comparison.outcome, language)) }</p>
+                <p class="quiet capitalised">{ differences }</p>
+            </section>
+            if let Some(first) = comparison.parted.first() {
+                <section>
+                    <h3>{ language.text(keys::VERSIONS_FIRST_DIFFERENCE) }</h3>
+                    { step_of(&shown, &first.left) }
+                    { step_of(&other.name, &first.right) }
+                </section>
+            }
+            if let Some(route) = timeline {
+                <section>
+                    <button id="beside-open" class="plain link" onclick={view.navigate_on_click(route)}>
+                        { language.plain(keys::VERSIONS_OPEN, &facts! { release = &other.name }) }
+                    </button>
+                </section>
+            }
+        </>
     }
 }
 
@@ -123,11 +192,6 @@ fn default_release_to_compare(view: &ViewProps) -> Option<String> {
         newest = Some(group.representative);
     }
     newest
-}
-
-/// Returns a click handler that compares the shown release with `release`.
-fn compare_click_handler(release: &str, view: &ViewProps) -> Callback<MouseEvent> {
-    view.navigate_on_click(view.route.in_filtered(View::Releases, release.to_owned()))
 }
 
 /// Renders the drop-down list of the releases that the shown one can be compared with.
@@ -193,56 +257,5 @@ fn render_idle_controls(props: &BackgroundRunProps) -> Html {
                 </button>
             }
         </>
-    }
-}
-
-/// Renders one row for each other group of releases that recover identically, with its main
-/// difference from the shown recovery.
-fn render_release_groups(chosen: Option<&str>, view: &ViewProps) -> Html {
-    let groups = view.background.other_release_groups(&view.loaded);
-    let rows: Vec<Html> = groups
-        .map(|group| render_release_group(&group, chosen, view))
-        .collect();
-    if rows.is_empty() {
-        return html! {};
-    }
-    html! {
-        <table class="list" id="beside-others">
-            { render_table_head(&[keys::BESIDE_OTHERS, keys::BESIDE_VERDICT], view.language) }
-            <tbody>{ for rows }</tbody>
-        </table>
-    }
-}
-
-/// Renders the row of a group of releases. A click compares it with the shown release.
-fn render_release_group(group: &ReleaseGroup<'_>, chosen: Option<&str>, view: &ViewProps) -> Html {
-    let release = group.representative.as_str();
-    let is_selected = chosen == Some(release);
-    let difference_count = group
-        .comparison()
-        .map(|comparison| comparison.differs.len().to_string());
-    html! {
-        <tr class={is_selected.then_some("on")} data-release={release.to_owned()}
-            data-differs={difference_count}>
-            <th scope="row">
-                <button class="plain" aria-pressed={is_selected.to_string()}
-                        onclick={compare_click_handler(release, view)}>
-                    { group.releases.join(", ") }
-                </button>
-            </th>
-            <td>{ describe_result(group.result, view.language) }</td>
-        </tr>
-    }
-}
-
-/// Describes the main difference from the shown recovery. `result` is `None` while it is pending.
-fn describe_result(result: Option<&ComparisonResult>, language: Language) -> String {
-    match result {
-        None => "…".to_owned(),
-        Some(Err(error)) => error.clone(),
-        Some(Ok(comparison)) => {
-            side_by_side::describe_main_difference(&comparison.differs, language)
-                .unwrap_or_else(|| language.text(keys::DIFFERS_SAME).to_owned())
-        }
     }
 }

@@ -4,6 +4,7 @@
 use crate::app::query;
 use crate::app::views::ViewProps;
 use crate::app::views::widgets::table_head::render_table_head;
+use crate::app::views::widgets::table_screen::render_folded;
 use storescope::facts;
 use storescope::language::keys;
 use storescope::recovery::versions::matrix::{ReleaseTestResult, TestedRelease};
@@ -28,9 +29,11 @@ pub fn TestedReleasesTable(props: &ViewProps) -> Html {
     use_effect_with(family.clone(), move |_| {
         queries.send(query::TestedReleases, move |releases| setter.set(releases));
     });
-    html! {
-        if !releases.is_empty() {
-            <h2>{ language.plain(keys::MATRIX_HEAD, &facts! { family = family }) }</h2>
+    if releases.is_empty() {
+        return Html::default();
+    }
+    let table = html! {
+        <>
             <p class="say">{ language.text(keys::MATRIX_LEAD) }</p>
             <table class="list" id="matrix">
                 { render_table_head(&COLUMN_KEYS, language) }
@@ -38,8 +41,10 @@ pub fn TestedReleasesTable(props: &ViewProps) -> Html {
                     { for releases.iter().rev().map(|release| render_release_row(release, props)) }
                 </tbody>
             </table>
-        }
-    }
+        </>
+    };
+    let title = language.plain(keys::MATRIX_HEAD, &facts! { family = family });
+    render_folded("tested-versions", &title, false, table)
 }
 
 /// Renders a release with the result of its tests, or with the module that it lacks.

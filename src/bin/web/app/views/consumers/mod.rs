@@ -1,4 +1,105 @@
 //! The Consumers section shows where each consumer group resumes, and compares two nodes.
 
-pub mod consumer_offsets;
 mod other_node;
+mod panel;
+mod rows;
+
+use super::ViewProps;
+use super::sentence::render_sentence;
+use super::widgets::form::input_value;
+use super::widgets::grouped_table::{GroupedTable, use_folding};
+use super::widgets::table_screen::{TableScreen, render_folded};
+use crate::app::input;
+use crate::app::state::PtrEqRc;
+use other_node::NodeComparison;
+use rows::Listing;
+use storescope::contents::consumer_offsets::ConsumerOffsets;
+use storescope::language::keys;
+use storescope::view_model::navigation::route::View;
+use storescope::view_model::results::groups;
+use storescope::view_model::results::reconcile::describe_consumer_totals;
+use yew::prelude::*;
+
+/// The component of the Consumers view.
+#[component]
+pub fn ConsumerOffsetsView(props: &ViewProps) -> Html {
+    let request_offsets = props.request_offsets.clone();
+    use_effect_with((), move |()| request_offsets.emit(()));
+    let running = props.language.text(keys::POSITIONS_RUNNING);
+    html! {
+        <div class="view table-screen" id="positions-view">
+            { match &props.consumer_offsets {
+                None => html! { <p class="waiting" role="status">{ running }</p> },
+                Some(Err(error)) => html! { <p class="waiting problem-inline" role="alert">{ error }</p> },
+                Some(Ok(offsets)) => html! { <Groups offsets={offsets.clone()} view={props.clone()} /> },
+            } }
+        </div>
+    }
+}
+
+#[derive(PartialEq, Properties)]
+struct GroupsProps {
+    offsets: PtrEqRc<ConsumerOffsets>,
+    view: ViewProps,
+}
+
+#[component]
+fn Groups(GroupsProps { offsets, view }: &GroupsProps) -> Html {
+    let language = view.language;
+    let search = use_state(String::new);
+    let listing = Listing::new(offsets, &view.loaded.outcome, language);
+    let (selected, subject) = listing
+        .selection(view.route.filter(View::Positions))
+        .unzip();
+    let table = GroupedTable {
+        id: "positions-groups",
+        columns: rows::columns(&view.loaded.outcome, language),
+        language,
+        folding: use_folding(),
+        selected: selected.unwrap_or_default(),
+        on_select: view.select_row(),
+    };
+    let rows = table.render(|rows| listing.add_rows(rows, &search));
+    let setter = search.setter();
+    let oninput = move |event: InputEvent| setter.set(input_value(&event));
+    let totals =
+        describe_consumer_totals(offsets, view.repair_plans().unwrap_or_default(), language);
+    let totals = (!totals.is_empty()).then(|| {
+        let text = html! { <p>{ render_sentence(&totals) }</p> };
+        render_folded(
+            "positions-totals",
+            language.text(keys::GROUPS_TOTALS),
+            false,
+            text,
+        )
+    });
+    let lead = html! {
+        <>
+            <p>{ language.text(keys::GROUPS_LEAD) }</p>
+            <input id="positions-filter" type="search" value={(*search).clone()} {oninput}
+                   spellcheck="false" placeholder={language.text(keys::POSITIONS_FILTER)}
+                   aria-label={language.text(keys::POSITIONS_FILTER)} />
+        </>
+    };
+    // A user who opened several nodes wants to compare them, so the comparison comes first.
+    let has_several_nodes = input::stores_served_by_cli().nth(1).is_some();
+    let comparison = html! {
+        <NodeComparison ours={offsets.clone()} options={view.loaded.options.clone()}
+            shown={view.loaded.source.clone()} {language} />
+    };
+    let title = language.text(keys::GROUPS_OTHER_NODE);
+    let comparison = render_folded("compare-nodes", title, has_several_nodes, comparison);
+    let [above, below] = if has_several_nodes {
+        [comparison, rows]
+    } else {
+        [rows, comparison]
+    };
+    html! {
+        <TableScreen {language} headline={groups::headline(&listing.groups, language)} {lead}
+                     panel={panel::render_panel(subject, offsets, view)}>
+            { above }
+            { below }
+            { totals }
+        </TableScreen>
+    }
+}

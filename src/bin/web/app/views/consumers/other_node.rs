@@ -2,7 +2,6 @@
 //! `storescope offsets --json`. The comparison shows what is lost if only one of the two nodes is
 //! kept.
 
-use super::consumer_offsets::format_optional_offset;
 use crate::app::query;
 use crate::app::state::PtrEqRc;
 use crate::app::views::compare::second_store::SecondStoreComparison;
@@ -118,6 +117,11 @@ fn render_group_row(group: &GroupPair) -> Html {
             <td class="number">{ format_optional_offset(group.right) }</td>
         </tr>
     }
+}
+
+/// Formats an offset, or a dash if it is unknown.
+fn format_optional_offset(offset: Option<i64>) -> String {
+    offset.map_or_else(|| "–".to_owned(), numbers::offset)
 }
 
 fn render_queue_row(queue: &QueuePair) -> Html {

@@ -178,7 +178,10 @@ impl Component for DamageSimulatorView {
                             chosen={selected_location(props).cloned()} {on_event} />
                     </section>
                     { self.render_damage_buttons(ctx) }
-                    { self.render_location_form(ctx) }
+                    <details>
+                        <summary id="lab-advanced">{ props.language.text(keys::LAB_ADVANCED) }</summary>
+                        { self.render_location_form(ctx) }
+                    </details>
                 </div>
                 { render_side_pane(ctx) }
             </div>

@@ -3,6 +3,7 @@
 //!
 //! Until the user has answered, it shows only the store before recovery.
 
+use super::course;
 use crate::app::query;
 use crate::app::state::PtrEqRc;
 use crate::app::views::widgets::term_tooltips::render_with_glossary_tooltips;
@@ -18,7 +19,7 @@ use storescope::lesson::{
 };
 use storescope::recovery::Facts;
 use storescope::recovery::replay::map::StoreStateAtStep;
-use storescope::view_model::navigation::route::{Navigation, Route, View};
+use storescope::view_model::navigation::route::{Navigation, View};
 use storescope::view_model::prediction;
 use web_sys::Element;
 use yew::prelude::*;
@@ -65,6 +66,7 @@ fn request_answer_data(ctx: &Context<LessonView>) {
     if let Some(Ok(lesson)) = &ctx.props().loaded.summary.lesson
         && lesson.needs_consumer_offsets()
     {
+        ctx.props().request_offsets.emit(());
         send_query(ctx, query::Offsets, |reply| {
             match reply.map(serde_json::to_value) {
                 Ok(Ok(offsets)) => Msg::ConsumerOffsets(offsets),
@@ -159,12 +161,6 @@ impl LessonView {
     fn render_lesson(&self, lesson: &LessonContent, ctx: &Context<Self>) -> Html {
         let language = ctx.props().language;
         let glossary = ctx.props().broker_glossary();
-        let course_position = ctx.props().course.as_ref().map(|course| {
-            language.plain(
-                keys::LESSON_NUMBER,
-                &facts! { number = course.number, of = course.lesson_count },
-            )
-        });
         let paragraphs = lesson
             .happened
             .in_language(language)
@@ -182,37 +178,41 @@ impl LessonView {
             .iter()
             .enumerate()
             .map(|(index, choice)| render_choice(index, choice, revealed.as_ref(), ctx));
+        let course = ctx.props().course.as_ref();
+        let closing = (course.filter(|_| revealed.is_some()))
+            .and_then(|course| course::render_closing(course, ctx.props()));
         html! {
             <div class="lesson" id="lesson">
+                { course.map(|course| course::render_navigation(course, ctx.props())) }
                 <section class="card">
-                    if let Some(position) = course_position {
-                        <p id="lesson-number" class="quiet">{ position }</p>
-                    }
                     <h2>{ lesson.title.in_language(language).to_owned() }</h2>
                     { for paragraphs }
-                    { self.render_log_diagram(ctx) }
                 </section>
+                <section class="card lesson-picture">{ self.render_log_diagram(lesson, ctx) }</section>
                 <section class="card" aria-labelledby="lesson-ask">
                     <h2 id="lesson-ask">{ sentence::render_sentence(&question) }</h2>
                     <div class="choices">{ for choices }</div>
                     <div role="status" ref={self.explanation_node.clone()}>{ explanation }</div>
                 </section>
+                { closing }
             </div>
         }
     }
 
     /// Renders the log, queues and index: before recovery until the user answers, and after
     /// recovery from then on.
-    fn render_log_diagram(&self, ctx: &Context<Self>) -> Html {
+    fn render_log_diagram(&self, lesson: &LessonContent, ctx: &Context<Self>) -> Html {
         let ViewProps {
             loaded, language, ..
         } = ctx.props();
         let state = selected_answer(ctx)
             .is_none()
             .then(|| self.initial_map.clone());
+        let groups = (ctx.props().consumer_offsets.clone())
+            .and_then(|offsets| offsets.ok().filter(|_| lesson.needs_consumer_offsets()));
         html! {
             <TracksView id="lesson-map" loaded={loaded.clone()} language={*language}
-                queries={ctx.props().queries.clone()} {state} />
+                queries={ctx.props().queries.clone()} {state} {groups} fills_height=true />
         }
     }
 
@@ -326,7 +326,7 @@ fn render_rule_source(lesson: &LessonContent, outcome: &Value, language: Languag
     Some(sentence::render_sentence(&text))
 }
 
-/// Renders the buttons that show the lesson's step, repeat the quiz, and open the next lesson.
+/// Renders the buttons that show the lesson's step and repeat the quiz.
 fn render_follow_up_buttons(lesson: &LessonContent, ctx: &Context<LessonView>) -> Html {
     let props = ctx.props();
     let language = props.language;
@@ -336,11 +336,6 @@ fn render_follow_up_buttons(lesson: &LessonContent, ctx: &Context<LessonView>) -
         .find(|step| Some(&*step.rule) == lesson.rule.as_deref());
     let show_step = step.map(|step| props.navigate_on_click(props.route.at_step(step.number)));
     let ask_again = ctx.link().callback(|_| Msg::Answer(None));
-    let next_fragment = props
-        .course
-        .as_ref()
-        .and_then(|course| course.next_fragment.as_deref());
-    let open_next = next_fragment.map(|fragment| props.navigate_on_click(Route::parse(fragment)));
     html! {
         <p class="row">
             if let Some(onclick) = show_step {
@@ -351,11 +346,6 @@ fn render_follow_up_buttons(lesson: &LessonContent, ctx: &Context<LessonView>) -
             <button class="small" id="lesson-again" onclick={ask_again}>
                 { language.text(keys::LESSON_AGAIN) }
             </button>
-            if let Some(onclick) = open_next {
-                <button class="small" id="lesson-next" {onclick}>
-                    { language.text(keys::LESSON_NEXT) }
-                </button>
-            }
         </p>
     }
 }

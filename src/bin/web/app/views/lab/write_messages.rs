@@ -81,8 +81,8 @@ pub fn WriteMessagesForm(props: &ViewProps) -> Html {
         .map(|(id, stage)| render_write_button(id, stage, &message, props));
     let empty_store = props.navigate_on_click(route_with_pinned_release(props).emptied(outcome));
     html! {
-        <section class="lab-write" aria-labelledby="lab-write">
-            <h2 id="lab-write">{ language.text(keys::LAB_WRITE) }</h2>
+        <details class="lab-write">
+            <summary id="lab-write">{ language.text(keys::LAB_WRITE) }</summary>
             <button type="button" class="small" id="lab-empty" onclick={empty_store}>
                 { language.text(keys::LAB_WRITE_EMPTY) }
             </button>
@@ -90,7 +90,7 @@ pub fn WriteMessagesForm(props: &ViewProps) -> Html {
             if is_rocketmq { { render_half_message_checkbox(&message, props) } }
             <p class="quiet">{ language.text(keys::LAB_WRITE_LEAD) }</p>
             <div class="lab-until">{ for write_buttons }</div>
-        </section>
+        </details>
     }
 }
 

@@ -1,184 +1,174 @@
-//! The Check view lists everything that is wrong with the store, including what recovery ignores,
-//! with links to the bytes.
+//! The Check view lists everything that is wrong with the store, including what recovery ignores.
 
 use super::server_log::ServerLogComparison;
 use crate::app::query;
-use crate::app::views::widgets::list_notes::render_hidden_count;
-use crate::app::views::widgets::view_links::{render_show_in_view_buttons, render_step_button};
-use crate::app::views::{ViewProps, send_query, sentence};
+use crate::app::state::PtrEqRc;
+use crate::app::views::ViewProps;
+use crate::app::views::sentence::render_sentence;
+use crate::app::views::widgets::finding::render_findings;
+use crate::app::views::widgets::grouped_table::{Column, GroupedTable, Row, Rows, use_folding};
+use crate::app::views::widgets::table_screen::TableScreen;
+use storescope::decode::num::long_of;
 use storescope::facts;
-use storescope::language::keys;
+use storescope::language::{Language, Sentence, keys, numbers};
+use storescope::recovery::Severity;
 use storescope::recovery::result::check_report::CheckReport;
-use storescope::recovery::{Finding, Hazard, Location, Severity, Step};
-use storescope::view_model::text::check_totals;
+use storescope::view_model::navigation::route::View;
+use storescope::view_model::problems::{self, ListedProblem, SimilarFindings};
 use yew::prelude::*;
 
-/// The maximum number of findings shown.
-const MAX_FINDINGS: usize = 500;
-
-/// The worker's reply to the check query.
-pub enum Msg {
-    Checked(Box<CheckReport>),
-}
+/// The number of problems that a section shows before the user asks for more.
+const FIRST_ROWS: usize = 30;
 
 /// The component of the Check view.
-pub struct IntegrityCheckView {
-    report: Option<CheckReport>,
+#[component]
+pub fn IntegrityCheckView(props: &ViewProps) -> Html {
+    let report = use_state(|| None::<PtrEqRc<CheckReport>>);
+    let (queries, setter) = (props.queries.clone(), report.setter());
+    use_effect_with((), move |()| {
+        queries.send(query::Check, move |report| {
+            setter.set(Some(PtrEqRc::new(*report)))
+        })
+    });
+    match &*report {
+        Some(report) => html! { <Problems report={report.clone()} view={props.clone()} /> },
+        None => html! {
+            <div class="view" id="check-view">
+                <p class="waiting" role="status">{ props.language.text(keys::CHECK_RUNNING) }</p>
+            </div>
+        },
+    }
 }
 
-impl Component for IntegrityCheckView {
-    type Message = Msg;
-    type Properties = ViewProps;
+#[derive(PartialEq, Properties)]
+struct ProblemsProps {
+    report: PtrEqRc<CheckReport>,
+    view: ViewProps,
+}
 
-    fn create(ctx: &Context<Self>) -> Self {
-        send_query(ctx, query::Check, Msg::Checked);
-        Self { report: None }
-    }
-
-    fn update(&mut self, _: &Context<Self>, Msg::Checked(checked): Msg) -> bool {
-        self.report = Some(*checked);
-        true
-    }
-
-    /// Renders the totals, the findings and the comparison with the broker's log, or a notice while
-    /// the check is running.
-    fn view(&self, ctx: &Context<Self>) -> Html {
-        let language = ctx.props().language;
-        let Some(report) = &self.report else {
-            return html! {
-                <div class="view check-view" id="check-view">
-                    <p class="quiet say" role="status">{ language.text(keys::CHECK_RUNNING) }</p>
-                </div>
-            };
-        };
-        let findings = merge_findings(&report.findings, &ctx.props().loaded.outcome.findings);
-        let hidden_count = findings.len().saturating_sub(MAX_FINDINGS);
-        let items = findings
-            .iter()
-            .take(MAX_FINDINGS)
-            .map(|finding| render_untitled_finding(finding, ctx.props()));
-        html! {
-            <div class="view check-view" id="check-view"
-                 data-findings={report.findings.len().to_string()}>
-                <p class="say">{ sentence::render_sentence(&check_totals(report, language)) }</p>
-                if let Some(read_error) = &report.unread {
-                    <p class="problem-inline" role="alert">{ read_error.to_string() }</p>
-                }
-                if findings.is_empty() {
-                    <p class="say"><b>{ language.text(keys::CHECK_NOTHING) }</b></p>
-                }
-                <ul class="findings-list" tabindex="0" data-own-keys="true">{ for items }</ul>
-                { render_hidden_count(keys::CHECK_MORE, hidden_count, language) }
-                <ServerLogComparison ..ctx.props().clone() />
-            </div>
+#[component]
+fn Problems(ProblemsProps { report, view }: &ProblemsProps) -> Html {
+    let language = view.language;
+    let input = view.loaded.diagram_input(language);
+    let problems = problems::list_problems(report, view.repair_plans().unwrap_or_default(), &input);
+    let problems: Vec<_> = problems.iter().map(|it| (key_of(it), it)).collect();
+    let (selected, findings) = selection(&problems, view.route.filter(View::Check)).unzip();
+    let table = GroupedTable {
+        id: "problems",
+        columns: vec![
+            Column(language.text(keys::PROBLEMS_COLUMN_PROBLEM), "third"),
+            Column(language.text(keys::PROBLEMS_COLUMN_COUNT), "number"),
+            Column(
+                language.text(keys::PROBLEMS_COLUMN_PLACE),
+                "fifth wide-only",
+            ),
+            Column(language.text(keys::PROBLEMS_COLUMN_EFFECT), "wide-only"),
+        ],
+        language,
+        folding: use_folding(),
+        selected: selected.unwrap_or_default(),
+        on_select: view.select_row(),
+    };
+    let rows = table.render(|rows| {
+        for section in problems.chunk_by(|(_, one), (_, next)| one.class == next.class) {
+            let class = section[0].1.class;
+            let key = class.heading_key();
+            let has_selected = section
+                .iter()
+                .any(|(key, _)| table.selected.starts_with(key));
+            let starts_open = class.is_serious() || has_selected;
+            if rows.section(key, language.text(key), section.len(), starts_open) {
+                rows.some(key, section, FIRST_ROWS, |rows, (key, problem)| {
+                    add_problem(rows, key, problem, view)
+                });
+            }
         }
-    }
-}
-
-/// Returns the findings of the full check, and then those that only the recovery simulation has.
-fn merge_findings<'f>(from_check: &'f [Finding], from_recovery: &'f [Finding]) -> Vec<&'f Finding> {
-    let is_new = |finding: &&Finding| {
-        !from_check
-            .iter()
-            .any(|known| known.id == finding.id && known.place == finding.place)
+    });
+    let lead = html! {
+        <>
+            <p>{ problems::describe_extent(report, &input) }</p>
+            if let Some(error) = &report.unread {
+                <p class="problem-inline" role="alert">{ error.to_string() }</p>
+            }
+        </>
     };
-    from_check
-        .iter()
-        .chain(from_recovery.iter().filter(is_new))
-        .collect()
-}
-
-/// Returns the step that a finding affects. For a decisive finding that names none, this is the
-/// last step in the same file.
-fn related_step(finding: &Finding, steps: &[Step]) -> Option<u32> {
-    if let Some(dependency) = &finding.depends_on {
-        return Some(dependency.step);
-    }
-    if !finding.decisive {
-        return None;
-    }
-    let file = &finding.place.as_ref()?.file;
-    let step = steps.iter().rfind(|step| {
-        step.place
-            .as_ref()
-            .is_some_and(|location| location.file == *file)
-    })?;
-    Some(step.number)
-}
-
-/// Renders one finding without a title.
-pub fn render_untitled_finding(finding: &Finding, props: &ViewProps) -> Html {
-    render_finding(finding, None, props)
-}
-
-/// Renders one finding with its severity and its links to the step and the bytes.
-pub fn render_finding(finding: &Finding, title: Option<String>, props: &ViewProps) -> Html {
-    let language = props.language;
-    let (severity, severity_key) = match finding.severity {
-        Severity::Error => ("error", keys::CHECK_ERROR),
-        Severity::Warning => ("warning", keys::CHECK_WARNING),
-        Severity::Info => ("info", keys::CHECK_INFO),
+    let panel = html! {
+        if let Some(findings) = findings {
+            <h2>{ render_sentence(&findings.title) }</h2>
+            { render_findings(findings.listed.iter(), view) }
+        }
     };
-    let text = language.finding(finding);
+    let headline = problems::headline(problems.iter().map(|(_, it)| *it), language);
     html! {
-        <li class={format!("finding {severity}")} data-finding={finding.id.clone()}>
-            <span class={format!("badge severity-{severity}")}>
-                { language.text(severity_key) }
-            </span>
-            <div>
-                <p>
-                    if let Some(title) = title { <b>{ title }</b><br /> }
-                    { sentence::render_sentence(&text) }
-                </p>
-                { render_finding_details(finding, props) }
-                if let Some(location) = &finding.place {
-                    { render_show_in_view_buttons(location, props) }
-                }
-                if let Some(hazard) = &finding.hazard {
-                    { render_affected_messages(hazard, props) }
-                }
-            </div>
-        </li>
+        <div class="view table-screen" id="check-view"
+             data-findings={report.findings.len().to_string()}>
+            <TableScreen {language} {headline} {lead} {panel}>
+                { rows }
+                <ServerLogComparison ..view.clone() />
+            </TableScreen>
+        </div>
     }
 }
 
-/// Renders the line with a finding's byte range, whether it is decisive, and its step.
-fn render_finding_details(finding: &Finding, props: &ViewProps) -> Html {
-    let step = related_step(finding, &props.loaded.outcome.trace.steps);
-    html! {
-        <p class="quiet">
-            if let Some(location) = &finding.place { { render_byte_range(location) }{ " " } }
-            if finding.decisive { <b>{ props.language.text(keys::CHECK_DECISIVE) }</b> }
-            if let Some(step) = step { { " " }{ render_step_button(step, props) } }
-        </p>
+/// Returns a key that stays the same when the advice adds further problems.
+fn key_of(problem: &ListedProblem) -> String {
+    let cause = problem.cause.listed.first();
+    let place = cause.and_then(|cause| cause.place.as_ref());
+    let place = place.map(|place| format!("@{}@{}", place.file, place.offset));
+    format!("{}{}", id_of(&problem.cause), place.unwrap_or_default())
+}
+
+fn id_of(findings: &SimilarFindings) -> &str {
+    findings.listed.first().map_or("", |finding| &finding.id)
+}
+
+/// Returns the key and the findings of the row that the route names, or else of the first problem.
+fn selection<'p>(
+    problems: &[(String, &'p ListedProblem)],
+    wanted: &str,
+) -> Option<(String, &'p SimilarFindings)> {
+    let mut rows = problems.iter().flat_map(|(key, problem)| {
+        let consequences = problem.consequences.iter();
+        let children = consequences.map(move |kind| (format!("{key}/{}", id_of(kind)), kind));
+        [(key.clone(), &problem.cause)].into_iter().chain(children)
+    });
+    let first = problems.first().filter(|(_, it)| it.class.is_serious());
+    rows.find(|(key, _)| key == wanted)
+        .or(first.map(|(key, problem)| (key.clone(), &problem.cause)))
+}
+
+fn add_problem(rows: &mut Rows<'_>, key: &str, problem: &ListedProblem, view: &ViewProps) {
+    let severity = problem.cause.listed.first().map(|cause| cause.severity);
+    let is_open = rows.row(Row {
+        key: key.to_owned(),
+        class: match severity.filter(|_| problem.class.is_serious()) {
+            Some(Severity::Error) => Some("error"),
+            Some(Severity::Warning) => Some("warning"),
+            _ => None,
+        },
+        has_children: !problem.consequences.is_empty(),
+        ..row_of(&problem.cause, &problem.effect, view.language)
+    });
+    for kind in problem.consequences.iter().filter(|_| is_open) {
+        let text = kind.listed.first().map(|it| view.language.finding(it));
+        rows.row(Row {
+            key: format!("{key}/{}", id_of(kind)),
+            is_child: true,
+            ..row_of(kind, &text.unwrap_or_default(), view.language)
+        });
     }
 }
 
-/// Renders links to the messages that startup harms without reporting an error. The first message
-/// is skipped, because the finding already links to it.
-fn render_affected_messages(hazard: &Hazard, props: &ViewProps) -> Html {
-    let others = hazard.places.get(1..).unwrap_or(&[]);
-    if others.is_empty() {
-        return Html::default();
+fn row_of(findings: &SimilarFindings, details: &Sentence, language: Language) -> Row {
+    let place = findings.listed.first().and_then(|it| it.place.as_ref());
+    let file = place.map(|it| language.sentence(keys::PROBLEMS_FILE, &facts! { path = &it.file }));
+    Row {
+        name: render_sentence(&findings.title),
+        cells: vec![
+            numbers::grouped(long_of(findings.count)).into(),
+            render_sentence(&file.unwrap_or_default()),
+            details.to_string().into(),
+        ],
+        ..Row::default()
     }
-    let facts = facts! { n = others.len() };
-    html! {
-        <details class="concerned">
-            <summary>{ props.language.plain(keys::CHECK_CONCERNED, &facts) }</summary>
-            { for others.iter().map(|location| html! {
-                <p class="quiet">
-                    { render_byte_range(location) }
-                    { render_show_in_view_buttons(location, props) }
-                </p>
-            }) }
-        </details>
-    }
-}
-
-fn render_byte_range(location: &Location) -> Html {
-    let text = format!(
-        "{} @ {}+{}",
-        location.file, location.offset, location.length
-    );
-    html! { <code>{ text }</code> }
 }

@@ -1,7 +1,7 @@
 //! The Losses view lists every message that consumers will not receive, with the reason and whether
 //! it can still be read. The list can be downloaded, unredacted, for resending the messages.
 
-use super::lost_topics::{render_filter_toggle, render_losses_by_topic};
+use super::loss_menus::render_menus;
 use crate::app::query;
 use crate::app::views::widgets::download;
 use crate::app::views::widgets::form::{input_value, render_unknown_filter_terms};
@@ -18,7 +18,7 @@ use storescope::capsule::describe_read_error;
 use storescope::contents::loss_table::{LossFilter, LostRows, LostTopic};
 use storescope::facts;
 use storescope::language::{Language, keys, numbers};
-use storescope::recovery::result::losses::{Loss, LossCount, LossFate};
+use storescope::recovery::result::losses::Loss;
 use storescope::recovery::result::outcome::LARGE_LOG_BYTES;
 use storescope::report::loss_export::ExportFormat;
 use storescope::store::ReadError;
@@ -190,8 +190,7 @@ impl Component for LossesView {
                 <p class="say" id="losses-sum">{ sentence::render_sentence(&totals) }</p>
                 { render_unlisted_losses(ctx.props()) }
                 { render_side_effects(ctx.props()) }
-                { render_losses_by_topic(ctx.props(), &self.topics, self.lists_user_messages(ctx)) }
-                { self.render_toolbar(count, ctx) }
+                { self.render_toolbar(ctx) }
                 if let Some(error) = &self.read_error {
                     <p class="say problem-inline" role="alert">
                         { describe_read_error(error, *language) }
@@ -319,8 +318,8 @@ impl LossesView {
         });
     }
 
-    /// Renders the filter field and its toggles, the number of matches, and the download button.
-    fn render_toolbar(&self, count: &LossCount, ctx: &Context<Self>) -> Html {
+    /// Renders the filter field and its menus, the number of matches, and the download button.
+    fn render_toolbar(&self, ctx: &Context<Self>) -> Html {
         let view = ctx.props();
         let language = view.language;
         let filter = view.route.filter(View::Losses).to_owned();
@@ -329,10 +328,10 @@ impl LossesView {
             .callback(|event: Event| Msg::Filter(input_value(&event)));
         html! {
             <div class="toolbar">
+                { render_menus(view, &self.topics, self.lists_user_messages(ctx)) }
                 <input id="losses-filter" type="search" value={filter} {onchange}
                        spellcheck="false" placeholder={language.text(keys::LOSSES_FILTER_EXAMPLE)}
                        aria-label={language.text(keys::MESSAGES_FILTER)} />
-                { render_loss_toggles(count, view) }
                 <span id="losses-count" class="quiet" aria-live="polite"
                       data-rows={self.row_count.to_string()}>
                     { language.plain(keys::MESSAGES_FOUND, &facts! { n = self.row_count }) }
@@ -375,9 +374,8 @@ impl LossesView {
         let visible = self.scroll.visible_rows(self.row_count);
         let rows = (visible.first..visible.first + visible.count)
             .map(|number| self.render_row(number, ctx));
-        let columns = COLUMNS
-            .iter()
-            .map(|(class, key)| TableColumn::new(class, language.text(key)));
+        let columns = columns(ctx.props())
+            .map(|(class, key)| TableColumn::new(class, ctx.props().broker_specific_text(key)));
         render_virtual_table(
             &VirtualTable {
                 id: "losses",
@@ -398,7 +396,11 @@ impl LossesView {
         let language = ctx.props().language;
         let aria_index = aria_row_index(number);
         let Some(loss) = self.cached_rows.row(number) else {
-            return render_placeholder_row(self.cached_rows.key(number), number, COLUMNS.len());
+            return render_placeholder_row(
+                self.cached_rows.key(number),
+                number,
+                columns(ctx.props()).count(),
+            );
         };
         let is_selected = self.selected_row == Some(number);
         html! {
@@ -406,7 +408,7 @@ impl LossesView {
                 aria-rowindex={aria_index} aria-selected={is_selected.to_string()}
                 data-fate={loss.fate.as_str()} data-loss={losses::message_label(loss)}
                 onclick={ctx.link().callback(move |_| Msg::SelectRow(number))}>
-                { render_loss_cells(loss, language) }
+                { render_loss_cells(loss, has_tags(ctx.props()), language) }
             </tr>
         }
     }
@@ -434,22 +436,13 @@ impl LossesView {
     }
 }
 
-/// Renders a filter toggle for each fate that occurs, and one for the readable messages if there
-/// are any.
-fn render_loss_toggles(count: &LossCount, view: &ViewProps) -> Html {
-    let mut toggles = Vec::new();
-    for fate in LossFate::ALL {
-        if count.count_for_fate(fate) > 0 {
-            let term = format!("fate:{}", fate.as_str());
-            let label = losses::loss_kind_label(fate, view.language);
-            toggles.push(render_filter_toggle(&[term], label.into(), view));
-        }
-    }
-    let readable_toggle = (count.readable > 0).then(|| {
-        let label = view.language.text(keys::LOSSES_WHOLE);
-        render_filter_toggle(&["is:readable".to_owned()], label.into(), view)
-    });
-    html! { <>{ for toggles }{ readable_toggle }</> }
+fn has_tags(view: &ViewProps) -> bool {
+    !view.loaded.outcome.broker.has_partitions()
+}
+
+/// Returns the columns that this broker's messages have.
+fn columns(view: &ViewProps) -> impl Iterator<Item = (&'static str, &'static str)> {
+    (COLUMNS.into_iter()).filter(|(_, key)| *key != keys::MESSAGES_TAG || has_tags(view))
 }
 
 /// Returns a lost message's keys and its unique key, separated by spaces.
@@ -464,7 +457,7 @@ fn joined_keys(loss: &Loss) -> String {
 }
 
 /// Renders the cells of a lost message, in the order of [`COLUMNS`].
-fn render_loss_cells(loss: &Loss, language: Language) -> Html {
+fn render_loss_cells(loss: &Loss, has_tags: bool, language: Language) -> Html {
     let message_keys = joined_keys(loss);
     let time = loss
         .store_timestamp
@@ -492,9 +485,9 @@ fn render_loss_cells(loss: &Loss, language: Language) -> Html {
             </td>
             <td class="c-readable">{ language.text(readable_key) }</td>
             <td class="c-time">{ time.trim_end_matches(" UTC") }</td>
-            <td class="c-tag" title={loss.tag.clone()}>
-                { loss.tag.as_deref().unwrap_or("") }
-            </td>
+            if has_tags {
+                <td class="c-tag" title={loss.tag.clone()}>{ loss.tag.as_deref().unwrap_or("") }</td>
+            }
             <td class="c-keys" title={message_keys.clone()}>{ message_keys }</td>
         </>
     }

@@ -3,6 +3,7 @@
 //! that report a truncation or a deletion get an explanation.
 
 use crate::app::query;
+use crate::app::views::widgets::table_screen::render_folded;
 use crate::app::views::widgets::view_links::render_step_button;
 use crate::app::views::{ViewProps, sentence};
 use std::rc::Rc;
@@ -22,12 +23,13 @@ pub fn ServerLogComparison(props: &ViewProps) -> Html {
     let pasted = use_state(|| None::<String>);
     let log_check = use_log_check((*pasted).clone(), props);
     let is_from_input = pasted.is_none() && log_check.is_some();
+    let was_pasted = pasted.is_some();
     let oninput = move |event: InputEvent| {
         let text = event.target_unchecked_into::<HtmlTextAreaElement>().value();
         pasted.set(Some(text).filter(|text| !text.is_empty()));
     };
-    html! {
-        <section id="own-log">
+    let content = html! {
+        <>
             if is_from_input { <p class="say">{ language.text(keys::OWN_LOG_DROPPED) }</p> }
             <label>
                 { language.text(keys::OWN_LOG_PASTE) }
@@ -35,8 +37,12 @@ pub fn ServerLogComparison(props: &ViewProps) -> Html {
                           {oninput} />
             </label>
             if let Some(check) = log_check.as_deref() { { render_check(check, props) } }
-        </section>
-    }
+        </>
+    };
+    // A log in the input is unfolded if it contradicts the simulation.
+    let differs = log_check.as_ref().is_some_and(|check| check.others > 0);
+    let title = language.text(keys::PROBLEMS_COMPARE_LOG);
+    render_folded("own-log", title, differs || was_pasted, content)
 }
 
 /// Returns the worker's latest check of a server log. Without pasted text, the worker checks the

@@ -12,6 +12,8 @@ use crate::app::views::widgets::{clipboard, download};
 use crate::app::views::{ViewProps, sentence};
 use crate::js;
 use crate::landing::fetch;
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
 use storescope::facts;
 use storescope::language::{Language, keys};
 use storescope::report::consequences::AuthorNotes;
@@ -34,6 +36,7 @@ pub const INITIAL_FOCUS_ID: &str = "with-names";
 
 /// The download names are fixed, so that they reveal nothing about the store.
 const REPORT_FILE: &str = "storescope-report.html";
+const MARKDOWN_FILE: &str = "storescope-report.md";
 const CAPSULE_ZIP_FILE: &str = "storescope-capsule.zip";
 const CAPSULE_HTML_FILE: &str = "storescope-capsule.html";
 const ALIAS_TABLE_FILE: &str = "storescope-capsule.names.json";
@@ -149,6 +152,10 @@ fn render_report_section(exporter: &Exporter, notes: &UseStateHandle<AuthorNotes
         let notes = notes.clone();
         exporter.on_click(move |exporter| exporter.export_report(format, &notes))
     };
+    let save_markdown = {
+        let notes = notes.clone();
+        exporter.on_click(move |exporter| exporter.save_markdown(&notes))
+    };
     html! {
         <section>
             <h3>{ language.text(keys::EXPORT_REPORT) }</h3>
@@ -158,6 +165,9 @@ fn render_report_section(exporter: &Exporter, notes: &UseStateHandle<AuthorNotes
                 <button id="report-save" class="primary" {disabled}
                         onclick={export_as(Format::Html)}>
                     { language.text(keys::REPORT_SAVE) }
+                </button>
+                <button id="report-markdown" {disabled} onclick={save_markdown}>
+                    { language.text(keys::REPORT_SAVE_MARKDOWN) }
                 </button>
                 <button id="report-copy" {disabled} onclick={export_as(Format::Markdown)}>
                     { language.text(keys::REPORT_COPY) }
@@ -252,6 +262,31 @@ impl Exporter {
         self.queries
             .send(query::ExportReport { options }, move |report| {
                 copy_or_download_report(report, format, &status)
+            });
+    }
+
+    /// Downloads the report as one Markdown file, which has its picture in a `data:` URL.
+    fn save_markdown(&self, notes: &AuthorNotes) {
+        let (status, queries) = (self.status.clone(), self.queries.clone());
+        status.set(ExportStatus::Waiting);
+        let options = report_options(Format::Svg, self.language, self.with_names, notes);
+        let markdown = ReportOptions {
+            format: Format::Markdown,
+            ..options.clone()
+        };
+        self.queries
+            .send(query::ExportReport { options }, move |svg| {
+                let options = ReportOptions {
+                    picture: Some(format!(
+                        "data:image/svg+xml;base64,{}",
+                        STANDARD.encode(svg)
+                    )),
+                    ..markdown.clone()
+                };
+                let status = status.clone();
+                queries.send(query::ExportReport { options }, move |report| {
+                    status.set(download_report(&report, MARKDOWN_FILE))
+                });
             });
     }
 
@@ -373,7 +408,7 @@ fn status_text(status: &ExportStatus, language: Language) -> String {
         ExportStatus::Idle => String::new(),
         ExportStatus::Waiting => text(keys::EXPORT_WORKING),
         ExportStatus::Saved => text(keys::REPORT_SAVED),
-        ExportStatus::Copied => text(keys::REPORT_COPIED),
+        ExportStatus::Copied => text(keys::REPORT_ON_CLIPBOARD),
         ExportStatus::Capsule(None) => text(keys::REPORT_SAVED),
         ExportStatus::Capsule(Some(_)) => text(keys::CAPSULE_SAVED),
         ExportStatus::TooLong(letters) => {
@@ -413,10 +448,14 @@ fn copy_or_download_report(report: String, format: Format, status: &UseStateHand
     if format == Format::Markdown {
         return copy_and_set_export_status(CopyButton::Report, report, status.clone());
     }
-    status.set(match download::download_text(&report, REPORT_FILE) {
+    status.set(download_report(&report, REPORT_FILE));
+}
+
+fn download_report(report: &str, name: &str) -> ExportStatus {
+    match download::download_text(report, name) {
         Ok(()) => ExportStatus::Saved,
         Err(error) => ExportStatus::Failed(js::error_message(&error)),
-    });
+    }
 }
 
 fn copy_and_set_export_status(

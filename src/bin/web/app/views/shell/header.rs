@@ -3,6 +3,7 @@
 
 use super::workbench::Dialog;
 use crate::app::state::{LoadedStore, PtrEqRc};
+use crate::app::views::widgets::focus;
 use crate::app::views::widgets::focus::{close_menu, close_menu_on_escape};
 use crate::app::views::widgets::release_picker::ReleasePicker;
 use crate::app::{App, AppMsg};
@@ -36,6 +37,11 @@ pub fn render_header(
     );
     html! {
         <header class="bar">
+            if loaded.is_some() {
+                <button class="skip" id="skip" onclick={|_| focus::focus_content()}>
+                    { text(keys::TRACKS_SKIP_TO) }
+                </button>
+            }
             <button class="logo" onclick={start_over.clone()} title={text(keys::ACTION_START_OVER)}>
                 { icons::logo() }
                 <span>{ "storescope" }</span>

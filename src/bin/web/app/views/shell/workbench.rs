@@ -23,7 +23,7 @@ use crate::app::views::compare::background_runs::{
 };
 use crate::app::views::compare::releases::ReleaseComparison;
 use crate::app::views::compare::run_progress::BackgroundRunProps;
-use crate::app::views::consumers::consumer_offsets::ConsumerOffsetsView;
+use crate::app::views::consumers::ConsumerOffsetsView;
 use crate::app::views::lab::crash_lab::DamageSimulatorView;
 use crate::app::views::lab::lesson::LessonView;
 use crate::app::views::result::ResultScreen;
@@ -32,7 +32,7 @@ use crate::app::views::result::losses::LossesView;
 use crate::app::views::result::plans::PlansView;
 use crate::app::views::timeline::TimelineView;
 use crate::app::views::widgets::clipboard;
-use crate::app::views::widgets::focus::{element_by_id, focus_by_id, focused_element};
+use crate::app::views::widgets::focus::{self, element_by_id, focus_by_id, focused_element};
 use crate::app::views::widgets::keyboard::{is_shortcut_key, listen_to_keys};
 use crate::app::views::widgets::term_tooltips::TermTooltip;
 use gloo::events::EventListener;
@@ -245,6 +245,10 @@ impl Component for OpenStoreScreen {
             Msg::OffsetsLoaded(offsets) => {
                 self.consumer_offsets = Some(offsets);
                 true
+            }
+            Msg::Key(event) if event.key() == "Tab" => {
+                focus::keep_tab_in_dialog(&event);
+                false
             }
             Msg::Key(event) => {
                 if let Some(msg) = action_for_key(&event, props) {

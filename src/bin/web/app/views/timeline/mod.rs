@@ -2,6 +2,7 @@
 //! state until the route names a step.
 
 mod commands;
+mod picture_menu;
 mod playback;
 mod selection;
 mod story;
@@ -9,6 +10,7 @@ mod table;
 mod toolbar;
 mod viewport;
 
+use super::result::banner::summary_with_recommendation;
 use super::widgets::keyboard::listen_to_keys;
 use super::widgets::tracks::{Controls, TrackEvent, TracksView};
 use super::{ViewProps, send_query, sentence};
@@ -16,6 +18,7 @@ use crate::app::query;
 use crate::app::state::PtrEqRc;
 use commands::Command;
 use gloo::events::EventListener;
+use picture_menu::{PictureChoice, PictureMenu};
 use playback::Playback;
 use std::collections::BTreeSet;
 use storescope::language::keys;
@@ -23,10 +26,11 @@ use storescope::recovery::replay::sub_steps::{SubStepRange, SubSteps};
 use storescope::recovery::result::difference::{OutcomeDifference, difference};
 use storescope::view_model::browse::partitions;
 use storescope::view_model::common::steps::StepRow;
+use storescope::view_model::costs::{CostChapter, cost_chapters};
 use storescope::view_model::layout::lane_filter::QueueRowFilter;
-use storescope::view_model::layout::story::{Chapter, chapters, stops};
+use storescope::view_model::layout::story::{Chapter, chapters, main_chapter, stops};
 use storescope::view_model::navigation::route::View;
-use storescope::view_model::summary::consequence;
+use storescope::view_model::summary::{Summary, consequence};
 use viewport::Viewport;
 use yew::prelude::*;
 
@@ -36,6 +40,10 @@ pub struct TimelineView {
     playback: Playback,
     viewport: Viewport,
     chapters: Vec<Chapter>,
+    costs: Vec<CostChapter>,
+    /// True while the story explains the cause of the verdict instead of the selected step.
+    explains_cause: bool,
+    advice: Option<Summary>,
     /// The first step of each unfolded chapter.
     unfolded: BTreeSet<u32>,
     stops: Vec<StepRow>,
@@ -47,8 +55,9 @@ pub struct TimelineView {
     pointed: Option<i64>,
     shows_table: bool,
     shows_consumers: bool,
-    /// The step to which the story was last scrolled.
-    scrolled_to: u32,
+    /// The step to which the story was last scrolled, and whether it explained the cause.
+    scrolled_to: (u32, bool),
+    picture: PictureMenu,
     _key_listener: Option<EventListener>,
 }
 
@@ -57,6 +66,7 @@ pub enum Msg {
     Run(Command),
     Key(KeyboardEvent),
     Track(TrackEvent),
+    Picture(PictureChoice),
     Tick,
     SubSteps(SubStepRange, Result<SubSteps, String>),
 }
@@ -69,7 +79,6 @@ impl Component for TimelineView {
         let props = ctx.props();
         let outcome = &props.loaded.outcome;
         let mut view = Self {
-            summary: toolbar::render_summary(props),
             unmodified_steps: (props.unmodified.as_ref())
                 .map(|unmodified| difference(&unmodified.outcome, outcome)),
             shows_consumers: outcome.broker.has_partitions() && outcome.end.is_loaded(),
@@ -79,6 +88,7 @@ impl Component for TimelineView {
         if view.shows_consumers {
             props.request_offsets.emit(());
         }
+        view.update_summary(props);
         view.follow_route(ctx);
         view
     }
@@ -92,15 +102,16 @@ impl Component for TimelineView {
             || old.language != new.language
             || old.background != new.background
         {
-            self.summary = toolbar::render_summary(new);
+            self.update_summary(new);
         }
         self.follow_route(ctx);
         true
     }
 
     fn rendered(&mut self, _: &Context<Self>, _: bool) {
-        if self.scrolled_to != self.playback.selected {
-            self.scrolled_to = self.playback.selected;
+        let current = (self.playback.selected, self.explains_cause);
+        if self.scrolled_to != current {
+            self.scrolled_to = current;
             story::scroll_to_current_step();
         }
     }
@@ -115,6 +126,10 @@ impl Component for TimelineView {
             Msg::Track(event) => {
                 self.on_track_event(ctx.props(), event);
                 false
+            }
+            Msg::Picture(choice) => {
+                self.picture.choose(choice);
+                true
             }
             Msg::Tick => self.play_next_frame(ctx),
             Msg::SubSteps(range, reply) => {
@@ -143,7 +158,7 @@ impl Component for TimelineView {
         let controls = Controls {
             range: *range,
             filter: row_filter(props),
-            groups: offsets.and_then(|offsets| offsets.clone().ok()),
+            picture: self.picture.request,
         };
         let offsets_error = offsets.and_then(|offsets| offsets.as_ref().err());
         let error = offsets_error
@@ -163,6 +178,7 @@ impl Component for TimelineView {
                         <TracksView id="map" loaded={loaded.clone()} language={*language}
                             queries={props.queries.clone()} {state} log={log.clone()}
                             window={*window} chosen={route.place.clone()} controls={Some(controls)}
+                            groups={offsets.and_then(|offsets| offsets.clone().ok())} fills_height=true
                             on_event={ctx.link().callback(Msg::Track)} />
                     }
                     if let Some(error) = error {
@@ -186,6 +202,11 @@ impl TimelineView {
         props.requested_step().is_none() || self.playback.is_at_end(&props.loaded)
     }
 
+    fn update_summary(&mut self, props: &ViewProps) {
+        self.advice = summary_with_recommendation(props);
+        self.summary = toolbar::render_summary(props, self.advice.as_ref());
+    }
+
     /// Moves to the partition and the step that the route names.
     fn follow_route(&mut self, ctx: &Context<Self>) {
         let props = ctx.props();
@@ -201,10 +222,15 @@ impl TimelineView {
             .partitions
             .iter()
             .find(|fate| Some(&fate.name) == route.partition.as_ref());
-        let step = props
+        let wanted = props
             .requested_step()
             .or_else(|| partitions::deciding_step(outcome, chosen?))
-            .unwrap_or_else(|| loaded.initial_step());
+            .or_else(|| loaded.step_to_watch());
+        let main = main_chapter(&self.chapters).map(|chapter| chapter.key_step);
+        let step = wanted.or(main).unwrap_or(loaded.deciding_step);
+        let input = loaded.diagram_input(props.language);
+        self.costs = cost_chapters(&input, &self.chapters, self.advice.as_ref());
+        self.explains_cause = wanted.is_none() && self.costs.iter().any(|it| it.opens_story);
         let request = |range| {
             send_query(ctx, query::SubStepsOf { range }, move |reply| {
                 Msg::SubSteps(range, reply)

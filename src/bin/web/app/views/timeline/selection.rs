@@ -134,6 +134,8 @@ fn SelectedRange(
     };
     let key = broker_specific_text_key(&loaded.outcome, keys::RANGE_OFFSETS, language);
     let heading = language.sentence(&key, &facts! { from = slice.from, to = slice.to - 1 });
+    let unplaced = Some(loaded.diagram.unplaced_user_losses()).filter(|count| *count > 0);
+    let unplaced = unplaced.map(|n| language.plain(keys::RANGE_UNPLACED, &facts! { n = n }));
     let filter = filter_text(slice);
     let on_list = view.navigate_on_click(view.route.in_filtered(View::Messages, filter.clone()));
     let on_export = {
@@ -159,7 +161,9 @@ fn SelectedRange(
             if loaded.has_file_contents() {
                 <div class="totals">
                     { table }
-                    <p aria-live="polite">{ export_messages::render_status(&export, language) }</p>
+                    <p aria-live="polite">
+                        { unplaced }{ " " }{ export_messages::render_status(&export, language) }
+                    </p>
                 </div>
             }
         </>

@@ -14,6 +14,7 @@ use storescope::language::{Sentence, keys, numbers};
 use storescope::recovery::Step;
 use storescope::view_model::common::steps;
 use storescope::view_model::compare::side_by_side::describe_rule_releases;
+use storescope::view_model::costs::CostChapter;
 use storescope::view_model::layout::story::Chapter;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
@@ -30,8 +31,25 @@ impl TimelineView {
         html! {
             <aside class="chapters" aria-labelledby="steps-head">
                 <h2 id="steps-head">{ ctx.props().language.text(keys::STEPS_HEAD) }</h2>
-                <ol id="steps">{ for chapters }</ol>
+                <div id="steps">
+                    <ol>{ for chapters }</ol>
+                    if !self.costs.is_empty() {
+                        <h2>{ ctx.props().language.text(keys::COSTS_HEAD) }</h2>
+                        <ul id="costs">{ for self.costs.iter().map(|it| self.render_cost(it)) }</ul>
+                    }
+                </div>
             </aside>
+        }
+    }
+
+    fn render_cost(&self, chapter: &CostChapter) -> Html {
+        let is_current = self.explains_cause && chapter.opens_story;
+        html! {
+            <li class={classes!("chapter", "cost", is_current.then_some("current current-lost"))}
+                data-lost={chapter.lost.to_string()}>
+                <b aria-current={is_current.then_some("step")}>{ &chapter.title }</b>
+                <p>{ render_sentence(&chapter.detail) }</p>
+            </li>
         }
     }
 
@@ -44,7 +62,7 @@ impl TimelineView {
         );
         let is_unfolded = self.unfolded.contains(&chapter.first);
         let explained = steps::step(&outcome.trace, selected)
-            .filter(|_| chapter.contains(selected) && !is_unfolded);
+            .filter(|_| chapter.contains(selected) && !is_unfolded && !self.explains_cause);
         let title = Sentence::plain(&format!("{number}.")).then(chapter.title(outcome, language));
         let step_count = chapter.last - chapter.first + 1;
         let is_later = chapter.first > selected && !self.is_final(props);
@@ -61,7 +79,7 @@ impl TimelineView {
                 if is_unfolded {
                     { self.render_steps(ctx, chapter) }
                 }
-                { explained.map(|step| self.render_explanation(props, step, false)) }
+                { explained.map(|step| self.render_explanation(props, step, Some(chapter))) }
             </li>
         }
     }
@@ -98,7 +116,7 @@ impl TimelineView {
                 html! {
                     <li class={classes!("step", highlight(props, explained))}>
                         { render_link(ctx, step.number, &text, explained.is_some()) }
-                        { explained.map(|step| self.render_explanation(props, step, true)) }
+                        { explained.map(|step| self.render_explanation(props, step, None)) }
                     </li>
                 }
             });
@@ -112,8 +130,10 @@ impl TimelineView {
     }
 
     /// Explains a step: its cause, what follows, the broker's method, and the way to the bytes.
+    /// The key step of a `folded` chapter is explained for this store, and any other by its rule.
     /// In the list of steps, the step's own sentence is already there, and more detail is wanted.
-    fn render_explanation(&self, props: &ViewProps, step: &Step, is_listed: bool) -> Html {
+    fn render_explanation(&self, props: &ViewProps, step: &Step, folded: Option<&Chapter>) -> Html {
+        let is_listed = folded.is_none();
         let (outcome, language) = (&props.loaded.outcome, props.language);
         let rule_text = |part: &str| {
             let key = format!("rule.{}.{part}", step.rule);
@@ -128,7 +148,10 @@ impl TimelineView {
         };
         let parts = [
             cause,
-            rule_text("then"),
+            match folded.filter(|chapter| chapter.key_step == step.number) {
+                Some(chapter) => chapter.detail(outcome, language),
+                None => rule_text("then"),
+            },
             steps::describe_known_bug(outcome, &step.rule, language),
         ];
         let why = parts

@@ -3,7 +3,7 @@
 use super::commands::{Command, on_click};
 use super::playback::SPEEDS;
 use super::{Msg, TimelineView, row_filter};
-use crate::app::views::result::banner::{headline_without_advice, summary_with_recommendation};
+use crate::app::views::result::banner::headline_without_advice;
 use crate::app::views::widgets::focus::close_menu_on_escape;
 use crate::app::views::widgets::form::{input_value, select_value};
 use crate::app::views::widgets::icon_button::render_icon_button;
@@ -16,18 +16,18 @@ use storescope::view_model::layout::lane_filter::{QueueRowFilter, QueueSortOrder
 use storescope::view_model::layout::selection::StepMove;
 use storescope::view_model::navigation::route::{Navigation, View};
 use storescope::view_model::results::reconcile::total_of_lost_column;
+use storescope::view_model::summary::Summary;
 use storescope::view_model::summary::happened::what_happened;
 use yew::prelude::*;
 
 /// Renders what recovery does, and the number of lost messages. Where one number would not tell the
 /// result, the headline of the Result section takes its place.
-pub fn render_summary(props: &ViewProps) -> Html {
+pub fn render_summary(props: &ViewProps, summary: Option<&Summary>) -> Html {
     let (outcome, language) = (&props.loaded.outcome, props.language);
-    let summary = summary_with_recommendation(props);
     let lost = props
         .repair_plans()
         .and_then(|plans| total_of_lost_column(outcome, plans));
-    let (tone, verdict) = match (&summary, lost) {
+    let (tone, verdict) = match (summary, lost) {
         (Some(_), Some(lost)) => {
             let input = props.loaded.diagram_input(language);
             (
@@ -100,6 +100,9 @@ impl TimelineView {
                     { language.text(target_key) }
                 </button>
                 { self.summary.clone() }
+                if !self.shows_table {
+                    { self.picture.render(*language, &ctx.link().callback(Msg::Picture)) }
+                }
                 { self.render_menu(ctx) }
             </div>
         }

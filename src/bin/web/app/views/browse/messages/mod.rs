@@ -22,9 +22,13 @@ use storescope::contents::rows::{LogScanProgress, MessageDetails, MessageRow, Sc
 use storescope::facts;
 use storescope::language::{Language, keys};
 use storescope::recovery::Location;
+use storescope::recovery::replay::map::LaneKind;
+use storescope::recovery::replay::rule::StepKind;
 use storescope::store::ReadError;
+use storescope::view_model::browse::file_rows::lane_kind;
 use storescope::view_model::browse::message_filter::{self, ParsedMessageFilter};
 use storescope::view_model::common::scroll::RowCache;
+use storescope::view_model::common::steps;
 use storescope::view_model::navigation::route::{Navigation, View};
 use web_sys::Element;
 use yew::prelude::*;
@@ -102,6 +106,7 @@ impl Component for MessagesView {
         };
         view.restart_search(ctx);
         view.open_selected_message(ctx);
+        select_damage(ctx.props());
         view
     }
 
@@ -197,6 +202,20 @@ impl Component for MessagesView {
                 </aside>
             </div>
         }
+    }
+}
+
+/// Selects the record at which recovery stops, unless the route already says what to show.
+fn select_damage(props: &ViewProps) {
+    let ViewProps { loaded, route, .. } = props;
+    let deciding = steps::step(&loaded.outcome.trace, loaded.deciding_step);
+    let damage = deciding.filter(|step| step.kind == StepKind::Reject);
+    if let Some(place) = damage.and_then(|step| step.place.clone())
+        && lane_kind(&loaded.outcome, &place.file) == Some(LaneKind::Log)
+        && route.place.is_none()
+        && route.filter(View::Messages).is_empty()
+    {
+        props.select(place);
     }
 }
 

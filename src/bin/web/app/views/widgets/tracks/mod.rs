@@ -1,7 +1,10 @@
 //! Shows the library's tracks, and fetches the messages that they need. The Timeline, the lessons,
 //! the lab and the start page all use this component.
 
+mod picture;
 mod pointer;
+
+pub use picture::{PictureFormat, PictureRequest};
 
 use super::legend::render_fill_style_legend;
 use super::svg::{self, DiagramInteraction, pixels};
@@ -14,13 +17,15 @@ use pointer::Drag;
 use storescope::capsule::describe_read_error;
 use storescope::contents::consumer_offsets::ConsumerOffsets;
 use storescope::contents::log_records::{LogWindow, WindowRequest};
+use storescope::facts;
 use storescope::language::{Language, keys};
 use storescope::recovery::Location;
 use storescope::recovery::replay::map::StoreStateAtStep;
+use storescope::report::timeline_svg;
 use storescope::store::ReadError;
 use storescope::view_model::diagram::tracks::readout::Readout;
 use storescope::view_model::diagram::tracks::{self, TrackOptions, Tracks, axis};
-use storescope::view_model::diagram::{DiagramClickAction, ExpandedRowGroups};
+use storescope::view_model::diagram::{DiagramClickAction, DiagramInput, ExpandedRowGroups};
 use storescope::view_model::layout::lane_filter::QueueRowFilter;
 use storescope::view_model::layout::selection::log_offset_of;
 use wasm_bindgen::JsCast;
@@ -45,20 +50,26 @@ pub struct TracksProps {
     pub window: Option<(i64, i64)>,
     #[prop_or_default]
     pub chosen: Option<Location>,
-    /// Without these, the picture is compact, and only messages can be chosen.
+    #[prop_or_default]
+    pub groups: Option<PtrEqRc<ConsumerOffsets>>,
+    /// False for a compact picture, which is only as high as it needs to be.
+    #[prop_or_default]
+    pub fills_height: bool,
+    /// Without these, only messages can be chosen.
     #[prop_or_default]
     pub controls: Option<Controls>,
     #[prop_or_default]
     pub on_event: Callback<TrackEvent>,
 }
 
-/// The state of tracks that fill their container and can be zoomed.
+/// The state of tracks that can be zoomed.
 #[derive(PartialEq)]
 pub struct Controls {
     /// The first and the last selected offset.
     pub range: Option<(i64, i64)>,
     pub filter: QueueRowFilter,
-    pub groups: Option<PtrEqRc<ConsumerOffsets>>,
+    /// The tracks are saved as a picture whenever this changes.
+    pub picture: Option<PictureRequest>,
 }
 
 /// What the user does on the tracks.
@@ -83,6 +94,7 @@ pub enum Msg {
     Blur,
     Read(Purpose, Result<Box<LogWindow>, ReadError>),
     Times(Result<Box<LogWindow>, ReadError>),
+    Saved(Result<(), String>),
 }
 
 /// What some records are read for.
@@ -107,6 +119,7 @@ pub struct TracksView {
     /// True while another worker reads the times of the axis.
     awaits_times: bool,
     error: Option<ReadError>,
+    save_error: Option<String>,
     crosshair: Option<(f64, f64)>,
     drag: Option<Drag>,
     /// True after a click, until the message under the crosshair is known.
@@ -131,6 +144,14 @@ impl Component for TracksView {
             self.requested = Default::default();
         }
         self.draw(ctx.props());
+        let requested = |props: &TracksProps| props.controls.as_ref()?.picture;
+        if let Some(request) = requested(ctx.props()).filter(|new| Some(*new) != requested(old)) {
+            let input = ctx.props().loaded.diagram_input(ctx.props().language);
+            let options = self.options(ctx.props(), &input);
+            let svg = timeline_svg(&input, &options, request.with_names);
+            (ctx.link())
+                .send_future(async move { Msg::Saved(picture::save(svg, request.format).await) });
+        }
         true
     }
 
@@ -176,6 +197,7 @@ impl Component for TracksView {
             Msg::Wheel(event) => self.on_wheel(props, &event),
             Msg::Key(event) => self.on_key(props, &event),
             Msg::Blur => self.leave(props),
+            Msg::Saved(result) => self.save_error = result.err(),
             Msg::Times(reply) => {
                 self.awaits_times = false;
                 match reply {
@@ -227,6 +249,11 @@ impl Component for TracksView {
                     { self.tracks.as_ref().map(|tracks| self.render_tracks(ctx, tracks)) }
                 </div>
                 { render_fill_style_legend(&paints.unwrap_or_default(), props.language) }
+                if let Some(why) = &self.save_error {
+                    <p class="problem-inline" role="alert">
+                        { props.language.plain(keys::PICTURE_FAILED, &facts! { why = why }) }
+                    </p>
+                }
                 if let Some(error) = &self.error {
                     <p class="problem-inline" role="status">
                         { describe_read_error(error, props.language) }
@@ -245,19 +272,24 @@ impl TracksProps {
 
 impl TracksView {
     fn draw(&mut self, props: &TracksProps) {
+        let input = props.loaded.diagram_input(props.language);
+        let options = self.options(props, &input);
+        self.tracks = (options.width > 0.0).then(|| tracks::draw(&input, &options));
+    }
+
+    fn options<'o>(&'o self, props: &'o TracksProps, input: &DiagramInput<'o>) -> TrackOptions<'o> {
         /// The room for the outline of the last column.
         const MARGIN: f64 = 6.0;
         let (width, height) = self.size;
-        let input = props.loaded.diagram_input(props.language);
         let controls = props.controls.as_ref();
         let chosen = props.chosen.as_ref();
         let log = props
             .log
             .as_deref()
-            .unwrap_or_else(|| axis::log_of(&input, chosen));
+            .unwrap_or_else(|| axis::log_of(input, chosen));
         let is_in_log = log_offset_of(&props.loaded.replay, chosen).is_some()
-            && axis::log_of(&input, chosen) == log;
-        let options = TrackOptions {
+            && axis::log_of(input, chosen) == log;
+        TrackOptions {
             state: props.shown_state(),
             is_final: props.state.is_none(),
             log,
@@ -266,11 +298,10 @@ impl TracksView {
             chosen: chosen.filter(|_| is_in_log),
             filter: controls.map(|controls| &controls.filter),
             expanded: self.expanded,
-            groups: controls.and_then(|controls| controls.groups.as_deref()),
+            groups: props.groups.as_deref(),
             width: width - MARGIN,
-            height: controls.map(|_| height),
-        };
-        self.tracks = (width > 0.0).then(|| tracks::draw(&input, &options));
+            height: props.fills_height.then_some(height),
+        }
     }
 
     /// Returns the records under the crosshair, if they have been read.
