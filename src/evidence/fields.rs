@@ -8,7 +8,7 @@ use crate::contents::consumer_offsets::{
     ConsumerOffsetFile, ConsumerOffsets, GroupProgress, NextDelivery, QueueEnds, ReplicaEpochState,
 };
 use crate::contents::log_records::{
-    LogRecord, LogSlice, LogWindow, MessageIdentity, WindowRequest,
+    LogPoint, LogRecord, LogSlice, LogWindow, MessageIdentity, WindowRequest,
 };
 use crate::contents::loss_map::{DamagedRange, DiagramRowLosses, LossMap};
 use crate::contents::loss_table::LostTopic;
@@ -105,6 +105,15 @@ impl PictureEvidence {
     }
 }
 
+impl Redact for LogPoint {
+    fn apply(&mut self, aliases: &mut Aliases) {
+        match self {
+            Self::Offset(_) => {}
+            Self::Byte(location) => location.apply(aliases),
+        }
+    }
+}
+
 redactions! {
     // The map comes first, so that `topic-1`, `topic-2` follow the order of the queue list.
     Outcome {
@@ -168,7 +177,7 @@ redactions! {
     }
     LostTopic { topic: topic, queues: keep, hours: keep; lost, readable, between, timeless, stored }
     LogWindow { request, records, neighbours, times: keep; is_complete }
-    WindowRequest { slice, ticks: keep, focus: remove }
+    WindowRequest { slice, focus, ticks: keep }
     LogSlice { log: topic; from, to }
     LogRecord { place, message; from, to, batch, time_ms, is_intact, loss }
     MessageIdentity { topic: topic, key: remove; slot, is_indexed }
