@@ -6,32 +6,35 @@ use crate::Result;
 use serde_json::{Value, json};
 use std::{fs, io, path::Path};
 
-/// The id, the archive in `tests/cases`, and the broker version of each sample.
-const SAMPLES: [(&str, &str, &str); 3] = [
+/// The id, the archive in `tests/cases`, the broker version and the first view of each sample.
+const SAMPLES: [(&str, &str, &str, &str); 3] = [
     (
         "default-rocketmq",
         "incidents/rocketmq-5.3.3-page-zeroed.tar.zst",
         "rocketmq-5.3.3",
+        "result",
     ),
     (
         "default-kafka",
         "incidents/kafka-page-zeroed.tar.zst",
         "kafka-4.1.1",
+        "result",
     ),
     (
         "aged-rocketmq",
         "history/rocketmq-abandoned-group.tar.zst",
         "rocketmq-5.5.1",
+        "recovery",
     ),
 ];
 
 /// Writes the samples into the folder of a built page, and puts them first in its index.
 pub fn write(root: &Path, samples: &Path) -> Result<()> {
     let mut rows = Vec::new();
-    for (id, path, release) in SAMPLES {
+    for (id, path, release, view) in SAMPLES {
         let archive = fs::read(root.join("tests/cases").join(path))?;
         let name = path.rsplit_once('/').map_or(path, |(_, name)| name);
-        rows.push(json!({ "id": id, "release": release, "bytes": unpacked_bytes(&archive)?, "default_settings": true }));
+        rows.push(json!({ "id": id, "release": release, "bytes": unpacked_bytes(&archive)?, "default_settings": true, "view": view }));
         let store = SampleStore {
             files: [(name.to_owned(), archive)].into(),
             dirs: Vec::new(),

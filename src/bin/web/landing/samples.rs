@@ -19,20 +19,22 @@ pub struct Sample {
     /// The title of the lesson (a quiz about this sample's recovery), if the sample has one.
     #[serde(default)]
     pub lesson: Option<LessonTitle>,
-    /// True if a complete broker wrote the store. Such a sample opens in the Result view, as a
-    /// user's own store does.
+    /// True if a complete broker wrote the store.
     #[serde(default)]
     pub default_settings: bool,
+    /// The view in which the sample opens, unless that is the Timeline at the sample's own step.
+    #[serde(default)]
+    view: Option<String>,
 }
 
 impl Sample {
     /// Returns the URL fragment that opens the sample with the release that wrote it. A lesson
     /// opens at its question.
     pub fn url_fragment(&self) -> String {
-        match (&self.lesson, self.default_settings) {
+        match (&self.lesson, &self.view) {
             (Some(_), _) => self.question_fragment(),
-            (None, true) => self.fragment_with("&view=result"),
-            (None, false) => self.fragment_with(""),
+            (None, Some(view)) => self.fragment_with(&format!("&view={view}")),
+            (None, None) => self.fragment_with(""),
         }
     }
 
