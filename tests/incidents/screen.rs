@@ -84,7 +84,7 @@ fn a_report_has_a_summary_the_times_of_all_losses_the_source_and_the_errors_of_c
     );
 
     // More than 10,000 messages are lost, and only a destroyed one may lack its time.
-    let topics = appendix.split("<details>").nth(1).unwrap();
+    let topics = appendix.split("<details>").nth(2).unwrap();
     let rows: Vec<&str> = topics
         .lines()
         .filter(|line| line.starts_with("| `"))

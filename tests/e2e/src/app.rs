@@ -94,6 +94,19 @@ impl Browser {
         self.click(css)
     }
 
+    /// Selects the row of a finding in the Check view, and unfolds other rows to reach it.
+    pub fn select_problem(&self, id: &str) -> Result<()> {
+        let row = format!("#problems :is([data-row^='{id}'], [data-row$='/{id}'])");
+        let script = "(document.querySelector(arguments[0]) ?? document.querySelector(arguments[1]))?.click()";
+        self.wait_for(id, |browser| {
+            if browser.exists(&format!("#row-panel [data-finding='{id}']"))? {
+                return Ok(true);
+            }
+            browser.js(script, &json!([row, "#problems [aria-expanded='false']"]))?;
+            Ok(false)
+        })
+    }
+
     /// Returns the headline once the advice has been worked out.
     pub fn advice(&self) -> Result<String> {
         self.wait_for_element("#advice")?;

@@ -135,6 +135,9 @@ fn every_view_can_be_reached_by_keyboard() -> Result<()> {
     let browser = Browser::start()?;
     browser.goto(Page::shared()?.url())?;
     browser.wait_for_element(".sample[data-id='flipped-byte']")?;
+    browser.wait_for("the application", |browser| Ok(!browser.exists("#first")?))?;
+    tab_to(&browser, "#more-samples summary")?;
+    browser.press("Enter")?;
     tab_to(&browser, ".sample[data-id='flipped-byte']")?;
     browser.press("Enter")?;
     browser.wait_for_element("#verdict")?;
@@ -259,7 +262,7 @@ fn long_work_shows_progress_and_can_be_cancelled() -> Result<()> {
     browser.wait_for("the start page", |browser| {
         Ok(browser.exists("#drop")? && !browser.exists("#working")?)
     })?;
-    browser.click(".sample[data-id='flipped-byte']")?;
+    browser.click(".sample[data-id='torn-tail']")?;
     browser.wait_for_element("#verdict")?;
     std::fs::remove_file(&file)?;
     Ok(())

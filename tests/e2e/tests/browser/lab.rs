@@ -38,6 +38,7 @@ fn damage_to_a_sample_changes_the_outcome_and_can_be_undone() -> Result<()> {
     browser.wait_data("#lab-view", "happened", "0")?;
     assert_eq!(browser.outcome()?["ledger"], intact["ledger"]);
 
+    browser.click("#lab-write")?;
     browser.click("[data-until='stored']")?;
     browser.wait_data("#lab-view", "happened", "1")?;
     let written = browser.outcome()?;

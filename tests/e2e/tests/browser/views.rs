@@ -46,12 +46,12 @@ fn each_view_is_opened_from_a_step_a_file_a_finding_and_a_link() -> Result<()> {
     // Findings lead to a message and to an index entry.
     browser.show("check")?;
     let corrupt = "[data-finding='record-crc'] [data-door='messages']";
-    browser.wait_for_element(corrupt)?;
+    browser.select_problem("record-crc")?;
     browser.click(corrupt)?;
     browser.wait_for_element(&on)?;
     browser.show("check")?;
     let entry = "[data-finding='entry-dangling'] [data-door='index']";
-    browser.wait_for_element(entry)?;
+    browser.select_problem("entry-dangling")?;
     browser.click(entry)?;
     browser.wait_for_element("#entries tr.on.wrong")?;
 
@@ -223,7 +223,7 @@ fn a_hazard_leads_to_its_step_and_its_bytes() -> Result<()> {
 
     browser.show("check")?;
     let finding_row = "[data-finding='hazard-delivery-time']";
-    browser.wait_for_element(finding_row)?;
+    browser.select_problem("hazard-delivery-time")?;
     let step = browser.data(&format!("{finding_row} [data-step]"), "step")?;
     assert_eq!(step, hazard["dependsOn"]["step"].to_string());
     browser.click(&format!("{finding_row} [data-door='bytes']"))?;
@@ -233,7 +233,7 @@ fn a_hazard_leads_to_its_step_and_its_bytes() -> Result<()> {
     browser.wait_for_element("#byte-fields tr[data-field='queueOffset']")?;
 
     browser.js("history.back()", &json!([]))?;
-    browser.wait_for_element(finding_row)?;
+    browser.select_problem("hazard-delivery-time")?;
     browser.click(&format!("{finding_row} [data-step]"))?;
     browser.wait_for("the step in which it happens", |browser| {
         Ok(browser.exists("#steps")?
