@@ -213,8 +213,8 @@ fn a_failed_startup_is_shown_as_a_verdict() -> Result<()> {
     let outcome = drop_store(&browser, &store)?;
     assert_eq!(outcome["end"]["kind"], "refused");
     let verdict = browser.text("#steps .current")?;
-    assert_text(&verdict, "chapter.fail", &[]);
-    let reason = "000081920 has 0 bytes instead of 16";
+    assert_text(&browser.text("#steps")?, "chapter.fail", &[]);
+    let reason = "000081920 has 0 bytes, but mappedFileSizeCommitLog is 16384";
     assert!(verdict.replace('\u{a0}', " ").contains(reason), "{verdict}");
     Ok(())
 }

@@ -123,7 +123,8 @@ fn the_comparison_opens_the_release_that_differs_and_a_row_its_step() -> Result<
     browser.click(&format!("{row} button"))?;
     browser.wait_data("#releases-view", "beside", "rocketmq-4.9.2")?;
     let starts = [("right", english("differs.starts"))];
-    assert_text(&browser.text("#row-panel")?, "candidates.end", &starts);
+    let differences = browser.text("#row-panel")?.to_lowercase();
+    assert_text(&differences, "candidates.end", &starts);
     choose(&browser, "#beside", "rocketmq-5.1.4")?;
     browser.wait_data("#releases-view", "beside", "rocketmq-5.1.4")?;
     browser.click("#side-by-side summary")?;

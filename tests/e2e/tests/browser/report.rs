@@ -204,7 +204,7 @@ fn a_refused_copy_of_the_report_is_not_copied_by_the_link_button() -> Result<()>
     browser.click("#export")?;
     for (button, status) in [
         ("#report-copy", "report.press-again"),
-        ("#capsule-link", "report.copied"),
+        ("#capsule-link", "report.on-clipboard"),
     ] {
         browser.click(button)?;
         browser.wait_for(status, |browser| {

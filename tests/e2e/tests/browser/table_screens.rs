@@ -9,6 +9,7 @@ use std::path::Path;
 fn with_several_damages() -> Result<Browser> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
     let archive = root.join("tests/cases/all-clear/rocketmq-several-damages.tar.zst");
+    let archive = archive.canonicalize()?;
     let browser = Browser::on_start_page()?;
     browser.set_viewport(1280, 720)?;
     browser.open_until(

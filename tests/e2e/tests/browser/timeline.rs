@@ -104,7 +104,7 @@ fn a_default_store_opens_on_its_losses_and_the_decisive_step() -> Result<()> {
             browser.advice()?.replace(' ', "").starts_with(&lost),
             "{lost}"
         );
-        assert!((6..=9).contains(&browser.count("#steps .chapter")?));
+        assert!((6..=9).contains(&browser.count("#steps .chapter:not(.cost)")?));
         for part in ["#map", "#why", "#step-bytes", ".chapter:last-child"] {
             assert!(is_in_viewport(&browser, part)?, "{sample}: {part}");
         }
