@@ -170,7 +170,14 @@ impl GroupedTable {
         }
         let selected = (rows.lines.iter()).position(|line| line.row.key == self.selected);
         let lines = rows.lines.into_iter().enumerate();
-        let lines = lines.map(|(index, line)| self.render_line(line, index, selected));
+        // With keys, the focus stays on its row when others unfold. The keys must be unique.
+        let mut uses = BTreeMap::<String, usize>::new();
+        let lines = lines.map(|(index, line)| {
+            let uses = uses.entry(line.row.key.clone()).or_default();
+            *uses += 1;
+            let key = format!("{uses} {}", line.row.key);
+            self.render_line(line, key, index, selected)
+        });
         let headings = (self.columns.iter())
             .map(|&Column(title, class)| html! { <th scope="col" {class}>{ title }</th> });
         html! {
@@ -181,7 +188,7 @@ impl GroupedTable {
         }
     }
 
-    fn render_line(&self, line: Line, index: usize, selected: Option<usize>) -> Html {
+    fn render_line(&self, line: Line, key: String, index: usize, selected: Option<usize>) -> Html {
         let Line {
             row,
             is_open,
@@ -202,7 +209,7 @@ impl GroupedTable {
         );
         let onkeydown = self.key_handler(index, is_open, on_activate.clone());
         html! {
-            <tr {class} data-row={row.key} onclick={on_activate.reform(|_| ())}>
+            <tr {key} {class} data-row={row.key} onclick={on_activate.reform(|_| ())}>
                 <th scope="row" colspan={span(0)}>
                     <button id={button_id(self.id, index)} class="plain" {onkeydown}
                             tabindex={if index == selected.unwrap_or(0) { "0" } else { "-1" }}
