@@ -163,7 +163,11 @@ fn a_saved_picture_has_real_names_only_on_request() {
         for secret in groups.chain([topic, "clicks"]) {
             assert!(!redacted.contains(secret), "{name}: {secret}");
         }
-        let shapes = |svg: &str| svg.matches("data-paint").count();
+        // The number of boxes in the close-up depends on the width of their labels.
+        let shapes = |svg: &str| {
+            let (tracks, _) = svg.split_once("class=\"close-up\"").unwrap();
+            tracks.matches("data-paint").count()
+        };
         assert_eq!(shapes(&redacted), shapes(&named), "{name}");
         assert!(redacted.contains(Language::English.text(keys::LEGEND_VERIFIED)));
     }
