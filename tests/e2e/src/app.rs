@@ -174,6 +174,14 @@ impl Browser {
         Ok(hash.as_str().unwrap_or("").to_owned())
     }
 
+    /// Waits until the fragment contains `part`, and returns it. The URL follows a selection only
+    /// after a short delay.
+    pub fn wait_for_hash(&self, part: &str) -> Result<String> {
+        let what = format!("{part} in the URL");
+        self.wait_for(&what, |browser| Ok(browser.hash()?.contains(part)))?;
+        self.hash()
+    }
+
     /// Returns the page's outcome. The worker counts the lost messages before it replies.
     pub fn outcome(&self) -> Result<Value> {
         Ok(serde_json::from_str(&self.outcome_json()?)?)

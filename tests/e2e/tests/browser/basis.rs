@@ -61,7 +61,7 @@ fn a_button_settles_the_role_and_the_link_keeps_it() -> Result<()> {
     assert!(browser.exists("#branches")?);
     browser.click("#only-copy")?;
     browser.wait_data("#advice", "action", "repair")?;
-    assert!(browser.hash()?.contains("replicas=1"));
+    browser.wait_for_hash("replicas=1")?;
     browser.click("#basis summary")?;
     assert!(
         browser

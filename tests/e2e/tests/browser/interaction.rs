@@ -112,8 +112,7 @@ fn back_and_forward_restore_the_previous_views() -> Result<()> {
     press_view(&browser, "files")?;
     browser.wait_for_element(second)?;
     press_view(&browser, "messages")?;
-    browser.wait_for_element("#messages")?;
-    let messages = browser.hash()?;
+    let messages = browser.wait_for_hash("&place=")?;
     browser.js("history.back()", &json!([]))?;
     browser.wait_for_element(second)?;
     browser.js("history.back()", &json!([]))?;

@@ -216,7 +216,7 @@ fn two_thousand_partitions_are_summarised_with_the_worst_first() -> Result<()> {
     browser.show("partitions")?;
     browser.click("#partitions-view [data-verdict=cut]")?;
     browser.wait_data("#partitions-count", "rows", "4")?;
-    assert!(browser.hash()?.contains("view=partitions"));
+    browser.wait_for_hash("view=partitions")?;
     browser.click("#partitions-view [data-verdict=cut]")?;
     browser.wait_data("#partitions-count", "rows", "2000")?;
     let on_page = browser.count("#partitions tr[data-partition]")?;

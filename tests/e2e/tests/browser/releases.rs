@@ -96,7 +96,7 @@ fn the_selector_recovers_the_store_with_another_release() -> Result<()> {
     assert_eq!(browser.outcome()?["end"]["kind"], "started");
     browser.show("recovery")?;
     assert_text(&browser.text("#happened")?, "happened.scan-to", &[]);
-    assert!(browser.hash()?.contains("release=rocketmq-5.3.3"));
+    browser.wait_for_hash("release=rocketmq-5.3.3")?;
 
     browser.js("history.back()", &json!([]))?;
     wait_release(&browser, "4.9.8")?;

@@ -210,7 +210,7 @@ fn a_drag_selects_a_range_whose_counts_are_those_of_its_messages() -> Result<()>
         );
         let [from, to] = ["from", "to"].map(|end| browser.data("#range", end));
         let (from, to) = (from?, to?);
-        assert!(browser.hash()?.contains(&format!("range={from},{to}")));
+        browser.wait_for_hash(&format!("range={from},{to}"))?;
 
         browser.click("#range-zoom")?;
         let (shown, from, to) = (window(&browser)?, from.parse::<i64>()?, to.parse::<i64>()?);
