@@ -59,9 +59,14 @@ fn assert_every_view_fits(browser: &Browser, more_views: &[(&str, &str)]) -> Res
     in_both_languages(browser, || {
         for (view, content) in VIEWS.iter().chain(more_views) {
             browser.show(view)?;
-            // A location that an earlier view has chosen would open this view's side panel.
-            let forget = "location.hash = location.hash.replace(/&place=[^&]*/, '')";
-            browser.js(forget, &json!([]))?;
+            // A location that an earlier view has chosen would open this view's side panel. The
+            // list of messages always opens with it, at the damage.
+            if *view == "messages" {
+                browser.wait_for_hash("&place=")?;
+            } else {
+                let forget = "location.hash = location.hash.replace(/&place=[^&]*/, '')";
+                browser.js(forget, &json!([]))?;
+            }
             if *view == "bytes" {
                 browser.wait_for_element("#bytes-file")?;
                 let first = "return document.querySelector('#bytes-file option:enabled').value";

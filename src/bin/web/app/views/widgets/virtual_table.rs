@@ -175,7 +175,7 @@ pub fn render_placeholder_row(key: impl Into<Key>, row: u64, column_count: usize
 /// Renders a column of a fixed width, or else one that the style sheet sizes by its class.
 fn render_column(column: &TableColumn) -> Html {
     match column.width {
-        Some(width) => html! { <col width={width.to_string()} /> },
+        Some(width) => html! { <col width={width.to_string()} data-of={column.class} /> },
         None => html! { <col class={column.class} /> },
     }
 }

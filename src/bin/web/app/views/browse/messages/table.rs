@@ -124,7 +124,7 @@ const RECORD_COLUMNS: &[Column<BatchRecord>] = &[
     Column {
         class: "c-value",
         heading_key: keys::RECORDS_VALUE,
-        width: 170,
+        width: 140,
         cell: |record, _, _| key_and_value_text(record).1.into(),
     },
     Column {
