@@ -6,7 +6,7 @@
 use super::block_cache::{self, BlockCache, BlockSource};
 use super::read_ahead::{self, ReadAhead};
 use crate::js;
-use js_sys::{Array, ArrayBuffer, Function, Uint8Array};
+use js_sys::{Array, Uint8Array};
 use std::cell::{OnceCell, RefCell};
 use std::ops::Range;
 use std::rc::Rc;
@@ -20,6 +20,9 @@ struct BlobReader(FileReaderSync);
 
 impl BlobReader {
     /// Fills `into` with all `ranges` in one call, which costs about half of a call for each.
+    ///
+    /// The buffer is left to the garbage collector. Detaching it would not free it in Chromium, but
+    /// would hide its size from the collector.
     fn read_into(&self, ranges: &[(&Blob, Range<u64>)], into: &mut [u8]) -> Result<(), String> {
         let buffer = concatenate(ranges).and_then(|blob| self.0.read_as_array_buffer(&blob));
         let buffer = buffer.map_err(|error| js::error_message(&error))?;
@@ -28,17 +31,7 @@ impl BlobReader {
             return Err(format!("the browser returned {read} of {len} bytes"));
         }
         Uint8Array::new(&buffer).copy_to(into);
-        free(&buffer);
         Ok(())
-    }
-}
-
-/// Frees a buffer at once, if the browser can. The garbage collector lets hundreds of megabytes
-/// pile up while the worker computes.
-fn free(buffer: &ArrayBuffer) {
-    if let Some(transfer) = js::get_property(buffer, "transfer") {
-        // After a failure, the garbage collector frees the buffer.
-        let _ = Function::from(transfer).call1(buffer, &0.into());
     }
 }
 
