@@ -2,10 +2,13 @@
 //! bytes read. No call names a version.
 
 use crate::advice::{LOG, incident, overwrite};
+use crate::browser_cache::through_the_cache;
 use crate::reads::mib_read;
 use std::fs::{self, File};
 use std::io::{BufWriter, Write};
 use std::path::Path;
+use storescope::Analysis;
+use storescope::store::disk;
 
 const LOG_MIB: u64 = 128;
 pub const QUEUES: u64 = 8;
@@ -140,4 +143,18 @@ fn a_kafka_log_is_read_once_and_once_more_for_its_lost_records() {
         .max_by_key(|path| path.metadata().unwrap().len());
     overwrite(log.unwrap(), 1 << 20, &[0; 4096]);
     assert_passes(&scratch.store, &["recover", "plan", "export"], 2.5);
+}
+
+/// After a crash, the file of the last index ends in zeros, and does not show where the last batches
+/// of the segment begin.
+#[test]
+fn the_plans_do_not_read_the_active_segment_again() {
+    let scratch = incident("kafka-killed-128-mib-segment");
+    let (store, calls) = through_the_cache(&disk::open(&scratch.store, &mut drop).unwrap());
+    let analysis = Analysis::from_files(store, &Default::default(), &mut drop).unwrap();
+    analysis.startup(&mut drop).unwrap();
+    let of_startup = calls.get();
+    analysis.plans(&mut drop).unwrap();
+    let of_plans = calls.get() - of_startup;
+    assert!(of_plans <= 10, "{of_plans} reads");
 }

@@ -6,6 +6,7 @@
 
 use crate::broker::RecoveryResult;
 use crate::decode::calendar::DAY_MS;
+use crate::decode::num::pos_of;
 use crate::facts;
 use crate::kafka::analysis::consumer::{LoadedBroker, ServedPartition};
 use crate::kafka::analysis::log_end::CheckpointedEnds;
@@ -104,8 +105,9 @@ impl SegmentChecks {
         let (base, path) = (segment.base_offset, segment.path());
         let index = layout::segment_file_path(&log.dir, base, layout::INDEX, NO_SUFFIX);
         let position = last_indexed_position(disk, &index)?;
+        let leads_to_batch = |position| has_batch_at(disk, &path, position, base..log.end);
         if let Some(position) = position
-            && !has_batch_at(disk, &path, position, base..log.end)?
+            && !leads_to_batch(position)?
         {
             let (place, facts) = (Some(Location::whole(&index, 0)), facts! { path = &index });
             self.mismatch.get_or_insert(Finding::new(
@@ -120,12 +122,15 @@ impl SegmentChecks {
         if segment.size == 0 {
             return Ok(Some(base));
         }
-        let mut batches = BatchReader::for_headers(
-            disk.reader(segment.log),
-            &path,
-            position.unwrap_or(0),
-            segment.size,
-        );
+        // After a crash, only the rebuilt index knows where the entries of a preallocated one end.
+        let rebuilt = segment.offset_index.opened.as_ref();
+        let from = match (position, rebuilt.map(|index| pos_of(index.last_entry.1))) {
+            (Some(position), _) => position,
+            (None, Some(position)) if leads_to_batch(position)? => position,
+            (None, _) => 0,
+        };
+        let mut batches =
+            BatchReader::for_headers(disk.reader(segment.log), &path, from, segment.size);
         let Some(tail) = read_tail(&mut batches, &path)? else {
             return Ok(None);
         };
