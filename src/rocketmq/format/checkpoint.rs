@@ -59,10 +59,12 @@ impl Checkpoint {
     /// Returns the earlier of the checkpoint's commit log and consume queue timestamps, minus three
     /// seconds (`getMinTimestamp`).
     pub fn min_timestamp(&self) -> i64 {
-        self.physic_msg_timestamp
-            .min(self.logics_msg_timestamp)
-            .wrapping_sub(3000)
-            .max(0)
+        self.flushed_timestamp().wrapping_sub(3000).max(0)
+    }
+
+    /// Returns the time by which both the commit log and the consume queues were flushed.
+    pub(crate) fn flushed_timestamp(&self) -> i64 {
+        self.physic_msg_timestamp.min(self.logics_msg_timestamp)
     }
 
     /// Returns the earlier of [`Self::min_timestamp`] and the index timestamp

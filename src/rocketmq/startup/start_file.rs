@@ -31,6 +31,13 @@ struct FirstMessage<'p> {
     store_timestamp_at: u64,
 }
 
+/// The point in the log that the consume queues are known to reach.
+enum QueueLimit {
+    Offset(i64),
+    /// A store time, with the rule that rejects a file which begins later.
+    Time(&'static Rule, i64),
+}
+
 impl StartupContext<'_> {
     /// Returns the index of the first commit log file to scan.
     pub(crate) fn choose_start_file(&mut self, mode: RecoveryMode) -> StartupResult<usize> {
@@ -242,7 +249,14 @@ impl StartFileSearch<'_, '_> {
         }
         self.print_start_file(file_index);
         let location = Location::before(first.path, message::PHYSICAL_OFFSET_AT, LONG_LEN);
-        let facts = facts! { path = first.path, offset = first.physical_offset };
+        let mut facts = facts! { path = first.path, offset = first.physical_offset };
+        facts.extend(match self.queue_limit() {
+            None => Facts::new(),
+            Some(QueueLimit::Offset(limit)) => facts! { limit = limit },
+            Some(QueueLimit::Time(_, limit)) => {
+                self.time_comparison(first.path, first.store_timestamp, limit)
+            }
+        });
         self.broker
             .record_decision(&rules::START_OFFSET_MATCHED, Some(location), facts);
         Ok(true)
@@ -311,30 +325,36 @@ impl StartFileSearch<'_, '_> {
             == CrashRecoveryScanStart::StoreTimeOfGoodMessage
     }
 
-    /// Returns true if `first` is after the point that the consume queues are known to reach. How
-    /// that point is known depends on the shutdown, the release and the checkpoint.
-    fn queues_need_earlier_file(&mut self, first: &FirstMessage<'_>) -> bool {
+    /// Returns the point that the consume queues are known to reach, or `None` if they are in
+    /// RocksDB. How it is known depends on the shutdown, the release and the checkpoint.
+    fn queue_limit(&self) -> Option<QueueLimit> {
+        let checkpoint = &self.broker.checkpoint;
         if self.broker.rocksdb.is_some() {
-            return self.starts_after_rocksdb_queues(first.path, first.physical_offset);
+            return None;
         }
-        let offset_rule = &rules::START_OFFSET_BEHIND;
-        if self.mode == RecoveryMode::Normal {
-            let limit = self.broker.observations.queues_max;
-            return self.starts_after(offset_rule, first.path, first.physical_offset, limit);
+        Some(if self.mode == RecoveryMode::Normal {
+            QueueLimit::Offset(self.broker.observations.queues_max)
+        } else if self.matches_start_file_by_time() {
+            QueueLimit::Time(&rules::START_NEWER, checkpoint.min_timestamp())
+        } else if checkpoint.logics_physical_offset > 0 {
+            QueueLimit::Offset(checkpoint.logics_physical_offset)
+        } else {
+            // The checkpoint has no `logicsPhysicalOffset`, so an older release wrote it. The
+            // broker falls back to `logicsMsgTimestamp`, without the margin of older releases.
+            QueueLimit::Time(&rules::START_LOGICS_NEWER, checkpoint.logics_msg_timestamp)
+        })
+    }
+
+    /// Returns true if `first` is after the point that the consume queues are known to reach.
+    fn queues_need_earlier_file(&mut self, first: &FirstMessage<'_>) -> bool {
+        let (path, offset) = (first.path, first.physical_offset);
+        match self.queue_limit() {
+            None => self.starts_after_rocksdb_queues(path, offset),
+            Some(QueueLimit::Offset(limit)) => {
+                self.starts_after(&rules::START_OFFSET_BEHIND, path, offset, limit)
+            }
+            Some(QueueLimit::Time(rule, limit)) => self.is_stored_after(rule, first, limit),
         }
-        if self.matches_start_file_by_time() {
-            let limit = self.broker.checkpoint.min_timestamp();
-            return self.is_stored_after(&rules::START_NEWER, first, limit);
-        }
-        if self.broker.checkpoint.logics_physical_offset > 0 {
-            let limit = self.broker.checkpoint.logics_physical_offset;
-            return self.starts_after(offset_rule, first.path, first.physical_offset, limit);
-        }
-        // The checkpoint has no `logicsPhysicalOffset`, so an older release wrote it. The broker
-        // falls back to `logicsMsgTimestamp`, without the three-second margin that older releases
-        // subtract.
-        let limit = self.broker.checkpoint.logics_msg_timestamp;
-        self.is_stored_after(&rules::START_LOGICS_NEWER, first, limit)
     }
 
     fn index_needs_earlier_file(&mut self, first: &FirstMessage<'_>) -> bool {
@@ -375,11 +395,21 @@ impl StartFileSearch<'_, '_> {
             .rule_applies(rule, first.store_timestamp > limit);
         if is_after {
             let place = Location::before(first.path, first.store_timestamp_at, 8);
-            let facts =
-                facts! { path = first.path, storeTimestamp = first.store_timestamp, limit = limit };
+            let facts = self.time_comparison(first.path, first.store_timestamp, limit);
             self.broker.record_decision(rule, Some(place), facts);
         }
         is_after
+    }
+
+    /// Returns the facts of comparing a file's first store time with `limit`. If the broker gets
+    /// that limit by subtracting its margin, `flushed` is the time before the subtraction.
+    fn time_comparison(&self, path: &StorePath, store_timestamp: i64, limit: i64) -> Facts {
+        let checkpoint = &self.broker.checkpoint;
+        let mut facts = facts! { path = path, storeTimestamp = store_timestamp, limit = limit };
+        if limit > 0 && limit == checkpoint.min_timestamp() {
+            facts.extend(facts! { flushed = checkpoint.flushed_timestamp() });
+        }
+        facts
     }
 
     /// Returns true, and records a step of `rule`, if that rule rejects a file because its first
@@ -476,8 +506,7 @@ impl StartFileSearch<'_, '_> {
         location: Location,
     ) -> bool {
         let limit = self.start_file_timestamp_limit();
-        let facts =
-            facts! { path = &location.file, storeTimestamp = store_timestamp, limit = limit };
+        let facts = self.time_comparison(&location.file, store_timestamp, limit);
         if self
             .broker
             .rule_applies(&rules::START_NEWER, store_timestamp > limit)

@@ -158,16 +158,38 @@ pub fn stops(chapters: &[Chapter], unfolded: &BTreeSet<u32>) -> Vec<StepRow> {
     rows
 }
 
-/// The safety margin that RocketMQ subtracts from its checkpoint.
-pub(crate) const CHECKPOINT_MARGIN_MS: i64 = 3000;
+/// The limit against which recovery compares the first message of a log file, while it chooses the
+/// first file to scan.
+#[derive(Clone, Copy)]
+pub(crate) enum ScanLimit {
+    Offset(i64),
+    Time(i64),
+    /// A time that lies a safety margin before the one by which everything was `flushed`.
+    Margin {
+        limit: i64,
+        flushed: i64,
+    },
+}
 
-/// Returns the limit against which recovery last compares the fact `compared` of a log file, while
-/// it chooses the first file to scan.
-fn scan_limit(outcome: &Outcome, compared: &str) -> Option<i64> {
-    let mut choices = (outcome.trace.steps.iter()).filter(|step| step.phase == Phase::StartFile);
-    let comparison = choices.rfind(|step| step.facts.contains_key("limit"))?;
-    let limit = comparison.facts.get("limit")?.as_number();
-    limit.filter(|_| comparison.facts.contains_key(compared))
+impl ScanLimit {
+    /// Returns the limit that rejects the last file, or else the one that accepts the first file.
+    pub fn of(outcome: &Outcome) -> Option<Self> {
+        let steps = outcome.trace.steps.iter();
+        let choices = steps.filter(|step| step.phase == Phase::StartFile);
+        let mut limits = choices.rev().map(Self::in_step);
+        let accepting = limits.next()?;
+        limits.flatten().next().or(accepting)
+    }
+
+    fn in_step(step: &Step) -> Option<Self> {
+        let number = |name| step.facts.get(name).and_then(Fact::as_number);
+        let limit = number("limit")?;
+        match (number("flushed"), number("storeTimestamp")) {
+            (Some(flushed), _) => Some(Self::Margin { limit, flushed }),
+            (None, Some(_)) => Some(Self::Time(limit)),
+            (None, None) => number("offset").map(|_| Self::Offset(limit)),
+        }
+    }
 }
 
 /// Returns a time of RocketMQ's checkpoint as the broker reads it. Recovery can change it later.
@@ -181,15 +203,6 @@ pub(crate) fn stored_checkpoint_time(outcome: &Outcome, name: &'static str) -> O
     let mut steps = outcome.trace.steps.iter();
     let reading = steps.find(|step| value_in(step, "physicMsgTimestamp").is_some())?;
     value_in(reading, name)
-}
-
-/// Returns the time by which the log and the queues were both flushed, if recovery subtracts the
-/// margin from it to choose the first file.
-pub(crate) fn flush_time_with_margin(outcome: &Outcome) -> Option<i64> {
-    let stored = |name| stored_checkpoint_time(outcome, name);
-    let flushed = stored("physicMsgTimestamp").min(stored("logicsMsgTimestamp"))?;
-    (flushed.saturating_sub(CHECKPOINT_MARGIN_MS) == scan_limit(outcome, "storeTimestamp")?)
-        .then_some(flushed)
 }
 
 fn first_where(steps: &[Step], is_it: &dyn Fn(&Step) -> bool) -> Option<u32> {
@@ -445,18 +458,14 @@ impl Narrator<'_> {
 
     /// Says how the broker chooses the first file, if it compares the files with a limit.
     fn checkpoint_detail(&self) -> Option<(&'static str, Facts)> {
-        if let Some(offset) = scan_limit(self.outcome, "offset") {
-            return Some((keys::CHAPTER_DETAIL_QUEUED, facts! { offset = offset }));
-        }
-        let (text, time) = match (
-            scan_limit(self.outcome, "storeTimestamp")?,
-            flush_time_with_margin(self.outcome),
-        ) {
-            (..=0, _) => (keys::CHAPTER_DETAIL_NEVER_FLUSHED, 0),
-            (_, Some(flushed)) => (keys::CHAPTER_DETAIL_MARGIN, flushed),
-            (limit, None) => (keys::CHAPTER_DETAIL_FLUSHED, limit),
-        };
-        Some((text, facts! { time = time }))
+        Some(match ScanLimit::of(self.outcome)? {
+            ScanLimit::Offset(offset) => (keys::CHAPTER_DETAIL_QUEUED, facts! { offset = offset }),
+            ScanLimit::Time(..=0) => (keys::CHAPTER_DETAIL_NEVER_FLUSHED, Facts::new()),
+            ScanLimit::Time(time) => (keys::CHAPTER_DETAIL_FLUSHED, facts! { time = time }),
+            ScanLimit::Margin { flushed, .. } => {
+                (keys::CHAPTER_DETAIL_MARGIN, facts! { time = flushed })
+            }
+        })
     }
 
     /// Relates the recovery point to the high watermark, if recovery scans the partition.

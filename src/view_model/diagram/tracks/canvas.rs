@@ -110,7 +110,7 @@ impl<'c> Canvas<'c> {
     /// Chooses the size of the rows. Without any stretch they take `rows` pixels, and everything
     /// else takes `fixed` pixels.
     pub fn fit(&mut self, fixed: f64, rows: f64) {
-        let stretch = |height: f64| ((height - fixed) / rows).clamp(0.65, 1.8);
+        let stretch = |height: f64| ((height - fixed) / rows).clamp(0.65, 2.6);
         self.stretch = self.options.height.map_or(0.65, stretch);
     }
 

@@ -8,9 +8,7 @@ use crate::recovery::ids::RuleRole;
 use crate::view_model::diagram::log_row::RowGeometry;
 use crate::view_model::diagram::svg::{Element, group, path, shorten_to_width, text, text_width};
 use crate::view_model::layout::log_bars::process_offset;
-use crate::view_model::layout::story::{
-    CHECKPOINT_MARGIN_MS, flush_time_with_margin, stored_checkpoint_time,
-};
+use crate::view_model::layout::story::{ScanLimit, stored_checkpoint_time};
 use crate::view_model::layout::timeline::offset_at_time;
 
 /// The distance between a marker and its label.
@@ -173,9 +171,11 @@ impl ScanStart {
                 own_row: None,
             });
         }
-        let flushed = flush_time_with_margin(canvas.input.outcome)?;
+        let ScanLimit::Margin { limit, .. } = ScanLimit::of(canvas.input.outcome)? else {
+            return None;
+        };
         Some(Self {
-            offset: LabelLine::offset_at(canvas, flushed.saturating_sub(CHECKPOINT_MARGIN_MS))?,
+            offset: LabelLine::offset_at(canvas, limit)?,
             label_key: keys::TRACKS_MARGIN,
             own_row: Some(canvas.next_line(LINE)),
         })
@@ -204,7 +204,12 @@ impl ScanStart {
             return None;
         };
         let (top, bottom) = (row.band.y + 2.0, shared.row.band.bottom() + 2.0);
-        let line = path("", format_args!("M{x:.1} {top:.1}V{bottom:.1}"));
+        // The line passes under the label of the log's time.
+        let gap = match self.own_row.is_some() && (taken.0..taken.1).contains(&x) {
+            true => format!("V{:.1}M{x:.1} {:.1}", shared.row.band.y, bottom - 3.0),
+            false => String::new(),
+        };
+        let line = path("", format_args!("M{x:.1} {top:.1}{gap}V{bottom:.1}"));
         Some(group("scan-start", [line, label]))
     }
 }
