@@ -12,7 +12,7 @@ use super::history::History;
 use super::options::Settings;
 use crate::decode::num::long_of;
 use crate::decode::{Cursor, java};
-use crate::store::{ReadError, Store, StorePath, read_at_most};
+use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeMap;
 use std::ops::Range;
 
@@ -111,7 +111,8 @@ fn entry_numbers(store: &Store, folder: &StorePath) -> Range<i64> {
 }
 
 fn read_entry(store: &Store, folder: &StorePath, number: i64) -> Result<Option<Unit>, ReadError> {
-    let bytes = read_bytes(store, folder, number.saturating_mul(UNIT.into()), UNIT_U64)?;
+    let bytes =
+        layout::read_at_offset(store, folder, number.saturating_mul(UNIT.into()), UNIT_U64)?;
     let entry = consume_queue::parse_queue_entry(&mut Cursor::whole(&bytes), &mut ());
     Ok(entry.ok().filter(|entry| entry.is_valid()))
 }
@@ -120,24 +121,10 @@ fn read_entry(store: &Store, folder: &StorePath, number: i64) -> Result<Option<U
 fn may_begin_topic(store: &Store, entry: Unit) -> Result<bool, ReadError> {
     let log = layout::log_dir(store);
     let at = |field: u64| entry.offset.saturating_add(long_of(field));
-    let read_long = |field| read_bytes(store, &log, at(field), message::LONG_LEN);
+    let read_long = |field| layout::read_at_offset(store, &log, at(field), message::LONG_LEN);
     let files = store.list(&log).unwrap_or_default();
     let starts = files.iter().filter_map(|file| java::parse_long(&file.name));
     Ok(starts.min() > Some(entry.offset)
         || read_long(message::QUEUE_OFFSET_AT)? == 0i64.to_be_bytes()
             && read_long(message::PHYSICAL_OFFSET_AT)? == entry.offset.to_be_bytes())
-}
-
-/// Reads from the files in `folder`, which are named after their offsets. The result is shorter
-/// than `len` where they have no such bytes.
-fn read_bytes(
-    store: &Store,
-    folder: &StorePath,
-    offset: i64,
-    len: u64,
-) -> Result<Vec<u8>, ReadError> {
-    let Some((path, file, position)) = layout::locate_offset(store, folder, offset) else {
-        return Ok(Vec::new());
-    };
-    read_at_most(file, position, len).map_err(|error| error.in_file(path.as_str()))
 }

@@ -13,7 +13,7 @@ use crate::recovery::result::losses::{Loss, LossCount, LossFate, Slot};
 use crate::recovery::result::plan::{ManualPrerequisite, ONLY_WITHOUT_REPLICAS};
 use crate::recovery::retention::RetentionForecast;
 use crate::recovery::{Fact, Finding, Progress, Severity, history};
-use crate::rocketmq::analysis::losses::{QueueDefects, records};
+use crate::rocketmq::analysis::losses::QueueDefects;
 use crate::rocketmq::analysis::retention::forecast_retention_after_startup;
 use crate::rocketmq::contents::inspect::settings_of;
 use crate::rocketmq::contents::running::{BrokerStateAfterStartup, RunningBroker};
@@ -361,16 +361,8 @@ impl<'s> ImpactAnalysis<'s> {
             return Ok(false);
         };
         for slave in self.startup.edited.replicas.iter() {
-            let files = records::commit_log_files(slave);
-            let Some((start, path)) = files.iter().rfind(|(start, _)| *start <= end) else {
-                continue;
-            };
-            let (offset, mut size) = (end.abs_diff(*start), [0; 4]);
-            let file = slave.get(path);
-            if let Some(file) = file.filter(|it| offset.saturating_add(4) <= it.size()) {
-                (file.read_exact_at(offset, &mut size)).map_err(|it| it.in_file(path.as_str()))?;
-            }
-            if size != [0; 4] {
+            let size = layout::read_at_offset(slave, &layout::log_dir(slave), end, 4)?;
+            if size.iter().any(|byte| *byte != 0) {
                 return Ok(true);
             }
         }

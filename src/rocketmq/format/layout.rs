@@ -6,7 +6,7 @@ use super::dledger;
 use crate::decode::num::{long_of, pos_of};
 use crate::decode::{Cursor, java};
 use crate::recovery::ids::file_roles;
-use crate::store::{ReadAt, ReadWindow, Store, StorePath};
+use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath, read_at_most};
 use std::collections::BTreeMap;
 
 /// The purpose of a file in the store, as determined by its path.
@@ -110,6 +110,20 @@ pub(crate) fn locate_offset<'s>(
         let is_in_file = (0..long_of(file.size())).contains(&position);
         is_in_file.then_some((path, &**file, pos_of(position)))
     })
+}
+
+/// Reads from the files of `dir`, which are named after their offsets. The result is shorter than
+/// `len` where they have no such bytes.
+pub(crate) fn read_at_offset(
+    store: &Store,
+    dir: &StorePath,
+    offset: i64,
+    len: u64,
+) -> Result<Vec<u8>, ReadError> {
+    let Some((path, file, position)) = locate_offset(store, dir, offset) else {
+        return Ok(Vec::new());
+    };
+    read_at_most(file, position, len).map_err(|error| error.in_file(path.as_str()))
 }
 
 /// Returns the directory that holds the messages: DLedger's data directory, or else `commitlog/`.
