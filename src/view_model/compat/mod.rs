@@ -11,6 +11,7 @@ pub mod overview;
 pub mod partition_steps;
 pub mod phase_strip;
 pub mod readout;
+mod results;
 pub(super) mod selection;
 pub(super) mod step_changes;
 mod step_list;
@@ -440,15 +441,17 @@ pub(super) mod navigation_stories {
 }
 
 pub(super) mod results_consumer_offsets {
+    pub use super::results::{
+        dispatch_progress, dispatch_progress as reaches, resumes_off_committed_offset,
+        resumes_off_committed_offset as is_moved,
+    };
     use crate::language::Language;
     use crate::view_model::results::consumer_offsets::ConsumerFindingGroup;
     pub use crate::view_model::results::consumer_offsets::{
         ConsumerFindingGroup as Incident, ConsumerOffsetDrawing as Ruler, GroupTotals as OfGroup,
-        ResumePoints as Readers, advice_before_consumers_connect as next,
-        dispatch_progress as reaches, group_details as more,
+        ResumePoints as Readers, advice_before_consumers_connect as next, group_details as more,
         is_next_step_about_retention as next_keeps_messages, queue_details as more_of_queue,
-        resume_points as readers, resumes_off_committed_offset as is_moved,
-        serious_incident_labels as grave, totals_by_group as by_group,
+        resume_points as readers, serious_incident_labels as grave, totals_by_group as by_group,
     };
 
     #[doc(hidden)]
@@ -460,11 +463,13 @@ pub(super) mod results_consumer_offsets {
 }
 
 pub(super) mod results_losses {
+    pub use super::results::{
+        describe_losses_in_unlisted_hours, describe_losses_in_unlisted_hours as other_times,
+    };
     pub use crate::view_model::results::losses::{
-        describe_counts_by_loss_kind as kinds, describe_losses_in_unlisted_hours as other_times,
-        describe_totals as sum, explain_loss as why, format_lost_offsets as offsets,
-        line_formatter as lines, loss_kind_definitions as glossary, loss_kind_label as fate,
-        message_label as name,
+        describe_counts_by_loss_kind as kinds, describe_totals as sum, explain_loss as why,
+        format_lost_offsets as offsets, line_formatter as lines, loss_kind_definitions as glossary,
+        loss_kind_label as fate, message_label as name,
     };
 }
 

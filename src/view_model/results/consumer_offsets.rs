@@ -282,25 +282,6 @@ pub fn queue_details(ends: &QueueEnds, language: Language) -> Vec<Sentence> {
         .collect()
 }
 
-/// Returns the log offsets that the log, the queues and the index have reached before recovery.
-/// Each item holds a text key, the offset, and the offset's position in thousandths of the log's
-/// length.
-pub fn dispatch_progress(consumer_offsets: &ConsumerOffsets) -> Vec<(&'static str, i64, i64)> {
-    let Some((log, dispatch)) = consumer_offsets.commit_log.zip(consumer_offsets.dispatch) else {
-        return Vec::new();
-    };
-
-    let ends = [
-        (keys::POSITIONS_LOG, Some(log.max_offset)),
-        (keys::POSITIONS_IN_QUEUES, dispatch.queues_to),
-        (keys::POSITIONS_IN_INDEX, dispatch.index_to),
-    ];
-    let known = ends.into_iter().filter_map(|(key, end)| Some((key, end?)));
-    known
-        .map(|(key, end)| (key, end, thousandths(end, log.min_offset, log.max_offset)))
-        .collect()
-}
-
 fn queue_line(ends: &QueueEnds, language: Language) -> String {
     let queue = format!("{}/{}", ends.topic, ends.queue_id);
     let last = ends
@@ -315,12 +296,6 @@ fn queue_line(ends: &QueueEnds, language: Language) -> String {
 /// Formats an offset, or `-` if it is unknown.
 pub(crate) fn format_offset(known: Option<i64>) -> String {
     known.map_or_else(|| "-".to_owned(), |known| known.to_string())
-}
-
-/// Returns true if a group resumes somewhere other than its committed offset, or at an unknown
-/// offset.
-pub fn resumes_off_committed_offset(group: &GroupProgress) -> bool {
-    group.next.offset.is_none() || group.next.offset != group.consumer_offset
 }
 
 /// The names of the consumer groups, keyed by queue name and then by the log offset of the group's
@@ -388,7 +363,7 @@ pub fn ruler(group: &GroupProgress, ends: Option<&QueueEnds>) -> Option<Consumer
 }
 
 /// Returns where `offset` is between `first` and `last`, from 0 to 1000.
-fn thousandths(offset: i64, first: i64, last: i64) -> i64 {
+pub(crate) fn thousandths(offset: i64, first: i64, last: i64) -> i64 {
     let from_first = |offset: i64| i128::from(offset).saturating_sub(i128::from(first));
     let scaled = from_first(offset)
         .saturating_mul(1000)

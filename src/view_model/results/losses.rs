@@ -32,25 +32,6 @@ pub fn explain_loss(loss: &Loss, broker: &BrokerUsed, language: Language) -> Str
     why.then(evidence).to_string()
 }
 
-/// Describes a topic's lost messages that are not covered by the first `hours` entries of its
-/// per-hour counts. Returns `None` if there are none.
-pub fn describe_losses_in_unlisted_hours(
-    topic: &LostTopic,
-    hours: usize,
-    language: Language,
-) -> Option<String> {
-    let named = topic.hours.values().take(hours);
-    let rest = topic.lost.saturating_sub(named.sum());
-    let last = topic.hours.keys().next_back().copied().unwrap_or(0);
-    let (key, from, to) = match topic.between {
-        _ if topic.hours.len() > hours => (keys::LOSSES_OTHER_TIMES, 0, last),
-        Some((from, to)) if topic.timeless == 0 => (keys::LOSSES_TIMES_BETWEEN, from, to),
-        _ => (keys::LOSSES_TIMES_UNKNOWN, 0, 0),
-    };
-    let facts = facts! { rest = rest, from = from, last = to };
-    (rest > 0).then(|| language.plain(key, &facts))
-}
-
 /// Lists the lost offsets of each queue or partition: `0: 11–15; 3: 7 … 90`. Dots mean that only
 /// some offsets in the range are lost.
 pub fn format_lost_offsets(topic: &LostTopic, max_queues: usize, language: Language) -> String {
