@@ -44,17 +44,21 @@ fn reasons_for_advice(outcome: &Outcome, plans: &[Plan]) -> Vec<Finding> {
         .filter(affects_advice)
         .cloned()
         .collect();
-    let unrepaired = plans.iter().filter(|plan| plan.is_unrepaired());
-    reasons.extend(unrepaired.clone().flat_map(Plan::contradictions).cloned());
-    let best_and_unrepaired = plans.first().into_iter().chain(unrepaired);
-    for plan in best_and_unrepaired {
-        let Some(prerequisite) = &plan.prerequisite else {
+    let unrepaired = plans.iter().find(|plan| plan.is_unrepaired());
+    reasons.extend(
+        unrepaired
+            .into_iter()
+            .flat_map(Plan::contradictions)
+            .cloned(),
+    );
+    for plan in plans.first().into_iter().chain(unrepaired) {
+        let required = plan
+            .prerequisite
+            .as_ref()
+            .zip(plan.required_finding(unrepaired));
+        let Some((prerequisite, mut finding)) = required else {
             continue;
         };
-        let mut finding = prerequisite.finding.clone();
-        if !plan.is_unrepaired() {
-            finding.mark_count_as_after_repair();
-        }
         // A precaution, such as one against retention, is no fault of the store.
         if prerequisite.action == AdvisedAction::Start {
             finding.severity = Severity::Info;

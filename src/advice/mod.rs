@@ -115,6 +115,17 @@ impl<'a> Verdict<'a> {
         }
     }
 
+    /// Returns the finding that outranks the startup's losses: a part of the broker hangs, or
+    /// nothing else keeps the store from being started as it is. A finding about messages that are
+    /// not served explains the losses instead.
+    pub(crate) fn overriding_finding(&self) -> Option<&'a Finding> {
+        let finding = &self.unrepaired?.prerequisite.as_ref()?.finding;
+        let is_only_obstacle = self.action == AdvisedAction::Configure
+            && self.advised_plan().is_some_and(Plan::is_unrepaired)
+            && finding.harm() != Some(Harm::Unserved);
+        (is_only_obstacle || finding.predicts_hang()).then_some(finding)
+    }
+
     /// Returns the finding that the advised repair cures. The price of any crash, such as
     /// redeliveries, explains only a repair that lowers it.
     fn reason_for_repair(&self, required: Option<&'a Finding>) -> Option<&'a Finding> {

@@ -22,18 +22,26 @@ impl Analysis {
             .map_err(Clone::clone)
     }
 
+    /// Returns the [`Self::damage`], after the findings from opening the store.
+    pub(crate) fn findings_about_files(
+        &self,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<CheckReport, BadRequest> {
+        let mut report = self.damage(progress)?.clone();
+        let from_opening = self.opened.findings.iter().cloned();
+        report.findings.splice(0..0, from_opening);
+        Ok(report)
+    }
+
     /// Returns the [`Self::damage`] with the advice, the findings on which it rests, and those from
     /// opening the store. If the advice is to repair, configure or restore, there is at least one
     /// warning or error.
     pub fn check(&self, progress: &mut dyn FnMut(Progress)) -> Result<CheckReport, BadRequest> {
-        let mut report = self.damage(progress)?.clone();
+        let mut report = self.findings_about_files(progress)?;
         let outcome = self.outcome(progress)?;
         // The damage is reported even without plans. If a read failed for them, the outcome has a
         // finding that says so.
         let plans = self.assessment(progress)?.plans.as_deref().unwrap_or(&[]);
-        report
-            .findings
-            .splice(0..0, self.opened.findings.iter().cloned());
         add_reasons_for_advice(&mut report.findings, &outcome, plans);
         text::fill_finding_sentences(&mut report.findings);
         Ok(CheckReport {

@@ -124,7 +124,12 @@ impl Language {
 
     /// Returns the full text of a finding.
     pub fn finding(self, finding: &Finding) -> Sentence {
-        let text = self.sentence(&finding.text_key(), &finding.facts);
+        self.text_of_finding(&finding.text_key(), finding)
+    }
+
+    /// Fills the text `key` with a finding's facts, and says so if they presume a repair.
+    pub(crate) fn text_of_finding(self, key: &str, finding: &Finding) -> Sentence {
+        let text = self.sentence(key, &finding.facts);
         if finding.is_after_repair() {
             return Sentence::plain(self.text(keys::SUMMARY_AFTER_REPAIR)).then(text);
         }

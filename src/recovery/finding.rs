@@ -105,7 +105,7 @@ impl Finding {
     /// Marks a finding of a repair plan, for a list of findings about the unchanged store. Only a
     /// count of messages needs the mark, because it differs from plan to plan.
     pub(crate) fn mark_count_as_after_repair(&mut self) {
-        if self.facts.contains_key("messages") {
+        if self.counts_messages() {
             self.facts.insert(AFTER_REPAIR.into(), 1i64.into());
         }
     }

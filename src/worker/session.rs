@@ -290,7 +290,7 @@ impl StoreSession {
                     .and_then(|lost| self.analysis.slice_totals(lost, &slice, progress)),
             ),
             Question::AtRisk { place } => Answer::AtRisk(self.power_loss_risk(&place)),
-            Question::Check => self.check_store(progress)?,
+            Question::Check => Answer::Check(self.analysis.findings_about_files(progress)?.into()),
             Question::Positions => self.resume_offsets(now_ms, progress),
             Question::OwnLog { pasted } => self.check_server_log(pasted.as_ref())?,
             Question::WhatIf(what_if) => self.summarize_what_if(*what_if, progress)?,
@@ -400,13 +400,6 @@ impl StoreSession {
             location,
         )?;
         Ok(PowerLossRisk::of(&unflushed))
-    }
-
-    fn check_store(&mut self, progress: &mut dyn FnMut(Progress)) -> Result<Answer, WorkerError> {
-        let mut report = self.analysis.damage(progress)?.clone();
-        let from_opening = self.analysis.opened().findings.iter().cloned();
-        report.findings.splice(0..0, from_opening);
-        Ok(Answer::Check(Box::new(report)))
     }
 
     fn resume_offsets(&mut self, now_ms: i64, progress: &mut dyn FnMut(Progress)) -> Answer {

@@ -220,6 +220,18 @@ impl Plan {
         claims.filter_map(|claim| claim.finding.as_ref())
     }
 
+    /// Returns the finding of the prerequisite, to be shown beside the figures of the `unrepaired`
+    /// store. A count of messages that differs from that store's is marked as the repair's.
+    pub(crate) fn required_finding(&self, unrepaired: Option<&Self>) -> Option<Finding> {
+        let mut finding = self.prerequisite.as_ref()?.finding.clone();
+        let without_repair = unrepaired.and_then(|plan| plan.prerequisite.as_ref());
+        let is_different = without_repair.is_none_or(|it| it.finding.facts != finding.facts);
+        if !self.is_unrepaired() && is_different {
+            finding.mark_count_as_after_repair();
+        }
+        Some(finding)
+    }
+
     /// Returns true if the plan's prerequisite is about this kind of finding.
     pub(crate) fn requires(&self, finding: &Finding) -> bool {
         let prerequisite = self.prerequisite.as_ref();

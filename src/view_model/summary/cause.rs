@@ -16,7 +16,6 @@ use crate::recovery::replay::rule::{Phase, StepKind};
 use crate::recovery::replay::trace::StoreSnapshotPoint;
 
 use crate::advice::AdviceReason;
-use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::damage::DamageKind;
 use crate::recovery::result::losses::{Loss, LossEvidence, LossFate, Slot};
 use crate::recovery::result::outcome::{EndKind, FileFate};
@@ -74,8 +73,12 @@ pub(super) fn find_cause(context: &SummaryContext<'_>) -> Option<ProblemExplanat
         return explain_failure(context).or_else(|| explain_other_problem(context));
     }
     explain_torn_snapshot(context)
-        .or_else(|| explain_predicted_hang(context))
-        .or_else(|| explain_retention(context))
+        .or_else(|| {
+            Some(explain_finding(
+                context,
+                context.verdict.overriding_finding()?,
+            ))
+        })
         .or_else(|| explain_losses(context))
         .or_else(|| explain_any_truncation(context))
         .or_else(|| explain_other_problem(context))
@@ -89,22 +92,6 @@ fn explain_torn_snapshot(context: &SummaryContext<'_>) -> Option<ProblemExplanat
         finding,
         context.language.first_sentence(finding),
     ))
-}
-
-/// Explains why a part of the running broker hangs, which outranks the messages that it loses.
-fn explain_predicted_hang(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
-    Some(explain_finding(context, context.predicted_hang()?))
-}
-
-/// Explains what retention would delete, if preventing that is the only advice. The headline and
-/// the fix are then about it, and not about losses that nothing can prevent.
-fn explain_retention(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {
-    let verdict = &context.verdict;
-    let finding = verdict.leading_finding()?;
-    let is_only_advice = verdict.action == AdvisedAction::Configure
-        && verdict.advised_plan()?.is_unrepaired()
-        && (finding.is(FindingRole::UnreadExpires) || finding.harm() == Some(Harm::Retention));
-    is_only_advice.then(|| explain_finding(context, finding))
 }
 
 fn explain_no_result(context: &SummaryContext<'_>) -> Option<ProblemExplanation> {

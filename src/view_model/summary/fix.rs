@@ -179,17 +179,9 @@ pub fn plan_conditions(plan: &Plan, language: Language) -> Vec<Sentence> {
 /// the unrepaired store are checked too, except those that a repair can cure.
 fn step_before_repair(context: &SummaryContext<'_>, plan: &Plan) -> Option<Sentence> {
     let first = plan.prerequisite.as_ref();
-    if let Some(urgent) = first.filter(|first| first.action != AdvisedAction::Start) {
-        let advice = advise_on_finding(&urgent.finding, context.language);
-        // The other views show the figures of the unrepaired store.
-        let unrepaired = context.verdict.unrepaired;
-        let without_repair = unrepaired.and_then(|plan| plan.prerequisite.as_ref());
-        let has_other_figures = urgent.finding.counts_messages()
-            && without_repair.is_none_or(|first| first.finding.facts != urgent.finding.facts);
-        return Some(match has_other_figures {
-            true => context.text(keys::SUMMARY_WITH_REPAIR).then(advice),
-            false => advice,
-        });
+    if first.is_some_and(|first| first.action != AdvisedAction::Start) {
+        let urgent = plan.required_finding(context.verdict.unrepaired)?;
+        return Some(advise_on_finding(&urgent, context.language));
     }
     let findings = context.outcome.findings.iter();
     findings
@@ -203,7 +195,7 @@ fn step_before_repair(context: &SummaryContext<'_>, plan: &Plan) -> Option<Sente
 pub(super) fn advise_on_finding(finding: &Finding, language: Language) -> Sentence {
     let keys = ["restore", "next"].map(|prefix| format!("{prefix}.{}", finding.id));
     match keys.iter().find(|key| language.find(key).is_some()) {
-        Some(key) => language.sentence(key, &finding.facts),
+        Some(key) => language.text_of_finding(key, finding),
         None => language.finding(finding),
     }
 }

@@ -20,13 +20,7 @@ pub(super) fn warnings(
         .verdict
         .advised_plan()
         .or(context.verdict.unrepaired);
-    let prerequisite = plan.and_then(|plan| {
-        let mut finding = plan.prerequisite.as_ref()?.finding.clone();
-        if !plan.is_unrepaired() {
-            finding.mark_count_as_after_repair();
-        }
-        Some(finding)
-    });
+    let prerequisite = plan.and_then(|plan| plan.required_finding(context.verdict.unrepaired));
     let findings = context
         .outcome
         .findings
