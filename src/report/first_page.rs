@@ -37,7 +37,6 @@ pub(super) fn write_first_page(
     document.blocks.extend(notice.map(Block::Notice));
     document.push(Block::Metadata(metadata_lines(report)));
     document.push(Block::SmallPrint(redaction_notice(report)));
-    write_author_notes(report, document);
     let has_result = outcome.end.kind != EndKind::Unreadable;
     if has_result {
         document.paragraph(what_happened(outcome, language));
@@ -61,6 +60,7 @@ pub(super) fn write_first_page(
             .extend(text.map(|text| Block::Labelled(label, text)));
     }
     write_options(summary, document);
+    write_author_notes(report, document);
     write_warnings(report, summary, document);
     let notes = [method]
         .into_iter()
@@ -72,10 +72,12 @@ pub(super) fn write_first_page(
 /// Returns the time of the newest message, if it is known.
 fn last_write(report: &ReportContext<'_>) -> Option<i64> {
     let basis = Basis::of(report.outcome, report.evidence.plans.as_deref());
-    let sampled = || report.outcome.map.clock.iter().map(|(_, time)| *time).max();
-    basis
-        .unflushed_after
-        .or_else(sampled)
+    let sampled = report.outcome.map.clock.iter().map(|(_, time)| *time);
+    // The scan takes no samples after the damage.
+    let lost = report.lost_topics.iter().filter_map(|topic| topic.stored);
+    (basis.unflushed_after.or(sampled.max()).into_iter())
+        .chain(lost.map(|(_, last)| last))
+        .max()
         .filter(|time| *time > 0)
 }
 
@@ -91,6 +93,7 @@ fn title(report: &ReportContext<'_>, summary: &Summary) -> String {
         (_, 1.., 1..) => keys::REPORT_COST_BOTH,
         (_, 1.., 0) => keys::REPORT_COST_DESTROYED,
         (_, 0, 1..) => keys::REPORT_COST_AT_RISK,
+        _ if summary.is_fix_export => keys::REPORT_COST_TRUNCATED_EARLIER,
         _ if summary.action == AdvisedAction::Unknown => keys::REPORT_COST_UNKNOWN,
         _ if matches!(summary.tone, Tone::Verified | Tone::Trusted) => keys::REPORT_COST_NONE,
         _ => keys::REPORT_COST_ATTENTION,
@@ -112,6 +115,7 @@ fn title(report: &ReportContext<'_>, summary: &Summary) -> String {
 /// States what is recommended. The appendix says how to do it.
 fn recommendation(report: &ReportContext<'_>, summary: &Summary) -> Sentence {
     let key = match summary.action {
+        _ if summary.is_fix_export => keys::REPORT_ADVISES_EXPORT,
         AdvisedAction::Start if summary.tone == Tone::Verified => keys::REPORT_START,
         AdvisedAction::Start => keys::REPORT_ADVISES_CAUTION,
         AdvisedAction::Repair => keys::REPORT_ADVISES_REPAIR,

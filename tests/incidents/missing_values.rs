@@ -264,3 +264,24 @@ fn a_preallocated_log_file_is_empty_and_not_missing() {
         Some(empty)
     );
 }
+
+#[test]
+fn the_report_recommends_an_export_after_an_earlier_truncation() {
+    let store = Scratch::unpack("incidents/rocketmq-restarted-after-zeroed-page");
+    let report = markdown(&evidence(&analyse(&store)), Language::English);
+    let says = |key| report.contains(Language::English.text(key));
+    assert!(
+        says(keys::REPORT_ADVISES_EXPORT) && !says(keys::REPORT_ADVISES_REPAIR),
+        "{report}"
+    );
+}
+
+#[test]
+fn the_last_write_of_a_truncated_log_is_that_of_its_last_lost_message() {
+    let store = Scratch::unpack("incidents/rocketmq-5.3.3-page-zeroed");
+    let report = markdown(&evidence(&analyse(&store)), Language::English);
+    let rest_of_line = |start| report.split_once(start).unwrap().1.lines().next().unwrap();
+    let (_, last_loss) = rest_of_line("stored between").split_once(" and ").unwrap();
+    let (last_loss, _) = last_loss.split_once(" UTC").unwrap();
+    assert!(rest_of_line("Last write").contains(last_loss), "{report}");
+}
