@@ -237,6 +237,8 @@ pub struct ConsumerOffsetFile {
 
 /// The reason for a group's next offset if the broker moves it back to the end of its queue.
 pub(crate) const MOVED_TO_QUEUE_END: &str = "beyond-to-end";
+/// The reason why a group's next offset is unknown if startup truncates its only commit.
+pub(crate) const COMMIT_TRUNCATED: &str = "k-no-position";
 
 #[doc(hidden)]
 pub use crate::contents::compat::consumer_offsets::*;

@@ -5,8 +5,11 @@ use crate::invariants::analyse;
 use crate::scratch::{Scratch, cases, stdout};
 use crate::tracks::{Page, elements, ensure, texts};
 use rayon::prelude::*;
+use storescope::contents::consumer_offsets::{GroupProgress, RetentionDeadline};
+use storescope::facts;
 use storescope::language::{Language, keys};
 use storescope::recovery::replay::rule::Phase;
+use storescope::recovery::{Fact, Finding, Severity};
 use storescope::report::timeline_svg;
 use storescope::view_model::costs::{CostChapter, cost_chapters};
 use storescope::view_model::diagram::tracks::{TrackOptions, axis};
@@ -275,4 +278,52 @@ fn the_checkpoint_is_drawn_as_the_broker_reads_it() {
     let labels = texts(&tracks.diagram);
     let index = labels.iter().find(|label| label.contains("index flushed"));
     assert!(index.unwrap().ends_with("1 Jan 00:00:00"), "{labels:?}");
+}
+
+#[test]
+fn a_group_is_judged_by_all_of_its_queues() {
+    let store = Scratch::unpack("all-clear/rocketmq-several-damages");
+    let analysis = analyse(&store);
+    let mut offsets = analysis.consumer_offsets(&mut drop).unwrap().clone();
+    offsets.findings.clear();
+    let read = |row: &&GroupProgress| row.group == "g_lite" && row.topic == "Orders";
+    let row = offsets.groups.iter().find(read).unwrap().clone();
+    let mut state_with = |other: GroupProgress| {
+        offsets.groups = vec![row.clone(), other];
+        consumer_groups(&offsets)[0].state
+    };
+    let overtaken = GroupProgress {
+        consumer_offset: Some(-1),
+        ..row.clone()
+    };
+    assert_eq!(state_with(overtaken), ConsumerState::Resumes);
+    let mut commit_truncated = row.clone();
+    (
+        commit_truncated.consumer_offset,
+        commit_truncated.next.offset,
+    ) = (None, None);
+    commit_truncated.next.why.id = "k-no-position".into();
+    assert_eq!(state_with(commit_truncated), ConsumerState::Undecided);
+}
+
+#[test]
+fn the_warning_about_retention_is_about_every_group_that_loses_unread_messages() {
+    let store = Scratch::unpack("all-clear/rocketmq-several-damages");
+    let analysis = analyse(&store);
+    let mut offsets = analysis.consumer_offsets(&mut drop).unwrap().clone();
+    let facts = facts! { group = Fact::group("g_lite") };
+    offsets.findings = vec![Finding::new(
+        "positions-unread-goes",
+        Severity::Warning,
+        None,
+        facts,
+    )];
+    offsets.groups.retain(|row| row.group == "g_seq");
+    assert_eq!(consumer_groups(&offsets)[0].state, ConsumerState::Resumes);
+    offsets.groups[0].kept = Some(RetentionDeadline {
+        until: 1,
+        left: -1,
+        files_before: 0,
+    });
+    assert_eq!(consumer_groups(&offsets)[0].state, ConsumerState::Warned);
 }

@@ -1,9 +1,12 @@
 //! Sorts the consumer groups by how much attention they need, and each group's queues likewise.
 
 use super::consumer_offsets::{GroupTotals, totals_by_group};
-use crate::contents::consumer_offsets::{ConsumerOffsets, GroupProgress, QueueEnds};
+use crate::contents::consumer_offsets::{
+    COMMIT_TRUNCATED, ConsumerOffsets, GroupProgress, QueueEnds,
+};
 use crate::facts;
 use crate::language::{Language, Sentence, keys};
+use crate::recovery::finding::FindingRole;
 use crate::recovery::replay::lane::is_internal_topic;
 use crate::recovery::result::outcome::BrokerUsed;
 use crate::recovery::{Fact, Finding};
@@ -19,7 +22,7 @@ pub enum ConsumerState {
     Repeats,
     /// The files do not determine where the group resumes.
     Undecided,
-    /// A warning names the group.
+    /// A warning is about the group.
     Warned,
     /// Retention had already deleted the next message when the broker stopped.
     Overtaken,
@@ -52,6 +55,8 @@ pub struct GroupQueue<'o> {
     /// `None` if the queue is not in this store.
     pub ends: Option<&'o QueueEnds>,
     pub state: ConsumerState,
+    /// True if the group has read a message that the queue still has.
+    has_read: bool,
 }
 
 impl<'o> GroupQueue<'o> {
@@ -62,6 +67,7 @@ impl<'o> GroupQueue<'o> {
         let is_lower = |low: Option<i64>, high: Option<i64>| {
             low.zip(high).is_some_and(|(low, high)| low < high)
         };
+        let had_committed = committed.is_some() || progress.next.why.id == COMMIT_TRUNCATED;
         let state = if is_lower(progress.broker_offset, committed) {
             ConsumerState::PastEnd
         } else if is_lower(committed, first_before_startup) {
@@ -70,7 +76,7 @@ impl<'o> GroupQueue<'o> {
             ConsumerState::Skips
         } else if progress.next.again.is_some() {
             ConsumerState::Repeats
-        } else if ends.is_some() && committed.is_some() && progress.next.offset.is_none() {
+        } else if ends.is_some() && had_committed && progress.next.offset.is_none() {
             ConsumerState::Undecided
         } else {
             ConsumerState::Resumes
@@ -79,7 +85,13 @@ impl<'o> GroupQueue<'o> {
             progress,
             ends,
             state,
+            has_read: is_lower(first_before_startup, committed),
         }
+    }
+
+    /// Returns true if the group's next message in this queue has expired by the startup.
+    fn expires_unread(&self) -> bool {
+        self.state != ConsumerState::Overtaken && self.progress.kept.is_some_and(|it| it.left <= 0)
     }
 
     /// Returns the name `TOPIC/ID`.
@@ -92,7 +104,7 @@ impl<'o> GroupQueue<'o> {
 pub struct ConsumerGroup<'o> {
     pub totals: GroupTotals<'o>,
     pub queues: Vec<GroupQueue<'o>>,
-    /// The findings that name this group.
+    /// The findings about this group.
     pub findings: Vec<&'o Finding>,
     pub state: ConsumerState,
 }
@@ -142,12 +154,20 @@ pub fn consumer_groups(offsets: &ConsumerOffsets) -> Vec<ConsumerGroup<'_>> {
         let GroupTotals { group: name, .. } = totals;
         let mut queues = queues_by_group.remove(name).unwrap_or_default();
         queues.sort_by_cached_key(|queue| (queue.state, is_internal_topic(&queue.progress.topic)));
-        let names_group =
-            |it: &&Finding| it.facts.get("group").and_then(Fact::as_text) == Some(name);
-        let findings: Vec<_> = offsets.findings.iter().filter(names_group).collect();
+        // The finding about retention names only the group that loses the most.
+        let expires_unread = queues.iter().any(GroupQueue::expires_unread);
+        let is_about_group = |it: &&Finding| {
+            it.facts.get("group").and_then(Fact::as_text) == Some(name)
+                || expires_unread && it.is(FindingRole::UnreadExpires)
+        };
+        let findings: Vec<_> = offsets.findings.iter().filter(is_about_group).collect();
         let is_warned = findings.iter().any(|finding| finding.is_serious());
+        // A group that is alive can have an old offset in a queue that it no longer reads.
+        let is_alive =
+            (queues.iter()).any(|it| it.has_read && !is_internal_topic(&it.progress.topic));
         let states = queues.iter().map(|queue| queue.state);
         let state = states
+            .filter(|state| !is_alive || *state != ConsumerState::Overtaken)
             .chain(is_warned.then_some(ConsumerState::Warned))
             .min();
         ConsumerGroup {
