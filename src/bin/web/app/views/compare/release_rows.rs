@@ -4,6 +4,7 @@ use crate::app::views::ViewProps;
 use crate::app::views::widgets::grouped_table::{Column, Row, Rows};
 use crate::app::views::widgets::legend::fill_for_tone;
 use storescope::decode::num::long_of;
+use storescope::facts;
 use storescope::language::{Sentence, keys, numbers};
 use storescope::recovery::Outcome;
 use storescope::view_model::Tone;
@@ -59,6 +60,16 @@ impl<'v> ReleaseResults<'v> {
             Some((&group[..], Some(comparison)))
         });
         versions::distinct_results(simulated, &Vec::from_iter(self.groups.iter().flatten()))
+    }
+
+    /// Says for each version that could not be simulated why it has no row.
+    pub fn failures(&self) -> impl Iterator<Item = String> {
+        let by_release = self.view.background.by_release.iter();
+        by_release.filter_map(|(release, result)| {
+            let name = self.view.loaded.outcome.broker.display_name(release);
+            let facts = facts! { release = name, why = result.as_ref().err()? };
+            Some(self.view.language.plain(keys::BESIDE_FAILED, &facts))
+        })
     }
 
     /// Returns true once every group has been simulated.

@@ -27,15 +27,20 @@ pub fn ReleaseComparison(props: &BackgroundRunProps) -> Html {
     let language = view.language;
     let chosen = use_requested_release(props).or_else(|| default_release_to_compare(view));
     let results = ReleaseResults::new(view, chosen.as_deref());
-    let route = view.route.clone();
+    let (route, shown) = (view.route.clone(), current_release(view));
+    let on_navigate = view.on_navigate.clone();
     let table = GroupedTable {
         id: "beside-others",
         columns: results.columns(),
         language,
         folding: use_folding(),
         selected: results.key_of_row_with(chosen.as_deref()),
-        on_select: view.on_navigate.reform(move |release| {
-            Navigation::To(Box::new(route.in_filtered(View::Releases, release)))
+        // The shown version cannot be compared with itself.
+        on_select: Callback::from(move |release: String| {
+            if release != shown {
+                let target = route.in_filtered(View::Releases, release);
+                on_navigate.emit(Navigation::To(Box::new(target)));
+            }
         }),
     };
     let lead = html! {
@@ -47,16 +52,12 @@ pub fn ReleaseComparison(props: &BackgroundRunProps) -> Html {
         }
     };
     let (panel, details) = match chosen.as_deref().and_then(|it| compared_recovery(it, view)) {
-        Some(Ok(other)) => {
+        Some(other) => {
             let details = render_side_by_side(&current_release_label(view), &other, view);
             let title = language.text(keys::VERSIONS_DETAILS);
             let details = render_folded("side-by-side", title, false, details);
             (render_panel(&other, view), details)
         }
-        Some(Err(message)) => (
-            html! { <section><p class="problem-inline" role="alert">{ message }</p></section> },
-            Html::default(),
-        ),
         None => Default::default(),
     };
     let other_store = language.text(keys::VERSIONS_OTHER_STORE);
@@ -65,6 +66,9 @@ pub fn ReleaseComparison(props: &BackgroundRunProps) -> Html {
              data-complete={results.is_complete().to_string()}>
             <TableScreen {language} headline={results.headline()} {lead} {panel}>
                 { table.render(|rows| results.add_rows(rows)) }
+                for failure in results.failures() {
+                    <p class="problem-inline" role="alert">{ failure }</p>
+                }
                 { details }
                 { render_folded("compare-stores", other_store, false, render_store_comparison(view)) }
                 <TestedReleasesTable ..view.clone() />
@@ -91,23 +95,16 @@ fn use_requested_release(props: &BackgroundRunProps) -> Option<String> {
     requested
 }
 
-/// Returns the comparison with another release or why it failed, or `None` until its simulation has
-/// finished.
-fn compared_recovery<'v>(
-    release: &str,
-    view: &'v ViewProps,
-) -> Option<Result<ComparedRecovery<'v>, String>> {
-    let name = view.loaded.outcome.broker.display_name(release);
-    Some(match view.background.by_release.get(release)? {
-        Ok(comparison) => Ok(ComparedRecovery {
-            name,
+/// Returns the comparison with another release, once its simulation has succeeded.
+fn compared_recovery<'v>(release: &str, view: &'v ViewProps) -> Option<ComparedRecovery<'v>> {
+    match view.background.by_release.get(release)? {
+        Ok(comparison) => Some(ComparedRecovery {
+            name: view.loaded.outcome.broker.display_name(release),
             comparison,
             route: Some(view.route_with_release(release)),
         }),
-        Err(why) => {
-            Err((view.language).plain(keys::BESIDE_FAILED, &facts! { release = name, why = why }))
-        }
-    })
+        Err(_) => None,
+    }
 }
 
 /// Says what another version does, how its result differs, and where it first takes another step.
