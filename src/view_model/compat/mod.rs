@@ -442,15 +442,16 @@ pub(super) mod navigation_stories {
 
 pub(super) mod results_consumer_offsets {
     pub use super::results::{
-        dispatch_progress, dispatch_progress as reaches, resumes_off_committed_offset,
+        advice_before_consumers_connect, advice_before_consumers_connect as next,
+        dispatch_progress, dispatch_progress as reaches, is_next_step_about_retention,
+        is_next_step_about_retention as next_keeps_messages, resumes_off_committed_offset,
         resumes_off_committed_offset as is_moved,
     };
     use crate::language::Language;
     use crate::view_model::results::consumer_offsets::ConsumerFindingGroup;
     pub use crate::view_model::results::consumer_offsets::{
         ConsumerFindingGroup as Incident, ConsumerOffsetDrawing as Ruler, GroupTotals as OfGroup,
-        ResumePoints as Readers, advice_before_consumers_connect as next, group_details as more,
-        is_next_step_about_retention as next_keeps_messages, queue_details as more_of_queue,
+        ResumePoints as Readers, group_details as more, queue_details as more_of_queue,
         resume_points as readers, serious_incident_labels as grave, totals_by_group as by_group,
     };
 

@@ -3,7 +3,9 @@
 use crate::contents::consumer_offsets::{ConsumerOffsets, GroupProgress};
 use crate::contents::loss_table::LostTopic;
 use crate::facts;
-use crate::language::{Language, keys};
+use crate::language::{Language, Sentence, keys};
+use crate::recovery::finding::FindingRole;
+use crate::recovery::{Finding, Severity};
 use crate::view_model::results::consumer_offsets::thousandths;
 
 /// Returns the log offsets that the log, the queues and the index have reached before recovery.
@@ -48,4 +50,33 @@ pub fn describe_losses_in_unlisted_hours(
     };
     let facts = facts! { rest = rest, from = from, last = to };
     (rest > 0).then(|| language.plain(key, &facts))
+}
+
+/// Says what to do before consumers connect, if a finding requires an action. An action may be
+/// needed even if recovery loses nothing.
+pub fn advice_before_consumers_connect(
+    consumer_offsets: &ConsumerOffsets,
+    language: Language,
+) -> Option<Sentence> {
+    let finding = most_urgent_finding(consumer_offsets, language)?;
+    Some(language.sentence(&format!("next.{}", finding.id), &finding.facts))
+}
+
+/// Returns true if the action that [`advice_before_consumers_connect`] recommends is to protect
+/// unread messages from retention.
+pub fn is_next_step_about_retention(
+    consumer_offsets: &ConsumerOffsets,
+    language: Language,
+) -> bool {
+    most_urgent_finding(consumer_offsets, language)
+        .is_some_and(|finding| finding.is(FindingRole::UnreadExpires))
+}
+
+/// Returns the most serious warning or error for which there is an action to recommend.
+fn most_urgent_finding(consumer_offsets: &ConsumerOffsets, language: Language) -> Option<&Finding> {
+    let mut items = consumer_offsets.findings.iter();
+    items.find(|finding| {
+        finding.severity < Severity::Info
+            && language.find(&format!("next.{}", finding.id)).is_some()
+    })
 }

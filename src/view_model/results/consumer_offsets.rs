@@ -7,7 +7,6 @@ use crate::contents::consumer_offsets::{
 use crate::decode::num::{long_len, long_of};
 use crate::facts;
 use crate::language::{Language, Sentence, keys, numbers};
-use crate::recovery::finding::FindingRole;
 use crate::recovery::{Fact, Finding, Severity};
 use std::collections::BTreeMap;
 
@@ -163,35 +162,6 @@ impl GroupTotals<'_> {
             numbers::grouped(self.waiting),
         ]
     }
-}
-
-/// Says what to do before consumers connect, if a finding requires an action. An action may be
-/// needed even if recovery loses nothing.
-pub fn advice_before_consumers_connect(
-    consumer_offsets: &ConsumerOffsets,
-    language: Language,
-) -> Option<Sentence> {
-    let finding = most_urgent_finding(consumer_offsets, language)?;
-    Some(language.sentence(&format!("next.{}", finding.id), &finding.facts))
-}
-
-/// Returns true if the action that [`advice_before_consumers_connect`] recommends is to protect
-/// unread messages from retention.
-pub fn is_next_step_about_retention(
-    consumer_offsets: &ConsumerOffsets,
-    language: Language,
-) -> bool {
-    most_urgent_finding(consumer_offsets, language)
-        .is_some_and(|finding| finding.is(FindingRole::UnreadExpires))
-}
-
-/// Returns the most serious warning or error for which there is an action to recommend.
-fn most_urgent_finding(consumer_offsets: &ConsumerOffsets, language: Language) -> Option<&Finding> {
-    let mut items = consumer_offsets.findings.iter();
-    items.find(|finding| {
-        finding.severity < Severity::Info
-            && language.find(&format!("next.{}", finding.id)).is_some()
-    })
 }
 
 /// Formats a group's offsets as the broker's admin tool does, followed by where it resumes and what
