@@ -145,8 +145,8 @@ fn a_kafka_log_is_read_once_and_once_more_for_its_lost_records() {
     assert_passes(&scratch.store, &["recover", "plan", "export"], 2.5);
 }
 
-/// After a crash, the file of the last index ends in zeros, and does not show where the last batches
-/// of the segment begin.
+/// After a crash, the file of the last index ends in zeros, and does not show where the last
+/// batches of the segment begin.
 #[test]
 fn the_plans_do_not_read_the_active_segment_again() {
     let scratch = incident("kafka-killed-128-mib-segment");

@@ -78,9 +78,8 @@ impl Browser {
         self.wait_for_element(".workbench")?;
         if let Some(section) = section_of(view).filter(|_| !self.exists(&tab).unwrap_or(false)) {
             self.click(&format!("[data-section='{section}']"))?;
-            self.wait_for(section, |browser| {
-                browser.exists(&format!("[data-section='{section}'][aria-current]"))
-            })?;
+            // The header can change before the view does.
+            self.wait_for_element(&format!("{shown}, {tab}"))?;
         }
         if !self.exists(&shown)? {
             self.click(&tab)?;

@@ -57,18 +57,19 @@ fn the_course_has_a_list_a_way_back_and_a_closing_summary() -> Result<()> {
     assert!(browser.exists("#lesson-next:disabled")? && !browser.exists("#course-closing")?);
     browser.click("[data-choice='2']")?;
     browser.wait_for_element("#course-closing")?;
-    let opens = |id: &str| {
-        browser.wait_for(id, |browser| {
-            browser.exists(&format!("#lesson-list [value*='{id}']:checked"))
+    let opens = |number: u32| {
+        let title = format!("Lesson {number} of");
+        browser.wait_for(&title, |browser| {
+            Ok(browser.text("#lesson-number")?.starts_with(&title))
         })
     };
     browser.click("#lesson-previous")?;
-    opens("19-kafka-torn-batch")?;
+    opens(20)?;
     browser.fill(
         "#lesson-list",
         "sample=18-failed-startup&release=rocketmq-4.9.3&view=lesson",
     )?;
-    opens("18-failed-startup")?;
+    opens(19)?;
     browser.click("[data-choice='1']")?;
     browser.wait_data("#lesson-verdict", "right", "true")
 }

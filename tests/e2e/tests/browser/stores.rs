@@ -31,7 +31,12 @@ pub fn open_at_startup_time(store: &Path) -> Result<Browser> {
 
 /// Extracts a real broker's store from `tests/cases/incidents`.
 pub fn incident(name: &str) -> Result<TempDir> {
-    let archive = File::open(archive_path(name))?;
+    recorded("incidents", name)
+}
+
+/// Extracts a real broker's store from a folder of `tests/cases`.
+pub fn recorded(folder: &str, name: &str) -> Result<TempDir> {
+    let archive = File::open(archive_path(folder, name))?;
     let store = TempDir::new(name, |_| {})?;
     tar::Archive::new(ruzstd::decoding::StreamingDecoder::new(archive)?).unpack(&store.0)?;
     Ok(store)
@@ -41,15 +46,15 @@ pub fn incident(name: &str) -> Result<TempDir> {
 /// other. An archive knows its holes, whereas the browser would read gigabytes of zeros from the
 /// extracted files.
 pub fn drop_archive(browser: &Browser, name: &str) -> Result<()> {
-    let archive = archive_path(name).canonicalize()?;
+    let archive = archive_path("incidents", name).canonicalize()?;
     browser.open_until(
         |browser| browser.drop_paths("body", &[&archive]),
         |browser| Ok(browser.text(".crumb")?.starts_with(name)),
     )
 }
 
-fn archive_path(name: &str) -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("../cases/incidents/{name}.tar.zst"))
+fn archive_path(folder: &str, name: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("../cases/{folder}/{name}.tar.zst"))
 }
 
 /// Returns a RocketMQ message without properties, for queue 0 of its topic.

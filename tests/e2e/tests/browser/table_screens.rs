@@ -2,27 +2,14 @@
 //! keyboard.
 
 use crate::interaction::{is_focused, tab_to};
+use crate::stores::{open_at_startup_time, recorded};
 use e2e::{Browser, Result};
 use serde_json::json;
-use std::path::Path;
-
-fn with_several_damages() -> Result<Browser> {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
-    let archive = root.join("tests/cases/all-clear/rocketmq-several-damages.tar.zst");
-    let archive = archive.canonicalize()?;
-    let browser = Browser::on_start_page()?;
-    browser.set_viewport(1280, 720)?;
-    browser.open_until(
-        |browser| browser.drop_paths("body", &[&archive]),
-        |browser| browser.exists("#verdict"),
-    )?;
-    browser.advice()?;
-    Ok(browser)
-}
 
 #[test]
 fn each_screen_fits_a_laptop_before_anything_is_unfolded_and_works_by_keyboard() -> Result<()> {
-    let browser = with_several_damages()?;
+    let store = recorded("all-clear", "rocketmq-several-damages")?;
+    let browser = open_at_startup_time(&store.0)?;
     for (view, content) in [
         ("releases", "#releases-view[data-complete=true]"),
         ("positions", "#positions-groups"),
