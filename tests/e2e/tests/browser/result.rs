@@ -164,6 +164,11 @@ fn an_old_rocketmq_store_collapses_the_files_that_recovery_skips() -> Result<()>
     browser.drop_store(&store.0)?;
     assert_clear(&browser, &format!("commitlog/{:020}", 499u64 << 30))?;
     assert_eq!(browser.count("#result-map .break")?, 2);
+
+    // The list of messages skips them too, and reaches the damage at once.
+    browser.show("messages")?;
+    browser.wait_for_element("#messages tr.on")?;
+    browser.wait_for_hash("filter.messages=at")?;
     Ok(())
 }
 

@@ -29,6 +29,7 @@ use storescope::view_model::browse::file_rows::lane_kind;
 use storescope::view_model::browse::message_filter::{self, ParsedMessageFilter};
 use storescope::view_model::common::scroll::RowCache;
 use storescope::view_model::common::steps;
+use storescope::view_model::layout::selection::log_offset_of;
 use storescope::view_model::navigation::route::{Navigation, View};
 use web_sys::Element;
 use yew::prelude::*;
@@ -219,6 +220,27 @@ fn select_damage(props: &ViewProps) {
     }
 }
 
+/// Makes the list begin shortly before `location`, if the search would take long to get there or
+/// begins after it. A filter that says more than where to begin is left alone.
+fn begin_list_near(location: &Location, props: &ViewProps) {
+    const FAR_BYTES: i64 = 64 << 20;
+    /// A location can be at the end of a record, and this is the default limit of a record's size.
+    const LEAD_BYTES: i64 = 4 << 20;
+    let loaded = &props.loaded;
+    let start = match props.route.filter(View::Messages) {
+        "" => loaded.outcome.map.files.first().map(|file| file.start),
+        filter => (filter.strip_prefix("at:"))
+            .and_then(|range| range.strip_suffix(".."))
+            .and_then(|from| from.parse().ok()),
+    };
+    if let Some((start, offset)) = start.zip(log_offset_of(&loaded.replay, Some(location)))
+        && !(0..FAR_BYTES).contains(&offset.saturating_sub(start))
+    {
+        let filter = format!("at:{}..", offset.saturating_sub(LEAD_BYTES).max(0));
+        (props.on_navigate).emit(Navigation::Filter(View::Messages, filter));
+    }
+}
+
 impl MessagesView {
     /// Shows the typed text, and applies it as the filter once the user stops typing.
     fn debounce_filter(&mut self, ctx: &Context<Self>, text: String) {
@@ -369,6 +391,7 @@ impl MessagesView {
         let cached = self.selected_row.and_then(|at| self.cached_rows.row(at));
         if cached.is_none_or(|row| row.place != location) {
             self.selected_row = None;
+            begin_list_near(&location, ctx.props());
             self.request_row_number_of_selection(ctx);
         }
         let requested = location.clone();
