@@ -57,19 +57,21 @@ fn the_course_has_a_list_a_way_back_and_a_closing_summary() -> Result<()> {
     assert!(browser.exists("#lesson-next:disabled")? && !browser.exists("#course-closing")?);
     browser.click("[data-choice='2']")?;
     browser.wait_for_element("#course-closing")?;
-    let opens = |number: u32| {
+    // The list has a chosen value before its lesson has loaded, so the number must match too.
+    let opens = |number: u32, id: &str| {
         let title = format!("Lesson {number} of");
-        browser.wait_for(&title, |browser| {
-            Ok(browser.text("#lesson-number")?.starts_with(&title))
+        browser.wait_for(id, |browser| {
+            Ok(browser.text("#lesson-number")?.starts_with(&title)
+                && browser.exists(&format!("#lesson-list [value*='{id}']:checked"))?)
         })
     };
     browser.click("#lesson-previous")?;
-    opens(20)?;
+    opens(20, "19-kafka-torn-batch")?;
     browser.fill(
         "#lesson-list",
         "sample=18-failed-startup&release=rocketmq-4.9.3&view=lesson",
     )?;
-    opens(19)?;
+    opens(19, "18-failed-startup")?;
     browser.click("[data-choice='1']")?;
     browser.wait_data("#lesson-verdict", "right", "true")
 }
