@@ -392,7 +392,10 @@ impl broker::RepairProposer for Kafka {
         options: &RecoveryOptions,
         repair: &Repair,
     ) -> Result<Option<Finding>, ReadError> {
-        repairs::irreplaceable::inner_log_directory(store, options, repair)
+        match repairs::irreplaceable::inner_log_directory(store, options, repair)? {
+            None => repairs::tiered_epochs::discarded_epochs(store, options, repair),
+            objection => Ok(objection),
+        }
     }
 
     fn files_to_restore(

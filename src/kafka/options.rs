@@ -68,7 +68,7 @@ impl Retention {
 
 /// Internal topics that retention does not delete from, whatever the broker's default
 /// `cleanup.policy` is.
-const COMPACTED_INTERNAL_TOPICS: [&str; 4] = [
+pub(crate) const COMPACTED_INTERNAL_TOPICS: [&str; 4] = [
     "__consumer_offsets",
     "__transaction_state",
     "__share_group_state",

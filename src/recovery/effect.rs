@@ -42,7 +42,7 @@ pub(crate) enum Cure {
     StopBroker,
     FreeSpace,
     OtherVersion,
-    /// Moving files that no repair may delete, or pointing the broker at them.
+    /// Moving or replacing files that no repair may delete, or pointing the broker at them.
     MoveFiles,
     /// A more complete input.
     ProvideFiles,

@@ -1,11 +1,11 @@
 //! Tests that no plan discards what it cannot rebuild, in stores whose folders were renamed, nested
-//! or duplicated.
+//! or duplicated, and in tiered partitions.
 
-use crate::advice::{action, json, local_plans, overwrite, repaired_copy};
+use crate::advice::{action, json, local_plans, overwrite, repaired_copy, steps};
 use crate::invariants::analyse;
-use crate::repair::all_ways_agree;
+use crate::repair::{all_ways_agree, contents};
 use crate::repair_fit::case;
-use crate::scratch::Scratch;
+use crate::scratch::{Scratch, stdout};
 use rayon::prelude::*;
 use std::collections::HashSet;
 use std::fs;
@@ -81,6 +81,45 @@ fn a_folder_without_a_certain_place_is_left_to_the_operator() {
     assert_eq!(action(&store), "repair");
     fs::write(path("backup/orders.enc"), "the only copy").unwrap();
     assert_needs_the_operator(&store, "Move backup out");
+}
+
+const TIERED_EPOCHS: &str = "tiered-0/leader-epoch-checkpoint";
+
+fn tiered_broker() -> Scratch {
+    let options = "--broker kafka-4.1.1 --at 1798710766029";
+    case("kafka-tiered-epochs-zeroed", "data", options)
+}
+
+fn is_deleted_by_a_plan(store: &Scratch, path: &str) -> bool {
+    let plans = local_plans(store);
+    plans.iter().flat_map(steps).any(|it| it["path"] == path)
+}
+
+/// Without its epochs, the broker deleted 476 of 788 records from remote storage.
+#[test]
+fn a_tiered_partition_keeps_its_corrupt_leader_epochs() {
+    let store = tiered_broker();
+    assert_needs_the_operator(&store, &format!("Replace {TIERED_EPOCHS}"));
+    assert!(stdout(&store.run("check --json")).contains("k-tiered-epochs"));
+
+    let before = contents(&store.store);
+    let undo = store.store.with_file_name("undo.zip");
+    store.run(&format!("repair --in-place --undo {}", undo.display()));
+    assert_eq!(contents(&store.store), before);
+}
+
+#[test]
+fn only_the_metadata_log_shows_that_a_partition_of_a_tiered_broker_is_local() {
+    let store = tiered_broker();
+    let local_epochs = "counts-0/leader-epoch-checkpoint";
+    overwrite(&store.store.join(local_epochs), 0, &[0; 4]);
+    assert!(!is_deleted_by_a_plan(&store, TIERED_EPOCHS));
+
+    fs::write(store.store.join(TIERED_EPOCHS), "0\n2\n0 0\n2 676\n").unwrap();
+    assert!(is_deleted_by_a_plan(&store, local_epochs));
+
+    fs::remove_dir_all(store.store.join("__cluster_metadata-0")).unwrap();
+    assert!(!is_deleted_by_a_plan(&store, local_epochs));
 }
 
 /// Returns the intact messages of either broker that begin at the front of `bytes`.

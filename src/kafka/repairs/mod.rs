@@ -16,6 +16,7 @@ mod partition;
 mod refetch;
 mod removal;
 mod segments;
+pub(super) mod tiered_epochs;
 
 pub(super) use clients::{LastLostOffsets, padding_notes};
 pub(super) use metadata::count_records_in_lost_tail;

@@ -66,6 +66,7 @@ findings! {
         pub(crate) MISPLACED_MESSAGES = "misplaced-messages",
         pub(crate) FOREIGN_DATA = "foreign-data",
         pub(crate) QUEUE_ENDS_IN_ROCKSDB = "queue-ends-in-rocksdb",
+        pub(crate) K_TIERED_EPOCHS = "k-tiered-epochs",
     }
     [NextStartup, FailedStartup, Measured, StopBroker] {
         pub K_LOCK_HELD = "k-lock-held",
