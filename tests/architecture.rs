@@ -9,6 +9,7 @@ mod architecture {
     mod discarded_errors;
     mod docs;
     mod former_paths;
+    mod holes;
     mod ids;
     mod language;
     mod open;

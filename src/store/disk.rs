@@ -475,7 +475,9 @@ impl ReadAt for DiskFile {
         ScanThreadPool::start_scan(self, task, threads)
     }
 
-    #[cfg(any(target_os = "linux", target_os = "macos"))]
+    /// Only Linux is asked for holes. From an offset inside data, macOS seeks to the next data
+    /// region, so the rest of the current one would be taken for zeros.
+    #[cfg(target_os = "linux")]
     fn data_from(&self, offset: u64) -> Option<u64> {
         use rustix::fs::{SeekFrom, seek};
         use rustix::io::Errno;

@@ -40,7 +40,7 @@ impl Input {
     }
 
     /// Returns the parts of `range` that are not holes.
-    #[cfg(any(target_os = "linux", target_os = "macos"))]
+    #[cfg(target_os = "linux")]
     pub fn data_ranges(&self, range: Range<u64>) -> Result<Vec<Range<u64>>> {
         use rustix::fs::{SeekFrom, seek};
         use rustix::io::Errno;
@@ -58,8 +58,9 @@ impl Input {
         Ok(ranges)
     }
 
-    /// Returns all of `range`, because this host does not report holes.
-    #[cfg(not(any(target_os = "linux", target_os = "macos")))]
+    /// Returns all of `range`, because this host does not report holes reliably. From an offset
+    /// inside data, macOS seeks to the next data region.
+    #[cfg(not(target_os = "linux"))]
     pub fn data_ranges(&self, range: Range<u64>) -> Result<Vec<Range<u64>>> {
         Ok(Vec::from_iter(overlap(&range, &(0..self.length()?))))
     }
