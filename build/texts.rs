@@ -6,11 +6,11 @@ use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::error::Error;
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 /// The file with the texts that the page shows before a store is open. The page embeds their
 /// English and fetches all other texts.
-const EMBEDDED_TEXTS_FILE: &str = "page";
+const EMBEDDED_TEXTS_FILE: &str = "page/start.toml";
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -30,21 +30,14 @@ pub struct TextTables {
     pub chinese: Sentences,
 }
 
-/// Reads every TOML file in `folder`. A key that occurs in two files is an error.
+/// Reads every TOML file below `folder`. A key that occurs in two files is an error.
 pub fn read(folder: &Path) -> Result<TextTables, Box<dyn Error>> {
     let mut texts = TextTables::default();
-    for entry in fs::read_dir(folder)? {
-        let path = entry?.path();
-        if path.extension().is_none_or(|extension| extension != "toml") {
-            continue;
-        }
+    for path in toml_files(folder)? {
         let fault = |why: &dyn std::fmt::Display| format!("{}: {why}", path.display());
         let subject: BTreeMap<String, BilingualText> =
             toml::from_str(&fs::read_to_string(&path)?).map_err(|error| fault(&error))?;
-        let english = if path
-            .file_stem()
-            .is_some_and(|stem| stem == EMBEDDED_TEXTS_FILE)
-        {
+        let english = if path.ends_with(EMBEDDED_TEXTS_FILE) {
             &mut texts.first_english
         } else {
             &mut texts.more_english
@@ -57,4 +50,18 @@ pub fn read(folder: &Path) -> Result<TextTables, Box<dyn Error>> {
         }
     }
     Ok(texts)
+}
+
+fn toml_files(folder: &Path) -> std::io::Result<Vec<PathBuf>> {
+    let mut files = Vec::new();
+    for entry in fs::read_dir(folder)? {
+        let path = entry?.path();
+        if path.is_dir() {
+            files.extend(toml_files(&path)?);
+        } else if path.extension().is_some_and(|ending| ending == "toml") {
+            files.push(path);
+        }
+    }
+    files.sort();
+    Ok(files)
 }

@@ -6,7 +6,8 @@
 //! A test checks that both languages have the same keys and the same slots. The brokers' own terms
 //! (processOffset, abort, checkpoint, commitlog) keep their spelling in every language.
 //!
-//! The texts are in `texts/`, with one TOML file per subject that holds both languages.
+//! The texts are in `texts/`, whose folders mirror the source. One TOML file per subject holds both
+//! languages.
 //!
 //! Callers name a text by a constant of [`keys`]. The key for a recovery step is built from the ID
 //! of its rule, and the key for a finding from the finding's ID.

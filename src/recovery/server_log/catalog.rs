@@ -137,7 +137,7 @@ pub(crate) const UNKNOWN: &str = "unknown";
 /// The id of a known line that does not concern the state of the store.
 pub(crate) const OTHER: &str = "other";
 
-/// Returns the full key of a text in one of the files `explain*.toml`.
+/// Returns the full key of a text about a log line.
 pub(super) fn text_key(name: &str) -> String {
     format!("explain.{name}")
 }

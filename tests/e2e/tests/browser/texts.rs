@@ -6,10 +6,9 @@ use toml::Table;
 
 static TEXTS: LazyLock<Table> = LazyLock::new(|| {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../src/language/texts");
-    let paths = fs::read_dir(folder)
-        .unwrap()
-        .map(|entry| entry.unwrap().path());
-    paths
+    let list = |folder| fs::read_dir(folder).unwrap().map(|it| it.unwrap().path());
+    list(folder)
+        .flat_map(list)
         .filter(|path| {
             path.extension()
                 .is_some_and(|extension| extension == "toml")
