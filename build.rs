@@ -20,7 +20,7 @@ use build::{embedded_page, site};
 use build::{texts, version};
 use std::path::{Path, PathBuf};
 use std::{env, fs};
-use texts::Sentences;
+use texts::{SHORT_PREFIX, Sentences};
 
 type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;
 
@@ -35,7 +35,7 @@ fn main() {
 fn run() -> Result<()> {
     let root = PathBuf::from(env::var("CARGO_MANIFEST_DIR")?);
     let out = PathBuf::from(env::var("OUT_DIR")?);
-    write_text_tables(&out)?;
+    write_text_tables(&root, &out)?;
 
     if let Some(commit) = version::commit_outside_git(&root) {
         println!("cargo::rustc-env={}={commit}", version::COMMIT_VARIABLE);
@@ -48,10 +48,10 @@ fn run() -> Result<()> {
 }
 
 /// Writes the tables of `src/language/texts/`, sorted by key, and the constants for their keys.
-fn write_text_tables(out: &Path) -> Result<()> {
-    let folder = Path::new("src/language/texts");
-    println!("cargo::rerun-if-changed={}", folder.display());
-    let texts = texts::read(folder)?;
+fn write_text_tables(root: &Path, out: &Path) -> Result<()> {
+    println!("cargo::rerun-if-changed={}", texts::FOLDER);
+    println!("cargo::rerun-if-changed={}", texts::FINDINGS_TABLE);
+    let texts = texts::read(root)?;
     fs::write(out.join("keys.rs"), key_constants(&texts.chinese))?;
     let tables = [
         ("FIRST_ENGLISH", texts.first_english),
@@ -59,7 +59,8 @@ fn write_text_tables(out: &Path) -> Result<()> {
         ("CHINESE", texts.chinese),
     ];
     let tables = tables.map(|(name, sentences)| table_source(name, &sentences));
-    fs::write(out.join("texts.rs"), tables.concat())?;
+    let prefix = format!("pub(super) const SHORT_PREFIX: &str = {SHORT_PREFIX:?};\n");
+    fs::write(out.join("texts.rs"), tables.concat() + &prefix)?;
     Ok(())
 }
 
@@ -68,13 +69,16 @@ fn key_constants(sentences: &Sentences) -> String {
         let name = key.replace(|c: char| !c.is_ascii_alphanumeric(), "_");
         format!("pub const {}: &str = {key:?};\n", name.to_uppercase())
     };
-    sentences.keys().map(constant).collect()
+    let keys = sentences
+        .keys()
+        .filter(|key| !key.starts_with(SHORT_PREFIX));
+    keys.map(constant).collect()
 }
 
 fn table_source(name: &str, sentences: &Sentences) -> String {
     let rows = sentences.iter().map(|row| format!("    {row:?},\n"));
     format!(
-        "const {name}: TextTable = &[\n{}];\n",
+        "pub(super) static {name}: TextTable = &[\n{}];\n",
         rows.collect::<String>()
     )
 }

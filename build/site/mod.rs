@@ -37,7 +37,7 @@ pub fn assemble(root: &Path, modules: &[PathBuf], site: &Path, profile: Profile)
 
 /// Adds the texts, the lessons and the single-file page to a site that has all its other files.
 pub fn write_generated(root: &Path, site: &Path, profile: Profile) -> Result<()> {
-    let texts = texts::read(&root.join("src/language/texts"))?;
+    let texts = texts::read(root)?;
     for (language, sentences) in [("en", texts.more_english), ("zh", texts.chinese)] {
         let file = site.join(language).with_extension("json");
         fs::write(file, serde_json::to_string(&sentences)?)?;

@@ -5,7 +5,8 @@
 //! same files when they start. Native programs have them compiled in. A third-party broker
 //! implementation adds its own texts with [`load_json`], as the page does.
 
-use super::{CHINESE, Language, MORE_ENGLISH, TextTable};
+use super::Language;
+use super::tables::{CHINESE, MORE_ENGLISH, TextTable};
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
 

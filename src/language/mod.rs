@@ -10,19 +10,26 @@
 //! languages.
 //!
 //! Callers name a text by a constant of [`keys`]. The key for a recovery step is built from the ID
-//! of its rule, and the key for a finding from the finding's ID.
+//! of its rule, and the key for a finding from a `FindingText` and the finding's ID.
+//!
+//! In the TOML files, a text may have a `lead` before it and `details` after it. Its key gives all
+//! three parts, and its short form is the text alone.
 
 mod compat;
 pub mod escape;
 pub mod fetched;
+mod finding_text;
 pub mod numbers;
 pub mod sentence;
+mod tables;
 
+pub(crate) use finding_text::FindingText;
 pub use sentence::{Sentence, TextSpan, TextStyle};
 
 use crate::decode::calendar;
 use crate::recovery::{Facts, Finding};
 use serde::{Deserialize, Serialize};
+use tables::TextTable;
 
 /// A constant for the key of each text, so that a misspelt key does not compile. `why.when` is
 /// `WHY_WHEN`.
@@ -32,12 +39,6 @@ pub mod keys {
     #[doc(hidden)]
     pub use super::compat::keys::*;
 }
-
-/// A table of keys and templates, sorted by key.
-type TextTable = &'static [(&'static str, &'static str)];
-
-// The build script generates the tables FIRST_ENGLISH, MORE_ENGLISH and CHINESE.
-include!(concat!(env!("OUT_DIR"), "/texts.rs"));
 
 /// A language of the user interface. Its methods look up and fill the texts.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -78,13 +79,9 @@ impl Language {
     }
 
     fn text_tables(self) -> impl Iterator<Item = TextTable> {
-        let first: &[TextTable] = match self {
-            Self::English => &[FIRST_ENGLISH],
-            Self::Chinese => &[],
-        };
+        let first = (self == Self::English).then_some(tables::FIRST_ENGLISH);
         first
-            .iter()
-            .copied()
+            .into_iter()
             .chain(fetched::on_demand_text_tables(self))
     }
 
@@ -117,20 +114,47 @@ impl Language {
     /// Returns the text for a key, with its placeholders filled from `facts`. If there is no such
     /// text, returns the key itself.
     pub fn sentence(self, key: &str, facts: &Facts) -> Sentence {
-        match self.find(key) {
-            Some(template) => sentence::fill(template, facts, self),
-            None => Sentence::plain(key),
-        }
+        self.find_sentence(key, facts)
+            .unwrap_or_else(|| Sentence::plain(key))
+    }
+
+    /// Like [`Self::sentence`], but returns `None` if there is no such text.
+    pub(crate) fn find_sentence(self, key: &str, facts: &Facts) -> Option<Sentence> {
+        Some(sentence::fill(self.find(key)?, facts, self))
+    }
+
+    /// Like [`Self::find_sentence`], but without the text's lead and details.
+    pub(crate) fn find_short_form(self, key: &str, facts: &Facts) -> Option<Sentence> {
+        self.find_sentence(&format!("{}{key}", tables::SHORT_PREFIX), facts)
+            .or_else(|| self.find_sentence(key, facts))
     }
 
     /// Returns the full text of a finding.
     pub fn finding(self, finding: &Finding) -> Sentence {
-        self.text_of_finding(&finding.text_key(), finding)
+        let text = self.sentence(&full_text_key(finding), &finding.facts);
+        self.noting_repair(finding, text)
     }
 
-    /// Fills the text `key` with a finding's facts, and says so if they presume a repair.
-    pub(crate) fn text_of_finding(self, key: &str, finding: &Finding) -> Sentence {
-        let text = self.sentence(key, &finding.facts);
+    /// Returns the first of these kinds of text that a finding has.
+    pub(crate) fn finding_text(self, kinds: &[FindingText], finding: &Finding) -> Option<Sentence> {
+        let mut keys = kinds.iter().map(|kind| kind.key(&finding.id));
+        keys.find_map(|key| self.find_sentence(&key, &finding.facts))
+    }
+
+    /// Describes a finding in one sentence: the first of these kinds of text that it has, or else
+    /// the short form of its full text.
+    pub(crate) fn brief_finding(self, kinds: &[FindingText], finding: &Finding) -> Sentence {
+        self.finding_text(kinds, finding).unwrap_or_else(|| {
+            let key = full_text_key(finding);
+            match self.find_short_form(&key, &finding.facts) {
+                Some(text) => text.ended(self.text(keys::VERDICT_FULL_STOP)),
+                None => Sentence::plain(&key),
+            }
+        })
+    }
+
+    /// Returns a text about a finding, and says so first if its facts presume a repair.
+    pub(crate) fn noting_repair(self, finding: &Finding, text: Sentence) -> Sentence {
         if finding.is_after_repair() {
             return Sentence::plain(self.text(keys::SUMMARY_AFTER_REPAIR)).then(text);
         }
@@ -149,23 +173,18 @@ impl Language {
         self.plain(keys::CALENDAR_DAY, &facts)
     }
 
-    /// Returns the first sentence of a finding's full text.
-    pub(crate) fn first_sentence(self, finding: &Finding) -> Sentence {
-        let key = finding.text_key();
-        let Some(template) = self.find(&key) else {
-            return Sentence::plain(&key);
-        };
-        let ends = [template.find(". "), template.find('。')];
-        let end = ends.into_iter().flatten().min();
-        let first = end.and_then(|end| template.get(..end));
-        sentence::fill(first.unwrap_or(template), &finding.facts, self)
-            .ended(self.text(keys::VERDICT_FULL_STOP))
-    }
-
     /// Returns the text for a key with its placeholders filled and without styles, for attributes,
     /// logs and JSON.
     pub fn plain(self, key: &str, facts: &Facts) -> String {
         self.sentence(key, facts).to_string()
+    }
+}
+
+fn full_text_key(finding: &Finding) -> String {
+    let key = FindingText::Full.key(&finding.id);
+    match finding.is_about_preallocated_log() {
+        true => format!("{key}.preallocated"),
+        false => key,
     }
 }
 
@@ -187,7 +206,9 @@ mod tests {
     #[test]
     fn the_two_texts_of_a_key_have_the_same_slots() {
         let chinese: BTreeMap<_, _> = Language::Chinese.texts().collect();
-        for (key, english) in Language::English.texts() {
+        // A short form is a part of another text, and the languages may divide that differently.
+        let texts = Language::English.texts();
+        for (key, english) in texts.filter(|(key, _)| !key.starts_with(tables::SHORT_PREFIX)) {
             let slots = |text| sentence::slots(text).into_iter().collect::<BTreeSet<_>>();
             assert_eq!(slots(english), slots(chinese[key]), "slots of {key}");
         }

@@ -12,7 +12,7 @@
 //! | `{n:count message\|messages}` | `1 message`, `2 messages`; a single form, as in Chinese, is used for every number |
 //! | `{n:plural is\|are}` | the singular or plural form without the number |
 //! | `{path:file}` | the short name of a file, `…134217728`, with the path as the title |
-//! | `{key:text}` | the text with that key, without emphasis, as `fill_known` fills it |
+//! | `{key:text}` | the text with that key, without emphasis; nothing if there is no such text |
 //! | `[[ at {n:time}]]`, `[[at {n:time}\|\|never]]` | the first part; but nothing, or the second part, if a value in it is absent, a time is not set or a text is empty |
 //!
 //! A slot (placeholder) that has no value is shown as its name in braces, so that users and tests
@@ -132,7 +132,8 @@ pub fn fill(template: &str, facts: &Facts, language: Language) -> Sentence {
                     // Without the key among its facts, a text cannot include itself.
                     let mut others = facts.clone();
                     others.remove(name);
-                    for span in fill_known(&key.to_string(), &others, language).0 {
+                    let included = language.find_sentence(&key.to_string(), &others);
+                    for span in included.unwrap_or_default().0 {
                         let is_strong = span.look == TextStyle::Strong;
                         let look = if is_strong { style } else { span.look };
                         sentence.push(look, &span.text, span.title);
@@ -170,28 +171,16 @@ fn resolve_optional_parts(template: &str, facts: &Facts) -> String {
         resolved.push_str(if lacks_value { fallback } else { part });
         rest = after;
     }
-    resolved + rest
+    // An omitted first or last part leaves no space at that end.
+    let has_optional_parts = rest.len() < template.len();
+    match has_optional_parts {
+        true => (resolved + rest).trim().to_owned(),
+        false => template.to_owned(),
+    }
 }
 
 fn is_unset_time(fact: &Fact, format: &str) -> bool {
     matches!(format, "time" | "clock") && matches!(fact.as_number(), Some(0 | -1))
-}
-
-/// Fills the text `key`, and leaves out each sentence with a value that `facts` lack.
-pub(crate) fn fill_known(key: &str, facts: &Facts, language: Language) -> Sentence {
-    let template = language.find(key).unwrap_or_default();
-    let (cause, rest) = match template.strip_prefix("**").and_then(|text| text.find("**")) {
-        Some(len) => template.split_at(len.saturating_add("****".len())),
-        None => ("", template),
-    };
-    let sentences = rest.split_inclusive(". ");
-    let sentences = sentences.flat_map(|text| text.split_inclusive('。'));
-    let has_values = |text: &&str| {
-        let slots = slots(text);
-        slots.iter().all(|slot| facts.get(*slot).is_some())
-    };
-    let kept = String::from_iter(sentences.filter(has_values));
-    fill(cause, facts, language).then(fill(kept.trim(), facts, language))
 }
 
 /// Returns the names of a template's placeholders, in order: `n` for `{n:bytes}`.
@@ -409,6 +398,14 @@ mod tests {
             bytes.0[0].title.as_deref(),
             Some("29\u{202f}359\u{202f}616\u{a0}B")
         );
+    }
+
+    #[test]
+    fn an_optional_sentence_is_left_out_with_its_space() {
+        let plain = |facts| fill("[[A {a}.]][[ B {b}.]]", &facts, Language::English).to_string();
+        assert_eq!(plain(facts! { a = 1i64, b = 2i64 }), "A 1. B 2.");
+        assert_eq!(plain(facts! { a = 1i64 }), "A 1.");
+        assert_eq!(plain(facts! { b = 2i64 }), "B 2.");
     }
 
     #[test]

@@ -119,14 +119,6 @@ impl Finding {
         self.facts.contains_key(PREALLOCATED)
     }
 
-    /// Returns the key of the finding's full text.
-    pub(crate) fn text_key(&self) -> String {
-        match self.is_about_preallocated_log() {
-            true => format!("finding.{}.{PREALLOCATED}", self.id),
-            false => format!("finding.{}", self.id),
-        }
-    }
-
     pub(crate) fn is_after_repair(&self) -> bool {
         self.facts.contains_key(AFTER_REPAIR)
     }

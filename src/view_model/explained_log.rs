@@ -1,7 +1,6 @@
 //! Turns the explanation of a log into sentences and JSON.
 
 use crate::facts;
-use crate::language::sentence::fill_known;
 use crate::language::{Language, Sentence, TextStyle, keys};
 use crate::recovery::result::outcome::SCHEMA;
 use crate::recovery::server_log::explain::{
@@ -123,20 +122,16 @@ pub fn labelled_cure(event: &ExplainedLine, language: Language) -> Option<Senten
 }
 
 fn cure(event: &ExplainedLine, language: Language) -> Option<Sentence> {
-    Some(fill_known(event.cure.as_ref()?, &event.facts, language))
+    language.find_sentence(event.cure.as_ref()?, &event.facts)
 }
 
 fn operation(event: &ExplainedLine, language: Language) -> Option<Sentence> {
-    Some(fill_known(
-        event.operation.as_ref()?,
-        &event.facts,
-        language,
-    ))
+    language.find_sentence(event.operation.as_ref()?, &event.facts)
 }
 
 fn reason(event: &ExplainedLine, language: Language) -> Sentence {
     let texts = event.texts.iter();
-    let texts = texts.map(|key| fill_known(key, &event.facts, language));
+    let texts = texts.filter_map(|key| language.find_sentence(key, &event.facts));
     texts.fold(Sentence::default(), Sentence::then)
 }
 

@@ -6,7 +6,7 @@ use crate::advice::check::add_reasons_for_advice;
 use crate::advice::problems::group_by_cause;
 use crate::decode::num::pos_of;
 use crate::facts;
-use crate::language::{Language, Sentence, keys};
+use crate::language::{FindingText, Language, Sentence, keys};
 use crate::recovery::finding::FindingRole;
 use crate::recovery::replay::trace::LaneMove;
 use crate::recovery::result::check_report::CheckReport;
@@ -143,7 +143,7 @@ fn by_kind<'f>(
                 kind.count = kind.count.saturating_add(1);
             }
             None => kinds.push(SimilarFindings {
-                title: title(finding, language),
+                title: language.brief_finding(&[FindingText::Problem, FindingText::Title], finding),
                 listed: vec![finding.clone()],
                 count: 1,
             }),
@@ -157,15 +157,6 @@ fn by_kind<'f>(
         }
     }
     kinds
-}
-
-/// Returns a short name for a kind of finding, or else the first sentence of its text.
-fn title(finding: &Finding, language: Language) -> Sentence {
-    let keys = ["problem", "title"].map(|prefix| format!("{prefix}.{}", finding.id));
-    match keys.iter().find(|key| language.find(key).is_some()) {
-        Some(key) => language.sentence(key, &finding.facts),
-        None => language.first_sentence(finding),
-    }
 }
 
 fn problem(

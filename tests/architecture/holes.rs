@@ -17,7 +17,10 @@ fn holes_are_sought_only_on_linux() {
             let before = &lines[..index];
             let function = before.iter().rposition(|it| it.contains("fn ")).unwrap();
             let attribute = lines[function - 1];
-            assert_eq!(attribute, r#"#[cfg(target_os = "linux")]"#, "{name}: {line}");
+            assert_eq!(
+                attribute, r#"#[cfg(target_os = "linux")]"#,
+                "{name}: {line}"
+            );
             seeks += 1;
         }
     }

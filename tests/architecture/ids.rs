@@ -62,12 +62,14 @@ fn id_modules() -> impl Iterator<Item = String> {
     files.map(|(_, source)| source)
 }
 
-/// A constant anywhere else would give a finding no effect.
+/// These modules may declare only repairs. A finding that is not in its table would have no effect,
+/// and the build would not check its texts.
 #[test]
-fn findings_are_declared_only_in_their_table() {
+fn every_id_outside_the_table_of_findings_is_a_repair_with_a_text() {
     let mut ids: Vec<_> = id_modules()
         .flat_map(|source| literals_after(&["&str="], &source))
         .collect();
+    assert!(!ids.is_empty());
     ids.retain(|id| !has_text(&format!("remedy.{id}")));
     assert!(ids.is_empty(), "{ids:#?}");
 }
@@ -102,20 +104,6 @@ fn shared_code_names_no_finding_of_a_broker() {
             assert_eq!(&names(&source) & &owned, BTreeSet::new(), "{path}");
         }
     }
-}
-
-#[test]
-fn every_id_has_a_text() {
-    let mut ids = Vec::new();
-    for (_, source) in sources("src/recovery/ids/findings.rs") {
-        ids.extend(literals_after(&["="], &source));
-    }
-    for source in id_modules() {
-        ids.extend(literals_after(&["&str="], &source));
-    }
-    assert!(!ids.is_empty());
-    ids.retain(|id| !has_text(&format!("finding.{id}")) && !has_text(&format!("remedy.{id}")));
-    assert!(ids.is_empty(), "{ids:#?}");
 }
 
 #[test]

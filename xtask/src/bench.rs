@@ -243,7 +243,7 @@ fn measure_large_stores(storescope: &Path) -> Result<()> {
 /// Returns the longest part of an English text that has no slot or markup, by which the text can be
 /// recognised in the output.
 fn longest_literal(key: &str) -> Result<String> {
-    let texts = texts::read(&workspace::root().join("src/language/texts"))?;
+    let texts = texts::read(workspace::root())?;
     let template = texts
         .more_english
         .get(key)

@@ -190,7 +190,7 @@ impl KnownLine {
         self.id(rule.id)
     }
 
-    /// Adds the text `explain.<name>`. A sentence is left out if the line lacks one of its values.
+    /// Adds the text `explain.<name>`.
     pub fn add_text(self, name: &str) -> Self {
         self.existing_text(&text_key(name))
     }

@@ -1,8 +1,8 @@
 //! Finds technical terms in sentences, so that the page can explain them in place. Each term is
-//! defined by a localized text with the key `term.<broker>.<id>` and the form
-//! `spelling|other spelling: definition`.
+//! defined by a localized text with the key `term.<broker>.<id>`. The text
+//! `spellings.<broker>.<id>` lists its spellings, separated by `|`.
 
-use crate::language::{Language, Sentence, TextStyle, sentence};
+use crate::language::{Language, Sentence, TextStyle};
 use crate::recovery::Facts;
 use crate::recovery::result::outcome::BrokerUsed;
 
@@ -27,7 +27,7 @@ impl Glossary {
         let prefix = format!("term.{}.", broker.family.to_lowercase());
         let texts = language.texts().filter(|(key, _)| key.starts_with(&prefix));
         let mut spellings: Vec<_> = texts
-            .filter_map(|(key, text)| Some((key, text.split_once(": ")?.0)))
+            .filter_map(|(key, _)| Some((key, spellings_of(key, language)?)))
             .flat_map(|(key, all)| {
                 let small = all.split('|').map(str::to_ascii_lowercase);
                 small.map(move |one| (one, key))
@@ -90,6 +90,10 @@ impl Glossary {
     }
 }
 
+fn spellings_of(term_key: &str, language: Language) -> Option<&'static str> {
+    language.find(&format!("spellings.{}", term_key.strip_prefix("term.")?))
+}
+
 /// A text, split around a glossary term.
 struct TermMatch<'t> {
     before: &'t str,
@@ -120,8 +124,7 @@ fn find_at_word_boundary(text: &str, word: &str) -> Option<usize> {
 
 /// Returns the definition of the term with this key.
 pub fn definition(key: &str, language: Language) -> Option<Sentence> {
-    let (_, meaning) = language.find(key)?.split_once(": ")?;
-    Some(sentence::fill(meaning, &Facts::new(), language))
+    language.find_sentence(key, &Facts::new())
 }
 
 #[doc(hidden)]
@@ -130,6 +133,7 @@ pub use crate::view_model::compat::common_glossary::*;
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::language::sentence;
     use crate::view_model::fixture;
 
     fn marked(text: &str, language: Language) -> Vec<(String, &'static str)> {
@@ -171,10 +175,11 @@ mod tests {
     }
 
     #[test]
-    fn every_term_has_a_definition_in_both_languages() {
+    fn every_term_has_a_definition_and_spellings_in_both_languages() {
         for language in Language::ALL {
             let terms = language.texts().filter(|(key, _)| key.starts_with("term."));
             for (key, text) in terms {
+                assert!(spellings_of(key, language).is_some(), "{key}");
                 let text_of_term =
                     definition(key, language).unwrap_or_else(|| panic!("{key}: {text}"));
                 assert!(

@@ -4,7 +4,7 @@
 use crate::contents::log_pair::{EntryTotals, LogComparison};
 use crate::decode::num::{long_len, long_of};
 use crate::facts;
-use crate::language::{Language, Sentence, keys, numbers};
+use crate::language::{FindingText, Language, Sentence, keys, numbers};
 use crate::recovery::harm::Harm;
 use crate::recovery::ids::{self, totals};
 use crate::recovery::replay::map::StoreMap;
@@ -56,7 +56,7 @@ pub fn compared_value(field: &ComparedVerdictField, language: Language) -> Compa
             left,
             right,
         } => ComparedValue {
-            label: language.plain(&format!("chip.{hazard}"), &facts! {}),
+            label: language.plain(&FindingText::Chip.key(hazard), &facts! {}),
             left: hazard_cost_text(*left, language),
             right: hazard_cost_text(*right, language),
         },

@@ -3,7 +3,7 @@
 use crate::contents::consumer_offsets::{ConsumerOffsets, GroupProgress};
 use crate::contents::loss_table::LostTopic;
 use crate::facts;
-use crate::language::{Language, Sentence, keys};
+use crate::language::{FindingText, Language, Sentence, keys};
 use crate::recovery::finding::FindingRole;
 use crate::recovery::{Finding, Severity};
 use crate::view_model::results::consumer_offsets::thousandths;
@@ -59,7 +59,7 @@ pub fn advice_before_consumers_connect(
     language: Language,
 ) -> Option<Sentence> {
     let finding = most_urgent_finding(consumer_offsets, language)?;
-    Some(language.sentence(&format!("next.{}", finding.id), &finding.facts))
+    language.finding_text(&[FindingText::Next], finding)
 }
 
 /// Returns true if the action that [`advice_before_consumers_connect`] recommends is to protect
@@ -77,6 +77,6 @@ fn most_urgent_finding(consumer_offsets: &ConsumerOffsets, language: Language) -
     let mut items = consumer_offsets.findings.iter();
     items.find(|finding| {
         finding.severity < Severity::Info
-            && language.find(&format!("next.{}", finding.id)).is_some()
+            && language.find(&FindingText::Next.key(&finding.id)).is_some()
     })
 }

@@ -2,7 +2,7 @@
 
 use crate::decode::num::long_of;
 use crate::facts;
-use crate::language::{Language, Sentence, keys, numbers};
+use crate::language::{FindingText, Language, Sentence, keys, numbers};
 use crate::recovery::replay::map::StoreStateAtStep;
 use crate::recovery::replay::rule::Phase;
 use crate::recovery::result::outcome::EndKind;
@@ -17,8 +17,8 @@ use crate::view_model::results::verdict::*;
 /// Returns two sentences for a finding about retention: what is deleted soon after startup, and how
 /// to prevent it.
 pub fn describe_retention(finding: &Finding, language: Language) -> [Sentence; 2] {
-    ["headline", "next"]
-        .map(|part| language.sentence(&format!("{part}.{}", finding.id), &finding.facts))
+    [FindingText::Headline, FindingText::Next]
+        .map(|kind| language.sentence(&kind.key(&finding.id), &finding.facts))
 }
 
 /// Returns true if recovery discards intact messages, which a repair plan could save.
@@ -114,7 +114,7 @@ fn reason_chips(outcome: &Outcome, data: &VerdictData, language: Language) -> Ve
     }
     for finding in outcome.limits() {
         chips.push(ReasonChip {
-            text: language.sentence(&format!("chip.{}", finding.id), &finding.facts),
+            text: language.sentence(&FindingText::Chip.key(&finding.id), &finding.facts),
             tone: match finding.severity {
                 Severity::Error | Severity::Warning => Tone::Warn,
                 Severity::Info => Tone::Plain,
@@ -124,7 +124,7 @@ fn reason_chips(outcome: &Outcome, data: &VerdictData, language: Language) -> Ve
     }
     for hazard in outcome.hazards() {
         chips.push(ReasonChip {
-            text: language.sentence(&format!("chip.{}", hazard.id), &hazard.facts),
+            text: language.sentence(&FindingText::Chip.key(&hazard.id), &hazard.facts),
             tone: Tone::Warn,
             step: hazard.depends_on.as_ref().map(|dependency| dependency.step),
         });

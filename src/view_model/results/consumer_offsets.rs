@@ -6,7 +6,7 @@ use crate::contents::consumer_offsets::{
 };
 use crate::decode::num::{long_len, long_of};
 use crate::facts;
-use crate::language::{Language, Sentence, keys, numbers};
+use crate::language::{FindingText, Language, Sentence, keys, numbers};
 use crate::recovery::{Fact, Finding, Severity};
 use std::collections::BTreeMap;
 
@@ -46,7 +46,7 @@ pub fn incidents(
     let mut incidents = Vec::<ConsumerFindingGroup<'_>>::new();
     let mut others = Vec::new();
     for finding in &consumer_offsets.findings {
-        let Some(title) = language.find(&format!("title.{}", finding.id)) else {
+        let Some(title) = language.find(&FindingText::Title.key(&finding.id)) else {
             others.push(finding);
             continue;
         };

@@ -5,7 +5,7 @@ use crate::contents::consumer_offsets::{
     COMMIT_TRUNCATED, ConsumerOffsets, GroupProgress, QueueEnds,
 };
 use crate::facts;
-use crate::language::{Language, Sentence, keys};
+use crate::language::{FindingText, Language, Sentence, keys};
 use crate::recovery::finding::FindingRole;
 use crate::recovery::replay::lane::is_internal_topic;
 use crate::recovery::result::outcome::BrokerUsed;
@@ -201,7 +201,6 @@ pub fn headline(groups: &[ConsumerGroup<'_>], language: Language) -> Sentence {
 
 /// Returns what to do about a finding, if anything is needed.
 pub fn remedy(finding: &Finding, language: Language) -> Option<Sentence> {
-    let key = format!("next.{}", finding.id);
-    language.find(&key).filter(|_| finding.is_serious())?;
-    Some(language.sentence(&key, &finding.facts))
+    let remedy = language.finding_text(&[FindingText::Next], finding);
+    remedy.filter(|_| finding.is_serious())
 }

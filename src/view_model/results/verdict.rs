@@ -5,7 +5,7 @@ pub use super::amounts::{Amounts, amounts};
 use super::losses;
 use crate::decode::num::long_of;
 use crate::facts;
-use crate::language::{Language, Sentence, keys, numbers};
+use crate::language::{FindingText, Language, Sentence, keys, numbers};
 use crate::recovery::ids::file_roles;
 use crate::recovery::replay::map::StoreStateAtStep;
 use crate::recovery::result::outcome::{EndKind, EntryCounts};
@@ -64,7 +64,7 @@ pub(crate) fn describe_unchecked_parts(outcome: &Outcome, language: Language) ->
     let names: BTreeSet<String> = outcome
         .limits()
         .filter(|finding| finding.severity < Severity::Info)
-        .map(|finding| language.plain(&format!("limit.{}", finding.id), &finding.facts))
+        .map(|finding| language.plain(&FindingText::Limit.key(&finding.id), &finding.facts))
         .collect();
     if names.is_empty() {
         return Sentence::plain("");
@@ -87,7 +87,7 @@ pub fn headline(outcome: &Outcome, amounts: &Amounts, language: Language) -> Sen
     if let Some(rule) = &end.rule
         && !end.beside
     {
-        let rule_key = format!("end.{rule}");
+        let rule_key = FindingText::End.key(rule);
         let key = match end.kind {
             _ if language.find(&rule_key).is_some() => rule_key.as_str(),
             EndKind::Hangs => keys::VERDICT_HANGS,
@@ -109,7 +109,7 @@ fn describe_whether_broker_starts(outcome: &Outcome, language: Language) -> Sent
     let Some(obstacle) = obstacles.next() else {
         return language.sentence(keys::VERDICT_STARTS, &Facts::new());
     };
-    let obstacle_key = format!("starts.{}", obstacle.id);
+    let obstacle_key = FindingText::Starts.key(&obstacle.id);
     let once_removed = if outcome.end.beside && obstacles.next().is_some() {
         keys::VERDICT_MORE_IN_THE_WAY
     } else if language.find(&obstacle_key).is_some() {
@@ -117,11 +117,8 @@ fn describe_whether_broker_starts(outcome: &Outcome, language: Language) -> Sent
     } else {
         keys::VERDICT_STARTS_ALONE
     };
-    let key = format!("headline.{}", obstacle.id);
-    let headline = match language.find(&key) {
-        Some(_) => language.sentence(&key, &obstacle.facts),
-        None => language.finding(obstacle),
-    };
+    let headline = language.finding_text(&[FindingText::Headline], obstacle);
+    let headline = headline.unwrap_or_else(|| language.finding(obstacle));
     headline.then(language.sentence(once_removed, &Facts::new()))
 }
 
@@ -184,13 +181,8 @@ fn truncation_text_key(amounts: &Amounts) -> &'static str {
 /// does not report.
 fn describe_unreported_risks(outcome: &Outcome, language: Language) -> Sentence {
     let of_start = outcome.hazards().filter(|hazard| !hazard.blocks_startup());
-    let described = of_start.filter_map(|hazard| {
-        let key = format!("headline.{}", hazard.id);
-        language
-            .find(&key)
-            .map(|_| language.sentence(&key, &hazard.facts))
-    });
-    described
+    of_start
+        .filter_map(|hazard| language.finding_text(&[FindingText::Headline], hazard))
         .take(2)
         .fold(Sentence::default(), |all, one| all.then(one))
 }
@@ -318,11 +310,8 @@ fn describe_entry_changes(
 
 /// Says which missing part of the store to restore before startup, if any.
 pub(crate) fn restore_advice(outcome: &Outcome, language: Language) -> Option<Sentence> {
-    outcome.findings.iter().find_map(|finding| {
-        let key = format!("restore.{}", finding.id);
-        let is_there = language.find(&key).is_some();
-        is_there.then(|| language.sentence(&key, &finding.facts))
-    })
+    let mut findings = outcome.findings.iter();
+    findings.find_map(|finding| language.finding_text(&[FindingText::Restore], finding))
 }
 
 /// If the input may contain only the newest log files, tells the user which older files to copy
@@ -349,7 +338,7 @@ pub(crate) fn advice_without_plans(outcome: &Outcome, language: Language) -> Sen
         return restore;
     }
     if let Some(rule) = &outcome.end.rule {
-        let rule_key = format!("next.{rule}");
+        let rule_key = FindingText::Next.key(rule);
         if language.find(&rule_key).is_some() {
             return language.sentence(&rule_key, &outcome.end.facts);
         }

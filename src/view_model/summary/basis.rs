@@ -3,7 +3,7 @@
 
 use super::{SummaryContext, join_sentences};
 use crate::facts;
-use crate::language::{Language, Sentence, keys};
+use crate::language::{FindingText, Language, Sentence, keys};
 use crate::recovery::ids::node_roles;
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::basis::{Basis, StatedPremise};
@@ -98,6 +98,6 @@ pub(super) fn disk_caveat(context: &SummaryContext<'_>) -> Option<Sentence> {
 /// Says what was taken for history although a fault would leave the same files.
 pub(super) fn doubts(context: &SummaryContext<'_>) -> Option<Sentence> {
     let history = context.past().iter().filter(|finding| finding.history);
-    join_sentences(history.filter_map(|finding| context.finding_text("doubt", finding)))
+    join_sentences(history.filter_map(|it| context.finding_text(FindingText::Doubt, it)))
         .filter(|_| context.verdict.action == AdvisedAction::Start)
 }

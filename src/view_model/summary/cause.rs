@@ -6,7 +6,7 @@
 use super::SummaryContext;
 use crate::decode::num::long_of;
 use crate::facts;
-use crate::language::{Sentence, TextStyle, keys, sentence};
+use crate::language::{FindingText, Sentence, TextStyle, keys};
 use crate::recovery::edit::Edit;
 use crate::recovery::finding::FindingRole;
 use crate::recovery::harm::Harm;
@@ -90,7 +90,7 @@ fn explain_torn_snapshot(context: &SummaryContext<'_>) -> Option<ProblemExplanat
     let finding = finding_with_role(context.outcome, FindingRole::TornSnapshot)?;
     Some(ProblemExplanation::from_finding(
         finding,
-        context.language.first_sentence(finding),
+        context.language.brief_finding(&[], finding),
     ))
 }
 
@@ -175,21 +175,23 @@ fn findings_that_repeat_failure(outcome: &Outcome, rule: &str) -> Vec<String> {
 }
 
 /// Describes the rule that ends startup with the rule's own text, or else with that of its step.
+/// The text's lead is left out, because the headline already says that startup fails.
 fn describe_failed_rule(
     context: &SummaryContext<'_>,
     rule: &str,
     step: Option<&Step>,
 ) -> Option<Sentence> {
     let language = context.language;
-    let template = ["problem", "end", "headline"]
-        .into_iter()
-        .find_map(|prefix| language.find(&format!("{prefix}.{rule}")));
-    Some(match template {
-        Some(template) => capitalized(sentence::fill(
-            text_after_colon(template),
-            &context.outcome.end.facts,
-            language,
-        )),
+    // A finding can end the startup too, so both have the same kinds of text.
+    let kinds = [
+        FindingText::Problem,
+        FindingText::End,
+        FindingText::Headline,
+    ];
+    let facts = &context.outcome.end.facts;
+    let reason = (kinds.iter()).find_map(|kind| language.find_short_form(&kind.key(rule), facts));
+    Some(match reason {
+        Some(reason) => capitalized(reason),
         None => steps::sentence(step?, language).ended(language.text(keys::VERDICT_FULL_STOP)),
     })
 }
@@ -204,20 +206,8 @@ fn explain_offline_directory(context: &SummaryContext<'_>) -> Option<ProblemExpl
     }
     let mut steps = outcome.trace.steps.iter();
     let first = steps.find(|step| step.kind == StepKind::Refuse)?;
-    let template = language.find(&format!("end.{}", first.rule))?;
-    let reason = sentence::fill(text_after_colon(template), &first.facts, language);
+    let reason = language.find_short_form(&FindingText::End.key(&first.rule), &first.facts)?;
     Some(capitalized(reason).into())
-}
-
-/// Returns REASON from a template such as "The broker will not start: REASON". The summary's
-/// headline already says that startup fails.
-fn text_after_colon(template: &str) -> &str {
-    let colons = [":** ", ": ", "：**", "："].into_iter();
-    let splits = colons.filter_map(|colon| template.split_once(colon));
-    splits
-        .min_by_key(|(lead, _)| lead.len())
-        .filter(|(lead, _)| !lead.contains('{'))
-        .map_or(template, |(_, reason)| reason)
 }
 
 /// Capitalizes the first word, unless it is a name such as `messageDelayLevel`.
@@ -314,13 +304,9 @@ fn explain_unreachable(
 ) -> Option<ProblemExplanation> {
     let causes = context.outcome.findings.iter().filter_map(|finding| {
         let (position, effect) = ids::find(&finding.id)?;
-        let has_text = || {
-            context
-                .language
-                .find(&format!("cause.{}", finding.id))
-                .is_some()
-        };
-        (effect.harm == Harm::Unserved && has_text()).then_some((position, finding))
+        let key = FindingText::Cause.key(&finding.id);
+        (effect.harm == Harm::Unserved && context.language.find(&key).is_some())
+            .then_some((position, finding))
     });
     let (_, matched) = causes.min_by_key(|(position, _)| *position)?;
     let mut facts = matched.facts.clone();
@@ -329,7 +315,7 @@ fn explain_unreachable(
     }
     let cause = ProblemExplanation::from_finding(
         matched,
-        context.sentence(&format!("cause.{}", matched.id), &facts),
+        context.sentence(&FindingText::Cause.key(&matched.id), &facts),
     );
     Some(match explain_metadata_truncation(context) {
         Some(truncation) if matched.is(FindingRole::UnknownToMetadata) => truncation.then(cause),
@@ -567,14 +553,14 @@ fn explain_other_problem(context: &SummaryContext<'_>) -> Option<ProblemExplanat
     Some(explain_finding(context, finding))
 }
 
-/// Explains a finding with its text `problem.<id>`, or else with its first sentence.
+/// Explains a finding with its text `problem.<id>`, or else with its short form.
 pub(super) fn explain_finding(
     context: &SummaryContext<'_>,
     finding: &Finding,
 ) -> ProblemExplanation {
     let sentence = context
-        .finding_text("problem", finding)
-        .unwrap_or_else(|| context.language.first_sentence(finding));
+        .language
+        .brief_finding(&[FindingText::Problem], finding);
     ProblemExplanation::from_finding(finding, sentence)
 }
 
@@ -675,29 +661,4 @@ fn log_file_at(outcome: &Outcome, at: i64) -> Option<&MapFile> {
 /// Formats an offset without separators, so that it can be pasted into a command.
 fn ungrouped_offset_text(number: i64) -> Fact {
     Fact::word(number.to_string())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_reason_is_the_text_after_the_first_colon() {
-        assert_eq!(
-            text_after_colon("It will not start: `a` at 3: bad."),
-            "`a` at 3: bad."
-        );
-        assert_eq!(
-            text_after_colon("**It does not start:** `a` is bad."),
-            "`a` is bad."
-        );
-        assert_eq!(
-            text_after_colon("**无法启动：**`a` 已损坏。"),
-            "`a` 已损坏。"
-        );
-        assert_eq!(
-            text_after_colon("`{path}` is bad: why."),
-            "`{path}` is bad: why."
-        );
-    }
 }

@@ -3,7 +3,7 @@
 use super::{SummaryContext, basis, join_sentences};
 use crate::advice::AdviceReason;
 use crate::facts;
-use crate::language::{Language, Sentence, keys};
+use crate::language::{FindingText, Language, Sentence, keys};
 use crate::recovery::edit::Edit;
 use crate::recovery::effect::Cure;
 use crate::recovery::result::advice::AdvisedAction;
@@ -45,9 +45,8 @@ fn advise_on_limits(context: &SummaryContext<'_>) -> Sentence {
         .limits()
         .filter(|finding| finding.severity < Severity::Info)
         .filter_map(|finding| {
-            context
-                .finding_text("fix", finding)
-                .or_else(|| context.finding_text("restore", finding))
+            let kinds = [FindingText::Fix, FindingText::Restore];
+            context.language.finding_text(&kinds, finding)
         });
     join_sentences(advice).unwrap_or_else(|| context.text(keys::FIX_LIMITED))
 }
@@ -69,7 +68,7 @@ fn advise_without_repair(context: &SummaryContext<'_>, plan: &Plan) -> Vec<Sente
     let first = plan.prerequisite.as_ref();
     let contradiction = context.contradiction().filter(|it| !plan.requires(it));
     keys.map(|(key, _)| context.text(key))
-        .chain(contradiction.and_then(|finding| context.finding_text("next", finding)))
+        .chain(contradiction.and_then(|finding| context.finding_text(FindingText::Next, finding)))
         .chain(first.map(|first| advise_on_finding(&first.finding, context.language)))
         .collect()
 }
@@ -166,11 +165,8 @@ pub fn plan_conditions(plan: &Plan, language: Language) -> Vec<Sentence> {
         .collect();
     notes.dedup_by_key(|note| note.id.clone());
     conditions.extend(notes.into_iter().map(|note| {
-        let short = format!("condition.{}", note.id);
-        match language.find(&short) {
-            Some(_) => language.sentence(&short, &note.facts),
-            None => language.finding(note),
-        }
+        let short = language.finding_text(&[FindingText::Condition], note);
+        short.unwrap_or_else(|| language.finding(note))
     }));
     conditions
 }
@@ -188,14 +184,13 @@ fn step_before_repair(context: &SummaryContext<'_>, plan: &Plan) -> Option<Sente
         .filter(|finding| {
             !finding.has_cure(Cure::Repair) && !finding.has_cure(Cure::RepairOrRestore)
         })
-        .find_map(|finding| context.finding_text("restore", finding))
+        .find_map(|finding| context.finding_text(FindingText::Restore, finding))
 }
 
 /// Says what to do about a finding.
 pub(super) fn advise_on_finding(finding: &Finding, language: Language) -> Sentence {
-    let keys = ["restore", "next"].map(|prefix| format!("{prefix}.{}", finding.id));
-    match keys.iter().find(|key| language.find(key).is_some()) {
-        Some(key) => language.text_of_finding(key, finding),
+    match language.finding_text(&[FindingText::Restore, FindingText::Next], finding) {
+        Some(advice) => language.noting_repair(finding, advice),
         None => language.finding(finding),
     }
 }

@@ -5,7 +5,7 @@ use super::SummaryContext;
 use crate::advice::AdviceReason;
 use crate::advice::{AllClear, Objection};
 use crate::facts;
-use crate::language::{Sentence, keys};
+use crate::language::{FindingText, Sentence, keys};
 use crate::recovery::harm::Harm;
 use crate::recovery::ids::node_roles;
 use crate::recovery::result::advice::AdvisedAction;
@@ -15,17 +15,13 @@ use crate::recovery::result::plan::Plan;
 use crate::view_model::Tone;
 use crate::view_model::results::plans;
 
-/// A finding with a text under one of these prefixes has a headline of its own.
-const START_PREFIX: &str = "summary.start";
-const WAIT_PREFIX: &str = "summary.wait";
-
 /// Returns the colour and the first line of a summary.
 pub(super) fn headline(context: &SummaryContext<'_>) -> (Tone, Sentence) {
     let end = &context.outcome.end;
     match context.verdict.reason {
         AdviceReason::NoResult => (Tone::Warn, context.text(keys::SUMMARY_NO_RESULT)),
         AdviceReason::Precondition(finding) => {
-            let own = context.finding_text(WAIT_PREFIX, finding);
+            let own = context.finding_text(FindingText::WaitHeadline, finding);
             (
                 Tone::Lost,
                 own.unwrap_or_else(|| context.text(keys::SUMMARY_WAIT_VERSION)),
@@ -78,12 +74,12 @@ fn can_start_headline(context: &SummaryContext<'_>, plan: &Plan) -> (Tone, Sente
             context.sentence(keys::SUMMARY_START_TORN, &facts! { bytes = bytes })
         }
         Err(Objection::AbsentFiles(premise)) => {
-            context.sentence(&format!("{START_PREFIX}.{}", premise.id), &premise.facts)
+            context.sentence(&format!("summary.start.{}", premise.id), &premise.facts)
         }
         Err(Objection::Unsimulated) => context.text(keys::SUMMARY_START_UNSIMULATED),
         Err(Objection::Condition) => context.text(keys::SUMMARY_START_CONDITION),
         Err(Objection::BrokenClaim(finding)) => context
-            .finding_text(START_PREFIX, finding)
+            .finding_text(FindingText::StartHeadline, finding)
             .unwrap_or_else(|| context.text(keys::SUMMARY_START_CONTRADICTION)),
     };
     (Tone::Warn, headline)
@@ -101,7 +97,7 @@ fn other_nodes_headline(context: &SummaryContext<'_>, plan: &Plan) -> Option<Sen
     }
     let mut claims = plan.claims.iter();
     let claim = claims.find(|claim| claim.subject == ClaimSubject::OtherNodes)?;
-    let headline = context.finding_text(START_PREFIX, claim.finding.as_ref()?)?;
+    let headline = context.finding_text(FindingText::StartHeadline, claim.finding.as_ref()?)?;
     Some(match context.lost_user_message_count() {
         0 => headline,
         _ => headline.then(context.text(keys::SUMMARY_ON_NO_NODE)),
@@ -129,16 +125,14 @@ fn do_not_start_headline(context: &SummaryContext<'_>) -> Sentence {
         .unrepaired
         .and_then(|plan| plan.prerequisite.as_ref());
     prerequisite
-        .filter(|first| {
-            first.action == context.verdict.action || context.predicted_hang().is_some()
-        })
-        .and_then(|first| context.finding_text(WAIT_PREFIX, &first.finding))
+        .filter(|first| first.action == context.verdict.action || first.finding.predicts_hang())
+        .and_then(|first| context.finding_text(FindingText::WaitHeadline, &first.finding))
         .or_else(|| {
             let finding = context
                 .verdict
                 .leading_finding()
                 .filter(|_| context.lost_user_message_count() == 0)?;
-            context.finding_text(WAIT_PREFIX, finding)
+            context.finding_text(FindingText::WaitHeadline, finding)
         })
         .or_else(|| worst_harm_headline(context))
         .unwrap_or_else(|| headline_without_count(context))

@@ -20,7 +20,7 @@ use super::Tone;
 use super::common::broker_terms::broker_specific_text_key;
 use crate::advice::Verdict;
 use crate::facts;
-use crate::language::{Language, Sentence, keys};
+use crate::language::{FindingText, Language, Sentence, keys};
 use crate::recovery::result::advice::AdvisedAction;
 
 use crate::recovery::result::losses::LossCount;
@@ -255,12 +255,9 @@ impl<'r> SummaryContext<'r> {
         self.sentence(key, &facts! {})
     }
 
-    /// Returns the localized text `<prefix>.<finding ID>`, filled with the finding's values, or
-    /// `None` if there is no such text.
-    fn finding_text(&self, prefix: &str, finding: &Finding) -> Option<Sentence> {
-        let key = format!("{prefix}.{}", finding.id);
-        self.language.find(&key)?;
-        Some(self.language.sentence(&key, &finding.facts))
+    /// Returns one kind of text about a finding, if it has that kind.
+    fn finding_text(&self, kind: FindingText, finding: &Finding) -> Option<Sentence> {
+        self.language.finding_text(&[kind], finding)
     }
 
     /// Returns the findings about earlier truncations and ordinary history.
@@ -271,13 +268,6 @@ impl<'r> SummaryContext<'r> {
     /// Returns the finding of the first claim that is broken if the store is started unchanged.
     fn contradiction(&self) -> Option<&'r Finding> {
         self.verdict.unrepaired?.contradictions().next()
-    }
-
-    /// Returns the finding that a part of the running broker hangs if the store is started
-    /// unchanged.
-    fn predicted_hang(&self) -> Option<&'r Finding> {
-        let finding = &self.verdict.unrepaired?.prerequisite.as_ref()?.finding;
-        finding.predicts_hang().then_some(finding)
     }
 
     /// Counts the user messages that are permanently lost if the store is started unchanged.

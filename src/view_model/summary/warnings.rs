@@ -1,7 +1,7 @@
 //! The warnings and errors that the rest of a summary does not cover, each in one short sentence.
 
 use super::{SummaryContext, Warning};
-use crate::language::keys;
+use crate::language::{FindingText, keys};
 use crate::recovery::Finding;
 use crate::recovery::result::plan::Plan;
 use std::collections::BTreeSet;
@@ -79,12 +79,9 @@ fn name_plans(warnings: &mut [Warning], context: &SummaryContext<'_>) {
 
 /// Pairs a finding with its one-sentence form.
 fn warning_for(context: &SummaryContext<'_>, finding: &Finding) -> Warning {
-    let short = context
-        .finding_text("warning", finding)
-        .or_else(|| context.finding_text("headline", finding))
-        .unwrap_or_else(|| context.language.first_sentence(finding));
+    let kinds = [FindingText::Warning, FindingText::Headline];
     Warning {
-        short,
+        short: context.language.brief_finding(&kinds, finding),
         finding: finding.clone(),
     }
 }

@@ -95,9 +95,10 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, log_end: Option<i64>) {
         let shown = if fits(label, width) {
             label.clone()
         } else {
-            // The first part names the damage, and the tooltip has the count.
-            let name = label.split([':', '：']).next().unwrap_or(label);
-            shorten_to_width(name, width - 2.0 * BOX_GAP)
+            // For damage, only the tooltip then has the count.
+            let damage = damage::at(&input, options.log, record.from).filter(|_| !record.is_intact);
+            let name = damage.map(|range| damage::name(&input, range));
+            shorten_to_width(name.as_ref().unwrap_or(label), width - 2.0 * BOX_GAP)
         };
         let is_chosen = options.chosen.is_some_and(|chosen| record.contains(chosen));
         let parts = [

@@ -17,22 +17,24 @@ static TEXTS: LazyLock<Table> = LazyLock::new(|| {
         .collect()
 });
 
-fn template(key: &str, language: &str) -> &'static str {
+fn template(key: &str, language: &str, space: &str) -> &'static str {
     let text = TEXTS
         .get(&format!("{key}.on-page"))
         .or_else(|| TEXTS.get(key));
-    let text = text.and_then(|text| text[language].as_str());
-    text.unwrap_or_else(|| panic!("there is no text {key}"))
+    let text = text.unwrap_or_else(|| panic!("there is no text {key}"));
+    let parts = [text.get("lead"), Some(text), text.get("details")].into_iter();
+    let parts = parts.filter_map(|part| part?.get(language)?.as_str());
+    Vec::from_iter(parts).join(space).leak()
 }
 
 /// Returns the English text for `key`, with its slots and markup unchanged.
 pub fn english(key: &str) -> &'static str {
-    template(key, "en")
+    template(key, "en", " ")
 }
 
 /// Returns the Chinese text for `key`, with its slots and markup unchanged.
 pub fn chinese(key: &str) -> &'static str {
-    template(key, "zh")
+    template(key, "zh", "")
 }
 
 /// Returns true if `shown` contains the English text for `key` with the given slot values. Any
