@@ -8,15 +8,17 @@ mod build {
     #[cfg(feature = "page")]
     pub mod embedded_page;
     #[cfg(feature = "page")]
-    #[allow(dead_code, reason = "xtask uses the rest")]
+    pub mod modules;
+    #[cfg(feature = "page")]
+    #[allow(dead_code, reason = "the packager uses the rest")]
     pub mod site;
     pub mod texts;
-    #[allow(dead_code, reason = "xtask uses the rest")]
+    #[allow(dead_code, reason = "the packager uses the rest")]
     pub mod version;
 }
 
 #[cfg(feature = "page")]
-use build::{embedded_page, site};
+use build::{embedded_page, modules, site};
 use build::{texts, version};
 use std::path::{Path, PathBuf};
 use std::{env, fs};

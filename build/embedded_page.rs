@@ -1,9 +1,9 @@
 //! Builds the single-file page for the feature `page`, so that an installed program needs no
 //! checkout.
 
-use crate::Result;
-use crate::site::{self, Profile, wasm};
-use std::path::Path;
+use crate::modules::{self, Profile, SINGLE_FILE};
+use crate::{Result, site};
+use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::{env, fs};
 
@@ -36,17 +36,17 @@ pub fn write(root: &Path, out: &Path) -> Result<()> {
                 println!("cargo::rerun-if-changed={}", file.display());
             }
             build(root, out)?;
-            out.join("site").join(site::standalone::FILE_NAME)
+            out.join("site").join(SINGLE_FILE)
         }
     };
-    fs::copy(&page, out.join(site::standalone::FILE_NAME))
+    fs::copy(&page, out.join(SINGLE_FILE))
         .map_err(|error| format!("cannot read {}: {error}", page.display()))?;
     Ok(())
 }
 
 fn build(root: &Path, out: &Path) -> Result<()> {
-    if !wasm::has_target(root, wasm::TARGET) {
-        let target = wasm::TARGET;
+    if !modules::has_target(root, modules::TARGET) {
+        let target = modules::TARGET;
         return Err(format!(
             "the page needs the WebAssembly target: run `rustup target add {target}` and try again"
         )
@@ -54,12 +54,27 @@ fn build(root: &Path, out: &Path) -> Result<()> {
     }
     let profile = match env::var("PROFILE")?.as_str() {
         "release" => Profile::Release,
-        _ => Profile::Quick,
+        _ => Profile::Local,
     };
     // The outer Cargo holds the lock on its own target directory until this script ends.
     let target_dir = out.join("target");
-    let modules = wasm::compile(nested_cargo(root, &target_dir), &target_dir, profile)?;
+    let modules = compile(root, &target_dir, profile)?;
     site::assemble(root, &modules, &out.join("site"), profile)
+}
+
+/// Compiles all modules and returns their paths.
+fn compile(root: &Path, target_dir: &Path, profile: Profile) -> Result<Vec<PathBuf>> {
+    let status = nested_cargo(root, target_dir)
+        .args(["build", "--locked"])
+        .args(modules::cargo_arguments(profile))
+        .status()
+        .map_err(|error| format!("cannot start cargo: {error}"))?;
+    if !status.success() {
+        return Err(format!("cargo could not build the page ({status})").into());
+    }
+    let folder = target_dir.join(modules::TARGET).join(profile.cargo_name());
+    let module = |name| folder.join(name).with_extension("wasm");
+    Ok(modules::BINARIES.iter().map(module).collect())
 }
 
 /// Returns a Cargo command without the settings of the native build that runs this script.

@@ -1,34 +1,23 @@
-//! Builds the static site from its sources. Both `cargo xtask` and `build.rs` (with the feature
+//! Builds the static site from its sources. Both the packager and `build.rs` (with the feature
 //! `page`) use this module.
 
+mod bindings;
 mod case_stores;
 mod compact;
-pub mod default_stores;
+mod default_stores;
 mod lessons;
 pub mod sample_file;
-pub mod standalone;
-pub mod wasm;
+mod standalone;
 
-use crate::{Result, texts};
+use crate::{Result, modules::Profile, texts};
 use flate2::Compression;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-/// How the WebAssembly modules are compiled.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub enum Profile {
-    /// Optimised for download size.
-    Release,
-    /// Mostly unoptimised, for a short first build.
-    Quick,
-    /// With overflow checks, for the browser tests.
-    Debug,
-}
-
 /// Replaces the folder `site` with the complete site, given the compiled `modules`.
 pub fn assemble(root: &Path, modules: &[PathBuf], site: &Path, profile: Profile) -> Result<()> {
     recreate_dir(site)?;
-    wasm::generate_bindings(modules, site, profile)?;
+    bindings::write(modules, site, profile)?;
     copy_tree(&root.join("static"), site)?;
     let html = fs::read_to_string(root.join("index.html"))?;
     fs::write(site.join("index.html"), without_trunk(&html))?;
@@ -45,7 +34,7 @@ pub fn write_generated(root: &Path, site: &Path, profile: Profile) -> Result<()>
     lessons::write(root, &site.join("samples"))?;
     let compression = match profile {
         Profile::Release => Compression::best(),
-        Profile::Quick | Profile::Debug => Compression::fast(),
+        Profile::Local => Compression::fast(),
     };
     standalone::write(root, site, compression)?;
     // These come after the single-file page, which they would make several megabytes larger.

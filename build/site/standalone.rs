@@ -5,13 +5,11 @@
 //! every file of the site is embedded as text, and `alone.js` gives each of them a URL at run time.
 
 use super::content_type;
-use crate::Result;
+use crate::{Result, modules::SINGLE_FILE};
 use base64::{Engine, prelude::BASE64_STANDARD};
 use flate2::{Compression, write::GzEncoder};
 use sha2::{Digest, Sha256};
 use std::{fs, io::Write, path::Path};
-
-pub const FILE_NAME: &str = "alone.html";
 
 /// Writes the single-file page into the folder `dist`, from the files that are already there.
 pub fn write(root: &Path, dist: &Path, packing: Compression) -> Result<()> {
@@ -34,7 +32,7 @@ pub fn write(root: &Path, dist: &Path, packing: Compression) -> Result<()> {
         end,
     ]
     .concat();
-    fs::write(dist.join(FILE_NAME), page)?;
+    fs::write(dist.join(SINGLE_FILE), page)?;
     Ok(())
 }
 
@@ -47,8 +45,8 @@ fn without_fetches(head: &str) -> String {
     lines.flat_map(|line| [line, "\n"]).collect()
 }
 
-/// Returns a Content Security Policy as strict as the server's (`xtask/src/serve.rs`). It allows
-/// this script, this style and the embedded files, and no connection to any host.
+/// Returns a Content Security Policy as strict as the server's (`xtask/packager/src/serve.rs`).
+/// It allows this script, this style and the embedded files, and no connection to any host.
 fn content_security_policy(script: &str, style: &str) -> String {
     let hash = |text: &str| BASE64_STANDARD.encode(Sha256::digest(text));
     format!(
@@ -72,7 +70,7 @@ fn embedded_files(dist: &Path, folder: &Path, packing: Compression) -> Result<St
             continue;
         }
         let name = path.to_string_lossy().replace('\\', "/");
-        if name == FILE_NAME {
+        if name == SINGLE_FILE {
             continue;
         }
         let mut packed = GzEncoder::new(Vec::new(), packing);

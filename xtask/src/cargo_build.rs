@@ -1,11 +1,12 @@
 //! Runs a Cargo build, and collects its warnings and executables from Cargo's JSON messages.
 
 use crate::{Result, cores};
-use serde::Deserialize;
+use jobserver::Acquired;
+use serde_json::Value;
 use std::{
     io::{BufRead, BufReader},
     path::PathBuf,
-    process::{Command, Stdio},
+    process::{Child, ChildStdout, Command, Stdio},
 };
 
 /// The result of a build that may have failed in part.
@@ -27,75 +28,70 @@ pub struct Executable {
     pub package: PathBuf,
 }
 
-#[derive(Deserialize)]
-#[serde(tag = "reason", rename_all = "kebab-case")]
-enum Event {
-    CompilerMessage {
-        message: Diagnostic,
-    },
-    CompilerArtifact {
-        executable: Option<PathBuf>,
-        manifest_path: PathBuf,
-        target: Target,
-        profile: Profile,
-    },
-    #[serde(other)]
-    Other,
+/// A Cargo that has started to compile.
+pub struct RunningBuild {
+    cargo: Child,
+    messages: BufReader<ChildStdout>,
+    _core: Acquired,
 }
 
-#[derive(Deserialize)]
-struct Diagnostic {
-    rendered: String,
-}
+impl RunningBuild {
+    /// Starts `cargo build` or `cargo clippy`, and waits for its first message. By then Cargo has
+    /// taken the cores that it can use.
+    pub fn start(mut cargo: Command) -> Result<Self> {
+        cargo.args(["--locked", "--keep-going", "--message-format=json"]);
+        let _core = cores::share_with(&mut cargo)?;
+        let mut cargo = cargo.stdout(Stdio::piped()).spawn()?;
+        let mut messages = BufReader::new(cargo.stdout.take().ok_or("cargo has no output")?);
+        messages.fill_buf()?;
+        Ok(Self {
+            cargo,
+            messages,
+            _core,
+        })
+    }
 
-#[derive(Deserialize)]
-struct Target {
-    name: String,
-}
-
-#[derive(Deserialize)]
-struct Profile {
-    test: bool,
+    /// Waits for the end of the build, and prints its diagnostics. Cargo repeats the warnings of
+    /// crates that are already up to date.
+    pub fn finish(mut self) -> Result<Build> {
+        let mut build = Build::default();
+        let mut lines = self.messages.lines();
+        let read = lines.try_for_each(|line| build.add(&serde_json::from_str(&line?)?));
+        drop(lines);
+        build.succeeded = self.cargo.wait()?.success();
+        read.map(|()| build)
+    }
 }
 
 impl Build {
-    /// Runs `cargo build` or `cargo clippy`, and prints its diagnostics. Cargo repeats the warnings
-    /// of crates that are already up to date.
-    pub fn run(mut cargo: Command) -> Result<Self> {
-        cargo.args(["--locked", "--keep-going", "--message-format=json"]);
-        let _core = cores::share_with(&mut cargo)?;
-        let mut child = cargo.stdout(Stdio::piped()).spawn()?;
-        let messages = BufReader::new(child.stdout.take().ok_or("cargo has no output")?);
-        let mut build = Self::default();
-        let read = messages.lines().try_for_each(|line| build.add(&line?));
-        build.succeeded = child.wait()?.success();
-        read.map(|()| build)
+    /// Runs `cargo build` or `cargo clippy`, and prints its diagnostics.
+    pub fn run(cargo: Command) -> Result<Self> {
+        RunningBuild::start(cargo)?.finish()
     }
 
-    fn add(&mut self, line: &str) -> Result<()> {
-        match serde_json::from_str(line)? {
-            Event::CompilerMessage { message } => {
-                eprint!("{}", message.rendered);
+    fn add(&mut self, message: &Value) -> Result<()> {
+        let text = |pointer| {
+            let text = message.pointer(pointer).and_then(Value::as_str);
+            text.ok_or_else(|| format!("a message from Cargo lacks {pointer}: {message}"))
+        };
+        match text("/reason")? {
+            "compiler-message" => {
+                eprint!("{}", text("/message/rendered")?);
                 self.diagnostics += 1;
             }
-            Event::CompilerArtifact {
-                executable: Some(path),
-                manifest_path,
-                target,
-                profile,
-            } => {
+            "compiler-artifact" if !message["executable"].is_null() => {
                 let executable = Executable {
-                    name: target.name,
-                    path,
-                    package: manifest_path.with_file_name(""),
+                    name: text("/target/name")?.to_owned(),
+                    path: text("/executable")?.into(),
+                    package: PathBuf::from(text("/manifest_path")?).with_file_name(""),
                 };
-                if profile.test {
+                if message["profile"]["test"] == true {
                     self.tests.push(executable);
                 } else {
                     self.programs.push(executable);
                 }
             }
-            Event::CompilerArtifact { .. } | Event::Other => {}
+            _ => {}
         }
         Ok(())
     }

@@ -1,16 +1,15 @@
 //! `cargo xtask test` and `cargo xtask lint`: each runs its suites, even after a failure, and ends
 //! with one line of totals.
 
-use crate::{
-    Result, lints, prerequisites, suites,
-    tally::{CargoTestOutput, Tally},
-};
+use crate::{lints, suites};
 use std::{
     io::{self, BufRead, BufReader, Write},
     process::{Command, ExitCode, Stdio},
     sync::mpsc::{self, Sender},
     time::Instant,
 };
+use xtask::tally::{CargoTestOutput, Tally};
+use xtask::{Result, prerequisites};
 
 /// A group of checks that `--only` can select.
 #[derive(Clone, Copy, Debug, PartialEq)]

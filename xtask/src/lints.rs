@@ -1,24 +1,24 @@
 //! The steps of each suite of `cargo xtask lint`. Any warning fails its step.
 
-use crate::{
-    Result, bench,
-    cargo_build::Build,
-    checks::{Results, Suite},
-    live, portability,
-    site::{Profile, wasm},
-    workspace,
-};
-use std::thread;
+use crate::checks::{Results, Suite};
+use crate::portability;
+use std::{path::Path, process::Command, thread};
+use xtask::modules::{self, Profile};
+use xtask::{Result, cargo_build::Build, tools::Tool, workspace};
 
 /// Runs the chosen suites on several threads, because Clippy uses only one core for a large crate.
 pub fn run(results: &Results) {
     thread::scope(|scope| {
-        scope.spawn(|| lint_formatting_and_other_languages(results));
+        scope.spawn(|| results.check(Suite::Fmt, "formatting", check_format));
         scope.spawn(|| {
-            let page = wasm::cargo_arguments(Profile::Debug);
+            let page = modules::cargo_arguments(Profile::Local);
             results.check(Suite::Lint, "Clippy for the page", || clippy(&page));
         });
         // These steps follow each other, because each takes Cargo's lock on the profile `dev`.
+        let build = || Tool::Laboratory.build();
+        if let Some(laboratory) = results.prepare(Suite::Fmt, "build of the laboratory", build) {
+            scope.spawn(move || lint_other_languages(results, &laboratory));
+        }
         results.check(Suite::Lint, "Clippy for the workspace", || {
             clippy(&["--workspace", "--all-targets"])
         });
@@ -31,13 +31,18 @@ pub fn run(results: &Results) {
 }
 
 /// These steps follow each other, because each may install its tools.
-fn lint_formatting_and_other_languages(results: &Results) {
-    results.check(Suite::Fmt, "formatting", check_format);
-    results.check(Suite::Fmt, "lint of the Java clients", live::lint);
-    results.check(Suite::Fmt, "lint of the Java benchmark", bench::lint);
-    results.check(Suite::Fmt, "lint of the Python client", live::lint_python);
-    results.check(Suite::Fmt, "lint of the Go client", live::lint_go);
-    results.check(Suite::Fmt, "lint of the shifted clock", live::lint_c);
+fn lint_other_languages(results: &Results, laboratory: &Path) {
+    for code in [
+        "java-clients",
+        "java-benchmark",
+        "python-client",
+        "go-client",
+        "shifted-clock",
+    ] {
+        results.check(Suite::Fmt, &format!("lint of {code}"), || {
+            workspace::run(Command::new(laboratory).args(["lint", code]))
+        });
+    }
 }
 
 fn clippy(selection: &[&str]) -> Result<()> {

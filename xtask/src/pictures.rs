@@ -1,6 +1,6 @@
 //! `cargo xtask pictures`: takes the screenshots in `docs/`.
 
-use crate::{Result, workspace};
+use xtask::{Result, workspace};
 
 /// Builds and runs the program that takes the screenshots.
 pub fn make() -> Result<()> {

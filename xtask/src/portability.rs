@@ -1,8 +1,8 @@
 //! Runs Clippy on the library and the program for Windows and macOS, with the feature `page`, and
-//! on xtask for Windows. Nothing is linked or run.
+//! on xtask and its tools for Windows. Nothing is linked or run.
 
-use crate::{Result, cargo_build::Build, prerequisites, workspace};
 use std::process::Command;
+use xtask::{Result, cargo_build::Build, prerequisites, tools::Tool, workspace};
 
 pub const WINDOWS: &str = "x86_64-pc-windows-gnu";
 pub const MACOS: &str = "aarch64-apple-darwin";
@@ -25,9 +25,10 @@ pub fn cargo_for(subcommand: &str, target: &str) -> Result<Command> {
     cargo.env("STORESCOPE_PAGE", workspace::root().join("index.html"));
     cargo.args([subcommand, "--features", "storescope/page"]);
     cargo.args(["--package", "storescope", "--target", target]);
-    // xtask compiles the same code for macOS as for Linux.
+    // xtask and its tools compile the same code for macOS as for Linux.
     if target == WINDOWS {
         cargo.args(["--package", "xtask"]);
+        cargo.args(Tool::ALL.map(|tool| format!("--package={}", tool.name())));
     }
     for library in C_LIBRARIES {
         let skip = format!("target.{target}.{library}.rustc-link-lib=[]");

@@ -1,18 +1,18 @@
 //! Installs the tools that a fresh machine may lack. Each `ensure_…` function checks for its tool,
 //! installs it if it can, and otherwise returns a one-line error that says what to install.
 
-use crate::{Result, site::wasm, workspace};
+use crate::{Result, modules, workspace};
 use std::{env, fs, path::PathBuf, process::Command};
 
 /// Installs the wasm target. `rust-toolchain.toml` lists it too, but rustup ignores that if
 /// automatic installation is off.
 pub fn ensure_wasm_target() -> Result<()> {
-    ensure_target(wasm::TARGET)
+    ensure_target(modules::TARGET)
 }
 
 /// Installs the Rust standard library for `target` if it is missing.
 pub fn ensure_target(target: &str) -> Result<()> {
-    if wasm::has_target(workspace::root(), target) {
+    if modules::has_target(workspace::root(), target) {
         return Ok(());
     }
     workspace::run(Command::new("rustup").args(["target", "add", target]))

@@ -3,11 +3,9 @@
 
 use crate::{
     Result,
+    modules::{Profile, SINGLE_FILE},
     platform::Platform,
-    prerequisites,
-    site::standalone,
-    web_build::{self, Profile},
-    workspace,
+    prerequisites, web_build, workspace,
 };
 use std::{
     env,
@@ -42,7 +40,7 @@ pub const NO_PLATFORM: &str =
 pub fn build_for(platform: Platform, dist: &Path) -> Result<PathBuf> {
     let target = platform.target();
     let mut cargo = workspace::cargo()?;
-    cargo.env("STORESCOPE_PAGE", dist.join(standalone::FILE_NAME));
+    cargo.env("STORESCOPE_PAGE", dist.join(SINGLE_FILE));
     cargo.args(["build", "--locked", "--release", "--features", "page"]);
     cargo.args(["--package", "storescope", "--bin", "storescope"]);
     cargo.args(["--target", target]);

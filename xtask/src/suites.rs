@@ -1,36 +1,46 @@
 //! The steps of each suite of `cargo xtask test`, and the order in which they run.
 
-use crate::{
-    Result,
-    cargo_build::{Build, Executable},
-    checks::{Results, Suite},
-    cores, prerequisites,
-    site::{self, Profile, wasm},
-    web_build, workspace,
-};
-use std::{env, panic::resume_unwind, path::PathBuf, process::Command, thread};
+use crate::checks::{Results, Suite};
+use std::path::{Path, PathBuf};
+use std::{env, panic::resume_unwind, process::Command, thread};
+use xtask::cargo_build::{Build, Executable};
+use xtask::modules::{self, Profile};
+use xtask::{Result, cores, prerequisites, tools::Tool, web_build, workspace};
 
 /// Runs the chosen suites on several threads, because compiling a large crate uses only one core
 /// for much of the time, and tests wait for the disk and the browser.
 pub fn run(results: &Results) {
+    if Suite::TESTS
+        .into_iter()
+        .any(|suite| results.is_chosen(suite))
+    {
+        println!(
+            "Building the tests and what they need, and then running them. The first build takes \
+             longer than the tests do. Each step begins with a line that starts with ==."
+        );
+    }
     thread::scope(|scope| {
         let browsers =
             scope.spawn(|| results.prepare(Suite::Browser, "browsers", browser_variables));
-        let page = scope.spawn(|| build_page(results));
+        let page = scope.spawn(|| {
+            let selection = modules::cargo_arguments(Profile::Local);
+            build(results, &[Suite::Browser], "the page", &selection)
+        });
+        // These builds follow each other, because each takes Cargo's lock on `target/debug`.
         let native = build_storescope(results);
-        let browser_tests = build(
-            results,
-            &[Suite::Browser],
-            "e2e",
-            &["--package=e2e", "--tests"],
-        );
+        let build_packager = || Tool::Packager.build();
+        let packager = results.prepare(Suite::Browser, "build of the packager", build_packager);
+        let selection = ["--package=e2e", "--tests"];
+        let browser_tests = build(results, &[Suite::Browser], "the browser tests", &selection);
         thread::scope(|scope| {
             scope.spawn(|| run_remaining_tests(results));
             let Some(native) = &native else { return };
-            let browsers = join(page).and(join(browsers));
+            let server = assemble_page(results, join(page), packager);
             let _cores = results.prepare(Suite::Native, "cores for the tests", cores::reserve_half);
-            if let Some((tests, browsers)) = browser_tests.zip(browsers) {
-                test_in_browsers(results, &tests, native, &browsers);
+            if let (Some(tests), Some(server), Some(browsers)) =
+                (browser_tests, server, join(browsers))
+            {
+                test_in_browsers(results, &tests, native, &server, &browsers);
             }
             // These come last, because a slowed browser test wastes time on polling.
             test_natively(results, native);
@@ -44,9 +54,12 @@ fn join<T>(thread: thread::ScopedJoinHandle<'_, T>) -> T {
 
 fn run_remaining_tests(results: &Results) {
     results.test(Suite::Native, "documentation examples", doc_tests);
-    let selection = ["--package=xtask", "--tests"];
-    if let Some(tasks) = build(results, &[Suite::Native], "xtask", &selection) {
-        test_natively(results, &tasks);
+    for package in ["xtask"].into_iter().chain(Tool::ALL.map(Tool::name)) {
+        let selection = ["--package", package, "--tests"];
+        let title = format!("the tests of {package}");
+        if let Some(tests) = build(results, &[Suite::Native], &title, &selection) {
+            test_natively(results, &tests);
+        }
     }
 }
 
@@ -72,23 +85,24 @@ fn build_storescope(results: &Results) -> Option<Build> {
     if results.is_chosen(Suite::Native) {
         selection.push("--tests");
     }
-    build(results, &Suite::TESTS, "storescope", &selection)
+    build(
+        results,
+        &Suite::TESTS,
+        "the library, the program and their tests",
+        &selection,
+    )
 }
 
-/// Returns `Some` if the page for the browser tests is now in `dist/`.
-fn build_page(results: &Results) -> Option<()> {
-    let selection = wasm::cargo_arguments(Profile::Debug);
-    let build = build(results, &[Suite::Browser], "the page", &selection)?;
-    results.prepare(Suite::Browser, "assembly of the page", || {
-        let modules = wasm::BINARIES.iter().map(|name| build.program(name));
-        let modules = modules.collect::<Result<Vec<_>>>()?;
-        site::assemble(
-            workspace::root(),
-            &modules,
-            &web_build::folder(),
-            Profile::Debug,
-        )
-    })
+/// Writes the page into `dist/`, and returns the packager, which also serves it.
+fn assemble_page(
+    results: &Results,
+    modules: Option<Build>,
+    packager: Option<PathBuf>,
+) -> Option<PathBuf> {
+    let (modules, packager) = (modules?, packager?);
+    let assemble = || web_build::assemble(&packager, &modules, Profile::Local);
+    results.prepare(Suite::Browser, "assembly of the page", assemble)?;
+    Some(packager)
 }
 
 fn doc_tests() -> Result<Command> {
@@ -127,12 +141,18 @@ fn browser_variables() -> Result<Variables> {
     ])
 }
 
-fn test_in_browsers(results: &Results, e2e: &Build, native: &Build, browsers: &Variables) {
+fn test_in_browsers(
+    results: &Results,
+    e2e: &Build,
+    native: &Build,
+    server: &Path,
+    browsers: &Variables,
+) {
     for test in &e2e.tests {
         results.test(Suite::Browser, &format!("{} tests", test.name), || {
             let mut command = test_command(test)?;
             command.envs(browsers.iter().cloned());
-            command.env("PAGE_BUILT_BY", env::current_exe()?);
+            command.env("PAGE_SERVER", server);
             if env::var_os("STORESCOPE").is_none() {
                 command.env("STORESCOPE", native.program("storescope")?);
             }

@@ -1,19 +1,19 @@
-//! Builds the page into `dist/` with [`site`], and reports the download size of an optimised build.
+//! Builds the page into `dist/`: Cargo compiles its modules, and the packager assembles the site.
 
 use crate::{
     Result,
+    cargo_build::{Build, RunningBuild},
+    modules::{self, Profile},
     prerequisites::ensure_wasm_target,
-    site::{self, standalone, wasm},
+    tools::Tool,
     workspace,
 };
-use flate2::{Compression, write::GzEncoder};
 use std::{
-    fmt, fs,
-    io::{self, Write},
+    panic::resume_unwind,
     path::{Path, PathBuf},
+    process::Command,
+    thread,
 };
-
-pub use site::Profile;
 
 /// Returns the directory of the built page.
 pub fn folder() -> PathBuf {
@@ -23,109 +23,32 @@ pub fn folder() -> PathBuf {
 /// Builds the page and returns its directory.
 pub fn build(profile: Profile) -> Result<PathBuf> {
     ensure_wasm_target()?;
-    let modules = wasm::compile(workspace::cargo()?, &workspace::target_dir()?, profile)?;
-    let dist = folder();
-    site::assemble(workspace::root(), &modules, &dist, profile)?;
-    if profile == Profile::Release {
-        let (page, later) = sizes(&dist)?;
-        let single_file = fs::metadata(dist.join(standalone::FILE_NAME))?.len();
-        println!(
-            "built dist/: start page {page}; loaded later {later}; single file {} KiB",
-            single_file.div_ceil(1024)
-        );
-    } else {
-        println!("built dist/ without full optimisation");
-        println!("for large stores use `cargo xtask serve`; for hosting, `cargo xtask build`");
+    println!(
+        "Building the page's three WebAssembly modules, and the packager that assembles them. \
+         The first build takes several minutes, most of them for the crate storescope."
+    );
+    let mut cargo = workspace::cargo()?;
+    cargo.arg("build").args(modules::cargo_arguments(profile));
+    // The modules take the cores first. The packager gets one when the compiler cannot use them
+    // all, as while it checks the library.
+    let modules = RunningBuild::start(cargo)?;
+    let (modules, packager) = thread::scope(|scope| {
+        let packager = scope.spawn(|| Tool::Packager.build().map_err(|error| error.to_string()));
+        (modules.finish(), packager.join())
+    });
+    let packager = packager.unwrap_or_else(|panic| resume_unwind(panic))?;
+    assemble(&packager, &modules?, profile)?;
+    Ok(folder())
+}
+
+/// Lets the packager write `dist/` from the compiled modules.
+pub fn assemble(packager: &Path, compiled: &Build, profile: Profile) -> Result<()> {
+    compiled.require_success()?;
+    let mut command = Command::new(packager);
+    command.arg("assemble");
+    command.args((profile == Profile::Release).then_some("--release"));
+    for name in modules::BINARIES {
+        command.arg(compiled.program(name)?);
     }
-    Ok(dist)
-}
-
-#[derive(Clone, Copy, Default)]
-struct Size {
-    raw: usize,
-    gzip: usize,
-}
-
-impl fmt::Display for Size {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (raw, gzip) = (self.raw.div_ceil(1024), self.gzip.div_ceil(1024));
-        write!(f, "{raw} KiB, {gzip} KiB gzip")
-    }
-}
-
-/// Returns the download size of the start page, and that of the files that load later. Each file is
-/// compressed separately, as a web server would do it. The sample stores and the single-file page
-/// are not counted.
-fn sizes(dist: &Path) -> io::Result<(Size, Size)> {
-    let (mut page, mut later) = (Size::default(), Size::default());
-    let mut folders = vec![dist.to_path_buf()];
-    while let Some(folder) = folders.pop() {
-        for entry in fs::read_dir(folder)? {
-            let entry = entry?;
-            let name = entry.file_name();
-            if entry.file_type()?.is_dir() {
-                if name != "samples" {
-                    folders.push(entry.path());
-                }
-                continue;
-            }
-            if name == standalone::FILE_NAME {
-                continue;
-            }
-            let bytes = fs::read(entry.path())?;
-            let size = if LOADED_LATER.iter().any(|file| name == *file) {
-                &mut later
-            } else {
-                &mut page
-            };
-            size.raw += bytes.len();
-            size.gzip += gzip_size(&bytes)?;
-        }
-    }
-    Ok((page, later))
-}
-
-/// The files that load in the background while the user looks for a store: the application, the
-/// workers, and the remaining texts.
-const LOADED_LATER: [&str; 9] = [
-    "folder.js",
-    "web.js",
-    "web_bg.wasm",
-    "reader.js",
-    "reader_bg.wasm",
-    "worker.js",
-    "ahead.js",
-    "en.json",
-    "zh.json",
-];
-
-fn gzip_size(bytes: &[u8]) -> io::Result<usize> {
-    let mut encoder = GzEncoder::new(Vec::new(), Compression::default());
-    encoder.write_all(bytes)?;
-    Ok(encoder.finish()?.len())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn samples_and_the_worker_do_not_count_towards_the_start_page() -> Result<()> {
-        let dist = std::env::temp_dir().join(format!("xtask-first-page-{}", std::process::id()));
-        for file in [
-            "index.html",
-            "snippets/a/b.js",
-            "samples/torn/commitlog",
-            "reader_bg.wasm",
-        ] {
-            let file = dist.join(file);
-            fs::create_dir_all(file.parent().unwrap_or(&dist))?;
-            fs::write(file, [b'x'; 1000])?;
-        }
-        let (page, later) = sizes(&dist)?;
-        fs::remove_dir_all(&dist)?;
-        assert_eq!((page.raw, later.raw), (2000, 1000));
-        assert!(page.gzip < 100, "{}", page.gzip);
-        Ok(())
-    }
+    workspace::run(&mut command)
 }

@@ -30,18 +30,15 @@ impl Page {
         page.as_ref().map_err(|error| error.as_str().into())
     }
 
-    /// Builds the page and serves it on a free port. If `$PAGE_BUILT_BY` names an xtask executable,
-    /// that has already built the page.
-    ///
-    /// This runs xtask directly, because stopping `cargo xtask` would leave the server running.
+    /// Builds the page and serves it on a free port. If `$PAGE_SERVER` names the packager's
+    /// executable, the page is already built.
     pub fn serve() -> Result<Self> {
-        let (program, mode) = match env::var_os("PAGE_BUILT_BY") {
-            Some(program) => (program.into(), "--as-built"),
-            None => (build(&["--package", "xtask"])?, "--debug"),
-        };
-        let mut xtask = Command::new(program);
-        xtask.args(["serve", mode, "--port", "0", "--until-stdin-closes"]);
-        Self::served_by(xtask)
+        let mut server = Command::new(match env::var_os("PAGE_SERVER") {
+            Some(packager) => packager.into(),
+            None => build(&["--package", "xtask"])?,
+        });
+        server.args(["serve", "--port", "0", "--until-stdin-closes"]);
+        Self::served_by(server)
     }
 
     /// Serves the page for a local store with `storescope open`.

@@ -1,6 +1,9 @@
 import java.util.List;
 
-/** Carries out one step of a broker's life. xtask/src/live/ageing/story.rs lists the actions. */
+/**
+ * Carries out one step of a broker's life. xtask/laboratory/src/live/ageing/story.rs lists the
+ * actions.
+ */
 final class Day {
     private static final int IDS_PER_STEP = 1000;
 

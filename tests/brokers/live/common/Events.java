@@ -3,7 +3,10 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.StringJoiner;
 
-/** Writes what the clients see as tab-separated lines. xtask/src/live/events.rs lists them. */
+/**
+ * Writes what the clients see as tab-separated lines. xtask/laboratory/src/live/events.rs lists
+ * them.
+ */
 final class Events {
     private final PrintStream out;
 

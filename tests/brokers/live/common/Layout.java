@@ -1,6 +1,6 @@
 import java.util.List;
 
-/** The layout of the run, as xtask/src/live/layout.rs describes it. */
+/** The layout of the run, as xtask/laboratory/src/live/layout.rs describes it. */
 final class Layout {
     static final int NODES = Integer.getInteger("live.nodes");
     /** This is the zero-based index of the node that a trial has damaged. */

@@ -12,7 +12,7 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Saves the records of every partition at both isolation levels, so that other clients can be
- * compared with them. xtask/src/live/readers.rs has the formats.
+ * compared with them. xtask/laboratory/src/live/readers.rs has the formats.
  */
 final class Readout {
     private Readout() {

@@ -1,4 +1,5 @@
-// Reads partitions from their start with sarama. xtask/src/live/readers.rs has the formats.
+// Reads partitions from their start with sarama.
+// xtask/laboratory/src/live/readers.rs has the formats.
 //
 // Usage: sarama-reader BROKER ISOLATION_LEVEL TOPIC:PARTITION:LAST_OFFSET...
 package main

@@ -1,4 +1,6 @@
-"""Reads partitions from their start with kafka-python. xtask/src/live/readers.rs has the formats.
+"""Reads partitions from their start with kafka-python.
+
+xtask/laboratory/src/live/readers.rs has the formats.
 
 Usage: read_partitions.py BROKER ISOLATION_LEVEL TOPIC:PARTITION:LAST_OFFSET...
 """

@@ -20,9 +20,6 @@ use std::{
     process, thread,
 };
 
-/// The port that is tried first if the user names none.
-pub const DEFAULT_PORT: u16 = 8080;
-
 /// The number of further ports to try if the requested one is in use.
 const MORE_PORTS: u16 = 100;
 
@@ -261,7 +258,7 @@ mod tests {
 
     #[test]
     fn trunk_serves_under_the_same_headers() {
-        let trunk = include_str!("../../Trunk.toml");
+        let trunk = include_str!("../../../Trunk.toml");
         let (_, section) = trunk.split_once("[serve.headers]\n").unwrap_or_default();
         let expected: Vec<String> = HEADERS
             .iter()

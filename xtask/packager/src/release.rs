@@ -4,13 +4,7 @@
 mod image;
 
 use crate::{
-    Result,
-    platform::Platform,
-    prerequisites, program,
-    site::{self, standalone},
-    version,
-    web_build::{self, Profile},
-    workspace,
+    Result, platform::Platform, prerequisites, program, site, version, web_build, workspace,
 };
 use flate2::{Compression, write::GzEncoder};
 use sha2::{Digest, Sha256};
@@ -18,6 +12,7 @@ use std::{
     fs,
     path::{Path, PathBuf},
 };
+use xtask::modules::{Profile, SINGLE_FILE};
 
 /// The file that lists all other release files, in the format of `sha256sum`.
 pub const CHECKSUMS: &str = "SHA256SUMS";
@@ -101,7 +96,7 @@ fn write(
         }
     }
     fs::write(add("-site.tar.gz"), site_archive(dist, &license)?)?;
-    fs::copy(dist.join(standalone::FILE_NAME), add(".html"))?;
+    fs::copy(dist.join(SINGLE_FILE), add(".html"))?;
 
     let mut checksums = String::new();
     for file in &files {
@@ -133,7 +128,7 @@ mod tests {
         let [program, dist, out] = ["program", "dist", "out"].map(|name| scratch.join(name));
         fs::create_dir_all(dist.join("samples"))?;
         fs::write(dist.join("samples/a.store"), "sample")?;
-        fs::write(dist.join(standalone::FILE_NAME), "page")?;
+        fs::write(dist.join(SINGLE_FILE), "page")?;
         fs::write(&program, "abc")?;
         let programs = [Platform::LinuxArm, Platform::Windows].map(|one| (one, program.clone()));
         let files = write(&programs, &dist, "1.2.3+abc", &out)?;

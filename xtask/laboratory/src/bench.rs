@@ -19,10 +19,9 @@ mod growth;
 mod native;
 mod stores;
 
-use crate::{Result, oracle::Broker, program, texts, workspace};
+use crate::{Result, oracle::Broker, program, workspace};
 use brokers::RealBroker;
 use std::{
-    env,
     fs::{self, File},
     io::{self, BufRead, BufReader, Read},
     path::{Path, PathBuf},
@@ -30,6 +29,7 @@ use std::{
     thread,
     time::{Duration, Instant},
 };
+use xtask::tools::Tool;
 
 const ROUNDS: usize = 3;
 
@@ -157,7 +157,7 @@ fn in_browser(storescope: &Path, program: &str, arguments: &[&Path]) -> Result<(
     let mut browser = workspace::cargo()?;
     browser.args(["run", "--quiet", "--locked", "--package", "e2e"]);
     browser.args(["--bin", program, "--"]).args(arguments);
-    browser.env("PAGE_BUILT_BY", env::current_exe()?);
+    browser.env("PAGE_SERVER", Tool::Packager.build()?);
     browser.env("STORESCOPE", storescope);
     workspace::run(&mut browser)
 }
@@ -240,14 +240,13 @@ fn measure_large_stores(storescope: &Path) -> Result<()> {
     )
 }
 
-/// Returns the longest part of an English text that has no slot or markup, by which the text can be
-/// recognised in the output.
+/// Returns the longest part of an English text about the result that has no slot or markup, by
+/// which the text can be recognised in the output.
 fn longest_literal(key: &str) -> Result<String> {
-    let texts = texts::read(workspace::root())?;
-    let template = texts
-        .more_english
-        .get(key)
-        .ok_or_else(|| format!("there is no text {key}"))?;
+    let file = workspace::root().join("src/language/texts/page/result.toml");
+    let texts: toml::Table = toml::from_str(&fs::read_to_string(file)?)?;
+    let template = texts.get(key).and_then(|text| text.get("en")?.as_str());
+    let template = template.ok_or_else(|| format!("there is no text {key}"))?;
     let outside_slots = template.split(['{', '}']).step_by(2);
     let literals = outside_slots.flat_map(|part| part.split(['*', '`']));
     Ok(literals

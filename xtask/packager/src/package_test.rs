@@ -2,6 +2,7 @@
 
 use crate::{Result, site, workspace};
 use std::{env, fs, path::Path};
+use xtask::modules::{Profile, SINGLE_FILE};
 
 #[test]
 fn the_site_can_be_assembled_from_only_the_packaged_files() -> Result<()> {
@@ -22,8 +23,8 @@ fn the_site_can_be_assembled_from_only_the_packaged_files() -> Result<()> {
         }
     }
     let site = package.join("site");
-    site::assemble(&package, &[], &site, site::Profile::Quick)?;
-    let page = fs::read_to_string(site.join(site::standalone::FILE_NAME))?;
+    site::assemble(&package, &[], &site, Profile::Local)?;
+    let page = fs::read_to_string(site.join(SINGLE_FILE))?;
     assert!(page.contains(r#"data-part="samples/01-abort.store""#));
     for source in ["build/site/alone.js", "docs/releases/kafka.tsv"] {
         assert!(package.join(source).exists(), "{source}");
