@@ -22,7 +22,7 @@ const SAMPLES: [(&str, &str, &str, &str); 3] = [
     ),
     (
         "aged-rocketmq",
-        "history/rocketmq-abandoned-group.tar.zst",
+        "advice/history/rocketmq-abandoned-group.tar.zst",
         "rocketmq-5.5.1",
         "recovery",
     ),

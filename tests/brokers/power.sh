@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Records tests/cases/power anew: the real brokers write, and their files are copied at drawn moments, with how far each was forced to disk.
+# Records tests/cases/what_if/power anew: the real brokers write, and their files are copied at drawn moments, with how far each was forced to disk.
 # usage: power.sh [BROKER-RELEASE…]   such as rocketmq-4.9.3; without any, all that are kept
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-cases=$here/../cases/power
+cases=$here/../cases/what_if/power
 lives=4
 [ $# -gt 0 ] || set -- rocketmq-4.9.3 rocketmq-5.1.4 rocketmq-5.5.1 kafka-2.8.2 kafka-3.9.2 kafka-4.4.0
 made=$(mktemp -d); trap 'rm -rf "$made"' EXIT

@@ -100,7 +100,7 @@ fn every_way_to_pack_and_name_an_archive_gives_the_result_of_the_directory() {
 
 #[test]
 fn a_zip64_archive_gives_the_result_of_the_directory() {
-    let archive = root().join("tests/cases/archives/zip64.zip");
+    let archive = root().join("tests/cases/store/archives/zip64.zip");
     let expected = Answer::of(&case("crash-tiny").store(), &[]);
     assert_eq!(Folder::empty().recover(archive, &[]).result(), expected);
 }
@@ -206,7 +206,7 @@ fn an_archive_on_standard_input_gives_the_result_of_its_folder() {
     }
     let elsewhere = OnDisk::empty("report");
     let report = elsewhere.0.join("report.md");
-    let archive = fs::File::open(root().join("tests/cases/archives/store.tar.xz")).unwrap();
+    let archive = fs::File::open(root().join("tests/cases/store/archives/store.tar.xz")).unwrap();
     let mut call = Command::new(env!("CARGO_BIN_EXE_storescope"));
     let output = call
         .args(["report", "-", "-o"])

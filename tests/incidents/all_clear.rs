@@ -15,7 +15,7 @@ const AT: &str = "--at 2026-12-29T01:00Z";
 
 /// Unpacks a case, whose store is in `folder`.
 fn case(name: &str, folder: &str) -> Scratch {
-    let mut case = Scratch::unpack(&format!("all-clear/{name}")).with(AT);
+    let mut case = Scratch::unpack(&format!("advice/all_clear/{name}")).with(AT);
     case.store.push(folder);
     case
 }
@@ -92,7 +92,7 @@ fn loose_files_get_a_verdict_only_on_themselves() {
 /// messages early, or lack 81 messages after a clean shutdown.
 #[test]
 fn queues_that_were_not_provided_raise_no_alarm() {
-    let mut files = Scratch::unpack("all-clear/loose-files").with("--at 2026-12-26T13:45Z");
+    let mut files = Scratch::unpack("advice/all_clear/loose-files").with("--at 2026-12-26T13:45Z");
     files.store.push("five-green");
     assert_eq!(action(&files), "start");
     let assert_harmless = || {
@@ -198,7 +198,7 @@ fn a_failed_startup_holds_even_if_its_cause_is_unknown_or_not_shown() {
 #[test]
 fn a_full_disk_in_the_log_counts_if_the_disk_cannot_be_measured() {
     let store = case("kafka-disk-full", "disk-full");
-    let log = include_bytes!("../cases/logs/real/kafka-disk-full.log");
+    let log = include_bytes!("../cases/explain/real/kafka-disk-full.log");
     fs::write(store.store.join("server.log"), log).unwrap();
     let advise = |usage| {
         let mut files = disk::open(&store.store, &mut drop).unwrap();

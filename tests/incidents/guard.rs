@@ -169,7 +169,10 @@ fn truncated_commits_are_held_whatever_the_limit() {
 #[test]
 fn kafka_is_held_before_it_deletes_records() {
     let at = "--at 1798614208513 --broker kafka-4.1.1";
-    assert_held(&Scratch::unpack("repairs/kafka-filler-sequence"), at);
+    assert_held(
+        &Scratch::unpack("what_if/repairs/kafka-filler-sequence"),
+        at,
+    );
     // The real broker deleted 299 unexpired records because of the zeroed time index.
     assert!(assert_held(&aged("kafka-timeindex", 0), "").contains("intact messages"));
     assert_starts(&aged("kafka-timeindex", 400), "");

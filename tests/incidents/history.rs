@@ -11,7 +11,9 @@ const DAY_MS: i64 = 86_400_000;
 
 /// Yields the name, version, time and state of each aged store.
 pub fn index() -> impl Iterator<Item = [&'static str; 4]> {
-    let lines = include_str!("../cases/history/index.tsv").lines().skip(1);
+    let lines = include_str!("../cases/advice/history/index.tsv")
+        .lines()
+        .skip(1);
     lines.map(|line| Vec::from_iter(line.split('\t')).try_into().unwrap())
 }
 
@@ -19,7 +21,8 @@ pub fn index() -> impl Iterator<Item = [&'static str; 4]> {
 pub fn aged(name: &str, days: i64) -> Scratch {
     let [_, broker, time, _] = index().find(|row| row[0] == name).unwrap();
     let time = time.parse::<i64>().unwrap() + days * DAY_MS;
-    let mut store = Scratch::unpack(&format!("history/{name}")).with(&format!("--at {time}"));
+    let mut store =
+        Scratch::unpack(&format!("advice/history/{name}")).with(&format!("--at {time}"));
     if name.starts_with("rocketmq") {
         let conf = store.store.join("opt/conf/broker.conf");
         store.options.push(format!("--conf={}", conf.display()));
@@ -33,7 +36,7 @@ pub fn aged(name: &str, days: i64) -> Scratch {
 
 /// Unpacks a store that reproduces a public report.
 fn reported(name: &str, folder: &str, broker: &str) -> Scratch {
-    let mut store = Scratch::unpack(&format!("history/{name}"));
+    let mut store = Scratch::unpack(&format!("advice/history/{name}"));
     store.store.extend(folder.split_terminator('/'));
     store.with(&format!("--at 2026-12-30T08:00Z --broker {broker}"))
 }
@@ -291,12 +294,12 @@ fn faults_from_public_reports_are_found() {
 
 #[test]
 fn the_brokers_log_gives_the_version() {
-    let store = Scratch::unpack("history/kafka-version-in-log");
+    let store = Scratch::unpack("advice/history/kafka-version-in-log");
     assert_eq!(json(&store, "recover")["broker"]["release"], "3.7.1");
 }
 
 fn compare<const N: usize>(prefix: &str, nodes: [u8; N]) -> Value {
-    let mut nodes = nodes.map(|node| Scratch::unpack(&format!("history/{prefix}{node}")));
+    let mut nodes = nodes.map(|node| Scratch::unpack(&format!("advice/history/{prefix}{node}")));
     nodes[0].options = nodes[1..]
         .iter()
         .map(|node| node.store.display().to_string())

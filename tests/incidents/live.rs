@@ -16,7 +16,7 @@ const RESTART_TIME: &str = "2026-12-26T02:30Z";
 
 fn recording(name: &str, release: &str) -> Scratch {
     let options = format!("--broker {release} --at {RESTART_TIME}");
-    let mut scratch = Scratch::unpack(&format!("live/{name}")).with(&options);
+    let mut scratch = Scratch::unpack(&format!("advice/replicas/{name}")).with(&options);
     let conf = scratch.store.join("broker.conf");
     if conf.exists() {
         scratch

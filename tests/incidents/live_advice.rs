@@ -10,7 +10,7 @@ use std::path::Path;
 /// Unpacks the folder of a node, which has its settings file.
 fn node(name: &str, release: &str) -> Scratch {
     let options = format!("--broker {release} --at 2026-12-26T16:20Z");
-    Scratch::unpack(&format!("live/{name}")).with(&options)
+    Scratch::unpack(&format!("advice/replicas/{name}")).with(&options)
 }
 
 fn advice(store: &Scratch) -> Value {
@@ -276,7 +276,7 @@ fn fillers_and_markers_have_the_leader_epoch_of_their_neighbours() {
 
 /// The zeroed end of the metadata log had created both internal topics.
 fn without_metadata_tail() -> Scratch {
-    let store = Scratch::unpack("live/kafka-4.4.0-metadata-tail-zeroed");
+    let store = Scratch::unpack("advice/replicas/kafka-4.4.0-metadata-tail-zeroed");
     fs::remove_file(store.store.join("data/recovery-point-offset-checkpoint")).unwrap();
     store.with("--broker kafka-4.4.0 --at 2026-12-27T06:50Z")
 }
@@ -307,7 +307,7 @@ fn topics_that_the_end_of_the_metadata_log_had_are_rebuilt() {
 /// version". It started once the log had that record again.
 #[test]
 fn a_metadata_log_that_has_lost_its_version_takes_it_from_the_initial_records() {
-    let store = Scratch::unpack("live/kafka-4.4.0-metadata-head-zeroed")
+    let store = Scratch::unpack("advice/replicas/kafka-4.4.0-metadata-head-zeroed")
         .with("--broker kafka-4.4.0 --at 2026-12-27T08:30Z");
     assert_eq!(json(&store, "recover")["advice"]["action"], "repair");
     let version = b"metadata.version"
@@ -326,7 +326,7 @@ fn a_metadata_log_that_has_lost_its_version_takes_it_from_the_initial_records() 
 /// Two of the three destroyed messages had been delivered, which the saved offsets did not show.
 #[test]
 fn destroyed_delayed_messages_may_have_been_delivered() {
-    let store = Scratch::unpack("live/rocketmq-5.3.3-delayed-zeroed")
+    let store = Scratch::unpack("advice/replicas/rocketmq-5.3.3-delayed-zeroed")
         .with("--broker rocketmq-5.3.3 --replicas 1 --at 2026-12-27T06:50Z");
     let price = local_plans(&store)[0]["price"].to_string();
     assert!(price.contains("may already have been delivered"), "{price}");

@@ -1,5 +1,5 @@
 //! No text prints a missing value as if it were data. `invariants` applies the rule to the stores
-//! in `incidents/`, and this file to those in `all-clear/`.
+//! in `incidents/`, and this file to those in `all_clear/`.
 
 use crate::invariants::analyse;
 use crate::scratch::{Scratch, cases};
@@ -16,7 +16,7 @@ use storescope::view_model::summary::summary;
 use storescope::view_model::text;
 use storescope::{Analysis, facts};
 
-const SEVERAL_DAMAGES: &str = "all-clear/rocketmq-several-damages";
+const SEVERAL_DAMAGES: &str = "advice/all_clear/rocketmq-several-damages";
 
 /// Returns the sign of a missing value that a line has, if any.
 pub fn missing_value(line: &str) -> Option<&'static str> {
@@ -137,10 +137,10 @@ pub fn no_text_has_a_missing_value(analysis: &Analysis) -> Result<bool, String> 
 
 #[test]
 fn no_text_about_a_contradictory_store_has_a_missing_value() {
-    let archives = std::fs::read_dir(cases().join("all-clear")).unwrap();
+    let archives = std::fs::read_dir(cases().join("advice/all_clear")).unwrap();
     let names: Vec<String> = archives
         .map(|entry| entry.unwrap().file_name().into_string().unwrap())
-        .filter_map(|name| Some(format!("all-clear/{}", name.split_once(".tar.")?.0)))
+        .filter_map(|name| Some(format!("advice/all_clear/{}", name.split_once(".tar.")?.0)))
         .collect();
     assert!(names.iter().any(|name| name == SEVERAL_DAMAGES));
     let judge = |name: &String| {
@@ -228,7 +228,7 @@ fn a_version_is_described_by_its_worst_difference() {
 }
 
 fn loose_files(folder: &str) -> Scratch {
-    let mut files = Scratch::unpack("all-clear/loose-files");
+    let mut files = Scratch::unpack("advice/all_clear/loose-files");
     files.store.push(folder);
     files
 }

@@ -437,9 +437,9 @@ fn the_undo_file_holds_the_log_data_that_the_next_startup_discards() {
 /// A release wrote this undo file while it repaired the store in the archive beside it.
 #[test]
 fn a_recorded_undo_file_still_reverts_its_store() {
-    let store = Scratch::unpack("undo/repaired-store");
+    let store = Scratch::unpack("cli/undo/repaired-store");
     fs::copy(
-        cases().join("undo/repaired-store.undo.zip"),
+        cases().join("cli/undo/repaired-store.undo.zip"),
         beside(&store, "undo.zip"),
     )
     .unwrap();
@@ -454,7 +454,7 @@ fn a_recorded_undo_file_still_reverts_its_store() {
 #[test]
 fn the_undo_files_of_commit_8e0b8c0b_still_revert_their_stores() {
     for broker in ["kafka", "rocketmq"] {
-        let name = format!("undo/8e0b8c0b/{broker}.undo");
+        let name = format!("cli/undo/8e0b8c0b/{broker}.undo");
         let mut store = Scratch::unpack(&format!("{name}-stores"));
         fs::copy(cases().join(name + ".zip"), beside(&store, "undo.zip")).unwrap();
         let before = contents(&store.store.join("before"));

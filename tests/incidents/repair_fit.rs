@@ -8,7 +8,7 @@ use std::fs;
 
 /// Unpacks a case whose store is in `folder`.
 pub fn case(name: &str, folder: &str, options: &str) -> Scratch {
-    let mut case = Scratch::unpack(&format!("repairs/{name}")).with(options);
+    let mut case = Scratch::unpack(&format!("what_if/repairs/{name}")).with(options);
     case.store.push(folder);
     case.with("--replicas 1")
 }

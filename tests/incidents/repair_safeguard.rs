@@ -218,7 +218,7 @@ fn every_plan_keeps_the_intact_messages_of_a_rearranged_store() {
     // Each store comes with a folder of messages, and another folder of the broker.
     let stores = [
         (
-            "repairs/kafka-nested-after-failed-start",
+            "what_if/repairs/kafka-nested-after-failed-start",
             "data/data",
             "kafka-3.7.1",
             ["orders-0", "orders-1"],
@@ -236,7 +236,7 @@ fn every_plan_keeps_the_intact_messages_of_a_rearranged_store() {
             ["commitlog", "consumequeue"],
         ),
         (
-            "repairs/rocketmq-no-queues-recreated-topic",
+            "what_if/repairs/rocketmq-no-queues-recreated-topic",
             "store",
             "rocketmq-5.3.3",
             ["commitlog", "index"],

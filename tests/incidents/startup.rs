@@ -231,7 +231,7 @@ fn a_named_user_gets_a_note_for_a_zip_file_and_must_be_a_number() {
     assert_eq!(refused.status.code(), Some(3));
     assert!(String::from_utf8_lossy(&refused.stderr).contains("id NAME"));
 
-    store.store = cases().join("archives/zip64.zip");
+    store.store = cases().join("store/archives/zip64.zip");
     store.options.clear();
     assert!(finding(&json(&store, "check --user 3000"), "owners-unknown").is_some());
 }

@@ -77,13 +77,13 @@ pub fn check(page: &Page<'_>) -> Result<(), String> {
 
 #[test]
 fn the_story_of_each_aged_store_accounts_for_its_result() {
-    let files = std::fs::read_dir(cases().join("history")).unwrap();
+    let files = std::fs::read_dir(cases().join("advice/history")).unwrap();
     let names = files.map(|entry| entry.unwrap().file_name().into_string().unwrap());
     let names =
         Vec::from_iter(names.filter_map(|name| Some(name.split_once(".tar.")?.0.to_owned())));
     assert!(names.len() > 20, "{names:?}");
     let faults = names.par_iter().filter_map(|name| {
-        let store = Scratch::unpack(&format!("history/{name}"));
+        let store = Scratch::unpack(&format!("advice/history/{name}"));
         let fault = check(&Page::open(&analyse(&store))).err()?;
         Some(format!("{name}: {fault}"))
     });
@@ -92,7 +92,7 @@ fn the_story_of_each_aged_store_accounts_for_its_result() {
 
 #[test]
 fn an_ordinary_crash_opens_on_the_checkpoint_and_draws_its_three_times() {
-    let store = Scratch::unpack("history/rocketmq-abandoned-group");
+    let store = Scratch::unpack("advice/history/rocketmq-abandoned-group");
     let analysis = analyse(&store);
     let page = Page::open(&analysis);
     let (steps, _) = story(&page);
@@ -140,7 +140,7 @@ fn a_corrupt_checkpoint_is_named_and_the_verified_records_are_drawn() {
 #[test]
 fn a_saved_picture_has_real_names_only_on_request() {
     for (name, topic) in [
-        ("all-clear/rocketmq-several-damages", "Orders"),
+        ("advice/all_clear/rocketmq-several-damages", "Orders"),
         ("incidents/kafka-torn-tails", "payments"),
     ] {
         let store = Scratch::unpack(name);
@@ -178,7 +178,7 @@ fn a_saved_picture_has_real_names_only_on_request() {
 
 #[test]
 fn the_check_view_lists_the_problems_of_the_command_and_counts_every_finding() {
-    let store = Scratch::unpack("all-clear/rocketmq-several-damages");
+    let store = Scratch::unpack("advice/all_clear/rocketmq-several-damages");
     let analysis = analyse(&store);
     let page = Page::open(&analysis);
     let (damage, plans) = (
@@ -238,10 +238,10 @@ fn a_group_past_the_end_comes_first_and_an_abandoned_one_is_not_active() {
         Vec::from_iter(groups.iter().map(|group| (group.state, group.is_active())))
     };
     assert_eq!(
-        states("all-clear/rocketmq-several-damages")[0],
+        states("advice/all_clear/rocketmq-several-damages")[0],
         (ConsumerState::PastEnd, true)
     );
-    let aged = states("history/rocketmq-abandoned-group");
+    let aged = states("advice/history/rocketmq-abandoned-group");
     assert!(
         aged.contains(&(ConsumerState::Overtaken, false)),
         "{aged:?}"
@@ -261,7 +261,7 @@ fn a_figure_that_differs_from_the_other_views_says_what_it_counts() {
         restarted.contains("12 301 messages that can still be saved. The next startup loses"),
         "{restarted}"
     );
-    let damaged = screen("all-clear/rocketmq-several-damages");
+    let damaged = screen("advice/all_clear/rocketmq-several-damages");
     assert!(
         damaged.contains("With the repair: Set fileReservedTime"),
         "{damaged}"
@@ -282,7 +282,7 @@ fn the_checkpoint_is_drawn_as_the_broker_reads_it() {
 
 #[test]
 fn a_group_is_judged_by_all_of_its_queues() {
-    let store = Scratch::unpack("all-clear/rocketmq-several-damages");
+    let store = Scratch::unpack("advice/all_clear/rocketmq-several-damages");
     let analysis = analyse(&store);
     let mut offsets = analysis.consumer_offsets(&mut drop).unwrap().clone();
     offsets.findings.clear();
@@ -308,7 +308,7 @@ fn a_group_is_judged_by_all_of_its_queues() {
 
 #[test]
 fn the_warning_about_retention_is_about_every_group_that_loses_unread_messages() {
-    let store = Scratch::unpack("all-clear/rocketmq-several-damages");
+    let store = Scratch::unpack("advice/all_clear/rocketmq-several-damages");
     let analysis = analyse(&store);
     let mut offsets = analysis.consumer_offsets(&mut drop).unwrap().clone();
     let facts = facts! { group = Fact::group("g_lite") };

@@ -1,5 +1,5 @@
 //! The labels, tooltips and totals of the diagrams agree with `losses` and `export`. `invariants`
-//! applies the rule to the stores in `incidents/`, and `missing_values` to those in `all-clear/`.
+//! applies the rule to the stores in `incidents/`, and `missing_values` to those in `all_clear/`.
 
 use crate::invariants::analyse;
 use crate::missing_values::missing_value;
@@ -352,7 +352,7 @@ pub fn diagrams_agree(analysis: &Analysis) -> Result<bool, String> {
 
 #[test]
 fn two_holes_are_drawn_as_two_holes_with_intact_messages_between_them() {
-    let store = Scratch::unpack("all-clear/rocketmq-several-damages");
+    let store = Scratch::unpack("advice/all_clear/rocketmq-several-damages");
     let analysis = analyse(&store);
     let page = Page::open(&analysis);
     let input = page.input(Language::English);
@@ -380,7 +380,7 @@ fn two_holes_are_drawn_as_two_holes_with_intact_messages_between_them() {
 
 #[test]
 fn absent_queues_are_drawn_as_unknown() {
-    let mut files = Scratch::unpack("all-clear/loose-files");
+    let mut files = Scratch::unpack("advice/all_clear/loose-files");
     files.store.push("five");
     let analysis = analyse(&files);
     let page = Page::open(&analysis);

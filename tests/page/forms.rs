@@ -40,7 +40,7 @@ fn assert_names(opened: &OpenedStore, words: &str) {
     assert!(lines.iter().any(|line| line.contains(words)), "{lines:?}");
 }
 
-/// The files hold the store of `crash-tiny`. `tests/cases/archives/README.md` has the commands that
+/// The files hold the store of `crash-tiny`. `tests/cases/store/archives/README.md` has the commands that
 /// made them.
 #[test]
 fn the_archives_of_other_packers_hold_the_same_store() {
@@ -53,7 +53,7 @@ fn the_archives_of_other_packers_hold_the_same_store() {
         "sparse-0.0.tar.gz",
         "sparse-0.1.tar.gz",
     ] {
-        let bytes = std::fs::read(root().join("tests/cases/archives").join(name)).unwrap();
+        let bytes = std::fs::read(root().join("tests/cases/store/archives").join(name)).unwrap();
         assert_is_tiny(&open(&[(name, bytes.clone())]), name);
         let mut damaged = bytes;
         let third = damaged.len() / 3;

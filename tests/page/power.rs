@@ -23,7 +23,7 @@ const BROKERS: [&str; 6] = [
 
 fn crashes() -> Vec<Case> {
     let of_broker = |broker: &&str| {
-        let archive = format!("tests/cases/power/{broker}.tar.zst");
+        let archive = format!("tests/cases/what_if/power/{broker}.tar.zst");
         kafka_archive::in_archive(&root().join(archive), broker)
     };
     BROKERS.iter().flat_map(of_broker).collect()

@@ -11,7 +11,7 @@ use std::fs;
 #[test]
 fn a_broker_comes_up_with_the_ports_and_the_lock_that_the_real_one_does() {
     for release in ["4.9.8", "5.3.3", "5.5.1"] {
-        let boots = root().join(format!("tests/cases/rocketmq-boots/{release}.jsonl"));
+        let boots = root().join(format!("tests/cases/rocketmq/preflight/{release}.jsonl"));
         for line in fs::read_to_string(boots).unwrap().lines() {
             let real: Value = serde_json::from_str(line).unwrap();
             let store = OnDisk::of("crash-intact");

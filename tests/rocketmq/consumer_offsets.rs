@@ -26,7 +26,7 @@ const RELEASES: [&str; 5] = ["4.9.3", "4.9.8", "5.1.4", "5.3.3", "5.5.1"];
 
 /// `POSITIONS=FOLDER` selects newly recorded goldens, such as `FOLDER/configs/4.9.3.jsonl.gz`.
 fn goldens(kind: &str) -> Vec<(&'static str, Value)> {
-    let folder = goldens_folder("POSITIONS", "rocketmq-positions");
+    let folder = goldens_folder("POSITIONS", "rocketmq/consumer_offsets");
     read_goldens(&folder.join(kind), &RELEASES)
 }
 
@@ -668,7 +668,7 @@ fn member(mut made: Scenario, confirmed: i64) -> Scenario {
 #[test]
 fn messages_after_the_confirm_offset_are_reported() {
     let id = "positions-unconfirmed";
-    let folder = root().join("tests/cases/rocketmq-positions/elected");
+    let folder = root().join("tests/cases/rocketmq/consumer_offsets/elected");
     let sum = |ends: &Value| -> i64 {
         let ends = ends.as_object().unwrap().values();
         ends.map(|end| end.as_i64().unwrap()).sum()

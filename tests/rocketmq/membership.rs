@@ -17,7 +17,7 @@ use storescope::recovery::{Fact, Finding};
 
 /// `MEMBERS=FOLDER` selects newly recorded goldens, such as `FOLDER/5.1.4.jsonl.gz`.
 fn goldens() -> Vec<(&'static str, Value)> {
-    let folder = goldens_folder("MEMBERS", "rocketmq-members");
+    let folder = goldens_folder("MEMBERS", "rocketmq/membership");
     read_goldens(&folder, &["5.1.4", "5.3.3", "5.5.1"])
 }
 

@@ -16,7 +16,7 @@ use storescope::rocketmq::contents::messages;
 
 /// Returns a 5.3.3 node that was killed, without any other damage.
 fn killed() -> Case {
-    Case::open(&root().join("tests/cases/rocketmq-other-logs/5.3.3/dledger-132"))
+    Case::open(&root().join("tests/cases/rocketmq/other_logs/5.3.3/dledger-132"))
 }
 
 /// Returns the numbers of log entries and queue entries in the real broker once it is master.

@@ -9,7 +9,7 @@ use storescope::recovery::Outcome;
 use storescope::recovery::result::outcome::Fate;
 
 fn case(label: &str) -> Case {
-    Case::open(&root().join("tests/cases/rocketmq-queue-forms").join(label))
+    Case::open(&root().join("tests/cases/rocketmq/queue_forms").join(label))
 }
 
 fn recover_case(case: &Case) -> Outcome {
@@ -86,7 +86,7 @@ fn a_rocksdb_copy_is_simulated_only_if_the_settings_enable_it() {
 /// every message unreachable.
 #[test]
 fn a_plan_counts_the_messages_that_rocksdb_would_lack() {
-    let case = Case::open(&root().join("tests/cases/rocketmq-rocksdb/5.2.0/rocksdb-7073"));
+    let case = Case::open(&root().join("tests/cases/rocketmq/rocksdb_queues/5.2.0/rocksdb-7073"));
     let (best, _) = best_and_plain(&store_of(case.store()), &recovery_options(&case));
     assert_eq!(remedies(&best), ["queues-anew", "abort-there"]);
 }

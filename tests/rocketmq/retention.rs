@@ -16,7 +16,7 @@ use storescope::store::{DiskUsage, MemoryFileWithMtime, Store, StorePath};
 /// `CLEAN_UP=FOLDER` selects newly recorded goldens, such as `FOLDER/4.9.3.jsonl.gz`.
 fn goldens() -> Vec<(&'static str, Value)> {
     read_goldens(
-        &goldens_folder("CLEAN_UP", "rocketmq-clean-up"),
+        &goldens_folder("CLEAN_UP", "rocketmq/retention"),
         &["4.9.3", "5.1.4", "5.5.1"],
     )
 }

@@ -14,7 +14,7 @@ use storescope::store::StorePath;
 /// `DATABASES=FOLDER` selects newly recorded databases.
 fn folder() -> PathBuf {
     std::env::var_os("DATABASES").map_or_else(
-        || root().join("tests/cases/rocketmq-databases"),
+        || root().join("tests/cases/rocketmq/rocksdb_files"),
         PathBuf::from,
     )
 }

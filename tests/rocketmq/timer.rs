@@ -69,7 +69,7 @@ struct Case {
 /// `TIMER=FOLDER` selects newly recorded cases, such as `FOLDER/5.1.4/007`.
 fn cases() -> Vec<Case> {
     let folder = std::env::var_os("TIMER")
-        .map_or_else(|| root().join("tests/cases/rocketmq-timer"), PathBuf::from);
+        .map_or_else(|| root().join("tests/cases/rocketmq/timer"), PathBuf::from);
     let mut cases = Vec::new();
     for release in fs::read_dir(folder).unwrap() {
         for case in fs::read_dir(release.unwrap().path()).unwrap() {

@@ -52,7 +52,7 @@ pub fn cases() -> Vec<Case> {
 pub fn cases_of_all_layouts() -> Vec<Case> {
     let mut all = cases();
     if std::env::var_os("CASES").is_none() {
-        for form in ["rocketmq-rocksdb", "rocketmq-queue-forms"] {
+        for form in ["rocketmq/rocksdb_queues", "rocketmq/queue_forms"] {
             all.extend(case::all(&root().join("tests/cases").join(form)));
         }
         all.extend(other_logs());
@@ -62,7 +62,7 @@ pub fn cases_of_all_layouts() -> Vec<Case> {
 
 /// Returns the cases of DLedger logs and compacted topics.
 pub fn other_logs() -> Vec<Case> {
-    let own = root().join("tests/cases/rocketmq-other-logs");
+    let own = root().join("tests/cases/rocketmq/other_logs");
     case::all(&std::env::var_os("OTHER_LOGS").map_or(own, Into::into))
 }
 

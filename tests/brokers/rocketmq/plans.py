@@ -223,7 +223,7 @@ def main():
             known = {}
             for path in corpus.glob("**/undamaged.txt.gz"):
                 known |= undamaged(path)
-            for path in sorted(corpus.glob("*/*/case.json")):
+            for path in sorted(corpus.glob("[0-9]*/*/case.json")):
                 about = json.loads(path.read_text())
                 messages = known.get((about["version"], str(about["baseSeed"]), about["base"]))
                 label = f"{path.parent.parent.name}/{path.parent.name}"

@@ -13,7 +13,7 @@ struct Node(Scratch);
 impl Node {
     fn healthy(release: &str, name: &str) -> Self {
         let options = format!("--broker {release} --at 2026-12-29T07:00Z");
-        let node = Self(Scratch::unpack(&format!("mutations/{release}-{name}")).with(&options));
+        let node = Self(Scratch::unpack(&format!("advice/claims/{release}-{name}")).with(&options));
         assert_eq!(node.advice().0, "all-clear");
         node
     }
@@ -21,13 +21,13 @@ impl Node {
     /// Returns a node whose broker has already restarted once on the changed files.
     fn restarted(release: &str, name: &str) -> Self {
         let options = format!("--broker {release} --at 2026-12-29T12:00Z");
-        Self(Scratch::unpack(&format!("mutations/{release}-{name}")).with(&options))
+        Self(Scratch::unpack(&format!("advice/claims/{release}-{name}")).with(&options))
     }
 
     /// Returns a RocketMQ node with damage as in the plan trials.
     fn damaged(name: &str, version: &str) -> Self {
         let options = format!("--broker rocketmq-{version} --at 2026-12-29T23:30Z");
-        Self(Scratch::unpack(&format!("all-clear/{name}")).with(&options))
+        Self(Scratch::unpack(&format!("advice/all_clear/{name}")).with(&options))
     }
 
     fn sentence(&self) -> String {
@@ -156,7 +156,7 @@ fn topics_are_missed_in_an_emptied_folder_and_in_rocksdb() {
 #[test]
 fn the_manifest_of_another_database_stops_the_startup() {
     let node = Node::healthy("rocketmq-5.3.3", "rocksdb");
-    let manifest = include_bytes!("../../cases/mutations/other-MANIFEST");
+    let manifest = include_bytes!("../../cases/advice/claims/other-MANIFEST");
     node.write("store/config/topics/MANIFEST-000005", manifest);
     assert_eq!(node.0.run("recover").status.code(), Some(2));
 }

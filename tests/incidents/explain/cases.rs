@@ -1,4 +1,4 @@
-//! Tests `explain` on the recorded logs in `tests/cases/logs`.
+//! Tests `explain` on the recorded logs in `tests/cases/explain`.
 
 use super::{alarms, explain, explain_path, run};
 use crate::scratch::{Scratch, cases};
@@ -23,7 +23,7 @@ fn verdict(answer: &Value) -> BTreeSet<String> {
 
 #[test]
 fn each_pasted_excerpt_gets_its_cause() {
-    let folder = cases().join("logs/pasted");
+    let folder = cases().join("explain/pasted");
     let table = fs::read_to_string(folder.join("expected.tsv")).unwrap();
     assert_eq!(table.lines().count(), files_in(&folder).len());
     for row in table.lines().skip(1) {
@@ -48,7 +48,7 @@ fn each_pasted_excerpt_gets_its_cause() {
 
 #[test]
 fn each_kind_of_error_gets_its_headline_and_its_next_step() {
-    let table = fs::read_to_string(cases().join("logs/kinds.tsv")).unwrap();
+    let table = fs::read_to_string(cases().join("explain/kinds.tsv")).unwrap();
     for row in table.lines().skip(1) {
         let [status, headline, step, log] = Vec::from_iter(row.split('\t'))[..] else {
             panic!("{row}");
@@ -68,10 +68,10 @@ fn each_kind_of_error_gets_its_headline_and_its_next_step() {
 
 #[test]
 fn every_form_of_a_log_gives_the_result_of_the_plain_log() {
-    let forms = Scratch::unpack("logs/forms");
+    let forms = Scratch::unpack("explain/forms");
     let forms = files_in(&forms.store);
     assert_eq!(forms.len(), 52);
-    for log in files_in(&cases().join("logs/real")) {
+    for log in files_in(&cases().join("explain/real")) {
         let plain = verdict(&explain_path(&log));
         for form in &forms {
             let file = files_in(&form.join(log.file_name().unwrap())).remove(0);
@@ -88,7 +88,7 @@ fn every_form_of_a_log_gives_the_result_of_the_plain_log() {
 
 #[test]
 fn the_logs_of_healthy_running_brokers_raise_no_alarm() {
-    let logs = Scratch::unpack("logs/healthy");
+    let logs = Scratch::unpack("explain/healthy");
     let logs = files_in(&logs.store);
     assert_eq!(logs.len(), 15);
     for log in logs {
@@ -132,7 +132,7 @@ fn the_startups_of_undamaged_stores_raise_no_alarm() {
 
 #[test]
 fn the_logs_of_other_programs_are_refused() {
-    let logs = files_in(&cases().join("logs/unrelated"));
+    let logs = files_in(&cases().join("explain/unrelated"));
     assert_eq!(logs.len(), 10);
     for log in logs {
         let output = run(&["explain", log.to_str().unwrap()], b"");

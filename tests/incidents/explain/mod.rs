@@ -70,9 +70,9 @@ fn alarms(answer: &Value) -> Vec<&str> {
     serious.map(|event| event["id"].as_str().unwrap()).collect()
 }
 
-/// Explains a log in `tests/cases/logs/field`.
+/// Explains a log in `tests/cases/explain/field`.
 fn explain_field_log(name: &str) -> Value {
-    explain_path(&cases().join("logs/field").join(name))
+    explain_path(&cases().join("explain/field").join(name))
 }
 
 fn queues_line(ahead: u32) -> String {
@@ -231,7 +231,7 @@ Caused by: java.io.FileNotFoundException: /d/a-0/00000000000000000000.index (Per
 
 #[test]
 fn an_error_of_the_host_outranks_a_claim_of_damage() {
-    let answer = explain_path(&cases().join("logs/pasted/kafka-too-many-open-files.txt"));
+    let answer = explain_path(&cases().join("explain/pasted/kafka-too-many-open-files.txt"));
     let headline = answer["headline"].as_str().unwrap();
     assert!(headline.contains("too many open files"), "{headline}");
     let mut events = answer["events"].as_array().unwrap().iter();

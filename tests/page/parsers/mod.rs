@@ -73,14 +73,14 @@ fn damaged_archives_are_survived() {
         "pzstd.tar.zst",
         "sparse-0.1.tar.gz",
     ] {
-        inputs.push(fs::read(root().join("tests/cases/archives").join(name)).unwrap());
+        inputs.push(fs::read(root().join("tests/cases/store/archives").join(name)).unwrap());
     }
     run("archive", targets::archive, &inputs);
 }
 
 #[test]
 fn damaged_rocksdb_files_are_survived() {
-    let folders = entries(&root().join("tests/cases/rocketmq-databases"));
+    let folders = entries(&root().join("tests/cases/rocketmq/rocksdb_files"));
     let databases = folders
         .iter()
         .map(|folder| unpack(&folder.join("database.tar.zst")));

@@ -8,7 +8,7 @@ use serde_json::json;
 
 #[test]
 fn each_screen_fits_a_laptop_before_anything_is_unfolded_and_works_by_keyboard() -> Result<()> {
-    let store = recorded("all-clear", "rocketmq-several-damages")?;
+    let store = recorded("advice/all_clear", "rocketmq-several-damages")?;
     let browser = open_at_startup_time(&store.0)?;
     for (view, content) in [
         ("releases", "#releases-view[data-complete=true]"),

@@ -1,6 +1,6 @@
 //! A small store in two directories, with a plan that has every kind of step.
 //!
-//! `tests/cases/undo/version-1.zip` was recorded on these files, so they must stay as they are.
+//! `tests/cases/cli/undo/version-1.zip` was recorded on these files, so they must stay as they are.
 
 use super::super::attributes::Attributes;
 use super::super::content::Input;

@@ -301,7 +301,7 @@ fn repairing_one_page_of_a_huge_file_writes_one_page() {
 
 #[test]
 fn an_undo_file_of_version_1_can_be_applied_and_reverted() {
-    let recorded = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/cases/undo/version-1.zip");
+    let recorded = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/cases/cli/undo/version-1.zip");
     let store = Fixture::new();
     let (original, undo) = (
         Snapshot::of(store.root()),
