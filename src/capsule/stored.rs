@@ -1,7 +1,7 @@
 //! Serializes the evidence (the analysis results) for a capsule, and migrates evidence from older
 //! capsules to the current version.
 //!
-//! The evidence is MessagePack with named fields. `tests/page/evidence-schema.txt` lists every
+//! The evidence is MessagePack with named fields. `tests/capsule/evidence-schema.txt` lists every
 //! field of the current version with its type, and a test fails if one of them is no longer
 //! written. A new field needs only `#[serde(default)]`. Any other change needs a migration at the
 //! end of [`MIGRATIONS`], which also raises [`VERSION`].

@@ -1,7 +1,7 @@
 //! A broker that omits an analysis reports "not supported", and never "nothing found".
 
-use super::released_trait::ReleasedToy;
 use super::toy::Toy;
+use crate::released::broker_trait::ReleasedToy;
 use std::rc::Rc;
 use storescope::broker::{Broker, RecoveryOptions, RecoveryResult};
 use storescope::brokers::Brokers;

@@ -2,7 +2,6 @@
 
 use super::case::StoreFiles;
 use super::{case, recovery_options, store_of};
-use std::cell::RefCell;
 use std::collections::BTreeSet;
 use storescope::broker::RecoveryOptions;
 use storescope::brokers;
@@ -74,7 +73,6 @@ pub fn write_queue_entry(store: &mut StoreFiles, number: usize, unit: (i64, i32,
 
 /// Returns the first finding with an id. Panics if there is none.
 pub fn find<'c>(checked: &'c CheckReport, id: &str) -> &'c Finding {
-    note_found(id);
     let found = checked.findings.iter().find(|finding| finding.id == id);
     found.unwrap_or_else(|| panic!("no {id} in {:#?}", sentences(checked)))
 }
@@ -88,25 +86,8 @@ pub fn sentences(checked: &CheckReport) -> Vec<String> {
         .collect()
 }
 
-thread_local! {
-    /// The finding ids that this thread has looked for and found.
-    static FOUND: RefCell<BTreeSet<String>> = const { RefCell::new(BTreeSet::new()) };
-}
-
-fn note_found(id: &str) {
-    FOUND.with_borrow_mut(|found| found.insert(id.to_owned()));
-}
-
-/// Runs `tests` and returns the finding ids that they assert on.
-pub fn kinds_looked_for(tests: &[fn()]) -> BTreeSet<String> {
-    FOUND.take();
-    tests.iter().for_each(|test| test());
-    FOUND.take()
-}
-
 /// Asserts that there is a finding with this id at exactly these bytes.
 pub fn assert_found(checked: &CheckReport, id: &str, path: &str, offset: u64, length: u64) {
-    note_found(id);
     let places: Vec<String> = checked
         .findings
         .iter()

@@ -1,17 +1,18 @@
 //! Shared test helpers: the recorded cases, stores in memory, and recovery under a case's settings.
 
-#![allow(dead_code, reason = "each test program uses a part of it")]
-
 pub mod advice;
 pub mod archives;
 pub mod auxiliary;
 pub mod cache;
 pub mod checks;
 pub mod host;
+#[cfg(unix)]
+pub mod incidents;
 pub mod kafka;
 pub mod losses;
 pub mod plans;
 pub mod program;
+pub mod scratch;
 pub mod texts;
 
 pub use fixtures::*;

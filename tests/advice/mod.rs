@@ -1,0 +1,20 @@
+//! The advice for stores that complete brokers wrote: its action, its basis and its proof.
+
+#[cfg(unix)]
+mod actions;
+#[cfg(unix)]
+mod all_clear;
+#[cfg(unix)]
+mod all_clear_rules;
+#[cfg(unix)]
+mod basis;
+#[cfg(unix)]
+mod claims;
+#[cfg(unix)]
+pub mod history;
+#[cfg(unix)]
+pub mod invariants;
+#[cfg(unix)]
+mod roles;
+#[cfg(unix)]
+mod startup_obstacles;

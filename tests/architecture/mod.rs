@@ -1,0 +1,16 @@
+//! The project's structure: module dependencies, the interface for other brokers, and the
+//! documentation.
+
+mod comments;
+pub mod direction;
+mod discarded_errors;
+mod docs;
+mod holes;
+mod ids;
+mod open;
+mod releases;
+mod third_party_broker;
+pub mod toy;
+mod unsupported;
+mod version;
+mod writes;

@@ -1,0 +1,4 @@
+//! Capsules: an analysis in one file.
+
+pub mod results;
+mod schema;

@@ -1,0 +1,393 @@
+//! A capsule gives the same results as its store, however few of the store's bytes it contains.
+
+use crate::report::document::report_options;
+use crate::support::case::Case;
+use crate::support::kafka::KafkaCase;
+use crate::support::sampling::sample;
+use crate::support::{self, case, cases, kafka, recovery_options, store_of};
+use serde_json::Value;
+use std::rc::Rc;
+use storescope::broker::RecoveryOptions;
+use storescope::brokers::{self, OpenedStore};
+use storescope::capsule;
+use storescope::capsule::open::Capsule;
+use storescope::capsule::pack::{PackedCapsule, pack};
+use storescope::evidence::Evidence;
+use storescope::evidence::aliases::Aliases;
+use storescope::language::Language;
+use storescope::recovery::result::outcome::EndKind;
+use storescope::report::{Format, ReportOptions, report};
+use storescope::store::{ReadAt, ReadError, Store, StorePath};
+use storescope::view_model::text;
+use storescope::what_if::evidence::collect_evidence;
+use storescope::what_if::{assessment, try_other_releases};
+
+/// The time at which the capsules are made and the broker would start.
+const NOW: i64 = 1_766_000_000_000;
+
+/// Returns the capsule as a one-file input.
+fn capsule_as_input(packed: &PackedCapsule) -> Store {
+    let mut zip = Vec::new();
+    packed.write(&mut zip).unwrap();
+    let mut dropped = Store::new("case.zip");
+    dropped.insert(StorePath::new("case.zip"), Rc::new(zip));
+    dropped
+}
+
+pub fn opened(packed: &PackedCapsule) -> Capsule {
+    let zip = brokers::open(capsule_as_input(packed));
+    assert!(zip.capsule.is_some());
+    let mut unpacked = Vec::new();
+    packed.write(&mut unpacked).unwrap();
+    let archive = storescope::store::archive::open(
+        "case.zip",
+        Rc::new(unpacked),
+        storescope::store::archive::Limits::default(),
+        &mut |_, _| {},
+    );
+    capsule::open::open(&archive.ok().unwrap().store)
+        .unwrap()
+        .unwrap()
+}
+
+/// Returns the outcome, losses, plans and committed offsets of a store as JSON.
+fn analysis_results(opened: &OpenedStore, asked: &RecoveryOptions) -> [Value; 4] {
+    let asked = asked.with_config(opened.conf.as_ref());
+    let store = &opened.store;
+    let mut started = brokers::recover(store, &asked, false, &mut |_| {}).unwrap();
+    let plans = assessment::find_plans(store, &started, &asked, &mut |_| {}).unwrap();
+    let mut losses = Vec::new();
+    let keep = &mut |loss| losses.push(loss);
+    let count = brokers::losses(store, &started, &asked, keep, &mut |_| {});
+    let positions = brokers::consumer_offsets(store, &started, &asked).unwrap();
+    started.outcome.losses = count.unwrap();
+    let mut outcome = started.outcome;
+    // A capsule stores the assessed outcome, which has the history and the broken claims.
+    let history = plans.iter().flat_map(|plan| &plan.history);
+    let claims = plans.iter().flat_map(|plan| &plan.claims);
+    for finding in history.chain(claims.filter_map(|claim| claim.finding.as_ref())) {
+        let mut known = outcome.findings.iter();
+        if known.all(|known| known.id != finding.id || known.history != finding.history) {
+            outcome.findings.push(finding.clone());
+        }
+    }
+    outcome
+        .findings
+        .splice(0..0, opened.findings.iter().cloned());
+    text::fill_sentences(&mut outcome);
+    outcome.candidates = try_other_releases(store, &asked, &outcome, &mut |_| {}).unwrap();
+    [
+        serde_json::from_str(&outcome.to_json()).unwrap(),
+        serde_json::to_value(losses).unwrap(),
+        serde_json::to_value(plans).unwrap(),
+        serde_json::to_value(positions).unwrap(),
+    ]
+}
+
+fn now(case: &Case) -> RecoveryOptions {
+    RecoveryOptions {
+        at: Some(NOW),
+        ..recovery_options(case)
+    }
+}
+
+fn packed(opened: &OpenedStore, asked: &RecoveryOptions, with_names: bool) -> PackedCapsule {
+    let asked = RecoveryOptions {
+        at: Some(NOW),
+        ..asked.with_config(opened.conf.as_ref())
+    };
+    let answers = collect_evidence(&opened.store, &opened.findings, &asked, &mut |_| {}).unwrap();
+    pack(&opened.store, answers, NOW, with_names).unwrap()
+}
+
+/// A file of zeros that no broker reads and that is too large for a capsule.
+struct Ballast;
+
+impl ReadAt for Ballast {
+    fn size(&self) -> u64 {
+        8 << 20
+    }
+
+    fn read_exact_at(&self, _: u64, buf: &mut [u8]) -> Result<(), ReadError> {
+        buf.fill(0);
+        Ok(())
+    }
+}
+
+/// Adds a file so large that a capsule cannot contain the complete store.
+fn with_ballast(mut store: Store) -> Store {
+    store.insert(StorePath::new("ballast.bin"), Rc::new(Ballast));
+    store
+}
+
+/// Compares a store's results with those of three capsules: a complete one, a partial one, and a
+/// redacted one with its names file.
+fn difference(store: Store, asked: &RecoveryOptions) -> Option<String> {
+    // A capsule that is opened a year later must still show the original startup.
+    let asked = &RecoveryOptions {
+        at: Some(NOW),
+        ..asked.clone()
+    };
+    let whole = brokers::ALL
+        .open(store.clone(), asked, &mut |_| {})
+        .unwrap();
+    let large = brokers::ALL
+        .open(with_ballast(store), asked, &mut |_| {})
+        .unwrap();
+    let truth = analysis_results(&whole, asked);
+    if truth[0]["end"]["kind"] == "unreadable" {
+        return None;
+    }
+    let unnamed = brokers::open(with_names_file(&packed(&whole, asked, false)));
+    let again = brokers::open(capsule_as_input(&packed(&whole, asked, true)));
+    assert!(again.capsule.as_ref().unwrap().includes_all_store_bytes());
+    let pieces = brokers::open(capsule_as_input(&packed(&large, asked, true)));
+    assert!(!pieces.capsule.as_ref().unwrap().includes_all_store_bytes());
+    let found = differing("whole", &truth, &again);
+    let found = found.or_else(|| differing("without names", &truth, &unnamed));
+    found.or_else(|| differing("in pieces", &analysis_results(&large, asked), &pieces))
+}
+
+fn differing(which: &str, truth: &[Value; 4], capsule: &OpenedStore) -> Option<String> {
+    let names = ["outcome", "losses", "plans", "positions"];
+    let again = analysis_results(capsule, &RecoveryOptions::default());
+    let mut all = names.iter().zip(truth.iter().zip(&again));
+    let (name, (truth, again)) = all.find(|(_, (truth, again))| truth != again)?;
+    Some(format!(
+        "{which}: {name}: {}",
+        first_difference(truth, again)
+    ))
+}
+
+/// Returns a redacted capsule together with its names file.
+fn with_names_file(packed: &PackedCapsule) -> Store {
+    let mut dropped = capsule_as_input(packed);
+    let path = StorePath::new(&format!("case{}", capsule::NAMES_FILE_SUFFIX));
+    dropped.insert(path, Rc::new(packed.table_as_json().into_bytes()));
+    dropped
+}
+
+fn first_difference(left: &Value, right: &Value) -> String {
+    match (left, right) {
+        (Value::Object(left), Value::Object(right)) => {
+            let keys = left.keys().chain(right.keys());
+            let mut differing = keys.filter(|key| left.get(*key) != right.get(*key));
+            let key = differing.next().unwrap();
+            let of =
+                |side: &serde_json::Map<String, Value>| side.get(key).cloned().unwrap_or_default();
+            format!("{key}: {}", first_difference(&of(left), &of(right)))
+        }
+        (Value::Array(left), Value::Array(right)) if left.len() == right.len() => {
+            let mut pairs = (0..).zip(left.iter().zip(right));
+            let (at, (left, right)) = pairs.find(|(_, (left, right))| left != right).unwrap();
+            format!("{at}: {}", first_difference(left, right))
+        }
+        _ => format!("{left} | {right}"),
+    }
+}
+
+#[test]
+fn capsules_of_sampled_rocketmq_stores_give_the_same_results() {
+    let cases = sample(cases(), 14);
+    let found = support::parallel_map(&cases, |case| {
+        difference(store_of(case.store()), &recovery_options(case))
+    });
+    support::assert_none(cases.iter().map(|case| case.label()), found);
+}
+
+#[test]
+fn capsules_of_sampled_kafka_stores_give_the_same_results() {
+    let cases = sample(kafka::cases(), 40);
+    let found = support::parallel_map(&cases, |case| {
+        difference(store_of(case.unpacked.clone()), &case.recovery_options())
+    });
+    support::assert_none(cases.iter().map(|case| case.label()), found);
+}
+
+/// The names file restores the real names.
+#[test]
+fn a_redacted_capsule_gives_the_same_results_under_aliases() {
+    let case = case("crash-torn-tail-body");
+    let asked = now(&case);
+    let store = brokers::open(store_of(case.store()));
+    let packed = packed(&store, &asked, false);
+    let unnamed = brokers::open(capsule_as_input(&packed));
+    let mut truth = brokers::recover(&store.store, &asked, false, &mut |_| {}).unwrap();
+    brokers::count_losses(&store.store, &mut truth, &asked, &mut drop).unwrap();
+    let mut aliased = truth.outcome.clone();
+    Aliases::default().replace_in_outcome(&mut aliased);
+    let again = support::recover(&unnamed.store, &RecoveryOptions::default());
+    assert_eq!(again.outcome, aliased);
+
+    assert!(packed.table_as_json().contains("TopicA"));
+    let named = brokers::open(with_names_file(&packed));
+    let again = support::recover(&named.store, &RecoveryOptions::default());
+    assert_eq!(again.outcome.map, truth.outcome.map);
+    assert_eq!(again.outcome.files, truth.outcome.files);
+}
+
+/// Opens a capsule beside some names files. Returns the IDs of its warnings about them, and whether
+/// the real names are back.
+fn open_with_names_files(mut dropped: Store, files: &[(&str, &str)]) -> (Vec<String>, bool) {
+    for (name, text) in files {
+        dropped.insert(StorePath::new(name), Rc::new(text.as_bytes().to_vec()));
+    }
+    let opened = brokers::open(dropped);
+    let ids = opened.findings.iter().map(|finding| finding.id.clone());
+    let has_aliases = opened
+        .store
+        .files()
+        .any(|(path, _)| path.as_str().contains("topic-"));
+    (
+        ids.filter(|id| id.starts_with("names-")).collect(),
+        !has_aliases,
+    )
+}
+
+#[test]
+fn a_names_file_is_applied_only_to_its_own_capsule() {
+    let [own, other] = ["crash-torn-tail-body", "crash-intact"].map(|name| {
+        let case = case(name);
+        packed(&brokers::open(store_of(case.store())), &now(&case), false)
+    });
+    let (names, others) = (own.table_as_json(), other.table_as_json());
+    let open = |files: &[(&str, &str)]| open_with_names_files(capsule_as_input(&own), files);
+    assert_eq!(
+        open(&[("case.names.json", &others)]),
+        (vec!["names-of-another".to_owned()], false)
+    );
+    assert_eq!(
+        open(&[("case.names.json", "{")]),
+        (vec!["names-unreadable".to_owned()], false)
+    );
+    let both = [
+        ("case.names.json", &*others),
+        ("case.names (1).json", &*names),
+    ];
+    assert_eq!(open(&both), (vec![], true));
+    let from_notepad = format!("\u{feff}{}", names.replace('\n', "\r\n"));
+    assert_eq!(open(&[("case.names.json", &from_notepad)]), (vec![], true));
+}
+
+/// The first released version did not mark its names files.
+#[test]
+fn an_unmarked_names_file_is_matched_by_its_aliases() {
+    let read = |name: &str| {
+        std::fs::read(
+            support::root()
+                .join("tests/cases/released/7fba2fa")
+                .join(name),
+        )
+        .unwrap()
+    };
+    let mut dropped = Store::new("case");
+    dropped.insert(
+        StorePath::new("case.zip"),
+        Rc::new(read("rocketmq-crc.zip")),
+    );
+    let [own, other] = ["rocketmq-crc.names.json", "kafka-crc.names.json"]
+        .map(|name| String::from_utf8(read(name)).unwrap());
+    let open = |files: &[(&str, &str)]| open_with_names_files(dropped.clone(), files);
+    assert_eq!(
+        open(&[("a.names.json", &other)]),
+        (vec!["names-of-another".to_owned()], false)
+    );
+    assert_eq!(
+        open(&[("a.names.json", &other), ("b.names.json", &own)]),
+        (vec![], true)
+    );
+    let alike = own.replace("TopicA", "TopicZ");
+    let (warnings, has_names) = open(&[("a.names.json", &alike), ("b.names.json", &own)]);
+    assert!(!has_names && warnings == ["names-ambiguous"; 2]);
+}
+
+/// A capsule that is embedded in a saved page also works with its names file.
+#[test]
+fn a_page_with_a_capsule_in_it_is_taken_for_the_capsule() {
+    let case = case("crash-torn-tail-body");
+    let asked = now(&case);
+    let store = brokers::open(store_of(case.store()));
+    let mut truth = brokers::recover(&store.store, &asked, false, &mut |_| {}).unwrap();
+    brokers::count_losses(&store.store, &mut truth, &asked, &mut drop).unwrap();
+    let packed = packed(&store, &asked, false);
+    let empty = r#"<!DOCTYPE html><script type="text/plain" id="capsule-inside"></script>"#;
+    let mut page = Vec::new();
+    packed.write_page(empty, &mut page).unwrap();
+    assert!(packed.write_page("<!DOCTYPE html>", Vec::new()).is_err());
+
+    let mut dropped = Store::new("case");
+    dropped.insert(StorePath::new("case.html"), Rc::new(page));
+    assert!(brokers::open(dropped.clone()).capsule.is_some());
+    let table = StorePath::new(&format!("case{}", capsule::NAMES_FILE_SUFFIX));
+    dropped.insert(table, Rc::new(packed.table_as_json().into_bytes()));
+    let named = brokers::open(dropped);
+    let again = support::recover(&named.store, &RecoveryOptions::default());
+    assert_eq!(again.outcome.files, truth.outcome.files);
+}
+
+/// A view that asks for other bytes gets the reason why they are missing.
+#[test]
+fn a_capsule_of_a_large_store_keeps_the_deciding_bytes() {
+    let case = case("crash-torn-tail-body");
+    let asked = recovery_options(&case);
+    let store = brokers::open(with_ballast(store_of(case.store())));
+    let capsule = brokers::open(capsule_as_input(&packed(&store, &asked, true)));
+    let outcome = brokers::recover(&capsule.store, &asked, false, &mut |_| {})
+        .unwrap()
+        .outcome;
+    let mut steps = outcome.trace.steps.iter();
+    let torn = steps.rfind(|step| step.rule == "check.body-crc").unwrap();
+    let place = torn.place.clone().unwrap();
+    let broker = brokers::broker_for(&capsule.store, &asked);
+    let fields = broker.fields(&capsule.store, &asked, &place).unwrap();
+    assert!(fields.rows.len() > 10, "{fields:?}");
+    let ballast = capsule.store.get(&StorePath::new("ballast.bin")).unwrap();
+    let error = ballast.read_exact_at(4 << 20, &mut [0]).unwrap_err();
+    assert_eq!(error.why, "not in the capsule");
+    // A capsule has no result for other settings, and must not invent one.
+    let other = RecoveryOptions {
+        release: Some("rocketmq-5.5.1".to_owned()),
+        ..asked
+    };
+    let other = brokers::recover(&capsule.store, &other, false, &mut |_| {}).unwrap();
+    assert_ne!(other.outcome.broker, outcome.broker);
+}
+
+#[test]
+fn a_report_from_a_capsule_is_the_report_from_the_store() {
+    let case = case("crash-torn-tail-body");
+    let asked = now(&case);
+    let store = brokers::open(with_ballast(store_of(case.store())));
+    let capsule = brokers::open(capsule_as_input(&packed(&store, &asked, true)));
+    let [ours, theirs] = [store, capsule].map(|opened| {
+        let mut started = brokers::recover(&opened.store, &asked, false, &mut |_| {}).unwrap();
+        brokers::count_losses(&opened.store, &mut started, &asked, &mut drop).unwrap();
+        assert_eq!(started.outcome.end.kind, EndKind::Started);
+        started.outcome.candidates.clear();
+        let wanted = ReportOptions {
+            made_ms: Some(NOW),
+            ..report_options(Format::Html, Language::English)
+        };
+        report(Evidence::from_outcome(started.outcome), &wanted)
+    });
+    assert_eq!(ours, theirs);
+}
+
+#[test]
+fn a_damaged_capsule_is_reported_and_gives_no_verdict() {
+    let mut dropped = Store::new("case");
+    dropped.insert(
+        StorePath::new(capsule::MANIFEST_FILE),
+        Rc::new(b"{}".to_vec()),
+    );
+    let opened = brokers::open(dropped);
+    let mut findings = opened.findings.iter();
+    assert!(findings.any(|finding| finding.id == "capsule-unread"));
+    let started = brokers::recover(
+        &opened.store,
+        &RecoveryOptions::default(),
+        false,
+        &mut |_| {},
+    );
+    assert_eq!(started.unwrap().outcome.end.kind, EndKind::Unreadable);
+}

@@ -1,0 +1,20 @@
+//! Tests of the command line: its arguments, its input, its output and its exit statuses.
+
+mod arguments;
+mod commands;
+mod folder;
+#[cfg(target_os = "linux")]
+mod guard;
+mod host;
+mod layouts;
+mod nodes;
+mod packing;
+mod plan_script;
+#[cfg(target_os = "linux")]
+pub mod repair;
+#[cfg(target_os = "linux")]
+mod repair_accidents;
+pub mod screen;
+#[cfg(unix)]
+mod snapshots;
+mod text_input;

@@ -1,0 +1,4 @@
+//! The texts: their terms, their slots, and the findings that they describe.
+
+mod slots;
+mod terms;

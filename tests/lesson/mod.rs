@@ -1,0 +1,4 @@
+//! The built-in lessons and samples.
+
+mod lessons;
+mod samples;

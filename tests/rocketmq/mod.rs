@@ -1,0 +1,33 @@
+//! RocketMQ tests: the simulated startup matches the real broker, and the views show what a store
+//! contains.
+
+#[cfg(unix)]
+mod advice;
+mod auxiliary;
+mod boot;
+mod check;
+mod consumer_offsets;
+mod field_cases;
+mod fields;
+mod hazards;
+mod losses;
+mod many_queues;
+mod membership;
+mod oracle;
+mod other_logs;
+mod partial;
+mod plans;
+mod playback;
+mod queue_forms;
+mod retention;
+mod robustness;
+mod rocksdb;
+mod rules;
+#[cfg(unix)]
+mod run_totals;
+mod server_log;
+mod surprises;
+mod timer;
+#[cfg(target_os = "linux")]
+mod trusted_files;
+mod views;

@@ -1,0 +1,11 @@
+//! Reading the input: archives, failed reads, and how much is read.
+
+pub mod archives;
+#[cfg(target_os = "linux")]
+pub mod browser_cache;
+#[cfg(unix)]
+mod failed_reads;
+#[cfg(target_os = "linux")]
+pub mod passes;
+#[cfg(unix)]
+pub mod reads;

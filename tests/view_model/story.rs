@@ -1,0 +1,329 @@
+//! The Timeline's story accounts for the result, and the screens around it say the same. [`check`]
+//! runs wherever `tracks` applies its rule, and here on the aged stores.
+
+use crate::advice::invariants::analyse;
+use crate::support::scratch::{Scratch, cases, stdout};
+use crate::view_model::tracks::{Page, elements, ensure, texts};
+use rayon::prelude::*;
+use storescope::contents::consumer_offsets::{GroupProgress, RetentionDeadline};
+use storescope::facts;
+use storescope::language::{Language, keys};
+use storescope::recovery::replay::rule::Phase;
+use storescope::recovery::{Fact, Finding, Severity};
+use storescope::report::timeline_svg;
+use storescope::view_model::costs::{CostChapter, cost_chapters};
+use storescope::view_model::diagram::tracks::{TrackOptions, axis};
+use storescope::view_model::layout::story::{Chapter, chapters, main_chapter};
+use storescope::view_model::problems::{ProblemClass, list_problems};
+use storescope::view_model::results::groups::{ConsumerState, consumer_groups};
+use storescope::view_model::summary::summary;
+
+fn story(page: &Page<'_>) -> (Vec<Chapter>, Vec<CostChapter>) {
+    let input = page.input(Language::English);
+    let plans = page.analysis.plans(&mut drop).ok();
+    let summary = summary(&page.outcome, plans, &[], Language::English);
+    let steps = chapters(
+        &page.outcome,
+        &page.last,
+        axis::most_affected_log(&input),
+        0,
+    );
+    let costs = cost_chapters(&input, &steps, Some(&summary));
+    (steps, costs)
+}
+
+/// Checks that the chapters account for every lost message and for a failure, that the toolbar and
+/// the tracks count the same entries, and that the steps cite the method that runs.
+pub fn check(page: &Page<'_>) -> Result<(), String> {
+    let (outcome, (_, costs)) = (&page.outcome, story(page));
+    let (told, lost) = (
+        costs.iter().map(|it| it.lost).sum::<u64>(),
+        page.user_messages(|_| true),
+    );
+    ensure!(told == lost, "the chapters explain {told} of {lost} losses");
+    let explains_failure = costs.iter().any(|chapter| chapter.opens_story);
+    ensure!(
+        !outcome.end.fails() || explains_failure,
+        "no chapter explains the failure"
+    );
+
+    if !outcome.broker.has_partitions() {
+        let counted = [
+            outcome.counts.queue_entries_rebuilt,
+            outcome.counts.index_entries_rebuilt,
+        ];
+        let drawn = [page.last.of_queues.rebuilt, page.last.of_index.rebuilt].map(|it| it as u64);
+        ensure!(
+            counted == drawn,
+            "{counted:?} entries are rebuilt, but {drawn:?} are drawn"
+        );
+    }
+
+    for (shutdown, other_method) in [
+        ("load.abort-absent", "CommitLog#recoverAbnormally"),
+        ("load.abort-present", "CommitLog#recoverNormally"),
+    ] {
+        let cites_other = outcome
+            .rules
+            .values()
+            .any(|rule| rule.source == other_method);
+        ensure!(
+            !(outcome.rules.contains_key(shutdown) && cites_other),
+            "{shutdown} cites {other_method}"
+        );
+    }
+    Ok(())
+}
+
+#[test]
+fn the_story_of_each_aged_store_accounts_for_its_result() {
+    let files = std::fs::read_dir(cases().join("advice/history")).unwrap();
+    let names = files.map(|entry| entry.unwrap().file_name().into_string().unwrap());
+    let names =
+        Vec::from_iter(names.filter_map(|name| Some(name.split_once(".tar.")?.0.to_owned())));
+    assert!(names.len() > 20, "{names:?}");
+    let faults = names.par_iter().filter_map(|name| {
+        let store = Scratch::unpack(&format!("advice/history/{name}"));
+        let fault = check(&Page::open(&analyse(&store))).err()?;
+        Some(format!("{name}: {fault}"))
+    });
+    assert_eq!(faults.collect::<Vec<_>>(), [""; 0]);
+}
+
+#[test]
+fn an_ordinary_crash_opens_on_the_checkpoint_and_draws_its_three_times() {
+    let store = Scratch::unpack("advice/history/rocketmq-abandoned-group");
+    let analysis = analyse(&store);
+    let page = Page::open(&analysis);
+    let (steps, _) = story(&page);
+    let opening = main_chapter(&steps).unwrap();
+    let step = &page.outcome.trace.steps[opening.key_step as usize - 1];
+    assert_eq!(step.phase, Phase::StartFile);
+    let detail = opening.detail(&page.outcome, Language::English).unwrap();
+    assert!(detail.to_string().contains("1501707"), "{detail}");
+
+    let diagram = page
+        .draw(&page.input(Language::English), "", None)
+        .0
+        .diagram;
+    let marks = Vec::from_iter(elements(&diagram).filter_map(|it| it.attribute("data-mark")));
+    assert_eq!(
+        marks,
+        [
+            "physicMsgTimestamp",
+            "logicsMsgTimestamp",
+            "indexMsgTimestamp"
+        ]
+    );
+    let labels = texts(&diagram);
+    assert!(
+        labels.iter().any(|label| label.contains(" Nov ")),
+        "{labels:?}"
+    );
+}
+
+#[test]
+fn a_corrupt_checkpoint_is_named_and_the_verified_records_are_drawn() {
+    let store = Scratch::unpack("incidents/kafka-three-nul-checkpoints");
+    let analysis = analyse(&store);
+    let page = Page::open(&analysis);
+    let (_, costs) = story(&page);
+    let cause = costs[0].detail.to_string();
+    assert!(
+        costs[0].opens_story && cause.contains("checkpoint"),
+        "{cause}"
+    );
+    let (from, to) = axis::extent(&page.input(Language::English), "payments-1");
+    assert_eq!(to - from, 1650);
+}
+
+#[test]
+fn a_saved_picture_has_real_names_only_on_request() {
+    for (name, topic) in [
+        ("advice/all_clear/rocketmq-several-damages", "Orders"),
+        ("incidents/kafka-torn-tails", "payments"),
+    ] {
+        let store = Scratch::unpack(name);
+        let analysis = analyse(&store);
+        let page = Page::open(&analysis);
+        let input = page.input(Language::English);
+        let log = axis::most_affected_log(&input);
+        let (_, records) = page.draw(&input, log, None);
+        let offsets = analysis.consumer_offsets(&mut drop).unwrap();
+        let options = TrackOptions {
+            is_final: true,
+            height: Some(520.0),
+            records: Some(&records),
+            groups: Some(offsets),
+            ..TrackOptions::compact(&input, &page.last, 890.0)
+        };
+        let [redacted, named] = [false, true].map(|names| timeline_svg(&input, &options, names));
+        assert!(
+            named.contains(topic) && redacted.contains("topic-"),
+            "{name}"
+        );
+        let groups = offsets.groups.iter().map(|row| row.group.as_str());
+        for secret in groups.chain([topic, "clicks"]) {
+            assert!(!redacted.contains(secret), "{name}: {secret}");
+        }
+        // The number of boxes in the close-up depends on the width of their labels.
+        let shapes = |svg: &str| {
+            let (tracks, _) = svg.split_once("class=\"close-up\"").unwrap();
+            tracks.matches("data-paint").count()
+        };
+        assert_eq!(shapes(&redacted), shapes(&named), "{name}");
+        assert!(redacted.contains(Language::English.text(keys::LEGEND_VERIFIED)));
+    }
+}
+
+#[test]
+fn the_check_view_lists_the_problems_of_the_command_and_counts_every_finding() {
+    let store = Scratch::unpack("advice/all_clear/rocketmq-several-damages");
+    let analysis = analyse(&store);
+    let page = Page::open(&analysis);
+    let (damage, plans) = (
+        analysis.damage(&mut drop).unwrap(),
+        analysis.plans(&mut drop).unwrap(),
+    );
+    let mut problems = list_problems(damage, plans, &page.input(Language::English));
+    problems.retain(|problem| problem.class <= ProblemClass::Corrected);
+    let report = analysis.check(&mut drop).unwrap();
+    assert_eq!(problems.len(), report.problems.unwrap().len());
+
+    let titles = |class| {
+        let of_class = problems.iter().filter(|problem| problem.class == class);
+        Vec::from_iter(of_class.map(|problem| problem.cause.title.to_string()))
+    };
+    let at_startup = titles(ProblemClass::AffectsStartup);
+    assert_eq!(
+        at_startup
+            .iter()
+            .filter(|it| it.ends_with("of zeros"))
+            .count(),
+        2,
+        "{at_startup:?}"
+    );
+    assert_eq!(
+        titles(ProblemClass::Corrected),
+        ["A queue lags behind the log"]
+    );
+    let kinds = problems
+        .iter()
+        .flat_map(|it| [&it.cause].into_iter().chain(&it.consequences));
+    let (listed, counted) = kinds.fold((0, 0), |(listed, counted), kind| {
+        (listed + kind.listed.len() as u64, counted + kind.count)
+    });
+    assert_eq!(counted - listed, 250);
+}
+
+#[test]
+fn check_does_not_blame_consumers_for_bytes_that_the_startup_removes() {
+    let store = Scratch::unpack("incidents/kafka-torn-tails");
+    let report = analyse(&store).check(&mut drop).unwrap();
+    let torn = Vec::from_iter(report.findings.iter().filter(|it| it.id == "k-no-batch"));
+    assert_eq!(torn.len(), 2);
+    assert!(
+        torn.iter()
+            .all(|it| it.sentence.contains("Startup will remove")),
+        "{torn:?}"
+    );
+}
+
+#[test]
+fn a_group_past_the_end_comes_first_and_an_abandoned_one_is_not_active() {
+    let states = |name: &str| {
+        let store = Scratch::unpack(name);
+        let analysis = analyse(&store);
+        let groups = consumer_groups(analysis.consumer_offsets(&mut drop).unwrap());
+        Vec::from_iter(groups.iter().map(|group| (group.state, group.is_active())))
+    };
+    assert_eq!(
+        states("advice/all_clear/rocketmq-several-damages")[0],
+        (ConsumerState::PastEnd, true)
+    );
+    let aged = states("advice/history/rocketmq-abandoned-group");
+    assert!(
+        aged.contains(&(ConsumerState::Overtaken, false)),
+        "{aged:?}"
+    );
+}
+
+#[test]
+fn a_figure_that_differs_from_the_other_views_says_what_it_counts() {
+    let screen = |name: &str| {
+        let output = Scratch::unpack(name)
+            .with("--at 2026-12-31T02:00Z")
+            .run("recover");
+        Vec::from_iter(stdout(&output).split_whitespace()).join(" ")
+    };
+    let restarted = screen("incidents/rocketmq-restarted-after-zeroed-page");
+    assert!(
+        restarted.contains("12 301 messages that can still be saved. The next startup loses"),
+        "{restarted}"
+    );
+    let damaged = screen("advice/all_clear/rocketmq-several-damages");
+    assert!(
+        damaged.contains("With the repair: Set fileReservedTime"),
+        "{damaged}"
+    );
+}
+
+/// The index file fills up during recovery, which advances the index's time.
+#[test]
+fn the_checkpoint_is_drawn_as_the_broker_reads_it() {
+    let store = Scratch::unpack("rocketmq/4.9.3/crash-index-newer-than-checkpoint/store");
+    let analysis = analyse(&store);
+    let page = Page::open(&analysis);
+    let (tracks, _) = page.draw(&page.input(Language::English), "", None);
+    let labels = texts(&tracks.diagram);
+    let index = labels.iter().find(|label| label.contains("index flushed"));
+    assert!(index.unwrap().ends_with("1 Jan 00:00:00"), "{labels:?}");
+}
+
+#[test]
+fn a_group_is_judged_by_all_of_its_queues() {
+    let store = Scratch::unpack("advice/all_clear/rocketmq-several-damages");
+    let analysis = analyse(&store);
+    let mut offsets = analysis.consumer_offsets(&mut drop).unwrap().clone();
+    offsets.findings.clear();
+    let read = |row: &&GroupProgress| row.group == "g_lite" && row.topic == "Orders";
+    let row = offsets.groups.iter().find(read).unwrap().clone();
+    let mut state_with = |other: GroupProgress| {
+        offsets.groups = vec![row.clone(), other];
+        consumer_groups(&offsets)[0].state
+    };
+    let overtaken = GroupProgress {
+        consumer_offset: Some(-1),
+        ..row.clone()
+    };
+    assert_eq!(state_with(overtaken), ConsumerState::Resumes);
+    let mut commit_truncated = row.clone();
+    (
+        commit_truncated.consumer_offset,
+        commit_truncated.next.offset,
+    ) = (None, None);
+    commit_truncated.next.why.id = "k-no-position".into();
+    assert_eq!(state_with(commit_truncated), ConsumerState::Undecided);
+}
+
+#[test]
+fn the_warning_about_retention_is_about_every_group_that_loses_unread_messages() {
+    let store = Scratch::unpack("advice/all_clear/rocketmq-several-damages");
+    let analysis = analyse(&store);
+    let mut offsets = analysis.consumer_offsets(&mut drop).unwrap().clone();
+    let facts = facts! { group = Fact::group("g_lite") };
+    offsets.findings = vec![Finding::new(
+        "positions-unread-goes",
+        Severity::Warning,
+        None,
+        facts,
+    )];
+    offsets.groups.retain(|row| row.group == "g_seq");
+    assert_eq!(consumer_groups(&offsets)[0].state, ConsumerState::Resumes);
+    offsets.groups[0].kept = Some(RetentionDeadline {
+        until: 1,
+        left: -1,
+        files_before: 0,
+    });
+    assert_eq!(consumer_groups(&offsets)[0].state, ConsumerState::Warned);
+}

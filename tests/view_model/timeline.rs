@@ -1,0 +1,119 @@
+//! The timeline of a store of the default size: its list of steps is short, its phases are few, and
+//! its playback shows the work.
+
+use crate::support::incidents::incident;
+use crate::support::scratch::list;
+use std::collections::BTreeSet;
+use storescope::broker::RecoveryOptions;
+use storescope::language::Language;
+use storescope::recovery::Outcome;
+use storescope::recovery::replay::rule::Phase;
+use storescope::view_model::common::steps::{self, StepRow};
+use storescope::view_model::layout::animation::{self, Frame};
+use storescope::view_model::layout::replay::ReplayCache;
+use storescope::view_model::layout::{partition_steps, story};
+use storescope::view_model::results::overview::Overview;
+use storescope::what_if::assessment::AssessmentScope;
+use storescope::{Analysis, brokers};
+
+fn recover(name: &str) -> (Outcome, Overview, Vec<StepRow>) {
+    let store = incident(name);
+    let opened = brokers::open(list(&store.store));
+    let analysis = Analysis::new(
+        opened,
+        &RecoveryOptions::default(),
+        AssessmentScope::default(),
+    );
+    let outcome = analysis.startup(&mut drop).unwrap().outcome.clone();
+    let overview = Overview::new(&outcome);
+    let rows = steps::rows(&outcome.trace, &overview.runs, &BTreeSet::new());
+    (outcome, overview, rows)
+}
+
+fn play(outcome: &Outcome, rows: &[StepRow]) -> Vec<Frame> {
+    let mut frames: Vec<Frame> = Vec::new();
+    loop {
+        let next =
+            animation::frames_after(outcome, rows, frames.last().map_or(0, |frame| frame.step));
+        if next.is_empty() {
+            return frames;
+        }
+        frames.extend(next);
+    }
+}
+
+#[test]
+fn kafka_folds_the_intact_partitions_and_keeps_the_steps_of_the_damaged_one() {
+    let (outcome, overview, rows) = recover("kafka-page-zeroed");
+    assert!(
+        outcome.trace.steps.len() > 600 && rows.len() < 30,
+        "{rows:?}"
+    );
+    let (first, last) = outcome.partitions[0].steps.unwrap();
+    assert!((first..=last).all(|number| rows.contains(&StepRow::Step { number })));
+    let labels = overview
+        .runs
+        .iter()
+        .map(|group| partition_steps::group_sentence(&outcome, group, Language::English));
+    let labels: Vec<String> = labels
+        .map(|label| label.to_string().replace('\u{a0}', " "))
+        .collect();
+    for what in ["100 internal partitions", "4 partitions"] {
+        assert!(
+            labels.iter().any(|label| label.contains(what)),
+            "{labels:?}"
+        );
+    }
+    let phases: Vec<Phase> = overview
+        .phases
+        .iter()
+        .map(|section| section.phase)
+        .collect();
+    use Phase::{Check, Load, Shutdown, Truncate};
+    assert_eq!(phases, [Check, Load, Check, Truncate, Check, Shutdown]);
+}
+
+#[test]
+fn playback_spends_most_of_its_time_on_bars_that_grow() {
+    for name in ["rocketmq-5.3.3-page-zeroed", "kafka-page-zeroed"] {
+        let (outcome, overview, _) = recover(name);
+        let last = outcome.map.at(&outcome.trace, u32::MAX);
+        let chapters = story::chapters(&outcome, &last, "orders-1", overview.basis.deciding);
+        let rows = story::stops(&chapters, &BTreeSet::new());
+        let (frames, replay) = (play(&outcome, &rows), ReplayCache::new(&outcome));
+        assert_eq!(
+            frames.last().unwrap().step,
+            outcome.trace.steps.last().unwrap().number
+        );
+        let (growing, still): (Vec<&Frame>, Vec<&Frame>) =
+            frames.iter().partition(|frame| frame.share.is_some());
+        let [growing, still] = [growing, still]
+            .map(|frames| frames.iter().map(|frame| frame.duration_ms).sum::<u32>());
+        assert!(
+            growing + still < 30_000 && growing > still / 2,
+            "{name}: {growing} and {still} ms"
+        );
+
+        let amounts = frames.iter().map(|frame| {
+            let now = match frame.share {
+                Some(share) => animation::state_during(&outcome, &replay, frame.step, share),
+                None => replay.at(&outcome.trace, frame.step),
+            };
+            [now.log.verified, now.of_index.rebuilt, now.of_queues.cut]
+        });
+        let amounts: Vec<[i64; 3]> = amounts.collect();
+        let tracks = if outcome.broker.rebuilds_entries {
+            3
+        } else {
+            1
+        };
+        for track in 0..tracks {
+            let mut values: Vec<i64> = amounts.iter().map(|amounts| amounts[track]).collect();
+            values.dedup();
+            assert!(
+                values.is_sorted() && values.len() > 20,
+                "{name}: {values:?}"
+            );
+        }
+    }
+}
