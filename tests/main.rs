@@ -11,6 +11,7 @@ mod kafka;
 mod language;
 mod lesson;
 mod parsers;
+mod recovery;
 mod released;
 mod report;
 mod rocketmq;

@@ -1,0 +1,3 @@
+//! What the brokers' recoveries have in common.
+
+mod findings;
