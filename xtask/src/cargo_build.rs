@@ -36,10 +36,10 @@ pub struct RunningBuild {
 }
 
 impl RunningBuild {
-    /// Starts `cargo build` or `cargo clippy`, and waits for its first message. By then Cargo has
+    /// Starts a Cargo command that compiles, and waits for its first message. By then Cargo has
     /// taken the cores that it can use.
     pub fn start(mut cargo: Command) -> Result<Self> {
-        cargo.args(["--locked", "--keep-going", "--message-format=json"]);
+        cargo.args(["--locked", "--message-format=json"]);
         let _core = cores::share_with(&mut cargo)?;
         let mut cargo = cargo.stdout(Stdio::piped()).spawn()?;
         let mut messages = BufReader::new(cargo.stdout.take().ok_or("cargo has no output")?);
@@ -64,7 +64,7 @@ impl RunningBuild {
 }
 
 impl Build {
-    /// Runs `cargo build` or `cargo clippy`, and prints its diagnostics.
+    /// Runs a Cargo command that compiles, and prints its diagnostics.
     pub fn run(cargo: Command) -> Result<Self> {
         RunningBuild::start(cargo)?.finish()
     }

@@ -47,7 +47,7 @@ fn lint_other_languages(results: &Results, laboratory: &Path) {
 
 fn clippy(selection: &[&str]) -> Result<()> {
     let mut cargo = workspace::cargo()?;
-    cargo.arg("clippy").args(selection);
+    cargo.args(["clippy", "--keep-going"]).args(selection);
     Build::run(cargo)?.require_no_warnings()
 }
 

@@ -13,7 +13,9 @@ const C_LIBRARIES: [&str; 1] = ["mimalloc"];
 
 /// Lints for one target. In a single run for both, each would get the other's Cargo features.
 pub fn check(target: &str) -> Result<()> {
-    Build::run(cargo_for("clippy", target)?)?.require_no_warnings()
+    let mut cargo = cargo_for("clippy", target)?;
+    cargo.arg("--keep-going");
+    Build::run(cargo)?.require_no_warnings()
 }
 
 /// Returns a Cargo command for another target, and installs its standard library if necessary.

@@ -15,23 +15,23 @@ pub fn run(results: &Results) {
         .any(|suite| results.is_chosen(suite))
     {
         println!(
-            "Building the tests and what they need, and then running them. The first build takes \
-             longer than the tests do. Each step begins with a line that starts with ==."
+            "Building the program, the page and their tests, and then running the tests. The first \
+             time, about half of the wait is for the build. Each step begins with a line of ==."
         );
     }
     thread::scope(|scope| {
         let browsers =
             scope.spawn(|| results.prepare(Suite::Browser, "browsers", browser_variables));
         let page = scope.spawn(|| {
-            let selection = modules::cargo_arguments(Profile::Local);
-            build(results, &[Suite::Browser], "the page", &selection)
+            let arguments = [vec!["build"], modules::cargo_arguments(Profile::Local)].concat();
+            build(results, &[Suite::Browser], "the page", &arguments)
         });
         // These builds follow each other, because each takes Cargo's lock on `target/debug`.
         let native = build_storescope(results);
         let build_packager = || Tool::Packager.build();
         let packager = results.prepare(Suite::Browser, "build of the packager", build_packager);
-        let selection = ["--package=e2e", "--tests"];
-        let browser_tests = build(results, &[Suite::Browser], "the browser tests", &selection);
+        let arguments = ["build", "--package=e2e", "--tests"];
+        let browser_tests = build(results, &[Suite::Browser], "the browser tests", &arguments);
         thread::scope(|scope| {
             scope.spawn(|| run_remaining_tests(results));
             let Some(native) = &native else { return };
@@ -53,44 +53,49 @@ fn join<T>(thread: thread::ScopedJoinHandle<'_, T>) -> T {
 }
 
 fn run_remaining_tests(results: &Results) {
-    results.test(Suite::Native, "documentation examples", doc_tests);
-    for package in ["xtask"].into_iter().chain(Tool::ALL.map(Tool::name)) {
-        let selection = ["--package", package, "--tests"];
-        let title = format!("the tests of {package}");
-        if let Some(tests) = build(results, &[Suite::Native], &title, &selection) {
+    let build_and_run = |title: &str, arguments: &[&str]| {
+        if let Some(tests) = build(results, &[Suite::Native], title, arguments) {
             test_natively(results, &tests);
         }
+    };
+    // `.cargo/config.toml` defines this alias.
+    build_and_run("the library's unit tests", &["unit-test", "--no-run"]);
+    results.test(Suite::Native, "documentation examples", doc_tests);
+    for package in ["xtask"].into_iter().chain(Tool::ALL.map(Tool::name)) {
+        let title = format!("the tests of {package}");
+        build_and_run(&title, &["build", "--package", package, "--tests"]);
     }
 }
 
-/// Compiles the selected targets if a suite in `needed_by` was chosen. Select one package at a
+/// Runs Cargo with `arguments` if a suite in `needed_by` was chosen. Select one package at a
 /// time: together they would get each other's features, and their dependencies would be compiled
 /// again.
-fn build(results: &Results, needed_by: &[Suite], title: &str, selection: &[&str]) -> Option<Build> {
+fn build(results: &Results, needed_by: &[Suite], title: &str, arguments: &[&str]) -> Option<Build> {
     let suite = *needed_by.iter().find(|suite| results.is_chosen(**suite))?;
     let build = results.prepare(suite, &format!("build of {title}"), || {
         let mut cargo = workspace::cargo()?;
-        cargo.arg("build").args(selection);
+        cargo.args(arguments);
         Build::run(cargo)
     })?;
-    // A test program that did not compile fails the run, but the others are still run.
+    // A failed build fails the run, but the test programs that it has compiled are still run.
     let title = format!("compilation of {title}");
     results.prepare(suite, &title, || build.require_success());
     Some(build)
 }
 
+/// `cargo test` builds the same, so the two share their output.
 fn build_storescope(results: &Results) -> Option<Build> {
-    // This is what `cargo test` builds, so the two share their output.
-    let mut selection = vec!["--package=storescope", "--profile=test", "--bin=storescope"];
-    if results.is_chosen(Suite::Native) {
-        selection.push("--tests");
-    }
-    build(
-        results,
-        &Suite::TESTS,
-        "the library, the program and their tests",
-        &selection,
-    )
+    let (title, arguments): (_, &[_]) = match results.is_chosen(Suite::Native) {
+        true => (
+            "the library, the program and the integration tests",
+            &["test", "--no-run", "--bin=storescope", "--test=integration"],
+        ),
+        false => (
+            "the library and the program",
+            &["build", "--profile=test", "--bin=storescope"],
+        ),
+    };
+    build(results, &Suite::TESTS, title, arguments)
 }
 
 /// Writes the page into `dist/`, and returns the packager, which also serves it.
