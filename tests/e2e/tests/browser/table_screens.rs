@@ -31,7 +31,9 @@ fn each_screen_fits_a_laptop_before_anything_is_unfolded_and_works_by_keyboard()
     browser.press("Enter")?;
     browser.wait_for_element("#problems tr.child.on")?;
     assert_ne!(browser.text("#row-panel h2")?, damage);
-    browser.wait_for_hash("filter.check=")?;
+    let selected = "return document.querySelector('#problems tr.child.on').dataset.row";
+    let key = browser.js(selected, &json!([]))?;
+    browser.wait_for_hash(&format!("filter.check={}", key.as_str().unwrap()))?;
     browser.click("#row-panel [data-door='bytes']")?;
     browser.wait_for_element("#byte-view .hex")?;
     assert_eq!(browser.console_errors()?, [""; 0]);

@@ -222,16 +222,16 @@ fn select_damage(props: &ViewProps) {
 
 /// Makes the list begin shortly before `location`, if the search would take long to get there or
 /// begins after it. A filter that says more than where to begin is left alone.
-fn begin_list_near(location: &Location, props: &ViewProps) {
+fn begin_list_near(location: &Location, parsed: &ParsedMessageFilter, props: &ViewProps) {
     const FAR_BYTES: i64 = 64 << 20;
     /// A location can be at the end of a record, and this is the default limit of a record's size.
     const LEAD_BYTES: i64 = 4 << 20;
     let loaded = &props.loaded;
-    let start = match props.route.filter(View::Messages) {
-        "" => loaded.outcome.map.files.first().map(|file| file.start),
-        filter => (filter.strip_prefix("at:"))
-            .and_then(|range| range.strip_suffix(".."))
-            .and_then(|from| from.parse().ok()),
+    let mut filter = parsed.filter.clone();
+    let start = match filter.stands_at.take() {
+        _ if filter != Filter::default() || !parsed.unknown.is_empty() => None,
+        None => loaded.outcome.map.files.first().map(|file| file.start),
+        Some(range) => (*range.end() == i64::MAX).then_some(*range.start()),
     };
     if let Some((start, offset)) = start.zip(log_offset_of(&loaded.replay, Some(location)))
         && !(0..FAR_BYTES).contains(&offset.saturating_sub(start))
@@ -391,7 +391,7 @@ impl MessagesView {
         let cached = self.selected_row.and_then(|at| self.cached_rows.row(at));
         if cached.is_none_or(|row| row.place != location) {
             self.selected_row = None;
-            begin_list_near(&location, ctx.props());
+            begin_list_near(&location, &self.parsed_filter, ctx.props());
             self.request_row_number_of_selection(ctx);
         }
         let requested = location.clone();
