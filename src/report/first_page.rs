@@ -74,11 +74,17 @@ fn last_write(report: &ReportContext<'_>) -> Option<i64> {
     let basis = Basis::of(report.outcome, report.evidence.plans.as_deref());
     let sampled = report.outcome.map.clock.iter().map(|(_, time)| *time);
     // The scan takes no samples after the damage.
-    let lost = report.lost_topics.iter().filter_map(|topic| topic.stored);
+    let lost = storage_span(&report.lost_topics);
     (basis.unflushed_after.or(sampled.max()).into_iter())
         .chain(lost.map(|(_, last)| last))
         .max()
         .filter(|time| *time > 0)
+}
+
+/// Returns when the first and the last of the lost messages were stored.
+fn storage_span(topics: &[LostTopic]) -> Option<(i64, i64)> {
+    let spans = topics.iter().filter_map(|topic| topic.stored);
+    spans.reduce(|(from, to), (first, last)| (from.min(first), to.max(last)))
 }
 
 /// Says how and when the broker stopped, and what the next startup costs.
@@ -248,9 +254,7 @@ fn write_warnings(report: &ReportContext<'_>, summary: &Summary, document: &mut 
 
 /// Says when the lost messages were stored, and which topics lose the most.
 fn describe_affected_topics(report: &ReportContext<'_>, topics: &[LostTopic]) -> Vec<Sentence> {
-    let spans = topics.iter().filter_map(|topic| topic.stored);
-    let span = spans.reduce(|(from, to), (first, last)| (from.min(first), to.max(last)));
-    let when = span.map(|(from, to)| {
+    let when = storage_span(topics).map(|(from, to)| {
         report.sentence(keys::REPORT_IMPACT_STORED, &facts! { from = from, to = to })
     });
     let names = topics.iter().take(MAX_TOPICS);

@@ -126,7 +126,7 @@ impl SegmentChecks {
         let rebuilt = segment.offset_index.opened.as_ref();
         let from = match (position, rebuilt.map(|index| pos_of(index.last_entry.1))) {
             (Some(position), _) => position,
-            (None, Some(position)) if leads_to_batch(position)? => position,
+            (None, Some(position @ 1..)) if leads_to_batch(position)? => position,
             (None, _) => 0,
         };
         let mut batches =
