@@ -53,6 +53,8 @@ final class Actions {
             case "trim" -> trim(partition(subject), Integer.parseInt(rest.get(0)));
             case "assign" -> assign(partition(subject), rest.stream().map(Integer::valueOf));
             case "change-disk" -> changeDisk(partition(subject));
+            case "deploy" -> workload(subject).createTopics(admin);
+            case "work" -> work(workload(subject), Integer.parseInt(rest.get(0)));
             default -> throw new AssertionError(verb);
         }
     }
@@ -96,6 +98,9 @@ final class Actions {
                     sendAll(producer, to, count).forEach(id -> day.acknowledged(to, id));
                 }
             }
+            case "behind" -> sendAt(to, count, Duration.ofHours(-5));
+            case "ahead" -> sendAt(to, count, Duration.ofHours(5));
+            case "backfill" -> sendAt(to, count, Duration.ofDays(-30));
             case "keyed" -> sendKeyed(to, count);
             case "transactional" -> sendTransactions(to, count);
             default -> throw new AssertionError(kind);
@@ -114,6 +119,31 @@ final class Actions {
             result.get();
         }
         return ids;
+    }
+
+    /** The producer's clock differs from the broker's by `skew`. */
+    private void sendAt(TopicPartition to, int count, Duration skew) throws Exception {
+        for (String id : Stream.generate(day::nextId).limit(count).toList()) {
+            long time = System.currentTimeMillis() + skew.toMillis();
+            plain.send(new ProducerRecord<>(to.topic(), to.partition(), time, id, Day.body(id)))
+                .get();
+            day.acknowledged(to, id);
+        }
+    }
+
+    /** A life judges only the messages of its own producers, so these events are kept apart. */
+    private static Workload workload(String name) throws Exception {
+        return Workload.named(name, new Events("home/" + name + ".tsv"));
+    }
+
+    private static void work(Workload workload, int count) throws Exception {
+        workload.start();
+        try {
+            workload.send(count);
+            workload.settle();
+        } finally {
+            workload.stop();
+        }
     }
 
     /** Only the last record must survive. Compaction removes the others, and their tombstones. */

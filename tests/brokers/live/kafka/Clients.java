@@ -18,6 +18,7 @@ final class Clients {
     static final int DAMAGED_NODE = Layout.DAMAGED_NODE + 1;
     static final String IDLE_TOPIC = "idle";
     static final String TRANSACTIONAL_TOPIC = "payments";
+    static final String TIERED_TOPIC = "archive";
     static final List<Group> GROUPS = List.of(
         new Group("billing", List.of("orders", "events")),
         new Group("analytics", Layout.has("idle")
@@ -67,7 +68,11 @@ final class Clients {
         }
     }
 
-    private static Map<String, Object> settings(Map<String, Object> overrides) {
+    static String text(byte[] value) {
+        return new String(value, StandardCharsets.UTF_8);
+    }
+
+    static Map<String, Object> settings(Map<String, Object> overrides) {
         Map<String, Object> settings = new HashMap<>(overrides);
         // This node is the one that runs for longest.
         int node = Layout.is("shrunken") ? 1 : Layout.NODES;

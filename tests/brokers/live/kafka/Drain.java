@@ -2,6 +2,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,6 +14,7 @@ import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
@@ -30,6 +32,7 @@ final class Drain {
     private final Admin admin = Clients.admin();
     private final Map<TopicPartition, Long> ends = new HashMap<>();
     private final Map<TopicPartition, Long> stableEnds = new HashMap<>();
+    private final Set<TopicPartition> probed = new HashSet<>();
 
     Drain(Events events) {
         this.events = events;
@@ -55,6 +58,16 @@ final class Drain {
             leadFromDamagedNode();
         }
         readEverything();
+        probeWorkloads();
+    }
+
+    private void probeWorkloads() throws Exception {
+        List<Workload> workloads = Workload.all(events);
+        workloads.forEach(Workload::start);
+        for (Workload workload : workloads) {
+            workload.probe();
+            workload.stop();
+        }
     }
 
     /** Waits until every replica is in sync, or gives up on those that do not catch up. */
@@ -75,8 +88,9 @@ final class Drain {
         });
         probeTransactions(online);
         Thread.sleep(Math.max(0, onlineAt + RETENTION_MILLIS - System.currentTimeMillis()));
-        try (var committed = consumer(Map.of());
+        try (var committed = consumer(Map.of("auto.offset.reset", "none"));
             var uncommitted = consumer(Map.of("isolation.level", "read_uncommitted"))) {
+            online.removeIf(partition -> !reportsEnd(uncommitted, partition));
             // The coordinator aborts the transactions that have timed out every 10 s.
             Harness.await(15, () -> {
                 ends.putAll(uncommitted.endOffsets(online, TIMEOUT));
@@ -86,6 +100,8 @@ final class Drain {
             for (Clients.Group group : Clients.GROUPS) {
                 resume(group, online);
             }
+            // Remote retention has run by the time that the tiered topic is read.
+            online.sort(Comparator.comparing(it -> it.topic().equals(Clients.TIERED_TOPIC)));
             for (TopicPartition partition : online) {
                 long start = committed.beginningOffsets(Set.of(partition), TIMEOUT).get(partition);
                 events.write("start", partition, start);
@@ -100,6 +116,17 @@ final class Drain {
                         id -> events.write("held", id));
                 }
             }
+        }
+    }
+
+    /** A tiered partition reports no offsets while the broker cannot load its remote metadata. */
+    private boolean reportsEnd(KafkaConsumer<String, byte[]> consumer, TopicPartition partition) {
+        try {
+            consumer.endOffsets(Set.of(partition), TIMEOUT);
+            return true;
+        } catch (KafkaException error) {
+            events.write("blocked", "every consumer on " + partition, error);
+            return false;
         }
     }
 
@@ -167,7 +194,7 @@ final class Drain {
                 events.write("committed", partition, committed.offset());
             }
             long start = Math.min(consumer.position(partition, TIMEOUT), end);
-            long reached = readTo(consumer, partition, stableEnds.get(partition),
+            long reached = readOrProbe(consumer, partition, stableEnds.get(partition),
                 record -> Clients.received(events, group, record));
             events.write("position", group.name(), partition, start, Math.min(start, reached));
             if (stableEnds.get(partition) < end) {
@@ -184,7 +211,7 @@ final class Drain {
      * Seeks past every offset that fails, to find all that the broker can still serve. Returns the
      * position at which a consumer that does not seek would stop.
      */
-    private static long readAll(KafkaConsumer<String, byte[]> consumer, TopicPartition partition,
+    private long readAll(KafkaConsumer<String, byte[]> consumer, TopicPartition partition,
         long start, long end, Consumer<String> found) {
         consumer.assign(List.of(partition));
         long step = 1;
@@ -192,7 +219,7 @@ final class Drain {
         for (long offset = start; offset < end;) {
             consumer.seek(partition, offset);
             try {
-                long reached = readTo(consumer, partition, end, record -> {
+                long reached = readOrProbe(consumer, partition, end, record -> {
                     if (Payload.isIntact(record.key(), record.value())) {
                         found.accept(record.key());
                     }
@@ -208,6 +235,23 @@ final class Drain {
             }
         }
         return firstFailure;
+    }
+
+    /**
+     * A consumer also stays where the last offsets of a log have no record. It is blocked only if a
+     * new record does not move it. That record has no key, so that no application uses it.
+     */
+    private long readOrProbe(KafkaConsumer<String, byte[]> consumer, TopicPartition partition,
+        long end, Consumer<ConsumerRecord<String, byte[]>> handler) {
+        long reached = readTo(consumer, partition, end, handler);
+        if (reached >= end || !probed.add(partition)) {
+            return reached;
+        }
+        var producer = Clients.producer(Map.of("max.block.ms", 10_000));
+        producer.send(
+            new ProducerRecord<>(partition.topic(), partition.partition(), null, new byte[1]));
+        producer.close(Duration.ofSeconds(10));
+        return readTo(consumer, partition, end, handler);
     }
 
     /** Returns the position, which is less than the end if the consumer has stalled. */

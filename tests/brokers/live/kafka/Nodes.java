@@ -34,6 +34,9 @@ final class Nodes {
             if (!Utils.loadProps(file).containsKey("controller.quorum.voters")) {
                 words.add("--standalone");
             }
+            if (Layout.has("workloads")) {
+                words.addAll(List.of("--feature", "share.version=1"));
+            }
             if (StorageTool.execute(words.toArray(String[]::new), System.out) != 0) {
                 throw new IllegalStateException("Cannot format with " + file);
             }

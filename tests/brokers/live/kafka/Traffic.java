@@ -4,8 +4,10 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
 
 /** Sends mixed traffic to a new Kafka cluster until xtask ends this process. */
 final class Traffic {
@@ -20,10 +22,12 @@ final class Traffic {
     private final List<KafkaProducer<String, byte[]>> compressing = new ArrayList<>();
     private final KafkaProducer<String, byte[]> transactional =
         Clients.producer(Map.of("transactional.id", "pay"));
+    private final List<Workload> workloads;
     private int sequence;
 
-    private Traffic(Events events) {
+    private Traffic(Events events) throws ReflectiveOperationException {
         this.events = events;
+        workloads = Workload.all(events);
         for (String codec : List.of("gzip", "snappy", "lz4", "zstd")) {
             compressing.add(Clients.producer(Map.of("compression.type", codec)));
         }
@@ -75,6 +79,7 @@ final class Traffic {
 
     private void run(Admin admin) throws Exception {
         transactional.initTransactions();
+        startWorkloads(admin);
         sendRounds(ROUNDS * 3 / 4);
         for (Clients.Group group : Clients.GROUPS) {
             Harness.require("a commit by " + group.name(), () -> !admin
@@ -90,6 +95,9 @@ final class Traffic {
                 .allMatch(info -> info.isr().size() == 1));
         }
         sendRounds(ROUNDS / 4);
+        for (Workload workload : workloads) {
+            workload.settle();
+        }
         // The timeout has passed when a trial starts, so the coordinator aborts this transaction.
         var abandoned = Clients.producer(
             Map.of("transactional.id", "abandoned", "transaction.timeout.ms", 10_000));
@@ -121,14 +129,43 @@ final class Traffic {
         }
     }
 
+    /** The tiered topic gets several segments in remote storage before the other traffic. */
+    private void startWorkloads(Admin admin) throws Exception {
+        if (workloads.isEmpty()) {
+            return;
+        }
+        for (Workload workload : workloads) {
+            workload.createTopics(admin);
+            workload.start();
+        }
+        admin.createTopics(List.of(new NewTopic(Clients.TIERED_TOPIC, 1, (short) Layout.NODES)
+            .configs(Map.of("remote.storage.enable", "true", "segment.ms", "1500",
+                "local.retention.ms", "4000", "file.delete.delay.ms", "100")))).all().get();
+        var first = Map.of(new TopicPartition(Clients.TIERED_TOPIC, 0), OffsetSpec.earliestLocal());
+        Harness.require("local retention", () -> {
+            sendToWorkloads();
+            return admin.listOffsets(first).all().get().values().iterator().next().offset() > 100;
+        });
+    }
+
+    private void sendToWorkloads() throws Exception {
+        if (Layout.has("workloads")) {
+            send(plain, Clients.TIERED_TOPIC, 6, 200, "plain");
+        }
+        for (Workload workload : workloads) {
+            workload.send(12);
+        }
+    }
+
     private static boolean hasFailedOver(Admin admin) throws Exception {
         // Few records are sent while the cluster waits for the killed node.
         Thread.sleep(Layout.IS_DRAWN ? 400 : 0);
         return admin.describeCluster().nodes().get().size() < Layout.NODES;
     }
 
-    private void sendRounds(int count) throws InterruptedException {
+    private void sendRounds(int count) throws Exception {
         for (int round = 0; round < count; round++) {
+            sendToWorkloads();
             sendRound(round);
             sendTransaction(round);
         }

@@ -19,6 +19,7 @@ const KAFKA_TOOLS: &[(&str, &str)] = &[
     ),
     ("kafka-get-offsets.sh", "GetOffsetShell"),
     ("kafka-metadata-quorum.sh", "MetadataQuorumCommand"),
+    ("kafka-share-groups.sh", "consumer.group.ShareGroupCommand"),
     ("kafka-topics.sh", "TopicCommand"),
     ("kafka-transactions.sh", "TransactionsCommand"),
 ];
@@ -28,7 +29,11 @@ const ROCKETMQ_TOOLS: &[(&str, &str)] = &[("mqadmin", "command.MQAdminStartup")]
 const FAILURE_TEXTS: [&str; 3] = ["command failed", "Error: ", "not exist."];
 /// A command is repeated after these. Kafka refuses to reset a group until its members from before
 /// the crash expire, after 45 s. On a busy host, its tool can also miss its own limit of 5 s.
-const TRANSIENT_TEXTS: [&str; 2] = ["can only be reset if the group", "TimeoutException"];
+const TRANSIENT_TEXTS: [&str; 3] = [
+    "can only be reset if the group",
+    "is not empty",
+    "TimeoutException",
+];
 const RETRY_TIME: Duration = Duration::from_secs(90);
 
 /// Returns the addresses of all Kafka nodes.

@@ -38,6 +38,16 @@ pub fn coordinator_of(folder: &Path) -> PathBuf {
     folder.join("coordinator")
 }
 
+/// Copies the data of a run that belongs to no node, and returns the copies.
+pub fn copy_shared_data(from: &Path, to: &Path) -> Result<Vec<PathBuf>> {
+    let places = |folder: &Path| [coordinator_of(folder), folder.join(settings::REMOTE_FOLDER)];
+    let pairs = places(from).into_iter().zip(places(to));
+    let existing = pairs.filter(|(source, _)| source.exists());
+    existing
+        .map(|(source, copy)| files::copy_store(&source, &copy).map(|()| copy))
+        .collect()
+}
+
 pub struct Cluster<'a> {
     setup: &'a Setup,
     installation: &'a Installation,
@@ -167,11 +177,11 @@ impl<'a> Cluster<'a> {
 
     fn format_with(&self, conf: &str) -> Result<()> {
         let tool = "kafka.tools.StorageTool";
-        self.java(
-            "format",
-            &[tool, "format", "-t", KAFKA_CLUSTER_ID, "-c", conf],
-        )?
-        .finish()
+        let mut words = vec![tool, "format", "-t", KAFKA_CLUSTER_ID, "-c", conf];
+        if self.setup.has(Past::Workloads) {
+            words.extend(["--feature", "share.version=1"]);
+        }
+        self.java("format", &words)?.finish()
     }
 
     pub fn start_node(&self, node: usize, settings: &Settings) -> Result<Process> {

@@ -2,7 +2,7 @@
 
 use super::{
     files,
-    records::{LogFile, Record, Role},
+    records::{LogFile, Record, Role, TIERED_PARTITION},
 };
 use crate::{Result, oracle::Broker};
 use fastrand::Rng;
@@ -35,6 +35,10 @@ pub enum Damage {
     ZeroedQueuePage,
     /// A checkpoint or a file of offsets keeps its length, but has only zeros.
     ZeroedStateFile,
+    /// The tiered partition's `leader-epoch-checkpoint` is emptied, zeroed or deleted.
+    LostEpochs,
+    /// This is a torn tail in a partition whose name starts with the text.
+    TornTopic(&'static str),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -44,6 +48,8 @@ pub enum Target {
     /// The target is a log file that has rolled, which recovery usually does not read.
     ClosedSegment,
     MetadataLog,
+    /// The target is in a partition whose name starts with the text.
+    Topic(&'static str),
 }
 
 impl Damage {
@@ -84,6 +90,8 @@ impl Damage {
             Self::DeletedConsumeQueues => "deleted consume queues".into(),
             Self::ZeroedQueuePage => "zeroed queue page".into(),
             Self::ZeroedStateFile => "zeroed state file".into(),
+            Self::LostEpochs => "lost epochs".into(),
+            Self::TornTopic(topic) => format!("torn tail ({topic})"),
         }
     }
 
@@ -94,9 +102,19 @@ impl Damage {
             Self::ZeroedPage(target) | Self::FlippedBit(target) => {
                 !target.candidates(logs).is_empty()
             }
-            Self::TornTail | Self::LostTail => !tails(logs).is_empty(),
+            Self::TornTail | Self::LostTail | Self::TornTopic(_) => !self.tails(logs).is_empty(),
             _ => !self.files(broker, store)?.is_empty(),
         })
+    }
+
+    /// Returns the last file of each log that this kind can tear.
+    fn tails(self, logs: &[LogFile]) -> Vec<&LogFile> {
+        let is_target = |record: &Record| match self {
+            Self::TornTopic(topic) => record.queue.starts_with(topic),
+            _ => record.role == Role::Deliverable,
+        };
+        let last_files = logs.iter().filter(|log| is_last(log, logs));
+        Vec::from_iter(last_files.filter(|log| log.records.iter().any(is_target)))
     }
 
     /// Returns the files that a kind of damage other than to the log can hit.
@@ -108,6 +126,9 @@ impl Damage {
                 files::has_extension(file, "index") || files::has_extension(file, "timeindex")
             }
             (Self::ZeroedStateFile, _) => STATE_FILES.iter().any(|name| *file == store.join(name)),
+            (Self::LostEpochs, _) => {
+                *file == store.join(TIERED_PARTITION).join("leader-epoch-checkpoint")
+            }
             _ => file.starts_with(store.join("consumequeue")),
         });
         Ok(all)
@@ -138,8 +159,17 @@ impl Damage {
                     "flipped a bit in byte {at} of {file} ({queue}, offsets {offsets:?})"
                 ))
             }
-            Self::TornTail | Self::LostTail => {
-                tear(broker, store, logs, self == Self::LostTail, &mut random)
+            Self::TornTail | Self::LostTail | Self::TornTopic(_) => {
+                let log = random.choice(self.tails(logs));
+                let log = log.ok_or("the store has no messages")?;
+                tear(broker, store, log, self == Self::LostTail, &mut random)
+            }
+            Self::LostEpochs => {
+                let file = self.files(broker, store)?.pop();
+                lose_file(
+                    &file.ok_or("the store has no tiered partition")?,
+                    &mut random,
+                )
             }
             Self::DeletedIndexes => {
                 let indexes = self.files(broker, store)?;
@@ -178,6 +208,7 @@ impl Target {
             Self::TransactionDecision => "transaction",
             Self::ClosedSegment => "closed segment",
             Self::MetadataLog => "metadata",
+            Self::Topic(topic) => topic,
         }
     }
 
@@ -196,6 +227,7 @@ impl Target {
             Self::TransactionDecision => record.role == Role::TransactionDecision,
             Self::ClosedSegment => record.role == Role::Deliverable && !is_last(log, logs),
             Self::MetadataLog => record.queue == "__cluster_metadata-0",
+            Self::Topic(topic) => record.queue.starts_with(topic),
         };
         let mut candidates: Vec<_> = logs
             .iter()
@@ -212,28 +244,24 @@ pub fn is_last(log: &LogFile, logs: &[LogFile]) -> bool {
         .any(|other| other.path.parent() == log.path.parent() && other.path > log.path)
 }
 
-/// Returns the last file of each log, if it has messages.
-fn tails(logs: &[LogFile]) -> Vec<&LogFile> {
-    let mut candidates: Vec<&LogFile> = logs.iter().filter(|log| is_last(log, logs)).collect();
-    candidates.retain(|log| {
-        log.records
-            .iter()
-            .any(|record| record.role == Role::Deliverable)
-    });
-    candidates
+fn lose_file(file: &Path, random: &mut Rng) -> Result<String> {
+    let length = usize::try_from(file.metadata()?.len())?;
+    let verb = match random.usize(..3) {
+        0 => fs::write(file, "").map(|()| "emptied"),
+        1 => fs::write(file, vec![0; length]).map(|()| "zeroed"),
+        _ => fs::remove_file(file).map(|()| "deleted"),
+    };
+    Ok(format!("{} the epochs of {TIERED_PARTITION}", verb?))
 }
 
 /// Removes the last few pages of a log, as a power failure does.
 fn tear(
     broker: Broker,
     store: &Path,
-    logs: &[LogFile],
+    log: &LogFile,
     between_records: bool,
     random: &mut Rng,
 ) -> Result<String> {
-    let log = random
-        .choice(tails(logs))
-        .ok_or("the store has no messages")?;
     let end = log.records.last().map_or(0, |record| record.bytes.end);
     let mut start = end.saturating_sub(random.usize(1..8 * PAGE_BYTES)) / PAGE_BYTES * PAGE_BYTES;
     if between_records {

@@ -8,6 +8,8 @@
 //! | `state` | id, state | The transaction of the message has advanced. |
 //! | `received` | group, id, queue, offset | A group received the message intact. |
 //! | `leader` | partition, node | The node led the partition when the recording ended. |
+//! | `counted` | id, key | The Streams application counts the message under this key. |
+//! | `total` | key, count | A new instance of that application has restored this total. |
 //! | `stored` | id, is new | An intact copy can be consumed from a user topic. |
 //! | `held` | id | An intact copy exists in a form that applications may not see. |
 //! | `start` | queue, offset | The queue starts at this offset. |
@@ -72,6 +74,8 @@ pub struct Traffic {
     pub progress: HashMap<(String, String), i64>,
     /// Maps each partition of a Kafka cluster to the index of the node that led it last.
     pub leaders: HashMap<String, usize>,
+    /// Maps each key of the Streams application to the ids that it counts under it.
+    pub counted: HashMap<String, Vec<String>>,
 }
 
 impl Traffic {
@@ -101,6 +105,11 @@ impl Traffic {
                 ["leader", partition, node] => {
                     traffic.leaders.insert(partition.into(), node.parse()?);
                 }
+                ["counted", id, key] => traffic
+                    .counted
+                    .entry(key.into())
+                    .or_default()
+                    .push(id.into()),
                 ["state", id, state] => traffic.sent(id)?.state = State::parse(state)?,
                 ["received", group, id, queue, offset] => {
                     let highest = traffic
@@ -151,6 +160,7 @@ pub struct Observation {
     pub committed: HashMap<String, i64>,
     /// Each key is a group and a queue.
     pub positions: BTreeMap<(String, String), Position>,
+    pub totals: HashMap<String, usize>,
     pub blocked: BTreeSet<String>,
     pub transactions_dead: BTreeSet<String>,
     pub diverged: BTreeSet<String>,
@@ -185,6 +195,7 @@ impl Observation {
                     seen.positions
                         .insert((group.into(), queue.into()), Position { start, lowest });
                 }
+                ["total", key, count] => _ = seen.totals.insert(key.into(), count.parse()?),
                 ["blocked", who, why] => _ = seen.blocked.insert(format!("{who}: {why}")),
                 ["transactions-dead", why] => _ = seen.transactions_dead.insert(why.into()),
                 ["diverged", place] => _ = seen.diverged.insert(place.into()),

@@ -4,7 +4,7 @@ use super::{
     events::{Observation, Place, Traffic},
     files,
     prediction::LossRow,
-    records::{self, COMPACTED_PARTITION, FIRST_FILE, LogFile, Record, Role},
+    records::{self, COMPACTED_PARTITION, FIRST_FILE, LogFile, Record, Role, TIERED_PARTITION},
 };
 use crate::{Result, oracle::Broker};
 use std::{
@@ -47,7 +47,7 @@ impl Evidence {
         let ids: HashMap<&Place, &String> = (traffic.messages.iter())
             .filter_map(|(id, message)| Some((message.acknowledged_at.as_ref()?, id)))
             .collect();
-        let mut copies = Vec::new();
+        let mut copies = in_remote_storage(logs, &ids);
         for log in logs {
             let file = damaged.join(&log.path);
             // A power failure can lose an entire file.
@@ -176,6 +176,26 @@ impl Evidence {
         .or_else(|| self.by_place.get(&row.place()?))?;
         Some(&self.copies[*index])
     }
+}
+
+/// Returns the records that only remote storage has. No repair can use them, but the local files
+/// show that they exist.
+fn in_remote_storage(logs: &[LogFile], ids: &HashMap<&Place, &String>) -> Vec<StoredCopy> {
+    let mut local = logs.iter().flat_map(|log| &log.records);
+    let first_local = local.find(|record| record.queue == TIERED_PARTITION);
+    let remote_copy = |offset| {
+        let place = (TIERED_PARTITION.to_owned(), offset);
+        StoredCopy {
+            id: ids.get(&place).map(|&id| id.clone()),
+            place,
+            physical_offset: None,
+            uniq_key: None,
+            role: Role::Deliverable,
+            intact: false,
+            traced: true,
+        }
+    };
+    Vec::from_iter((0..first_local.map_or(0, |it| it.offsets.start)).map(remote_copy))
 }
 
 fn has_queue_entry(log_file: &Path, record: &Record) -> Result<bool> {

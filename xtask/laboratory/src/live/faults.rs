@@ -3,10 +3,11 @@
 use super::{
     damage::{Damage, Target},
     disk, files,
-    layout::Topology,
+    layout::{Past, Topology},
     moments,
     recording::Recording,
-    records, settings,
+    records::{self, TIERED_PARTITION},
+    settings,
 };
 use crate::{Result, oracle::Broker};
 use fastrand::Rng;
@@ -26,6 +27,25 @@ const COMMON: [Damage; 10] = [
     Damage::ZeroedStateFile,
 ];
 
+/// On a store with workloads, consecutive seeds take one of these in turn as their first fault.
+const OF_WORKLOADS: [Damage; 15] = [
+    Damage::ZeroedPage(Target::Topic("__consumer_offsets")),
+    Damage::ZeroedPage(Target::Topic("__transaction_state")),
+    Damage::ZeroedPage(Target::Topic("__share_group_state")),
+    Damage::ZeroedPage(Target::Topic("__remote_log_metadata")),
+    Damage::ZeroedPage(Target::Topic("counting-totals-changelog")),
+    Damage::LostEpochs,
+    Damage::TornTopic("jobs"),
+    Damage::ZeroedPage(Target::Topic(TIERED_PARTITION)),
+    Damage::FlippedBit(Target::Topic("__consumer_offsets")),
+    Damage::FlippedBit(Target::Topic("__transaction_state")),
+    Damage::FlippedBit(Target::Topic("__share_group_state")),
+    Damage::FlippedBit(Target::Topic("__remote_log_metadata")),
+    Damage::FlippedBit(Target::Topic("counting-totals-changelog")),
+    Damage::LostEpochs,
+    Damage::TornTopic("counting-"),
+];
+
 pub struct Faults {
     pub node: usize,
     power_failure: bool,
@@ -33,6 +53,8 @@ pub struct Faults {
     mixes_moments: bool,
     directory: usize,
     count: usize,
+    /// This fault is one of the `count`.
+    first: Option<Damage>,
     /// One of the faults hits a message in the node's other log directory.
     hits_both: bool,
     random: Rng,
@@ -69,6 +91,8 @@ impl Faults {
             mixes_moments,
             directory,
             count,
+            first: (setup.has(Past::Workloads))
+                .then(|| OF_WORKLOADS[seed as usize % OF_WORKLOADS.len()]),
             hits_both,
             random,
         }
@@ -108,9 +132,17 @@ impl Faults {
             }
         }
         random.shuffle(&mut kinds);
+        if let Some(first) = self.first
+            && first.is_possible(setup.broker, &directory, &logs)?
+        {
+            kinds.insert(0, first);
+        }
         kinds.truncate(self.count);
         // These remove what the other faults would change.
-        kinds.sort_by_key(|it| matches!(it, Damage::TornTail | Damage::DeletedConsumeQueues));
+        kinds.sort_by_key(|it| {
+            use Damage::{DeletedConsumeQueues, TornTail, TornTopic};
+            matches!(it, TornTail | TornTopic(_) | DeletedConsumeQueues)
+        });
         let mut targets = vec![(directory, logs, kinds)];
         if let Some(other) = directories.pop().filter(|_| self.hits_both) {
             let logs = records::read_store(setup.broker, &other)?;

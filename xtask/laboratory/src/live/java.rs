@@ -67,6 +67,21 @@ pub fn fetch_jars(folder: &Path, broker: Broker, release: &str) -> Result<String
     Ok(class_path.to_string_lossy().into_owned())
 }
 
+/// Downloads one of Kafka's artifacts without its dependencies, unless `folder` exists.
+fn fetch_kafka_jar(artifact: &str, folder: &Path) -> Result<()> {
+    if folder.exists() {
+        return Ok(());
+    }
+    let partial = folder.with_extension("partial");
+    workspace::run(
+        maven()
+            .arg(format!("-Dartifact=org.apache.kafka:{artifact}"))
+            .arg(format!("-DoutputDirectory={}", partial.display()))
+            .arg("dependency:copy"),
+    )?;
+    Ok(fs::rename(partial, folder)?)
+}
+
 /// Compiles `sources` into the emptied folder `classes`, with every warning as an error.
 pub fn javac(sources: &[PathBuf], class_path: &str, classes: &Path) -> Result<()> {
     files::recreate(classes)?;
@@ -86,6 +101,7 @@ pub struct Installation {
     folder: PathBuf,
     broker: Broker,
     is_old_kafka: bool,
+    has_workloads: bool,
     libraries: String,
     pub readers: Readers,
     /// Recordings of one release end in parallel, and only one may build the archive.
@@ -95,11 +111,25 @@ pub struct Installation {
 impl Installation {
     pub fn prepare(work: &Path, setup: &Setup) -> Result<Self> {
         let folder = work.join("brokers").join(setup.release_name());
-        let libraries = fetch_jars(&folder, setup.broker, &setup.release)?;
+        let mut libraries = fetch_jars(&folder, setup.broker, &setup.release)?;
+        if setup.can_run_workloads() {
+            // Kafka's tests have the only implementation of remote storage that needs no service.
+            let release = &setup.release;
+            for (name, artifact) in [
+                ("streams", format!("kafka-streams:{release}")),
+                ("tiered", format!("kafka-storage:{release}:jar:test")),
+            ] {
+                fetch_kafka_jar(&artifact, &folder.join(name))?;
+                for jar in files::below(&folder.join(name))? {
+                    libraries += &format!(":{}", jar.display());
+                }
+            }
+        }
         let installation = Self {
             folder,
             broker: setup.broker,
             is_old_kafka: setup.is_old_kafka(),
+            has_workloads: setup.can_run_workloads(),
             libraries,
             readers: Readers::in_folder(work),
             archiving: Mutex::new(()),
@@ -110,18 +140,13 @@ impl Installation {
 
     /// Downloads Kafka's command-line tools, which are not among the broker's dependencies.
     pub fn fetch_tools(&self, release: &str) -> Result<()> {
-        let tools = self.folder.join("tools");
-        if self.broker != Broker::Kafka || tools.exists() {
-            return Ok(());
+        match self.broker {
+            Broker::Kafka => fetch_kafka_jar(
+                &format!("kafka-tools:{release}"),
+                &self.folder.join("tools"),
+            ),
+            Broker::RocketMq => Ok(()),
         }
-        let partial = self.folder.join("tools.partial");
-        workspace::run(
-            maven()
-                .arg(format!("-Dartifact=org.apache.kafka:kafka-tools:{release}"))
-                .arg(format!("-DoutputDirectory={}", partial.display()))
-                .arg("dependency:copy"),
-        )?;
-        Ok(fs::rename(partial, tools)?)
     }
 
     /// Returns a checksum of the client sources other than `excluded`, for use in cache keys.
@@ -142,6 +167,9 @@ impl Installation {
         }
         let mut all = files::below(&sources().join("common"))?;
         all.extend(files::below(&sources().join(self.broker.name()))?);
+        if self.has_workloads {
+            all.extend(files::below(&sources().join("kafka-workloads"))?);
+        }
         all.retain(|file| files::has_extension(file, "java"));
         Ok(all)
     }

@@ -4,10 +4,12 @@ use super::{
     events::{State, Traffic},
     evidence::Evidence,
     outcome::{Items, Outcome},
-    prediction::{LossRow, Plan},
+    prediction::{LossRow, Plan, Prediction},
     records::Role,
 };
 
+/// These are the id of the application in `Counting.java`, and its input topic.
+const STREAMS_NAMES: [&str; 2] = ["counting", "words"];
 const DIVERGED: &str = "diverged logs";
 /// The client `Drain` gives this reason for a group whose idle queue has restarted at offset 0.
 const SKIPS_NEW_MESSAGES: &str = "it skips new messages";
@@ -88,6 +90,14 @@ impl Judge<'_> {
             ),
             (DIVERGED, &seen.diverged, &seen_before.diverged),
         ];
+        // A blocked Streams application shows no totals, and is not better for that.
+        if seen_before.totals.len() >= seen.totals.len() {
+            measures.push((
+                "wrong totals",
+                &advised.wrong_totals,
+                &baseline.wrong_totals,
+            ));
+        }
         // Duplicates are an acceptable price for any gain, but not for none.
         if !self.refetches
             && measures
@@ -95,6 +105,11 @@ impl Judge<'_> {
                 .all(|(_, now, before)| now.len() >= before.len())
         {
             measures.push(("duplicates", &advised.duplicated, &baseline.duplicated));
+            measures.push((
+                "repeated jobs",
+                &advised.repeated_jobs,
+                &baseline.repeated_jobs,
+            ));
         }
         measures.retain(|(_, now, before)| now.len() > before.len());
         let describe = |(name, now, before): (&str, &Items, &Items)| {
@@ -197,6 +212,7 @@ impl Judge<'_> {
             redelivered.retain(|id| self.traffic.messages[id].state == State::Plain);
         }
         redelivered.extend(self.lowered_offsets(outcome));
+        redelivered.extend(outcome.repeated_jobs.iter().cloned());
         let effects = [
             ("userLost", &lost),
             ("redelivered", &redelivered),
@@ -260,6 +276,14 @@ impl Judge<'_> {
             format!("{}@{} {condition}", copy.place.0, copy.place.1)
         });
         format!("{id} ({})", places.collect::<Vec<_>>().join(", "))
+    }
+}
+
+/// Reports wrong totals of the Streams application, unless a problem is about that application.
+pub fn unstated_wrong_totals(prediction: &Prediction, outcome: &Outcome) -> Vec<String> {
+    match STREAMS_NAMES.iter().any(|name| prediction.mentions(name)) {
+        true => Vec::new(),
+        false => sentences([("wrong totals", &outcome.wrong_totals)]),
     }
 }
 

@@ -83,8 +83,10 @@ pub enum Past {
     RecreatedTopic,
     /// storescope has repaired a zeroed page, and the broker has run on the repaired copy.
     Repair,
-    /// The brokers have lived through simulated days. No other history is combined with this one.
+    /// The brokers have lived through simulated days. No earlier history is combined with this one.
     Aged,
+    /// Kafka also serves Streams, a share group and a tiered topic.
+    Workloads,
 }
 
 impl Past {
@@ -97,7 +99,7 @@ impl Past {
     ];
 
     /// The clients know the history by these names.
-    fn name(self) -> &'static str {
+    pub fn name(self) -> &'static str {
         match self {
             Self::Retention => "retention",
             Self::IdleTopic => "idle",
@@ -105,6 +107,7 @@ impl Past {
             Self::RecreatedTopic => "recreated",
             Self::Repair => "repair",
             Self::Aged => "aged",
+            Self::Workloads => "workloads",
         }
     }
 
@@ -156,6 +159,23 @@ impl Setup {
             setup.history = Some([Past::Aged].into());
         }
         Self::choose(layouts, broker, releases, only, seed)
+    }
+
+    /// Returns a single Kafka node with workloads, on the first release that can run them.
+    pub fn with_workloads(broker: Broker, releases: &[&str]) -> Result<Self> {
+        let single = |release: &&str| Self {
+            broker,
+            release: (*release).into(),
+            topology: Topology::Single,
+            history: Some([Past::Workloads].into()),
+        };
+        let found = releases.iter().map(single).find(Self::can_run_workloads);
+        Ok(found.ok_or("--stores workloads needs Kafka 4.1 or later")?)
+    }
+
+    /// Share groups first work in Kafka 4.1.
+    pub fn can_run_workloads(&self) -> bool {
+        self.broker == Broker::Kafka && self.release.as_str() >= "4.1"
     }
 
     fn choose(

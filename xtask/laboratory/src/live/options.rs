@@ -2,7 +2,7 @@
 
 use super::{
     ageing::Biography,
-    layout::{SEEDS_PER_DRAW, Setup, Topology},
+    layout::{Past, SEEDS_PER_DRAW, Setup, Topology},
     mutations::{Design, SEEDS_PER_DESIGN},
 };
 use crate::{Result, oracle::Broker};
@@ -10,6 +10,7 @@ use std::path::PathBuf;
 
 const ROCKETMQ_RELEASES: &[&str] = &["4.9.7", "5.3.3", "5.5.0"];
 const KAFKA_RELEASES: &[&str] = &["3.9.2", "4.4.0"];
+const OLDEST_WITH_WORKLOADS: &str = "4.1.1";
 
 /// What the trials of a run test.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -77,15 +78,17 @@ impl Kind {
     }
 }
 
-/// Returns a single node of each broker's oldest default release, which has the fewest APIs.
-pub fn oldest_setups() -> [Setup; 2] {
+/// Returns a single node of the oldest default release that each client is compiled for, because
+/// that release has the fewest APIs.
+pub fn oldest_setups() -> [Setup; 3] {
     [
-        (Broker::RocketMq, ROCKETMQ_RELEASES),
-        (Broker::Kafka, KAFKA_RELEASES),
+        (Broker::RocketMq, ROCKETMQ_RELEASES[0]),
+        (Broker::Kafka, KAFKA_RELEASES[0]),
+        (Broker::Kafka, OLDEST_WITH_WORKLOADS),
     ]
-    .map(|(broker, releases)| Setup {
+    .map(|(broker, release)| Setup {
         broker,
-        release: releases[0].to_owned(),
+        release: release.to_owned(),
         topology: Topology::Single,
         history: None,
     })
@@ -98,7 +101,8 @@ pub struct Options {
     releases: Vec<String>,
     topology: Option<Topology>,
     pub power_failures: bool,
-    aged: bool,
+    /// Every recording has this history. Without it, the seeds draw the histories.
+    history: Option<Past>,
     seeds: Option<u32>,
     pub seed_base: Option<u32>,
     pub jobs: usize,
@@ -113,7 +117,7 @@ impl Default for Options {
             releases: Vec::new(),
             topology: None,
             power_failures: true,
-            aged: false,
+            history: None,
             seeds: None,
             seed_base: None,
             jobs: 4,
@@ -158,10 +162,11 @@ impl Options {
                 }
             }
             "--stores" => {
-                self.aged = match value {
-                    "aged" => true,
-                    "new" => false,
-                    _ => return Err("--stores needs new or aged".into()),
+                self.history = match value {
+                    "aged" => Some(Past::Aged),
+                    "workloads" => Some(Past::Workloads),
+                    "new" => None,
+                    _ => return Err("--stores needs new, aged or workloads".into()),
                 }
             }
             "--seeds" => self.seeds = Some(positive()?),
@@ -181,6 +186,7 @@ impl Options {
                 return Err("--kind fillers needs --broker kafka".into());
             }
             _ if self.kind == Kind::Fillers => vec![Broker::Kafka],
+            None if self.history == Some(Past::Workloads) => vec![Broker::Kafka],
             Some(broker) => vec![broker],
             None if self.releases.is_empty() => vec![Broker::RocketMq, Broker::Kafka],
             None => return Err("--release needs --broker".into()),
@@ -188,8 +194,13 @@ impl Options {
         if self.topology.is_some() && self.kind != Kind::Plans {
             return Err("--topology needs --kind plans".into());
         }
-        if self.aged && !matches!(self.kind, Kind::Plans | Kind::Mutations) {
-            return Err("--stores aged needs --kind plans or mutations".into());
+        match (self.history, self.kind) {
+            (None, _) | (Some(Past::Aged), Kind::Plans | Kind::Mutations) => {}
+            (Some(Past::Aged), _) => {
+                return Err("--stores aged needs --kind plans or mutations".into());
+            }
+            (_, Kind::Plans) if self.topology.is_none_or(|it| it == Topology::Single) => {}
+            _ => return Err("--stores workloads needs --kind plans and a single node".into()),
         }
         let mut trials = Vec::new();
         for broker in brokers {
@@ -222,7 +233,7 @@ impl Options {
         let mut all: Vec<(Design, Vec<u32>)> = Vec::new();
         for (setup, seed) in trials {
             let mut design = Design::draw(setup.broker, &self.releases(setup.broker), *seed)?;
-            if self.aged {
+            if self.history == Some(Past::Aged) {
                 design = design.aged();
             }
             match all.iter_mut().find(|it| it.0.name() == design.name()) {
@@ -254,10 +265,13 @@ impl Options {
         let topology = match self.kind {
             Kind::Mutations => return Ok(Design::draw(broker, &releases, seed)?.setup),
             Kind::Ageing => return Ok(Design::of_life(broker, &releases, seed)?.setup),
-            Kind::Plans if self.aged => {
-                return Setup::draw_aged(broker, &releases, self.topology, seed);
+            Kind::Plans => {
+                return match self.history {
+                    Some(Past::Workloads) => Setup::with_workloads(broker, &releases),
+                    Some(_) => Setup::draw_aged(broker, &releases, self.topology, seed),
+                    None => Setup::draw(broker, &releases, self.topology, seed),
+                };
             }
-            Kind::Plans => return Setup::draw(broker, &releases, self.topology, seed),
             Kind::Replicas | Kind::Guard => Topology::Replicated,
             Kind::Startup | Kind::Resend | Kind::Fillers => Topology::Single,
         };
@@ -275,7 +289,7 @@ impl Options {
         words.extend(self.releases.iter().map(|it| format!("--release {it}")));
         words.extend(self.topology.map(|it| format!("--topology {}", it.name())));
         words.extend((!self.power_failures).then(|| "--power-failures off".into()));
-        words.extend(self.aged.then(|| "--stores aged".into()));
+        words.extend(self.history.map(|it| format!("--stores {}", it.name())));
         format!("{} --seed-base {seed} --seeds 1", words.join(" "))
     }
 }

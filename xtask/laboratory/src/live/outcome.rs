@@ -1,8 +1,14 @@
 //! Compares what was sent before the crash with what applications got after one restart.
 
-use super::events::{Message, Observation, State, Traffic};
+use super::{
+    events::{Message, Observation, State, Traffic},
+    records::TIERED_PARTITION,
+};
 use crate::oracle::Broker;
 use std::collections::BTreeSet;
+
+/// `Jobs.java` has this group.
+const SHARE_GROUP: &str = "workers";
 
 /// Message ids, or descriptions of consumers.
 pub type Items = BTreeSet<String>;
@@ -24,6 +30,10 @@ pub struct Outcome {
     /// These are the missing messages that precede the start of their queue.
     pub deleted_by_retention: Items,
     pub rewound: Items,
+    /// The share group had finished these jobs, and gets them again.
+    pub repeated_jobs: Items,
+    /// The totals of these keys lack input that still exists, or count some input twice.
+    pub wrong_totals: Items,
 }
 
 impl Outcome {
@@ -45,6 +55,16 @@ impl Outcome {
                 outcome
                     .rewound
                     .insert(format!("{group} on {queue} from {from} to {to}"));
+            }
+        }
+        let repeated = outcome.seen.received.intersection(&traffic.received);
+        let jobs = repeated.filter(|(group, _)| group == SHARE_GROUP);
+        outcome.repeated_jobs = jobs.map(|(_, id)| id.clone()).collect();
+        for (key, total) in &outcome.seen.totals {
+            let sent = traffic.counted.get(key).map_or(&[][..], Vec::as_slice);
+            let kept = sent.iter().filter(|id| !outcome.missing.contains(*id));
+            if !(kept.count()..=sent.len()).contains(total) {
+                outcome.wrong_totals.insert(key.clone());
             }
         }
         outcome
@@ -107,9 +127,10 @@ impl Outcome {
         } else {
             self.missing.insert(id.into());
             // RocketMQ's retention does not run in a trial. A queue that it rebuilds can start late
-            // too.
+            // too, and so can a tiered partition that has lost its epochs.
             if let Some((queue, offset)) = &message.acknowledged_at
                 && broker == Broker::Kafka
+                && queue != TIERED_PARTITION
                 && self
                     .seen
                     .queue_starts
@@ -182,6 +203,20 @@ mod tests {
         assert_eq!(ids(&outcome.withheld), ["a"]);
         assert_eq!(ids(&outcome.aborted_delivered), ["b"]);
         assert_eq!(ids(&outcome.duplicated), ["c"]);
+        Ok(())
+    }
+
+    #[test]
+    fn finished_jobs_must_not_return_and_totals_must_not_change() -> Result<()> {
+        let received = "received workers a J-0 0; received g b T-0 0";
+        let before = format!(
+            "{received}; counted c w; counted d x; counted e y;
+             send lost T plain 0; ack lost T-0 1; counted lost z"
+        );
+        let after = format!("{received}; total w 1; total x 0; total y 2; total z 0");
+        let outcome = outcome(&before, &after)?;
+        assert_eq!(ids(&outcome.repeated_jobs), ["a"]);
+        assert_eq!(ids(&outcome.wrong_totals), ["x", "y"]);
         Ok(())
     }
 

@@ -180,6 +180,10 @@ impl Prediction {
         }
     }
 
+    pub fn mentions(&self, name: &str) -> bool {
+        self.problems.iter().any(|it| it.sentence.contains(name))
+    }
+
     /// Returns how many messages the problems lose after the steps, unless that is unknown or they
     /// call it a lower bound.
     pub fn promised_loss(&self) -> Option<u64> {

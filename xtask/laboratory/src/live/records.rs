@@ -22,6 +22,8 @@ use std::{
 pub const FIRST_FILE: &str = "00000000000000000000";
 /// The client `History` compacts this Kafka partition.
 pub const COMPACTED_PARTITION: &str = "profiles-0";
+/// With workloads, the first records of this Kafka partition are only in remote storage.
+pub const TIERED_PARTITION: &str = "archive-0";
 const MESSAGE_MAGIC: [u8; 4] = [0xda, 0xa3, 0x20, 0xa7];
 const MESSAGE_HEADER_BYTES: usize = 88;
 /// DLedger puts each message into an entry, whose size is at offset 4.

@@ -40,19 +40,11 @@ impl Restart<'_> {
         let mut cluster = Cluster::new(setup, self.recording.installation, self.folder)?;
         cluster.damaged_node = self.damaged_node;
         cluster.peers_first &= !self.damaged_first;
-        let mut copies = vec![(
-            cluster::coordinator_of(&self.recording.folder()),
-            cluster::coordinator_of(self.folder),
-        )];
-        copies.retain(|(coordinator, _)| coordinator.exists());
+        let mut copies = cluster::copy_shared_data(&self.recording.folder(), self.folder)?;
         for node in self.peers() {
-            copies.push((
-                self.recording.store(node),
-                cluster::store_of(self.folder, node),
-            ));
-        }
-        for (recorded, copy) in &copies {
-            files::copy_store(recorded, copy)?;
+            let copy = cluster::store_of(self.folder, node);
+            files::copy_store(&self.recording.store(node), &copy)?;
+            copies.push(copy);
         }
         if let Some(user) = self.user {
             sandbox::give_to_broker(self.folder)?;
@@ -70,9 +62,7 @@ impl Restart<'_> {
         let file = self.folder.join(EVENTS_FILE);
         let events = fs::read_to_string(&file)? + &own_events;
         fs::write(file, &events)?;
-        copies
-            .iter()
-            .try_for_each(|(_, copy)| files::remove(copy))?;
+        copies.iter().try_for_each(|copy| files::remove(copy))?;
         files::remove(&self.folder.join("home"))
     }
 

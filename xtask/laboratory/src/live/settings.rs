@@ -9,6 +9,9 @@ pub type Settings = BTreeMap<String, String>;
 const SEPARATE_CONTROLLER: &str = "controller.quorum.voters=9@127.0.0.1:9099
                                    controller.listener.names=CONTROLLER";
 
+const LOCAL_TIERED_STORAGE: &str = "org.apache.kafka.server.log.remote.storage.LocalTieredStorage";
+pub const REMOTE_FOLDER: &str = "remote";
+
 /// Returns the settings that an operator would have for the node with this zero-based index.
 pub fn of_node(setup: &Setup, node: usize, folder: &Path) -> Settings {
     let directories = setup.directories(folder);
@@ -132,12 +135,41 @@ fn of_kafka_node(setup: &Setup, node: usize, directories: &[String]) -> Settings
              metadata.log.max.record.bytes.between.snapshots=6000",
         ));
     }
+    if setup.has(Past::Workloads) {
+        all.extend(for_workloads(nodes));
+    }
     if let (Topology::Separate, [data, metadata]) = (setup.topology, directories) {
         all.extend(parse(&format!(
             "log.dirs={data}\nmetadata.log.dir={metadata}"
         )));
     }
     all
+}
+
+/// Returns the settings for share groups and tiered storage. Remote storage is a folder in the
+/// working directory, so every run has its own copy. The members of a share group expire in 6 s. A
+/// jump of the clock must not make the initialisation of the remote metadata time out.
+fn for_workloads(nodes: usize) -> Settings {
+    parse(&format!(
+        "share.coordinator.state.topic.replication.factor={nodes}
+         share.coordinator.state.topic.min.isr={min_isr}
+         share.coordinator.state.topic.num.partitions=1
+         share.coordinator.snapshot.update.records.per.snapshot=20
+         group.share.min.heartbeat.interval.ms=500
+         group.share.heartbeat.interval.ms=500
+         group.share.min.session.timeout.ms=6000
+         group.share.session.timeout.ms=6000
+         group.initial.rebalance.delay.ms=0
+         remote.log.storage.system.enable=true
+         remote.log.storage.manager.class.name={LOCAL_TIERED_STORAGE}
+         remote.log.metadata.manager.listener.name=PLAINTEXT
+         remote.log.manager.task.interval.ms=1000
+         rsm.config.dir={REMOTE_FOLDER}
+         rlmm.config.remote.log.metadata.topic.replication.factor={nodes}
+         rlmm.config.remote.log.metadata.topic.num.partitions=1
+         rlmm.config.remote.log.metadata.initialization.retry.max.timeout.ms=172800000",
+        min_isr = nodes.div_ceil(2),
+    ))
 }
 
 /// Returns the settings of a second Kafka broker that joins the single node `first`.

@@ -195,6 +195,7 @@ impl<'a> Trial<'a> {
             if is_advised {
                 let promised = prediction.promised_loss();
                 all_unnamed.extend(promised.and_then(|it| judge.broken_promise(it, &outcome)));
+                all_unnamed.extend(judge::unstated_wrong_totals(prediction, &outcome));
                 advised = Some(outcomes.len());
             }
             outcomes.push((label, outcome));

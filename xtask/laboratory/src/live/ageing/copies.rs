@@ -130,12 +130,10 @@ pub fn read_from(broker: Broker, node: usize) -> usize {
     }
 }
 
-/// Copies every node that has a store, and ZooKeeper. Returns the nodes' new settings files.
+/// Copies every node that has a store, and their shared data. Returns the new settings files.
 pub fn copy_cluster(design: &Design, from: &Path, to: &Path) -> Result<Vec<String>> {
     files::recreate(to)?;
-    if cluster::coordinator_of(from).exists() {
-        files::copy_store(&cluster::coordinator_of(from), &cluster::coordinator_of(to))?;
-    }
+    cluster::copy_shared_data(from, to)?;
     let nodes = (0..design.setup.nodes()).filter(|&it| cluster::store_of(from, it).exists());
     let copy = |node| {
         files::copy_store(&cluster::store_of(from, node), &cluster::store_of(to, node))?;

@@ -10,6 +10,7 @@
 //! | `delete-group GROUP [with-offsets]` | Without `with-offsets`, RocketMQ keeps the offsets. |
 //! | `trim QUEUE N` | Kafka's DeleteRecords leaves N records. |
 //! | `assign QUEUE NODE…`, `change-disk QUEUE` | A Kafka partition moves. |
+//! | `deploy WORKLOAD`, `work WORKLOAD N` | A `Workload` gets its topics, or processes N records. |
 
 use crate::{live::mutations::Design, oracle::Broker};
 use fastrand::Rng;
@@ -29,6 +30,8 @@ const RESIZED: &str = "aged-resized";
 const TRIMMED: &str = "aged-short";
 const MOVING: &str = "aged-moving";
 const POPPED: &str = "aged-pop";
+/// These are the names of the classes that implement `Workload`.
+const WORKLOADS: [&str; 2] = ["Counting", "Jobs"];
 /// `Rounds.java` has the same light message queue.
 const LIGHT_QUEUE: &str = "%LMQ%box-0";
 
@@ -131,6 +134,12 @@ impl Author<'_> {
         }
         self.send(number);
         self.consume(number);
+        if self.design.has("workloads") {
+            for name in WORKLOADS {
+                let count = self.random.usize(20..200);
+                self.actions.push(format!("work {name} {count}"));
+            }
+        }
         let mut queues = self.queues(|_| true);
         queues.extend(self.design.has("lmq").then(|| LIGHT_QUEUE.into()));
         Step {
@@ -175,6 +184,9 @@ impl Author<'_> {
             self.create("profiles", 1, "keyed", compacted);
             self.create(TRIMMED, 1, "plain", "retention.ms=172800000");
             self.create(MOVING, 1, "plain", "min.insync.replicas=1");
+            if self.design.has("workloads") {
+                self.create_workloads();
+            }
             return;
         }
         self.create("aged-delay", 1, "delayed", "");
@@ -185,6 +197,19 @@ impl Author<'_> {
         if self.design.has("lmq") {
             self.create("aged-light", 1, "light", "");
         }
+    }
+
+    fn create_workloads(&mut self) {
+        self.actions
+            .extend(WORKLOADS.map(|name| format!("deploy {name}")));
+        let tiered = "remote.storage.enable=true segment.ms=21600000 local.retention.ms=86400000";
+        self.create("aged-tiered", 1, "plain", tiered);
+        self.create("aged-behind", 1, "behind", "");
+        let tolerant = "message.timestamp.after.max.ms=86400000";
+        self.create("aged-ahead", 1, "ahead", tolerant);
+        let stamped = "message.timestamp.type=LogAppendTime";
+        self.create("aged-stamped", 1, "behind", stamped);
+        self.create("aged-backfill", 1, "backfill", "");
     }
 
     fn change_topics(&mut self, number: usize) {

@@ -121,6 +121,10 @@ impl Design {
             design.setup.topology = Topology::ZooKeeper;
             design.features = vec!["zookeeper"];
         }
+        if design.setup.can_run_workloads() {
+            design.setup.history = Some([Past::Aged, Past::Workloads].into());
+            design.features.push("workloads");
+        }
         Ok(design.with_default_timers())
     }
 
