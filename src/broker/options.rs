@@ -91,6 +91,11 @@ impl RecoveryOptions {
             .is_some_and(|keys| keys.contains(key))
     }
 
+    /// Returns the value of a setting, also of one that names the broker or its directories.
+    pub(crate) fn any_setting(&self, key: &str) -> Option<&String> {
+        self.settings.get(key).or(self.host_settings.get(key))
+    }
+
     /// Sets a value for the user, so that it no longer counts as one from the settings file.
     pub(crate) fn override_setting(&mut self, key: &str, value: &str) {
         self.settings.insert(key.to_owned(), value.to_owned());

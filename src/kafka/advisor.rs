@@ -209,14 +209,15 @@ pub(super) fn scan_losses(
         let logs = loaded.partitions.iter();
         let metadata = logs
             .filter(|log| log.name.topic == topics::REMOTE_METADATA_TOPIC)
-            .filter(|log| known_topics.contains(&log.dir))
+            // A destroyed end of the log leaves no trace there, but the tiered partitions need it.
+            .filter(|log| loaded.has_all_remote_metadata || known_topics.contains(&log.dir))
             .map(|log| DamagedRemoteMetadata {
                 log,
                 is_blocked: problems.blocked_partitions.contains(&log.dir),
             });
         hidden_remote = tiered::scan_unreachable_records(
             original,
-            &stage.after.to_store(),
+            &stage.after,
             &recovery.outcome,
             loaded,
             &Vec::from_iter(metadata),

@@ -73,10 +73,7 @@ impl<'a> RetainedMetadata<'a> {
     fn new(source: &Store, image: &'a ClusterImage, node: i64) -> Result<Self, ReadError> {
         let dir = StorePath::new(layout::METADATA_DIR);
         let mut files = source.only_folder(&dir);
-        let start = segment_bases(&files, layout::LOG)
-            .first()
-            .copied()
-            .unwrap_or(0);
+        let start = first_base_offset(source, &dir).unwrap_or(0);
         let mut oldest = None;
         for (path, _) in source.only_folder(&dir).files() {
             let Some(snapshot) = layout::parse_raft_snapshot_name(path.name()) else {
@@ -248,6 +245,11 @@ pub(crate) fn compacted_to(store: &Store, dir: &StorePath, checkpointed: Option<
         None => None,
     };
     checkpointed.max(end_of_pass.copied()).unwrap_or(0)
+}
+
+/// Returns the base offset of the first segment in `dir`.
+pub(crate) fn first_base_offset(store: &Store, dir: &StorePath) -> Option<i64> {
+    segment_bases(&store.only_folder(dir), layout::LOG).pop_first()
 }
 
 fn segment_bases(folder: &Store, ending: &str) -> BTreeSet<i64> {

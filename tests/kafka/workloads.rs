@@ -34,6 +34,29 @@ fn transactions_with_the_timestamps_of_their_input_do_not_hang() {
     assert_all_clear(&site("kafka-healthy-streams"));
 }
 
+/// On a real broker, `read_committed` consumers stayed blocked until the command had run.
+#[test]
+fn transactions_that_the_only_coordinator_has_lost_are_aborted_by_hand() {
+    let store = site("kafka-healthy-streams");
+    for file in fs::read_dir(store.store.join("__transaction_state-1")).unwrap() {
+        let file = file.unwrap();
+        if file.file_name().to_string_lossy().starts_with('0') {
+            fs::remove_file(file.path()).unwrap();
+        }
+    }
+    assert_says(
+        &store,
+        &["producer 2 in app-bypage-repartition-0 will hang at offset 648"],
+    );
+    let abort = "abort --topic app-bypage-repartition --partition 0 --start-offset 648";
+    let answer = json(&store, "recover");
+    let aborts = commands(&answer)
+        .into_iter()
+        .filter(|it| it.ends_with(abort));
+    assert_eq!(aborts.count(), 1);
+    assert!(!screen(&store).contains("has been open since"));
+}
+
 #[test]
 fn a_backfill_that_has_expired_on_arrival_is_no_reason_to_wait() {
     let text = screen(&site("kafka-healthy-backfill"));
@@ -97,6 +120,37 @@ fn lost_remote_metadata_costs_the_records_in_remote_storage() {
     let mut plans = plans["plans"].as_array().unwrap().iter();
     let as_it_is = plans.find(|plan| plan["steps"] == json!([])).unwrap();
     assert!(as_it_is["expect"]["userLost"].as_u64() >= Some(476));
+}
+
+/// The real broker served none of the remote records, and reported no error at startup.
+#[test]
+fn remote_metadata_that_is_gone_without_a_trace_is_missed() {
+    let store = site("kafka-healthy-tiered");
+    for file in fs::read_dir(store.store.join("__remote_log_metadata-0")).unwrap() {
+        let path = file.unwrap().path();
+        if path.extension().is_some_and(|it| it == "log") {
+            fs::write(path, []).unwrap();
+        }
+    }
+    let answer = json(&store, "recover").to_string();
+    assert!(answer.contains("k-remote-segments-unknown"), "{answer}");
+}
+
+/// Without the setting, the real broker served none of the remote records.
+#[test]
+fn a_topic_that_is_rebuilt_in_the_metadata_log_stays_tiered() {
+    let store = site("kafka-healthy-tiered");
+    let log = store.store.join("__cluster_metadata-0");
+    let log = log.join("00000000000000000000.log");
+    let settings = || {
+        let (bytes, text) = (fs::read(&log).unwrap(), b"remote.storage.enable\x05true");
+        Vec::from_iter((0..bytes.len()).filter(|at| bytes[*at..].starts_with(text)))
+    };
+    overwrite(&log, settings()[0] as u64 - 30, &[0; 60]);
+    assert_eq!(settings().len(), 1);
+    assert!(run_printed_repair(&store), "{}", screen(&store));
+    assert_eq!(settings().len(), 2);
+    assert_eq!(row_of(&store, "slow")["next"]["offset"], 5);
 }
 
 #[test]

@@ -55,7 +55,8 @@ pub(super) fn assess_impact(
         None => RetentionForecast::default(),
     };
     let expiry = assess_expiry(trial, loaded, &forecast, &offsets)?;
-    let offsets = partitions.offsets_after_refetch(offsets);
+    let mut offsets = partitions.offsets_after_refetch(offsets);
+    hanging::drop_symptoms(&mut offsets.findings, &recovery.outcome.findings);
     let effects = partitions.side_effects(&scan, &offsets, &forecast)?;
     let segments = partitions.check_segments(&scan, &forecast)?;
     let deletes = forecast.log_files_deleted() > 0 && !recovery.outcome.end.fails();

@@ -8,7 +8,7 @@
 use super::offset_set::OffsetSet;
 use crate::kafka::format::batch::{CODEC_MASK, HEADER};
 use crate::kafka::format::compression::Codec;
-use crate::kafka::format::layout::{DirSuffix, PartitionDirName};
+use crate::kafka::format::layout::{DirSuffix, PartitionDirName, TRANSACTIONS_TOPIC};
 use crate::kafka::format::padded_gzip::OriginalBatch;
 use crate::kafka::format::record::RecordError;
 use crate::kafka::history::History;
@@ -21,6 +21,7 @@ use crate::kafka::startup::load_log::PartitionLog;
 use crate::kafka::startup::parallel_crc::{BatchScanner, VerifiedBatches, is_compressed};
 use crate::kafka::startup::segment::Segments;
 use crate::kafka::startup::{BrokerException, StartupContext, StartupResult, none_if_thrown};
+use crate::kafka::topics::REMOTE_METADATA_TOPIC;
 use crate::recovery::Progress;
 use crate::recovery::result::claim::{Checked, ClaimSubject};
 use crate::recovery::result::effects::ReplicationRole;
@@ -92,6 +93,7 @@ impl ServedPartition {
 pub(crate) struct OpenTransaction {
     pub first_offset: i64,
     pub producer: i64,
+    pub epoch: i16,
     /// The timestamp of the producer's newest batch.
     pub last_timestamp: i64,
     /// The time at which the broker ended the producer's previous transaction in this partition.
@@ -105,6 +107,7 @@ impl OpenTransaction {
             Some(Self {
                 first_offset: entry.txn_first_offset?.max(log.log_start),
                 producer,
+                epoch: entry.epoch,
                 last_timestamp: entry.last_timestamp,
                 previous_marker_ms: entry.last_marker_ms,
             })
@@ -124,15 +127,21 @@ fn last_offsets_of_producers(log: &PartitionLog) -> BTreeMap<i64, i64> {
         .collect()
 }
 
-/// The broker starts a tiered log at its checkpointed offset, whatever the first local segment is
-/// (`LogLoader#load`).
-fn remote_start(broker: &StartupContext<'_>, log: &PartitionLog) -> Option<i64> {
-    if !broker.settings.is_tiered(&log.name.topic) {
-        return None;
-    }
-    let starts = broker.observations.log_starts.offsets.as_ref();
-    let start = starts.and_then(|starts| starts.get(&log.name.topic_partition()));
-    Some(start.map_or(0, |start| 0.max(*start))).filter(|start| *start < log.log_start)
+/// Returns true if the broker has loaded every partition of `topic`, and no other has a copy.
+fn has_only_copy_of(
+    broker: &StartupContext<'_>,
+    replicas: &NodeReplicationState,
+    image: &ClusterImage,
+    topic: &str,
+) -> bool {
+    let partitions = image.partitions().filter(|(name, ..)| *name == topic);
+    let dirs = partitions.map(|(_, _, number, _)| StorePath::new(&format!("{topic}-{number}")));
+    let is_only_copy = |dir: StorePath| {
+        broker.store.is_dir(&dir)
+            && replicas.partition_replication(&dir) == ReplicationRole::OnlyCopy
+    };
+    let mut dirs = dirs.peekable();
+    dirs.peek().is_some() && dirs.all(is_only_copy)
 }
 
 /// The in-memory state of a broker that has loaded its logs.
@@ -149,6 +158,10 @@ pub(crate) struct LoadedBroker {
     pub history: History,
     /// This node's role for each partition that the metadata assigns to it, even an absent one.
     pub assigned_roles: Vec<(StorePath, ReplicationRole)>,
+    /// True if no other node can coordinate a transaction.
+    pub is_only_transaction_coordinator: bool,
+    /// True if no other node has metadata of remote storage.
+    pub has_all_remote_metadata: bool,
     /// True if the metadata log shows the settings of each topic.
     pub knows_topic_settings: bool,
     /// The name of each topic that the partitions or the metadata show, by its id.
@@ -173,7 +186,7 @@ impl LoadedBroker {
             name: log.name.clone(),
             segments: log.segments.clone(),
             start: log.log_start,
-            remote_start: remote_start(broker, log),
+            remote_start: log.remote_start,
             end: log.log_end,
             open_transactions: OpenTransaction::list_for_partition(log),
             producer_offsets: last_offsets_of_producers(log),
@@ -181,6 +194,8 @@ impl LoadedBroker {
             epochs: log.epochs.entries.iter().copied().collect(),
             is_stray: is_stray(&log.dir),
         });
+        let has_only_copy =
+            |topic| image.is_some_and(|image| has_only_copy_of(broker, replicas, image, topic));
         let in_metadata = (image.into_iter().flat_map(ClusterImage::partitions))
             .map(|(topic, id, ..)| (id.to_owned(), topic.to_owned()));
         let in_folders = (broker.logs.iter())
@@ -198,6 +213,8 @@ impl LoadedBroker {
             assigned_roles: (replicas.assigned_partitions().into_iter().flatten())
                 .map(|dir| (dir.clone(), replicas.partition_replication(dir)))
                 .collect(),
+            is_only_transaction_coordinator: has_only_copy(TRANSACTIONS_TOPIC),
+            has_all_remote_metadata: has_only_copy(REMOTE_METADATA_TOPIC),
             knows_topic_settings: replicas.assigned_partitions().is_some(),
             topic_names,
             last_metadata_ms: image.and_then(|image| image.time_ms),

@@ -18,6 +18,8 @@ const CLOCK_SLACK_MS: i64 = 5000;
 #[derive(Clone, Debug)]
 pub(crate) struct TransactionDecision {
     partitions: Vec<(String, i32)>,
+    /// The producer's epoch in the latest record.
+    epoch: i16,
     started_ms: i64,
     /// When the coordinator decided to commit or abort, or `i64::MAX` while the transaction is
     /// ongoing.
@@ -32,6 +34,7 @@ impl TransactionDecision {
     fn ongoing(started_ms: i64) -> Self {
         Self {
             partitions: Vec::new(),
+            epoch: 0,
             started_ms,
             decided_ms: i64::MAX,
             commit: None,
@@ -42,6 +45,7 @@ impl TransactionDecision {
     /// Applies the next record of this transaction. A record that lists no partitions leaves the
     /// known ones in place.
     fn update(&mut self, record: TransactionRecord) {
+        self.epoch = record.epoch;
         if !record.partitions.is_empty() {
             self.partitions = record.partitions;
         }
@@ -130,7 +134,8 @@ impl<'s> TransactionCoordinatorLog<'s> {
     }
 
     /// Returns true if the coordinator will write a marker for a transaction that is `open` in
-    /// `partition`, or `None` if this node does not know its producer.
+    /// `partition`, or `None` if this node does not know its producer. The partition refuses the
+    /// marker of a coordinator that has lost the producer's latest epoch.
     ///
     /// The producer's ongoing transaction is taken for it, unless an earlier one has lost its
     /// marker. The previous marker, which has the broker's time, shows that. A record's own
@@ -151,6 +156,7 @@ impl<'s> TransactionCoordinatorLog<'s> {
         Ok(transactions.last().map(|latest| {
             !latest.is_complete
                 && latest.includes_partition(partition)
+                && latest.epoch >= open.epoch
                 && own.is_none_or(|own| !own.is_complete)
         }))
     }

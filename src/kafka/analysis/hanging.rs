@@ -5,7 +5,7 @@
 //! `read_committed` consumers, or is committed or aborted together with the producer's next
 //! transaction.
 
-use super::consumer::{OpenTransaction, ServedPartition};
+use super::consumer::{LoadedBroker, OpenTransaction, ServedPartition};
 use super::coordinator_log::TransactionCoordinatorLog;
 use crate::facts;
 use crate::kafka::ids;
@@ -22,9 +22,10 @@ pub(crate) const FINDING: &str = ids::K_MARKER_LOST;
 pub(crate) fn hanging_transaction_findings(
     original: &Store,
     recovered: &Store,
-    partitions: &[ServedPartition],
+    loaded: &LoadedBroker,
     fates: &[PartitionFate],
 ) -> Result<Vec<Finding>, ReadError> {
+    let partitions = &loaded.partitions;
     let coordinator_before = TransactionCoordinatorLog::new(original);
     let served = without_stray_only_copies(recovered, partitions);
     let coordinator_after = TransactionCoordinatorLog::new(&served);
@@ -42,12 +43,24 @@ pub(crate) fn hanging_transaction_findings(
             let hangs = match coordinator_after.will_end(open, &log.name, is_truncated)? {
                 Some(will_end) => !will_end,
                 // Either the coordinator has lost the producer, or it is on another node.
-                None => coordinator_before.transactions_of(open.producer)?.is_some(),
+                None => {
+                    loaded.is_only_transaction_coordinator
+                        || coordinator_before.transactions_of(open.producer)?.is_some()
+                }
             };
             findings.extend(hangs.then(|| hanging_transaction_finding(open, log)));
         }
     }
     Ok(findings)
+}
+
+/// Removes the warnings of a transaction that has been open for too long from `of_consumers`, in
+/// the partitions where `of_recovery` gives the cause.
+pub(crate) fn drop_symptoms(of_consumers: &mut Vec<Finding>, of_recovery: &[Finding]) {
+    let is_explained = |it: &Finding| {
+        (of_recovery.iter()).any(|cause| cause.id == FINDING && cause.place == it.place)
+    };
+    of_consumers.retain(|it| it.id != ids::K_TRANSACTION_HANGS || !is_explained(it));
 }
 
 /// Returns `store` without the stray partitions whose state no coordinator will load.
@@ -78,8 +91,10 @@ fn is_missing_marker_conclusive(log: &ServedPartition, is_truncated: bool) -> bo
 fn hanging_transaction_finding(open: &OpenTransaction, log: &ServedPartition) -> Finding {
     let facts = facts! {
         path = &log.dir,
+        topic = Fact::topic(log.name.topic.as_str()),
         // Pass the numbers as text, so that they are printed without digit separators and can be
         // pasted into a command.
+        partition = Fact::word(log.name.partition.to_string()),
         offset = Fact::word(open.first_offset.to_string()),
         producer = Fact::word(open.producer.to_string()),
     };

@@ -406,6 +406,10 @@ impl ClusterMetadata {
             Some(image) => {
                 let broker_configs = image.of_broker(read_node_id(store));
                 settings.apply_cluster_configs(&broker_configs, &image.configs, options);
+                // The records that are gone may include a topic's settings.
+                if image.may_be_outdated() {
+                    settings.mark_topics_tiered(tiered::topics_that_look_tiered(store));
+                }
             }
             None => {
                 settings.mark_topics_compacted(retention::compacted_topics(store));
@@ -499,7 +503,7 @@ fn serving_findings(
         // scan for lost records reports it.
         let recovered = broker.disk.to_store();
         let hanging =
-            hanging::hanging_transaction_findings(broker.store, &recovered, logs, partitions);
+            hanging::hanging_transaction_findings(broker.store, &recovered, loaded, partitions);
         findings.extend(hanging.unwrap_or_default());
     }
     findings
@@ -608,7 +612,7 @@ impl StartupContext<'_> {
             let old_log_start = offset_in(&self.observations.log_starts);
             let old_recovery_point = offset_in(&self.observations.recovery_points);
             for (name, before, after) in [
-                ("logStartOffset", old_log_start, log.log_start),
+                ("logStartOffset", old_log_start, log.first_offset()),
                 ("recoveryPoint", old_recovery_point, log.recovery_point),
                 ("logEndOffset", None, log.log_end),
             ] {

@@ -99,7 +99,7 @@ impl StartupContext<'_> {
             },
             log_start: BeforeAfter {
                 before: in_checkpoint(self.observations.log_starts.offsets.as_ref()),
-                after: log.map(|log| log.log_start),
+                after: log.map(|log| log.first_offset()),
             },
             high_watermark: BeforeAfter {
                 before: high_watermark,

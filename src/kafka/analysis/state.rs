@@ -341,7 +341,7 @@ impl StartupContext<'_> {
             .map(|(id, entry)| producer_json(id, entry, self.policy.producer_quirks))
             .collect();
         let mut dump = json!({
-            "logStartOffset": log.log_start,
+            "logStartOffset": log.first_offset(),
             "logEndOffset": log.log_end,
             "recoveryPoint": log.recovery_point,
             "firstUnstableOffset": log.first_unstable,

@@ -14,6 +14,7 @@ use crate::facts;
 use crate::kafka::format::checkpoint::{self, epoch_entry};
 use crate::kafka::format::layout::{self, DirSuffix};
 use crate::kafka::format::remote_record::{RemoteContents, RemoteState};
+use crate::kafka::history::first_base_offset;
 use crate::kafka::ids;
 use crate::kafka::open::directories::read_offset_checkpoint;
 use crate::kafka::startup::batches::read_small_file;
@@ -21,8 +22,9 @@ use crate::recovery::result::destruction::{Deletion, Destruction};
 use crate::recovery::result::effects::ReplicationRole;
 use crate::recovery::result::losses::{Loss, LossEvidence, LossFate, LossKind, Slot};
 use crate::recovery::{Fact, Finding, Hazard, Location, Outcome, Severity};
+use crate::store::overlay::Overlay;
 use crate::store::{ReadError, Store, StorePath};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Notes that the broker uses tiered storage, which creates its index cache at the first startup.
 pub(crate) fn tiered_storage_finding(store: &Store) -> Option<Finding> {
@@ -51,11 +53,13 @@ pub(crate) fn topics_that_look_tiered(store: &Store) -> Vec<String> {
     tiered.map(|(topic, ..)| topic).collect()
 }
 
-/// Returns the base offset of the first segment in `dir`.
-pub(crate) fn first_base_offset(store: &Store, dir: &StorePath) -> Option<i64> {
-    let files = store.list(dir)?.into_iter();
-    let segments = files.filter(|file| file.name.ends_with(layout::LOG));
-    (segments.filter_map(|file| layout::offset_from_name(&file.name).ok())).min()
+/// Like [`topics_that_look_tiered`], with the topics that have a remote segment by the metadata.
+pub(crate) fn tiered_topics(store: &Store) -> Result<BTreeSet<String>, ReadError> {
+    let logs = read_remote_logs(store)?.into_iter();
+    let copied = logs.filter(|(_, log)| log.segments(RemoteState::Copied).next().is_some());
+    let names = copied.filter_map(|(dir, _)| layout::parse_dir_name(dir.as_str(), &DirSuffix::ALL));
+    let topics = names.map(|name| name.topic);
+    Ok(topics.chain(topics_that_look_tiered(store)).collect())
 }
 
 /// Yields the served partitions that begin in remote storage, each with its log start offset.
@@ -138,7 +142,7 @@ pub(crate) fn remote_deletions(outcome: &Outcome) -> impl Iterator<Item = Deleti
     })
 }
 
-/// A partition of `__remote_log_metadata` that loses records.
+/// A partition of `__remote_log_metadata` that may lack records.
 pub(crate) struct DamagedRemoteMetadata<'l> {
     pub log: &'l ServedPartition,
     /// True if damage stops its readers. The broker then serves no remote segment that it lists.
@@ -149,7 +153,7 @@ pub(crate) struct DamagedRemoteMetadata<'l> {
 /// partition of the `damaged` metadata that hides some.
 pub(crate) fn scan_unreachable_records(
     input: &Store,
-    recovered: &Store,
+    recovered: &Overlay,
     outcome: &Outcome,
     loaded: &LoadedBroker,
     damaged: &[DamagedRemoteMetadata<'_>],
@@ -167,8 +171,9 @@ pub(crate) fn scan_unreachable_records(
     if damaged.is_empty() || others.is_empty() {
         return Ok(Vec::new());
     }
-    let (before, after) = (read_remote_logs(input)?, read_remote_logs(recovered)?);
-    let mut findings: Vec<(&StorePath, Vec<&StorePath>)> = Vec::new();
+    let before = read_remote_logs(input)?;
+    let after = read_remote_logs(&recovered.to_store())?;
+    let mut findings: BTreeMap<&StorePath, Vec<&StorePath>> = BTreeMap::new();
     for (log, start) in others {
         // A partition that no intact record mentions may have its metadata on another node.
         let own_dir = before.get(&log.dir).and_then(|it| it.metadata_dir.as_ref());
@@ -187,13 +192,10 @@ pub(crate) fn scan_unreachable_records(
             continue;
         }
         (unknown.into_iter()).for_each(|range| visit(unreachable_records(log, range)));
-        match findings
-            .iter_mut()
-            .find(|(dir, _)| **dir == metadata.log.dir)
-        {
-            Some((_, logs)) => logs.push(&log.dir),
-            None => findings.push((&metadata.log.dir, vec![&log.dir])),
-        }
+        findings
+            .entry(&metadata.log.dir)
+            .or_default()
+            .push(&log.dir);
     }
     let findings = findings.into_iter().filter_map(|(dir, logs)| {
         let tiered = Fact::queue(logs.first()?.as_str());

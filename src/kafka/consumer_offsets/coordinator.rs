@@ -434,10 +434,7 @@ impl GroupState {
 /// Returns the topics that a member subscribes to, from the prefix that all versions of
 /// `ConsumerProtocolSubscription` share.
 fn subscribed_topics(member: &SchemaValue) -> Option<Vec<String>> {
-    let SchemaValue::Struct(member) = member else {
-        return None;
-    };
-    let Some(SchemaValue::Bytes(bytes)) = schema::get(member, "subscription") else {
+    let Some(SchemaValue::Bytes(bytes)) = schema::get(member.members()?, "subscription") else {
         return None;
     };
     let mut cursor = Cursor::whole(bytes);

@@ -84,13 +84,15 @@ pub fn consumer_offsets(
     }
     groups.sort_by_cached_key(|row| (row.group.clone(), row.topic.clone(), row.queue_id));
     incidents::report_stray_partitions(&mut analysis.findings, loaded_broker);
-    let stopped = downtime(&mut analysis.broker, loaded_broker, i64::MAX).stopped;
-    incidents::report_hanging_transactions(
-        &mut analysis.findings,
-        analysis.logs.values(),
-        stopped,
-        &TransactionCoordinatorLog::new(original),
-    )?;
+    if (analysis.logs.values()).any(|log| !log.open_transactions.is_empty()) {
+        let stopped = downtime(&mut analysis.broker, loaded_broker, i64::MAX).stopped;
+        incidents::report_hanging_transactions(
+            &mut analysis.findings,
+            analysis.logs.values(),
+            stopped,
+            &TransactionCoordinatorLog::new(original),
+        )?;
+    }
 
     let findings = merge_findings(&outcome.findings, analysis.findings);
     Ok(ConsumerOffsets {

@@ -155,6 +155,11 @@ pub fn write<'a>(entries: impl ExactSizeIterator<Item = String> + 'a) -> Vec<u8>
     text.into_bytes()
 }
 
+/// Encodes `leader-epoch-checkpoint` from each epoch and its start offset.
+pub(crate) fn write_epochs(epochs: &[(i32, i64)]) -> Vec<u8> {
+    write((epochs.iter()).map(|(epoch, start)| format!("{epoch} {start}")))
+}
+
 /// The reason why no topic id can be read from a `partition.metadata`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum PartitionMetadataError {

@@ -86,8 +86,8 @@ pub(crate) fn decode_remote_record(value: &[u8]) -> Option<RemoteRecord> {
         _ => return None,
     };
     let members = schema::read_struct(&mut cursor, fields, Version::flexible(0)).ok()?;
-    let segment = as_struct(schema::get(&members, "segment")?)?;
-    let partition = as_struct(schema::get(segment, "partition")?)?;
+    let segment = schema::get(&members, "segment")?.members()?;
+    let partition = schema::get(segment, "partition")?.members()?;
     Some(RemoteRecord {
         topic: schema::text(partition, "topic")?.to_owned(),
         topic_id: schema::uuid(partition, "topicId")?.to_owned(),
@@ -103,8 +103,8 @@ pub(crate) fn decode_remote_record(value: &[u8]) -> Option<RemoteRecord> {
 }
 
 fn contents(members: &Members) -> Option<RemoteContents> {
-    let epoch = |entry| {
-        let entry = as_struct(entry)?;
+    let epoch = |entry: &SchemaValue| {
+        let entry = entry.members()?;
         let epoch = i32::try_from(schema::number(entry, "epoch")?).ok()?;
         Some((epoch, schema::number(entry, "offset")?))
     };
@@ -114,13 +114,6 @@ fn contents(members: &Members) -> Option<RemoteContents> {
         offsets: schema::number(members, "startOffset")?..last.checked_add(1)?,
         epochs: epochs.collect::<Option<_>>()?,
     })
-}
-
-fn as_struct(value: &SchemaValue) -> Option<&Members> {
-    match value {
-        SchemaValue::Struct(members) => Some(members),
-        _ => None,
-    }
 }
 
 /// The records were written by `RemoteLogMetadataSerde` of Kafka 4.2.0.

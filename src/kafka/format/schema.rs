@@ -28,6 +28,16 @@ pub enum SchemaValue {
     List(Vec<SchemaValue>),
 }
 
+impl SchemaValue {
+    /// Returns the members of a struct, or `None` for any other value.
+    pub(crate) fn members(&self) -> Option<&Members> {
+        match self {
+            Self::Struct(members) => Some(members),
+            _ => None,
+        }
+    }
+}
+
 /// The decoded fields of a struct, with their names, in encoded order.
 pub type Members = Vec<(&'static str, SchemaValue)>;
 

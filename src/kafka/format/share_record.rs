@@ -7,7 +7,7 @@
 //! Source: `ShareSnapshotKey.json`, `ShareSnapshotValue.json`, `ShareUpdateValue.json`,
 //! `RecordState`.
 
-use super::schema::{self, Field, FieldType, SchemaValue, Version};
+use super::schema::{self, Field, FieldType, Version};
 use crate::decode::Cursor;
 
 const SNAPSHOT_TYPE: i16 = 0;
@@ -91,9 +91,7 @@ fn decode_value(value: &[u8], is_snapshot: bool) -> Option<ShareValue> {
     let members = schema::read_struct(&mut cursor, fields, version).ok()?;
     let mut finished = Vec::new();
     for batch in schema::get_list_field(&members, "batches")? {
-        let SchemaValue::Struct(batch) = batch else {
-            return None;
-        };
+        let batch = batch.members()?;
         let number = |name| schema::number(batch, name);
         if FINAL_STATES.contains(&number("deliveryState")?) {
             finished.push((number("firstOffset")?, number("lastOffset")?));

@@ -13,7 +13,7 @@
 //!
 //! Source: `TransactionLogValue.json`, `TransactionState`.
 
-use super::schema::{self, Field, FieldType, SchemaValue, Version};
+use super::schema::{self, Field, FieldType, Version};
 use crate::decode::Cursor;
 
 const TOPIC: &[Field] = &[
@@ -69,6 +69,7 @@ impl TransactionStatus {
 /// The fields of a `__transaction_state` record that the analysis uses.
 pub(crate) struct TransactionRecord {
     pub producer: i64,
+    pub epoch: i16,
     pub status: TransactionStatus,
     pub partitions: Vec<(String, i32)>,
     pub updated_ms: i64,
@@ -87,9 +88,7 @@ pub(crate) fn decode_transaction_record(value: &[u8]) -> Option<TransactionRecor
     let mut partitions = Vec::new();
     // The list is nullable, and null means no partitions.
     for topic in schema::get_list_field(&members, "topics").unwrap_or_default() {
-        let SchemaValue::Struct(topic) = topic else {
-            return None;
-        };
+        let topic = topic.members()?;
         let name = schema::text(topic, "topic")?;
         for number in schema::get_integer_list_field(topic, "partitions")? {
             partitions.push((name.to_owned(), i32::try_from(number).ok()?));
@@ -97,6 +96,7 @@ pub(crate) fn decode_transaction_record(value: &[u8]) -> Option<TransactionRecor
     }
     Some(TransactionRecord {
         producer: schema::number(&members, "producerId")?,
+        epoch: i16::try_from(schema::number(&members, "producerEpoch")?).ok()?,
         status: TransactionStatus::from_id(schema::number(&members, "status")?),
         partitions,
         updated_ms: schema::number(&members, "updated")?,

@@ -543,10 +543,7 @@ impl MetadataReplay {
         let is_voters_record = control.as_ref().is_some_and(|it| it.name == "VotersRecord");
         self.image.has_dynamic_quorum |= is_voters_record;
         let members = control.and_then(|record| record.members);
-        let id = |voter: &SchemaValue| match voter {
-            SchemaValue::Struct(voter) => schema::number(voter, "voterId"),
-            _ => None,
-        };
+        let id = |voter: &SchemaValue| schema::number(voter.members()?, "voterId");
         if let Some(voters) = members
             .as_ref()
             .and_then(|members| schema::get_list_field(members, "voters"))

@@ -77,7 +77,7 @@ pub(crate) fn lists_directories(options: &RecoveryOptions) -> bool {
 }
 
 pub(crate) fn configured_directories(options: &RecoveryOptions) -> BTreeSet<&str> {
-    let setting = |key| options.settings.get(key).or(options.host_settings.get(key));
+    let setting = |key| options.any_setting(key);
     let Some(data) = setting("log.dirs").or(setting("log.dir")) else {
         return BTreeSet::new();
     };

@@ -25,6 +25,7 @@ use crate::kafka::analysis::offset_evidence::{
     OffsetEvidence, intact_batch_at, scan_known_offsets,
 };
 use crate::kafka::analysis::retention::compacted_topics;
+use crate::kafka::analysis::tiered::tiered_topics;
 use crate::kafka::format::batch::{HEADER, NO_PRODUCER_ID};
 use crate::kafka::format::checkpoint;
 use crate::kafka::format::layout::{self, DirSuffix};
@@ -35,6 +36,7 @@ use crate::kafka::open::bootstrap;
 use crate::kafka::open::cluster::read_node_id;
 use crate::kafka::open::cluster_image::ClusterImage;
 use crate::kafka::open::replicas::NodeReplicationState;
+use crate::kafka::options::REMOTE_STORAGE;
 use crate::kafka::release::SegmentReadMode;
 use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader, read_small_file};
 use crate::kafka::topics;
@@ -427,7 +429,7 @@ fn rebuild_lost_records(
         return Ok(Vec::new());
     };
     let folders = scan_partition_folders(store, read_mode, &image)?;
-    let mut records = encode_lost_topics(store, folders.lost_topics, node);
+    let mut records = encode_lost_topics(store, folders.lost_topics, node)?;
     if folders.highest_producer >= image.next_producer_id {
         records.push(producer_ids_record(&image, node, folders.highest_producer));
     }
@@ -484,20 +486,28 @@ fn scan_partition_folders(
 /// The leader epoch of each partition, by topic name and id and then by partition number.
 type LostTopics = BTreeMap<(String, [u8; 16]), BTreeMap<i32, i32>>;
 
-/// Encodes the records that create `topics`, with all their partitions on `node`.
-fn encode_lost_topics(store: &Store, topics: LostTopics, node: i32) -> Vec<Vec<u8>> {
+/// Encodes the records that create `topics`, with all their partitions on `node`. A topic keeps the
+/// settings without which the broker would drop records that the files show it to have.
+fn encode_lost_topics(
+    store: &Store,
+    topics: LostTopics,
+    node: i32,
+) -> Result<Vec<Vec<u8>>, ReadError> {
     let compacted: BTreeSet<String> = compacted_topics(store).collect();
+    let tiered = tiered_topics(store)?;
     let mut records = Vec::new();
     for ((topic, id), epochs) in topics {
         records.push(topic_record(&topic, &id));
         let known = topics::find(&topic).and_then(|row| row.setting);
-        let setting = known.or(topics::COMPACTED.filter(|_| compacted.contains(&topic)));
+        // Kafka allows no topic to be both.
+        let setting = (known.or(tiered.contains(&topic).then_some((REMOTE_STORAGE, "true"))))
+            .or(topics::COMPACTED.filter(|_| compacted.contains(&topic)));
         records.extend(setting.map(|(key, value)| config_record(&topic, key, value)));
         for (partition, epoch) in epochs {
             records.push(partition_record(&id, partition, node, epoch));
         }
     }
-    records
+    Ok(records)
 }
 
 fn no_op_record() -> Vec<u8> {

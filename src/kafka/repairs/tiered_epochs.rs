@@ -9,10 +9,10 @@ use crate::broker::RecoveryOptions;
 use crate::facts;
 use crate::kafka::analysis::intact_batches::for_each_intact_batch;
 use crate::kafka::analysis::remote_segments::{RemoteLog, read_remote_logs};
-use crate::kafka::analysis::tiered::first_base_offset;
 use crate::kafka::format::checkpoint;
 use crate::kafka::format::layout::{self, DirSuffix};
 use crate::kafka::format::remote_record::RemoteState;
+use crate::kafka::history::first_base_offset;
 use crate::kafka::ids;
 use crate::kafka::open::cluster_image::ClusterImage;
 use crate::kafka::open::directories::read_offset_checkpoint;
@@ -47,10 +47,7 @@ pub(super) fn rebuild_epochs<'p>(
     for path in tiered {
         let dir = path.parent();
         if let Some(epochs) = epochs_of(store, &dir, remote_logs.get(&dir))? {
-            let lines = epochs
-                .iter()
-                .map(|(epoch, start)| format!("{epoch} {start}"));
-            let bytes = HexBytes(checkpoint::write(lines));
+            let bytes = HexBytes(checkpoint::write_epochs(&epochs));
             edits.push(Edit::Create { path, bytes });
         }
     }

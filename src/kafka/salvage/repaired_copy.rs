@@ -315,7 +315,7 @@ impl<'r> ConfiguredDirectories<'r> {
     /// Returns `None` if the settings do not give the list, or leave it to a config provider.
     fn from_options(options: &'r RecoveryOptions) -> Option<Self> {
         let setting = |key| {
-            let value = options.settings.get(key).or(options.host_settings.get(key));
+            let value = options.any_setting(key);
             value.map(|value| value.trim())
         };
         let list = setting(LOG_DIRS).or_else(|| setting("log.dir"))?;

@@ -124,11 +124,7 @@ impl LeaderEpochs {
     }
 
     fn file_contents(&self) -> Vec<u8> {
-        let lines = self
-            .entries
-            .iter()
-            .map(|(epoch, offset)| format!("{epoch} {offset}"));
-        checkpoint::write(lines.collect::<Vec<_>>().into_iter())
+        checkpoint::write_epochs(&self.entries)
     }
 
     /// Rewrites `leader-epoch-checkpoint` immediately.

@@ -32,7 +32,10 @@ pub(crate) struct PartitionLog {
     pub segments: Segments,
     pub producers: ProducerState,
     pub epochs: LeaderEpochs,
+    /// The first offset that the local segments serve.
     pub log_start: i64,
+    /// The log start offset of a tiered partition whose first records are in remote storage only.
+    pub remote_start: Option<i64>,
     pub recovery_point: i64,
     pub log_end: i64,
     pub first_unstable: Option<i64>,
@@ -45,6 +48,7 @@ pub(crate) struct CheckpointedState {
     pub had_clean_shutdown: bool,
     pub recovery_point: i64,
     pub log_start: i64,
+    pub is_tiered: bool,
     pub config: SegmentConfig,
 }
 
@@ -88,6 +92,11 @@ pub(crate) enum EpochRecovery {
 }
 
 impl PartitionLog {
+    /// Returns the log start offset, which can be in remote storage.
+    pub fn first_offset(&self) -> i64 {
+        self.remote_start.unwrap_or(self.log_start)
+    }
+
     /// Loads a partition's log as releases from 0.11 do.
     pub fn load(
         broker: &mut StartupContext<'_>,
@@ -206,6 +215,9 @@ impl LogLoader {
 
     /// Converts the loader into a log that has no first unstable offset and no topic id yet.
     pub(super) fn into_log(self, name: PartitionDirName, offsets: LoadedOffsets) -> PartitionLog {
+        // A tiered log starts at its checkpointed offset, whatever the first local segment is.
+        let remote_start = Some(self.checkpointed.log_start.max(0))
+            .filter(|start| self.checkpointed.is_tiered && *start < offsets.log_start);
         PartitionLog {
             dir: self.dir,
             name,
@@ -213,6 +225,7 @@ impl LogLoader {
             producers: self.producers,
             epochs: self.epochs,
             log_start: offsets.log_start,
+            remote_start,
             recovery_point: offsets.recovery_point,
             log_end: offsets.log_end,
             first_unstable: None,

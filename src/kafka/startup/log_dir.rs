@@ -72,6 +72,7 @@ impl StartupContext<'_> {
                     had_clean_shutdown,
                     recovery_point: checkpointed_offset(recovery_points, &name),
                     log_start: checkpointed_offset(log_starts, &name),
+                    is_tiered: self.settings.is_tiered(&name.topic),
                     config: self.settings.segment_config(&name.topic, &self.policy),
                 };
                 self.load_partition(&dir, name, checkpointed)

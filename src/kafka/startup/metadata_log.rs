@@ -36,6 +36,7 @@ const ALL_UNFLUSHED: CheckpointedState = CheckpointedState {
     had_clean_shutdown: false,
     recovery_point: 0,
     log_start: 0,
+    is_tiered: false,
     config: SegmentConfig::METADATA_LOG,
 };
 

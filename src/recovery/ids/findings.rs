@@ -385,7 +385,7 @@ findings! {
         pub(crate) UNIT_TAGS = "unit-tags",
         pub(crate) DLEDGER_AHEAD = "dledger-ahead",
     }
-    [NextStartup, StuckTransactions, Measured, Repair] {
+    [NextStartup, StuckTransactions, Measured, AfterStartup] {
         pub(crate) K_MARKER_LOST = "k-marker-lost",
     }
     [Running, StuckTransactions, Measured, AfterStartup] {

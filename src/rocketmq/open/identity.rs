@@ -46,10 +46,7 @@ pub(crate) fn of_settings(settings: &BTreeMap<String, String>) -> SettingsEviden
 /// Reads the node's id and its broker's name from the settings. DLedger assigns `brokerId` at
 /// each election, so its own id names the node.
 pub(crate) fn node_names(options: &RecoveryOptions) -> NodeNames {
-    let setting = |key| {
-        let value = options.settings.get(key).or(options.host_settings.get(key));
-        value.map(|value| value.trim().to_owned())
-    };
+    let setting = |key| Some(options.any_setting(key)?.trim().to_owned());
     NodeNames {
         id: setting(DLEDGER_ID).or_else(|| setting("brokerId")),
         group: setting(BROKER_NAME),

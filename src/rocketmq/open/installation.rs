@@ -18,7 +18,7 @@ pub(crate) fn version_of_jar(name: &str) -> Option<String> {
 /// Returns the store's root, and then the folders of its commit log. `home` is that of the user who
 /// runs the broker.
 pub(crate) fn directories(options: &RecoveryOptions, home: &str) -> Vec<String> {
-    let setting = |key| options.settings.get(key).or(options.host_settings.get(key));
+    let setting = |key| options.any_setting(key);
     let default_root = format!("{home}/store");
     let release = options.release.as_deref().map(Release::parse);
     // Up to 4.9.3, the default of the commit log does not follow the root.
