@@ -343,6 +343,7 @@ struct ClusterMetadata {
     /// True if the node fetches truncated metadata from the other controllers before it loads its
     /// partitions.
     is_refetched: bool,
+    is_truncated: bool,
 }
 
 impl ClusterMetadata {
@@ -385,6 +386,7 @@ impl ClusterMetadata {
             is_simulated,
             image,
             is_refetched: is_truncated && replicas.has_other_controllers,
+            is_truncated,
             replicas,
         }
     }
@@ -407,7 +409,7 @@ impl ClusterMetadata {
                 let broker_configs = image.of_broker(read_node_id(store));
                 settings.apply_cluster_configs(&broker_configs, &image.configs, options);
                 // The records that are gone may include a topic's settings.
-                if image.may_be_outdated() {
+                if self.is_truncated || image.may_be_outdated() {
                     settings.mark_topics_tiered(tiered::topics_that_look_tiered(store));
                 }
             }
