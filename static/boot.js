@@ -2,6 +2,12 @@
 // because the page's security policy allows no inline script.
 const app = document.getElementById("app");
 try {
+  // Every colour uses this, so an older browser would draw in black.
+  if (!CSS.supports("color", "light-dark(#000, #fff)")) {
+    throw navigator.language.startsWith("zh")
+      ? "需要 Chrome 123、Firefox 120、Safari 17.5 或更新的版本。"
+      : "it needs Chrome 123, Firefox 120, Safari 17.5 or later.";
+  }
   // Where the page is one file, its parts are in it (build/site/alone.js); else they lie beside it.
   self.parts = await self.unfold?.();
   await start("first");

@@ -17,25 +17,25 @@ start().catch(reportError); // which the page hears
 async function start() {
   const crew = bringUpCrew();
   const parts = await self.unfold?.(); // see boot.js
-  const url = (file) => parts?.[file] ?? "./" + file;
+  const load = (file) => parts?.[file] ?? fetch("./" + file);
   // Exports need both languages, and the server may be gone by then.
   const [{ default: init }, english, chinese] = await Promise.all([
-    import(url("reader.js")),
-    fetchText(url("en.json")),
-    fetchText(url("zh.json")),
+    self.reader ?? import("./reader.js"),
+    readText(load("en.json")),
+    readText(load("zh.json")),
   ]);
   self.texts = { en: english, "zh-CN": chinese };
   self.ahead = await crew;
-  await init({ module_or_path: url("reader_bg.wasm") });
+  await init({ module_or_path: load("reader_bg.wasm") });
   self.removeEventListener("message", keep);
   for (const { data, ports } of early) {
     self.dispatchEvent(new MessageEvent("message", { data, ports: [...ports] }));
   }
 }
 
-async function fetchText(url) {
-  const response = await fetch(url);
-  if (!response.ok) throw new Error(`${url}: ${response.status} ${response.statusText}`);
+async function readText(pending) {
+  const response = await pending;
+  if (!response.ok) throw new Error(`${response.url}: ${response.status} ${response.statusText}`);
   return response.text();
 }
 

@@ -61,7 +61,7 @@ fn tasks() -> Vec<Command> {
             .args(["quick", "debug"].map(|name| flag(name, "").hide(true)))
             .arg(flag("as-built", "Serve dist/ without building it"))
             .group(ArgGroup::new("profile").args(["release", "quick", "debug", "as-built"])),
-        task("test", "Run the suites `native` and `browser` (needs Chromium and Firefox)").arg(only_suite()),
+        task("test", "Run the suites `native` and `browser` (needs Chromium, Firefox and WebKitGTK)").arg(only_suite()),
         task("lint", "Run the suites `fmt`, `lint` and `portability` (needs Java, Maven, Python, Go, Cppcheck and ShellCheck)").arg(only_suite()),
         task("build", "Build the page for hosting into dist/")
             .arg(flag("debug", "Build the page as `serve` and the browser tests do")),

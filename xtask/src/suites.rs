@@ -139,6 +139,11 @@ fn browser_variables() -> Result<Variables> {
         ("CHROME", browser.chrome),
         ("CHROMEDRIVER", browser.chromedriver),
         ("FIREFOX", prerequisites::ensure_firefox()?),
+        (
+            "WEBKIT_DRIVER",
+            prerequisites::ensure_program("WebKitWebDriver", &["webkit2gtk-driver"])?,
+        ),
+        ("XVFB", prerequisites::ensure_program("Xvfb", &["xvfb"])?),
     ])
 }
 

@@ -281,16 +281,18 @@ fn attached_file_handles(data: &JsValue) -> Vec<JsValue> {
     }
 }
 
-/// Wraps the bytes of a small file that `static/folder.js` has already read. A null handle stands
-/// for a file that was listed but not opened, and becomes an empty file. Returns `None` for a
-/// `Blob`.
+/// Wraps the bytes of a file that `static/folder.js` or `build/site/alone.js` has already read. A
+/// null handle stands for a file that was listed but not opened, and becomes an empty file. Returns
+/// `None` for a `Blob`.
 fn file_from_preloaded_handle(handle: &JsValue) -> Option<Rc<dyn ReadAt>> {
     if handle.is_null() {
         return Some(Rc::new(Vec::new()));
     }
     let bytes: js_sys::Uint8Array = js::get_property(handle, "bytes")?.dyn_into().ok()?;
-    Some(Rc::new(MemoryFileWithMtime {
-        bytes: bytes.to_vec(),
-        modified: js::get_property(handle, "lastModified")?.as_f64()? as i64,
-    }))
+    let bytes = bytes.to_vec();
+    let modified = js::get_property(handle, "lastModified").and_then(|time| time.as_f64());
+    Some(match modified.map(|time| time as i64) {
+        Some(modified) => Rc::new(MemoryFileWithMtime { bytes, modified }),
+        None => Rc::new(bytes),
+    })
 }

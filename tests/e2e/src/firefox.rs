@@ -5,7 +5,7 @@
 //! and its reply `[1, id, error, result]`.
 
 use crate::session::retry_if_stale;
-use crate::{Result, TempDir};
+use crate::{OtherEngine, Result, TempDir};
 use serde_json::{Value, json};
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{Ipv4Addr, TcpStream};
@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 use std::{env, fs, thread};
 
 const TIMEOUT: Duration = Duration::from_secs(180);
-const ELEMENT: &str = "element-6066-11e4-a52e-4f735466cecf";
+pub const ELEMENT: &str = "element-6066-11e4-a52e-4f735466cecf";
 
 /// Firefox picks a free port and writes it into its profile. It resolves no names, so that it does
 /// not contact its own services.
@@ -24,7 +24,8 @@ user_pref("network.proxy.type", 0);
 user_pref("network.dns.disabled", true);
 "#;
 
-struct Process(Child);
+/// A child process that is killed when the value is dropped.
+pub struct Process(pub Child);
 
 impl Drop for Process {
     fn drop(&mut self) {
@@ -73,37 +74,6 @@ impl Firefox {
         Ok(firefox)
     }
 
-    /// Navigates to `url`.
-    pub fn goto(&mut self, url: &str) -> Result<()> {
-        self.command("Navigate", &json!({ "url": url })).map(drop)
-    }
-
-    /// Waits for an element and clicks it.
-    pub fn click(&mut self, css: &str) -> Result<()> {
-        self.element_command("ElementClick", css, json!({}))
-            .map(drop)
-    }
-
-    /// Types into an element. For a file input, `text` is the path to choose.
-    pub fn type_into(&mut self, css: &str, text: &str) -> Result<()> {
-        self.element_command("ElementSendKeys", css, json!({ "text": text }))
-            .map(drop)
-    }
-
-    /// Waits for an element and returns its visible text.
-    pub fn text(&mut self, css: &str) -> Result<String> {
-        let text = self.element_command("GetElementText", css, json!({}))?;
-        Ok(serde_json::from_value(text["value"].clone())?)
-    }
-
-    /// Waits for an element and returns its id.
-    pub fn wait_for(&mut self, css: &str) -> Result<Value> {
-        let query = json!({ "using": "css selector", "value": css });
-        retry(css, || {
-            Ok(self.command("FindElement", &query)?["value"][ELEMENT].clone())
-        })
-    }
-
     fn element_command(&mut self, name: &str, css: &str, mut parameters: Value) -> Result<Value> {
         retry_if_stale(|| {
             parameters["id"] = self.wait_for(css)?;
@@ -132,7 +102,35 @@ impl Firefox {
     }
 }
 
-fn retry<T>(what: &str, mut attempt: impl FnMut() -> Result<T>) -> Result<T> {
+impl OtherEngine for Firefox {
+    fn goto(&mut self, url: &str) -> Result<()> {
+        self.command("Navigate", &json!({ "url": url })).map(drop)
+    }
+
+    fn click(&mut self, css: &str) -> Result<()> {
+        self.element_command("ElementClick", css, json!({}))
+            .map(drop)
+    }
+
+    fn type_into(&mut self, css: &str, text: &str) -> Result<()> {
+        self.element_command("ElementSendKeys", css, json!({ "text": text }))
+            .map(drop)
+    }
+
+    fn text(&mut self, css: &str) -> Result<String> {
+        let text = self.element_command("GetElementText", css, json!({}))?;
+        Ok(serde_json::from_value(text["value"].clone())?)
+    }
+
+    fn wait_for(&mut self, css: &str) -> Result<Value> {
+        let query = json!({ "using": "css selector", "value": css });
+        retry(css, || {
+            Ok(self.command("FindElement", &query)?["value"][ELEMENT].clone())
+        })
+    }
+}
+
+pub fn retry<T>(what: &str, mut attempt: impl FnMut() -> Result<T>) -> Result<T> {
     let start = Instant::now();
     loop {
         match attempt() {

@@ -8,7 +8,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// Clicks a button in the Export dialog, and returns the path of the downloaded file.
-fn download(
+pub fn download(
     browser: &Browser,
     button: &str,
     is_unredacted: bool,
