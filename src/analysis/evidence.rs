@@ -62,8 +62,13 @@ impl Analysis {
         let damaged_ranges = self
             .damaged_ranges(&assessment.losses.iter().collect())
             .unwrap_or_default();
-        let retention_hazards = self.retention_hazards();
-        let outcome = self.outcome_to_store(&recovery.outcome, progress)?;
+        let startup_time = self.options_with_startup_time().at;
+        let forecast =
+            (startup_time.and_then(|time_ms| self.retention(time_ms))).unwrap_or_default();
+        let mut retention_hazards = forecast.findings;
+        retention_hazards.retain(|finding| finding.hazard.is_some());
+        let mut outcome = self.outcome_to_store(&recovery.outcome, progress)?;
+        outcome.mark_expiring_files(&forecast.files);
         let mut evidence = Evidence {
             asked: self.options_to_store(),
             findings: self.opened.findings.clone(),
@@ -98,15 +103,6 @@ impl Analysis {
         evidence.lost_topics = Some(collector.topics());
         evidence.losses = Some(collector.into_rows());
         Ok(())
-    }
-
-    /// Returns the hazards of retention in the first hour, if the startup time is known.
-    fn retention_hazards(&self) -> Vec<Finding> {
-        let startup_time = self.options_with_startup_time().at;
-        let forecast = startup_time.and_then(|time_ms| self.retention(time_ms));
-        let mut findings = forecast.unwrap_or_default().findings;
-        findings.retain(|finding| finding.hazard.is_some());
-        findings
     }
 
     /// Returns the assessed outcome without the findings from opening, which are stored apart, and

@@ -10,7 +10,7 @@ use crate::recovery::result::losses::Loss;
 use crate::recovery::result::plan::{ManualPrerequisite, Repair};
 use crate::recovery::{Finding, Progress};
 use crate::store::{ReadError, Store, StorePath};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Reads the log, and passes each message that a startup loses to the given function.
 pub type LossSearch<'a> = &'a mut dyn FnMut(&mut dyn FnMut(Loss)) -> Result<(), ReadError>;
@@ -195,6 +195,8 @@ pub struct StartupImpact {
     pub required_repair: Option<Repair>,
     /// True if a service of the running broker, such as its timer, will hang.
     pub stalls: bool,
+    /// The committed offset of each group, topic and queue.
+    pub committed_offsets: BTreeMap<(String, String, i32), i64>,
     /// The ids of the optional repairs that would not change what this startup serves. The search
     /// for plans does not add them.
     pub ineffective_repairs: Vec<&'static str>,

@@ -10,6 +10,7 @@
 use super::epochs::Epochs;
 use super::rows::Explanation;
 use crate::recovery::Finding;
+use crate::recovery::result::missed::CommittedOffsets;
 use crate::recovery::result::outcome::BrokerUsed;
 use crate::store::StorePath;
 use serde::{Deserialize, Serialize};
@@ -44,6 +45,15 @@ pub struct ConsumerOffsets {
 }
 
 impl ConsumerOffsets {
+    /// Returns the committed offset of each group, topic and queue.
+    pub(crate) fn committed_offsets(&self) -> CommittedOffsets {
+        let entry = |row: &GroupProgress| {
+            let key = (row.group.clone(), row.topic.clone(), row.queue_id);
+            Some((key, row.consumer_offset?))
+        };
+        self.groups.iter().filter_map(entry).collect()
+    }
+
     /// Serializes the offsets as `storescope offsets --json` prints them.
     pub fn to_json(&self) -> String {
         serde_json::to_string(self).unwrap_or_default()

@@ -52,6 +52,7 @@ pub struct Aliases {
     is_restoring: bool,
     /// True if the alias of an internal topic begins like its name.
     keeps_internal_prefix: bool,
+    keeps_numbers: bool,
 }
 
 impl Aliases {
@@ -90,8 +91,11 @@ impl Aliases {
     }
 
     /// Returns aliases with which the Timeline folds the same topics as with the real names.
+    /// The page's copy of an outcome does not say which numbers are user data. A picture draws only
+    /// offsets, counts and times, so all numbers stay.
     pub(super) fn for_picture() -> Self {
         Self {
+            keeps_numbers: true,
             keeps_internal_prefix: true,
             ..Self::default()
         }
@@ -202,7 +206,7 @@ impl Aliases {
     }
 
     fn number_alias(&mut self, number: i64) -> Fact {
-        if self.is_restoring {
+        if self.is_restoring || self.keeps_numbers {
             return Fact::Content(number);
         }
         let next = self.numbers.len().saturating_add(1);

@@ -23,6 +23,7 @@ use crate::recovery::result::check_report::CheckReport;
 use crate::recovery::result::claim::Claim;
 use crate::recovery::result::damage::NamedDamage;
 use crate::recovery::result::losses::Loss;
+use crate::recovery::result::missed::MissedMessages;
 use crate::recovery::result::outcome::{
     AlternativeReleases, BrokerUsed, ComparedVerdictField, FileFate, OptionsUsed, Outcome,
     StartupEnd,
@@ -82,6 +83,7 @@ pub(crate) struct PictureEvidence {
     pub records: Option<LogWindow>,
     pub chosen: Option<Location>,
     pub groups: Option<ConsumerOffsets>,
+    pub plans: Option<Vec<Plan>>,
 }
 
 impl PictureEvidence {
@@ -95,6 +97,7 @@ impl PictureEvidence {
             records,
             chosen,
             groups,
+            plans,
         } = &mut self;
         aliases.replace_in_outcome(outcome);
         losses.apply(aliases);
@@ -102,6 +105,7 @@ impl PictureEvidence {
         records.apply(aliases);
         chosen.apply(aliases);
         groups.apply(aliases);
+        plans.apply(aliases);
         self
     }
 }
@@ -188,9 +192,10 @@ redactions! {
 
     Plan {
         damage, basis, first_losses, notes, history, claims, prerequisite, paths: pair_values, log,
-        remedies, problems, lacks: keep, elsewhere: keep, retention: keep;
+        remedies, problems, missed, lacks: keep, elsewhere: keep, retention: keep;
         expect, stalls, is_optional
     }
+    MissedMessages { group: group, topic: topic; queue_id, messages }
     Problem { cause, scope, places, findings, as_it_is, advised, remedies; origin, breaks_claim, role }
     Cause { facts, first_unserved, rule: keep; kind, damage }
     Cost { topics: topic_counts, queues: queue_counts, harms: keep, destroyed: remove; torn_bytes, is_lower_bound }

@@ -161,6 +161,15 @@ impl Language {
         text
     }
 
+    /// Formats Unix milliseconds for a heading: `2 March 2026 14:02:11 UTC`.
+    pub fn time_in_seconds(self, ms: i64) -> String {
+        format!(
+            "{} {} UTC",
+            self.day(ms, true),
+            numbers::time_of_day_in_seconds(ms)
+        )
+    }
+
     /// Formats the day of a time in Unix milliseconds, in UTC: `26 Dec`, or `26 Dec 2026`.
     pub(crate) fn day(self, ms: i64, with_year: bool) -> String {
         let (year, month, day) = calendar::date_from_days(ms.div_euclid(calendar::DAY_MS));

@@ -24,9 +24,9 @@ use crate::recovery::result::plan::{ExpectedPlanResult, Plan, Repair};
 use crate::recovery::server_log::ServerLogCheck;
 use crate::recovery::versions::matrix;
 use crate::recovery::{Location, Step};
-use crate::report::ReportOptions;
 use crate::report::loss_export::ExportFormat;
 use crate::report::script::Script;
+use crate::report::{Figure, ReportOptions};
 use crate::store::find::SearchResult;
 use crate::store::{ReadError, StorePath};
 use crate::view_model::compare::side_by_side::RecoveryComparison;
@@ -82,6 +82,11 @@ pub enum Question {
     Json,
     /// Renders an incident report.
     Report(ReportOptions),
+    /// Like [`Self::Report`], with views of the Timeline that the author has added.
+    ReportWithFigures {
+        options: ReportOptions,
+        figures: Vec<Figure>,
+    },
     /// Returns the broker's state after each message of a recovery step that processes many
     /// messages.
     Moments { stretch: SubStepRange },
@@ -218,7 +223,7 @@ impl Question {
             | Self::RowOf { .. } => StoreSnapshotPoint::Before,
             // Only the worker that ran the recovery can redact a report. The JSON copy for other
             // workers does not say which values are user data.
-            Self::Report(_) => StoreSnapshotPoint::AfterReput,
+            Self::Report(_) | Self::ReportWithFigures { .. } => StoreSnapshotPoint::AfterReput,
             // Only the recovering worker has the broker's log lines, because they are not forwarded
             // to other workers.
             Self::OwnLog { .. } | Self::Json => StoreSnapshotPoint::AfterReput,

@@ -1,6 +1,7 @@
 //! The content of a report as a list of format-independent blocks, which [`super::html`] and
 //! [`super::markdown`] render.
 
+use super::Figure;
 use crate::decode::num::long_of;
 use crate::facts;
 use crate::language::{Language, Sentence, TextSpan, TextStyle, keys, numbers};
@@ -28,6 +29,8 @@ pub(super) enum Block {
     List(Vec<Sentence>),
     Table(Vec<Column>, Vec<Vec<Sentence>>),
     Picture,
+    /// A view of the Timeline with the author's caption.
+    Figure(Figure),
     /// A paragraph with a heading, which HTML puts beside it.
     Labelled(&'static str, Sentence),
     /// Starts the appendix, on a new page.

@@ -4,6 +4,7 @@ use super::ReportContext;
 use super::document::{
     Block, ColumnKey, Document, count_cell, join_sentences, optional_count_cell,
 };
+use crate::advice::Verdict;
 use crate::contents::loss_table::LostTopic;
 use crate::facts;
 use crate::language::{Sentence, keys, numbers};
@@ -11,6 +12,7 @@ use crate::recovery::Fact;
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::basis::Basis;
 use crate::recovery::result::outcome::EndKind;
+use crate::recovery::result::problem::Cost;
 use crate::recovery::versions::release::VersionSource;
 use crate::view_model::Tone;
 use crate::view_model::results::{consumer_offsets, losses, reconcile};
@@ -39,15 +41,16 @@ pub(super) fn write_first_page(
     document.push(Block::SmallPrint(redaction_notice(report)));
     let has_result = outcome.end.kind != EndKind::Unreadable;
     if has_result {
+        document.paragraph(incident(report, summary));
         document.paragraph(what_happened(outcome, language));
         document.push(Block::Picture);
     }
+    write_problems(summary, document);
     let facts = [
         (
             keys::REPORT_IMPACT,
             has_result.then(|| impact(report, summary)),
         ),
-        (keys::REPORT_CAUSE, summary.cause.clone()),
         (
             keys::REPORT_RECOMMENDATION,
             Some(recommendation(report, summary)),
@@ -61,12 +64,80 @@ pub(super) fn write_first_page(
     }
     write_options(summary, document);
     write_author_notes(report, document);
+    (document.blocks).extend(report.figures.iter().cloned().map(Block::Figure));
     write_warnings(report, summary, document);
     let notes = [method]
         .into_iter()
         .chain(is_crash(outcome).then_some(keys::REPORT_COPIED));
     let notes = notes.map(|key| report.sentence(key, &facts! {}));
     document.push(Block::SmallPrint(join_sentences(notes)));
+}
+
+/// Tells the incident in three sentences: what happened, what a startup costs, and what is left of
+/// that after the recommended steps.
+fn incident(report: &ReportContext<'_>, summary: &Summary) -> [Sentence; 3] {
+    let (outcome, language) = (report.outcome, report.language);
+    let verdict = Verdict::new(outcome, report.evidence.plans.as_deref());
+    let amount = |cost: &Cost, n: u64| {
+        let bound = cost
+            .is_lower_bound
+            .then(|| language.text(keys::COST_AT_LEAST));
+        facts! { n = n, bound = bound.unwrap_or("") }
+    };
+    let stop = match (is_crash(outcome), summary.causes.len()) {
+        (true, 0) => keys::INCIDENT_CRASH,
+        (true, _) => keys::INCIDENT_CRASH_PROBLEMS,
+        (false, 0) => keys::INCIDENT_STOP,
+        (false, _) => keys::INCIDENT_STOP_PROBLEMS,
+    };
+    let time = last_write(report).map(|ms| language.time_in_seconds(ms));
+    let facts = facts! {
+        family = &outcome.broker.family,
+        time = time.unwrap_or_default(),
+        n = summary.causes.len(),
+    };
+    let as_it_is = match summary.lost {
+        _ if outcome.end.kind != EndKind::Started => keys::INCIDENT_FAILS,
+        0 if summary.action == AdvisedAction::Unknown => keys::INCIDENT_UNKNOWN,
+        0 => keys::INCIDENT_LOSES_NONE,
+        _ => keys::INCIDENT_LOSES,
+    };
+    let advised = verdict.cost_as_advised().unwrap_or_default();
+    let after = match summary.action {
+        AdvisedAction::Unknown => keys::INCIDENT_NO_ADVICE,
+        _ if summary.is_fix_export => keys::INCIDENT_EXPORT,
+        _ if summary.fix.is_none() => keys::INCIDENT_NO_STEP,
+        _ if verdict.cost_as_advised().is_none() => keys::INCIDENT_AFTER_UNKNOWN,
+        _ if advised.lost() == 0 => keys::INCIDENT_AFTER_NONE,
+        _ => keys::INCIDENT_AFTER,
+    };
+    [
+        report.sentence(stop, &facts),
+        report.sentence(as_it_is, &amount(&verdict.cost_as_it_is(), summary.lost)),
+        report.sentence(after, &amount(&advised, advised.lost())),
+    ]
+}
+
+/// Adds the problems with the numbers of their pins, and with both costs.
+fn write_problems(summary: &Summary, document: &mut Document) {
+    let separator = document.language.text(keys::HAPPENED_COMMA);
+    let cell = |harms: &[String]| Sentence::plain(&harms.join(separator));
+    let rows = (1..).zip(&summary.causes).map(|(number, cause)| {
+        let costs = &cause.costs;
+        [
+            count_cell(number),
+            cause.sentence.clone(),
+            cell(&costs.as_it_is),
+            cell(&costs.after_steps),
+        ]
+    });
+    let columns = [
+        ColumnKey::Number(keys::REPORT_PROBLEM_NUMBER),
+        ColumnKey::Text(keys::REPORT_CAUSE),
+        ColumnKey::Text(keys::REPORT_COST_AS_IT_IS),
+        ColumnKey::Text(keys::RESULT_AFTER_STEPS),
+    ];
+    document.table(columns, rows, usize::MAX);
 }
 
 /// Returns the time of the newest message, if it is known.

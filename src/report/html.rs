@@ -43,7 +43,12 @@ fn render_block(report: &ReportContext<'_>, block: &Block) -> String {
         Block::Table(columns, rows) => render_table(columns, rows),
         Block::Picture => format!(
             "<figure class=\"picture\">{}</figure>",
-            picture::inline_svg(report)
+            picture::inline_svg(&picture::result_diagram(report))
+        ),
+        Block::Figure(figure) => format!(
+            "<figure class=\"picture\">{}<figcaption>{}</figcaption></figure>",
+            picture::inline_svg(&picture::figure_diagram(report, figure)),
+            escape_html(&figure.caption)
         ),
         Block::Appendix(text) => format!("<h2 class=\"appendix\">{}</h2>", escape_html(text)),
         Block::SmallPrint(text) => format!("<p class=\"names\">{}</p>", render_sentence(text)),

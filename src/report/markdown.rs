@@ -1,11 +1,12 @@
 //! Renders a report as Markdown for issue trackers and chats. The diagram, if there is one, is an
 //! image that the text links to.
 
-use super::ReportContext;
 use super::document::{Block, Column};
 use super::markup::escape_html;
+use super::{ReportContext, picture};
 use crate::language::escape::is_control_or_bidi;
 use crate::language::{Sentence, TextSpan, TextStyle, keys, numbers};
+use base64::prelude::{BASE64_STANDARD, Engine};
 
 /// Returns the report as Markdown. The first page is visible, and each section of the appendix is
 /// folded.
@@ -59,6 +60,19 @@ fn render_block(report: &ReportContext<'_>, block: &Block) -> Option<String> {
         Block::Picture => {
             let file = report.options.picture.as_ref()?;
             format!("![{}]({file})", report.translate(keys::REPORT_PICTURE))
+        }
+        Block::Figure(figure) => {
+            let caption = render_sentence(&Sentence::plain(&figure.caption.replace('\n', " ")));
+            let svg = picture::svg_file(&picture::figure_diagram(report, figure), &[]);
+            let (name, data) = (
+                report.translate(keys::REPORT_PICTURE),
+                BASE64_STANDARD.encode(svg),
+            );
+            // A report without a picture is meant for a text field, and gets only the caption.
+            match report.options.picture {
+                Some(_) => format!("![{name}](data:image/svg+xml;base64,{data})\n\n{caption}"),
+                None => caption,
+            }
         }
         Block::Labelled(label, text) => format!("## {label}\n\n{}", render_sentence(text)),
         Block::Appendix(heading) => format!("# {heading}"),

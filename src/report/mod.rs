@@ -8,6 +8,7 @@
 //! | `document` | the blocks that the first page and the appendix consist of |
 //! | `html`, `markdown` | lay out the blocks |
 //! | `picture` | the diagrams as SVG |
+//! | `saved_picture` | the Timeline as a file of its own |
 //! | `markup` | the style sheet and the escaping for HTML and SVG |
 //! | [`loss_export`] | the lost messages as CSV or JSON lines |
 //! | [`script`] | a plan as a shell script |
@@ -29,9 +30,11 @@ mod markdown;
 mod markup;
 mod operator;
 mod picture;
+mod saved_picture;
 pub mod script;
 
-pub use picture::timeline_svg;
+pub use picture::Figure;
+pub use saved_picture::{PictureOptions, saved_picture, timeline_svg};
 
 use crate::contents::loss_table::{LostTopic, LostTopics};
 use crate::evidence::Evidence;
@@ -42,7 +45,7 @@ use crate::recovery::replay::map::StoreStateAtStep;
 use crate::recovery::{Facts, Outcome};
 use crate::store::StorePath;
 use crate::view_model::common::broker_terms::broker_specific_text_key;
-use crate::view_model::summary::{edited_notice, summary};
+use crate::view_model::summary::{Summary, edited_notice, summary};
 use crate::view_model::{advice, text};
 use consequences::AuthorNotes;
 use document::{Block, Document};
@@ -91,14 +94,24 @@ pub struct ReportOptions {
 }
 
 /// Renders a report. Sections for analyses that were not run are left out.
-pub fn report(mut evidence: Evidence, options: &ReportOptions) -> String {
+pub fn report(evidence: Evidence, options: &ReportOptions) -> String {
+    report_with_figures(evidence, options, &[])
+}
+
+/// Like [`report`]. HTML and Markdown show the `figures` after the author's notes.
+pub fn report_with_figures(
+    mut evidence: Evidence,
+    options: &ReportOptions,
+    figures: &[Figure],
+) -> String {
     prepare_evidence(&mut evidence, options);
-    match options.format {
-        Format::Html => html::render(&ReportContext::new(&evidence, options)),
-        Format::Markdown => markdown::render(&ReportContext::new(&evidence, options)),
-        Format::Json => render_json(evidence, options),
-        Format::Svg => picture::standalone_svg(&ReportContext::new(&evidence, options)),
-    }
+    let render = match options.format {
+        Format::Html => html::render,
+        Format::Markdown => markdown::render,
+        Format::Svg => picture::standalone_svg,
+        Format::Json => return render_json(evidence, options),
+    };
+    render(&ReportContext::new(&evidence, options, figures))
 }
 
 /// Reduces the evidence to what a report may show, and adds the advice.
@@ -175,6 +188,8 @@ struct ReportContext<'r> {
     evidence: &'r Evidence,
     outcome: &'r Outcome,
     options: &'r ReportOptions,
+    figures: &'r [Figure],
+    summary: Summary,
     /// The state of the store's files and queues after the last recovery step.
     last: StoreStateAtStep,
     /// The lost user messages by topic, the most affected topic first.
@@ -182,7 +197,7 @@ struct ReportContext<'r> {
 }
 
 impl<'r> ReportContext<'r> {
-    fn new(evidence: &'r Evidence, options: &'r ReportOptions) -> Self {
+    fn new(evidence: &'r Evidence, options: &'r ReportOptions, figures: &'r [Figure]) -> Self {
         let outcome = &evidence.outcome;
         let from_rows = || {
             let mut topics = LostTopics::default();
@@ -201,6 +216,13 @@ impl<'r> ReportContext<'r> {
             evidence,
             outcome,
             options,
+            figures,
+            summary: summary(
+                outcome,
+                evidence.plans.as_deref(),
+                &evidence.first_hour,
+                options.language,
+            ),
             last: outcome.map.at(&outcome.trace, u32::MAX),
             lost_topics: evidence.lost_topics.clone().unwrap_or_else(from_rows),
         }
@@ -221,13 +243,9 @@ impl<'r> ReportContext<'r> {
             language: self.language,
             blocks: Vec::new(),
         };
-        let Evidence {
-            plans, first_hour, ..
-        } = self.evidence;
-        let summary = summary(self.outcome, plans.as_deref(), first_hour, self.language);
-        first_page::write_first_page(self, &summary, &mut document);
+        first_page::write_first_page(self, &self.summary, &mut document);
         document.push(Block::Appendix(self.translate(keys::REPORT_APPENDIX)));
-        operator::write_advice(self, &summary, &mut document);
+        operator::write_advice(self, &self.summary, &mut document);
         appendix::write_appendix(self, &mut document);
         document.blocks
     }

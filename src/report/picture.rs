@@ -1,94 +1,88 @@
-//! The diagrams as SVG text, for a report or as files of their own.
+//! The diagrams of a report, and any diagram as SVG text.
 
-use super::ReportContext;
 use super::markup::{STYLE, escape_html};
+use super::saved_picture::heading_lines;
+use super::{PictureOptions, ReportContext};
 use crate::contents::loss_map::LossMap;
-use crate::evidence::PictureEvidence;
 use crate::view_model::diagram::data::DiagramData;
-use crate::view_model::diagram::svg::Element;
+use crate::view_model::diagram::pin::Pins;
+use crate::view_model::diagram::svg::{Element, text_width};
 use crate::view_model::diagram::tracks::{self, TrackOptions};
-use crate::view_model::diagram::{self, Diagram, DiagramInput, ExpandedRowGroups, paint};
-use crate::view_model::layout::lane_filter::QueueRowFilter;
+use crate::view_model::diagram::{Diagram, DiagramInput, paint};
 use crate::view_model::layout::timeline::TimelineLayout;
-use crate::view_model::summary::edited_notice;
+use serde::{Deserialize, Serialize};
 
 /// The width of the diagram in pixels, chosen to print well on A4 and Letter paper.
 const WIDTH: f64 = 900.0;
 /// The margin around a picture that is a file of its own.
 const MARGIN: f64 = 16.0;
-const CAPTION_HEIGHT: f64 = 28.0;
+const HEADING_LINE: f64 = 20.0;
+
+/// A view of the Timeline. It has no names, so the report draws it from its own redacted evidence.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Figure {
+    /// The index of the partition in the outcome.
+    pub partition: Option<usize>,
+    /// The visible offsets. `None` shows the part that recovery works on.
+    pub window: Option<(i64, i64)>,
+    /// `None` is the state after recovery.
+    pub step: Option<u32>,
+    pub caption: String,
+}
 
 /// Returns the result diagram as a complete SVG file, which sites such as GitHub can show inside a
 /// Markdown report.
 pub(super) fn standalone_svg(report: &ReportContext<'_>) -> String {
-    let notice = edited_notice(report.outcome, report.language);
-    svg_file(&result_diagram(report), notice.map(|it| it.to_string()))
+    let options = PictureOptions {
+        made_ms: report.options.made_ms,
+        ..PictureOptions::default()
+    };
+    let heading = heading_lines(report.outcome, &report.summary, &options, report.language);
+    svg_file(&result_diagram(report), &heading)
 }
 
-/// Returns the result diagram for an HTML document, which has the style sheet.
-pub(super) fn inline_svg(report: &ReportContext<'_>) -> String {
-    let diagram = result_diagram(report);
+/// Returns a diagram for an HTML document, which has the style sheet.
+pub(super) fn inline_svg(diagram: &Diagram) -> String {
     let (height, label) = (diagram.height, escape_html(&diagram.label));
-    let content = write_elements(&diagram);
+    let content = write_elements(diagram);
     format!(
         "<svg viewBox=\"0 0 {WIDTH} {height}\" role=\"img\" aria-label=\"{label}\">\n{content}</svg>\n"
     )
 }
 
-/// Returns the Timeline's tracks with their legend as a complete SVG file. Unless `with_names` is
-/// true, they are drawn from redacted evidence, and are not filtered by name.
-pub fn timeline_svg(
-    input: &DiagramInput<'_>,
-    options: &TrackOptions<'_>,
-    with_names: bool,
-) -> String {
-    let draw = |input: &DiagramInput<'_>, options: &TrackOptions<'_>| {
-        let diagram = tracks::draw(input, options)
-            .diagram
-            .with_legend(input.language);
-        let notice = edited_notice(input.outcome, input.language);
-        svg_file(&diagram, notice.map(|it| it.to_string()))
-    };
-    if with_names {
-        return draw(input, options);
-    }
-    let evidence = PictureEvidence {
-        outcome: input.outcome.clone(),
-        losses: input.data.losses().clone(),
-        log: options.log.to_owned(),
-        records: options.records.cloned(),
-        chosen: options.chosen.cloned(),
-        groups: options.groups.cloned(),
-    }
-    .redacted();
-    let outcome = &evidence.outcome;
-    let last = outcome.map.at(&outcome.trace, u32::MAX);
-    let layout = TimelineLayout::new(outcome, &last);
-    let filter = options.filter.map(|filter| QueueRowFilter {
-        sort: filter.sort,
-        ..QueueRowFilter::default()
-    });
-    draw(
-        &DiagramInput {
-            outcome,
-            ground: &layout,
-            last: &last,
-            data: &DiagramData::new(outcome, &layout, &last, evidence.losses),
-            language: input.language,
-        },
-        // The tracks take only numbers from the state at a step, and all names from the input.
-        &TrackOptions {
-            log: &evidence.log,
-            records: evidence.records.as_ref(),
-            chosen: evidence.chosen.as_ref(),
-            groups: evidence.groups.as_ref(),
-            filter: filter.as_ref(),
-            ..*options
-        },
-    )
+/// Draws the picture of the Result section.
+pub(super) fn result_diagram(report: &ReportContext<'_>) -> Diagram {
+    draw(report, |input, pins| {
+        let mut options = TrackOptions::compact(input, input.last, WIDTH);
+        options.is_final = true;
+        options.log = pins
+            .all
+            .iter()
+            .find_map(|pin| pin.log(input))
+            .unwrap_or(options.log);
+        tracks::draw_summary(input, &options, pins).diagram
+    })
 }
 
-fn result_diagram(report: &ReportContext<'_>) -> Diagram {
+pub(super) fn figure_diagram(report: &ReportContext<'_>, figure: &Figure) -> Diagram {
+    let outcome = report.outcome;
+    let state = figure.step.map(|step| outcome.map.at(&outcome.trace, step));
+    let partition = figure
+        .partition
+        .and_then(|index| outcome.partitions.get(index));
+    draw(report, |input, pins| {
+        let mut options = TrackOptions::compact(input, state.as_ref().unwrap_or(input.last), WIDTH);
+        options.is_final = state.is_none();
+        options.log = partition.map_or(options.log, |fate| &fate.name);
+        options.window = figure.window.filter(|(from, to)| from < to);
+        tracks::draw_with_pins(input, &options, pins).diagram
+    })
+}
+
+fn draw(
+    report: &ReportContext<'_>,
+    tracks: impl FnOnce(&DiagramInput<'_>, Pins<'_>) -> Diagram,
+) -> Diagram {
     let timeline_layout = TimelineLayout::new(report.outcome, &report.last);
     let losses = LossMap {
         damage: report.evidence.damage.clone(),
@@ -101,33 +95,50 @@ fn result_diagram(report: &ReportContext<'_>) -> Diagram {
         data: &DiagramData::new(report.outcome, &timeline_layout, &report.last, losses),
         language: report.language,
     };
-    diagram::draw_result(&input, ExpandedRowGroups::default(), WIDTH).with_legend(report.language)
+    let pins = Pins {
+        all: &report.summary.pins,
+        selected: None,
+    };
+    tracks(&input, pins).with_legend(report.language)
 }
 
-/// Returns an SVG file with a background, and with `caption` above the diagram.
-fn svg_file(diagram: &Diagram, caption: Option<String>) -> String {
-    let top = MARGIN + caption.as_ref().map_or(0.0, |_| CAPTION_HEIGHT);
-    let (width, height) = (
-        diagram.width + 2.0 * MARGIN,
-        (top + diagram.height + MARGIN).ceil(),
-    );
-    let label = escape_html(caption.as_ref().unwrap_or(&diagram.label));
-    let caption = caption.as_ref().map(|caption| {
-        let y = MARGIN + CAPTION_HEIGHT / 2.0;
-        format!(
-            "<text x=\"{MARGIN}\" y=\"{y}\" class=\"name\">{}</text>\n",
-            escape_html(caption)
-        )
-    });
+/// Returns an SVG file with a background. Each of the `heading` has a class and a text, which is
+/// written above the diagram.
+pub(super) fn svg_file(diagram: &Diagram, heading: &[(&str, String)]) -> String {
+    let mut top = MARGIN;
+    let mut lines = String::new();
+    for (class, text) in heading {
+        // The first lines are bold, and so wider than the estimate.
+        for line in wrap(text, diagram.width / 1.15) {
+            let (y, line) = (top + 12.0, escape_html(&line));
+            lines += &format!("<text x=\"{MARGIN}\" y=\"{y}\" class=\"{class}\">{line}</text>\n");
+            top += HEADING_LINE;
+        }
+    }
+    top += if heading.is_empty() { 0.0 } else { 8.0 };
+    let width = diagram.width + 2.0 * MARGIN;
+    let height = (top + diagram.height + MARGIN).ceil();
+    let label = escape_html(heading.first().map_or(&diagram.label, |(_, text)| text));
     format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" role=\"img\" aria-label=\"{label}\" \
         viewBox=\"0 0 {width} {height}\" width=\"{width}\" height=\"{height}\">\n\
         <style>{STYLE}</style>\n\
-        <rect class=\"paper\" width=\"100%\" height=\"100%\"></rect>\n{}\
+        <rect class=\"paper\" width=\"100%\" height=\"100%\"></rect>\n{lines}\
         <g transform=\"translate({MARGIN} {top})\">\n{}</g>\n</svg>\n",
-        caption.unwrap_or_default(),
         write_elements(diagram),
     )
+}
+
+/// Breaks a text after spaces and Chinese characters into lines of about `width` pixels.
+fn wrap(text: &str, width: f64) -> Vec<String> {
+    let mut lines: Vec<String> = Vec::new();
+    for word in text.split_inclusive(|letter| letter == ' ' || letter >= '\u{2e80}') {
+        match lines.last_mut() {
+            Some(line) if text_width(line) + text_width(word) <= width => line.push_str(word),
+            _ => lines.push(word.to_owned()),
+        }
+    }
+    lines
 }
 
 fn write_elements(diagram: &Diagram) -> String {

@@ -299,6 +299,7 @@ pub(super) fn prepare_simulator<'s>(
         progress,
         startup_count: 0,
         finishing: Vec::new(),
+        committed_offsets: Default::default(),
     })
 }
 

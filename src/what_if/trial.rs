@@ -14,6 +14,7 @@ use crate::recovery::edit::{self, Edit};
 use crate::recovery::replay::trace::{LogLevel, LogLine};
 use crate::recovery::result::destruction::{Deletion, DestructionRules};
 use crate::recovery::result::losses::{Loss, LossCount};
+use crate::recovery::result::missed::{CommittedOffsets, LostOffsets};
 use crate::recovery::result::outcome::{EndKind, Outcome, StageName};
 use crate::recovery::result::plan::{
     ExpectedPlanResult, ManualPrerequisite, NEEDS_CONTROLLERS, NEVER_READY, Plan, Repair,
@@ -42,6 +43,8 @@ pub(super) struct PlanSimulator<'s> {
     pub startup_count: u64,
     /// The repairs that would finish the plans that were simulated.
     pub finishing: Vec<Finishing>,
+    /// The highest offsets that any startup so far has loaded.
+    pub committed_offsets: CommittedOffsets,
 }
 
 /// A plan that was simulated.
@@ -103,6 +106,7 @@ struct StartupCost {
     /// See [`Plan::first_losses`].
     first_losses: Vec<Loss>,
     tally: LossTally,
+    lost_offsets: LostOffsets,
     impact: StartupImpact,
 }
 
@@ -235,6 +239,7 @@ impl PlanSimulator<'_> {
             retention: cost.impact.retention,
             paths,
             stalls: cost.impact.stalls,
+            missed: (cost.losses).map(|_| cost.lost_offsets.missed_from(&self.committed_offsets)),
             history: match repairs {
                 [] => cost.impact.history,
                 _ => Vec::new(),
@@ -289,6 +294,7 @@ impl PlanSimulator<'_> {
         };
         let deletions = rules.deletions.clone();
         let mut tally = LossTally::new(rules);
+        let mut lost_offsets = LostOffsets::default();
         let mut record_loss = |loss: Loss| {
             // If any file was skipped, do not count deletions by retention. Skipped files would
             // wrongly look as if retention had deleted them.
@@ -297,6 +303,7 @@ impl PlanSimulator<'_> {
             }
             count.add(&loss);
             tally.add(&loss);
+            lost_offsets.add(&loss);
             // Only the plan without repairs keeps examples of its losses.
             if startup.remedies.is_empty() {
                 loss.keep_if_best_example(&mut first_losses);
@@ -319,10 +326,16 @@ impl PlanSimulator<'_> {
         count.blocking = impact.blocking;
         impact.deletions.splice(0..0, deletions);
         (impact.unlisted_losses.iter()).for_each(|loss| tally.add_unlisted(loss));
+        // A repair may lower an offset, but the group has still consumed what it had.
+        for (key, offset) in std::mem::take(&mut impact.committed_offsets) {
+            let highest = self.committed_offsets.entry(key).or_insert(offset);
+            *highest = offset.max(*highest);
+        }
         Ok(StartupCost {
             losses: Some(count),
             first_losses,
             tally,
+            lost_offsets,
             impact,
         })
     }
@@ -341,8 +354,10 @@ impl PlanSimulator<'_> {
             rebuilt: outcome.counts.rebuilt(),
             index_lost: outcome.counts.index_entries_lost,
             bytes_read: outcome.ledger.read_bytes(),
+            // Recovery's own scan has checked the files that it reads.
             unexamined_bytes: total_log_bytes(outcome, self.original)
-                .saturating_sub(total_log_bytes(outcome, startup.examined)),
+                .saturating_sub(total_log_bytes(outcome, startup.examined))
+                .min(outcome.ledger.unread.bytes),
             ..ExpectedPlanResult::default()
         };
         if let Some(analyzer) = self.broker.impact_analyzer() {

@@ -133,6 +133,7 @@ impl PlanSearch<'_> {
                 progress: self.simulator.progress,
                 startup_count: self.simulator.startup_count,
                 finishing: Vec::new(),
+                committed_offsets: Default::default(),
             },
             other_versions: Vec::new(),
             other_startups: StartupsByVersion::new(),

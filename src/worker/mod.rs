@@ -443,8 +443,17 @@ impl<H: WorkerHost> RequestHandler<H> {
     fn send_retention_hazards(&mut self) {
         let now = self.host.now_ms();
         let Some(session) = &self.session else { return };
-        let at = session.analysis.options().at.unwrap_or(now);
-        let hazards = session.retention_hazards(at);
+        let at = session.analysis.options().at;
+        let forecast = session
+            .analysis
+            .retention(at.unwrap_or(now))
+            .unwrap_or_default();
+        let files = Vec::from_iter(forecast.files.into_iter().filter(|_| at.is_some()));
+        if !files.is_empty() {
+            self.send(&Response::Expiring { files });
+        }
+        let mut hazards = forecast.findings;
+        hazards.retain(|finding| finding.hazard.is_some());
         if !hazards.is_empty() {
             self.send(&Response::FirstHour { hazards });
         }
@@ -504,6 +513,7 @@ fn is_export(question: &Question) -> bool {
         question,
         Question::Json
             | Question::Report(_)
+            | Question::ReportWithFigures { .. }
             | Question::Capsule { .. }
             | Question::Link
             | Question::Messages(_)
@@ -514,8 +524,13 @@ fn is_export(question: &Question) -> bool {
 }
 
 fn store_summary(opened: &OpenedStore) -> StoreSummary {
+    let directories = opened.store.directories.iter();
+    let directories = Vec::from_iter(directories.map(|(path, _)| path.name()));
     StoreSummary {
-        name: opened.store.name().to_owned(),
+        name: match directories.is_empty() {
+            true => opened.store.name().to_owned(),
+            false => directories.join(", "),
+        },
         files: u64_of(opened.store.len()),
         bytes: opened.store.bytes(),
         findings: opened.findings.clone(),

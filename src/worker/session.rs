@@ -19,10 +19,10 @@ use crate::recovery::result::losses::{Loss, LossCount};
 use crate::recovery::result::outcome::StageName;
 use crate::recovery::result::plan::{ExpectedPlanResult, Plan};
 use crate::recovery::server_log::compare_server_log;
-use crate::recovery::{Finding, Location, Outcome, Progress};
+use crate::recovery::{Location, Outcome, Progress};
 use crate::report::loss_export::ExportFormat;
 use crate::report::script::{self, Script};
-use crate::report::{self, ReportOptions};
+use crate::report::{self, Figure, ReportOptions};
 use crate::store::as_tar::write_tar;
 use crate::store::cache::Cache;
 use crate::store::{ReadError, Store};
@@ -241,14 +241,6 @@ impl StoreSession {
         Ok(text::outcome_json(&outcome))
     }
 
-    /// Returns warnings about the data that retention will delete in the first hour after a startup
-    /// at time `at`.
-    pub fn retention_hazards(&self, at: i64) -> Vec<Finding> {
-        let mut findings = self.analysis.retention(at).unwrap_or_default().findings;
-        findings.retain(|finding| finding.hazard.is_some());
-        findings
-    }
-
     fn broker(&self) -> &'static dyn BrokerModel {
         brokers::model_for(self.analysis.store(), self.analysis.options())
     }
@@ -291,7 +283,7 @@ impl StoreSession {
             ),
             Question::AtRisk { place } => Answer::AtRisk(self.power_loss_risk(&place)),
             Question::Check => Answer::Check(self.analysis.findings_about_files(progress)?.into()),
-            Question::Positions => self.resume_offsets(now_ms, progress),
+            Question::Positions => self.resume_offsets(progress),
             Question::OwnLog { pasted } => self.check_server_log(pasted.as_ref())?,
             Question::WhatIf(what_if) => self.summarize_what_if(*what_if, progress)?,
             Question::Beside(what_if) => self.compare_what_if(*what_if, progress)?,
@@ -332,7 +324,10 @@ impl StoreSession {
         Ok(match question {
             Question::Json => Answer::Json(self.outcome_json(now_ms, progress)?),
             Question::Report(options) => {
-                Answer::Report(self.render_report(&options, now_ms, progress)?)
+                Answer::Report(self.render_report(&options, &[], progress)?)
+            }
+            Question::ReportWithFigures { options, figures } => {
+                Answer::Report(self.render_report(&options, &figures, progress)?)
             }
             Question::LossLines {
                 filter,
@@ -402,8 +397,10 @@ impl StoreSession {
         Ok(PowerLossRisk::of(&unflushed))
     }
 
-    fn resume_offsets(&mut self, now_ms: i64, progress: &mut dyn FnMut(Progress)) -> Answer {
-        self.analysis.set_scope(AssessmentScope::at(now_ms));
+    /// Like the plans and the exports, this uses the time of the options. A store that was opened
+    /// without one, such as a sample, has not aged since its last write.
+    fn resume_offsets(&mut self, progress: &mut dyn FnMut(Progress)) -> Answer {
+        self.analysis.set_scope(AssessmentScope::default());
         let offsets = self.analysis.consumer_offsets(progress).cloned();
         Answer::Positions(offsets.map(Box::new).map_err(|error| error.to_string()))
     }
@@ -450,14 +447,14 @@ impl StoreSession {
     fn render_report(
         &mut self,
         options: &ReportOptions,
-        now_ms: i64,
+        figures: &[Figure],
         progress: &mut dyn FnMut(Progress),
     ) -> Result<String, WorkerError> {
-        self.analysis.set_scope(AssessmentScope::at(now_ms));
+        self.analysis.set_scope(AssessmentScope::default());
         let evidence = self
             .analysis
             .evidence_for_output(options.with_names, progress)?;
-        Ok(report::report(evidence, options))
+        Ok(report::report_with_figures(evidence, options, figures))
     }
 
     fn playback_steps(&self, range: SubStepRange) -> Answer {
@@ -601,7 +598,7 @@ impl StoreSession {
         capsule: &mut impl Write,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<(String, Option<String>), WorkerError> {
-        self.analysis.set_scope(AssessmentScope::at(now_ms));
+        self.analysis.set_scope(AssessmentScope::default());
         let answers = self
             .analysis
             .starting_now()

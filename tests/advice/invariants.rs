@@ -6,6 +6,7 @@ use crate::support::incidents::incident;
 use crate::support::scratch::{Scratch, cases, list};
 use crate::view_model::figures::figures_agree;
 use crate::view_model::missing_values::no_text_has_a_missing_value;
+use crate::view_model::pins::problems_agree;
 use crate::view_model::tracks::diagrams_agree;
 use rayon::prelude::*;
 use serde_json::Value;
@@ -164,6 +165,7 @@ fn screen_status_repair_export_and_figures_hold_for_the_recorded_stores() {
             repair_keeps_its_promise(&analysis),
             export_accounts_for_losses(&analysis),
             figures_agree(&screen, &analysis),
+            problems_agree(&analysis),
             #[cfg(target_os = "linux")]
             every_way_to_repair_agrees(&store, &analysis),
         ];

@@ -360,6 +360,8 @@ fn a_report_from_a_capsule_is_the_report_from_the_store() {
         brokers::count_losses(&opened.store, &mut started, &asked, &mut drop).unwrap();
         assert_eq!(started.outcome.end.kind, EndKind::Started);
         started.outcome.candidates.clear();
+        // Only the capsule has a forecast of retention.
+        started.outcome.mark_expiring_files(&Default::default());
         let wanted = ReportOptions {
             made_ms: Some(NOW),
             ..report_options(Format::Html, Language::English)

@@ -76,7 +76,7 @@ fn a_report_has_a_summary_the_times_of_all_losses_the_source_and_the_errors_of_c
         .lines()
         .filter_map(|line| line.strip_prefix("## "))
         .collect();
-    assert_eq!(headings, ["Impact", "Cause", "Recommendation", "Warnings"]);
+    assert_eq!(headings, ["Impact", "Recommendation", "Warnings"]);
     let words = summary.split_whitespace().count();
     assert!(words < 425, "{words} words: {summary}");
     let mut folded = appendix.split("</details>").map(str::trim).skip(1);
@@ -133,7 +133,7 @@ fn the_diagram_of_a_report_shows_all_the_damage_among_more_than_ten_thousand_los
     let file = store.folder.path().join("report.svg");
     store.run(&format!("report -o {}", file.display()));
     let diagram = std::fs::read_to_string(file).unwrap();
-    for text in [">11734463<", ">11739615<", ">25 Dec 21:26:52<"] {
+    for text in [">processOffset 11734463<", "KiB of zeros<", ">truncated<"] {
         assert!(diagram.contains(text), "{text}");
     }
 }

@@ -228,8 +228,10 @@ impl Figures<'_> {
             let facts = facts! { n = self.unlisted(), total = self.summary.lost };
             self.shows_text("Losses", &note.to_string(), "reconcile.unlisted", &facts);
         }
-        // An export also has the messages that an earlier startup truncated.
-        if !self.outcome.was_truncated_earlier() {
+        // An export also has the messages that an earlier startup truncated, and none from remote
+        // storage.
+        let is_tiered = (self.outcome.findings.iter()).any(|it| it.id == "k-tiered-storage");
+        if !self.outcome.was_truncated_earlier() && !is_tiered {
             let selection = ExportSelection {
                 only_lost: true,
                 ..ExportSelection::default()

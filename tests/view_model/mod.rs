@@ -9,6 +9,8 @@ mod happened;
 #[cfg(unix)]
 pub mod missing_values;
 mod past_damage;
+#[cfg(unix)]
+pub mod pins;
 mod preview;
 #[cfg(unix)]
 mod story;

@@ -12,6 +12,7 @@
 //! | [`effects`] | What a startup does to applications, apart from losses. |
 //! | [`damage`] | What happened to the bytes of a damaged record. |
 //! | [`losses`] | Lost messages and their counts. |
+//! | [`missed`] | The lost messages that each group has not consumed. |
 //! | [`destruction`] | The intact data that a startup destroys. |
 //! | [`partition`] | What recovery does to each partition. |
 //! | [`preview`] | An early result for a store of any size. |
@@ -35,6 +36,7 @@ pub mod destruction;
 pub mod difference;
 pub mod effects;
 pub mod losses;
+pub mod missed;
 pub mod outcome;
 pub mod partial_log;
 pub mod partition;

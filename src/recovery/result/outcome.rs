@@ -116,10 +116,15 @@ impl Outcome {
     /// Adds what retention deletes soon after a startup at `at`, in Unix milliseconds.
     pub fn add_retention(&mut self, at: i64, clean_up: RetentionForecast) {
         self.options.at = Some(at);
-        for file in self.files_mut() {
-            file.goes = clean_up.files.get(&file.path).copied();
-        }
+        self.mark_expiring_files(&clean_up.files);
         self.findings.extend(clean_up.findings);
+    }
+
+    /// Notes for each file whether retention deletes it soon after startup.
+    pub fn mark_expiring_files(&mut self, deletions: &BTreeMap<StorePath, ScheduledDeletion>) {
+        for file in self.files_mut() {
+            file.goes = deletions.get(&file.path).copied();
+        }
     }
 
     /// Returns the steps for modification, and copies them first if they are shared.

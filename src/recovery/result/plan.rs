@@ -7,6 +7,7 @@ use super::claim::Claim;
 use super::damage::NamedDamage;
 use super::effects::StartupSideEffects;
 use super::losses::{Loss, LossCount};
+use super::missed::MissedMessages;
 use super::problem::Problem;
 use crate::recovery::edit::Edit;
 use crate::recovery::finding::Finding;
@@ -110,6 +111,10 @@ pub struct Plan {
     /// of storescope made it. [`crate::advice::Verdict::problems`] lists them for any plans.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub problems: Option<Vec<Problem>>,
+    /// The lost messages that each group has not consumed yet. It is `None` if the losses are not
+    /// known, or if an earlier release made the plan.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub missed: Option<Vec<MissedMessages>>,
 }
 
 /// A manual action that the operator should take, for a problem that no edit to a copy of the store

@@ -212,6 +212,7 @@ impl<'s> ImpactAnalysis<'s> {
             history_of(ids::QUEUE_OUTLIVED, Severity::Warning, &defects.outlived),
         ];
         Ok(StartupImpact {
+            committed_offsets: self.offsets.committed_offsets(),
             blocking: self.defects.blocking,
             effects,
             claims,

@@ -1,8 +1,10 @@
 //! Chooses a broker-specific text where the brokers use different terms: `map.queues.kafka`
 //! overrides `map.queues`.
 
-use crate::language::Language;
+use crate::facts;
+use crate::language::{Language, keys};
 use crate::recovery::Outcome;
+use crate::recovery::ids::version_sources;
 use crate::recovery::result::outcome::BrokerUsed;
 
 /// Returns true for a topic or partition that the broker keeps for itself, including RocketMQ's
@@ -33,6 +35,17 @@ pub fn broker_text(outcome: &Outcome, key: &str, language: Language) -> &'static
     language
         .find(&broker_specific_text_key(outcome, key, language))
         .unwrap_or("")
+}
+
+/// Names the broker's version, and says so if it is a guess.
+pub fn release_label(broker: &BrokerUsed, language: Language) -> String {
+    let release = format!("{} {}", broker.family, broker.release);
+    let key = match broker.found.as_str() {
+        version_sources::NARROWED => keys::RELEASE_NARROWED,
+        version_sources::ASSUMED => keys::RELEASE_ASSUMED,
+        _ => return release,
+    };
+    language.plain(key, &facts! { release = release })
 }
 
 #[doc(hidden)]

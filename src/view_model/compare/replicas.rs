@@ -156,14 +156,6 @@ fn table_row(
     language: Language,
 ) -> Option<Vec<String>> {
     let copy = log.nodes.get(node)?;
-    let state_key = match copy.fix {
-        ReplicaFix::None if node == log.leader => keys::REPLICAS_STATE_LEADER,
-        ReplicaFix::None => keys::REPLICAS_STATE_COMPLETE,
-        ReplicaFix::Fetch => keys::REPLICAS_STATE_FETCH,
-        ReplicaFix::Replace => keys::REPLICAS_STATE_REPLACE,
-        ReplicaFix::Repair => keys::REPLICAS_STATE_REPAIR,
-        ReplicaFix::Unknown => keys::REPLICAS_STATE_UNKNOWN,
-    };
     Some(vec![
         log.name.clone(),
         comparison.nodes.get(node)?.name.clone(),
@@ -171,8 +163,21 @@ fn table_row(
         copy.end?.to_string(),
         copy.missing.to_string(),
         copy.damaged.to_string(),
-        language.text(state_key).to_owned(),
+        state_of_copy(log, node, language).to_owned(),
     ])
+}
+
+/// Says what one node's copy of a log needs.
+pub(crate) fn state_of_copy(log: &ComparedLog, node: usize, language: Language) -> &'static str {
+    let fix = log.nodes.get(node).map(|copy| copy.fix);
+    language.text(match fix.unwrap_or_default() {
+        ReplicaFix::None if node == log.leader => keys::REPLICAS_STATE_LEADER,
+        ReplicaFix::None => keys::REPLICAS_STATE_COMPLETE,
+        ReplicaFix::Fetch => keys::REPLICAS_STATE_FETCH,
+        ReplicaFix::Replace => keys::REPLICAS_STATE_REPLACE,
+        ReplicaFix::Repair => keys::REPLICAS_STATE_REPAIR,
+        ReplicaFix::Unknown => keys::REPLICAS_STATE_UNKNOWN,
+    })
 }
 
 impl AdviceWriter<'_> {

@@ -225,6 +225,10 @@ pub(super) mod compare_side_by_side {
     }
 }
 
+pub mod diagram_partitions {
+    pub use super::steps::draw_partitions as draw;
+}
+
 pub(super) mod layout_close_up {
     pub use crate::view_model::layout::close_up::{
         MAX_BYTE_WINDOW as BYTES, MAX_RECORD_WINDOW as RECORDS, byte_boxes as bytes,

@@ -2,8 +2,9 @@
 
 use crate::recovery::replay::map::StoreStateAtStep;
 use crate::view_model::common::scale::Scale;
+use crate::view_model::diagram::pin::Pins;
 use crate::view_model::diagram::tracks::{self, TrackOptions};
-use crate::view_model::diagram::{Diagram, DiagramInput, ExpandedRowGroups, draw_result};
+use crate::view_model::diagram::{Diagram, DiagramInput, ExpandedRowGroups};
 use crate::view_model::layout::lane_filter::QueueRowFilter;
 use crate::view_model::layout::timeline::MapSelection;
 use crate::view_model::results::consumer_offsets::ResumePoints;
@@ -44,6 +45,16 @@ pub fn draw(input: &DiagramInput<'_>, view: &StepDiagramOptions<'_>, width: f64)
         ..options(input, view.now, view.window, width)
     };
     tracks::draw(input, &options).diagram
+}
+
+/// Draws the store after recovery.
+pub fn draw_result(input: &DiagramInput<'_>, expanded: ExpandedRowGroups, width: f64) -> Diagram {
+    let options = TrackOptions {
+        expanded,
+        is_final: true,
+        ..TrackOptions::compact(input, input.last, width)
+    };
+    tracks::draw_summary(input, &options, Pins::default()).diagram
 }
 
 /// Draws the partitions after recovery, or after `step`.

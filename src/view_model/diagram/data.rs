@@ -9,6 +9,7 @@ use crate::recovery::replay::lane::is_internal_topic;
 use crate::recovery::replay::map::{LaneState, StoreStateAtStep};
 use crate::recovery::result::coverage::QueueCoverage;
 use crate::recovery::result::partition::{PartitionFate, PartitionVerdict};
+use crate::store::StorePath;
 use crate::view_model::common::scale::Scale;
 use crate::view_model::layout::lane_filter::QueueRowFilter;
 use crate::view_model::layout::timeline::TimelineLayout;
@@ -29,6 +30,8 @@ pub struct DiagramData {
     /// The queues and index files that recovery creates only because they were not provided.
     pub(super) absent_lanes: BTreeSet<usize>,
     pub(super) coverage: Option<QueueCoverage>,
+    /// The log files that retention deletes in the first hour.
+    pub(super) expiring: BTreeSet<StorePath>,
 }
 
 /// A topic or a partition that can have a row in a diagram.
@@ -167,7 +170,9 @@ impl DiagramData {
                 absent_lanes.extend(&layout.index_lanes);
             }
         }
+        let expiring = (outcome.files.iter()).filter(|it| it.goes.is_some() && it.is_log_file());
         Self {
+            expiring: expiring.map(|file| file.path.clone()).collect(),
             axis,
             losses,
             user,
@@ -181,7 +186,8 @@ impl DiagramData {
         }
     }
 
-    pub(crate) fn losses(&self) -> &LossMap {
+    /// Returns where the lost messages and the damage are.
+    pub fn losses(&self) -> &LossMap {
         &self.losses
     }
 

@@ -1,23 +1,16 @@
-//! Draws rows of coloured ranges, such as the commit log with its losses, and the close-up of a
-//! range that is too narrow to see.
+//! Draws rows of coloured ranges, such as the commit log with its losses.
 
 use super::DiagramInput;
-use super::damage::{self, DESTROYED};
+use super::damage;
 use super::paint::Paint;
-use super::svg::{
-    Element, VerticalExtent, centred_text, group, path, rect, shorten_to_width, text,
-    text_ending_at, text_width,
-};
+use super::svg::{Element, VerticalExtent, shorten_to_width, text};
 use crate::contents::loss_map::{DiagramRowLosses, LossClass, LossRange};
-use crate::language::numbers;
 use crate::recovery::replay::map::StoreStateAtStep;
 use crate::view_model::common::scale::Scale;
 use crate::view_model::layout::log_bars::LogRegion;
 
 /// The minimum width in pixels of a lost range, so that even a small loss is visible.
 pub(super) const MIN_LOSS_WIDTH: f64 = 5.0;
-/// A lost range that is narrower than this many pixels also gets a magnified view.
-pub(super) const MIN_READABLE_WIDTH: f64 = 100.0;
 
 /// A half-open range of offsets that is drawn with one fill.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -62,18 +55,6 @@ pub(super) fn paint_over(spans: &mut Vec<PaintedRange>, top: PaintedRange) {
     });
     let all = before.chain([top]).chain(after);
     *spans = all.filter(|span| span.from < span.to).collect();
-}
-
-/// Returns the range that the first span covers together with the spans that adjoin it.
-pub(super) fn first_contiguous_run<'s>(
-    mut spans: impl Iterator<Item = &'s PaintedRange>,
-) -> Option<(i64, i64)> {
-    let first = spans.next()?;
-    let end = spans.fold(
-        first.to,
-        |end, span| if span.from == end { span.to } else { end },
-    );
-    Some((first.from, end))
 }
 
 /// Returns the commit log ranges of the lost messages in one diagram row, in drawing order.
@@ -174,7 +155,8 @@ pub(super) fn scanned_log_ranges(
 }
 
 /// Returns the coloured ranges of the commit log with its damage, and in the final state with its
-/// losses. Undelivered messages are scattered among healthy ones, so only their topics show them.
+/// losses. Undelivered and unreachable messages are scattered among healthy ones, and recovery
+/// leaves their bytes alone, so only their topics show them.
 pub(super) fn log_ranges_at(
     input: &DiagramInput<'_>,
     state: &StoreStateAtStep,
@@ -186,7 +168,7 @@ pub(super) fn log_ranges_at(
     for (class, LossRange { from, to, .. }) in loss_ranges(input, &input.data.losses.log) {
         let is_measured = || damaged.iter().any(|range| range.within(from, to).is_some());
         if is_final
-            && class != LossClass::Undelivered
+            && class > LossClass::Unreachable
             && !(class == LossClass::Destroyed && is_measured())
         {
             paint_over(&mut spans, PaintedRange::new(from, to, Paint::Loss(class)));
@@ -208,18 +190,6 @@ pub(super) fn push_or_extend(spans: &mut Vec<PaintedRange>, next: PaintedRange) 
     match spans.last_mut() {
         Some(last) if last.to == next.from && last.paint == next.paint => last.to = next.to,
         _ => spans.push(next),
-    }
-}
-
-/// Returns a label with a span's size and state, such as `12 MiB truncated`. A span of scattered
-/// losses also covers other messages, so it gets no size.
-pub(super) fn size_and_state_label(input: &DiagramInput<'_>, span: &PaintedRange) -> String {
-    let state = input.state_name(span.paint);
-    match span.paint {
-        DESTROYED => damage::at(input, "", span.from)
-            .map_or_else(|| state.to_owned(), |range| damage::describe(input, range)),
-        Paint::Loss(LossClass::Unreachable | LossClass::Undelivered) => state.to_owned(),
-        _ => format!("{} {state}", numbers::bytes(span.length())),
     }
 }
 
@@ -275,132 +245,5 @@ impl RowGeometry {
     /// Draws one range of offsets as a filled rectangle in this row.
     pub fn draw_bar(&self, span: &PaintedRange) -> Element {
         span.paint.draw_bar(self.x_and_width(span), self.band)
-    }
-
-    /// Draws ranges as bars, with the losses on top. Each bar gets `label` as its tooltip, and also
-    /// as visible text if that fits.
-    pub fn labelled_bars(
-        &self,
-        spans: &[PaintedRange],
-        label: &dyn Fn(&PaintedRange) -> String,
-    ) -> Vec<Element> {
-        let mut spans = spans.to_vec();
-        spans.sort_by_cached_key(|span| match span.paint {
-            Paint::Loss(class) => Some(class),
-            _ => None,
-        });
-        let bars = spans
-            .iter()
-            .map(|span| self.draw_bar(span).with_tooltip(label(span)));
-        let labels = spans
-            .iter()
-            .filter_map(|span| self.draw_bar_label(span, label(span)));
-        bars.chain(labels).collect()
-    }
-
-    /// Draws a label on a plate in the middle of a bar. Returns `None` if the bar is too narrow, or
-    /// extends beyond the scale.
-    fn draw_bar_label(&self, span: &PaintedRange, label: String) -> Option<Element> {
-        const PADDING: f64 = 8.0;
-        const PLATE_ASCENT: f64 = 12.0;
-        const PLATE_HEIGHT: f64 = 16.0;
-        let (x, width) = self.x_and_width(span);
-        let is_inside = self.scale.contains(span.from) && self.scale.contains(span.to);
-        let plate_width = text_width(&label) + PADDING;
-        let fits = plate_width + PADDING <= width;
-        if !is_inside || !fits {
-            return None;
-        }
-        let band = VerticalExtent {
-            y: self.band.baseline() - PLATE_ASCENT,
-            height: PLATE_HEIGHT,
-        };
-        let centre = x + width / 2.0;
-        let plate =
-            rect("", (centre - plate_width / 2.0, plate_width), band).with_attribute("rx", 3);
-        let label =
-            text("", centre, self.band.baseline(), label).with_attribute("text-anchor", "middle");
-        Some(group("bar-label", [plate, label]).with_attribute("data-names", span.paint.id()))
-    }
-}
-
-/// A magnified view of one range of a row.
-pub(super) struct CloseUp {
-    pub name: String,
-    /// A second line below the bar, such as the name of the file.
-    pub caption: Option<String>,
-    pub range: (i64, i64),
-}
-
-impl CloseUp {
-    pub const HEIGHT: f64 = 54.0;
-
-    /// Returns a scale on which the magnified range takes about three fifths of the width.
-    pub fn scale(&self, width: f64) -> Scale {
-        let (from, to) = self.range;
-        let margin = (to.saturating_sub(from) / 3).max(1);
-        Scale::new(
-            from.saturating_sub(margin),
-            to.saturating_add(margin),
-            width,
-        )
-    }
-
-    /// Draws the close-up of `spans`, with its upper edge at the y coordinate `top` and the same
-    /// width as `row`.
-    pub fn draw(
-        &self,
-        row: &RowGeometry,
-        top: f64,
-        spans: &[PaintedRange],
-        label: &dyn Fn(&PaintedRange) -> String,
-    ) -> Element {
-        const TOP_MARGIN: f64 = 10.0;
-        const BAR_HEIGHT: f64 = 26.0;
-        let scale = self.scale(row.scale.width);
-        let track = RowGeometry {
-            scale,
-            ..row.with_vertical_position(top + TOP_MARGIN, BAR_HEIGHT)
-        };
-        let visible: Vec<PaintedRange> = spans
-            .iter()
-            .filter(|span| span.to > scale.from && span.from < scale.to)
-            .copied()
-            .collect();
-        group("close-up", [row_name(&self.name, row.left, track.band)])
-            .with_children(track.labelled_bars(&visible, label))
-            .with_children(self.draw_annotations(&track))
-    }
-
-    /// Draws a tick and the offset below each end of the range, and the caption if it fits between.
-    fn draw_annotations(&self, track: &RowGeometry) -> Vec<Element> {
-        const BASELINE_OFFSET: f64 = 13.0;
-        const TICK_GAP: f64 = 3.0;
-        const TICK_LENGTH: u32 = 5;
-        let (from, to) = self.range;
-        let left = track.x(from);
-        let right = track.x(to);
-        let bottom = track.band.bottom();
-        let baseline = bottom + BASELINE_OFFSET;
-        let tick = |x: f64| path("line", format_args!("M{x:.1} {bottom:.1}v{TICK_LENGTH}"));
-        let mut elements = vec![
-            tick(left),
-            tick(right),
-            text_ending_at("mono", left - TICK_GAP, baseline, from.to_string()),
-            text("mono", right + TICK_GAP, baseline, to.to_string()),
-        ];
-        if let Some(caption) = &self.caption
-            && text_width(caption) <= right - left
-        {
-            let centre = left.midpoint(right);
-            elements.push(centred_text(
-                "mono",
-                centre,
-                baseline,
-                (left, right),
-                caption.clone(),
-            ));
-        }
-        elements
     }
 }

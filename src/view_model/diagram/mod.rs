@@ -4,28 +4,28 @@
 //! |---|---|
 //! | [`data`] | what the diagrams need to know about a store, computed once |
 //! | `axis` | which ranges of the commit log collapse into breaks |
-//! | `frame` | the axes and marks around the commit log |
 //! | `log_row` | the commit log as painted ranges |
 //! | `rows` | the rows of queues, topics and partitions |
 //! | `damage` | the words for damage |
 //! | `partition_log` | one partition as painted ranges |
+//! | [`pin`] | where each problem is |
 //! | [`tracks`] | a log and what depends on it, at any step and zoom |
-//! | `commit_log` | the result for RocketMQ |
-//! | [`partitions`] | the result for Kafka |
+//! | [`replicas`] | the logs of several nodes on a shared axis |
+//! | `table` | the numbers after recovery |
 //! | [`paint`] | colours and patterns |
 //! | [`svg`] | the element tree |
 
 mod axis;
-mod commit_log;
 pub(super) mod damage;
 pub mod data;
-mod frame;
 mod log_row;
 pub mod paint;
 mod partition_log;
-pub mod partitions;
+pub mod pin;
+pub mod replicas;
 mod rows;
 pub mod svg;
+mod table;
 pub mod tracks;
 
 use super::common::broker_terms::broker_specific_text_key;
@@ -48,15 +48,13 @@ pub struct Diagram {
 }
 
 impl Diagram {
-    /// Returns the fill patterns that need a legend entry, because the diagram uses them without a
-    /// label.
+    /// Returns the fill patterns that the diagram uses.
     pub fn fills_needing_legend(&self) -> Vec<Paint> {
-        let has = |attribute: &str, paint: &Paint| {
+        let is_used = |paint: &Paint| {
             let mut all = self.elements.iter().flat_map(Element::descendants);
-            all.any(|element| element.attribute(attribute) == Some(paint.id()))
+            all.any(|element| element.attribute("data-paint") == Some(paint.id()))
         };
-        let needs_legend = |paint: &Paint| has("data-paint", paint) && !has("data-names", paint);
-        Paint::ALL.into_iter().filter(needs_legend).collect()
+        Paint::ALL.into_iter().filter(is_used).collect()
     }
 
     /// Draws the legend below the diagram, for a picture that leaves the page.
@@ -156,15 +154,8 @@ pub enum DiagramClickAction {
     Pin(String),
     /// Shows the queues of a topic, or the steps of a partition.
     Open(String),
-}
-
-/// Draws the store after recovery, with every loss where it happens.
-pub fn draw_result(input: &DiagramInput<'_>, folds: ExpandedRowGroups, width: f64) -> Diagram {
-    if input.outcome.broker.has_partitions() {
-        partitions::draw_result(input, folds, width)
-    } else {
-        commit_log::draw_commit_log_result(input, folds, width)
-    }
+    /// Selects the problem with this number.
+    Problem(usize),
 }
 
 /// The numbers of a result diagram as a table.
@@ -174,14 +165,14 @@ pub struct DiagramTable {
     pub rows: Vec<Vec<String>>,
 }
 
-/// Returns the numbers of the diagram from [`draw_result`] as a table.
+/// Returns the numbers of the picture after recovery as a table.
 pub fn result_table(input: &DiagramInput<'_>) -> DiagramTable {
     if input.outcome.broker.has_partitions() {
-        partitions::partition_offsets_table(input)
+        table::partition_offsets_table(input)
     } else {
-        commit_log::topic_counts_table(input)
+        table::topic_counts_table(input)
     }
 }
 
 #[doc(hidden)]
-pub use super::compat::{overview, steps};
+pub use super::compat::{diagram_partitions as partitions, overview, steps, steps::draw_result};

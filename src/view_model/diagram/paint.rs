@@ -94,6 +94,11 @@ impl Paint {
         matches!(self, Self::Loss(_))
     }
 
+    /// Returns true if text would be hard to read on this fill.
+    pub(super) fn is_pale_and_striped(self) -> bool {
+        self != Self::Rebuilt && self.hatching().is_some()
+    }
+
     /// Draws a rectangle with this fill. `extent` is its x coordinate and width.
     pub(super) fn draw_bar(self, extent: (f64, f64), band: VerticalExtent) -> Element {
         let class = if self.is_loss() { "bar loss" } else { "bar" };

@@ -4,6 +4,7 @@
 use super::data::{DiagramData, TopicOrPartition};
 use super::log_row::{LabelledRange, PaintedRange, RowGeometry, loss_ranges};
 use super::paint::Paint;
+use super::pin::{Site, SiteKind};
 use super::svg::{
     Element, VerticalExtent, group, path, shorten_to_width, text, text_ending_at, text_width,
 };
@@ -17,8 +18,6 @@ use crate::recovery::replay::trace::LaneMove;
 use crate::view_model::layout::lane_filter::QueueRowFilter;
 use crate::view_model::layout::timeline;
 
-pub(super) const ROW_PITCH: f64 = 18.0;
-pub(super) const BAR_HEIGHT: f64 = 10.0;
 /// The indentation in pixels of a row's label, relative to the heading above the rows.
 pub(super) const INDENT: f64 = 8.0;
 /// An expanded group shows at most this many rows. The table that accompanies the diagram lists all
@@ -115,6 +114,16 @@ impl<'d> DiagramRow<'d> {
             Some(_) => None,
             None => self.members.first(),
         }
+    }
+
+    /// Returns true if a site is in one of the row's topics or partitions.
+    pub fn has(&self, site: &Site) -> bool {
+        let name = match &site.kind {
+            SiteKind::Row(name) => Some(name),
+            SiteKind::Offset(_) | SiteKind::EarlierTruncation(_) => site.log.as_ref(),
+            SiteKind::KeyIndex | SiteKind::Other => None,
+        };
+        name.is_some_and(|name| !name.is_empty() && self.members.iter().any(|it| it.name == *name))
     }
 
     /// Returns the name of the topic or partition, or the label of the collapsed group.
@@ -329,13 +338,11 @@ fn merge_touching_losses(
     merged
 }
 
-/// Returns a width for the column of names that fits the longest of them, within limits.
-pub(super) fn names_width(input: &DiagramInput<'_>, rows: &[DiagramRow<'_>], width: f64) -> f64 {
-    let longest = rows
-        .iter()
-        .map(|row| text_width(&row.name(input)))
-        .fold(0.0, f64::max);
-    (longest + 2.0 * INDENT + 1.0).max(124.0).min(width * 0.34)
+/// Returns the width that the names of the first `count` rows need.
+pub(super) fn names_width(data: &DiagramData, count: usize) -> f64 {
+    let names = data.user.iter().take(count);
+    let longest = names.map(|it| text_width(&it.name)).fold(0.0, f64::max);
+    longest + 2.0 * INDENT + 1.0
 }
 
 /// Says how many queue entries recovery has rebuilt and truncated in `state`.

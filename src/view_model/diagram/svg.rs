@@ -69,6 +69,18 @@ impl Element {
         found.map(|(_, value)| value.as_str())
     }
 
+    /// Returns the estimated x coordinates and the baseline of a text.
+    pub(super) fn text_box(&self) -> Option<(std::ops::Range<f64>, f64)> {
+        let number = |name| self.attribute(name)?.parse::<f64>().ok();
+        let (x, y, width) = (number("x")?, number("y")?, text_width(&self.text));
+        let from = match self.attribute("text-anchor") {
+            Some("end") => x - width,
+            Some(_) => x - width / 2.0,
+            None => x,
+        };
+        (self.tag == "text").then_some((from..from + width, y))
+    }
+
     /// Returns this element and all elements inside it.
     pub fn descendants(&self) -> impl Iterator<Item = &Self> {
         let mut pending = vec![self];
@@ -159,6 +171,7 @@ pub fn text_width(text: &str) -> f64 {
 fn letter_width(letter: char) -> f64 {
     match letter {
         '\u{2e80}'.. => 12.0,
+        '0'..='9' => 7.6,
         _ => 6.8,
     }
 }

@@ -262,10 +262,11 @@ impl Narrator<'_> {
                 .and_then(|file| self.last.kind_of(file))
                 == Some(LaneKind::Log)
         };
-        let mut work = Work::default();
+        let (mut work, mut scanned) = (Work::default(), BTreeSet::new());
         for change in steps.iter().flat_map(|step| &step.changes) {
             match *change {
-                Change::Verified { messages, .. } => {
+                // Kafka scans a segment twice if it first has to rebuild its index.
+                Change::Verified { from, to, messages } if scanned.insert((from, to)) => {
                     work.verified = work.verified.saturating_add(messages)
                 }
                 Change::Wrote { file, .. } => work.changes_log |= is_log(file),

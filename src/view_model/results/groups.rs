@@ -9,6 +9,7 @@ use crate::language::{FindingText, Language, Sentence, keys};
 use crate::recovery::finding::FindingRole;
 use crate::recovery::replay::lane::is_internal_topic;
 use crate::recovery::result::outcome::BrokerUsed;
+use crate::recovery::result::plan::Plan;
 use crate::recovery::{Fact, Finding};
 use crate::view_model::common::broker_terms::key_for_broker;
 use std::collections::BTreeMap;
@@ -18,6 +19,8 @@ use std::collections::BTreeMap;
 pub enum ConsumerState {
     /// The committed offset is higher than the end of the queue.
     PastEnd,
+    /// Messages are lost that the group has not consumed.
+    Misses,
     Skips,
     Repeats,
     /// The files do not determine where the group resumes.
@@ -39,6 +42,7 @@ impl ConsumerState {
     pub fn label(self, language: Language) -> &'static str {
         language.text(match self {
             Self::PastEnd => keys::GROUPS_PAST_END,
+            Self::Misses => keys::GROUPS_MISSES,
             Self::Skips => keys::GROUPS_SKIPS,
             Self::Repeats => keys::GROUPS_REPEATS,
             Self::Undecided => keys::GROUPS_UNDECIDED,
@@ -55,12 +59,18 @@ pub struct GroupQueue<'o> {
     /// `None` if the queue is not in this store.
     pub ends: Option<&'o QueueEnds>,
     pub state: ConsumerState,
+    /// The lost messages that the group has not consumed, as it is and after the steps.
+    pub missed: [Option<u64>; 2],
     /// True if the group has read a message that the queue still has.
     has_read: bool,
 }
 
 impl<'o> GroupQueue<'o> {
-    fn new(progress: &'o GroupProgress, ends: Option<&'o QueueEnds>) -> Self {
+    fn new(
+        progress: &'o GroupProgress,
+        ends: Option<&'o QueueEnds>,
+        missed: [Option<u64>; 2],
+    ) -> Self {
         let committed = progress.consumer_offset;
         let first_before_startup =
             ends.map(|ends| ends.before.map_or(ends.min_offset, |it| it.min_offset));
@@ -72,6 +82,8 @@ impl<'o> GroupQueue<'o> {
             ConsumerState::PastEnd
         } else if is_lower(committed, first_before_startup) {
             ConsumerState::Overtaken
+        } else if missed[0] > Some(0) {
+            ConsumerState::Misses
         } else if progress.next.skipped.is_some() {
             ConsumerState::Skips
         } else if progress.next.again.is_some() {
@@ -85,6 +97,7 @@ impl<'o> GroupQueue<'o> {
             progress,
             ends,
             state,
+            missed,
             has_read: is_lower(first_before_startup, committed),
         }
     }
@@ -120,11 +133,17 @@ impl ConsumerGroup<'_> {
         !self.is_internal() && self.state != ConsumerState::Overtaken
     }
 
+    /// Adds up [`GroupQueue::missed`].
+    pub fn missed(&self) -> [Option<u64>; 2] {
+        [0, 1].map(|plan| self.queues.iter().map(|it| *it.missed.get(plan)?).sum())
+    }
+
     /// Says what the startup does to the group.
     pub fn describe(&self, broker: &BrokerUsed, language: Language) -> Sentence {
         let count = |state| self.queues.iter().filter(|it| it.state == state).count();
         let parts = [
             (keys::GROUPS_SAYS_PAST_END, count(ConsumerState::PastEnd)),
+            (keys::GROUPS_SAYS_MISSES, count(ConsumerState::Misses)),
             (keys::GROUPS_SAYS_SKIPS, count(ConsumerState::Skips)),
             (keys::GROUPS_SAYS_REPEATS, count(ConsumerState::Repeats)),
             (keys::GROUPS_SAYS_UNDECIDED, count(ConsumerState::Undecided)),
@@ -141,6 +160,20 @@ impl ConsumerGroup<'_> {
 
 /// Returns the groups, the most urgent first.
 pub fn consumer_groups(offsets: &ConsumerOffsets) -> Vec<ConsumerGroup<'_>> {
+    consumer_groups_under_plans(offsets, &[])
+}
+
+/// Like [`consumer_groups`], with what each group misses as it is and under the first of `plans`.
+pub fn consumer_groups_under_plans<'o>(
+    offsets: &'o ConsumerOffsets,
+    plans: &[Plan],
+) -> Vec<ConsumerGroup<'o>> {
+    let missed = [plans.iter().find(|it| it.is_unrepaired()), plans.first()].map(|plan| {
+        let rows = plan?.missed.as_ref()?.iter();
+        Some(BTreeMap::from_iter(rows.map(|it| {
+            ((&it.group, &it.topic, it.queue_id), it.messages)
+        })))
+    });
     let ends: BTreeMap<_, _> = (offsets.topics.iter())
         .map(|ends| ((ends.topic.as_str(), ends.queue_id), ends))
         .collect();
@@ -148,7 +181,10 @@ pub fn consumer_groups(offsets: &ConsumerOffsets) -> Vec<ConsumerGroup<'_>> {
     for row in &offsets.groups {
         let ends = ends.get(&(row.topic.as_str(), row.queue_id)).copied();
         let queues = queues_by_group.entry(&row.group).or_default();
-        queues.push(GroupQueue::new(row, ends));
+        let key = (&row.group, &row.topic, row.queue_id);
+        let missed =
+            (missed.each_ref()).map(|it| Some(it.as_ref()?.get(&key).copied().unwrap_or(0)));
+        queues.push(GroupQueue::new(row, ends, missed));
     }
     let group = |totals| {
         let GroupTotals { group: name, .. } = totals;

@@ -6,7 +6,7 @@ use crate::facts;
 use crate::language::{FindingText, Language, Sentence, keys};
 use crate::recovery::ids::node_roles;
 use crate::recovery::result::advice::AdvisedAction;
-use crate::recovery::result::basis::{Basis, StatedPremise};
+use crate::recovery::result::basis::{Basis, Premise, StatedPremise};
 use crate::recovery::result::premises::FILES_INCOMPLETE;
 
 /// Returns one short sentence for each premise.
@@ -18,6 +18,14 @@ pub(super) fn basis_line(context: &SummaryContext<'_>) -> Sentence {
             language.sentence(&format!("basis.{}.short", premise.id), &premise.facts)
         })
         .fold(Sentence::default(), Sentence::then)
+}
+
+/// Says in a few words what the advice assumes about other nodes.
+pub fn role_label(role: &Premise, language: Language) -> String {
+    match role.id.as_str() {
+        node_roles::UNKNOWN => language.text(keys::ASSUMES_ONLY_COPY).to_owned(),
+        id => language.plain(&format!("basis.{id}.short"), &role.facts),
+    }
 }
 
 /// Returns every premise as a full sentence.

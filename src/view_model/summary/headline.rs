@@ -34,6 +34,18 @@ pub(super) fn headline(context: &SummaryContext<'_>) -> (Tone, Sentence) {
             };
             (Tone::Warn, context.count_sentence(key, lost))
         }
+        // The messages that an earlier startup left after the end of a commit log are those that
+        // the next one truncates again, so they get one figure.
+        Headline::CopyNow(_)
+            if !context.outcome.broker.has_partitions()
+                && context.losses.cut > context.losses.lost() / 2
+                && lost > 0 =>
+        {
+            (
+                Tone::Lost,
+                context.count_sentence(keys::SUMMARY_COPY_NOW, lost),
+            )
+        }
         Headline::CopyNow(intact) => {
             // The other views count the losses of the next startup.
             let next = Some(context.losses.lost_user_messages()).filter(|n| *n > 0 && *n != intact);

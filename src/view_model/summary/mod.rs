@@ -5,25 +5,30 @@ mod basis;
 mod cause;
 mod conditions;
 mod consequence;
+mod cost_labels;
 mod drawback;
 pub mod happened;
 mod headline;
 mod invocation;
 mod options;
+mod past;
 mod problems;
+mod sites;
 mod steps;
 mod warnings;
 
-pub use basis::stated_premises;
+pub use basis::{role_label, stated_premises};
 pub use conditions::plan_conditions;
 pub use consequence::consequence;
 pub(super) use consequence::startup_result;
+pub use cost_labels::CostLabels;
 pub use invocation::{Invocation, ShellCommand};
 pub use problems::ListedCause;
 pub use steps::DescribedStep;
 
 use super::Tone;
 use super::common::broker_terms::broker_specific_text_key;
+use super::diagram::pin::Pin;
 use crate::advice::{Problem, Verdict};
 use crate::facts;
 use crate::language::{FindingText, Language, Sentence, keys};
@@ -48,6 +53,10 @@ pub struct Summary {
     pub branches: Option<Sentence>,
     /// What is wrong, in which file and at which offset, and what that costs.
     pub causes: Vec<ListedCause>,
+    /// Where a picture shows each of the causes.
+    pub pins: Vec<Pin>,
+    /// What the startup costs apart from the causes.
+    pub other_costs: Option<CostLabels>,
     /// What to do, in order.
     pub steps: Vec<DescribedStep>,
     /// The causes as one paragraph.
@@ -75,6 +84,31 @@ pub struct Summary {
 }
 
 impl Summary {
+    /// Returns the words with which the headline gives the action, and the rest of it.
+    pub fn split_headline(&self, language: Language) -> (&'static str, Sentence) {
+        let leads = [
+            keys::SUMMARY_LEAD_WAIT,
+            keys::SUMMARY_LEAD_START,
+            keys::SUMMARY_LEAD_COPY,
+            keys::SUMMARY_LEAD_UNKNOWN,
+        ];
+        let mut rest = self.headline.clone();
+        let lead = rest.0.first_mut().and_then(|first| {
+            let mut leads = leads.into_iter().map(|key| language.text(key));
+            let lead = leads.find(|lead| first.text.starts_with(lead))?;
+            first.text.drain(..lead.len());
+            Some(lead)
+        });
+        (lead.unwrap_or_default(), rest)
+    }
+
+    /// Returns the numbers of the causes that a step is for.
+    pub fn numbers_of(&self, step: &DescribedStep) -> Vec<usize> {
+        let is_own = |it: &ListedCause| it.problems.iter().any(|it| step.problems.contains(it));
+        let own = (1..).zip(&self.causes).filter(|(_, cause)| is_own(cause));
+        own.map(|(number, _)| number).collect()
+    }
+
     /// Returns the steps' commands for the broker's own tools. [`Self::fix`] names storescope's.
     pub fn broker_commands(&self) -> impl Iterator<Item = String> {
         let commands = self.steps.iter().flat_map(|step| &step.commands);
@@ -168,6 +202,8 @@ pub fn summary_with_commands(
         headline,
         branches,
         cause: join_causes(&context, &causes),
+        pins: problems::pins(&context, &causes),
+        other_costs: cost_labels::other_costs(&context),
         causes,
         fix: join_sentences(steps.iter().map(|step| step.in_prose.clone())),
         steps,

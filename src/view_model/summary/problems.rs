@@ -3,11 +3,14 @@
 
 use super::SummaryContext;
 use super::cause::{describe_cause, describe_consequences, mentions, subject_of};
+use super::cost_labels::{CostLabels, cost_labels};
+use super::sites::site_of;
 use crate::decode::num::long_of;
 use crate::facts;
 use crate::language::{Sentence, keys, numbers};
 use crate::recovery::Facts;
 use crate::recovery::result::problem::{CauseKind, Cost, Problem};
+use crate::view_model::diagram::pin::Pin;
 use crate::view_model::results::losses::topic_label;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -26,6 +29,7 @@ pub struct ListedCause {
     pub brief: Sentence,
     /// The indexes of its problems among those of the [`crate::advice::Verdict`].
     pub problems: Vec<usize>,
+    pub costs: CostLabels,
 }
 
 /// Returns the entries, the most serious first.
@@ -58,9 +62,26 @@ pub(super) fn listed_causes(context: &SummaryContext<'_>) -> Vec<ListedCause> {
             sentence: with_effects(context, brief.clone(), &problems),
             brief,
             problems: indexes,
+            costs: cost_labels(context, &problems),
         }
     };
     entries.into_iter().map(describe).collect()
+}
+
+/// Returns the pin of each entry.
+pub(super) fn pins(context: &SummaryContext<'_>, causes: &[ListedCause]) -> Vec<Pin> {
+    /// Finding a site takes a pass over the files.
+    const MAX_SITES: usize = 24;
+    let pin = |(number, cause): (usize, &ListedCause)| {
+        let indexes = cause.problems.iter().take(MAX_SITES);
+        let problems = indexes.filter_map(|index| context.verdict.problems().get(*index));
+        Pin {
+            number,
+            tone: cause.costs.tone,
+            sites: problems.map(|it| site_of(context, it)).collect(),
+        }
+    };
+    (1..).zip(causes).map(pin).collect()
 }
 
 /// Returns the kind of the cause, and those of the findings.

@@ -16,6 +16,7 @@ use crate::recovery::result::problem::Remedy;
 use crate::recovery::{Facts, Finding, Severity};
 use crate::view_model::results::plans;
 use crate::view_model::results::verdict::advice_without_plans;
+use std::mem::{replace, take};
 
 /// A step has a sentence for this many findings, and only names the subjects of the others.
 const MAX_SENTENCES: usize = 3;
@@ -27,6 +28,11 @@ pub struct DescribedStep {
     /// The form for a paragraph without commands. It is empty if it would only say to start the
     /// broker.
     pub in_prose: Sentence,
+    /// The part of `sentence` that names the action, without the numbers of the causes.
+    pub title: Sentence,
+    /// Its other parts.
+    pub detail: Sentence,
+    pub starts_broker: bool,
     pub commands: Vec<ShellCommand>,
     /// The indexes of the problems that it is for.
     pub problems: Vec<usize>,
@@ -60,6 +66,7 @@ pub(super) fn describe_steps(
         });
         DescribedStep {
             in_prose: prose.sentence,
+            starts_broker: matches!(step.kind, StepKind::Start(_)),
             ..listed
         }
     };
@@ -117,7 +124,12 @@ struct StepWords<'a> {
 
 impl StepWords<'_> {
     fn add(&mut self, sentence: Sentence) {
-        self.step.sentence = std::mem::take(&mut self.step.sentence).then(sentence);
+        let step = &mut self.step;
+        step.sentence = take(&mut step.sentence).then(sentence.clone());
+        match step.title.is_empty() {
+            true => step.title = sentence,
+            false => step.detail = take(&mut step.detail).then(sentence),
+        }
     }
 
     fn add_text(&mut self, key: &str) {
@@ -131,12 +143,15 @@ impl StepWords<'_> {
 
     fn add_with_command(&mut self, key: &str, mut facts: Facts, command: ShellCommand) {
         let name = command.subcommand.unwrap_or_default();
+        let title = self.context.sentence(key, &facts);
         match self.form {
             StepForm::Prose => facts.extend(facts! { command = format!("storescope {name}") }),
             StepForm::Listed(causes) => facts.extend(self.cause_numbers(causes)),
         }
-        self.add(self.context.sentence(key, &facts));
-        self.step.commands.push(command);
+        let step = &mut self.step;
+        step.sentence = take(&mut step.sentence).then(self.context.sentence(key, &facts));
+        step.detail = replace(&mut step.title, title).then(take(&mut step.detail));
+        step.commands.push(command);
     }
 
     /// Returns the numbers of the causes that the step is for, unless it is for all of them.
@@ -206,7 +221,10 @@ impl StepWords<'_> {
                     .into_iter()
                     .flat_map(|it| &it.remedies);
                 repairs.for_each(|repair| self.add(plans::repair_instruction(repair, language)));
+                // The command's own sentence only refers to what precedes it.
+                let words = (self.step.title.clone(), self.step.detail.clone());
                 self.add_repair_command(keys::FIX_OFFER, facts! {}, *plan);
+                (self.step.title, self.step.detail) = words;
             }
             Remedy::Export => {
                 self.add_command(

@@ -28,9 +28,9 @@ use storescope::recovery::result::plan::{ExpectedPlanResult, Plan, Repair};
 use storescope::recovery::server_log::ServerLogCheck;
 use storescope::recovery::versions::matrix::TestedRelease;
 use storescope::recovery::{Location, Step};
-use storescope::report::ReportOptions;
 use storescope::report::loss_export::ExportFormat;
 use storescope::report::script::Script;
+use storescope::report::{Figure, ReportOptions};
 use storescope::store::find::SearchResult;
 use storescope::store::{ReadError, StorePath};
 use storescope::view_model::compare::side_by_side::RecoveryComparison;
@@ -162,7 +162,8 @@ queries! {
     // Exports.
     ExportJson = Question::Json
         => Answer::Json(String);
-    ExportReport { options: ReportOptions } = Question::Report(options)
+    ExportReport { options: ReportOptions, figures: Vec<Figure> }
+        = Question::ReportWithFigures { options, figures }
         => Answer::Report(String);
     ExportCapsule { with_names: bool, page: Option<String> } = Question::Capsule { with_names, page }
         => Answer::Capsule(Result<(String, Option<String>), String>);

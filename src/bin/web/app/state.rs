@@ -11,7 +11,9 @@ use storescope::language::Language;
 use storescope::protocol::{OutcomeChunk, OutcomeDetail, StoreSummary};
 use storescope::recovery::result::losses::LossCount;
 use storescope::recovery::result::preview::StartupPreview;
+use storescope::recovery::retention::ScheduledDeletion;
 use storescope::recovery::{Finding, Outcome};
+use storescope::store::StorePath;
 use storescope::view_model::common::glossary::Glossary;
 use storescope::view_model::diagram::DiagramInput;
 use storescope::view_model::diagram::data::DiagramData;
@@ -212,6 +214,14 @@ impl LoadedStore {
         matches!(self.source, StoreSource::Own(_)) && self.summary.capsule.is_none()
     }
 
+    /// Returns true if the user has moved the startup of their own store into the past.
+    pub fn starts_in_the_past(&self) -> bool {
+        /// A time that was typed in as the present stays that for a while.
+        const GRACE_MS: i64 = 10 * 60_000;
+        let now = js_sys::Date::now() as i64;
+        self.is_users_live_store() && (self.options.at).is_some_and(|at| at < now - GRACE_MS)
+    }
+
     /// Returns the options with the startup time that the recovery used, which may be the clock's.
     pub fn options_with_startup_time(&self) -> RecoveryOptions {
         RecoveryOptions {
@@ -302,6 +312,16 @@ impl LoadedStore {
             diagram: diagram.into(),
             ..self.clone()
         }
+    }
+
+    /// Returns a copy in which the files that retention deletes are marked.
+    pub fn with_expiring_files(&self, files: Vec<(StorePath, ScheduledDeletion)>) -> Self {
+        let mut marked = self.clone();
+        (marked.outcome).mark_expiring_files(&files.into_iter().collect());
+        let losses = self.diagram.losses().clone();
+        let diagram = DiagramData::new(&marked.outcome, &self.layout, &self.replay.last, losses);
+        marked.diagram = diagram.into();
+        marked
     }
 
     /// Returns the step that a sample's description highlights.

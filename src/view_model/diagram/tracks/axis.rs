@@ -1,5 +1,6 @@
 //! Decides which offsets of which log the tracks show.
 
+use crate::contents::loss_map::LossRanges;
 use crate::decode::num::long_of;
 use crate::recovery::Location;
 use crate::view_model::common::scale::window_around;
@@ -65,6 +66,22 @@ pub(super) fn partition_window(input: &DiagramInput<'_>, log: &str) -> Option<(i
 pub fn damage_offsets(input: &DiagramInput<'_>, log: &str) -> Vec<i64> {
     let damage = input.data.losses.damage_in(log);
     damage.map(|range| range.from).collect()
+}
+
+/// Returns the offsets at which the damage and the losses of a log begin and end.
+pub(super) fn loss_bounds(input: &DiagramInput<'_>, log: &str) -> Vec<i64> {
+    let losses = &input.data.losses;
+    let damaged = losses.damage_in(log).map(|range| [range.from, range.to]);
+    let of_log = if log.is_empty() {
+        Some(&losses.log)
+    } else {
+        losses.rows.get(log)
+    };
+    let classes = of_log.into_iter().flat_map(|it| it.classes.values());
+    let lost = (classes.flat_map(LossRanges::ranges)).map(|range| [range.from, range.to]);
+    let (first, last) = extent(input, log);
+    let bounds = damaged.chain(lost).flatten();
+    bounds.map(|offset| offset.min(last).max(first)).collect()
 }
 
 /// Returns the end of a log after recovery, if recovery gets that far.

@@ -1,6 +1,7 @@
 //! Draws the bars, labels and axes that the tracks of both brokers share, from top to bottom.
 
-use super::{Subject, Track, TrackOptions, Tracks, axis, readout};
+use super::retention::Expiry;
+use super::{Subject, Track, TrackOptions, Tracks, axis, problems, readout};
 use crate::contents::log_records::{LogRecord, LogSlice, LogWindow, WindowRequest};
 use crate::decode::num::long_len;
 use crate::facts;
@@ -11,6 +12,8 @@ use crate::view_model::diagram::log_row::{
     LabelledRange, PaintedRange, RowGeometry, paint_over, row_name,
 };
 use crate::view_model::diagram::paint::Paint;
+use crate::view_model::diagram::pin::{Pin, Pins, SiteKind};
+use crate::view_model::diagram::rows::names_width;
 use crate::view_model::diagram::svg::{
     Element, VerticalExtent, centred_text, group, path, rect, text, text_width,
 };
@@ -31,27 +34,44 @@ pub(super) struct Canvas<'c> {
     pub y: f64,
     /// The factor by which the rows are enlarged to fill the height.
     pub stretch: f64,
+    pub pins: Pins<'c>,
+    /// See [`super::draw_summary`].
+    pub is_summary: bool,
+    /// True if the caller has chosen the visible offsets.
+    is_zoomed: bool,
+    /// The number and the drawing of each pin. They are drawn last, on top of everything.
+    placed: Vec<(usize, Element)>,
 }
 
 impl<'c> Canvas<'c> {
-    pub fn new(input: &DiagramInput<'c>, options: &TrackOptions<'c>) -> Self {
+    pub fn new(
+        input: &DiagramInput<'c>,
+        options: &TrackOptions<'c>,
+        pins: Pins<'c>,
+        is_summary: bool,
+    ) -> Self {
+        const NAMED_ROWS: usize = 6;
         let TrackOptions { width, log, .. } = *options;
-        let (left, counts_width) = if width < 600.0 {
-            (120.0, 44.0)
-        } else {
-            (
-                if width < 1300.0 {
-                    super::NAMES_WIDTH
-                } else {
-                    200.0
-                },
-                64.0,
-            )
+        let (left, counts_width) = match width {
+            ..600.0 => (120.0, 44.0),
+            ..1300.0 if is_summary => {
+                let needed = names_width(input.data, NAMED_ROWS);
+                (needed.min(width / 4.0).max(super::NAMES_WIDTH), 64.0)
+            }
+            ..1300.0 => (super::NAMES_WIDTH, 64.0),
+            _ => (200.0, 64.0),
         };
-        let window = options
+        let mut window = options
             .window
             .or_else(|| axis::partition_window(input, log));
-        let (from, to) = window.unwrap_or_else(|| axis::default_window(input, log));
+        let (mut from, mut to) = window.unwrap_or_else(|| axis::default_window(input, log));
+        if is_summary && options.window.is_none() {
+            let pinned = pins.sites().filter_map(|(_, site)| site.offset_in(log));
+            for offset in pinned.chain(axis::loss_bounds(input, log)) {
+                (from, to) = (from.min(offset), to.max(offset));
+            }
+            window = window.map(|_| (from, to));
+        }
         let scale = Scale::new(from, to, width - left - counts_width);
         let facts = facts! { name = log.to_owned(), from = from, to = to };
         let tracks = Tracks {
@@ -91,10 +111,16 @@ impl<'c> Canvas<'c> {
             tracks,
             y: 0.0,
             stretch: 1.0,
+            pins,
+            is_summary,
+            is_zoomed: options.window.is_some(),
+            placed: Vec::new(),
         }
     }
 
     pub fn finish(mut self) -> Tracks {
+        let pins = self.placed.into_iter().map(|(_, element)| element);
+        self.tracks.diagram.elements.extend(pins);
         self.tracks.diagram.height = self.y;
         self.tracks
     }
@@ -103,15 +129,30 @@ impl<'c> Canvas<'c> {
         self.tracks.diagram.elements.extend(elements);
     }
 
+    pub fn place_pin(&mut self, pin: &Pin, centre: (f64, f64)) {
+        let element = self.pins.draw(&self.input, pin, centre);
+        self.placed.push((pin.number, element));
+    }
+
+    pub fn has_placed(&self, pin: &Pin) -> bool {
+        self.placed.iter().any(|(number, _)| *number == pin.number)
+    }
+
     pub fn is_compact(&self) -> bool {
-        self.options.height.is_none()
+        self.options.height.is_none() && !self.is_summary
     }
 
     /// Chooses the size of the rows. Without any stretch they take `rows` pixels, and everything
     /// else takes `fixed` pixels.
     pub fn fit(&mut self, fixed: f64, rows: f64) {
-        let stretch = |height: f64| ((height - fixed) / rows).clamp(0.65, 2.6);
-        self.stretch = self.options.height.map_or(0.65, stretch);
+        let (usual, most) = if self.is_summary {
+            (0.8, 1.2)
+        } else {
+            (0.65, 2.6)
+        };
+        let fixed = fixed + problems::height(self);
+        let stretch = |height: f64| ((height - fixed) / rows).clamp(0.65, most);
+        self.stretch = self.options.height.map_or(usual, stretch);
     }
 
     /// Reserves a row that does not stretch.
@@ -135,8 +176,12 @@ impl<'c> Canvas<'c> {
     pub fn resolved(&self) -> Option<&'c LogWindow> {
         const MIN_PIXELS: f64 = 1.2;
         let room = self.tracks.scale.width / MIN_PIXELS;
+        // A summary shows them only from close up, because bars have labels.
+        let wants_messages = !self.is_summary || self.is_zoomed;
         (self.options.records).filter(|window| {
-            window.is_complete && scale::to_float(long_len(window.records.len())) <= room
+            wants_messages
+                && window.is_complete
+                && scale::to_float(long_len(window.records.len())) <= room
         })
     }
 
@@ -144,12 +189,19 @@ impl<'c> Canvas<'c> {
     pub fn draw_axis(&mut self, marker: Option<&(i64, String)>) {
         let (offsets, times) = (self.next_line(LINE), self.next_line(LINE));
         let taken = marker.map(|(offset, label)| label_extent(&offsets, *offset, label));
-        let known = self.options.records.map_or(&[][..], |window| &window.times);
+        let samples = self.sampled_times();
+        let (ticks, known) = match self.options.records {
+            None if !samples.is_empty() => (samples.iter().map(|it| it.0).collect(), &samples[..]),
+            records => {
+                let times = records.map_or(&[][..], |window| &window.times);
+                (self.tracks.request.ticks.clone(), times)
+            }
+        };
         let ends = known.first().zip(known.last());
         let is_brief = ends.is_some_and(|((_, first), (_, last))| first.abs_diff(*last) < 10_000);
         let mut elements = Vec::new();
         let (mut free_from, mut shown_day) = (0.0, None);
-        for &tick in &self.tracks.request.ticks {
+        for tick in ticks {
             let time_ms = known
                 .iter()
                 .find(|(offset, _)| *offset == tick)
@@ -195,6 +247,33 @@ impl<'c> Canvas<'c> {
         self.y += 4.0;
     }
 
+    /// Returns some of the times that recovery has noted, for the axis of a summary whose records
+    /// have not been read.
+    fn sampled_times(&self) -> Vec<(i64, i64)> {
+        let (outcome, scale) = (self.input.outcome, &self.tracks.scale);
+        if !self.is_summary || outcome.broker.has_partitions() {
+            return Vec::new();
+        }
+        let all = (outcome.map.clock.iter()).chain(&self.input.data.losses.last_time);
+        let mut samples =
+            Vec::from_iter(all.filter(|it| it.1 > 0 && scale.contains(it.0)).copied());
+        samples.sort_unstable();
+        samples.dedup_by(|next, last| scale.x(next.0) - scale.x(last.0) < TICK_SPACING);
+        samples
+    }
+
+    /// Returns a vertical line from `top` to the current position, with a gap at each text.
+    fn line_around_texts(&self, x: f64, top: f64) -> String {
+        let elements = self.tracks.diagram.elements.iter();
+        let texts = (elements.flat_map(Element::descendants)).filter_map(Element::text_box);
+        let crossed = texts.filter(|(xs, y)| xs.contains(&x) && *y > top);
+        let mut baselines = Vec::from_iter(crossed.map(|(_, y)| y));
+        baselines.sort_by(f64::total_cmp);
+        let gap = |y: &f64| format!("V{:.1}M{x:.1} {:.1}", y - 11.0, y + 3.0);
+        let gaps: String = baselines.iter().map(gap).collect();
+        format!("M{x:.1} {top}{gaps}V{}", self.y)
+    }
+
     /// Ends the rows that share the scale, and draws the line of the log's new end across them.
     pub fn draw_log_end(&mut self, marker: Option<(i64, String)>, truncates: bool) {
         self.y += 4.0;
@@ -206,7 +285,7 @@ impl<'c> Canvas<'c> {
         let (from, to) = label_extent(&row, offset, &label);
         let top = self.tracks.top - LINE;
         let parts = [
-            path("", format_args!("M{:.1} {top}V{}", row.x(offset), self.y)),
+            path("", self.line_around_texts(row.x(offset), top)),
             centred_text("", from.midpoint(to), top - 4.0, (from, to), label),
         ];
         let class = if truncates {
@@ -220,6 +299,7 @@ impl<'c> Canvas<'c> {
     /// Draws the log's own row with a gap at each of `file_starts`, and names its damage below it.
     pub fn draw_log(&mut self, ranges: Vec<LabelledRange>, file_starts: &[i64]) {
         const MAX_FILE_EDGES: usize = 100;
+        problems::draw_above_log(self);
         let row = self.next_row(0.0, 38.0);
         let name = self.input.phrase(keys::MAP_LOG, &facts! {});
         let mut log = group("log", [row_name(&name, row.left, row.band)])
@@ -233,7 +313,8 @@ impl<'c> Canvas<'c> {
             log.children
                 .push(path("file-edge", inner.map(edge).collect::<String>()));
             // The labels are drawn over the edges.
-            log.children.sort_by_key(|child| child.tag == "text");
+            log.children
+                .sort_by_key(|child| matches!(child.tag, "text" | "g"));
         }
         let mut records = self
             .resolved()
@@ -247,25 +328,59 @@ impl<'c> Canvas<'c> {
                 .push(rect("spot", row.x_and_width(&batch), row.band));
         }
         self.add([log]);
-        self.draw_damage_names();
+        self.draw_annotations(&row);
     }
 
-    fn draw_damage_names(&mut self) {
-        let (input, row) = (self.input, self.next_line(LINE));
+    /// Marks what retention deletes and where an earlier startup truncated the log. Names these and
+    /// the damage in the line below the log's `row`.
+    fn draw_annotations(&mut self, row: &RowGeometry) {
+        let (input, log) = (self.input, self.options.log);
+        let damage = input.data.losses.damage_in(log);
+        let damage = damage.filter(|range| row.scale.overlaps(range.from, range.to));
+        let mut names =
+            Vec::from_iter(damage.map(|it| (it.from, "damage-name", damage::name(&input, it))));
+        if let Some(expiry) = Expiry::of(&input, log).filter(|_| self.options.is_final) {
+            self.add(expiry.draw(row));
+            let label = (expiry.from, "expiry-name", expiry.label(self));
+            names.extend((expiry.from < row.scale.to).then_some(label));
+        }
+        for (_, site) in self.pins.sites() {
+            if let SiteKind::EarlierTruncation(offset) = site.kind
+                && site.offset_in(log).is_some_and(|it| row.scale.contains(it))
+            {
+                let line = format!(
+                    "M{:.1} {}v{}",
+                    row.x(offset),
+                    row.band.y,
+                    row.band.height + 4.0
+                );
+                self.add([path("earlier-truncation", line)]);
+                names.push((
+                    offset,
+                    "damage-name",
+                    input.phrase(keys::TRACKS_EARLIER, &facts! {}),
+                ));
+            }
+        }
+        names.sort();
+        self.draw_names(names);
+    }
+
+    /// Draws a line with a name of the given class at each offset that has room for it.
+    fn draw_names(&mut self, names: Vec<(i64, &str, String)>) {
+        let row = self.next_line(LINE);
         let mut free_from = 0.0;
-        for range in input.data.losses.damage_in(self.options.log) {
-            let name = damage::name(&input, range);
-            // Digits are wider than the average letter.
-            let (at, width) = (row.x(range.from), text_width(&name) * 1.1);
+        for (offset, class, name) in names {
+            let (at, width) = (row.x(offset), text_width(&name));
             // The line of the log's new end usually runs along the left edge of the damage.
             let x = if at + 4.0 + width <= self.options.width {
                 at + 4.0
             } else {
                 at - width
             };
-            if row.scale.overlaps(range.from, range.to) && x >= free_from {
+            if x >= free_from {
                 free_from = x + width + LABEL_PADDING;
-                self.add([text("damage-name", x, row.band.baseline(), name)]);
+                self.add([text(class, x, row.band.baseline(), name)]);
             }
         }
     }
@@ -280,9 +395,10 @@ impl<'c> Canvas<'c> {
     ) -> Vec<Element> {
         // A loss beyond the end of the axis is drawn at that end.
         let shows_all = self.options.window.is_none();
+        let is_kept = |paint: Paint| paint == DESTROYED || self.is_summary && paint.is_loss();
         ranges.retain(|(range, _)| {
             (range.to >= row.scale.from && range.from < row.scale.to)
-                || (shows_all && range.paint == DESTROYED)
+                || (shows_all && is_kept(range.paint))
         });
         let track = Track {
             name,
@@ -437,8 +553,20 @@ pub(super) fn fits(label: &str, width: f64) -> bool {
     text_width(label) + LABEL_PADDING <= width
 }
 
-/// Writes a label on a bar that begins at `x`.
+/// Writes a label on a bar that begins at `x`. On stripes, it gets a plate.
 pub(super) fn label_on(paint: Paint, x: f64, band: VerticalExtent, label: &str) -> Element {
+    const PLATE_HEIGHT: f64 = 15.0;
     let class = format!("on-bar on-{}", paint.id());
-    text(&class, x + LABEL_PADDING, band.baseline(), label)
+    let written = text(&class, x + LABEL_PADDING, band.baseline(), label);
+    if !paint.is_pale_and_striped() {
+        return written;
+    }
+    let height = PLATE_HEIGHT.min(band.height - 2.0);
+    let y = band.y + (band.height - height) / 2.0;
+    let extent = (
+        x + LABEL_PADDING / 2.0,
+        text_width(label) + LABEL_PADDING / 2.0,
+    );
+    let plate = rect("", extent, VerticalExtent { y, height }).with_attribute("rx", 2);
+    group("bar-label", [plate, written])
 }

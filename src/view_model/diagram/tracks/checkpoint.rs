@@ -14,19 +14,32 @@ use crate::view_model::layout::timeline::offset_at_time;
 /// The distance between a marker and its label.
 const GAP: f64 = 9.0;
 
-/// One time of the checkpoint: the broker's name for it, and the key of its label.
+/// One time of the checkpoint: the broker's name for it, and the keys of its label and of a shorter
+/// one.
 #[derive(Clone, Copy)]
-pub(super) struct FlushTime(&'static str, &'static str);
+pub(super) struct FlushTime(&'static str, &'static str, &'static str);
 
-pub(super) const LOG: FlushTime = FlushTime("physicMsgTimestamp", keys::TRACKS_LOG_FLUSHED);
-pub(super) const QUEUES: FlushTime = FlushTime("logicsMsgTimestamp", keys::TRACKS_QUEUES_FLUSHED);
-pub(super) const INDEX: FlushTime = FlushTime("indexMsgTimestamp", keys::TRACKS_INDEX_FLUSHED);
+pub(super) const LOG: FlushTime = FlushTime(
+    "physicMsgTimestamp",
+    keys::TRACKS_LOG_FLUSHED,
+    keys::TRACKS_LOG_FLUSHED_SHORT,
+);
+pub(super) const QUEUES: FlushTime = FlushTime(
+    "logicsMsgTimestamp",
+    keys::TRACKS_QUEUES_FLUSHED,
+    keys::TRACKS_QUEUES_FLUSHED_SHORT,
+);
+pub(super) const INDEX: FlushTime = FlushTime(
+    "indexMsgTimestamp",
+    keys::TRACKS_INDEX_FLUSHED,
+    keys::TRACKS_INDEX_FLUSHED_SHORT,
+);
 
 impl FlushTime {
     /// Returns the time in the input, if recovery uses it.
     fn stored(self, canvas: &Canvas<'_>) -> Option<i64> {
         let outcome = canvas.input.outcome;
-        let time = stored_checkpoint_time(outcome, self.0)?;
+        let time = stored_checkpoint_time(outcome, self.0).filter(|_| !canvas.is_summary)?;
         let mut roles = outcome.rules.keys().map(|rule| RuleRole::of(rule));
         roles
             .any(|role| role == RuleRole::FindsCrash)
@@ -96,7 +109,11 @@ impl LabelLine {
         let mut parts = Vec::new();
         let (from, label) = match offset {
             Some(offset) if row.scale.contains(offset) => {
-                let (x, label) = (row.x(offset), self.label(canvas, false));
+                let (x, mut label) = (row.x(offset), self.label(canvas, false));
+                if text_width(&label) + GAP > (x - row.left).max(width - x) {
+                    let time = numbers::time_of_day_in_seconds(self.time);
+                    label = (canvas.input.language).plain(self.of.2, &facts! { time = time });
+                }
                 let top = row.band.bottom() - 10.0;
                 parts.push(path(
                     "marker",
@@ -115,9 +132,10 @@ impl LabelLine {
             _ if self.time <= 0 => (row.left, self.label(canvas, false)),
             _ => (row.left, format!("◂ {}", self.label(canvas, true))),
         };
-        let label = shorten_to_width(&label, width);
+        // The column on the left has the names of the rows.
+        let label = shorten_to_width(&label, width - row.left);
         let label_width = text_width(&label);
-        let from = from.min(width - label_width).max(0.0);
+        let from = from.min(width - label_width).max(row.left);
         // A label on the left of its marker ends at it, however wide the font really is.
         let is_on_left = offset.is_some_and(|offset| from + label_width < row.x(offset));
         parts.push(match is_on_left {
@@ -144,10 +162,8 @@ impl LabelLine {
                 && end.is_none_or(|end| !(*from..to).contains(&end))
         };
         let (left, right) = (x - GAP - width, x + GAP);
-        [left, right]
-            .into_iter()
-            .find(is_clear)
-            .unwrap_or(if left >= 0.0 { left } else { right })
+        let fallback = if left >= self.row.left { left } else { right };
+        [left, right].into_iter().find(is_clear).unwrap_or(fallback)
     }
 }
 

@@ -6,7 +6,10 @@
 //! | `canvas` | the bars, labels and axes that both brokers share |
 //! | `checkpoint` | the three times of a commit log's checkpoint |
 //! | `queues` | a commit log with its topics and its index |
-//! | `partition` | the list of partitions, and the chosen one |
+//! | `partition_list` | the list of partitions |
+//! | `partition` | the chosen partition |
+//! | `problems` | the numbered pins, and the row of other files |
+//! | `retention` | the files that retention deletes |
 //! | `close_up` | the messages next to the damage |
 //! | [`readout`] | the words for a point and for a selection |
 
@@ -15,10 +18,14 @@ mod canvas;
 mod checkpoint;
 mod close_up;
 mod partition;
+mod partition_list;
+mod problems;
 mod queues;
 pub mod readout;
+mod retention;
 
 use super::log_row::{LabelledRange, PaintedRange, RowGeometry};
+use super::pin::Pins;
 use super::svg::VerticalExtent;
 use super::{Diagram, DiagramInput, ExpandedRowGroups};
 use crate::contents::consumer_offsets::ConsumerOffsets;
@@ -116,13 +123,39 @@ enum Subject {
 
 /// Draws the tracks.
 pub fn draw(input: &DiagramInput<'_>, options: &TrackOptions<'_>) -> Tracks {
-    let mut canvas = Canvas::new(input, options);
-    let log_end = if input.outcome.broker.has_partitions() {
+    draw_with_pins(input, options, Pins::default())
+}
+
+/// Draws the tracks with the problems.
+pub fn draw_with_pins(
+    input: &DiagramInput<'_>,
+    options: &TrackOptions<'_>,
+    pins: Pins<'_>,
+) -> Tracks {
+    draw_on(Canvas::new(input, options, pins, false))
+}
+
+/// Draws the tracks for a reader who wants the result. The overview, the checkpoint's times and the
+/// close-up are left out, and unless a window is given, the axis reaches every problem and loss of
+/// the log.
+pub fn draw_summary(
+    input: &DiagramInput<'_>,
+    options: &TrackOptions<'_>,
+    pins: Pins<'_>,
+) -> Tracks {
+    draw_on(Canvas::new(input, options, pins, true))
+}
+
+fn draw_on(mut canvas: Canvas<'_>) -> Tracks {
+    let log_end = if canvas.input.outcome.broker.has_partitions() {
         partition::draw(&mut canvas)
     } else {
         queues::draw(&mut canvas)
     };
-    close_up::draw(&mut canvas, log_end);
+    if !canvas.is_summary {
+        close_up::draw(&mut canvas, log_end);
+    }
+    problems::draw_other_files(&mut canvas);
     canvas.finish()
 }
 

@@ -1,29 +1,22 @@
-//! The tracks of a broker with partitions: a list of them, and then the segments, indexes,
-//! checkpoints and groups of the chosen one.
+//! The tracks of one partition: its segments, indexes, checkpoints, snapshots and groups.
 
-use super::canvas::{Canvas, LINE, bars};
-use super::queues::{ROW_GAP, ROW_HEIGHT, row_capacity};
-use super::{Subject, TrackOptions, close_up};
-use crate::decode::num::long_len;
+use super::canvas::{Canvas, LINE};
+use super::queues::ROW_HEIGHT;
+use super::{Subject, partition_list};
 use crate::facts;
 use crate::language::keys;
 use crate::recovery::Fact;
 use crate::recovery::ids::RuleRole;
-use crate::view_model::common::scale::{Scale, to_float};
 use crate::view_model::diagram::log_row::{LabelledRange, PaintedRange, RowGeometry, row_name};
 use crate::view_model::diagram::paint::Paint;
 use crate::view_model::diagram::partition_log::{PartitionLog, Segment};
-use crate::view_model::diagram::partitions::draw_collapsed_partitions;
-use crate::view_model::diagram::rows::{DiagramRow, centre_line, lost_column_heading};
-use crate::view_model::diagram::svg::{
-    VerticalExtent, group, path, rect, shorten_to_width, text, text_width,
-};
+use crate::view_model::diagram::svg::{group, path, shorten_to_width, text, text_width};
 use std::collections::BTreeMap;
 
 /// Draws the tracks, and returns the partition's end offset once recovery has loaded it.
 pub(super) fn draw(canvas: &mut Canvas<'_>) -> Option<i64> {
     let (input, options) = (canvas.input, canvas.options);
-    draw_list(canvas);
+    partition_list::draw(canvas);
     let log = PartitionLog::named(&input, options.log)?;
     let heading = canvas.next_line(LINE + 6.0);
     canvas.add([row_name(log.name, options.width, heading.band)]);
@@ -70,98 +63,15 @@ pub(super) fn draw(canvas: &mut Canvas<'_>) -> Option<i64> {
         checkpoints(canvas, &log),
         end_line,
     );
+    let snapshots = snapshots(canvas);
+    if !snapshots.is_empty() {
+        draw_markers(canvas, keys::TRACKS_SNAPSHOTS, snapshots, end_line);
+    }
     if options.groups.is_some() {
         draw_markers(canvas, keys::TRACKS_GROUPS, groups(canvas, end), end_line);
     }
     canvas.draw_log_end(marker, truncates);
     end
-}
-
-/// Draws each partition from its first offset to its last, and sets the size of all rows.
-fn draw_list(canvas: &mut Canvas<'_>) {
-    /// The height of the axis, the markers and the lines of text.
-    const FIXED_HEIGHT: f64 = 176.0;
-    const CHOSEN_HEIGHT: f64 = 85.0;
-    let (input, options) = (canvas.input, canvas.options);
-    let filtered = options
-        .filter
-        .and_then(|filter| input.data.filtered(&input, filter));
-    let rows = DiagramRow::rows_of(
-        input.data,
-        filtered.as_deref(),
-        options.expanded,
-        row_capacity(&options, 0.9),
-    );
-    let rows_height = to_float(long_len(rows.len())) * (ROW_GAP + ROW_HEIGHT);
-    canvas.fit(FIXED_HEIGHT, rows_height + CHOSEN_HEIGHT + close_up::HEIGHT);
-    if canvas.is_compact() {
-        return;
-    }
-    let heading = canvas.next_line(LINE + 4.0);
-    canvas.add([
-        row_name(
-            &input.phrase(keys::MAP_QUEUES, &facts! {}),
-            heading.left,
-            heading.band,
-        ),
-        text(
-            "count",
-            heading.left,
-            heading.band.baseline(),
-            input.language.text(keys::TRACKS_EACH_PARTITION),
-        ),
-    ]);
-    if options.is_final && input.data.members().any(|member| member.lost > 0) {
-        canvas.add([lost_column_heading(&input, options.width, heading.band)]);
-    }
-    for row in &rows {
-        draw_list_row(canvas, row);
-    }
-    let rule = canvas.next_line(LINE + 4.0).band.baseline();
-    canvas.add([path("line", format_args!("M0 {rule}H{}", options.width))]);
-}
-
-fn draw_list_row(canvas: &mut Canvas<'_>, row: &DiagramRow<'_>) {
-    let (input, options) = (canvas.input, canvas.options);
-    let TrackOptions {
-        state,
-        is_final,
-        width,
-        ..
-    } = options;
-    let mut track = canvas.next_row(ROW_GAP, ROW_HEIGHT);
-    let is_chosen = row
-        .single_member()
-        .is_some_and(|member| member.name == options.log);
-    let shapes = match row.single_member() {
-        Some(member) => {
-            let log = PartitionLog::new(&input, member);
-            let (from, to) = log.extent();
-            track.scale = Scale::new(from, to, track.scale.width);
-            bars(&track, log.painted_ranges(state, is_final).into_iter())
-        }
-        None => draw_collapsed_partitions(&input, row, (state, is_final), &track),
-    };
-    let band = VerticalExtent {
-        y: track.band.y - 4.0,
-        height: track.band.height + 8.0,
-    };
-    // The background makes the entire row a button.
-    let mut button = row.draw_button(&input, options.expanded, &Default::default(), &track);
-    button.children.insert(
-        0,
-        rect("row-back", (0.0, width + 4.0), band).with_attribute("rx", 4),
-    );
-    let button = button
-        .with_children([centre_line(&track)])
-        .with_children(shapes);
-    let element = group(if is_chosen { "queue chosen" } else { "queue" }, [button])
-        .with_attribute("data-row", row.name(&input))
-        .with_children(row.lost_count_label(width, track.band).filter(|_| is_final));
-    canvas.add([element]);
-    if is_chosen && options.window.is_some() {
-        canvas.draw_window_frame(track);
-    }
 }
 
 /// Splits the partition's ranges at the segments, and labels each part with its file.
@@ -215,11 +125,11 @@ fn index_ranges(
             .as_ref()
             .filter(|_| RuleRole::of(&step.rule) == RuleRole::RebuildsIndex)
         {
-            let count = |name| step.facts.get(name).and_then(Fact::as_number).unwrap_or(0);
-            rebuilt.insert(
-                place.file.name().split('.').next(),
-                count("entries").saturating_add(count("times")),
-            );
+            let count = |name| step.facts.get(name).and_then(Fact::as_number);
+            if let Some((offsets, times)) = count("entries").zip(count("times")) {
+                let stem = place.file.name().split('.').next();
+                rebuilt.insert(stem, offsets.saturating_add(times));
+            }
         }
     }
     let mut labelled = Vec::new();
@@ -276,6 +186,27 @@ fn checkpoints(canvas: &Canvas<'_>, log: &PartitionLog<'_>) -> Vec<Marker> {
             offset: offset?,
             class,
             label,
+        })
+    });
+    markers.collect()
+}
+
+/// Returns the snapshots of the metadata log, whose names begin with their end offset.
+fn snapshots(canvas: &Canvas<'_>) -> Vec<Marker> {
+    let files = canvas.input.outcome.files.iter();
+    let markers = files.filter(|it| it.before.is_some()).filter_map(|file| {
+        let name = (file.path.as_str().strip_prefix(canvas.options.log)?).strip_prefix('/')?;
+        let (offset, _epoch) = name.strip_suffix(".checkpoint")?.split_once('-')?;
+        let offset: i64 = offset.parse().ok()?;
+        let has_problem = (canvas.pins.sites()).any(|(_, site)| site.label == file.path.as_str());
+        Some(Marker {
+            offset,
+            class: if has_problem {
+                "past-end"
+            } else {
+                "recovery-point"
+            },
+            label: (canvas.input).phrase(keys::TRACKS_SNAPSHOT, &facts! { offset = offset }),
         })
     });
     markers.collect()

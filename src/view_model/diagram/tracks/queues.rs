@@ -1,15 +1,15 @@
 //! The tracks of a broker with one commit log: the overview, the log, its topics and its index.
 
 use super::canvas::{Canvas, LINE, bars};
-use super::{Subject, TrackOptions, checkpoint, close_up};
+use super::{Subject, TrackOptions, checkpoint, close_up, problems};
 use crate::decode::num::{long_len, pos_of, usize_of};
 use crate::facts;
 use crate::language::{keys, numbers};
 use crate::view_model::common::scale::{ScaleSegment, to_float, to_int};
-use crate::view_model::diagram::frame;
 use crate::view_model::diagram::log_row::{
     RowGeometry, log_ranges_at, row_name, scanned_log_ranges,
 };
+use crate::view_model::diagram::pin::SiteKind;
 use crate::view_model::diagram::rows::{
     DiagramRow, centre_line, lost_column_heading, queues_caption,
 };
@@ -32,8 +32,9 @@ pub(super) fn row_capacity(options: &TrackOptions<'_>, density: f64) -> usize {
 
 /// Draws the tracks, and returns processOffset once recovery has set it.
 pub(super) fn draw(canvas: &mut Canvas<'_>) -> Option<i64> {
-    /// The height of the overview, the axis and the lines of text.
-    const FIXED_HEIGHT: f64 = 118.0;
+    /// The height of the axis and the lines of text.
+    const FIXED_HEIGHT: f64 = 79.0;
+    const OVERVIEW_HEIGHT: f64 = 39.0;
     const LOG_AND_INDEX_HEIGHT: f64 = 74.0;
     let (input, options) = (canvas.input, canvas.options);
     let TrackOptions {
@@ -49,11 +50,15 @@ pub(super) fn draw(canvas: &mut Canvas<'_>) -> Option<i64> {
         row_capacity(&options, 1.2),
     );
     let rows_height = to_float(long_len(rows.len())) * (ROW_GAP + ROW_HEIGHT);
+    let (overview, close_up) = match canvas.is_summary {
+        true => (0.0, 0.0),
+        false => (OVERVIEW_HEIGHT, close_up::HEIGHT),
+    };
     canvas.fit(
-        FIXED_HEIGHT + checkpoint::height(canvas),
-        rows_height + LOG_AND_INDEX_HEIGHT + close_up::HEIGHT,
+        FIXED_HEIGHT + overview + checkpoint::height(canvas),
+        rows_height + LOG_AND_INDEX_HEIGHT + close_up,
     );
-    if !canvas.is_compact() {
+    if !canvas.is_compact() && !canvas.is_summary {
         draw_overview(canvas);
     }
     let scale = canvas.tracks.scale;
@@ -93,7 +98,6 @@ pub(super) fn draw(canvas: &mut Canvas<'_>) -> Option<i64> {
     let index_time = checkpoint::INDEX.reserve_line(canvas);
     draw_index(canvas);
     let index_bottom = canvas.y;
-    canvas.draw_log_end(marker, !input.outcome.map.dirty.is_empty());
     if let Some(line) = log_time {
         let taken = line.draw(canvas, log_bottom);
         canvas.add(scan_start.and_then(|start| start.draw(canvas, &line, taken)));
@@ -103,6 +107,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>) -> Option<i64> {
             line.draw(canvas, bottom);
         }
     }
+    // This line leaves a gap at each label that has been drawn.
+    canvas.draw_log_end(marker, !input.outcome.map.dirty.is_empty());
     canvas.y += 4.0;
     end
 }
@@ -110,7 +116,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>) -> Option<i64> {
 /// Returns true if the last column counts rebuilt entries, as it does unless messages are lost.
 fn counts_rebuilt(canvas: &Canvas<'_>) -> bool {
     let (data, state) = (canvas.input.data, canvas.options.state);
-    let shows_losses = canvas.options.is_final && data.losses.log.user > 0;
+    let shows_losses = canvas.options.is_final && data.members().any(|it| it.lost > 0);
     !shows_losses
         && data.coverage.is_none()
         && (state.of_queues.rebuilt > 0 || state.of_index.rebuilt > 0)
@@ -151,6 +157,9 @@ fn draw_index(canvas: &mut Canvas<'_>) {
     .with_children(canvas.draw_track(name.to_owned(), &track, Subject::KeyIndex, ranges))
     .with_children(count_label(canvas, &row, track.band));
     canvas.add([index]);
+    problems::draw_on_row(canvas, &track, |it| {
+        (it.kind == SiteKind::KeyIndex).then_some(None)
+    });
 }
 
 /// Draws the entire log, with a frame around the visible part.
@@ -181,7 +190,7 @@ fn draw_overview(canvas: &mut Canvas<'_>) {
          }| {
             let facts =
                 facts! { from = from, to = to, files = input.ground.log.between(from, to).len() };
-            frame::slanted_edge(row.left + x + width / 2.0, row.band)
+            slanted_edge(row.left + x + width / 2.0, row.band)
                 .with_tooltip(input.phrase(keys::DIAGRAM_BREAK, &facts))
         },
     ));
@@ -194,6 +203,18 @@ fn draw_overview(canvas: &mut Canvas<'_>) {
     );
     canvas.add([path("line", funnel)]);
     canvas.y = bottom + 2.0;
+}
+
+/// Draws a slanted stripe across a row at `x`, which extends a little above and below the row.
+fn slanted_edge(x: f64, band: VerticalExtent) -> Element {
+    const OVERHANG: f64 = 3.0;
+    let left = x - 4.0;
+    let bottom = band.bottom() + OVERHANG;
+    let height = band.height + 2.0 * OVERHANG;
+    path(
+        "break-cut",
+        format_args!("M{left:.1} {bottom}l4 -{height}h4l-4 {height}z"),
+    )
 }
 
 fn draw_heading(canvas: &mut Canvas<'_>) {
@@ -248,6 +269,7 @@ fn draw_topic(canvas: &mut Canvas<'_>, row: &DiagramRow<'_>, gap: f64, readers: 
         .with_children(resume_markers(canvas, row, &track, readers))
         .with_children(count_label(canvas, row, track.band));
     canvas.add([element]);
+    problems::draw_on_row(canvas, &track, |site| row.has(site).then_some(None));
 }
 
 /// Draws a triangle at each visible offset at which groups resume in a row's queues.

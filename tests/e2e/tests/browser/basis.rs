@@ -59,7 +59,7 @@ fn a_button_settles_the_role_and_the_link_keeps_it() -> Result<()> {
     let browser = stores::open_at_startup_time(&store.0)?;
     assert_eq!(browser.data("#advice", "action")?, "start");
     assert!(browser.exists("#branches")?);
-    browser.click("#only-copy")?;
+    browser.fill("#replicas-switch", "1")?;
     browser.wait_data("#advice", "action", "repair")?;
     browser.wait_for_hash("replicas=1")?;
     browser.click("#basis summary")?;
@@ -68,5 +68,32 @@ fn a_button_settles_the_role_and_the_link_keeps_it() -> Result<()> {
             .text("#basis")?
             .contains(crate::texts::english("basis.role.only-copy.short"))
     );
+    Ok(())
+}
+
+#[test]
+fn a_startup_in_the_past_says_so_and_has_a_way_back() -> Result<()> {
+    let store = stores::incident("kafka-killed")?;
+    let browser = stores::open_at_startup_time(&store.0)?;
+    let result = browser.text("#result")?;
+    assert!(browser.advice()?.contains("would have"), "{result}");
+    assert!(!result.contains("Start the broker"), "{result}");
+    browser.show("recovery")?;
+    assert!(browser.advice()?.contains("would have"));
+    browser.show("result")?;
+    browser.click("#to-now")?;
+    browser.wait_for("the advice for today", |browser| {
+        Ok(browser.exists("#advice")? && !browser.exists("#in-the-past")?)
+    })?;
+    assert!(!browser.hash()?.contains("at="));
+    Ok(())
+}
+
+#[test]
+fn a_sample_has_not_aged_on_any_screen() -> Result<()> {
+    let browser = e2e::Browser::at_sample("queues-behind", "&view=positions")?;
+    browser.wait_for_element("#positions-groups [data-row^='group:']")?;
+    let consumers = browser.text("#positions-view")?.to_lowercase();
+    assert!(!consumers.contains("retention will"), "{consumers}");
     Ok(())
 }

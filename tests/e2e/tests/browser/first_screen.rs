@@ -34,21 +34,16 @@ const DEFAULT_STORES: [&str; 10] = [
 pub fn assert_answers_at_a_glance(browser: &Browser, store: &str) -> Result<()> {
     browser.advice()?;
     let outcome = browser.outcome()?;
-    let (log_end, offset) = match outcome["partitions"].as_array() {
+    let log_end = "#result-map .process-offset text";
+    let offset = match outcome["partitions"].as_array() {
         Some(partitions) => {
-            let name = browser.data("#result-map .queue", "row")?;
-            let first = partitions
+            let name = browser.data("#result-map .queue.chosen", "row")?;
+            let chosen = partitions
                 .iter()
                 .find(|partition| partition["name"] == name);
-            (
-                "#result-map .queue .log-end",
-                &first.ok_or(name)?["logEnd"]["after"],
-            )
+            &chosen.ok_or(name)?["logEnd"]["after"]
         }
-        None => (
-            "#result-map .process-offset text",
-            &outcome["marks"]["processOffset"]["after"],
-        ),
+        None => &outcome["marks"]["processOffset"]["after"],
     };
     for part in ["#verdict", "#advice", "#happened", log_end] {
         assert!(

@@ -140,10 +140,11 @@ fn an_old_store_gets_advice_on_retention() -> Result<()> {
     let browser = Browser::start()?;
     browser.goto(page.url())?;
     browser.wait_for("what to do", |browser| {
-        Ok(browser.text("#advice")?.contains("fileReservedTime"))
+        Ok(browser.text("#result")?.contains("fileReservedTime"))
     })?;
     assert_text(&browser.text("#cause")?, "statement.clean-up-old", &[]);
     assert!(!browser.exists("#advice.verdict-verified")?);
+    browser.wait_for_element("#result-map .expires")?;
     Ok(())
 }
 

@@ -19,13 +19,9 @@ const MEASURE: &str = r"
     let text = document.querySelector('#release-switch').selectedOptions[0].text;
     while (walker.nextNode()) if (isShown(walker.currentNode.parentElement)) text += ' ' + walker.currentNode.data;
     const controls = document.querySelectorAll('#app :is(button, a[href], input, select, summary, [tabindex])');
-    const width = bar => bar.getBoundingClientRect().width;
-    const losses = row => [...document.querySelectorAll(`#result-map ${row} .loss`)].map(width);
     return {
         words: text.split(/[ \n\u00a0]+/).filter(word => /[\p{L}\p{N}]/u.test(word)).length,
         controls: [...controls].filter(isShown).length,
-        widest: Math.max(0, ...losses(':is(.log, .queue)')),
-        closeUp: losses('.close-up').reduce((sum, one) => sum + one, 0),
         names: [...document.querySelectorAll('#result-map .queue')].map(row => [row.dataset.row, row.querySelector('text').firstChild.data]),
     };";
 
@@ -41,7 +37,15 @@ fn open() -> Result<Browser> {
 fn assert_clear(browser: &Browser, file: &str) -> Result<Vec<String>> {
     browser.advice()?;
     browser.wait_for_element("#result-map [data-lost]")?;
-    for part in ["#verdict", "#cause", "#to-plans", "#result-map"] {
+    for part in [
+        "#verdict",
+        "#cause",
+        "#to-plans",
+        "#result-map",
+        "#result-map [data-problem='1']",
+        "#assumptions",
+        "#to-timeline",
+    ] {
         assert!(
             is_in_viewport(browser, part)?,
             "{part} is not on the first screen"
@@ -56,10 +60,6 @@ fn assert_clear(browser: &Browser, file: &str) -> Result<Vec<String>> {
     assert!(screen["words"].as_u64() <= Some(MAX_WORDS), "{screen}");
     assert!(
         screen["controls"].as_u64() <= Some(MAX_CONTROLS),
-        "{screen}"
-    );
-    assert!(
-        screen["widest"].as_f64() >= Some(100.0) || screen["closeUp"].as_f64() >= Some(100.0),
         "{screen}"
     );
     let names: Vec<(String, String)> = serde_json::from_value(screen["names"].clone())?;
@@ -129,7 +129,6 @@ fn a_young_rocketmq_store_shows_its_data_and_leads_to_the_command() -> Result<()
         browser.data("#result-map .process-offset", "value")?,
         "11734463"
     );
-    assert_eq!(browser.count("#result-map .break")?, 1);
     assert_same_action_as_the_command_line(&browser, &store.0)?;
 
     browser.click(&format!("#result-map [data-row='{internal}'] .fold"))?;
@@ -158,12 +157,13 @@ fn a_young_rocketmq_store_shows_its_data_and_leads_to_the_command() -> Result<()
 }
 
 #[test]
-fn an_old_rocketmq_store_collapses_the_files_that_recovery_skips() -> Result<()> {
+fn an_old_rocketmq_store_leaves_out_the_files_that_recovery_skips() -> Result<()> {
     let store = stores::five_hundred_log_files()?;
     let browser = open()?;
     browser.drop_store(&store.0)?;
     assert_clear(&browser, &format!("commitlog/{:020}", 499u64 << 30))?;
-    assert_eq!(browser.count("#result-map .break")?, 2);
+    let first_offset = "return Number(document.querySelector('#result-map .tick').textContent)";
+    assert!(browser.js(first_offset, &json!([]))?.as_u64() > Some(490 << 30));
 
     // The list of messages skips them too, and reaches the damage at once.
     browser.show("messages")?;
@@ -178,11 +178,12 @@ fn a_kafka_directory_shows_the_damaged_partition_first() -> Result<()> {
     let browser = stores::open_at_startup_time(&store.0)?;
     let rows = assert_clear(&browser, "orders-1/00000000000000000000.log")?;
     assert_eq!(rows.first().map(String::as_str), Some("orders-1"));
-    for mark in ["recovery-point", "high-watermark", "loss"] {
-        assert!(
-            browser.exists(&format!("[data-row='orders-1'] .{mark}"))?,
-            "{mark}"
-        );
+    for mark in [
+        ".recovery-point",
+        ".high-watermark",
+        "[data-row='orders-1'] .loss",
+    ] {
+        assert!(browser.exists(&format!("#result-map {mark}"))?, "{mark}");
     }
     assert_same_action_as_the_command_line(&browser, &store.0)
 }
@@ -206,5 +207,59 @@ fn the_start_page_has_a_default_store_of_each_broker() -> Result<()> {
         assert_clear(&browser, file)?;
         browser.click(".logo")?;
     }
+    Ok(())
+}
+
+#[test]
+fn selecting_a_problem_moves_the_picture_to_it_here_and_on_the_timeline() -> Result<()> {
+    let store = stores::recorded("advice/all_clear", "rocketmq-several-damages")?;
+    let browser = stores::open_at_startup_time(&store.0)?;
+    let problems = browser.count("#cause [data-problem]")?;
+    assert!(problems >= 3);
+    for number in 1..=problems {
+        browser.wait_for_element(&format!("#result-map [data-problem='{number}']"))?;
+    }
+    let first_offset = "return document.querySelector('#result-map .probe').ariaValueMin";
+    let before = browser.js(first_offset, &json!([]))?;
+    browser.js(
+        "document.querySelector('#cause [data-problem=\"2\"] button').focus()",
+        &json!([]),
+    )?;
+    browser.press("Enter")?;
+    browser.wait_for_hash("filter.result=2")?;
+    browser.wait_for("the picture to move", |it| {
+        Ok(it.js(first_offset, &json!([]))? != before)
+    })?;
+    browser.click("#result-map [data-problem='1']")?;
+    browser.wait_for_element("#cause .on[data-problem='1']")?;
+
+    browser.show("recovery")?;
+    browser.click("#map [data-problem='2']")?;
+    browser.wait_for_hash("zoom=")?;
+    assert_eq!(browser.console_errors()?, [""; 0]);
+    Ok(())
+}
+
+#[test]
+fn the_preview_shows_the_report_with_the_timeline_view_that_the_author_adds() -> Result<()> {
+    let browser = Browser::at_sample("flipped-byte", "&view=result")?;
+    browser.advice()?;
+    let preview = |css: &str| {
+        let script = "return document.querySelector('#report-preview')?.shadowRoot?.querySelector(arguments[0])?.textContent ?? ''";
+        Ok::<_, Box<dyn std::error::Error>>(browser.js(script, &json!([css]))?.to_string())
+    };
+    browser.click("#to-preview")?;
+    browser.wait_for("the first page", |_| {
+        Ok(preview("main")?.contains("broker crashed"))
+    })?;
+    assert_eq!(preview(".problem-pin")?, "\"1\"");
+    browser.click("#add-figure")?;
+    browser.fill(".figure input", "<b>At the damage</b>")?;
+    browser.wait_for_element("#report-show:enabled")?;
+    browser.click("#report-show")?;
+    browser.wait_for("the caption", |_| {
+        Ok(preview("figcaption")?.contains("<b>At the damage</b>"))
+    })?;
+    assert_eq!(browser.console_errors()?, [""; 0]);
     Ok(())
 }

@@ -67,8 +67,12 @@ fn three_dropped_nodes_are_compared_and_each_can_be_analysed() -> Result<()> {
         "{table}"
     );
 
+    browser.wait_for_element("#replica-map [data-row='orders-2'] [data-node]")?;
+    assert_eq!(browser.count("h1")?, 1);
     browser.click(&format!("#replicas [data-store='{}']", nodes[2].name()))?;
     browser.wait_data("#advice", "action", "repair")?;
+    browser.click("#all-nodes")?;
+    browser.wait_data("#advice", "action", "restore")?;
     assert_eq!(browser.console_errors()?, Vec::<String>::new());
     Ok(())
 }

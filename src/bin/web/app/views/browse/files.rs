@@ -282,7 +282,7 @@ fn SimulateDeletionButton(props: &SimulateDeletionButtonProps) -> Html {
             return html! {
                 <p>
                     <button class="small" data-without={file_count.to_string()} {onclick}>
-                        { label }
+                        { language.plain(keys::FILES_WITHOUT_BUTTON, &facts! { n = file_count }) }
                     </button>
                 </p>
             };

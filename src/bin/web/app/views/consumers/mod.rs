@@ -47,7 +47,8 @@ struct GroupsProps {
 fn Groups(GroupsProps { offsets, view }: &GroupsProps) -> Html {
     let language = view.language;
     let search = use_state(String::new);
-    let listing = Listing::new(offsets, &view.loaded.outcome, language);
+    let plans = view.repair_plans().unwrap_or_default();
+    let listing = Listing::new(offsets, &view.loaded.outcome, plans, language);
     let (selected, subject) = listing
         .selection(view.route.filter(View::Positions))
         .unzip();
@@ -62,8 +63,7 @@ fn Groups(GroupsProps { offsets, view }: &GroupsProps) -> Html {
     let rows = table.render(|rows| listing.add_rows(rows, &search));
     let setter = search.setter();
     let oninput = move |event: InputEvent| setter.set(input_value(&event));
-    let totals =
-        describe_consumer_totals(offsets, view.repair_plans().unwrap_or_default(), language);
+    let totals = describe_consumer_totals(offsets, plans, language);
     let totals = (!totals.is_empty()).then(|| {
         let text = html! { <p>{ render_sentence(&totals) }</p> };
         render_folded(

@@ -5,11 +5,12 @@ use storescope::contents::consumer_offsets::{ConsumerOffsets, MessageSpan, Queue
 use storescope::decode::num::long_of;
 use storescope::facts;
 use storescope::language::{Language, Sentence, keys, numbers};
+use storescope::recovery::result::plan::Plan;
 use storescope::recovery::{Finding, Outcome, Severity};
 use storescope::view_model::common::broker_terms::{broker_text, is_internal_topic};
 use storescope::view_model::results::consumer_offsets::{ConsumerOffsetDrawing, incidents, ruler};
 use storescope::view_model::results::groups::{
-    ConsumerGroup, ConsumerState, GroupQueue, consumer_groups,
+    ConsumerGroup, ConsumerState, GroupQueue, consumer_groups_under_plans,
 };
 use yew::prelude::*;
 
@@ -57,9 +58,14 @@ pub fn columns(outcome: &Outcome, language: Language) -> Vec<Column> {
         Column(broker_text(outcome, keys::GROUPS_COLUMN_NAME, language), ""),
         Column(
             broker_text(outcome, keys::GROUPS_RULER, language),
-            "quarter wide-only",
+            "ruler-column wide-only",
         ),
-        Column(language.text(keys::GROUPS_COLUMN_LAG), "number"),
+        Column(language.text(keys::GROUPS_COLUMN_MISSED), "number"),
+        Column(
+            language.text(keys::GROUPS_COLUMN_MISSED_AFTER),
+            "number medium wide-only",
+        ),
+        Column(language.text(keys::GROUPS_COLUMN_LAG), "number wide-only"),
         Column(language.text(keys::GROUPS_COLUMN_AGAIN), "number wide-only"),
         Column(
             language.text(keys::GROUPS_COLUMN_SKIPPED),
@@ -78,7 +84,12 @@ fn queue_key(ends: &QueueEnds) -> String {
 }
 
 impl<'o> Listing<'o> {
-    pub fn new(offsets: &'o ConsumerOffsets, outcome: &'o Outcome, language: Language) -> Self {
+    pub fn new(
+        offsets: &'o ConsumerOffsets,
+        outcome: &'o Outcome,
+        plans: &[Plan],
+        language: Language,
+    ) -> Self {
         let (titled, untitled) = incidents(offsets, language);
         let titled = titled.into_iter().map(|incident| Incident {
             title: incident.short_label(language),
@@ -93,7 +104,7 @@ impl<'o> Listing<'o> {
             offsets,
             outcome,
             language,
-            groups: consumer_groups(offsets),
+            groups: consumer_groups_under_plans(offsets, plans),
             incidents: titled.chain(untitled).collect(),
         }
     }
@@ -164,7 +175,12 @@ impl<'o> Listing<'o> {
         let is_open = rows.row(Row {
             key: key.clone(),
             name: html! { <b>{ group.totals.group }</b> },
-            cells: self.cells(Html::default(), [lag, again, skipped], group.state),
+            cells: self.cells(
+                Html::default(),
+                group.missed(),
+                [lag, again, skipped],
+                group.state,
+            ),
             has_children: true,
             starts_open: self.most_urgent() == Some(group.totals.group),
             ..Row::default()
@@ -196,14 +212,22 @@ impl<'o> Listing<'o> {
                 key: format!("{key}/{}", queue.name()),
                 is_child: true,
                 name: queue.name().into(),
-                cells: self.cells(bar, counts, queue.state),
+                cells: self.cells(bar, queue.missed, counts, queue.state),
                 ..Row::default()
             });
         });
     }
 
-    fn cells(&self, bar: Html, counts: [String; 3], state: ConsumerState) -> Vec<Html> {
-        let counts = counts.map(|count| html! { <span title={count.clone()}>{ count }</span> });
+    fn cells(
+        &self,
+        bar: Html,
+        missed: [Option<u64>; 2],
+        counts: [String; 3],
+        state: ConsumerState,
+    ) -> Vec<Html> {
+        let missed = missed.map(|it| it.map_or("–".to_owned(), |n| numbers::grouped(long_of(n))));
+        let counts = (missed.into_iter().chain(counts))
+            .map(|count| html! { <span title={count.clone()}>{ count }</span> });
         let class = if state.needs_attention() {
             "tone-lost"
         } else {

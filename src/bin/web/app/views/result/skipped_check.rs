@@ -285,6 +285,9 @@ fn check_verdict(report: &CheckReport, language: Language) -> Sentence {
     if unhandled > 0 {
         verdict = language.sentence(keys::SELF_CHECK_AUDIT_WRONG, &totals);
     }
+    if report.losses.is_some_and(|losses| losses.blocking > 0) {
+        verdict = verdict.then(language.sentence(keys::SELF_CHECK_AUDIT_BLOCKS, &totals));
+    }
     if handled > 0 {
         verdict =
             verdict.then(language.sentence(keys::SELF_CHECK_AUDIT_MET, &facts! { n = handled }));

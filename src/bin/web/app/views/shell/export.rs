@@ -4,6 +4,8 @@
 use super::author_notes::render_author_notes;
 use super::export_messages::MessageExportForm;
 use super::notices;
+use super::report_figures::render_figures;
+use super::report_preview::ReportPreview;
 use crate::app::fetch_outcome_json;
 use crate::app::history::is_page_opened_from_disk;
 use crate::app::query;
@@ -17,7 +19,7 @@ use base64::engine::general_purpose::STANDARD;
 use storescope::facts;
 use storescope::language::{Language, keys};
 use storescope::report::consequences::AuthorNotes;
-use storescope::report::{Format, ReportOptions};
+use storescope::report::{Figure, Format, ReportOptions};
 use storescope::view_model::navigation::route::{
     INLINE_PREFIX, MAX_INLINE_CAPSULE, Route, StoreSource, View,
 };
@@ -28,6 +30,7 @@ use yew::prelude::*;
 pub struct ExportProps {
     pub view: ViewProps,
     pub is_open: bool,
+    pub opens_preview: bool,
     pub close: Callback<()>,
 }
 
@@ -89,9 +92,8 @@ pub fn ExportDialog(props: &ExportProps) -> Html {
     let status = use_state(|| ExportStatus::Idle);
     let notes = use_state(AuthorNotes::default);
     let with_names = use_state(|| false);
-    if !props.is_open {
-        return html! {};
-    }
+    let figures = use_state(Vec::new);
+    let preview = use_state(|| None);
     let view = &props.view;
     let language = view.language;
     let exporter = Exporter {
@@ -99,28 +101,52 @@ pub fn ExportDialog(props: &ExportProps) -> Html {
         queries: view.queries.clone(),
         language,
         with_names: *with_names,
+        figures: (*figures).clone(),
+        preview: preview.clone(),
     };
+    // An open preview follows the names and the figures. Typed text waits for the button, because
+    // the worker renders the entire report.
+    let (previewer, written) = (exporter.clone(), notes.clone());
+    let shown = (
+        props.is_open,
+        props.opens_preview,
+        *with_names,
+        figures.len(),
+    );
+    use_effect_with(shown, move |&(is_open, opens_preview, ..)| {
+        if is_open && (opens_preview || previewer.preview.is_some()) {
+            previewer.show_preview(&written);
+        } else if previewer.preview.is_some() {
+            previewer.preview.set(None);
+        }
+    });
+    if !props.is_open {
+        return html! {};
+    }
     html! {
         <div class="veil">
             <section id="export-dialog" class="card dialog export" role="dialog" aria-modal="true"
                      aria-labelledby="export-head">
-                <h2 id="export-head">{ language.text(keys::EXPORT_OPEN) }</h2>
-                if let Some(edits) = notices::describe_edits(view) {
-                    <p class="notice edited">{ sentence::render_sentence(&edits) }</p>
-                }
-                { render_names_checkbox(with_names, &exporter) }
-                { render_report_section(&exporter, &notes) }
-                { render_capsule_section(&exporter) }
-                if view.loaded.has_file_contents() { <MessageExportForm ..view.clone() /> }
-                { render_raw_section(view) }
-                <div class="dialog-buttons">
-                    <p id="report-said" class="quiet grow" aria-live="polite">
-                        { status_text(&status, language) }
-                    </p>
-                    <button id="export-close" onclick={props.close.reform(|_| ())}>
-                        { language.text(keys::ACTION_CLOSE) }
-                    </button>
+                <div class="export-form">
+                    <h2 id="export-head">{ language.text(keys::EXPORT_OPEN) }</h2>
+                    if let Some(edits) = notices::describe_edits(view) {
+                        <p class="notice edited">{ sentence::render_sentence(&edits) }</p>
+                    }
+                    { render_names_checkbox(with_names, &exporter) }
+                    { render_report_section(&exporter, &notes, render_figures(&figures, view)) }
+                    { render_capsule_section(&exporter) }
+                    if view.loaded.has_file_contents() { <MessageExportForm ..view.clone() /> }
+                    { render_raw_section(view) }
+                    <div class="dialog-buttons">
+                        <p id="report-said" class="quiet grow" aria-live="polite">
+                            { status_text(&status, language) }
+                        </p>
+                        <button id="export-close" onclick={props.close.reform(|_| ())}>
+                            { language.text(keys::ACTION_CLOSE) }
+                        </button>
+                    </div>
                 </div>
+                if let Some(report) = &*preview { <ReportPreview report={report.clone()} {language} /> }
             </section>
         </div>
     }
@@ -145,7 +171,11 @@ fn render_names_checkbox(with_names: UseStateHandle<bool>, exporter: &Exporter) 
 }
 
 /// Renders the author's notes, and the buttons that save and copy the report.
-fn render_report_section(exporter: &Exporter, notes: &UseStateHandle<AuthorNotes>) -> Html {
+fn render_report_section(
+    exporter: &Exporter,
+    notes: &UseStateHandle<AuthorNotes>,
+    figures: Html,
+) -> Html {
     let language = exporter.language;
     let disabled = exporter.is_waiting();
     let export_as = |format| {
@@ -156,15 +186,23 @@ fn render_report_section(exporter: &Exporter, notes: &UseStateHandle<AuthorNotes
         let notes = notes.clone();
         exporter.on_click(move |exporter| exporter.save_markdown(&notes))
     };
+    let preview = {
+        let notes = notes.clone();
+        exporter.on_click(move |exporter| exporter.show_preview(&notes))
+    };
     html! {
         <section>
             <h3>{ language.text(keys::EXPORT_REPORT) }</h3>
             <p>{ language.text(keys::EXPORT_REPORT_HOLDS) }</p>
             { render_author_notes(notes, language) }
+            { figures }
             <div class="row">
                 <button id="report-save" class="primary" {disabled}
                         onclick={export_as(Format::Html)}>
                     { language.text(keys::REPORT_SAVE) }
+                </button>
+                <button id="report-show" {disabled} onclick={preview}>
+                    { language.text(keys::EXPORT_PREVIEW) }
                 </button>
                 <button id="report-markdown" {disabled} onclick={save_markdown}>
                     { language.text(keys::REPORT_SAVE_MARKDOWN) }
@@ -237,6 +275,8 @@ struct Exporter {
     queries: QuerySender,
     language: Language,
     with_names: bool,
+    figures: Vec<Figure>,
+    preview: UseStateHandle<Option<AttrValue>>,
 }
 
 impl Exporter {
@@ -247,6 +287,22 @@ impl Exporter {
     fn on_click(&self, action: impl Fn(&Self) + 'static) -> Callback<MouseEvent> {
         let exporter = self.clone();
         Callback::from(move |_| action(&exporter))
+    }
+
+    fn report_query(&self, options: ReportOptions) -> query::ExportReport {
+        let figures = self.figures.clone();
+        query::ExportReport { options, figures }
+    }
+
+    fn show_preview(&self, notes: &AuthorNotes) {
+        let (status, preview) = (self.status.clone(), self.preview.clone());
+        status.set(ExportStatus::Waiting);
+        let options = report_options(Format::Html, self.language, self.with_names, notes);
+        self.queries
+            .send(self.report_query(options), move |report| {
+                preview.set(Some(report.into()));
+                status.set(ExportStatus::Idle);
+            });
     }
 
     /// Downloads the report, or copies it if the format is Markdown.
@@ -260,34 +316,35 @@ impl Exporter {
         status.set(ExportStatus::Waiting);
         let options = report_options(format, self.language, self.with_names, notes);
         self.queries
-            .send(query::ExportReport { options }, move |report| {
+            .send(self.report_query(options), move |report| {
                 copy_or_download_report(report, format, &status)
             });
     }
 
     /// Downloads the report as one Markdown file, which has its picture in a `data:` URL.
     fn save_markdown(&self, notes: &AuthorNotes) {
-        let (status, queries) = (self.status.clone(), self.queries.clone());
+        let (status, exporter) = (self.status.clone(), self.clone());
         status.set(ExportStatus::Waiting);
         let options = report_options(Format::Svg, self.language, self.with_names, notes);
         let markdown = ReportOptions {
             format: Format::Markdown,
             ..options.clone()
         };
-        self.queries
-            .send(query::ExportReport { options }, move |svg| {
-                let options = ReportOptions {
-                    picture: Some(format!(
-                        "data:image/svg+xml;base64,{}",
-                        STANDARD.encode(svg)
-                    )),
-                    ..markdown.clone()
-                };
-                let status = status.clone();
-                queries.send(query::ExportReport { options }, move |report| {
+        self.queries.send(self.report_query(options), move |svg| {
+            let options = ReportOptions {
+                picture: Some(format!(
+                    "data:image/svg+xml;base64,{}",
+                    STANDARD.encode(svg)
+                )),
+                ..markdown.clone()
+            };
+            let status = status.clone();
+            exporter
+                .queries
+                .send(exporter.report_query(options), move |report| {
                     status.set(download_report(&report, MARKDOWN_FILE))
                 });
-            });
+        });
     }
 
     /// Copies a link that contains the exported analysis, unless that is too long.

@@ -50,6 +50,11 @@ pub fn render_header(
                 { render_store_name(loaded, language) }
                 { render_store_selector(loaded, language, link) }
                 { render_section_tabs(loaded, route, language, link) }
+                if loaded.requested_view_or_fallback(route.view) == View::Recovery {
+                    <button class="skip" id="skip-to-tracks" onclick={|_| focus::focus_content()}>
+                        { text(keys::TRACKS_SKIP_TO_PICTURE) }
+                    </button>
+                }
                 <div class="grow"></div>
                 { render_version_picker(loaded, route, language, link) }
                 <button id="export" aria-haspopup="dialog" onclick={open_export}>
@@ -117,9 +122,12 @@ fn render_version_picker(
 ) -> Html {
     html! {
         <div class="version-picker">
-            <ReleasePicker id="release-switch" loaded={loaded.clone()}
-                chosen={loaded.options.release.clone()} {language}
-                choose={link.callback(AppMsg::OpenRelease)} />
+            // The Result view has the version among its assumptions.
+            if route.view != View::Result {
+                <ReleasePicker id="release-switch" loaded={loaded.clone()}
+                    chosen={loaded.options.release.clone()} {language}
+                    choose={link.callback(AppMsg::OpenRelease)} />
+            }
             <button data-view="releases"
                     aria-current={(route.view == View::Releases).then_some("page")}
                     title={language.text(keys::NAV_RELEASES)}

@@ -13,6 +13,8 @@ pub mod no_store;
 mod notices;
 mod palette;
 pub mod progress;
+mod report_figures;
+mod report_preview;
 mod settings;
 mod tabs;
 pub mod workbench;

@@ -14,7 +14,8 @@ pub fn render_view_tabs(props: &ViewProps, shown: View) -> Html {
         return html! {};
     };
     let views: Vec<View> = props.loaded.available_views_in_section(section).collect();
-    if views.len() < 2 {
+    // The Result view has links to the others.
+    if views.len() < 2 || shown == View::Result {
         return html! {};
     }
     let tab = |view: View| {

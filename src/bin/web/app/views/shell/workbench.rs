@@ -106,6 +106,8 @@ pub enum Dialog {
     Export,
     /// The Export dialog, with the focus on saving the lost messages.
     ExportLostMessages,
+    /// The Export dialog, with a preview of the report.
+    ReportPreview,
     Files,
     Help,
     Palette,
@@ -116,7 +118,7 @@ impl Dialog {
     /// Returns the id of the element that gets the focus when the dialog opens.
     fn initial_focus_id(self) -> &'static str {
         match self {
-            Self::Export => export::INITIAL_FOCUS_ID,
+            Self::Export | Self::ReportPreview => export::INITIAL_FOCUS_ID,
             Self::ExportLostMessages => export_messages::SAVE_LOST_BUTTON_ID,
             Self::Files => inventory::CLOSE_BUTTON_ID,
             Self::Help => help::CLOSE_BUTTON_ID,
@@ -270,7 +272,10 @@ impl Component for OpenStoreScreen {
             dialog,
             ..
         } = ctx.props();
-        let is_export_open = matches!(dialog, Some(Dialog::Export | Dialog::ExportLostMessages));
+        let is_export_open = matches!(
+            dialog,
+            Some(Dialog::Export | Dialog::ExportLostMessages | Dialog::ReportPreview)
+        );
         html! {
             <>
                 <main class="workbench" data-shown={current_view.id()}>
@@ -281,6 +286,7 @@ impl Component for OpenStoreScreen {
                 </main>
                 { render_dialog(ctx, &props) }
                 <ExportDialog view={props} is_open={is_export_open}
+                    opens_preview={*dialog == Some(Dialog::ReportPreview)}
                     close={ctx.link().callback(|()| Msg::CloseDialog)} />
                 <TermTooltip language={ctx.props().view.language} />
                 { self.render_toast() }
@@ -380,7 +386,7 @@ impl OpenStoreScreen {
             progress: self.progress,
             job_queue: ctx.link().callback(Msg::Background),
         };
-        // Add a heading for screen readers, except in the Timeline and Result views, whose banner
+        // Add a heading for screen readers, except in the Timeline and Result views, whose verdict
         // serves as the heading.
         let heading = (!matches!(view, View::Recovery | View::Result))
             .then(|| props.broker_specific_text(view.title()));
@@ -446,7 +452,9 @@ fn render_dialog(ctx: &Context<OpenStoreScreen>, props: &ViewProps) -> Html {
                 close={link.callback(|()| Msg::CloseDialog)} />
         },
         // The Export dialog stays mounted, so that it keeps what the user has typed.
-        Some(Dialog::Export | Dialog::ExportLostMessages) | None => html! {},
+        Some(Dialog::Export | Dialog::ExportLostMessages | Dialog::ReportPreview) | None => {
+            html! {}
+        }
     }
 }
 

@@ -10,7 +10,9 @@ mod table;
 mod toolbar;
 mod viewport;
 
-use super::result::banner::summary_with_recommendation;
+pub use viewport::shown_figure;
+
+use super::result::verdict::summary_with_recommendation;
 use super::widgets::keyboard::listen_to_keys;
 use super::widgets::tracks::{Controls, TrackEvent, TracksView};
 use super::{ViewProps, send_query, sentence};
@@ -159,6 +161,7 @@ impl Component for TimelineView {
             range: *range,
             filter: row_filter(props),
             picture: self.picture.request,
+            plans: props.background.plans.clone().and_then(Result::ok),
         };
         let offsets_error = offsets.and_then(|offsets| offsets.as_ref().err());
         let error = offsets_error
@@ -179,6 +182,7 @@ impl Component for TimelineView {
                             queries={props.queries.clone()} {state} log={log.clone()}
                             window={*window} chosen={route.place.clone()} controls={Some(controls)}
                             groups={offsets.and_then(|offsets| offsets.clone().ok())} fills_height=true
+                            pins={self.advice.as_ref().map(|it| it.pins.clone()).unwrap_or_default()}
                             on_event={ctx.link().callback(Msg::Track)} />
                     }
                     if let Some(error) = error {

@@ -3,7 +3,7 @@
 use super::commands::{Command, on_click};
 use super::playback::SPEEDS;
 use super::{Msg, TimelineView, row_filter};
-use crate::app::views::result::banner::headline_without_advice;
+use crate::app::views::result::verdict::headline_without_advice;
 use crate::app::views::widgets::focus::close_menu_on_escape;
 use crate::app::views::widgets::form::{input_value, select_value};
 use crate::app::views::widgets::icon_button::render_icon_button;
@@ -28,14 +28,14 @@ pub fn render_summary(props: &ViewProps, summary: Option<&Summary>) -> Html {
         .repair_plans()
         .and_then(|plans| total_of_lost_column(outcome, plans));
     let (tone, verdict) = match (summary, lost) {
-        (Some(_), Some(lost)) => {
+        (Some(_), Some(lost)) if !props.loaded.starts_in_the_past() => {
             let input = props.loaded.diagram_input(language);
             (
                 Tone::Lost,
                 input.phrase(keys::TRACKS_WILL_LOSE, &facts! { n = lost }),
             )
         }
-        (Some(summary), None) => (summary.tone, summary.headline.to_string()),
+        (Some(summary), _) => (summary.tone, summary.headline.to_string()),
         (None, _) => (Tone::Plain, headline_without_advice(props).to_string()),
     };
     let action = summary.map(|summary| summary.action.as_str());

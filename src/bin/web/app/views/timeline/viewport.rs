@@ -3,6 +3,7 @@
 use super::{TimelineView, row_filter};
 use crate::app::views::ViewProps;
 use crate::app::views::widgets::tracks::TrackEvent;
+use storescope::report::Figure;
 use storescope::view_model::common::scale::{pan_window, window_around, zoom_window};
 use storescope::view_model::diagram::DiagramClickAction;
 use storescope::view_model::diagram::tracks::axis;
@@ -140,7 +141,38 @@ impl Viewport {
     }
 }
 
+/// Returns what the Timeline shows for the current route, for a report.
+pub fn shown_figure(props: &ViewProps) -> Figure {
+    let Viewport { log, window, .. } = Viewport::of(props);
+    let partitions = &props.loaded.outcome.partitions;
+    Figure {
+        partition: partitions.iter().position(|fate| fate.name == log),
+        window,
+        step: (props.requested_step()).filter(|step| *step < props.loaded.step_count()),
+        caption: String::new(),
+    }
+}
+
 impl TimelineView {
+    /// Shows the final state at a problem.
+    fn go_to_problem(&self, props: &ViewProps, number: usize) {
+        let input = props.loaded.diagram_input(props.language);
+        let mut pins = self.advice.iter().flat_map(|advice| &advice.pins);
+        if let Some(pin) = pins.find(|pin| pin.number == number)
+            && let Some(log) = pin.log(&input)
+        {
+            props.navigate_to(Route {
+                partition: (!log.is_empty()).then(|| log.to_owned()),
+                zoom: pin.window(&input),
+                step: None,
+                inside: None,
+                place: None,
+                range: None,
+                ..props.route.clone()
+            });
+        }
+    }
+
     pub(super) fn on_track_event(&mut self, props: &ViewProps, event: TrackEvent) {
         let viewport = &self.viewport;
         let filter_rows = |text| {
@@ -188,6 +220,9 @@ impl TimelineView {
                 let mut filter = row_filter(props);
                 filter.toggle_pin(&queue);
                 filter_rows(filter.to_string());
+            }
+            TrackEvent::Row(DiagramClickAction::Problem(number)) => {
+                self.go_to_problem(props, number)
             }
             // The tracks fold their own rows.
             TrackEvent::Row(DiagramClickAction::Toggle(_)) => {}

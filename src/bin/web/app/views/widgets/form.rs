@@ -3,7 +3,7 @@
 use storescope::facts;
 use storescope::language::{Language, keys};
 use web_sys::{Event, HtmlInputElement, HtmlSelectElement};
-use yew::{Html, TargetCast, html};
+use yew::prelude::*;
 
 /// Returns the text of the `<input>` element that fired the event.
 pub fn input_value(event: &Event) -> String {
@@ -35,4 +35,19 @@ pub fn render_terms_searched_as_text(terms: &[String], language: Language) -> Ht
             </span>
         }
     }
+}
+
+/// Returns a reference for a `<select>`, and sets its value after every render. Once the user has
+/// changed it, the browser ignores the `selected` attribute, so that would not follow the back
+/// button.
+#[hook]
+pub fn use_select_value(value: String) -> NodeRef {
+    let node = use_node_ref();
+    let select = node.clone();
+    use_effect(move || {
+        if let Some(select) = select.cast::<HtmlSelectElement>() {
+            select.set_value(&value);
+        }
+    });
+    node
 }

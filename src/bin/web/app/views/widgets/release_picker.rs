@@ -1,10 +1,12 @@
 //! The drop-down list of broker releases, which the header, the Settings dialog and the form for
 //! manual edits share.
 
+use super::form::use_select_value;
 use crate::app::state::{LoadedStore, PtrEqRc};
 use storescope::facts;
 use storescope::language::{Language, keys};
 use storescope::recovery::ids::version_sources;
+use storescope::view_model::common::broker_terms;
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
@@ -47,21 +49,6 @@ pub fn ReleasePicker(props: &ReleasePickerProps) -> Html {
     }
 }
 
-/// Returns a reference for a `<select>`, and sets its value after every render. Once the user has
-/// changed it, the browser ignores the `selected` attribute, so that would not follow the back
-/// button.
-#[hook]
-fn use_select_value(value: String) -> NodeRef {
-    let node = use_node_ref();
-    let select = node.clone();
-    use_effect(move || {
-        if let Some(select) = select.cast::<HtmlSelectElement>() {
-            select.set_value(&value);
-        }
-    });
-    node
-}
-
 /// Expands a name such as `4.9.3`, which the command line and links may give, to its full name in
 /// `releases`. Any other name is returned unchanged.
 fn expand_short_name(name: String, releases: &[String], loaded: &LoadedStore) -> String {
@@ -102,16 +89,12 @@ pub fn selected_release(event: &Event) -> Option<String> {
 /// recovery used it.
 fn default_option_label(loaded: &LoadedStore, language: Language) -> String {
     let broker = &loaded.outcome.broker;
-    let key = match broker.found.as_str() {
-        version_sources::NARROWED => keys::RELEASE_NARROWED,
-        version_sources::ASSUMED => keys::RELEASE_ASSUMED,
-        _ => keys::RELEASE_NONE,
-    };
-    let release = format!("{} {}", broker.family, broker.release);
-    if loaded.summary.capsule.is_some() {
-        return release;
+    let is_guess =
+        [version_sources::NARROWED, version_sources::ASSUMED].contains(&broker.found.as_str());
+    match is_guess || loaded.summary.capsule.is_some() {
+        true => broker_terms::release_label(broker, language),
+        false => language.text(keys::RELEASE_NONE).to_owned(),
     }
-    language.plain(key, &facts! { release = release })
 }
 
 fn release_label(loaded: &LoadedStore, release: &str, language: Language) -> String {

@@ -3,7 +3,7 @@
 
 use wasm_bindgen::prelude::*;
 use web_sys::{Element, ResizeObserver};
-use yew::Callback;
+use yew::prelude::*;
 
 /// Reports an element's inner width before its first paint and after every change, until it is
 /// dropped.
@@ -31,4 +31,19 @@ impl Drop for WidthObserver {
     fn drop(&mut self) {
         self.observer.disconnect();
     }
+}
+
+/// Returns the width of an element in pixels, which is zero until it has been measured.
+#[hook]
+pub fn use_width(area: NodeRef) -> f64 {
+    let width = use_state_eq(|| 0.0);
+    use_effect_with((area, width.setter()), |(area, width)| {
+        let width = width.clone();
+        let on_resize = Callback::from(move |pixels| width.set(pixels));
+        let observer = area
+            .cast::<Element>()
+            .and_then(|area| WidthObserver::observe(area, on_resize));
+        move || drop(observer)
+    });
+    *width
 }

@@ -1,5 +1,5 @@
-//! Shows the library's tracks, and fetches the messages that they need. The Timeline, the lessons,
-//! the lab and the start page all use this component.
+//! Shows the library's tracks, and fetches the messages that they need. Result, the Timeline, the
+//! lessons, the lab and the start page all use this component.
 
 mod picture;
 mod pointer;
@@ -21,8 +21,10 @@ use storescope::facts;
 use storescope::language::{Language, keys};
 use storescope::recovery::Location;
 use storescope::recovery::replay::map::StoreStateAtStep;
-use storescope::report::timeline_svg;
+use storescope::recovery::result::plan::Plan;
+use storescope::report::{PictureOptions, saved_picture};
 use storescope::store::ReadError;
+use storescope::view_model::diagram::pin::{Pin, Pins};
 use storescope::view_model::diagram::tracks::readout::Readout;
 use storescope::view_model::diagram::tracks::{self, TrackOptions, Tracks, axis};
 use storescope::view_model::diagram::{DiagramClickAction, DiagramInput, ExpandedRowGroups};
@@ -55,6 +57,14 @@ pub struct TracksProps {
     /// False for a compact picture, which is only as high as it needs to be.
     #[prop_or_default]
     pub fills_height: bool,
+    #[prop_or_default]
+    pub pins: Vec<Pin>,
+    /// The number of the selected problem.
+    #[prop_or_default]
+    pub selected: Option<usize>,
+    /// True to leave out the details of how recovery works.
+    #[prop_or_default]
+    pub is_summary: bool,
     /// Without these, only messages can be chosen.
     #[prop_or_default]
     pub controls: Option<Controls>,
@@ -70,6 +80,8 @@ pub struct Controls {
     pub filter: QueueRowFilter,
     /// The tracks are saved as a picture whenever this changes.
     pub picture: Option<PictureRequest>,
+    /// The plans give a saved picture its verdict.
+    pub plans: Option<PtrEqRc<Vec<Plan>>>,
 }
 
 /// What the user does on the tracks.
@@ -148,7 +160,14 @@ impl Component for TracksView {
         if let Some(request) = requested(ctx.props()).filter(|new| Some(*new) != requested(old)) {
             let input = ctx.props().loaded.diagram_input(ctx.props().language);
             let options = self.options(ctx.props(), &input);
-            let svg = timeline_svg(&input, &options, request.with_names);
+            let plans = (ctx.props().controls.as_ref()).and_then(|it| it.plans.as_deref());
+            let picture = PictureOptions {
+                with_names: request.with_names,
+                plans: plans.map(Vec::as_slice),
+                is_past: ctx.props().loaded.starts_in_the_past(),
+                made_ms: Some(js_sys::Date::now() as i64),
+            };
+            let svg = saved_picture(&input, &options, &picture);
             (ctx.link())
                 .send_future(async move { Msg::Saved(picture::save(svg, request.format).await) });
         }
@@ -274,7 +293,15 @@ impl TracksView {
     fn draw(&mut self, props: &TracksProps) {
         let input = props.loaded.diagram_input(props.language);
         let options = self.options(props, &input);
-        self.tracks = (options.width > 0.0).then(|| tracks::draw(&input, &options));
+        let pins = Pins {
+            all: &props.pins,
+            selected: props.selected,
+        };
+        let draw = match props.is_summary {
+            true => tracks::draw_summary,
+            false => tracks::draw_with_pins,
+        };
+        self.tracks = (options.width > 0.0).then(|| draw(&input, &options, pins));
     }
 
     fn options<'o>(&'o self, props: &'o TracksProps, input: &DiagramInput<'o>) -> TrackOptions<'o> {

@@ -60,6 +60,8 @@ impl TracksView {
         let y = f64::from(event.client_y() + area.scroll_top()) - bounds.top();
         match event.type_().as_str() {
             "pointerleave" | "pointercancel" => return self.leave(props),
+            // Capturing the pointer would take the click away from a pin.
+            "pointerdown" if is_on_button(event) => return,
             "pointerdown" if event.button() == 0 && x >= tracks.left => {
                 if let Some(place) = tracks.box_at(x, y) {
                     return props.on_event.emit(TrackEvent::Choose(Some(place.clone())));
@@ -156,4 +158,9 @@ fn window_centred_at(x: f64, window: Option<(i64, i64)>, overview: &Scale) -> (i
     };
     let distance = overview.offset(x).saturating_sub(from.midpoint(to));
     pan_window((overview.from, overview.to), (from, to), distance)
+}
+
+fn is_on_button(event: &PointerEvent) -> bool {
+    let target = event.target_dyn_into::<Element>();
+    target.is_some_and(|it| matches!(it.closest("[role=button]"), Ok(Some(_))))
 }

@@ -1,0 +1,199 @@
+//! The strip below the headline. It shows what the advice assumes, and lets the user change that.
+
+use crate::app::views::shell::workbench::Dialog;
+use crate::app::views::widgets::focus::close_menu_on_escape;
+use crate::app::views::widgets::form::{select_value, use_select_value};
+use crate::app::views::widgets::release_picker::ReleasePicker;
+use crate::app::views::{ViewProps, sentence};
+use storescope::broker::RecoveryOptions;
+use storescope::facts;
+use storescope::language::{Language, keys, numbers};
+use storescope::recovery::result::basis::{Basis, PremiseState};
+use storescope::view_model::summary::{Summary, role_label};
+use yew::prelude::*;
+
+pub fn render_assumptions(view: &ViewProps, summary: Option<&Summary>) -> Html {
+    let basis = Basis::of(&view.loaded.outcome, view.repair_plans());
+    html! {
+        <div class="assumptions" id="assumptions">
+            <span class="quiet">{ view.language.text(keys::ASSUMES_LABEL) }</span>
+            { render_version(view, basis.version.is_decisive) }
+            if let Some(summary) = summary {
+                { render_replicas(view, &basis) }
+                { render_startup_time(view, &basis) }
+                { render_unchecked(view, summary, &basis) }
+            }
+        </div>
+    }
+}
+
+pub fn render_version(view: &ViewProps, is_decisive: bool) -> Html {
+    let choose = change_options(view, |options, release| options.release = release);
+    html! {
+        <span class={classes!("assumption", is_decisive.then_some("decisive"))}>
+            <ReleasePicker id="release-switch" loaded={view.loaded.clone()}
+                chosen={view.loaded.options.release.clone()} language={view.language} {choose} />
+        </span>
+    }
+}
+
+/// Returns the handler that analyses the store again with a changed option.
+fn change_options<T: 'static>(
+    view: &ViewProps,
+    change: fn(&mut RecoveryOptions, T),
+) -> Callback<T> {
+    let view = view.clone();
+    Callback::from(move |value| {
+        let mut options = view.route.asked.clone();
+        change(&mut options, value);
+        view.navigate_to(view.route.with_options(options));
+    })
+}
+
+/// This is the page's `--replicas`.
+fn render_replicas(view: &ViewProps, basis: &Basis) -> Html {
+    let (language, role) = (view.language, &basis.role);
+    let chosen = view.loaded.options.replicas;
+    let found = match chosen {
+        Some(_) => language.text(keys::ASSUMES_FROM_FILES).to_owned(),
+        None => role_label(role, language),
+    };
+    let several = chosen.filter(|copies| *copies > 1).unwrap_or(2);
+    let options = vec![
+        (String::new(), found),
+        (
+            "1".to_owned(),
+            language.text(keys::ASK_REPLICAS_NONE).to_owned(),
+        ),
+        (
+            several.to_string(),
+            language.text(keys::ASK_REPLICAS_SOME).to_owned(),
+        ),
+    ];
+    let choose = change_options(view, |it, value: String| it.replicas = value.parse().ok());
+    html! {
+        <Choice id="replicas-switch" label={language.text(keys::ASSUMES_REPLICAS)} {options} {choose}
+            value={chosen.map(|copies| copies.to_string()).unwrap_or_default()}
+            is_decisive={role.is_decisive} is_fixed={!view.loaded.has_file_contents()} />
+    }
+}
+
+/// This is the page's `--at`.
+fn render_startup_time(view: &ViewProps, basis: &Basis) -> Html {
+    const OTHER: &str = "other";
+    let (language, loaded) = (view.language, &view.loaded);
+    let sampled = loaded.outcome.map.clock.iter().map(|(_, time)| *time).max();
+    let last_write = basis.unflushed_after.or(sampled).filter(|time| *time > 0);
+    let (chosen, now) = (loaded.options.at, js_sys::Date::now() as i64);
+    let label_of = |time: i64| {
+        let ago = loaded
+            .starts_in_the_past()
+            .then(|| span(now - time, language));
+        let facts =
+            facts! { time = language.time_in_seconds(time), span = ago.unwrap_or_default() };
+        language.plain(keys::ASSUMES_STARTUP_AT, &facts)
+    };
+    let default = match loaded.outcome.options.at.filter(|_| chosen.is_none()) {
+        _ if loaded.is_users_live_store() => {
+            let since = last_write
+                .filter(|time| *time < now)
+                .map(|time| span(now - time, language));
+            language.plain(
+                keys::ASSUMES_STARTUP_NOW,
+                &facts! { span = since.unwrap_or_default() },
+            )
+        }
+        Some(time) => label_of(time),
+        None => language.text(keys::ASSUMES_STARTUP_AT_ONCE).to_owned(),
+    };
+    let at_once = last_write.filter(|time| loaded.is_users_live_store() && Some(*time) != chosen);
+    let options = [
+        Some((String::new(), default)),
+        chosen.map(|time| (time.to_string(), label_of(time))),
+        at_once.map(|time| {
+            (
+                time.to_string(),
+                language.text(keys::ASSUMES_STARTUP_AT_ONCE).to_owned(),
+            )
+        }),
+        Some((
+            OTHER.to_owned(),
+            language.text(keys::ASSUMES_OTHER_TIME).to_owned(),
+        )),
+    ];
+    let set_time = change_options(view, |it, value: String| it.at = value.parse().ok());
+    let open_dialog = view.open_dialog.clone();
+    let choose = Callback::from(move |value: String| match value == OTHER {
+        true => open_dialog.emit(Dialog::Settings),
+        false => set_time.emit(value),
+    });
+    html! {
+        <Choice id="startup-switch" label={language.text(keys::ASSUMES_STARTUP)} {choose}
+            options={Vec::from_iter(options.into_iter().flatten())}
+            value={chosen.map(|time| time.to_string()).unwrap_or_default()}
+            is_decisive={loaded.starts_in_the_past()} is_fixed={!loaded.has_file_contents()} />
+    }
+}
+
+fn span(ms: i64, language: Language) -> String {
+    const HOUR_MS: i64 = 3_600_000;
+    match ms / HOUR_MS {
+        ..2 => numbers::format_duration(ms / 1000),
+        hours @ ..48 => language.plain(keys::ASSUMES_HOURS, &facts! { n = hours }),
+        hours => language.plain(keys::ASSUMES_DAYS, &facts! { n = hours / 24 }),
+    }
+}
+
+/// Names what was not checked, and unfolds to all premises.
+fn render_unchecked(view: &ViewProps, summary: &Summary, basis: &Basis) -> Html {
+    let language = view.language;
+    let is_unknown = |state| state == PremiseState::Unknown;
+    let advised = view.repair_plans().and_then(<[_]>::first);
+    let subjects = [
+        (
+            keys::ASSUMES_OLD_FILES,
+            advised.is_some_and(|it| it.expect.unexamined_bytes > 0),
+        ),
+        (keys::ASSUMES_SPACE, is_unknown(basis.space.state)),
+        (keys::ASSUMES_OWNERS, is_unknown(basis.owners.state)),
+    ];
+    let unchecked = subjects
+        .into_iter()
+        .filter(|(_, is_unchecked)| *is_unchecked);
+    let names = Vec::from_iter(unchecked.map(|(key, _)| language.text(key)));
+    let facts = facts! { names = names.join(language.text(keys::LOSSES_AND)) };
+    html! {
+        <details id="basis" class="menu" onkeydown={close_menu_on_escape}>
+            <summary>{ language.plain(keys::ASSUMES_UNCHECKED, &facts) }</summary>
+            <div class="card"><p>{ sentence::render_sentence(&summary.basis) }</p></div>
+        </details>
+    }
+}
+
+#[derive(PartialEq, Properties)]
+struct ChoiceProps {
+    id: &'static str,
+    label: &'static str,
+    /// Each value with its text.
+    options: Vec<(String, String)>,
+    value: String,
+    choose: Callback<String>,
+    /// True if the user should look at this assumption.
+    is_decisive: bool,
+    is_fixed: bool,
+}
+
+#[component]
+fn Choice(props: &ChoiceProps) -> Html {
+    let node = use_select_value(props.value.clone());
+    html! {
+        <span class={classes!("assumption", props.is_decisive.then_some("decisive"))}>
+            <select ref={node} id={props.id} aria-label={props.label} disabled={props.is_fixed}
+                    onchange={props.choose.reform(|event| select_value(&event))}>
+                { for props.options.iter().map(|(value, text)| html! {
+                    <option value={value.clone()}>{ text }</option>
+                }) }
+            </select>
+        </span>
+    }
+}

@@ -1,0 +1,202 @@
+//! The panel that says what to do: the steps with their commands, their conditions and the warnings.
+
+use super::findings::render_warnings;
+use super::plans::SCRIPT_FILTER;
+use super::problems::pin_class;
+use crate::app::views::shell::workbench::Dialog;
+use crate::app::views::{ViewProps, sentence};
+use storescope::broker::RecoveryOptions;
+use storescope::facts;
+use storescope::language::{Sentence, keys};
+use storescope::recovery::result::advice::AdvisedAction;
+use storescope::view_model::diagram::svg::text_width;
+use storescope::view_model::navigation::route::View;
+use storescope::view_model::summary::{DescribedStep, Invocation, ShellCommand, Summary};
+use yew::prelude::*;
+
+/// A title of more than two lines is not set in bold.
+const LONG_TITLE_WIDTH: f64 = 600.0;
+
+pub fn render_steps(view: &ViewProps, summary: Option<&Summary>) -> Html {
+    let is_past = view.loaded.starts_in_the_past();
+    let heading = if is_past {
+        keys::TO_DO_HEAD_PAST
+    } else {
+        keys::TO_DO_HEAD
+    };
+    let content = summary.map(|summary| {
+        html! {
+            <>
+                if is_past { { render_way_back(view) } }
+                if let Some(branches) = &summary.branches {
+                    <p id="branches">{ sentence::render_sentence(branches) }</p>
+                }
+                <ol id="fix">
+                    if !is_past && ![AdvisedAction::Start, AdvisedAction::Unknown].contains(&summary.action)
+                        && !summary.is_fix_export {
+                        <li>
+                            <h3>{ view.language.text(keys::TO_DO_KEEP_STOPPED) }</h3>
+                            <p>{ view.language.text(keys::TO_DO_NO_RESTARTS) }</p>
+                        </li>
+                    }
+                    { render_each_step(view, summary) }
+                </ol>
+                { render_conditions(&summary.conditions) }
+                { render_warnings(view, &summary.warnings) }
+                { render_way_to_report(view) }
+            </>
+        }
+    });
+    render_panel(view, heading, content.unwrap_or_default())
+}
+
+/// Renders the panel around `content`.
+pub fn render_panel(view: &ViewProps, heading: &'static str, content: Html) -> Html {
+    html! {
+        <aside class="steps" aria-labelledby="steps-head">
+            <h2 id="steps-head">{ view.language.text(heading) }</h2>
+            { content }
+        </aside>
+    }
+}
+
+fn render_way_to_report(view: &ViewProps) -> Html {
+    let preview = view
+        .open_dialog
+        .reform(|_: MouseEvent| Dialog::ReportPreview);
+    html! {
+        <section>
+            <h3>{ view.language.text(keys::TO_DO_WRITE_UP) }</h3>
+            <button id="to-preview" aria-haspopup="dialog" onclick={preview}>
+                { view.language.text(keys::TO_DO_PREVIEW) }
+            </button>
+        </section>
+    }
+}
+
+fn render_way_back(view: &ViewProps) -> Html {
+    let now = view.route.with_options(RecoveryOptions {
+        at: None,
+        ..view.route.asked.clone()
+    });
+    html! {
+        <section id="in-the-past">
+            <p>{ view.language.text(keys::TO_DO_PAST) }</p>
+            <button id="to-now" class="primary" onclick={view.navigate_on_click(now)}>
+                { view.language.text(keys::TO_DO_TO_NOW) }
+            </button>
+        </section>
+    }
+}
+
+fn runs(step: &DescribedStep, subcommand: &str) -> bool {
+    (step.commands.iter()).any(|command| command.subcommand == Some(subcommand))
+}
+
+fn render_each_step(view: &ViewProps, summary: &Summary) -> Html {
+    let steps = &summary.steps;
+    let of_plan = steps
+        .iter()
+        .position(|step| runs(step, "repair"))
+        .unwrap_or(0);
+    let render = |(index, step): (usize, &DescribedStep)| {
+        let numbers = summary.numbers_of(step);
+        let pins = summary
+            .pins
+            .iter()
+            .filter(|it| summary.pins.len() > 1 && numbers.contains(&it.number));
+        // The page itself lists, exports and analyses.
+        let commands =
+            (step.commands.iter()).filter(|it| it.subcommand.is_none_or(|it| it == "repair"));
+        let commands = Vec::from_iter(commands);
+        let is_long = text_width(&step.title.to_string()) > LONG_TITLE_WIDTH;
+        html! {
+            <li>
+                <h3 class={is_long.then_some("long")}>
+                    { sentence::render_sentence(&step.title) }
+                    { for pins.map(|pin| html! { <span class={pin_class(pin.tone)}>{ pin.number }</span> }) }
+                </h3>
+                if !step.detail.is_empty() { <p>{ sentence::render_sentence(&step.detail) }</p> }
+                { render_commands(view, &commands) }
+                <div class="row">
+                    { render_copy_button(view, &commands) }
+                    if index == of_plan { { render_plan_button(view, summary) } }
+                    { render_list_button(view, step) }
+                </div>
+            </li>
+        }
+    };
+    steps.iter().enumerate().map(render).collect()
+}
+
+/// Renders commands that break only between their words.
+fn render_commands(view: &ViewProps, commands: &[&ShellCommand]) -> Option<Html> {
+    commands.first()?;
+    let has_placeholder = commands.iter().any(|it| it.subcommand.is_some());
+    let facts = facts! { store = Invocation::PLACEHOLDER };
+    let line = |command: &&ShellCommand| {
+        let words = command
+            .words
+            .iter()
+            .map(|word| html! { <><span>{ word }</span>{ " " }</> });
+        html! { <code>{ for words }</code> }
+    };
+    Some(html! {
+        <>
+            if has_placeholder {
+                <p>{ sentence::render_sentence(&view.language.sentence(keys::TO_DO_ON_HOST, &facts)) }</p>
+            }
+            <div class="commands" role="group" tabindex="0" aria-label={view.language.text(keys::TO_DO_COMMANDS)}>
+                { for commands.iter().map(line) }
+            </div>
+        </>
+    })
+}
+
+pub fn render_copy_button(view: &ViewProps, commands: &[impl ToString]) -> Option<Html> {
+    commands.first()?;
+    let text = Vec::from_iter(commands.iter().map(ToString::to_string)).join("\n");
+    let onclick = view.copy.reform(move |_: MouseEvent| text.clone());
+    Some(
+        html! { <button class="primary copy" {onclick}>{ view.language.text(keys::TO_DO_COPY) }</button> },
+    )
+}
+
+/// Renders a button that opens the best repair plan, and its script if it has one.
+fn render_plan_button(view: &ViewProps, summary: &Summary) -> Option<Html> {
+    let best = view.repair_plans()?.first()?;
+    // No plan is recommended if the analysis is incomplete.
+    if best.is_unrepaired() || summary.action == AdvisedAction::Unknown {
+        return None;
+    }
+    let (route, label) = if best.needs_a_backup() || !view.loaded.has_file_contents() {
+        (view.route.in_view(View::Plans), keys::PLANS_SEE)
+    } else {
+        let route = view
+            .route
+            .in_filtered(View::Plans, SCRIPT_FILTER.to_owned());
+        (route, keys::TO_DO_SCRIPT)
+    };
+    let onclick = view.navigate_on_click(route);
+    Some(html! { <button id="to-plans" {onclick}>{ view.language.text(label) }</button> })
+}
+
+/// Renders the button that does the work of `storescope losses` or `storescope export`.
+fn render_list_button(view: &ViewProps, step: &DescribedStep) -> Option<Html> {
+    let (id, label, onclick) = if runs(step, "losses") {
+        let onclick = view.navigate_on_click(view.route.in_view(View::Losses));
+        ("to-losses", keys::TO_DO_LIST, onclick)
+    } else if runs(step, "export") && view.loaded.has_file_contents() {
+        let onclick = view.open_dialog.reform(|_| Dialog::ExportLostMessages);
+        ("to-export", keys::TO_DO_EXPORT, onclick)
+    } else {
+        return None;
+    };
+    Some(html! { <button {id} {onclick}>{ view.language.text(label) }</button> })
+}
+
+fn render_conditions(conditions: &[Sentence]) -> Option<Html> {
+    conditions.first()?;
+    let render = |it| html! { <p class="condition">{ sentence::render_sentence(it) }</p> };
+    Some(html! { <section id="conditions">{ for conditions.iter().map(render) }</section> })
+}

@@ -1,0 +1,86 @@
+//! The summary that every view shows, and the headline of the Result section.
+
+use crate::app::views::compare::background_runs::recovery_reached_verdict;
+use crate::app::views::{ViewProps, sentence};
+use storescope::language::{Sentence, keys};
+use storescope::recovery::result::basis::Basis;
+use storescope::view_model::summary::{self, Invocation, Summary};
+use yew::prelude::*;
+
+/// Returns the summary of the result with the recommended action. Returns `None` while the repair
+/// plans are being simulated, and for an edited copy of the store, which gets no recommendation.
+pub fn summary_with_recommendation(view: &ViewProps) -> Option<Summary> {
+    let ViewProps {
+        loaded,
+        background,
+        language,
+        ..
+    } = view;
+    let is_known =
+        background.plans.is_some() || background.is_stopped || !recovery_reached_verdict(loaded);
+    if !is_known || !loaded.options.has_no_store_edits() {
+        return None;
+    }
+    let (outcome, plans) = (&loaded.outcome, view.repair_plans());
+    let hazards = &loaded.retention_findings;
+    let summary =
+        summary::summary_with_commands(outcome, plans, hazards, *language, &invocation(view));
+    Some(match loaded.starts_in_the_past() {
+        true => summary.in_the_past(outcome, plans, *language),
+        false => summary,
+    })
+}
+
+/// Returns the options with which the command line analyses the store as the page has.
+fn invocation(view: &ViewProps) -> Invocation {
+    let asked = &view.loaded.options;
+    let basis = Basis::of(&view.loaded.outcome, view.repair_plans());
+    let settings_file = basis.settings.facts.get("name").map(ToString::to_string);
+    let options = [
+        ("--broker", asked.release.clone()),
+        ("--conf", settings_file),
+        (
+            "--replicas",
+            asked.replicas.map(|copies| copies.to_string()),
+        ),
+    ];
+    let options = options
+        .into_iter()
+        .filter_map(|(name, value)| Some((name, value?)));
+    let settings = (asked.settings.iter()).map(|(key, value)| ("--set", format!("{key}={value}")));
+    Invocation {
+        options: (options
+            .chain(settings)
+            .map(|(name, value)| (name.to_owned(), value)))
+        .collect(),
+        ..Invocation::default()
+    }
+}
+
+/// Returns the headline while the advice is worked out, and for an edited copy, which gets none.
+pub fn headline_without_advice(view: &ViewProps) -> Sentence {
+    if view.loaded.options.has_no_store_edits() {
+        Sentence::plain(view.language.text(keys::ADVICE_WORKING))
+    } else {
+        summary::consequence(&view.loaded.outcome, view.language)
+    }
+}
+
+pub(super) fn render_verdict(view: &ViewProps, summary: Option<&Summary>) -> Html {
+    let Some(summary) = summary else {
+        let headline = sentence::render_sentence(&headline_without_advice(view));
+        return html! {
+            <header class="headline">
+                <h1 id="verdict">{ headline }</h1>
+                if view.loaded.options.has_no_store_edits() { <progress aria-labelledby="verdict" /> }
+            </header>
+        };
+    };
+    let (lead, rest) = summary.split_headline(view.language);
+    html! {
+        <header id="advice" class={format!("headline verdict-{}", summary.tone.id())}
+                data-action={summary.action.as_str()}>
+            <h1 id="verdict"><span class="action">{ lead }</span>{ sentence::render_sentence(&rest) }</h1>
+        </header>
+    }
+}

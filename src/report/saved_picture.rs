@@ -1,0 +1,141 @@
+//! The Timeline as a file of its own, with the words that let it stand alone.
+
+use super::picture::svg_file;
+use crate::evidence::PictureEvidence;
+use crate::facts;
+use crate::language::{Language, keys};
+use crate::recovery::Outcome;
+use crate::recovery::result::plan::Plan;
+use crate::view_model::common::broker_terms::release_label;
+use crate::view_model::diagram::DiagramInput;
+use crate::view_model::diagram::data::DiagramData;
+use crate::view_model::diagram::pin::Pins;
+use crate::view_model::diagram::tracks::{self, TrackOptions};
+use crate::view_model::layout::lane_filter::QueueRowFilter;
+use crate::view_model::layout::timeline::TimelineLayout;
+use crate::view_model::summary::happened::is_crash;
+use crate::view_model::summary::{Summary, consequence, edited_notice, summary};
+
+/// What a saved picture shows besides the tracks.
+#[derive(Clone, Copy, Default)]
+pub struct PictureOptions<'p> {
+    /// If this is false, the picture is drawn from redacted evidence, and is not filtered by name.
+    pub with_names: bool,
+    /// Without plans, the picture says what the startup would do instead of giving the verdict.
+    pub plans: Option<&'p [Plan]>,
+    /// True if the user has moved the startup into the past.
+    pub is_past: bool,
+    /// The creation time in Unix milliseconds.
+    pub made_ms: Option<i64>,
+}
+
+/// Like [`saved_picture`], without a verdict.
+pub fn timeline_svg(
+    input: &DiagramInput<'_>,
+    options: &TrackOptions<'_>,
+    with_names: bool,
+) -> String {
+    let picture = PictureOptions {
+        with_names,
+        ..PictureOptions::default()
+    };
+    saved_picture(input, options, &picture)
+}
+
+/// Returns the tracks with a heading, the problems' pins and the legend as a complete SVG file.
+pub fn saved_picture(
+    input: &DiagramInput<'_>,
+    options: &TrackOptions<'_>,
+    picture: &PictureOptions<'_>,
+) -> String {
+    if picture.with_names {
+        return draw(input, options, picture);
+    }
+    let evidence = PictureEvidence {
+        outcome: input.outcome.clone(),
+        losses: input.data.losses().clone(),
+        log: options.log.to_owned(),
+        records: options.records.cloned(),
+        chosen: options.chosen.cloned(),
+        groups: options.groups.cloned(),
+        plans: picture.plans.map(<[_]>::to_vec),
+    }
+    .redacted();
+    let outcome = &evidence.outcome;
+    let last = outcome.map.at(&outcome.trace, u32::MAX);
+    let layout = TimelineLayout::new(outcome, &last);
+    let filter = options.filter.map(|filter| QueueRowFilter {
+        sort: filter.sort,
+        ..QueueRowFilter::default()
+    });
+    draw(
+        &DiagramInput {
+            outcome,
+            ground: &layout,
+            last: &last,
+            data: &DiagramData::new(outcome, &layout, &last, evidence.losses),
+            language: input.language,
+        },
+        // The tracks take only numbers from the state at a step, and all names from the input.
+        &TrackOptions {
+            log: &evidence.log,
+            records: evidence.records.as_ref(),
+            chosen: evidence.chosen.as_ref(),
+            groups: evidence.groups.as_ref(),
+            filter: filter.as_ref(),
+            ..*options
+        },
+        &PictureOptions {
+            plans: evidence.plans.as_deref(),
+            ..*picture
+        },
+    )
+}
+
+fn draw(
+    input: &DiagramInput<'_>,
+    options: &TrackOptions<'_>,
+    picture: &PictureOptions<'_>,
+) -> String {
+    let (outcome, language) = (input.outcome, input.language);
+    let mut summary = summary(outcome, picture.plans, &[], language);
+    if picture.plans.is_none() {
+        summary.headline = consequence(outcome, language);
+        summary.pins.clear();
+    } else if picture.is_past {
+        summary = summary.in_the_past(outcome, picture.plans, language);
+    }
+    let pins = Pins {
+        all: &summary.pins,
+        selected: None,
+    };
+    let diagram = tracks::draw_with_pins(input, options, pins).diagram;
+    let heading = heading_lines(outcome, &summary, picture, language);
+    svg_file(&diagram.with_legend(language), &heading)
+}
+
+/// Returns the title, the verdict, and the version with the dates, each with its class.
+pub(super) fn heading_lines(
+    outcome: &Outcome,
+    summary: &Summary,
+    picture: &PictureOptions<'_>,
+    language: Language,
+) -> Vec<(&'static str, String)> {
+    let title = match is_crash(outcome) {
+        true => keys::PICTURE_TITLE_CRASH,
+        false => keys::PICTURE_TITLE,
+    };
+    let facts = facts! {
+        family = &outcome.broker.family,
+        release = release_label(&outcome.broker, language),
+        made = picture.made_ms.map(|ms| language.day(ms, true)).unwrap_or_default(),
+        startup = outcome.options.at.map(|ms| language.time_in_seconds(ms)).unwrap_or_default(),
+    };
+    let edited = edited_notice(outcome, language).map(|it| ("name", it.to_string()));
+    let lines = [
+        ("title", language.plain(title, &facts)),
+        ("name", summary.headline.to_string()),
+        ("count", language.plain(keys::PICTURE_ABOUT, &facts)),
+    ];
+    edited.into_iter().chain(lines).collect()
+}

@@ -1,0 +1,102 @@
+//! Where each problem is, so that a picture can point it out with its number.
+
+use super::svg::{Element, group, text};
+use super::tracks::axis;
+use super::{DiagramClickAction, DiagramInput};
+use crate::facts;
+use crate::language::keys;
+use crate::view_model::Tone;
+
+pub(super) const RADIUS: f64 = 9.0;
+
+/// One entry in the list of problems.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Pin {
+    /// The number by which every view refers to it, from 1.
+    pub number: usize,
+    pub tone: Tone,
+    /// It has at least one site.
+    pub sites: Vec<Site>,
+}
+
+/// One place of a problem.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Site {
+    /// The partition's folder, or the empty string for the commit log.
+    pub log: Option<String>,
+    pub kind: SiteKind,
+    /// The name of the file or the subject, for a picture that has no row for it.
+    pub label: String,
+}
+
+/// The part of a picture that has a site.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum SiteKind {
+    /// An offset of the log.
+    Offset(i64),
+    /// An earlier startup truncated the log at this offset.
+    EarlierTruncation(i64),
+    /// The row of this topic or partition.
+    Row(String),
+    KeyIndex,
+    Other,
+}
+
+impl Site {
+    /// Returns the site's offset, if it is in `log`.
+    pub fn offset_in(&self, log: &str) -> Option<i64> {
+        let (SiteKind::Offset(offset) | SiteKind::EarlierTruncation(offset)) = self.kind else {
+            return None;
+        };
+        (self.log.as_deref() == Some(log)).then_some(offset)
+    }
+}
+
+impl Pin {
+    /// Returns the first log that the problem is in, if the tracks can show it.
+    pub fn log(&self, input: &DiagramInput<'_>) -> Option<&str> {
+        let mut logs = self.sites.iter().filter_map(|site| site.log.as_deref());
+        logs.find(|log| log.is_empty() || axis::has_partition(input, log))
+    }
+
+    /// Returns the offsets of [`Self::log`] that show the problem from close up.
+    pub fn window(&self, input: &DiagramInput<'_>) -> Option<(i64, i64)> {
+        let log = self.log(input)?;
+        let offset = self.sites.iter().find_map(|site| site.offset_in(log))?;
+        Some(axis::window_of_messages(input, log, offset))
+    }
+}
+
+/// The problems that a picture points out.
+#[derive(Clone, Copy, Default)]
+pub struct Pins<'p> {
+    pub all: &'p [Pin],
+    /// The number of the selected one.
+    pub selected: Option<usize>,
+}
+
+impl<'p> Pins<'p> {
+    /// Yields every site with its pin.
+    pub(super) fn sites(self) -> impl Iterator<Item = (&'p Pin, &'p Site)> {
+        (self.all.iter()).flat_map(|pin| pin.sites.iter().map(move |site| (pin, site)))
+    }
+
+    /// Draws a numbered disc around a point.
+    pub(super) fn draw(self, input: &DiagramInput<'_>, pin: &Pin, (x, y): (f64, f64)) -> Element {
+        let disc = Element::new("circle", "")
+            .with_pixels("cx", x)
+            .with_pixels("cy", y)
+            .with_pixels("r", RADIUS);
+        let number = text("", x, y + 4.0, pin.number.to_string());
+        let name = input.phrase(keys::TRACKS_PROBLEM, &facts! { n = pin.number });
+        let class = format!("problem-pin pin-{}", pin.tone.id());
+        group(
+            &class,
+            [disc, number.with_attribute("text-anchor", "middle")],
+        )
+        .with_attribute("data-problem", pin.number)
+        .with_attribute("aria-label", name)
+        .with_attribute("aria-pressed", self.selected == Some(pin.number))
+        .on_activate(DiagramClickAction::Problem(pin.number))
+    }
+}

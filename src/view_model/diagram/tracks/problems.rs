@@ -1,0 +1,152 @@
+//! Puts the problems' pins on the tracks. A problem that no visible row has is named in a last row,
+//! so every one of them is in the picture.
+
+use super::canvas::Canvas;
+use crate::language::keys;
+use crate::view_model::diagram::log_row::{RowGeometry, row_name};
+use crate::view_model::diagram::pin::{Pin, RADIUS, Site, SiteKind};
+use crate::view_model::diagram::svg::{
+    VerticalExtent, group, path, rect, shorten_to_width, text, text_width,
+};
+
+/// The distance between the centres of two pins that touch.
+const PITCH: f64 = 2.0 * RADIUS + 2.0;
+const CHIP_HEIGHT: f64 = 24.0;
+const CHIP_GAP: f64 = 6.0;
+
+/// Returns the height that the pins and the row of other files are expected to take.
+pub(super) fn height(canvas: &Canvas<'_>) -> f64 {
+    let has_other = |(_, site): (_, &Site)| site.kind == SiteKind::Other;
+    let has_chips = canvas.is_summary || canvas.pins.sites().any(has_other);
+    let lines = [
+        (!on_log(canvas).is_empty()).then_some(PITCH + 2.0),
+        has_chips.then_some(CHIP_HEIGHT + CHIP_GAP),
+    ];
+    lines.into_iter().flatten().sum()
+}
+
+/// Returns the pins at the visible offsets of the log, in offset order.
+fn on_log<'c>(canvas: &Canvas<'c>) -> Vec<(i64, &'c Pin)> {
+    let sites = canvas.pins.sites();
+    let mut pins = Vec::from_iter(
+        sites.filter_map(|(pin, site)| Some((site.offset_in(canvas.options.log)?, pin))),
+    );
+    pins.retain(|(offset, _)| canvas.tracks.scale.contains(*offset));
+    pins.sort_by_key(|(offset, pin)| (*offset, pin.number));
+    pins
+}
+
+/// Draws a line of pins above the log's row. Each points at its offset.
+pub(super) fn draw_above_log(canvas: &mut Canvas<'_>) {
+    let pins = on_log(canvas);
+    if pins.is_empty() {
+        return;
+    }
+    let row = canvas.next_line(PITCH + 2.0);
+    let y = row.band.y + RADIUS;
+    let pins = pins.into_iter().map(|(offset, pin)| (row.x(offset), pin));
+    for (target, x, pin) in spread(pins, canvas.options.width) {
+        let stem = format!("M{x:.1} {y:.1}L{target:.1} {:.1}", row.band.bottom());
+        canvas.add([path("pin-stem", stem)]);
+        canvas.place_pin(pin, (x, y));
+    }
+}
+
+/// Draws the pins of the sites that `belongs` to a row, on that row.
+pub(super) fn draw_on_row(
+    canvas: &mut Canvas<'_>,
+    row: &RowGeometry,
+    belongs: impl Fn(&Site) -> Option<Option<i64>>,
+) {
+    let above_log = on_log(canvas);
+    let sites = canvas.pins.sites();
+    let mut pins = Vec::from_iter(sites.filter_map(|(pin, site)| {
+        let offset = site.offset_in(canvas.options.log);
+        if above_log.iter().any(|(at, _)| Some(*at) == offset) {
+            return None;
+        }
+        let x = belongs(site)?.map_or(row.left, |offset| row.x(offset));
+        Some((x.max(row.left + RADIUS), pin))
+    }));
+    pins.sort_by(|(left, _), (right, _)| left.total_cmp(right));
+    let y = row.band.y.midpoint(row.band.bottom());
+    for (_, x, pin) in spread(pins.into_iter(), row.right() + RADIUS) {
+        canvas.place_pin(pin, (x, y));
+    }
+}
+
+/// Moves sorted pins apart so that they end before `right`, and returns the former and the new x
+/// coordinate of each. Sites of one problem that would touch share a pin.
+fn spread<'p>(pins: impl Iterator<Item = (f64, &'p Pin)>, right: f64) -> Vec<(f64, f64, &'p Pin)> {
+    let mut placed: Vec<(f64, f64, &Pin)> = Vec::new();
+    for (target, pin) in pins {
+        let mut near = placed.iter().filter(|(other, ..)| target - other < PITCH);
+        if !near.any(|(.., other)| other.number == pin.number) {
+            let free = placed.last().map_or(target, |(_, x, _)| x + PITCH);
+            placed.push((target, target.max(free), pin));
+        }
+    }
+    let mut limit = right - RADIUS;
+    for (_, x, _) in placed.iter_mut().rev() {
+        *x = x.min(limit);
+        limit = *x - PITCH;
+    }
+    placed
+}
+
+/// Draws the row of other files: first the problems that have no pin yet, and in a summary also the
+/// files that choose the kind of recovery, as far as there is room.
+pub(super) fn draw_other_files(canvas: &mut Canvas<'_>) {
+    let unplaced = (canvas.pins.all.iter()).filter(|pin| !canvas.has_placed(pin));
+    let mut chips = Vec::from_iter(
+        unplaced.filter_map(|pin| Some((Some(pin), pin.sites.first()?.label.as_str()))),
+    );
+    let outcome = canvas.input.outcome;
+    let files = outcome.files.iter().filter(|file| file.before.is_some());
+    for name in files
+        .map(|file| file.path.as_str())
+        .filter(|_| canvas.is_summary)
+    {
+        let guides_recovery = Some(name) == outcome.broker.stop_file.as_deref()
+            || ["checkpoint", "recovery-point-offset-checkpoint"].contains(&name);
+        if guides_recovery && chips.iter().all(|(_, label)| *label != name) {
+            chips.push((None, name));
+        }
+    }
+    if chips.is_empty() {
+        return;
+    }
+    canvas.y += CHIP_GAP;
+    let mut row = canvas.next_line(CHIP_HEIGHT);
+    let name = canvas.input.language.text(keys::TRACKS_OTHER_FILES);
+    canvas.add([row_name(name, row.left, row.band)]);
+    let mut x = row.left;
+    for (pin, label) in chips {
+        let indent = if pin.is_some() { PITCH + 6.0 } else { 8.0 };
+        let label = shorten_to_width(label, canvas.options.width - row.left - indent - 8.0);
+        let width = indent + text_width(&label) + 6.0;
+        if x + width > canvas.options.width {
+            if pin.is_none() {
+                break;
+            }
+            canvas.y += CHIP_GAP;
+            (row, x) = (canvas.next_line(CHIP_HEIGHT), row.left);
+        }
+        draw_chip(canvas, pin, (x, width), row.band);
+        canvas.add([text("", x + indent, row.band.baseline(), label)]);
+        x += width + CHIP_GAP;
+    }
+    canvas.y += 2.0;
+}
+
+fn draw_chip(canvas: &mut Canvas<'_>, pin: Option<&Pin>, extent: (f64, f64), band: VerticalExtent) {
+    let class = format!("file-chip chip-{}", pin.map_or("plain", |it| it.tone.id()));
+    canvas.add([group(
+        &class,
+        [rect("", extent, band).with_attribute("rx", 4)],
+    )]);
+    if let Some(pin) = pin {
+        let centre = (extent.0 + RADIUS + 3.0, band.y.midpoint(band.bottom()));
+        canvas.place_pin(pin, centre);
+    }
+}

@@ -1,0 +1,49 @@
+//! Turns the summary of a startup in the past into a statement, because its advice does not hold
+//! today.
+
+use super::{Invocation, Summary, SummaryContext};
+use crate::facts;
+use crate::language::{Language, keys};
+use crate::recovery::Outcome;
+use crate::recovery::result::advice::AdvisedAction;
+use crate::recovery::result::outcome::EndKind;
+use crate::recovery::result::plan::Plan;
+use crate::view_model::Tone;
+
+impl Summary {
+    /// Says what would have happened at the outcome's startup time, and drops the step that starts
+    /// the broker.
+    pub fn in_the_past(
+        mut self,
+        outcome: &Outcome,
+        plans: Option<&[Plan]>,
+        language: Language,
+    ) -> Self {
+        let Some(time) = outcome
+            .options
+            .at
+            .filter(|_| outcome.end.kind != EndKind::Unreadable)
+        else {
+            return self;
+        };
+        let invocation = Invocation::default();
+        let context = SummaryContext::new(outcome, plans, language, &invocation);
+        let key = match outcome.end.kind {
+            _ if self.action == AdvisedAction::Unknown => keys::PAST_UNKNOWN,
+            EndKind::Refused => keys::PAST_FAILS,
+            EndKind::Hangs => keys::PAST_HANGS,
+            _ if self.lost > 0 => keys::PAST_LOSES,
+            _ if self.causes.is_empty() => keys::PAST_LOSES_NOTHING,
+            _ => keys::PAST_PROBLEMS,
+        };
+        let mut facts = context.amount(self.lost, context.verdict.cost_as_it_is().is_lower_bound);
+        facts
+            .extend(facts! { time = language.time_in_seconds(time), problems = self.causes.len() });
+        self.headline = context.sentence(key, &facts);
+        if matches!(self.tone, Tone::Verified | Tone::Trusted) {
+            self.tone = Tone::Plain;
+        }
+        self.steps.retain(|step| !step.starts_broker);
+        self
+    }
+}

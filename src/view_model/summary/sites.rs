@@ -1,0 +1,110 @@
+//! Finds where a picture shows each problem.
+
+use super::SummaryContext;
+use crate::facts;
+use crate::language::keys;
+use crate::recovery::effect::FindingRole;
+use crate::recovery::harm::Harm;
+use crate::recovery::replay::map::LaneKind;
+use crate::recovery::result::problem::{Problem, Scope};
+use crate::recovery::{Fact, Location, Outcome, history};
+use crate::view_model::diagram::pin::{Site, SiteKind};
+
+pub(super) fn site_of(context: &SummaryContext<'_>, problem: &Problem) -> Site {
+    let outcome = context.outcome;
+    let place = problem
+        .places
+        .first()
+        .filter(|it| !it.file.as_str().is_empty());
+    let log = log_of(outcome, problem, place);
+    let subject = match &problem.scope {
+        Scope::Topic { name } | Scope::Queue { name } => Some(name.as_str()),
+        Scope::Setting { key } => Some(key.as_str()),
+        Scope::File { path } | Scope::Partition { log: path } => Some(path.as_str()),
+        Scope::Group { .. } | Scope::LogRange { .. } | Scope::Store => None,
+    };
+    let file = place.map(|place| place.file.as_str());
+    let names = match problem.scope {
+        Scope::Partition { .. } => [file, subject],
+        _ => [subject, file],
+    };
+    let label = names.into_iter().flatten().find(|name| !name.is_empty());
+    let label = match &problem.scope {
+        Scope::Group { name } => {
+            (context.language).plain(keys::TRACKS_GROUP, &facts! { name = name })
+        }
+        _ => (label.unwrap_or(context.language.text(keys::TRACKS_ENTIRE_STORE))).to_owned(),
+    };
+    Site {
+        kind: kind_of(outcome, problem, place, log.as_deref()),
+        log,
+        label,
+    }
+}
+
+/// Returns the partition that a problem is in, or the commit log.
+fn log_of(outcome: &Outcome, problem: &Problem, place: Option<&Location>) -> Option<String> {
+    let of_place = || {
+        let folder = place?.file.as_str().split('/').next()?;
+        let is_partition = outcome.partitions.iter().any(|it| it.name == folder);
+        is_partition.then(|| folder.to_owned())
+    };
+    let of_scope = problem.log(outcome).map(|log| log.as_str().to_owned());
+    of_scope.or_else(of_place)
+}
+
+fn kind_of(
+    outcome: &Outcome,
+    problem: &Problem,
+    place: Option<&Location>,
+    log: Option<&str>,
+) -> SiteKind {
+    let truncation = history::main_earlier_truncation_finding(problem.findings.iter());
+    let truncated_at = truncation.and_then(|it| it.facts.get("offset").and_then(Fact::as_number));
+    if let Some(offset) = truncated_at.filter(|_| log.is_some()) {
+        return SiteKind::EarlierTruncation(offset);
+    }
+    if let Scope::LogRange { from, .. } = problem.scope {
+        return SiteKind::Offset(from);
+    }
+    if !outcome.broker.has_partitions() {
+        return kind_beside_commit_log(outcome, problem, place);
+    }
+    let is_log_itself = place.is_none_or(|place| {
+        let mut files = outcome.files.iter();
+        let file = files.find(|file| file.path == place.file);
+        file.is_none_or(|file| file.is_log_file())
+    });
+    match log.filter(|_| is_log_itself) {
+        Some(partition) => SiteKind::Row(partition.to_owned()),
+        None => SiteKind::Other,
+    }
+}
+
+fn kind_beside_commit_log(
+    outcome: &Outcome,
+    problem: &Problem,
+    place: Option<&Location>,
+) -> SiteKind {
+    let topic_of = |queue: &str| queue.rsplit_once('/').map_or(queue, |it| it.0).to_owned();
+    let is_retention = (problem.findings.iter())
+        .any(|it| it.harm() == Some(Harm::Retention) || it.is(FindingRole::UnreadExpires));
+    let expiring =
+        (outcome.files.iter()).find(|it| is_retention && it.goes.is_some() && it.is_log_file());
+    let (path, offset) = match (expiring, &problem.scope, place) {
+        (Some(file), ..) => (&file.path, 0),
+        (_, Scope::Topic { name }, _) => return SiteKind::Row(name.clone()),
+        (_, Scope::Queue { name }, _) => return SiteKind::Row(topic_of(name)),
+        (.., Some(place)) => (&place.file, place.offset),
+        _ => return SiteKind::Other,
+    };
+    let file = outcome.map.files.iter().find(|file| file.path == *path);
+    let Some((file, lane)) = file.and_then(|it| Some((it, outcome.map.lanes.get(it.lane)?))) else {
+        return SiteKind::Other;
+    };
+    match lane.kind {
+        LaneKind::Log => SiteKind::Offset(file.start.saturating_add_unsigned(offset)),
+        LaneKind::Queue => SiteKind::Row(topic_of(&lane.name)),
+        LaneKind::Index => SiteKind::KeyIndex,
+    }
+}

@@ -1,0 +1,329 @@
+//! Every problem has a pin in every picture, and its numbers do not depend on redaction.
+//! `invariants` applies the rule to the stores in `incidents/`.
+
+use crate::advice::history::{aged, index};
+use crate::advice::invariants::analyse;
+use crate::support::incidents::{incident, site};
+use crate::support::scratch::{Scratch, list, stdout};
+use crate::view_model::figures::figures_agree;
+use crate::view_model::missing_values::missing_value;
+use crate::view_model::tracks::{Page, elements, ensure, texts};
+use rayon::prelude::*;
+use std::collections::BTreeSet;
+use storescope::broker::RecoveryOptions;
+use storescope::evidence::Evidence;
+use storescope::evidence::aliases::Aliases;
+use storescope::language::Language;
+use storescope::recovery::Outcome;
+use storescope::recovery::result::plan::Plan;
+use storescope::report::{PictureOptions, saved_picture};
+use storescope::view_model::diagram::pin::Pins;
+use storescope::view_model::diagram::tracks::{self, TrackOptions};
+use storescope::view_model::diagram::{Diagram, DiagramInput};
+use storescope::view_model::results::groups::consumer_groups_under_plans;
+use storescope::view_model::summary::{Summary, summary};
+use storescope::what_if::assessment::AssessmentScope;
+use storescope::{Analysis, brokers};
+
+const ENGLISH: Language = Language::English;
+
+fn summary_of(page: &Page<'_>) -> Summary {
+    let plans = page.analysis.plans(&mut drop).ok();
+    summary(&page.outcome, plans, &[], ENGLISH)
+}
+
+/// Draws Result and the Timeline as they are with the problem `selected`.
+fn pictures(
+    page: &Page<'_>,
+    summary: &Summary,
+    selected: Option<usize>,
+    width: f64,
+) -> [Diagram; 2] {
+    let input = page.input(ENGLISH);
+    let pin = summary.pins.iter().find(|it| Some(it.number) == selected);
+    let mut options = TrackOptions::compact(&input, &page.last, width);
+    let log = pin
+        .into_iter()
+        .chain(&summary.pins)
+        .find_map(|it| it.log(&input));
+    options.log = log.unwrap_or(options.log);
+    options.window = pin.and_then(|it| it.window(&input));
+    (options.height, options.is_final) = (Some(400.0), true);
+    let pins = Pins {
+        all: &summary.pins,
+        selected,
+    };
+    [tracks::draw_summary, tracks::draw_with_pins].map(|draw| draw(&input, &options, pins).diagram)
+}
+
+/// Returns the numbers of the pins that are inside the picture.
+fn pinned(diagram: &Diagram) -> BTreeSet<usize> {
+    let pins = elements(diagram).filter_map(|pin| {
+        let number = pin.attribute("data-problem")?.parse().ok()?;
+        let at = |name| pin.children[0].attribute(name).unwrap().parse().unwrap();
+        let is_inside =
+            (0.0..diagram.width).contains(&at("cx")) && (0.0..diagram.height).contains(&at("cy"));
+        is_inside.then_some(number)
+    });
+    pins.collect()
+}
+
+/// Returns the sum of the cells that count lost messages.
+fn lost_in<'c>(cells: impl Iterator<Item = &'c String>) -> u64 {
+    let counts = cells.filter_map(|cell| {
+        let count = cell.trim_start_matches("at least ").strip_suffix(" lost")?;
+        count.replace('\u{202f}', "").parse::<u64>().ok()
+    });
+    counts.sum()
+}
+
+/// Returns the texts of a saved picture that have counts or offsets, and no names.
+fn figures_in(svg: &str) -> Vec<&str> {
+    let classes = [
+        "on-bar",
+        "count",
+        "lost-count",
+        "rebuilt-count",
+        "tick",
+        "damage-name",
+    ];
+    let texts = svg.split("<text class=\"").skip(1);
+    let texts = texts.filter(|it| classes.iter().any(|class| it.starts_with(class)));
+    let mut texts = Vec::from_iter(texts.filter_map(|it| it.split(['>', '<']).nth(1)));
+    texts.sort();
+    texts
+}
+
+fn check_redaction(page: &Page<'_>, shown: &Summary, plans: &[Plan]) -> Result<(), String> {
+    let mut evidence = Evidence {
+        plans: Some(plans.to_vec()),
+        ..Evidence::from_outcome(page.outcome.clone())
+    };
+    evidence.redact(&mut Aliases::default());
+    let redacted = summary(&evidence.outcome, evidence.plans.as_deref(), &[], ENGLISH);
+    let costs = |it: &Summary| Vec::from_iter(it.causes.iter().map(|it| it.costs.clone()));
+    ensure!(
+        costs(shown) == costs(&redacted) && shown.numbers == redacted.numbers,
+        "redaction turns {:?} into {:?}",
+        costs(shown),
+        costs(&redacted)
+    );
+    // The page gets the outcome as JSON.
+    let outcome: Outcome = serde_json::from_str(&page.outcome.to_json()).unwrap();
+    let input = DiagramInput {
+        outcome: &outcome,
+        ..page.input(ENGLISH)
+    };
+    let options = TrackOptions {
+        is_final: true,
+        ..TrackOptions::compact(&input, &page.last, 890.0)
+    };
+    let [named, aliased] = [true, false].map(|with_names| {
+        let picture = PictureOptions {
+            with_names,
+            plans: Some(plans),
+            ..PictureOptions::default()
+        };
+        saved_picture(&input, &options, &picture)
+    });
+    let [named, aliased] = [&named, &aliased].map(|svg| figures_in(svg));
+    ensure!(
+        named == aliased,
+        "redaction turns {named:?} into {aliased:?}"
+    );
+    Ok(())
+}
+
+/// Returns whether the store has a problem.
+pub fn problems_agree(analysis: &Analysis) -> Result<bool, String> {
+    let page = Page::open(analysis);
+    let summary = summary_of(&page);
+    let numbers = BTreeSet::from_iter(1..=summary.causes.len());
+    let selections = numbers.iter().copied().take(4).map(Some).chain([None]);
+    for (selected, width) in selections.flat_map(|it| [(it, 360.0), (it, 890.0)]) {
+        for picture in pictures(&page, &summary, selected, width) {
+            let pinned = pinned(&picture);
+            ensure!(
+                pinned == numbers,
+                "{selected:?} at {width} shows the pins {pinned:?}"
+            );
+        }
+    }
+    let costs = Vec::from_iter(
+        summary
+            .causes
+            .iter()
+            .map(|it| &it.costs)
+            .chain(&summary.other_costs),
+    );
+    for cell in costs
+        .iter()
+        .flat_map(|it| it.as_it_is.iter().chain(&it.after_steps))
+    {
+        ensure!(missing_value(cell).is_none(), "a cost says {cell:?}");
+    }
+    let Ok(plans) = analysis.plans(&mut drop) else {
+        return Ok(false);
+    };
+    let lost = lost_in(costs.iter().flat_map(|it| &it.as_it_is));
+    ensure!(
+        lost == summary.lost || !page.outcome.end.gets_ready(),
+        "the table has {lost} lost, and the headline {}",
+        summary.lost
+    );
+    if let Ok(offsets) = analysis.consumer_offsets(&mut drop) {
+        for group in consumer_groups_under_plans(offsets, plans) {
+            let [missed, _] = group.missed();
+            ensure!(
+                missed <= Some(summary.lost),
+                "{} misses {missed:?}",
+                group.totals.group
+            );
+        }
+    }
+    check_redaction(&page, &summary, plans)?;
+    Ok(!numbers.is_empty())
+}
+
+/// Analyses a store with its version and time. Its settings are removed.
+fn analyse_as_recorded(store: &mut Scratch) -> Analysis {
+    for file in store
+        .options
+        .iter()
+        .filter_map(|it| it.strip_prefix("--conf="))
+    {
+        std::fs::remove_file(file).unwrap();
+    }
+    store.options.retain(|option| !option.starts_with("--conf"));
+    let value = |name: &str| {
+        let position = store.options.iter().rposition(|it| it == name)?;
+        store.options.get(position + 1).cloned()
+    };
+    let options = RecoveryOptions {
+        at: value("--at").map(|time| {
+            let instant = || {
+                time.replace('Z', ":00Z")
+                    .parse::<jiff::Timestamp>()
+                    .unwrap()
+            };
+            time.parse().unwrap_or_else(|_| instant().as_millisecond())
+        }),
+        release: value("--broker"),
+        ..RecoveryOptions::default()
+    };
+    Analysis::new(
+        brokers::open(list(&store.store)),
+        &options,
+        AssessmentScope::default(),
+    )
+}
+
+#[test]
+fn aged_and_site_stores_show_every_problem_with_the_numbers_of_the_terminal() {
+    let sites = include_str!("../cases/advice/problems/index.tsv")
+        .lines()
+        .skip(1);
+    let sites = sites.filter_map(|row| Some((row.split_once('\t')?.0, true)));
+    let names = Vec::from_iter(sites.chain(index().map(|[name, ..]| (name, false))));
+    let judge = |&(name, is_site): &(&str, bool)| {
+        let mut store = if is_site { site(name) } else { aged(name, 0) };
+        // This is a cluster, of which the first node is enough.
+        if !store.store.exists() {
+            let first = std::fs::read_dir(store.store.parent().unwrap()).unwrap();
+            let first = first.map(|entry| entry.unwrap().path()).min().unwrap();
+            store.store = first.join("data");
+        }
+        let analysis = analyse_as_recorded(&mut store);
+        let screen = stdout(&store.run("recover --verbose")).to_owned();
+        let verdict = figures_agree(&screen, &analysis).and_then(|_| problems_agree(&analysis));
+        verdict.map_err(|broken| format!("{name}: {broken}"))
+    };
+    let verdicts = Vec::from_par_iter(names.par_iter().map(judge));
+    let broken = Vec::from_iter(verdicts.iter().filter_map(|it| it.as_ref().err()));
+    assert!(broken.is_empty(), "{broken:#?}");
+    assert!(verdicts.iter().filter(|it| **it == Ok(true)).count() >= 25);
+}
+
+fn result_picture(store: &Scratch) -> Diagram {
+    let analysis = analyse(store);
+    let page = Page::open(&analysis);
+    let [result, _] = pictures(&page, &summary_of(&page), None, 890.0);
+    result
+}
+
+fn has_class(diagram: &Diagram, class: &str) -> bool {
+    elements(diagram).any(|it| it.attribute("class") == Some(class))
+}
+
+#[test]
+fn the_snapshot_that_stops_the_startup_is_red() {
+    let store = Scratch::unpack("advice/all_clear/kafka-3.5.1-newest-snapshot-zeroed");
+    let picture = result_picture(&store);
+    assert!(
+        has_class(&picture, "problem-pin pin-lost") && has_class(&picture, "file-chip chip-lost")
+    );
+    assert!(texts(&picture).iter().any(|it| it.ends_with(".checkpoint")));
+}
+
+#[test]
+fn an_earlier_truncation_is_drawn_and_its_messages_have_one_figure() {
+    let store = incident("rocketmq-restarted-after-zeroed-page");
+    let analysis = analyse(&store);
+    let page = Page::open(&analysis);
+    let summary = summary_of(&page);
+    let [picture, _] = pictures(&page, &summary, None, 890.0);
+    assert!(has_class(&picture, "earlier-truncation"));
+    let headline = summary.headline.to_string().replace('\u{202f}', "");
+    assert!(
+        headline.contains("11924") && !headline.contains("12301"),
+        "{headline}"
+    );
+}
+
+#[test]
+fn files_that_retention_deletes_are_marked() {
+    let mut store = aged("kafka-retention", 40);
+    let analysis = analyse_as_recorded(&mut store);
+    let page = Page::open(&analysis);
+    let [picture, _] = pictures(&page, &summary_of(&page), None, 890.0);
+    assert!(has_class(&picture, "expires"));
+}
+
+#[test]
+fn a_group_misses_the_lost_messages_that_it_has_not_consumed() {
+    let store = Scratch::unpack("advice/all_clear/rocketmq-several-damages");
+    let analysis = analyse(&store);
+    let offsets = analysis.consumer_offsets(&mut drop).unwrap();
+    let groups = consumer_groups_under_plans(offsets, analysis.plans(&mut drop).unwrap());
+    let mut unread = 0;
+    let group = groups.iter().max_by_key(|group| group.missed()).unwrap();
+    let count = &mut |loss: storescope::recovery::result::losses::Loss| {
+        let is_unread = group.queues.iter().map(|it| it.progress).any(|row| {
+            (&row.topic, row.queue_id) == (&loss.topic, loss.slot.queue_number())
+                && row
+                    .consumer_offset
+                    .is_some_and(|offset| offset <= loss.slot.offset())
+        });
+        unread += u64::from(is_unread && loss.is_user_message() && loss.fate.is_loss());
+    };
+    analysis.losses(count, &mut drop).unwrap();
+    let [as_it_is, after_steps] = group.missed().map(Option::unwrap);
+    assert_eq!(as_it_is, unread);
+    assert!(after_steps < as_it_is && group.state.needs_attention());
+}
+
+#[test]
+fn a_startup_in_the_past_gets_no_order_to_start() {
+    let store = incident("kafka-killed");
+    let analysis = analyse(&store);
+    let page = Page::open(&analysis);
+    let now = summary_of(&page);
+    assert_eq!(now.split_headline(ENGLISH).0, "Start the broker");
+    let past = now.in_the_past(&page.outcome, analysis.plans(&mut drop).ok(), ENGLISH);
+    let headline = past.headline.to_string();
+    assert!(
+        headline.ends_with("13:45:00 UTC, startup would have lost nothing."),
+        "{headline}"
+    );
+    assert!(past.steps.is_empty());
+}
