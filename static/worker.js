@@ -20,7 +20,7 @@ async function start() {
   const load = (file) => parts?.[file] ?? fetch("./" + file);
   // Exports need both languages, and the server may be gone by then.
   const [{ default: init }, english, chinese] = await Promise.all([
-    self.reader ?? import("./reader.js"),
+    self.readerModule ?? import("./reader.js"),
     readText(load("en.json")),
     readText(load("zh.json")),
   ]);

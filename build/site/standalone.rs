@@ -87,8 +87,8 @@ fn embedded_files(dist: &Path, folder: &Path, packing: Compression) -> Result<St
     Ok(parts)
 }
 
-/// Turns the worker's module from wasm-bindgen into a script that sets `self.reader` to its default
-/// export. In WebKit, a worker of a page on disk cannot import anything.
+/// Turns the worker's module from wasm-bindgen into a script that sets `self.readerModule` to its
+/// default export. In WebKit, a worker of a page on disk cannot import anything.
 fn as_classic_script(module: &str) -> Result<String> {
     const EXPORTS: &str = "export { initSync, __wbg_init as default };";
     let body = module.trim_end().strip_suffix(EXPORTS);
@@ -102,6 +102,6 @@ fn as_classic_script(module: &str) -> Result<String> {
         return Err(format!("reader.js has a line that only a module may have: {line}").into());
     }
     Ok(format!(
-        "self.reader = (() => {{\n\"use strict\";\n{body}\nreturn {{ default: __wbg_init }};\n}})();\n"
+        "self.readerModule = (() => {{\n\"use strict\";\n{body}\nreturn {{ default: __wbg_init }};\n}})();\n"
     ))
 }

@@ -103,11 +103,13 @@ fn incident(report: &ReportContext<'_>, summary: &Summary) -> [Sentence; 3] {
         _ => keys::INCIDENT_LOSES,
     };
     let advised = verdict.cost_as_advised().unwrap_or_default();
+    let is_after_known = verdict.cost_as_advised().is_some()
+        && verdict.problems().iter().all(|it| it.advised.is_some());
     let after = match summary.action {
         AdvisedAction::Unknown => keys::INCIDENT_NO_ADVICE,
         _ if summary.is_fix_export => keys::INCIDENT_EXPORT,
         _ if summary.fix.is_none() => keys::INCIDENT_NO_STEP,
-        _ if verdict.cost_as_advised().is_none() => keys::INCIDENT_AFTER_UNKNOWN,
+        _ if !is_after_known => keys::INCIDENT_AFTER_UNKNOWN,
         _ if advised.lost() == 0 => keys::INCIDENT_AFTER_NONE,
         _ => keys::INCIDENT_AFTER,
     };

@@ -397,7 +397,7 @@ impl StoreSession {
         Ok(PowerLossRisk::of(&unflushed))
     }
 
-    /// Like the plans and the exports, this uses the time of the options. A store that was opened
+    /// Like the plans and the report, this uses the time of the options. A store that was opened
     /// without one, such as a sample, has not aged since its last write.
     fn resume_offsets(&mut self, progress: &mut dyn FnMut(Progress)) -> Answer {
         self.analysis.set_scope(AssessmentScope::default());

@@ -172,6 +172,7 @@ fn letter_width(letter: char) -> f64 {
     match letter {
         '\u{2e80}'.. => 12.0,
         '0'..='9' => 7.6,
+        'A'..='Z' | '%' => 8.4,
         _ => 6.8,
     }
 }

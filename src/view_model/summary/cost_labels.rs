@@ -3,12 +3,12 @@
 use super::SummaryContext;
 use crate::facts;
 use crate::language::keys;
-use crate::recovery::Finding;
 use crate::recovery::effect::{Effect, When};
 use crate::recovery::harm::Harm;
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::outcome::EndKind;
 use crate::recovery::result::problem::{CauseKind, Cost, Origin, Problem, Remedy};
+use crate::recovery::{Finding, history};
 use crate::view_model::Tone;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -42,6 +42,13 @@ pub(super) fn cost_labels(context: &SummaryContext<'_>, problems: &[&Problem]) -
         return CostLabels {
             as_it_is: text(keys::HARM_OVERWRITTEN),
             after_steps: text(keys::HARM_EXPORTED),
+            tone: Tone::Lost,
+        };
+    }
+    if is_past_loss(problems, now.as_ref()) {
+        return CostLabels {
+            as_it_is: text(keys::HARM_PAST),
+            after_steps: text(keys::HARM_PAST),
             tone: Tone::Lost,
         };
     }
@@ -85,6 +92,16 @@ pub(super) fn cost_labels(context: &SummaryContext<'_>, problems: &[&Problem]) -
             _ => Tone::Warn,
         },
     }
+}
+
+/// Returns true if all of the harm was done by an earlier startup, and no step undoes it.
+fn is_past_loss(problems: &[&Problem], cost: Option<&Cost>) -> bool {
+    let is_truncation = |problem: &&Problem| {
+        let findings = problem.findings.iter();
+        history::main_earlier_truncation_finding(findings).is_some()
+            && !(problem.remedies.iter()).any(|it| matches!(it, Remedy::Repair { .. }))
+    };
+    counted(cost).is_empty() && problems.iter().all(is_truncation)
 }
 
 /// Returns the costs of the problems that call for no step, such as the redeliveries of any crash.

@@ -91,7 +91,7 @@ fn a_startup_in_the_past_says_so_and_has_a_way_back() -> Result<()> {
 
 #[test]
 fn a_sample_has_not_aged_on_any_screen() -> Result<()> {
-    let browser = e2e::Browser::at_sample("queues-behind", "&view=positions")?;
+    let browser = e2e::Browser::at_sample("aged-rocketmq", "&view=positions")?;
     browser.wait_for_element("#positions-groups [data-row^='group:']")?;
     let consumers = browser.text("#positions-view")?.to_lowercase();
     assert!(!consumers.contains("retention will"), "{consumers}");

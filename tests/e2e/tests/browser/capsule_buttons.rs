@@ -59,6 +59,9 @@ fn no_button_of_a_redacted_capsule_leads_to_an_error() -> Result<()> {
             let has_files =
                 "[data-view=messages], [data-view=bytes], [data-door=messages], [data-door=bytes]";
             assert!(!browser.exists(has_files)?, "{view} {button}");
+            if browser.exists("#export-close")? {
+                browser.click("#export-close")?;
+            }
             if button.is_null() {
                 break;
             }

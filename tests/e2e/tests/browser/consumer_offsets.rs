@@ -43,7 +43,7 @@ fn groups_show_their_offsets_and_can_be_compared_with_another_node() -> Result<(
     // broker is started.
     browser.wait_for_element("#to-positions")?;
     browser.wait_for_element("#advice")?;
-    let next = browser.text("#advice")?;
+    let next = browser.text("#result")?;
     assert!(
         has_text(&next, "statement.positions-beyond", &[("group", "orders")])
             && has_text(&next, "remedy.offsets-lowered", &[]),

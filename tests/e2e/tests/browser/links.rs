@@ -52,6 +52,7 @@ fn a_capsule_opens_from_a_link_from_the_host_and_in_a_comparison() -> Result<()>
     let opened = hosted.wait_for_element(".workbench");
     fs::remove_file(dist.join(&name))?;
     opened?;
+    hosted.show("result")?;
     assert_eq!(hosted.advice()?, advice);
 
     // The page refuses a link to any other host.

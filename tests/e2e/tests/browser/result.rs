@@ -8,9 +8,9 @@ use serde_json::{Value, json};
 use std::path::Path;
 use std::process::Command;
 
-/// About 50 of the words say what happened, and what to do if the node has replicas.
-const MAX_WORDS: u64 = 275;
-const MAX_CONTROLS: u64 = 26;
+/// About a third of the words are the steps. Each problem has two controls, which are its pins.
+const MAX_WORDS: u64 = 360;
+const MAX_CONTROLS: u64 = 36;
 
 /// Measures what is on the screen. Numbers count as words, and so do the labels of the diagram.
 const MEASURE: &str = r"

@@ -97,8 +97,10 @@ fn the_main_button_leads_to_the_export_if_that_is_the_fix() -> Result<()> {
     let store = stores::truncated_earlier()?;
     browser.drop_store(&store.0)?;
     let advice = browser.advice()?;
-    assert!(browser.exists("#to-export")?, "{advice}");
+    assert!(
+        browser.exists("#fix li:first-child #to-export")?,
+        "{advice}"
+    );
     browser.click("#to-export")?;
-    assert!(!browser.exists("#to-plans")?);
     browser.wait_for_element("#messages-lost:focus")
 }

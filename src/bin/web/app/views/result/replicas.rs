@@ -162,8 +162,8 @@ fn ClusterPicture(
         <section class="result-picture">
             <div ref={area} class="tracks">
                 if let Some(drawing) = &drawing {
-                    { render_diagram("replica-map", drawing, DiagramInteraction::default(), html! {}) }
                     { render_fill_style_legend(&drawing.fills_needing_legend(), *language) }
+                    { render_diagram("replica-map", drawing, DiagramInteraction::default(), html! {}) }
                 }
             </div>
         </section>

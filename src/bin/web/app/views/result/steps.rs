@@ -25,12 +25,15 @@ pub fn render_steps(view: &ViewProps, summary: Option<&Summary>) -> Html {
         keys::TO_DO_HEAD
     };
     let content = summary.map(|summary| {
+        // The conditions then have to be read before the only step.
+        let starts_at_once = summary.steps.len() == 1 && summary.action == AdvisedAction::Start;
         html! {
             <>
                 if is_past { { render_way_back(view) } }
                 if let Some(branches) = &summary.branches {
                     <p id="branches">{ sentence::render_sentence(branches) }</p>
                 }
+                if starts_at_once { { render_conditions(&summary.conditions) } }
                 <ol id="fix">
                     if !is_past && ![AdvisedAction::Start, AdvisedAction::Unknown].contains(&summary.action)
                         && !summary.is_fix_export {
@@ -41,7 +44,7 @@ pub fn render_steps(view: &ViewProps, summary: Option<&Summary>) -> Html {
                     }
                     { render_each_step(view, summary) }
                 </ol>
-                { render_conditions(&summary.conditions) }
+                if !starts_at_once { { render_conditions(&summary.conditions) } }
                 { render_warnings(view, &summary.warnings) }
                 { render_way_to_report(view) }
             </>
@@ -101,14 +104,16 @@ fn render_each_step(view: &ViewProps, summary: &Summary) -> Html {
         .unwrap_or(0);
     let render = |(index, step): (usize, &DescribedStep)| {
         let numbers = summary.numbers_of(step);
+        let is_selective = summary.pins.len() > 1 && steps.len() > 1;
         let pins = summary
             .pins
             .iter()
-            .filter(|it| summary.pins.len() > 1 && numbers.contains(&it.number));
+            .filter(|it| is_selective && numbers.contains(&it.number));
         // The page itself lists, exports and analyses.
         let commands =
             (step.commands.iter()).filter(|it| it.subcommand.is_none_or(|it| it == "repair"));
-        let commands = Vec::from_iter(commands);
+        // Nobody should run a command that was worked out for the past.
+        let commands = Vec::from_iter(commands.filter(|_| !view.loaded.starts_in_the_past()));
         let is_long = text_width(&step.title.to_string()) > LONG_TITLE_WIDTH;
         html! {
             <li>

@@ -36,9 +36,11 @@ fn invocation(view: &ViewProps) -> Invocation {
     let asked = &view.loaded.options;
     let basis = Basis::of(&view.loaded.outcome, view.repair_plans());
     let settings_file = basis.settings.facts.get("name").map(ToString::to_string);
+    let chosen_time = asked.at.filter(|_| view.loaded.is_users_live_store());
     let options = [
         ("--broker", asked.release.clone()),
         ("--conf", settings_file),
+        ("--at", chosen_time.map(|time| time.to_string())),
         (
             "--replicas",
             asked.replicas.map(|copies| copies.to_string()),

@@ -297,6 +297,8 @@ impl Exporter {
     fn show_preview(&self, notes: &AuthorNotes) {
         let (status, preview) = (self.status.clone(), self.preview.clone());
         status.set(ExportStatus::Waiting);
+        // The former preview may differ in its names from the report that would be saved now.
+        preview.set(Some(AttrValue::default()));
         let options = report_options(Format::Html, self.language, self.with_names, notes);
         self.queries
             .send(self.report_query(options), move |report| {

@@ -48,7 +48,7 @@ pub fn render_header(
             </button>
             if let Some(loaded) = loaded {
                 { render_store_name(loaded, language) }
-                { render_store_selector(loaded, language, link) }
+                { render_store_selector(loaded, route, language, link) }
                 { render_section_tabs(loaded, route, language, link) }
                 if loaded.requested_view_or_fallback(route.view) == View::Recovery {
                     <button class="skip" id="skip-to-tracks" onclick={|_| focus::focus_content()}>
@@ -175,19 +175,27 @@ fn render_menu(
 }
 
 /// Renders the store selector, if the input contains several stores.
-fn render_store_selector(loaded: &LoadedStore, language: Language, link: &Scope<App>) -> Html {
+fn render_store_selector(
+    loaded: &LoadedStore,
+    route: &Route,
+    language: Language,
+    link: &Scope<App>,
+) -> Html {
     let stores = &loaded.summary.stores;
     if stores.len() < 2 {
         return html! {};
     }
-    let chosen = loaded.options.store.as_ref().or(stores.first());
+    let shows_all = loaded.options.store.is_none()
+        && loaded.requested_view_or_fallback(route.view) == View::Result;
+    let chosen = (loaded.options.store.as_ref().or(stores.first())).filter(|_| !shows_all);
     let onchange = link.callback(|event: Event| {
         let select: HtmlSelectElement = event.target_unchecked_into();
         AppMsg::OpenStore(select.value())
     });
     let label = language.plain(keys::HEADER_STORES, &facts! { n = stores.len() });
     html! {
-        <select id="stores" aria-label={label.clone()} title={label} {onchange}>
+        <select id="stores" key={shows_all.to_string()} aria-label={label.clone()} title={label} {onchange}>
+            if shows_all { <option selected=true disabled=true>{ language.text(keys::RESULT_EVERY_NODE) }</option> }
             { for stores.iter().map(|store| html! {
                 <option value={store.clone()} selected={Some(store) == chosen}>{ store }</option>
             }) }
