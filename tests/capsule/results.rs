@@ -16,6 +16,7 @@ use storescope::capsule::pack::{PackedCapsule, pack};
 use storescope::evidence::Evidence;
 use storescope::evidence::aliases::Aliases;
 use storescope::language::Language;
+use storescope::recovery::Outcome;
 use storescope::recovery::result::outcome::EndKind;
 use storescope::report::{Format, ReportOptions, report};
 use storescope::store::{ReadAt, ReadError, Store, StorePath};
@@ -69,7 +70,7 @@ fn analysis_results(opened: &OpenedStore, asked: &RecoveryOptions) -> [Value; 4]
     let positions = brokers::consumer_offsets(store, &started, &asked).unwrap();
     let plans =
         assess_and_record_advice(store, &mut started, &asked, scope, &mut drop, &mut drop).unwrap();
-    let mut outcome = started.outcome;
+    let mut outcome = without_forecast(started.outcome);
     text::fill_sentences(&mut outcome);
     outcome.candidates = try_other_releases(store, &asked, &outcome, &mut |_| {}).unwrap();
     [
@@ -94,6 +95,12 @@ fn packed(opened: &OpenedStore, asked: &RecoveryOptions, with_names: bool) -> Pa
     };
     let answers = collect_evidence(&opened.store, &opened.findings, &asked, &mut |_| {}).unwrap();
     pack(&opened.store, answers, NOW, with_names).unwrap()
+}
+
+/// A capsule also stores which files retention deletes, which recovery alone does not say.
+fn without_forecast(mut outcome: Outcome) -> Outcome {
+    outcome.mark_expiring_files(&Default::default());
+    outcome
 }
 
 /// A file of zeros that no broker reads and that is too large for a capsule.
@@ -213,13 +220,14 @@ fn a_redacted_capsule_gives_the_same_results_under_aliases() {
     let mut aliased = truth.outcome.clone();
     Aliases::default().replace_in_outcome(&mut aliased);
     let again = support::recover(&unnamed.store, &RecoveryOptions::default());
-    assert_eq!(again.outcome, aliased);
+    assert!(again.outcome.files.iter().any(|file| file.goes.is_some()));
+    assert_eq!(without_forecast(again.outcome), aliased);
 
     assert!(packed.table_as_json().contains("TopicA"));
     let named = brokers::open(with_names_file(&packed));
     let again = support::recover(&named.store, &RecoveryOptions::default());
     assert_eq!(again.outcome.map, truth.outcome.map);
-    assert_eq!(again.outcome.files, truth.outcome.files);
+    assert_eq!(without_forecast(again.outcome).files, truth.outcome.files);
 }
 
 /// Opens a capsule beside some names files. Returns the IDs of its warnings about them, and whether
@@ -318,7 +326,7 @@ fn a_page_with_a_capsule_in_it_is_taken_for_the_capsule() {
     dropped.insert(table, Rc::new(packed.table_as_json().into_bytes()));
     let named = brokers::open(dropped);
     let again = support::recover(&named.store, &RecoveryOptions::default());
-    assert_eq!(again.outcome.files, truth.outcome.files);
+    assert_eq!(without_forecast(again.outcome).files, truth.outcome.files);
 }
 
 /// A view that asks for other bytes gets the reason why they are missing.
@@ -360,13 +368,14 @@ fn a_report_from_a_capsule_is_the_report_from_the_store() {
         brokers::count_losses(&opened.store, &mut started, &asked, &mut drop).unwrap();
         assert_eq!(started.outcome.end.kind, EndKind::Started);
         started.outcome.candidates.clear();
-        // Only the capsule has a forecast of retention.
-        started.outcome.mark_expiring_files(&Default::default());
         let wanted = ReportOptions {
             made_ms: Some(NOW),
             ..report_options(Format::Html, Language::English)
         };
-        report(Evidence::from_outcome(started.outcome), &wanted)
+        report(
+            Evidence::from_outcome(without_forecast(started.outcome)),
+            &wanted,
+        )
     });
     assert_eq!(ours, theirs);
 }

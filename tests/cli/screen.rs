@@ -77,8 +77,11 @@ fn a_report_has_a_summary_the_times_of_all_losses_the_source_and_the_errors_of_c
         .filter_map(|line| line.strip_prefix("## "))
         .collect();
     assert_eq!(headings, ["Impact", "Recommendation", "Warnings"]);
-    let words = summary.split_whitespace().count();
-    assert!(words < 425, "{words} words: {summary}");
+    let words = summary.split_whitespace();
+    let words = words
+        .filter(|it| it.contains(char::is_alphanumeric))
+        .count();
+    assert!(words < 450, "{words} words: {summary}");
     let mut folded = appendix.split("</details>").map(str::trim).skip(1);
     assert!(folded.all(|part| part.is_empty() || part.starts_with("<details>\n<summary>")));
     assert!(

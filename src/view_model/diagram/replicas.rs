@@ -95,7 +95,8 @@ impl Picture<'_> {
     }
 }
 
-/// Returns what a copy keeps, what its startup or the leader truncates, and what it lacks at its end.
+/// Returns what a copy keeps, what its startup or the leader truncates, and what it lacks at its
+/// end.
 fn ranges(copy: &ReplicaLogStatus, (start, end): (i64, i64), longest: i64) -> Vec<PaintedRange> {
     let limits = [copy.end_after_startup, copy.forks_at]
         .into_iter()

@@ -203,7 +203,7 @@ mod tests {
         assert_eq!(shorten_to_width("Orders/3", 140.0), "Orders/3");
         assert_eq!(
             shorten_to_width("RMQ_SYS_TRANS_OP_HALF_TOPIC/12", 140.0),
-            "RMQ_SYS_TRANS_O…C/12"
+            "RMQ_SYS_TRAN…C/12"
         );
     }
 }

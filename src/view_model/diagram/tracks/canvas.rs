@@ -302,6 +302,8 @@ impl<'c> Canvas<'c> {
         problems::draw_above_log(self);
         let row = self.next_row(0.0, 38.0);
         let name = self.input.phrase(keys::MAP_LOG, &facts! {});
+        let destroyed = ranges.iter().filter(|(range, _)| range.paint == DESTROYED);
+        let destroyed = Vec::from_iter(destroyed.cloned());
         let mut log = group("log", [row_name(&name, row.left, row.band)])
             .with_children(self.draw_track(name, &row, Subject::Log, ranges));
         if file_starts.len() <= MAX_FILE_EDGES {
@@ -328,17 +330,26 @@ impl<'c> Canvas<'c> {
                 .push(rect("spot", row.x_and_width(&batch), row.band));
         }
         self.add([log]);
-        self.draw_annotations(&row);
+        self.draw_annotations(&row, destroyed);
     }
 
     /// Marks what retention deletes and where an earlier startup truncated the log. Names these and
-    /// the damage in the line below the log's `row`.
-    fn draw_annotations(&mut self, row: &RowGeometry) {
+    /// the damage in the line below the log's `row`. A `destroyed` range that has no damaged bytes,
+    /// such as an empty file, is named by its label.
+    fn draw_annotations(&mut self, row: &RowGeometry, destroyed: Vec<LabelledRange>) {
         let (input, log) = (self.input, self.options.log);
         let damage = input.data.losses.damage_in(log);
         let damage = damage.filter(|range| row.scale.overlaps(range.from, range.to));
         let mut names =
             Vec::from_iter(damage.map(|it| (it.from, "damage-name", damage::name(&input, it))));
+        for (range, label) in destroyed {
+            let mut damage = input.data.losses.damage_in(log);
+            if row.scale.overlaps(range.from, range.to)
+                && !damage.any(|it| it.from <= range.to && range.from <= it.to)
+            {
+                names.push((range.from, "damage-name", label));
+            }
+        }
         if let Some(expiry) = Expiry::of(&input, log).filter(|_| self.options.is_final) {
             self.add(expiry.draw(row));
             let label = (expiry.from, "expiry-name", expiry.label(self));

@@ -1,4 +1,4 @@
-//! The panel that says what to do: the steps with their commands, their conditions and the warnings.
+//! The panel that says what to do: the steps with their commands, the conditions and the warnings.
 
 use super::findings::render_warnings;
 use super::plans::SCRIPT_FILTER;
