@@ -12,8 +12,9 @@ self.unfold = async () => {
   // In WebKit, a worker of a page on disk can load no address, so it is one script that has everything.
   const reader = packed.filter(({ part }) => /^(reader_bg|(en|zh)\.json)/.test(part));
   const first = `self.unfold = () => (${unpack})(${JSON.stringify(reader)});\n`;
-  const scripts = ["reader.js", "worker.js"].map(async (name) => (await fetch(parts[name])).text());
-  parts["worker.js"] = URL.createObjectURL(new Blob([first, ...await Promise.all(scripts)], { type: "text/javascript" }));
+  const read = async (name) => (await fetch(parts[name])).text();
+  const scripts = [first, asClassicScript(await read("reader.js")), await read("worker.js")];
+  parts["worker.js"] = URL.createObjectURL(new Blob(scripts, { type: "text/javascript" }));
   parts["alone.html"] = URL.createObjectURL(page);
 
   if (!await workersReadBlobs()) self.Worker = WorkerThatGetsBytes;
@@ -26,6 +27,15 @@ self.unfold = async () => {
   }
   return parts;
 };
+
+// Turns the worker's module from wasm-bindgen into a script that sets `self.readerModule`.
+function asClassicScript(module) {
+  const body = module
+    .replace(/^export \{.*\b(\w+) as default.*$/m, "return { default: $1 };")
+    .replaceAll("\nexport class ", "\nclass ")
+    .replaceAll("import.meta.url", "location.href");
+  return `self.readerModule = (() => {\n"use strict";\n${body}\n})();\n`;
+}
 
 // A response for each part, by its name.
 async function unpack(packed) {

@@ -74,10 +74,7 @@ fn embedded_files(dist: &Path, folder: &Path, packing: Compression) -> Result<St
             continue;
         }
         let mut packed = GzEncoder::new(Vec::new(), packing);
-        packed.write_all(&match name.as_str() {
-            "reader.js" => as_classic_script(&fs::read_to_string(entry.path())?)?.into_bytes(),
-            _ => fs::read(entry.path())?,
-        })?;
+        packed.write_all(&fs::read(entry.path())?)?;
         let bytes = BASE64_STANDARD.encode(packed.finish()?);
         let kind = content_type(&path);
         parts += &format!(
@@ -85,23 +82,4 @@ fn embedded_files(dist: &Path, folder: &Path, packing: Compression) -> Result<St
         );
     }
     Ok(parts)
-}
-
-/// Turns the worker's module from wasm-bindgen into a script that sets `self.readerModule` to its
-/// default export. In WebKit, a worker of a page on disk cannot import anything.
-fn as_classic_script(module: &str) -> Result<String> {
-    const EXPORTS: &str = "export { initSync, __wbg_init as default };";
-    let body = module.trim_end().strip_suffix(EXPORTS);
-    let body = body.ok_or("reader.js does not end with the exports of wasm-bindgen")?;
-    let body =
-        (body.replace("\nexport class ", "\nclass ")).replace("import.meta.url", "location.href");
-    if let Some(line) = body
-        .lines()
-        .find(|it| it.starts_with("export ") || it.starts_with("import "))
-    {
-        return Err(format!("reader.js has a line that only a module may have: {line}").into());
-    }
-    Ok(format!(
-        "self.readerModule = (() => {{\n\"use strict\";\n{body}\nreturn {{ default: __wbg_init }};\n}})();\n"
-    ))
 }
