@@ -3,6 +3,7 @@
 
 use crate::recovery::result::damage::DamageKind;
 use crate::recovery::result::losses::{Loss, LossFate, Slot};
+use crate::recovery::retention::ScheduledDeletion;
 use crate::store::StorePath;
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
@@ -232,6 +233,9 @@ pub struct LossMap {
     pub last_time: Option<(i64, i64)>,
     /// The damage of each log in offset order, from [`crate::Analysis::damaged_ranges`].
     pub damage: Vec<DamagedRange>,
+    /// The files that retention deletes in the first hour. Only a worker's response has them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub expiring: Vec<(StorePath, ScheduledDeletion)>,
 }
 
 impl LossMap {

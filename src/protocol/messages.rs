@@ -6,7 +6,6 @@ use crate::contents::loss_map::LossMap;
 use crate::lesson::Lesson;
 use crate::recovery::result::losses::LossCount;
 use crate::recovery::result::preview::StartupPreview;
-use crate::recovery::retention::ScheduledDeletion;
 use crate::recovery::{Facts, Finding};
 use crate::store::StorePath;
 use crate::view_model::results::overview::Overview;
@@ -111,10 +110,6 @@ pub enum Response {
     /// the current time, so they are kept out of the recovery result.
     FirstHour {
         hazards: Vec<Finding>,
-    },
-    /// The files that retention deletes in the first hour after the startup time of the options.
-    Expiring {
-        files: Vec<(StorePath, ScheduledDeletion)>,
     },
     /// The result is provisional, because it assumes that `of` bytes of preallocated space hold
     /// only zeros. So far, `bytes` of them have been verified. This response is first sent before

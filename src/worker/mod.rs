@@ -448,9 +448,11 @@ impl<H: WorkerHost> RequestHandler<H> {
             .analysis
             .retention(at.unwrap_or(now))
             .unwrap_or_default();
-        let files = Vec::from_iter(forecast.files.into_iter().filter(|_| at.is_some()));
-        if !files.is_empty() {
-            self.send(&Response::Expiring { files });
+        if at.is_some() && !forecast.files.is_empty() {
+            let lost = session.lost.as_ref().ok();
+            let mut map = lost.map(|lost| lost.map.clone()).unwrap_or_default();
+            map.expiring = Vec::from_iter(forecast.files);
+            self.send(&Response::LossMap(Box::new(map)));
         }
         let mut hazards = forecast.findings;
         hazards.retain(|finding| finding.hazard.is_some());

@@ -152,10 +152,21 @@ pub enum DiagramClickAction {
     Toggle(CollapsibleRowGroup),
     /// Pins the queue with this name to the top of the diagram, or unpins it.
     Pin(String),
-    /// Shows the queues of a topic, or the steps of a partition.
+    /// Shows the queues of a topic, the steps of a partition, or [a problem](Self::open_problem).
     Open(String),
-    /// Selects the problem with this number.
-    Problem(usize),
+}
+
+impl DiagramClickAction {
+    /// A problem is opened as `#NUMBER`, which is not the name of any topic.
+    pub fn open_problem(number: usize) -> Self {
+        Self::Open(format!("#{number}"))
+    }
+
+    /// Returns the number of the problem that this opens.
+    pub fn problem(&self) -> Option<usize> {
+        let Self::Open(name) = self else { return None };
+        name.strip_prefix('#')?.parse().ok()
+    }
 }
 
 /// The numbers of a result diagram as a table.

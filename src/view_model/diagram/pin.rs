@@ -97,6 +97,6 @@ impl<'p> Pins<'p> {
         .with_attribute("data-problem", pin.number)
         .with_attribute("aria-label", name)
         .with_attribute("aria-pressed", self.selected == Some(pin.number))
-        .on_activate(DiagramClickAction::Problem(pin.number))
+        .on_activate(DiagramClickAction::open_problem(pin.number))
     }
 }

@@ -11,9 +11,7 @@ use storescope::language::Language;
 use storescope::protocol::{OutcomeChunk, OutcomeDetail, StoreSummary};
 use storescope::recovery::result::losses::LossCount;
 use storescope::recovery::result::preview::StartupPreview;
-use storescope::recovery::retention::ScheduledDeletion;
 use storescope::recovery::{Finding, Outcome};
-use storescope::store::StorePath;
 use storescope::view_model::common::glossary::Glossary;
 use storescope::view_model::diagram::DiagramInput;
 use storescope::view_model::diagram::data::DiagramData;
@@ -306,19 +304,11 @@ impl LoadedStore {
     }
 
     /// Returns a copy whose diagram shows where the lost messages are.
-    pub fn with_loss_map(&self, losses: LossMap) -> Self {
-        let diagram = DiagramData::new(&self.outcome, &self.layout, &self.replay.last, losses);
-        Self {
-            diagram: diagram.into(),
-            ..self.clone()
-        }
-    }
-
-    /// Returns a copy in which the files that retention deletes are marked.
-    pub fn with_expiring_files(&self, files: Vec<(StorePath, ScheduledDeletion)>) -> Self {
+    pub fn with_loss_map(&self, mut losses: LossMap) -> Self {
         let mut marked = self.clone();
-        (marked.outcome).mark_expiring_files(&files.into_iter().collect());
-        let losses = self.diagram.losses().clone();
+        if !losses.expiring.is_empty() {
+            (marked.outcome).mark_expiring_files(&losses.expiring.drain(..).collect());
+        }
         let diagram = DiagramData::new(&marked.outcome, &self.layout, &self.replay.last, losses);
         marked.diagram = diagram.into();
         marked

@@ -121,9 +121,6 @@ impl App {
             Response::LossMap(losses) => {
                 self.update_loaded_store(|loaded| Some(loaded.with_loss_map(*losses)))
             }
-            Response::Expiring { files } => {
-                self.update_loaded_store(|loaded| Some(loaded.with_expiring_files(files)))
-            }
             Response::FirstHour { hazards } => self.on_retention_findings(hazards),
             Response::Answered { id, answer } => self.on_query_answered(id, answer),
             Response::Failed { why } | Response::Died { why } => self.on_request_failed(role, why),
@@ -480,7 +477,6 @@ impl App {
             | Response::Counted { .. }
             | Response::LossMap(_)
             | Response::FirstHour { .. }
-            | Response::Expiring { .. }
             | Response::Verifying { .. }
             | Response::Revised
             | Response::Verified

@@ -42,7 +42,7 @@ pub fn ResultPicture(
     };
     let (select, open) = (select_problem(view, selected), opened.setter());
     let on_event = Callback::from(move |event| match event {
-        TrackEvent::Row(DiagramClickAction::Problem(number)) => select.emit(number),
+        TrackEvent::Row(action) if let Some(number) = action.problem() => select.emit(number),
         TrackEvent::Row(DiagramClickAction::Open(log)) => open.set(Some((log, selected))),
         _ => {}
     });

@@ -212,6 +212,9 @@ impl TimelineView {
                 place,
                 ..viewport.route(props)
             }),
+            TrackEvent::Row(action) if let Some(number) = action.problem() => {
+                self.go_to_problem(props, number)
+            }
             TrackEvent::Row(DiagramClickAction::Open(name)) if !viewport.log.is_empty() => {
                 props.navigate_to(props.route.at_partition(name))
             }
@@ -220,9 +223,6 @@ impl TimelineView {
                 let mut filter = row_filter(props);
                 filter.toggle_pin(&queue);
                 filter_rows(filter.to_string());
-            }
-            TrackEvent::Row(DiagramClickAction::Problem(number)) => {
-                self.go_to_problem(props, number)
             }
             // The tracks fold their own rows.
             TrackEvent::Row(DiagramClickAction::Toggle(_)) => {}
