@@ -19,6 +19,30 @@ use std::{
     time::{Duration, Instant},
 };
 
+/// Withholds the next click from the page if it does not begin on the element `arguments[0]`.
+/// `endClickGuard()` removes the guard, and returns true if it withheld the click.
+const CLICK_GUARD: &str = "
+    self.endClickGuard?.();
+    const css = arguments[0];
+    const element = document.querySelector(css);
+    const guard = new AbortController();
+    let missed;
+    for (const type of ['pointerdown', 'mousedown', 'pointerup', 'mouseup', 'click']) {
+      const check = (event) => {
+        if (!event.isTrusted) return;
+        missed ??= !element?.contains(event.target) && !event.target.closest(css);
+        if (!missed) return;
+        event.preventDefault();
+        event.stopImmediatePropagation();
+      };
+      self.addEventListener(type, check, { capture: true, signal: guard.signal });
+    }
+    self.endClickGuard = () => {
+      guard.abort();
+      delete self.endClickGuard;
+      return missed === true;
+    };";
+
 /// Polling takes CPU time from the page, so the interval grows during a long wait.
 const MIN_POLL_INTERVAL: Duration = Duration::from_millis(30);
 const MAX_POLL_INTERVAL: Duration = Duration::from_millis(400);
@@ -102,10 +126,19 @@ impl Browser {
     }
 
     /// Waits for an element and clicks its centre. It is an error if the element is hidden or
-    /// covered.
+    /// covered. A reply of a worker can move the element after the driver has aimed at it, so a
+    /// click that misses is withheld from the page and repeated.
     pub fn click(&self, css: &str) -> Result<()> {
+        const ATTEMPTS: usize = 3;
         self.wait_for(css, |browser| browser.exists(css))?;
-        self.post_to_element(css, "click", &json!({}))
+        for _ in 0..ATTEMPTS {
+            self.js(CLICK_GUARD, &json!([css]))?;
+            self.post_to_element(css, "click", &json!({}))?;
+            if self.js("return self.endClickGuard?.()", &json!([]))? != true {
+                return Ok(());
+            }
+        }
+        Err(format!("{css} moved away from {ATTEMPTS} clicks").into())
     }
 
     fn post_to_element(&self, css: &str, command: &str, body: &Value) -> Result<()> {

@@ -12,7 +12,7 @@ pub struct ConsumedByProps {
     pub view: ViewProps,
 }
 
-/// The line below a message's heading. It requests the committed offsets when it first appears.
+/// The line above a message's contents. It requests the committed offsets when it first appears.
 #[component]
 pub fn ConsumedBy(props: &ConsumedByProps) -> Html {
     let ConsumedByProps { row, view } = props;

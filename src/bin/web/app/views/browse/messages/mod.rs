@@ -534,18 +534,18 @@ impl MessagesView {
             .heading
             .clone()
             .unwrap_or_else(|| format!("{} @ {}", location.file, location.offset));
+        let row = self.selected_row_containing(location);
         let tab_buttons = MessageTab::ALL.map(|tab| self.render_tab_button(tab, ctx));
         html! {
             <div class="message" id="message"
                  data-place={format!("{}@{}", location.file, location.offset)}>
                 <h2>{ heading }</h2>
-                if let Some(row) = self.selected_row_containing(location) {
-                    { render_row_badges(row, props.language) }
-                    <ConsumedBy row={row.clone()} view={props.clone()} />
-                }
+                { row.map(|row| render_row_badges(row, props.language)) }
                 { render_show_in_view_buttons(location, props) }
                 <div role="tablist" class="tabs">{ for tab_buttons }</div>
                 <div class="tab-body" role="tabpanel" tabindex="0">
+                    // This arrives late and varies in height, so it must not move the buttons.
+                    if let Some(row) = row { <ConsumedBy row={row.clone()} view={props.clone()} /> }
                     if self.tab == MessageTab::Bytes {
                         <HexView ..props.clone() />
                     } else {
