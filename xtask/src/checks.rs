@@ -89,7 +89,9 @@ pub fn run(suites: &[Suite], only: Option<Suite>) -> ExitCode {
 
     let mut sum = Tally::default();
     let mut failed = Vec::new();
-    for (suite, tally) in tallies {
+    for (suite, tally, failures) in tallies {
+        // Suites run at the same time, so their failures are hard to find in the output above.
+        print!("{failures}");
         if tally.failed > 0 && !failed.contains(&suite.name()) {
             failed.push(suite.name());
         }
@@ -116,7 +118,8 @@ pub fn run(suites: &[Suite], only: Option<Suite>) -> ExitCode {
 /// Collects the results of steps from any thread. It skips a step whose suite was not chosen.
 pub struct Results {
     chosen: Vec<Suite>,
-    sender: Sender<(Suite, Tally)>,
+    /// Each result comes with the output of its failed tests.
+    sender: Sender<(Suite, Tally, String)>,
     start: Instant,
 }
 
@@ -141,7 +144,7 @@ impl Results {
             Ok(value) => Some(value),
             Err(error) => {
                 println!("== {title}: {error}");
-                self.add(suite, Tally::ONE_FAILED);
+                self.add(suite, Tally::ONE_FAILED, String::new());
                 None
             }
         }
@@ -150,26 +153,27 @@ impl Results {
     /// Runs a step that counts as one passed or failed test.
     pub fn check(&self, suite: Suite, title: &str, step: impl FnOnce() -> Result<()>) {
         if self.prepare(suite, title, step).is_some() {
-            self.add(suite, Tally::ONE_PASSED);
+            self.add(suite, Tally::ONE_PASSED, String::new());
         }
     }
 
     /// Runs a test program and counts its tests. If it cannot be run, that counts as one failure.
     pub fn test(&self, suite: Suite, title: &str, command: impl FnOnce() -> Result<Command>) {
-        if let Some(tally) = self.prepare(suite, title, || count_tests(command()?)) {
-            self.add(suite, tally);
+        if let Some((tally, failures)) = self.prepare(suite, title, || count_tests(command()?)) {
+            self.add(suite, tally, failures);
         }
     }
 
-    fn add(&self, suite: Suite, tally: Tally) {
+    fn add(&self, suite: Suite, tally: Tally, failures: String) {
         self.sender
-            .send((suite, tally))
+            .send((suite, tally, failures))
             .expect("the receiver outlives all steps");
     }
 }
 
-/// Runs tests, and counts their results while passing the output through.
-fn count_tests(mut tests: Command) -> Result<Tally> {
+/// Runs tests while passing their output through. Returns their counts, and what the failed ones
+/// have printed.
+fn count_tests(mut tests: Command) -> Result<(Tally, String)> {
     let mut child = tests.stdout(Stdio::piped()).spawn()?;
     let mut output = CargoTestOutput::default();
     if let Some(stdout) = child.stdout.take() {
@@ -181,5 +185,6 @@ fn count_tests(mut tests: Command) -> Result<Tally> {
             line.clear();
         }
     }
-    Ok(output.end(child.wait()?.success()))
+    let failures = output.failures().to_owned();
+    Ok((output.end(child.wait()?.success()), failures))
 }

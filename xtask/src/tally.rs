@@ -45,6 +45,8 @@ pub struct CargoTestOutput {
     sum: Tally,
     started: u64,
     finished: u64,
+    is_in_failures: bool,
+    failures: String,
 }
 
 impl CargoTestOutput {
@@ -57,7 +59,17 @@ impl CargoTestOutput {
         if let Some(counts) = line.strip_prefix("test result: ").and_then(counts) {
             self.finished += 1;
             self.sum += counts;
+            self.is_in_failures = false;
         }
+        self.is_in_failures |= line == "failures:";
+        if self.is_in_failures {
+            self.failures.extend([line, "\n"]);
+        }
+    }
+
+    /// Returns what the failed tests have printed.
+    pub fn failures(&self) -> &str {
+        &self.failures
     }
 
     /// Returns the totals. A test program that crashed counts as one failure. So does a run that
@@ -109,6 +121,15 @@ running 1 test
 test b ... FAILED
 test result: FAILED. 0 passed; 1 failed; 0 ignored; 0 measured; 0 filtered out; finished in 0.10s
 ";
+
+    #[test]
+    fn only_the_output_of_failed_tests_is_kept() {
+        let failures = "failures:\n\n---- b stdout ----\nError: timed out\n";
+        let bad = BAD.replace("test result", &format!("{failures}test result"));
+        let mut parser = CargoTestOutput::default();
+        ([GOOD, &bad, GOOD].concat().lines()).for_each(|line| parser.line(line));
+        assert_eq!(parser.failures(), failures);
+    }
 
     #[test]
     fn the_results_of_all_test_programs_are_added() {
