@@ -15,9 +15,9 @@ use crate::recovery::result::outcome::EndKind;
 use crate::recovery::result::problem::Cost;
 use crate::recovery::versions::release::VersionSource;
 use crate::view_model::Tone;
-use crate::view_model::results::{consumer_offsets, losses, reconcile};
+use crate::view_model::results::{consumer_offsets, losses, reconcile, startup_time};
 use crate::view_model::summary::happened::{is_crash, what_happened};
-use crate::view_model::summary::{Summary, edited_notice};
+use crate::view_model::summary::{Summary, amount, edited_notice};
 
 /// The first page shows at most this many warnings and topics. The appendix has the rest.
 const MAX_WARNINGS: usize = 6;
@@ -78,12 +78,7 @@ pub(super) fn write_first_page(
 fn incident(report: &ReportContext<'_>, summary: &Summary) -> [Sentence; 3] {
     let (outcome, language) = (report.outcome, report.language);
     let verdict = Verdict::new(outcome, report.evidence.plans.as_deref());
-    let amount = |cost: &Cost, n: u64| {
-        let bound = cost
-            .is_lower_bound
-            .then(|| language.text(keys::COST_AT_LEAST));
-        facts! { n = n, bound = bound.unwrap_or("") }
-    };
+    let amount = |cost: &Cost, n| amount(n, cost.is_lower_bound, language);
     let stop = match (is_crash(outcome), summary.causes.len()) {
         (true, 0) => keys::INCIDENT_CRASH,
         (true, _) => keys::INCIDENT_CRASH_PROBLEMS,
@@ -145,13 +140,9 @@ fn write_problems(summary: &Summary, document: &mut Document) {
 /// Returns the time of the newest message, if it is known.
 fn last_write(report: &ReportContext<'_>) -> Option<i64> {
     let basis = Basis::of(report.outcome, report.evidence.plans.as_deref());
-    let sampled = report.outcome.map.clock.iter().map(|(_, time)| *time);
     // The scan takes no samples after the damage.
-    let lost = storage_span(&report.lost_topics);
-    (basis.unflushed_after.or(sampled.max()).into_iter())
-        .chain(lost.map(|(_, last)| last))
-        .max()
-        .filter(|time| *time > 0)
+    let lost = storage_span(&report.lost_topics).map(|(_, last)| last);
+    startup_time::last_known_write(report.outcome, &basis).max(lost.filter(|time| *time > 0))
 }
 
 /// Returns when the first and the last of the lost messages were stored.

@@ -55,11 +55,7 @@ pub(super) fn result_diagram(report: &ReportContext<'_>) -> Diagram {
     draw(report, |input, pins| {
         let mut options = TrackOptions::compact(input, input.last, WIDTH);
         options.is_final = true;
-        options.log = pins
-            .all
-            .iter()
-            .find_map(|pin| pin.log(input))
-            .unwrap_or(options.log);
+        options.log = pins.log(input).unwrap_or(options.log);
         tracks::draw_summary(input, &options, pins).diagram
     })
 }

@@ -40,19 +40,14 @@ fn pictures(
     width: f64,
 ) -> [Diagram; 2] {
     let input = page.input(ENGLISH);
-    let pin = summary.pins.iter().find(|it| Some(it.number) == selected);
     let mut options = TrackOptions::compact(&input, &page.last, width);
-    let log = pin
-        .into_iter()
-        .chain(&summary.pins)
-        .find_map(|it| it.log(&input));
-    options.log = log.unwrap_or(options.log);
-    options.window = pin.and_then(|it| it.window(&input));
-    (options.height, options.is_final) = (Some(400.0), true);
     let pins = Pins {
         all: &summary.pins,
         selected,
     };
+    options.log = pins.log(&input).unwrap_or(options.log);
+    options.window = pins.selection().and_then(|it| it.window(&input));
+    (options.height, options.is_final) = (Some(400.0), true);
     [tracks::draw_summary, tracks::draw_with_pins].map(|draw| draw(&input, &options, pins).diagram)
 }
 

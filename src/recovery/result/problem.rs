@@ -408,6 +408,15 @@ impl Cost {
     }
 }
 
+/// Returns what some problems cost together, as it is and as advised. A sum is unknown if one of
+/// its parts is.
+pub(crate) fn total_costs(problems: &[&Problem]) -> [Option<Cost>; 2] {
+    [
+        problems.iter().map(|it| it.as_it_is.as_ref()).sum(),
+        problems.iter().map(|it| it.advised.as_ref()).sum(),
+    ]
+}
+
 impl<'c> Sum<&'c Self> for Cost {
     fn sum<I: Iterator<Item = &'c Self>>(costs: I) -> Self {
         let mut total = Self::default();

@@ -76,6 +76,17 @@ pub struct Pins<'p> {
 }
 
 impl<'p> Pins<'p> {
+    /// Returns the selected problem.
+    pub fn selection(self) -> Option<&'p Pin> {
+        (self.all.iter()).find(|pin| Some(pin.number) == self.selected)
+    }
+
+    /// Returns the log to show: that of the selected problem, or else of the first that has one.
+    pub fn log(self, input: &DiagramInput<'_>) -> Option<&'p str> {
+        let mut pins = self.selection().into_iter().chain(self.all);
+        pins.find_map(|pin| pin.log(input))
+    }
+
     /// Yields every site with its pin.
     pub(super) fn sites(self) -> impl Iterator<Item = (&'p Pin, &'p Site)> {
         (self.all.iter()).flat_map(|pin| pin.sites.iter().map(move |site| (pin, site)))

@@ -15,8 +15,7 @@ pub(super) fn topic_counts_table(input: &DiagramInput<'_>) -> DiagramTable {
         keys::DIAGRAM_COLUMN_TRUNCATED,
         keys::DIAGRAM_COLUMN_LOST,
     ];
-    let topics = input.data.user.iter().chain(&input.data.internal);
-    let rows = topics.map(|topic| {
+    let rows = input.data.members().map(|topic| {
         vec![
             input.topic_name(&topic.name),
             numbers::grouped(long_len(topic.lanes.len())),
@@ -42,8 +41,10 @@ pub(super) fn partition_offsets_table(input: &DiagramInput<'_>) -> DiagramTable 
         keys::DIAGRAM_COLUMN_LOST_OFFSETS,
         keys::DIAGRAM_COLUMN_LOST_KAFKA,
     ];
-    let members = input.data.user.iter().chain(&input.data.internal);
-    let rows = members.map(|member| offsets_table_row(input, member));
+    let rows = input
+        .data
+        .members()
+        .map(|member| offsets_table_row(input, member));
     DiagramTable {
         headings: headings.map(|key| input.language.text(key)).into(),
         rows: rows.collect(),

@@ -5,6 +5,7 @@ use crate::decode::num::long_of;
 use crate::facts;
 use crate::language::{Language, Sentence, keys, numbers};
 use crate::recovery::replay::rule::Phase;
+use crate::recovery::result::basis::Basis;
 use crate::recovery::{Fact, Outcome};
 use crate::view_model::common::steps;
 
@@ -42,6 +43,12 @@ pub fn describe_scan_start(outcome: &Outcome, language: Language) -> Option<Sent
     let chose = steps.find(|step| step.phase == Phase::StartFile)?;
     let why = language.sentence(keys::HOW_LONG_CAUSE, &facts! {});
     Some(why.then(steps::sentence(chose, language)))
+}
+
+/// Returns the time of the newest message that the recovery has seen, if that is known.
+pub fn last_known_write(outcome: &Outcome, basis: &Basis) -> Option<i64> {
+    let sampled = outcome.map.clock.iter().map(|(_, time)| *time);
+    (basis.unflushed_after.or(sampled.max())).filter(|time| *time > 0)
 }
 
 #[doc(hidden)]

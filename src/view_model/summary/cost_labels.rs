@@ -7,7 +7,7 @@ use crate::recovery::effect::{Effect, When};
 use crate::recovery::harm::Harm;
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::outcome::EndKind;
-use crate::recovery::result::problem::{CauseKind, Cost, Origin, Problem, Remedy};
+use crate::recovery::result::problem::{CauseKind, Cost, Origin, Problem, Remedy, total_costs};
 use crate::recovery::{Finding, history};
 use crate::view_model::Tone;
 use std::collections::{BTreeMap, BTreeSet};
@@ -29,13 +29,7 @@ pub struct CostLabels {
 type Harms = BTreeMap<Harm, Option<u64>>;
 
 pub(super) fn cost_labels(context: &SummaryContext<'_>, problems: &[&Problem]) -> CostLabels {
-    let sum = |cost: fn(&Problem) -> Option<&Cost>| {
-        (problems.iter().map(|problem| cost(problem))).sum::<Option<Cost>>()
-    };
-    let (now, after) = (
-        sum(|it| it.as_it_is.as_ref()),
-        sum(|it| it.advised.as_ref()),
-    );
+    let [now, after] = total_costs(problems);
     let remedies = || problems.iter().flat_map(|problem| &problem.remedies);
     let text = |key| vec![context.text(key).to_string()];
     if remedies().any(|it| *it == Remedy::Export) {
@@ -113,16 +107,12 @@ pub(super) fn other_costs(context: &SummaryContext<'_>) -> Option<CostLabels> {
             .iter()
             .filter(|it| !it.is_cause()),
     );
-    let describe_sum = |cost: fn(&Problem) -> Option<&Cost>| {
-        let total = others.iter().map(|it| cost(it)).sum::<Option<Cost>>();
-        (!counted(total.as_ref()).is_empty())
-            .then(|| describe(context, &counted(total.as_ref()), total.as_ref()))
+    let costs = total_costs(&others).map(|total| {
+        let harms = counted(total.as_ref());
+        (!harms.is_empty())
+            .then(|| describe(context, &harms, total.as_ref()))
             .ok_or(total.map_or(keys::HARM_UNKNOWN, |_| keys::HARM_NONE))
-    };
-    let costs = [
-        describe_sum(|it| it.as_it_is.as_ref()),
-        describe_sum(|it| it.advised.as_ref()),
-    ];
+    });
     costs.iter().find(|it| it.is_ok())?;
     let [as_it_is, after_steps] =
         costs.map(|it| it.unwrap_or_else(|key| vec![context.text(key).to_string()]));

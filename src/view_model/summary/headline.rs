@@ -6,6 +6,7 @@ use crate::facts;
 use crate::language::{FindingText, Sentence, keys};
 use crate::recovery::harm::Harm;
 use crate::recovery::result::advice::AdvisedAction;
+use crate::recovery::result::losses::LossCount;
 use crate::recovery::result::outcome::EndKind;
 use crate::recovery::result::problem::{CauseKind, Problem};
 use crate::view_model::Tone;
@@ -38,7 +39,7 @@ pub(super) fn headline(context: &SummaryContext<'_>) -> (Tone, Sentence) {
         // the next one truncates again, so they get one figure.
         Headline::CopyNow(_)
             if !context.outcome.broker.has_partitions()
-                && context.losses.cut > context.losses.lost() / 2
+                && is_mostly_truncated(context.losses)
                 && lost > 0 =>
         {
             (
@@ -213,9 +214,13 @@ fn lost_messages_key(context: &SummaryContext<'_>) -> &'static str {
         .and_then(|plan| plan.expect.effects);
     if losses.readable == 0 && effects.is_none_or(|effects| effects.committed_hidden == 0) {
         keys::SUMMARY_WAIT_MISSING
-    } else if losses.cut > losses.lost() / 2 {
+    } else if is_mostly_truncated(losses) {
         keys::SUMMARY_WAIT_DISCARDS
     } else {
         keys::SUMMARY_WAIT_LOSES
     }
+}
+
+fn is_mostly_truncated(losses: LossCount) -> bool {
+    losses.cut > losses.lost() / 2
 }

@@ -336,10 +336,8 @@ impl<'r> SummaryContext<'r> {
         self.verdict.unrepaired.map_or(&[], |plan| &plan.history)
     }
 
-    /// Returns the values `n` and, if there may be more, `bound`.
     fn amount(&self, n: u64, is_lower_bound: bool) -> Facts {
-        let bound = is_lower_bound.then(|| self.language.text(keys::COST_AT_LEAST));
-        facts! { n = n, bound = bound.unwrap_or("") }
+        amount(n, is_lower_bound, self.language)
     }
 
     /// Joins `names`, and says how many `more` there are.
@@ -376,6 +374,12 @@ impl<'r> SummaryContext<'r> {
         let lost = self.losses.permanently_lost_user_messages();
         lost.saturating_add(effects.unwrap_or_default().unlisted_losses())
     }
+}
+
+/// Returns the values `n` and, if there may be more, `bound`.
+pub(crate) fn amount(n: u64, is_lower_bound: bool, language: Language) -> Facts {
+    let bound = is_lower_bound.then(|| language.text(keys::COST_AT_LEAST));
+    facts! { n = n, bound = bound.unwrap_or("") }
 }
 
 /// Joins sentences, or returns `None` if there are none.

@@ -9,7 +9,7 @@ use crate::decode::num::long_of;
 use crate::facts;
 use crate::language::{Sentence, keys, numbers};
 use crate::recovery::Facts;
-use crate::recovery::result::problem::{CauseKind, Cost, Problem};
+use crate::recovery::result::problem::{CauseKind, Cost, Problem, total_costs};
 use crate::view_model::diagram::pin::Pin;
 use crate::view_model::results::losses::topic_label;
 use std::cmp::Reverse;
@@ -125,16 +125,11 @@ fn describe_causes(context: &SummaryContext<'_>, problems: &[&Problem]) -> Sente
 
 /// Appends how many messages `problems` lose as it is, and after the advised repair.
 fn with_cost(context: &SummaryContext<'_>, cause: Sentence, problems: &[&Problem]) -> Sentence {
-    let sum = |cost: fn(&Problem) -> Option<&Cost>| {
-        problems
-            .iter()
-            .map(|problem| cost(problem))
-            .sum::<Option<Cost>>()
-    };
-    let as_it_is = sum(|it| it.as_it_is.as_ref()).filter(|it| it.lost() > 0);
+    let [as_it_is, repaired] = total_costs(problems);
+    let as_it_is = as_it_is.filter(|it| it.lost() > 0);
     let advised = context.verdict.advised_plan();
     let is_repaired = advised.is_some_and(|plan| !plan.is_unrepaired());
-    let repaired = sum(|it| it.advised.as_ref()).filter(|_| is_repaired);
+    let repaired = repaired.filter(|_| is_repaired);
     let rest = repaired.as_ref().map(Cost::lost);
     let (key, cost) = match (as_it_is, repaired) {
         (Some(cost), None) => (keys::COST_LOST, cost),

@@ -72,12 +72,7 @@ pub fn damage_offsets(input: &DiagramInput<'_>, log: &str) -> Vec<i64> {
 pub(super) fn loss_bounds(input: &DiagramInput<'_>, log: &str) -> Vec<i64> {
     let losses = &input.data.losses;
     let damaged = losses.damage_in(log).map(|range| [range.from, range.to]);
-    let of_log = if log.is_empty() {
-        Some(&losses.log)
-    } else {
-        losses.rows.get(log)
-    };
-    let classes = of_log.into_iter().flat_map(|it| it.classes.values());
+    let classes = (losses.of_log(log).into_iter()).flat_map(|it| it.classes.values());
     let lost = (classes.flat_map(LossRanges::ranges)).map(|range| [range.from, range.to]);
     let (first, last) = extent(input, log);
     let bounds = damaged.chain(lost).flatten();

@@ -58,11 +58,10 @@ pub(super) fn draw_on_row(
     row: &RowGeometry,
     belongs: impl Fn(&Site) -> Option<Option<i64>>,
 ) {
-    let above_log = on_log(canvas);
     let sites = canvas.pins.sites();
     let mut pins = Vec::from_iter(sites.filter_map(|(pin, site)| {
         let offset = site.offset_in(canvas.options.log);
-        if above_log.iter().any(|(at, _)| Some(*at) == offset) {
+        if offset.is_some_and(|offset| canvas.tracks.scale.contains(offset)) {
             return None;
         }
         let x = belongs(site)?.map_or(row.left, |offset| row.x(offset));

@@ -9,6 +9,7 @@ use storescope::broker::RecoveryOptions;
 use storescope::facts;
 use storescope::language::{Language, keys, numbers};
 use storescope::recovery::result::basis::{Basis, PremiseState};
+use storescope::view_model::results::startup_time::last_known_write;
 use storescope::view_model::summary::{Summary, role_label};
 use yew::prelude::*;
 
@@ -82,8 +83,7 @@ fn render_replicas(view: &ViewProps, basis: &Basis) -> Html {
 fn render_startup_time(view: &ViewProps, basis: &Basis) -> Html {
     const OTHER: &str = "other";
     let (language, loaded) = (view.language, &view.loaded);
-    let sampled = loaded.outcome.map.clock.iter().map(|(_, time)| *time).max();
-    let last_write = basis.unflushed_after.or(sampled).filter(|time| *time > 0);
+    let last_write = last_known_write(&loaded.outcome, basis);
     let (chosen, now) = (loaded.options.at, js_sys::Date::now() as i64);
     let label_of = |time: i64| {
         let ago = loaded

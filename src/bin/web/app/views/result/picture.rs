@@ -6,7 +6,7 @@ use crate::app::views::widgets::diagram_table::render_diagram_table;
 use crate::app::views::widgets::tracks::{TrackEvent, TracksView};
 use crate::app::views::{ViewProps, sentence};
 use storescope::language::keys;
-use storescope::view_model::diagram::pin::Pin;
+use storescope::view_model::diagram::pin::{Pin, Pins};
 use storescope::view_model::diagram::{self, DiagramClickAction};
 use storescope::view_model::summary::happened::what_happened;
 use yew::prelude::*;
@@ -32,12 +32,15 @@ pub fn ResultPicture(
     // The partition that the user has opened, and the problem that was selected then.
     let opened = use_state(|| None::<(String, Option<usize>)>);
     let input = view.loaded.diagram_input(language);
-    let pin = pins.iter().find(|pin| Some(pin.number) == selected);
+    let shown = Pins {
+        all: pins,
+        selected,
+    };
     let (log, window) = match &*opened {
         Some((log, since)) if *since == selected => (Some(log.as_str()), None),
         _ => (
-            pin.into_iter().chain(pins).find_map(|pin| pin.log(&input)),
-            pin.and_then(|pin| pin.window(&input)),
+            shown.log(&input),
+            shown.selection().and_then(|pin| pin.window(&input)),
         ),
     };
     let (select, open) = (select_problem(view, selected), opened.setter());

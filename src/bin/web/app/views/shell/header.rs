@@ -5,6 +5,7 @@ use super::workbench::Dialog;
 use crate::app::state::{LoadedStore, PtrEqRc};
 use crate::app::views::widgets::focus;
 use crate::app::views::widgets::focus::{close_menu, close_menu_on_escape};
+use crate::app::views::widgets::form::{select_value, use_select_value};
 use crate::app::views::widgets::release_picker::ReleasePicker;
 use crate::app::{App, AppMsg};
 use crate::landing::preferences::Theme;
@@ -14,7 +15,6 @@ use storescope::facts;
 use storescope::language::{Language, keys, numbers};
 use storescope::view_model::navigation::route::{Navigation, Route, View};
 use storescope::view_model::navigation::sections::PageSection;
-use web_sys::HtmlSelectElement;
 use yew::html::Scope;
 use yew::prelude::*;
 
@@ -188,17 +188,35 @@ fn render_store_selector(
     let shows_all = loaded.options.store.is_none()
         && loaded.requested_view_or_fallback(route.view) == View::Result;
     let chosen = (loaded.options.store.as_ref().or(stores.first())).filter(|_| !shows_all);
-    let onchange = link.callback(|event: Event| {
-        let select: HtmlSelectElement = event.target_unchecked_into();
-        AppMsg::OpenStore(select.value())
-    });
+    html! {
+        <StoreSelector stores={stores.clone()} chosen={chosen.cloned()} {language}
+            on_choose={link.callback(AppMsg::OpenStore)} />
+    }
+}
+
+#[derive(PartialEq, Properties)]
+struct StoreSelectorProps {
+    stores: Vec<String>,
+    /// `None` while the page shows all stores together.
+    chosen: Option<String>,
+    language: Language,
+    on_choose: Callback<String>,
+}
+
+#[component]
+fn StoreSelector(props: &StoreSelectorProps) -> Html {
+    /// No folder has this name.
+    const ALL: &str = "/";
+    let (stores, language) = (&props.stores, props.language);
+    let node = use_select_value(props.chosen.as_deref().unwrap_or(ALL).to_owned());
+    let onchange = props.on_choose.reform(|event| select_value(&event));
     let label = language.plain(keys::HEADER_STORES, &facts! { n = stores.len() });
     html! {
-        <select id="stores" key={shows_all.to_string()} aria-label={label.clone()} title={label} {onchange}>
-            if shows_all { <option selected=true disabled=true>{ language.text(keys::RESULT_EVERY_NODE) }</option> }
-            { for stores.iter().map(|store| html! {
-                <option value={store.clone()} selected={Some(store) == chosen}>{ store }</option>
-            }) }
+        <select id="stores" ref={node} aria-label={label.clone()} title={label} {onchange}>
+            if props.chosen.is_none() {
+                <option value={ALL} disabled=true>{ language.text(keys::RESULT_EVERY_NODE) }</option>
+            }
+            { for stores.iter().map(|store| html! { <option value={store.clone()}>{ store }</option> }) }
         </select>
     }
 }
