@@ -430,6 +430,10 @@ impl broker::FaultSimulator for Kafka {
         writing::append::edits_to_empty(store)
     }
 
+    fn edits_for_first_commit(&self, group: &str, topic: &str, offset: i64) -> Vec<Edit> {
+        Vec::from_iter(writing::append::first_commit_edit(group, topic, offset))
+    }
+
     fn simulate_writes(
         &self,
         started: &RecoveryResult,

@@ -89,6 +89,9 @@ pub struct SimulatedMessageSpec {
     pub half: bool,
     /// The number of messages to store.
     pub count: u32,
+    /// The time between two of RocketMQ's messages, if it is not one second.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub interval_seconds: Option<u32>,
 }
 
 fn is_zero(delay: &u8) -> bool {

@@ -499,6 +499,12 @@ impl broker::FaultSimulator for RocketMq {
         writing::simulate_writes::empty_store_edits(store)
     }
 
+    fn edits_for_first_commit(&self, group: &str, topic: &str, offset: i64) -> Vec<Edit> {
+        vec![writing::simulate_writes::first_commit_edit(
+            group, topic, offset,
+        )]
+    }
+
     fn simulate_writes(
         &self,
         recovered: &RecoveryResult,

@@ -151,6 +151,8 @@ fn recovery_completes_the_queues_after_a_simulated_crash() {
                 until == WriteStage::Stopped,
                 "{label}"
             );
+            let ignores_index = next.rules.contains_key("index.name-ignored");
+            assert!(!ignores_index, "{label}");
             let cut = next.ledger.cut_readable.bytes + next.ledger.cut_unreadable.bytes;
             assert_eq!((cut, next.counts.queue_entries_cut), (0, 0), "{label}");
             if until == WriteStage::Stored {

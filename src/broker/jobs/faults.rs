@@ -14,6 +14,12 @@ pub trait FaultSimulator: StoreDetector {
         Vec::new()
     }
 
+    /// Returns the edits with which `group` commits `offset` for the first queue or partition of
+    /// `topic`, in a store that has no committed offsets.
+    fn edits_for_first_commit(&self, _group: &str, _topic: &str, _offset: i64) -> Vec<Edit> {
+        Vec::new()
+    }
+
     /// Simulates a broker that appends messages after `started` and then shuts down or crashes, and
     /// returns the store that it leaves. Returns `None` if it cannot store the messages.
     fn simulate_writes(

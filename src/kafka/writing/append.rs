@@ -38,6 +38,44 @@ pub fn edits_to_empty(store: &Store) -> Vec<Edit> {
     folders.chain(offsets).chain([flag]).collect()
 }
 
+/// Returns the edit that writes a log of committed offsets with one commit, for partition 0 of
+/// `topic`. [`crate::kafka::format::group_record`] describes the record. Returns `None` if a name
+/// is too long.
+pub(crate) fn first_commit_edit(group: &str, topic: &str, offset: i64) -> Option<Edit> {
+    const KEY_TYPE: i16 = 1;
+    const VALUE_VERSION: i16 = 3;
+    let text = |text: &str| {
+        let length = i16::try_from(text.len()).ok()?.to_be_bytes();
+        Some([&length, text.as_bytes()].concat())
+    };
+    let (partition, epoch) = (0i32.to_be_bytes(), BatchHeaderFields::PLAIN.leader_epoch);
+    let key: [&[u8]; _] = [
+        &KEY_TYPE.to_be_bytes(),
+        &text(group)?,
+        &text(topic)?,
+        &partition,
+    ];
+    let value: [&[u8]; _] = [
+        &VALUE_VERSION.to_be_bytes(),
+        &offset.to_be_bytes(),
+        &epoch.to_be_bytes(),
+        &text("")?,
+        &FIRST_TIME.to_be_bytes(),
+    ];
+    let record = Record {
+        timestamp: FIRST_TIME,
+        key: Some(key.concat()),
+        value: Some(value.concat()),
+        ..Record::default()
+    };
+    let dir = StorePath::new(&format!("{}-0", layout::GROUPS_TOPIC));
+    let path = layout::segment_file_path(&dir, 0, layout::LOG, layout::NO_SUFFIX);
+    Some(Edit::create(
+        path,
+        encode_batch(&BatchHeaderFields::PLAIN, &[record])?,
+    ))
+}
+
 /// Simulates appending `message` after the successful startup `recovery`, with the broker stopping
 /// at the write stage `until`. Returns the resulting directory, or `None` if the append cannot be
 /// simulated on these files. A failed read is not an error of the request: the store records it.

@@ -26,6 +26,7 @@ use crate::rocketmq::format::topics;
 use crate::rocketmq::open::detect_version::detect_version;
 use crate::rocketmq::release::Release;
 use crate::rocketmq::startup;
+use crate::rocketmq::startup::common::store_log::format_timestamp;
 use crate::store::find::end_of_data;
 use crate::store::{ReadError, Store, StorePath};
 
@@ -60,6 +61,15 @@ pub fn empty_store_edits(store: &Store) -> Vec<Edit> {
         checkpoint::FILE_SIZE,
     ));
     edits
+}
+
+/// Returns the edit that replaces all committed offsets with one, in queue 0 of `topic`.
+pub(crate) fn first_commit_edit(group: &str, topic: &str, offset: i64) -> Edit {
+    let key = serde_json::Value::from(format!("{topic}@{group}"));
+    // fastjson writes a number as a key without quotation marks.
+    let text = format!(r#"{{"offsetTable":{{{key}:{{0:{offset}}}}}}}"#);
+    let path = layout::config_dir().join(layout::CONSUMER_OFFSETS);
+    Edit::create(path, text.into_bytes())
 }
 
 /// Returns the edits that create a file of `length` zeros.
@@ -99,8 +109,24 @@ pub fn simulate_writes(
     let Some(dispatched) = dispatch_appended_messages(&without_abort, options)? else {
         return Ok(None);
     };
-    let edits = stop_edits(&running_store, until, last_store_time);
+    let mut edits = stop_edits(&running_store, until, last_store_time);
+    edits.extend(name_new_index_files(&dispatched, last_store_time));
     Ok(edit::apply(&dispatched, &edits).ok())
+}
+
+/// Returns the edits that name each new index file after a time, as the broker does. A simulated
+/// startup leaves a placeholder, which the next one would ignore.
+fn name_new_index_files(store: &Store, time: i64) -> Vec<Edit> {
+    let dir = layout::index_dir();
+    let names = store.list(&dir).unwrap_or_default().into_iter();
+    let mut names = Vec::from_iter(names.map(|entry| entry.name));
+    names.retain(|name| name.starts_with("<new-"));
+    names.sort_by_key(String::len);
+    let rename = |(name, time): (&String, i64)| Edit::Rename {
+        path: dir.join(name),
+        to: dir.join(&format_timestamp(time)),
+    };
+    names.iter().zip(time..).map(rename).collect()
 }
 
 /// Returns the edits that give the checkpoint and `abort` their state at stage `until`. A
@@ -156,8 +182,9 @@ fn append_messages(
     let queue = QueueKey { topic, id };
     let mut queue_offset = next_queue_offset(store, &layout, &queue)?;
     let mut store_time = startup::last_store_time(&recovery.outcome).unwrap_or(FIRST_STORE_TIME_MS);
+    let interval_ms = i64::from(spec.interval_seconds.unwrap_or(1)).saturating_mul(1000);
     for number in 0..spec.count.clamp(1, MAX_MESSAGES) {
-        store_time = store_time.saturating_add(MESSAGE_INTERVAL_MS);
+        store_time = store_time.saturating_add(interval_ms);
         let properties = encode_properties(spec, queue_offset);
         let body = spec.body_of(number);
         let encode_at = |physical_offset| {
@@ -259,8 +286,6 @@ impl<'s> LogAppender<'s> {
 /// stores.
 const MAX_MESSAGES: u32 = 1000;
 
-/// The time between two simulated messages.
-const MESSAGE_INTERVAL_MS: i64 = 1000;
 /// The time from sending a simulated message to storing it.
 const SEND_LATENCY_MS: i64 = 3;
 /// The time from which store timestamps count if the store has no messages yet: 2026-01-01.
