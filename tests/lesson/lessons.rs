@@ -117,7 +117,7 @@ macro_rules! lessons {
 lessons! {
     lesson_basics "00-basics" "designs-torn" |case| ORDERS - BrokerResult::of(case).entries();
     lesson_abort "01-abort" "rmq-14-abort-extra" |case| BrokerResult::of(case).missing();
-    lesson_checkpoint "02-checkpoint" "crash-checkpoint-between" |case| BrokerResult::of(case).log_end();
+    lesson_checkpoint "02-checkpoint" "lesson-start-file" |case| BrokerResult::of(case).log_end();
     lesson_start_file "03-start-file" "lesson-start-file" |case| BrokerResult::of(case).read();
     lesson_torn_tail "04-torn-tail" "rmq-01-half-message" |case| BrokerResult::of(case).log_end();
     lesson_one_bit "05-one-bit" "rmq-04-old-body" |case| BrokerResult::of(case).missing();

@@ -1,7 +1,6 @@
 package oracle;
 
 import static oracle.FieldStores.RECORD;
-import static oracle.FieldStores.TIME;
 
 import java.nio.charset.StandardCharsets;
 
@@ -14,8 +13,8 @@ final class LessonCases {
     private LessonCases() { }
 
     static void addTo(Scenarios.Adder add) {
-        add.add("lesson-start-file", "field-full", "the checkpoint's times lie between the first messages of the last two files", s ->
-            s.checkpoint(TIME + 3590, TIME + 3590, TIME + 3599, "as of the third file"));
+        add.add("lesson-start-file", "orders-crash", "the checkpoint's three times differ, and the margin changes the start file", s ->
+            s.checkpoint(Gen.BASE_TIME + 100_000, Gen.BASE_TIME + 78_000, Gen.BASE_TIME + 119_000, "the queues were flushed first"));
         add.add("lesson-hole", "field-full", "the second log file is lost", s -> s.delete(LOG[1], "lost"));
         add.add("lesson-clean-flag", "field-full", "a body bit flipped in the first file, abort absent", s -> {
             s.flip(LOG[0], 20L * RECORD + 88, "body bit flip");
