@@ -4,8 +4,14 @@
 //! The file does not contain the correct answer. Instead it points to a value that the simulated
 //! recovery computes for the store's files and the broker release. A lesson therefore cannot teach
 //! something that the broker does not do.
+//!
+//! The submodules define the essays, whose exercises the built-in lessons are.
 
 mod compat;
+pub mod control;
+pub mod essay;
+pub mod figure;
+pub mod scene;
 
 use crate::language::Language;
 use crate::recovery::edit::Edit;

@@ -51,7 +51,7 @@
 //! | `advice` | Builds the problems of a store, and derives the action, the steps and the exit status from them. |
 //! | `broker` | Defines the trait that every supported broker implements. |
 //! | `language` | Holds every text that users see, in English and Chinese. |
-//! | `lesson` | Parses lessons: a teacher's explanations and questions about a store. |
+//! | `lesson` | Parses lessons, which are a teacher's questions about a store, and outlines the essays and their figures. |
 //! | `view_model` | Turns an outcome into diagrams, rows and sentences, independently of the broker and the DOM. |
 //! | `evidence` | Collects all analysis results for a store, and redacts them. |
 //! | `report` | Renders the evidence as a document. |

@@ -1,8 +1,8 @@
 //! Packs each lesson in `lessons/*.toml` with its store, and packs the stores on which the page
 //! compares RocketMQ with Kafka.
 //!
-//! The index of samples lists the lessons after the sample stores, sorted by file name. The packed
-//! files are not committed, because their stores are test cases that real brokers wrote.
+//! The index of samples lists the lessons after the sample stores. The packed files are
+//! not committed, because their stores are test cases that real brokers wrote.
 
 use super::case_stores;
 use super::sample_file::{self, SampleStore};

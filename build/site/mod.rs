@@ -28,8 +28,13 @@ pub fn assemble(root: &Path, modules: &[PathBuf], site: &Path, profile: Profile)
 pub fn write_generated(root: &Path, site: &Path, profile: Profile) -> Result<()> {
     let texts = texts::read(root)?;
     for (language, sentences) in [("en", texts.more_english), ("zh", texts.chinese)] {
-        let file = site.join(language).with_extension("json");
-        fs::write(file, serde_json::to_string(&sentences)?)?;
+        // Only the readers of the essays download them.
+        let (essays, others): (texts::Sentences, texts::Sentences) =
+            (sentences.into_iter()).partition(|(key, _)| key.starts_with("essay."));
+        for (prefix, sentences) in [("", others), ("essays-", essays)] {
+            let file = site.join(format!("{prefix}{language}.json"));
+            fs::write(file, serde_json::to_string(&sentences)?)?;
+        }
     }
     lessons::write(root, &site.join("samples"))?;
     let compression = match profile {

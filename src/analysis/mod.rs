@@ -7,6 +7,7 @@
 //! | `check` | Adds the grounds of the advice to the search for damage. |
 //! | `compare` | Compares two startups, and the logs and consumer offsets of several nodes. |
 //! | `evidence` | Collects all answers for a report or a capsule. |
+//! | `figure` | Builds and recovers the stores of the essays. |
 //! | `guard` | Judges an unattended startup, without searching for plans. |
 //! | `intact_messages` | Compares the intact messages before and after a plan. |
 //! | `log_map` | Finds the extent and the kind of the damage in each log. |
@@ -19,6 +20,7 @@ mod assessment;
 mod check;
 mod compare;
 mod evidence;
+mod figure;
 mod guard;
 mod intact_messages;
 mod log_map;
@@ -30,6 +32,7 @@ mod repaired;
 
 pub use compare::ReplicaError;
 pub use evidence::{collect_evidence, collect_evidence_in_scope};
+pub use figure::simulate_figure;
 pub use intact_messages::IntactMessages;
 #[cfg(not(target_arch = "wasm32"))]
 pub use open::{OpenError, names_file_path};

@@ -15,6 +15,15 @@ use std::sync::OnceLock;
 static COMPILED_IN: OnceLock<(TextTable, TextTable)> = OnceLock::new();
 static FETCHED_ENGLISH: OnceLock<TextTable> = OnceLock::new();
 static FETCHED_CHINESE: OnceLock<TextTable> = OnceLock::new();
+static ESSAYS_ENGLISH: OnceLock<TextTable> = OnceLock::new();
+static ESSAYS_CHINESE: OnceLock<TextTable> = OnceLock::new();
+
+fn essays_cell(language: Language) -> &'static OnceLock<TextTable> {
+    match language {
+        Language::English => &ESSAYS_ENGLISH,
+        Language::Chinese => &ESSAYS_CHINESE,
+    }
+}
 
 fn fetched_cell(language: Language) -> &'static OnceLock<TextTable> {
     match language {
@@ -38,6 +47,7 @@ pub(super) fn on_demand_text_tables(language: Language) -> impl Iterator<Item = 
     compiled_in
         .into_iter()
         .chain(fetched_cell(language).get().copied())
+        .chain(essays_cell(language).get().copied())
 }
 
 /// Enables the compiled-in texts. A WebAssembly module that does not fetch texts must call this.
@@ -53,7 +63,18 @@ pub fn is_loaded(language: Language) -> bool {
 /// Loads texts from a JSON object that maps keys to templates.
 /// The texts are never freed, and only the first call for a language takes effect.
 pub fn load_json(language: Language, json: &str) -> Result<(), String> {
-    install(language, parse(json)?);
+    install(fetched_cell(language), parse(json)?);
+    Ok(())
+}
+
+/// Returns true if [`load_essays`] has added the essays in the language.
+pub fn has_essays(language: Language) -> bool {
+    essays_cell(language).get().is_some()
+}
+
+/// Like [`load_json`], for the texts of the essays. The page fetches them when one is opened.
+pub fn load_essays(language: Language, json: &str) -> Result<(), String> {
+    install(essays_cell(language), parse(json)?);
     Ok(())
 }
 
@@ -68,7 +89,7 @@ pub fn load_json_for_page(language: Language, json: &str) -> Result<(), String> 
             text,
         );
     }
-    install(language, texts);
+    install(fetched_cell(language), texts);
     Ok(())
 }
 
@@ -76,12 +97,12 @@ fn parse(json: &str) -> Result<BTreeMap<String, String>, String> {
     serde_json::from_str(json).map_err(|error| error.to_string())
 }
 
-fn install(language: Language, texts: BTreeMap<String, String>) {
+fn install(cell: &OnceLock<TextTable>, texts: BTreeMap<String, String>) {
     let sorted: Vec<(&'static str, &'static str)> = texts
         .into_iter()
         .map(|(key, text)| (&*key.leak(), &*text.leak()))
         .collect();
-    fetched_cell(language).get_or_init(|| sorted.leak());
+    cell.get_or_init(|| sorted.leak());
 }
 
 #[doc(hidden)]

@@ -48,6 +48,8 @@ pub enum Question {
         from: Option<u64>,
         length: u64,
     },
+    /// Simulates the figure of an essay's section in the given state. It needs no open store.
+    Figure { section: String, state: String },
     /// Returns the log records around an offset.
     Records { around: i64, bytes: u64 },
     /// Returns the records and times for one picture of a log.
@@ -214,6 +216,7 @@ impl Question {
             | Self::Check
             | Self::OtherNode { .. }
             | Self::Replicas
+            | Self::Figure { .. }
             | Self::WhatIf(_)
             | Self::Courses
             | Self::Matrix
@@ -275,6 +278,7 @@ pub enum OutcomeDetail {
 /// The reply to the [`Question`] variant of the same name.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Answer {
+    Figure(Result<Box<crate::lesson::figure::Figure>, String>),
     Look(Result<InspectedBytes, ReadError>),
     Records(Result<Vec<LogRecordSpan>, ReadError>),
     AtRisk(Result<PowerLossRisk, ReadError>),

@@ -18,12 +18,16 @@ mod error;
 mod session;
 mod verify;
 
+use crate::analysis::simulate_figure;
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::brokers::OpenedStore;
 
 use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::contents::loss_map::LossMap;
 use crate::decode::num::u64_of;
+use crate::lesson::essay::Section;
+use crate::lesson::figure::Figure;
+use crate::lesson::scene::Scene;
 use crate::protocol::{
     Answer, BUILD, CapsuleSummary, OutcomeChunk, Question, Request, Response, StoreSummary,
     TrailingZeroOffsets,
@@ -255,13 +259,15 @@ impl<H: WorkerHost> RequestHandler<H> {
                 Response::Answering { id, bytes, of }
             });
         let mut download = None;
-        // The comparisons of nodes open the input themselves. The rest concern the open store.
+        // The comparisons of nodes and the figures have their own stores. The rest concern the open
+        // one.
         let answer = match question {
             Question::OtherNode {
                 ours,
                 asked: options,
             } => self.compare_with_input_node(&ours, &options, &mut report_progress)?,
             Question::Replicas => self.compare_replicas(&mut report_progress)?,
+            Question::Figure { section, state } => Answer::Figure(figure(&section, &state)),
             store_question => {
                 let now = self.host.now_ms();
                 let session = self.current_store()?;
@@ -473,6 +479,12 @@ impl<H: WorkerHost> RequestHandler<H> {
             self.send_losses(losses, sentence);
         }
     }
+}
+
+fn figure(section: &str, state: &str) -> Result<Box<Figure>, String> {
+    let section = Section::find(section).ok_or_else(|| format!("there is no figure {section}"))?;
+    let figure = simulate_figure(&Scene::parse(section, state));
+    figure.map(Box::new).map_err(|error| error.to_string())
 }
 
 /// Applies the user's edits, and then the simulated writes and faults. Returns the resulting store

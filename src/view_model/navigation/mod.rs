@@ -5,6 +5,7 @@
 //!
 //! | module | purpose |
 //! |---|---|
+//! | [`course`] | The page of the course, and the state of its figures. |
 //! | [`route`] | The navigation state, as it is written in a URL. |
 //! | [`drops`] | What a drop does to the open store. |
 //! | [`lab`] | The simulated faults of the crash lab. |
@@ -12,6 +13,7 @@
 //! | [`sections`] | The five sections and their views. |
 //! | [`stories`] | The stories of the sample stores. |
 
+pub mod course;
 pub mod drops;
 pub mod lab;
 pub mod palette;

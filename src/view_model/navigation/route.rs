@@ -6,8 +6,10 @@
 //!
 //! The page itself manages the browser's history, and each view parses its own filter text.
 
+use super::course::{self, CourseRoute};
 use crate::broker::RecoveryOptions;
 use crate::language::keys;
+use crate::lesson::scene::Scene;
 use crate::recovery::Location;
 use crate::recovery::lab_action::SimulatedWriteOrFault;
 use crate::recovery::replay::trace::StoreSnapshotPoint;
@@ -150,6 +152,8 @@ pub struct Route {
     /// If set, the page shows the comparison of RocketMQ and Kafka for this fault instead of a
     /// store. `step` is then the number of the selected question in that comparison.
     pub designs: Option<FaultScenario>,
+    /// If set, the page shows the course instead of a store.
+    pub course: Option<CourseRoute>,
     /// The requested release and settings, and the selected store if the input has several.
     pub asked: RecoveryOptions,
     pub view: View,
@@ -187,6 +191,8 @@ pub enum Navigation {
     Zoom(Option<(i64, i64)>),
     Choose(Option<Location>),
     Filter(View, String),
+    /// Changes the state of a figure in the course.
+    Figure(Scene),
 }
 
 impl Route {
@@ -194,6 +200,14 @@ impl Route {
     pub fn new(source: StoreSource) -> Self {
         Self {
             source: Some(source),
+            ..Self::default()
+        }
+    }
+
+    /// Returns the route to a page of the course.
+    pub fn to_course(course: CourseRoute) -> Self {
+        Self {
+            course: Some(course),
             ..Self::default()
         }
     }
@@ -297,6 +311,9 @@ impl Route {
             Navigation::Filter(view, text) => {
                 next.filters.insert(view, text);
             }
+            Navigation::Figure(scene) => {
+                next.course = next.course.map(|course| course.with_scene(&scene));
+            }
         }
         next
     }
@@ -306,8 +323,10 @@ impl Route {
     pub fn parse(fragment: &str) -> Self {
         let mut route = Self::default();
         let pairs = fragment.split('&').filter_map(|pair| {
-            // `#designs` needs no value, so that it is easy to type.
-            let bare = (pair == DESIGNS).then_some((pair, ""));
+            // `#designs` and `#course` need no value, so that they are easy to type.
+            let bare = [DESIGNS, course::COURSE]
+                .contains(&pair)
+                .then_some((pair, ""));
             pair.split_once('=').or(bare)
         });
         for (key, value) in pairs {
@@ -322,6 +341,9 @@ impl Route {
     /// Applies one parameter of the URL fragment. Unknown keys and invalid values are not errors,
     /// so that any link still opens.
     fn apply_parameter(&mut self, key: &str, value: &str) {
+        if CourseRoute::apply_parameter(&mut self.course, key, value) {
+            return;
+        }
         let options = &mut self.asked;
         if let Some(setting) = key.strip_prefix(SETTING) {
             options
@@ -373,6 +395,9 @@ impl Route {
             None => {}
         }
         fragment.add_optional(DESIGNS, self.designs.map(FaultScenario::id));
+        for (key, value) in self.course.iter().flat_map(CourseRoute::parameters) {
+            fragment.add(&key, &value);
+        }
         fragment.add_recovery_options(&self.asked);
         fragment.add_list(UNDONE, &self.undone);
         if self.view != View::default() {

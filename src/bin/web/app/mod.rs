@@ -39,6 +39,7 @@ use storescope::protocol::{Answer, StoreSummary};
 use storescope::recovery::result::preview::StartupPreview;
 use storescope::view_model::navigation::drops::DropAction;
 use storescope::view_model::navigation::route::{Navigation, Route, StoreSource, View};
+use views::course::CourseView;
 use views::lab::designs::BrokerDesignComparisonView;
 use views::shell::inventory::FileActions;
 use views::shell::landing_example::LandingPageRecoveryDemo;
@@ -473,10 +474,18 @@ impl App {
         }
     }
 
-    /// Renders the landing page, or the comparison of broker designs if the route asks for it.
+    /// Renders the landing page, or the course or the comparison of designs if the route names one.
     fn view_landing_screen(&self, ctx: &Context<Self>) -> Html {
         let link = ctx.link();
         let language = self.language;
+        let on_sample = link.callback(AppMsg::OpenSample);
+        let samples = self.samples.as_deref().unwrap_or_default();
+        if let Some(route) = self.route.course.clone() {
+            let on_navigate = link.callback(AppMsg::Navigate);
+            return html! {
+                <CourseView {route} {language} samples={samples.to_vec()} {on_navigate} {on_sample} />
+            };
+        }
         if let Some(scene) = self.route.designs {
             let step = self.route.step;
             let on_navigate = link.callback(AppMsg::Navigate);
@@ -493,8 +502,6 @@ impl App {
             let on_open = link.callback(|()| AppMsg::OpenExample);
             html! { <LandingPageRecoveryDemo {loaded} {language} {on_open} /> }
         });
-        let on_sample = link.callback(AppMsg::OpenSample);
-        let samples = self.samples.as_deref().unwrap_or_default();
         let on_files = link.callback(AppMsg::FilesPicked);
         let page = landing::LandingContent {
             samples,

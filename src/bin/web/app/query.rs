@@ -17,6 +17,7 @@ use storescope::contents::rows::{
     MessageRow, PullRequest, PullResponse, QueueOrIndexEntryList,
 };
 use storescope::language::Language;
+use storescope::lesson;
 use storescope::protocol::{Answer, Question, SearchProgress};
 use storescope::recovery::edit::Edit;
 use storescope::recovery::lab_action::PowerLossRisk;
@@ -158,6 +159,10 @@ queries! {
         => Answer::Plans(Result<Vec<Plan>, String>);
     Repairs = Question::Remedies
         => Answer::Remedies(Result<Vec<Repair>, String>);
+
+    // The course.
+    SimulateFigure { section: String, state: String } = Question::Figure { section, state }
+        => Answer::Figure(Result<Box<lesson::figure::Figure>, String>);
 
     // Exports.
     ExportJson = Question::Json

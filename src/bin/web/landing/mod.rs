@@ -6,6 +6,7 @@
 //!
 //! Both programs include this folder, so it holds only what both of them use.
 
+pub mod course;
 pub mod drag_drop;
 pub mod fetch;
 pub mod handoff;
@@ -93,7 +94,8 @@ impl LandingContent<'_> {
                     </div>
                     if !self.samples.is_empty() {
                         { render_sample_stores(self.samples, language, on_sample) }
-                        { render_course(self.samples, language, on_sample) }
+                        { course::render_pages(language) }
+                        { course::render_lessons(self.samples, false, language, on_sample) }
                         <p><a id="to-designs" href="#designs">{ text(keys::FIRST_DESIGNS) }</a></p>
                     }
                 </main>
@@ -171,64 +173,6 @@ fn render_sample_stores(
     }
 }
 
-/// A lesson as the course lists it.
-struct Lesson<'s> {
-    id: &'s str,
-    title: &'s str,
-    is_answered: bool,
-}
-
-impl<'s> Lesson<'s> {
-    /// Returns `None` if the sample is not a lesson.
-    fn of(sample: &'s Sample, language: Language) -> Option<Self> {
-        Some(Self {
-            id: &sample.id,
-            title: sample.lesson.as_ref()?.in_language(language),
-            is_answered: preferences::is_lesson_answered(&sample.id),
-        })
-    }
-}
-
-/// Renders the numbered lessons, the user's progress, and a button for the first lesson that is
-/// not answered yet.
-fn render_course(samples: &[Sample], language: Language, on_sample: &Callback<String>) -> Html {
-    let lessons: Vec<_> = samples
-        .iter()
-        .filter_map(|sample| Lesson::of(sample, language))
-        .collect();
-    let answered_count = lessons.iter().filter(|lesson| lesson.is_answered).count();
-    let progress = facts! { done = answered_count, of = lessons.len() };
-    let first_unanswered = (1usize..)
-        .zip(&lessons)
-        .find(|(_, lesson)| !lesson.is_answered);
-    let links = lessons
-        .iter()
-        .map(|lesson| render_lesson_link(lesson, language, on_sample));
-    let next_button = first_unanswered.map(|(number, lesson)| {
-        let id = lesson.id.to_owned();
-        html! {
-            <button id="course-next" class="small" onclick={on_sample.reform(move |_| id.clone())}>
-                { language.plain(keys::FIRST_LESSON_OPEN, &facts! { number = number }) }
-            </button>
-        }
-    });
-    html! {
-        <section aria-labelledby="lessons-head">
-            <div class="course-head">
-                <h2 id="lessons-head">{ language.text(keys::FIRST_LESSONS) }</h2>
-                <span id="course-progress">
-                    { language.plain(keys::FIRST_LESSONS_PROGRESS, &progress) }
-                </span>
-                { next_button }
-            </div>
-            <details id="all-lessons">
-                <summary>{ language.text(keys::FIRST_LESSONS_LIST) }</summary>
-                <ol class="lessons">{ for links }</ol>
-            </details>
-        </section>
-    }
-}
-
 fn render_sample_card(sample: &Sample, language: Language, on_sample: &Callback<String>) -> Html {
     let id = sample.id.clone();
     let sample_text = |part: &str| language.find(&format!("sample.{id}.{part}"));
@@ -258,26 +202,6 @@ fn release_label(release: &str) -> String {
     let line = release.rsplit_once('.').map_or(release, |(line, _)| line);
     line.replace("rocketmq-", "RocketMQ ")
         .replace("kafka-", "Kafka ")
-}
-
-fn render_lesson_link(
-    lesson: &Lesson<'_>,
-    language: Language,
-    on_sample: &Callback<String>,
-) -> Html {
-    let id = lesson.id.to_owned();
-    let mark = lesson.is_answered.then(
-        || html! { <span aria-label={language.text(keys::FIRST_LESSON_TAKEN)}>{ " ✓" }</span> },
-    );
-    html! {
-        <li>
-            <button id={format!("sample-{id}")} class="lesson-link"
-                    onclick={on_sample.reform(move |_| id.clone())}>
-                { lesson.title.to_owned() }
-                { mark }
-            </button>
-        </li>
-    }
 }
 
 /// Renders the language and theme buttons of the header.

@@ -4,6 +4,7 @@ use super::fetch::{await_promise, fetch_asset};
 use crate::js;
 use serde::Deserialize;
 use storescope::language::Language;
+use storescope::lesson::essay::lesson_order;
 use wasm_bindgen::JsValue;
 
 /// A row of `samples/index.json`.
@@ -67,10 +68,13 @@ impl LessonTitle {
     }
 }
 
-/// Fetches the list of samples.
+/// Fetches the list of samples. The lessons come last, in the order of the essays.
 pub async fn fetch_sample_list() -> Result<Vec<Sample>, String> {
     let response = fetch_asset("samples/index.json").await?;
     let list = response.json().map_err(|error| js::error_message(&error))?;
     let list: JsValue = await_promise(list).await?;
-    serde_wasm_bindgen::from_value(list).map_err(|error| error.to_string())
+    let list = serde_wasm_bindgen::from_value(list);
+    let mut list: Vec<Sample> = list.map_err(|error| error.to_string())?;
+    list.sort_by_cached_key(|sample| lesson_order().position(|id| id == sample.id));
+    Ok(list)
 }

@@ -37,6 +37,8 @@ pub(super) struct Canvas<'c> {
     pub pins: Pins<'c>,
     /// See [`super::draw_summary`].
     pub is_summary: bool,
+    /// See [`super::draw_log_and_queues`].
+    pub is_basic: bool,
     /// True if the caller has chosen the visible offsets.
     is_zoomed: bool,
     /// The number and the drawing of each pin. They are drawn last, on top of everything.
@@ -113,9 +115,15 @@ impl<'c> Canvas<'c> {
             stretch: 1.0,
             pins,
             is_summary,
+            is_basic: false,
             is_zoomed: options.window.is_some(),
             placed: Vec::new(),
         }
+    }
+
+    /// Returns true if the picture shows how the checkpoint chooses the first file to scan.
+    pub fn has_checkpoint(&self) -> bool {
+        !self.is_summary && !self.is_basic
     }
 
     pub fn finish(mut self) -> Tracks {

@@ -39,7 +39,7 @@ impl FlushTime {
     /// Returns the time in the input, if recovery uses it.
     fn stored(self, canvas: &Canvas<'_>) -> Option<i64> {
         let outcome = canvas.input.outcome;
-        let time = stored_checkpoint_time(outcome, self.0).filter(|_| !canvas.is_summary)?;
+        let time = stored_checkpoint_time(outcome, self.0).filter(|_| canvas.has_checkpoint())?;
         let mut roles = outcome.rules.keys().map(|rule| RuleRole::of(rule));
         roles
             .any(|role| role == RuleRole::FindsCrash)

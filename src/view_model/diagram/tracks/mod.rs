@@ -5,6 +5,7 @@
 //! | [`axis`] | which offsets of which log are shown |
 //! | `canvas` | the bars, labels and axes that both brokers share |
 //! | `checkpoint` | the three times of a commit log's checkpoint |
+//! | `search` | the backward search for the first file to scan |
 //! | `queues` | a commit log with its topics and its index |
 //! | `partition_list` | the list of partitions |
 //! | `partition` | the chosen partition |
@@ -23,6 +24,7 @@ mod problems;
 mod queues;
 pub mod readout;
 mod retention;
+mod search;
 
 use super::log_row::{LabelledRange, PaintedRange, RowGeometry};
 use super::pin::Pins;
@@ -144,6 +146,17 @@ pub fn draw_summary(
     pins: Pins<'_>,
 ) -> Tracks {
     draw_on(Canvas::new(input, options, pins, true))
+}
+
+/// Draws the tracks without the checkpoint and the index, for a reader who does not know them yet.
+pub fn draw_log_and_queues(
+    input: &DiagramInput<'_>,
+    options: &TrackOptions<'_>,
+    pins: Pins<'_>,
+) -> Tracks {
+    let mut canvas = Canvas::new(input, options, pins, false);
+    canvas.is_basic = true;
+    draw_on(canvas)
 }
 
 fn draw_on(mut canvas: Canvas<'_>) -> Tracks {

@@ -1,7 +1,7 @@
 //! The tracks of a broker with one commit log: the overview, the log, its topics and its index.
 
 use super::canvas::{Canvas, LINE, bars};
-use super::{Subject, TrackOptions, checkpoint, close_up, problems};
+use super::{Subject, TrackOptions, checkpoint, close_up, problems, search};
 use crate::decode::num::{long_len, pos_of, usize_of};
 use crate::facts;
 use crate::language::{keys, numbers};
@@ -55,7 +55,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>) -> Option<i64> {
         false => (OVERVIEW_HEIGHT, close_up::HEIGHT),
     };
     canvas.fit(
-        FIXED_HEIGHT + overview + checkpoint::height(canvas),
+        FIXED_HEIGHT + overview + checkpoint::height(canvas) + search::height(canvas),
         rows_height + LOG_AND_INDEX_HEIGHT + close_up,
     );
     if !canvas.is_compact() && !canvas.is_summary {
@@ -80,6 +80,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>) -> Option<i64> {
     );
 
     let log_bottom = canvas.y - LINE;
+    search::draw(canvas);
 
     draw_heading(canvas);
     let queues_time = checkpoint::QUEUES.reserve_line(canvas);
@@ -96,7 +97,9 @@ pub(super) fn draw(canvas: &mut Canvas<'_>) -> Option<i64> {
     let queues_bottom = canvas.y;
     canvas.next_row(ROW_GAP, 0.0);
     let index_time = checkpoint::INDEX.reserve_line(canvas);
-    draw_index(canvas);
+    if !canvas.is_basic {
+        draw_index(canvas);
+    }
     let index_bottom = canvas.y;
     if let Some(line) = log_time {
         let taken = line.draw(canvas, log_bottom);
@@ -297,7 +300,13 @@ fn resume_markers(
     // The names of several markers would overlap, so the readout gives those.
     let is_only_one = by_pixel.len() == 1;
     let marker = |(x, groups): (i64, Vec<&str>)| {
-        let label = input.phrase(keys::MAP_READER, &facts! { groups = groups.join(", ") });
+        // A broadcast client resumes there only if it still has its own file.
+        let mut all = canvas.options.groups.iter().flat_map(|it| &it.groups);
+        let key = match all.any(|it| it.is_clients_own && groups == [it.group.as_str()]) {
+            true => keys::MAP_READER_OWN_FILE,
+            false => keys::MAP_READER,
+        };
+        let label = input.phrase(key, &facts! { groups = groups.join(", ") });
         let triangle = path(
             "mark reader",
             format_args!("M{x} {}l-5 -8h10z", track.band.y + 4.0),

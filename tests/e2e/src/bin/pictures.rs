@@ -25,6 +25,12 @@ fn main() -> Result<()> {
     browser.wait_for_element("#map .close-up .record")?;
     browser.screenshot(folder.join("timeline-rocketmq.png"))?;
 
+    browser.set_viewport(1280, 560)?;
+    browser.goto(&format!("{}#course&figure=scan&projector=1", page.url()))?;
+    browser.wait_for_element("#figure-scan")?;
+    browser.screenshot(folder.join("course.png"))?;
+    browser.set_viewport(1280, 720)?;
+
     browser.set_colour_scheme(ColourScheme::Dark)?;
     open("default-kafka")?;
     browser.screenshot(folder.join("result-kafka.png"))

@@ -114,3 +114,15 @@ fn the_start_page_is_accessible() -> Result<()> {
     assert!(violations.is_empty(), "{}", violations.join("\n"));
     Ok(())
 }
+
+#[test]
+fn the_course_is_accessible() -> Result<()> {
+    let mut violations = Vec::new();
+    for page in ["rocketmq", "kafka", "exercises"] {
+        let browser = crate::essays::open_course(Page::shared()?, &format!("course={page}"))?;
+        browser.js(AXE, &json!([]))?;
+        audit_view(&browser, page, &mut violations)?;
+    }
+    assert!(violations.is_empty(), "{}", violations.join("\n"));
+    Ok(())
+}

@@ -34,6 +34,34 @@ fn an_experiment_leads_back_to_its_lesson_whose_answer_stays_correct() -> Result
 }
 
 #[test]
+fn a_lesson_plays_its_recovery_and_its_step_leads_back() -> Result<()> {
+    let browser = from_start_page("#sample-03-start-file")?;
+    assert!(!browser.exists("#lesson-player, #lesson-map .search")?);
+    browser.click("[data-choice='1']")?;
+    browser.wait_for_element("#lesson-player #picture-play[aria-pressed=true]")?;
+    browser.fill("#lesson-player input", "99")?;
+    browser.wait_for("the backward search", |browser| {
+        Ok(browser.count("#lesson-map .search text")? == 3)
+    })?;
+    browser.click("#lesson-see")?;
+    browser.show("files")?;
+    browser.wait_for("the first time of each file", |browser| {
+        Ok(browser.count("#files .first-time")? == 4
+            && browser.text("#files")?.contains("22:13:20"))
+    })?;
+    browser.click("#lesson-back")?;
+    browser.wait_data("#lesson-verdict", "right", "true")
+}
+
+#[test]
+fn the_first_lesson_draws_only_the_log_and_its_queues() -> Result<()> {
+    let browser = from_start_page("#course-next")?;
+    browser.wait_for_element("#lesson-map .log")?;
+    assert!(!browser.exists("#lesson-map :is(.times, .index)")?);
+    Ok(())
+}
+
+#[test]
 fn a_sample_hides_its_result_until_it_is_predicted() -> Result<()> {
     let browser = from_start_page("#predict-flipped-byte")?;
     browser.click("[data-choice='0']")?;
@@ -53,7 +81,7 @@ fn a_sample_hides_its_result_until_it_is_predicted() -> Result<()> {
 
 #[test]
 fn the_course_has_a_list_a_way_back_and_a_closing_summary() -> Result<()> {
-    let browser = from_start_page("#sample-20-kafka-high-watermark")?;
+    let browser = from_start_page("#sample-12-kafka-recovery-point")?;
     assert!(browser.exists("#lesson-next:disabled")? && !browser.exists("#course-closing")?);
     browser.click("[data-choice='2']")?;
     browser.wait_for_element("#course-closing")?;
@@ -66,12 +94,12 @@ fn the_course_has_a_list_a_way_back_and_a_closing_summary() -> Result<()> {
         })
     };
     browser.click("#lesson-previous")?;
-    opens(20, "19-kafka-torn-batch")?;
+    opens(20, "11-kafka-clean-flag")?;
     browser.fill(
         "#lesson-list",
         "sample=18-failed-startup&release=rocketmq-4.9.3&view=lesson",
     )?;
-    opens(19, "18-failed-startup")?;
+    opens(11, "18-failed-startup")?;
     browser.click("[data-choice='1']")?;
     browser.wait_data("#lesson-verdict", "right", "true")
 }

@@ -129,3 +129,19 @@ fn the_start_page_a_lesson_and_the_two_designs_fit_every_width() -> Result<()> {
         Ok(())
     })
 }
+
+#[test]
+fn the_pages_of_the_course_fit_every_width() -> Result<()> {
+    let browser = crate::essays::open_course(Page::shared()?, "course")?;
+    in_both_languages(&browser, || {
+        for (page, last_figure) in [
+            ("kafka", "#figure-kafka-all"),
+            ("exercises", "#figure-rocketmq-exercise"),
+            ("rocketmq", "#figure-rocketmq-all"),
+        ] {
+            browser.click(&format!("[data-course={page}]"))?;
+            assert_fits_every_width(&browser, last_figure)?;
+        }
+        Ok(())
+    })
+}

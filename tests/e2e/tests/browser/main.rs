@@ -11,6 +11,7 @@ mod course;
 mod designs;
 mod drops;
 mod edited;
+mod essays;
 mod explain;
 mod first_screen;
 mod interaction;

@@ -16,6 +16,7 @@ use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use js_sys::{Array, Uint8Array};
 use serde::Deserialize;
+use storescope::lesson::essay::Essay;
 use storescope::view_model::navigation::route::{INLINE_PREFIX, StoreSource};
 use wasm_bindgen::JsCast;
 use web_sys::{Blob, RequestInit, RequestRedirect, Response, Url};
@@ -36,6 +37,9 @@ struct SampleBundleHeader {
 
 /// Fetches a sample's bundle and splits it into files.
 pub async fn load_sample(id: &str) -> Result<InputFiles, String> {
+    if let Some(essay) = Essay::ALL.into_iter().find(|essay| essay.sample() == id) {
+        return empty_store(essay);
+    }
     let response = fetch_asset(&format!("samples/{id}.store")).await?;
     let bundle = response.blob().map_err(|error| js::error_message(&error))?;
     let bundle: Blob = await_promise(bundle).await?.unchecked_into();
@@ -58,15 +62,28 @@ pub async fn load_sample(id: &str) -> Result<InputFiles, String> {
     Ok(files)
 }
 
+/// Returns the store from which the lab actions in a figure's link begin.
+fn empty_store(essay: Essay) -> Result<InputFiles, String> {
+    let mut files = InputFiles::default();
+    files.names.name = essay.sample();
+    for (path, bytes) in essay.empty_store() {
+        files.push(path.to_owned(), &blob_of(&bytes)?.into());
+    }
+    Ok(files)
+}
+
+fn blob_of(bytes: &[u8]) -> Result<Blob, String> {
+    let parts = Array::of1(&Uint8Array::from(bytes));
+    Blob::new_with_u8_array_sequence(&parts).map_err(|error| js::error_message(&error))
+}
+
 /// Loads a capsule (an exported analysis) that is embedded in the link or stored on the page's own
 /// origin. Other origins are refused, so that a link cannot make the page contact another host.
 pub async fn load_exported_analysis(address: &str) -> Result<InputFiles, String> {
     let capsule: Blob = match address.strip_prefix(INLINE_PREFIX) {
         Some(inline) => {
             let bytes = BASE64_URL_SAFE_NO_PAD.decode(inline);
-            let bytes = bytes.map_err(|error| error.to_string())?;
-            let parts = Array::of1(&Uint8Array::from(bytes.as_slice()));
-            Blob::new_with_u8_array_sequence(&parts).map_err(|error| js::error_message(&error))?
+            blob_of(&bytes.map_err(|error| error.to_string())?)?
         }
         None => {
             let blob = fetch_same_origin(address).await?.blob();

@@ -8,6 +8,7 @@
 mod browse;
 mod compare;
 mod consumers;
+pub mod course;
 pub mod lab;
 mod result;
 pub mod shell;

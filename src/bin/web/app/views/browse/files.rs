@@ -1,9 +1,10 @@
 //! The Files view lists every file with its role, its size before and after recovery, what recovery
 //! does to it, and the effect of deleting it.
 
+use super::first_times::use_first_times;
 use crate::app::query;
 use crate::app::views::widgets::form::input_value;
-use crate::app::views::widgets::list_notes::render_hidden_count;
+use crate::app::views::widgets::list_notes::{render_hidden_count, render_read_error};
 use crate::app::views::widgets::table_head::render_table_head;
 use crate::app::views::widgets::view_links::render_show_in_view_buttons;
 use crate::app::views::{ViewProps, sentence};
@@ -61,15 +62,18 @@ pub fn FilesView(props: &ViewProps) -> Html {
             .iter()
             .position(|file| selected_path == Some(&file.path))
     });
+    let first_times = use_first_times(props, files);
+    let first_time = |file: &FileFate| first_times.as_ref().ok()?.get(&file.path).copied();
     let rows = files
         .iter()
         .take(row_limit)
-        .map(|file| render_file_row(file, props));
+        .map(|file| render_file_row(file, first_time(file), props));
     let hidden_count = match_count.saturating_sub(row_limit);
     html! {
         <div class="view two-panes files-view" id="files-view">
             <section class="pane">
                 { render_toolbar(filter, *match_count, props) }
+                if let Err(error) = &first_times { { render_read_error(error, language) } }
                 <div class="list-area" tabindex="0" data-own-keys="true" {onscroll}>
                     <table class="list" id="files">
                         { render_table_head(&COLUMN_KEYS, language) }
@@ -137,7 +141,7 @@ fn file_location(file: &FileFate) -> Location {
 }
 
 /// Renders the row of a file. A click selects the file, or deselects it if it is selected.
-fn render_file_row(file: &FileFate, props: &ViewProps) -> Html {
+fn render_file_row(file: &FileFate, first_time: Option<i64>, props: &ViewProps) -> Html {
     let language = props.language;
     let is_selected = props
         .route
@@ -168,7 +172,14 @@ fn render_file_row(file: &FileFate, props: &ViewProps) -> Html {
                     { file.path.as_str() }
                 </button>
             </th>
-            <td>{ role_label(file, language) }</td>
+            <td>
+                { role_label(file, language) }
+                if let Some(time) = first_time {
+                    <small class="first-time">
+                        { language.plain(keys::FILES_FIRST_TIME, &facts! { time = time }) }
+                    </small>
+                }
+            </td>
             <td class="number">{ format_size(size_before) }</td>
             <td class="number">{ format_size(size_after) }</td>
             <td class="number">{ format_size(written_bytes) }</td>

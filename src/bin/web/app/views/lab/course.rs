@@ -60,6 +60,9 @@ pub fn render_closing(course: &CoursePlace, props: &ViewProps) -> Option<Html> {
                 <h2>{ language.text(keys::LESSON_CLOSING) }</h2>
                 <ul>{ for points.iter().map(|point| html! { <li>{ render_sentence(point) }</li> }) }</ul>
                 <p class="row">
+                    <a class="button" href="#course=exercises&figure=rocketmq-exercise">
+                        { language.text(keys::LESSON_CLOSING_RANDOM) }
+                    </a>
                     <button class="primary" onclick={props.navigate_on_click(Route::default())}>
                         { language.text(keys::LESSON_CLOSING_TRY) }
                     </button>

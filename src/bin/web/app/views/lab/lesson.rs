@@ -6,6 +6,7 @@
 use super::course;
 use crate::app::query;
 use crate::app::state::PtrEqRc;
+use crate::app::views::widgets::recovery_player::RecoveryPlayer;
 use crate::app::views::widgets::term_tooltips::render_with_glossary_tooltips;
 use crate::app::views::widgets::tracks::TracksView;
 use crate::app::views::{ViewProps, send_query, sentence};
@@ -14,6 +15,7 @@ use serde_json::Value;
 use storescope::broker::RecoveryOptions;
 use storescope::facts;
 use storescope::language::{Language, Sentence, keys, sentence as template};
+use storescope::lesson::essay::precedes_checkpoint;
 use storescope::lesson::{
     AnswerChoice, Lesson as LessonContent, LocalizedText, SuggestedStoreEdits,
 };
@@ -31,6 +33,9 @@ pub enum Msg {
     QueryFailed(String),
     /// Selects an answer, or asks the question again for `None`.
     Answer(Option<usize>),
+    Step(Option<u32>),
+    Tick,
+    TogglePlayback,
 }
 
 /// The component of the Lesson view.
@@ -46,6 +51,7 @@ pub struct LessonView {
     query_error: Option<String>,
     /// True right after an answer, so that the explanation is scrolled into view on a small screen.
     should_reveal_explanation: bool,
+    player: RecoveryPlayer,
 }
 
 /// Returns the index of the answer that the user chose in the quiz. The URL holds it, so that it
@@ -84,7 +90,9 @@ impl Component for LessonView {
     fn create(ctx: &Context<Self>) -> Self {
         let loaded = &ctx.props().loaded;
         request_answer_data(ctx);
+        let repeats = false;
         Self {
+            player: RecoveryPlayer::new(loaded, repeats, ctx.link().callback(|()| Msg::Tick)),
             explanation_node: NodeRef::default(),
             initial_map: PtrEqRc::new(loaded.outcome.map.as_found(&loaded.outcome.trace)),
             outcome: None,
@@ -110,9 +118,14 @@ impl Component for LessonView {
             Msg::Outcome(outcome) => self.outcome = Some(outcome),
             Msg::ConsumerOffsets(offsets) => self.consumer_offsets = Some(offsets),
             Msg::QueryFailed(error) => self.query_error = Some(error),
+            Msg::Step(step) => self.player.show(step),
+            Msg::Tick => self.player.advance(&ctx.props().loaded),
+            Msg::TogglePlayback => self.player.toggle(),
             Msg::Answer(answered) => {
                 self.should_reveal_explanation = answered.is_some();
+                self.player.show(None);
                 if answered.is_some() {
+                    self.player.start_by_itself(&ctx.props().loaded);
                     preferences::write_setting(
                         &preferences::lesson_answered_storage_key(ctx.props().loaded.source.name()),
                         "taken",
@@ -199,20 +212,36 @@ impl LessonView {
         }
     }
 
-    /// Renders the log, queues and index: before recovery until the user answers, and after
-    /// recovery from then on.
+    /// Renders the log, queues and index: before recovery until the user answers, and with a
+    /// player from then on.
     fn render_log_diagram(&self, lesson: &LessonContent, ctx: &Context<Self>) -> Html {
         let ViewProps {
             loaded, language, ..
         } = ctx.props();
-        let state = selected_answer(ctx)
-            .is_none()
-            .then(|| self.initial_map.clone());
+        let is_answered = selected_answer(ctx).is_some();
+        let state = match is_answered {
+            true => self.player.state(loaded),
+            false => Some(self.initial_map.clone()),
+        };
+        let is_basic = ctx.props().course.is_some() && precedes_checkpoint(loaded.source.name());
+        let link = ctx.link();
+        let (on_toggle, on_step) = (
+            link.callback(|_| Msg::TogglePlayback),
+            link.callback(Msg::Step),
+        );
         let groups = (ctx.props().consumer_offsets.clone())
             .and_then(|offsets| offsets.ok().filter(|_| lesson.needs_consumer_offsets()));
         html! {
-            <TracksView id="lesson-map" loaded={loaded.clone()} language={*language}
-                queries={ctx.props().queries.clone()} {state} {groups} fills_height=true />
+            <>
+                <TracksView id="lesson-map" loaded={loaded.clone()} language={*language} {is_basic}
+                    queries={ctx.props().queries.clone()} {state} {groups} fills_height=true />
+                if is_answered {
+                    <div id="lesson-player" data-step={self.player.step(loaded).to_string()}>
+                        { self.player.render_controls(loaded, *language, on_toggle, &on_step) }
+                        { self.player.render_caption(loaded, *language) }
+                    </div>
+                }
+            </>
         }
     }
 

@@ -9,10 +9,11 @@ use crate::app::views::widgets::form::{select_value, use_select_value};
 use crate::app::views::widgets::release_picker::ReleasePicker;
 use crate::app::{App, AppMsg};
 use crate::landing::preferences::Theme;
-use crate::landing::{icons, render_language_and_theme_buttons};
+use crate::landing::{self, icons, render_language_and_theme_buttons};
 use storescope::decode::num::long_of;
 use storescope::facts;
 use storescope::language::{Language, keys, numbers};
+use storescope::view_model::navigation::course::CourseRoute;
 use storescope::view_model::navigation::route::{Navigation, Route, View};
 use storescope::view_model::navigation::sections::PageSection;
 use yew::html::Scope;
@@ -64,12 +65,27 @@ pub fn render_header(
                     { text(keys::ACTION_OPEN) }
                 </button>
                 { render_menu(loaded, preference_buttons, language, link) }
+            } else if let Some(course) = &route.course {
+                { render_course_tabs(course, language, link) }
+                <div class="grow"></div>
+                { preference_buttons }
+                <button id="open-own" onclick={start_over}>{ text(keys::FIRST_COURSE_OWN) }</button>
             } else {
                 <div class="grow"></div>
                 { preference_buttons }
             }
         </header>
     }
+}
+
+fn render_course_tabs(course: &CourseRoute, language: Language, link: &Scope<App>) -> Html {
+    let tabs = landing::course::pages(language).map(|(id, name, _)| {
+        let route = Route::parse(&format!("course={id}"));
+        let is_current = route.course.as_ref().is_some_and(|it| it.essay == course.essay);
+        let onclick = link.callback(move |_| AppMsg::Navigate(Navigation::To(Box::new(route.clone()))));
+        html! { <button data-course={id} aria-current={is_current.then_some("page")} {onclick}>{ name }</button> }
+    });
+    html! { <nav class="sections course-tabs" aria-label={language.text(keys::FIRST_COURSE)}>{ for tabs }</nav> }
 }
 
 fn render_store_name(loaded: &LoadedStore, language: Language) -> Html {

@@ -16,6 +16,7 @@ pub fn render_notices(view: &ViewProps, verification_progress: Option<(u64, u64)
     html! {
         <>
             { render_edited_notice(view) }
+            { render_way_back_to_lesson(view) }
             { render_exported_analysis_notice(view) }
             if let Some((bytes, of)) = verification_progress {
                 <div class="notice" id="provisional">
@@ -65,6 +66,25 @@ fn render_edited_notice(view: &ViewProps) -> Html {
                 { view.language.text(keys::NOTICE_ORIGINAL) }
             </button>
         </div>
+    }
+}
+
+/// Leads back to a lesson that the user has answered and then left for another view.
+fn render_way_back_to_lesson(view: &ViewProps) -> Html {
+    let ViewProps {
+        route, language, ..
+    } = view;
+    let has_left = route.view != View::Lesson && !route.filter(View::Lesson).is_empty();
+    html! {
+        if has_left && view.loaded.options.has_no_store_edits() {
+            <div class="notice" role="note">
+                <p>{ language.text(keys::LESSON_AWAY) }</p>
+                <button class="small primary" id="lesson-back"
+                        onclick={view.navigate_on_click(route.in_view(View::Lesson))}>
+                    { language.text(keys::LESSON_BACK) }
+                </button>
+            </div>
+        }
     }
 }
 

@@ -15,6 +15,7 @@ pub mod keyboard;
 pub mod legend;
 pub mod list_notes;
 pub mod play_button;
+pub mod recovery_player;
 pub mod release_picker;
 pub mod scroll;
 pub mod svg;

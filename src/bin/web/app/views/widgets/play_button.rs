@@ -6,7 +6,7 @@ use yew::prelude::*;
 
 /// Renders a pause button during playback, and a play button otherwise.
 pub fn render_play_button(
-    id: &'static str,
+    id: impl Into<AttrValue>,
     is_playing: bool,
     onclick: Callback<MouseEvent>,
     language: Language,
@@ -17,9 +17,18 @@ pub fn render_play_button(
         keys::PLAYER_PLAY
     });
     html! {
-        <button {id} class="icon-button" title={label} aria-label={label}
+        <button id={id.into()} class="icon-button" title={label} aria-label={label}
                 aria-pressed={is_playing.to_string()} {onclick}>
             if is_playing { { icons::pause() } } else { { icons::play() } }
         </button>
     }
+}
+
+/// Returns true if nothing should start to play by itself.
+pub fn prefers_less_motion() -> bool {
+    let query = web_sys::window().and_then(|window| {
+        let query = window.match_media("(prefers-reduced-motion: reduce)");
+        query.ok().flatten()
+    });
+    query.is_some_and(|query| query.matches())
 }

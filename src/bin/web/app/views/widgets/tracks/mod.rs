@@ -65,6 +65,9 @@ pub struct TracksProps {
     /// True to leave out the details of how recovery works.
     #[prop_or_default]
     pub is_summary: bool,
+    /// True to leave out the checkpoint and the index.
+    #[prop_or_default]
+    pub is_basic: bool,
     /// Without these, only messages can be chosen.
     #[prop_or_default]
     pub controls: Option<Controls>,
@@ -298,6 +301,7 @@ impl TracksView {
             selected: props.selected,
         };
         let draw = match props.is_summary {
+            _ if props.is_basic => tracks::draw_log_and_queues,
             true => tracks::draw_summary,
             false => tracks::draw_with_pins,
         };
