@@ -26,7 +26,7 @@ impl Scene {
                 scene.set(*control, value);
             }
         }
-        scene
+        scene.with_synchronous_flush()
     }
 
     /// Returns the state for a link. It is empty until the reader changes something.
@@ -91,11 +91,15 @@ impl Scene {
             _ => next.set(Control::Step, 0),
         }
         next.set(control, value);
-        // A synchronous flush comes before each acknowledgement.
-        if next.is_on(Control::Synchronous) {
-            next.set(Control::Flushed, next.value(Control::Sent));
+        next.with_synchronous_flush()
+    }
+
+    /// A synchronous flush comes before each acknowledgement.
+    fn with_synchronous_flush(mut self) -> Self {
+        if self.is_on(Control::Synchronous) {
+            self.set(Control::Flushed, self.value(Control::Sent));
         }
-        next
+        self
     }
 }
 
@@ -172,7 +176,8 @@ mod tests {
 
     #[test]
     fn a_synchronous_flush_follows_each_message() {
-        let synchronous = scene("flush", "").with(Control::Synchronous, 1);
+        let synchronous = scene("flush", "synchronous:1");
+        assert_eq!(synchronous.value(Control::Flushed), 4);
         assert_eq!(
             synchronous.with(Control::Sent, 5).value(Control::Flushed),
             5

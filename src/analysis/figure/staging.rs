@@ -357,7 +357,7 @@ fn list_records(
             RowContent::End(_) => continue,
         };
         let mut parts = model.message_details(store, options, &row.place)?.parts;
-        let body = parts.pop().and_then(|part| part.bytes).unwrap_or_default();
+        let body = parts.pop().and_then(|part| part.bytes);
         let batch = indexes_of(&rows, |other| {
             (&other.place.file, other.begins()) == (&row.place.file, row.begins())
         });
@@ -369,7 +369,7 @@ fn list_records(
             },
             place: row.place.clone(),
             batch_bytes: row.begins()..row.begins().saturating_add(size),
-            body: position_of(&body, store, &row.place)?,
+            body: position_of(body.as_deref(), store, &row.place)?,
             time_ms,
             is_on_disk: true,
             is_damaged: false,
@@ -378,13 +378,16 @@ fn list_records(
     Ok(records)
 }
 
-/// Returns the file position of `bytes` within a record.
-fn position_of(bytes: &[u8], store: &Store, record: &Location) -> Result<u64, ReadError> {
+/// Returns the file position of a record's body.
+fn position_of(body: Option<&[u8]>, store: &Store, record: &Location) -> Result<u64, ReadError> {
     let mut stored = vec![0; usize_of(record.length)];
     if let Some(file) = store.get(&record.file) {
         file.read_exact_at(record.offset, &mut stored)?;
     }
-    let within = memchr::memmem::find(&stored, bytes).unwrap_or(0);
+    let within = body.and_then(|body| memchr::memmem::find(&stored, body));
+    let missing =
+        || ReadError::of_file(record.file.as_str(), "a message of the figure has no body");
+    let within = within.ok_or_else(missing)?;
     Ok(record.offset.saturating_add(u64_of(within)))
 }
 

@@ -48,6 +48,13 @@ impl CourseRoute {
         }
     }
 
+    /// Returns the section whose figure fills the window, if one does.
+    pub fn projected_section(&self) -> Option<&'static Section> {
+        let own = self.section.filter(|it| self.sections().contains(it));
+        own.or(self.sections().first())
+            .filter(|_| self.is_projected)
+    }
+
     /// Returns the state of a section's figure.
     pub fn scene(&self, section: &'static Section) -> Scene {
         let state = self.states.get(section.id);

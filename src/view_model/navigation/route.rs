@@ -146,8 +146,8 @@ impl StoreSource {
 /// The complete navigation state of the page.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Route {
-    /// The store. It is `None` on the start screen and on the page that compares the designs of
-    /// RocketMQ and Kafka.
+    /// The store. It is `None` on the start screen, in the course, and on the page that compares
+    /// the designs of RocketMQ and Kafka.
     pub source: Option<StoreSource>,
     /// If set, the page shows the comparison of RocketMQ and Kafka for this fault instead of a
     /// store. `step` is then the number of the selected question in that comparison.

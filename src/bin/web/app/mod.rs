@@ -585,6 +585,10 @@ impl App {
         self.address_bar_timer = None;
         let old = std::mem::replace(&mut self.route, route);
         if old.source == self.route.source && old.asked == self.route.asked {
+            // The course also replaces the screen of a drop that failed.
+            if self.route.course.is_some() && self.route.source.is_none() {
+                self.screen = Screen::Landing;
+            }
             return;
         }
         match self.route.source.clone() {
@@ -593,6 +597,10 @@ impl App {
                 self.cancel_load();
                 self.screen = Screen::Landing;
             }
+        }
+        // The start page would otherwise appear until the store has loaded.
+        if let Some(load) = self.load.as_mut().filter(|_| old.course.is_some()) {
+            load.shows_progress = true;
         }
     }
 
@@ -633,8 +641,9 @@ fn expose_outcome_to_js(queries: QuerySender, memory: f64) {
     }
 }
 
-/// Returns the store that the URL names, or else the first one that `storescope open` serves.
+/// Returns the store that the URL names, or else the first one that `storescope open` serves. A
+/// link to the course opens none.
 fn initial_store(route: &Route, served_stores: &[InputFiles]) -> Option<StoreSource> {
     let first_served = || Some(StoreSource::Own(served_stores.first()?.names.name.clone()));
-    route.source.clone().or_else(first_served)
+    (route.source.clone()).or_else(|| first_served().filter(|_| route.course.is_none()))
 }

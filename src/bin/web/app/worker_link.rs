@@ -138,7 +138,7 @@ impl WorkerConnection {
         self.outcome_detail = self.outcome_detail.min(still_true);
     }
 
-    /// Sends a query to a worker that was started for this query only. The reply therefore needs no
+    /// Sends a query to a worker that has no other unanswered one. The reply therefore needs no
     /// unique id.
     pub fn send_single_query(&self, query: impl Query) {
         let question = query.into_question();

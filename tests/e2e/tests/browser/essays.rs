@@ -104,7 +104,8 @@ fn run_experiments(essay: &str, experiments: &[Experiment]) -> Result<()> {
     }
     student.click("#section-designs a")?;
     student.wait_for_element("#designs")?;
-    assert_eq!(browser.console_errors()?, Vec::<String>::new());
+    let errors = [browser.console_errors()?, student.console_errors()?];
+    assert_eq!(errors.concat(), Vec::<String>::new());
     Ok(())
 }
 
@@ -130,8 +131,9 @@ fn the_steps_of_a_figure_are_scrubbed_by_keyboard_and_played() -> Result<()> {
     }
     wait_for_caption(&browser, "scan", "Order 2 matches")?;
     assert_eq!(browser.count("#figure-scan .look-verified")?, 2);
-    browser.press("End")?;
-    browser.press("ArrowLeft")?;
+    for key in ["End", "ArrowLeft", "ArrowLeft"] {
+        browser.press(key)?;
+    }
     browser.click("#play-scan")?;
     wait_for_caption(&browser, "scan", "3 messages are lost")?;
     browser.wait_for_element("#play-scan[aria-pressed=false]")
@@ -181,11 +183,35 @@ fn a_figure_fills_a_projector() -> Result<()> {
 }
 
 #[test]
+fn a_projector_shows_a_figure_even_if_the_link_names_one_of_another_essay() -> Result<()> {
+    let browser = open_course(Page::shared()?, "course=kafka&figure=scan&projector=1")?;
+    assert!(crate::first_screen::is_in_viewport(
+        &browser,
+        "#figure-segments"
+    )?);
+    browser.press("Escape")?;
+    browser.wait_for_element("#course:not(.projected)")
+}
+
+#[test]
+fn back_from_a_lesson_returns_to_its_section() -> Result<()> {
+    let browser = open_course(Page::shared()?, "course=rocketmq")?;
+    browser.click("#section-replay .practice a")?;
+    browser.wait_for_element("#lesson .choice")?;
+    browser.js("history.back()", &json!([]))?;
+    wait_for_figures(&browser)?;
+    browser.wait_for("the section", |it| {
+        crate::first_screen::is_in_viewport(it, "#section-replay h2")
+    })
+}
+
+#[test]
 fn a_random_crash_hides_its_result_until_it_is_predicted() -> Result<()> {
     let browser = open_course(Page::shared()?, "course=exercises")?;
     for essay in ["rocketmq", "kafka"] {
         browser.click(&format!("[data-another={essay}]"))?;
-        browser.wait_for_hash(&format!("figure.{essay}-exercise=seed:"))?;
+        let link = browser.wait_for_hash(&format!("figure.{essay}-exercise=seed:"))?;
+        println!("the random exercise is {link}");
         wait_for_figures(&browser)?;
         assert!(!browser.exists(".look-verified, .pointer, .to-timeline, [data-right]")?);
         assert!(browser.exists("[data-control=checked][aria-disabled=true]")?);

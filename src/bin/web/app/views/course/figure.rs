@@ -1,12 +1,12 @@
 //! One figure: its rows, its controls, the player of its steps, and the caption.
 
 use super::simulations::Simulated;
-use super::{controls, exercise, render_link, rows};
+use super::{controls, exercise, leave_from, render_link, rows};
 use crate::app::state::PtrEqRc;
 use crate::app::views::sentence::render_sentence;
 use crate::app::views::widgets::form::input_value;
 use crate::app::views::widgets::keyboard::listen_to_keys;
-use crate::app::views::widgets::play_button::{prefers_less_motion, render_play_button};
+use crate::app::views::widgets::play_button::{Player, prefers_less_motion};
 use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
 use storescope::facts;
@@ -127,6 +127,15 @@ impl Component for FigureView {
         }
     }
 
+    /// Ends the playback once the reader has turned to something else.
+    fn changed(&mut self, ctx: &Context<Self>, _: &FigureProps) -> bool {
+        let props = ctx.props();
+        if props.route.section != Some(props.scene.section) || !props.shows_recovery() {
+            self.playback = None;
+        }
+        true
+    }
+
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         let FigureProps {
             scene,
@@ -157,7 +166,7 @@ impl Component for FigureView {
                 on_navigate.emit(Navigation::To(Box::new(Route::to_course(next))));
             }
             Msg::Key(event) => {
-                let is_shown = route.is_projected && route.section == Some(scene.section);
+                let is_shown = route.projected_section() == Some(scene.section);
                 if is_shown && event.key() == "Escape" {
                     ctx.link().send_message(Msg::Project(false));
                 }
@@ -180,9 +189,13 @@ impl Component for FigureView {
             language: props.language,
             on_change: ctx.link().callback(Msg::Change),
         };
-        // A running broker has no steps, so its caption is that of the result.
-        let is_running = section.rows.contains(&Row::Memory);
-        let captioned = figure.frames.last().filter(|_| is_running).unwrap_or(frame);
+        // That figure tells no steps, so its caption is always that of the result.
+        let has_memory_row = section.rows.contains(&Row::Memory);
+        let captioned = figure
+            .frames
+            .last()
+            .filter(|_| has_memory_row)
+            .unwrap_or(frame);
         let caption = captioned
             .caption
             .iter()
@@ -218,17 +231,15 @@ impl FigureView {
 
     fn render_player(&self, drawing: &Drawing<'_>, ctx: &Context<Self>) -> Html {
         let props = ctx.props();
-        let id = format!("play-{}", props.scene.section.id);
-        let toggle = ctx.link().callback(|_| Msg::TogglePlayback);
-        html! {
-            <div class="picture-player">
-                { render_play_button(id, self.playback.is_some(), toggle, props.language) }
-                <input type="range" min="1" max={props.step_count().to_string()}
-                       value={props.step().to_string()} data-control={Control::Step.id()}
-                       aria-label={drawing.name(Control::Step)}
-                       oninput={drawing.follow_slider(Control::Step)} />
-            </div>
-        }
+        let player = Player {
+            id: format!("play-{}", props.scene.section.id).into(),
+            is_playing: self.playback.is_some(),
+            step: props.step(),
+            step_count: props.step_count(),
+            on_toggle: ctx.link().callback(|_| Msg::TogglePlayback),
+            on_slide: drawing.follow_slider(Control::Step),
+        };
+        player.render(props.language)
     }
 }
 
@@ -240,12 +251,7 @@ fn render_footer(drawing: &Drawing<'_>, ctx: &Context<FigureView>) -> Html {
         asked: drawing.figure.options.clone(),
         ..Route::new(StoreSource::Sample(section.essay.sample()))
     };
-    // Back then returns to this figure, even if the reader has not operated it.
-    let (scene, on_navigate) = (props.scene.clone(), props.on_navigate.clone());
-    let leave = Callback::from(move |navigation| {
-        on_navigate.emit(Navigation::Figure(scene.clone()));
-        on_navigate.emit(navigation);
-    });
+    let leave = leave_from(&props.scene, &props.on_navigate);
     let project_key = match is_projected {
         true => keys::ESSAY_PROJECT_END,
         false => keys::ESSAY_PROJECT,

@@ -20,6 +20,7 @@ use figure::FigureView;
 use simulations::Simulations;
 use storescope::language::{Language, fetched, keys};
 use storescope::lesson::essay::{Essay, Section};
+use storescope::lesson::scene::Scene;
 use storescope::recovery::Facts;
 use storescope::view_model::navigation::course::CourseRoute;
 use storescope::view_model::navigation::route::{Navigation, Route};
@@ -96,11 +97,15 @@ impl Component for CourseView {
         let section = route.section.filter(|_| !route.is_projected);
         let section = section.and_then(|it| element_by_id(&format!("section-{}", it.id)));
         let is_complete = (route.sections().iter()).all(|it| self.simulations.latest(it).is_some());
-        self.must_scroll = section.is_some() && !is_complete;
+        self.must_scroll = section.is_some() && !is_complete && self.simulations.failure.is_none();
         match section {
             Some(section) => section.scroll_into_view(),
-            None => gloo::utils::window().scroll_to_with_x_and_y(0.0, 0.0),
+            None => scroll_to_top(),
         }
+    }
+
+    fn destroy(&mut self, _: &Context<Self>) {
+        scroll_to_top();
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
@@ -130,6 +135,20 @@ impl Component for CourseView {
             </main>
         }
     }
+}
+
+fn scroll_to_top() {
+    gloo::utils::window().scroll_to_with_x_and_y(0.0, 0.0);
+}
+
+/// Returns a navigation after which Back returns to the section of `scene`, even if the reader has
+/// not operated its figure.
+fn leave_from(scene: &Scene, on_navigate: &Callback<Navigation>) -> Callback<Navigation> {
+    let (scene, on_navigate) = (scene.clone(), on_navigate.clone());
+    Callback::from(move |navigation| {
+        on_navigate.emit(Navigation::Figure(scene.clone()));
+        on_navigate.emit(navigation);
+    })
 }
 
 fn fetch_texts(ctx: &Context<CourseView>) {
@@ -202,6 +221,11 @@ impl CourseView {
                 </section>
             }
         });
+        let last = essay
+            .sections()
+            .last()
+            .map(|it| ctx.props().route.scene(it));
+        let on_navigate = &last.map_or(on_navigate.clone(), |it| leave_from(&it, on_navigate));
         let (designs, exercises) = (Route::parse("designs"), essay.random_exercise());
         let exercises = Route::to_course(CourseRoute::at(&ctx.props().route.scene(exercises)));
         html! {
@@ -266,11 +290,11 @@ impl CourseView {
 
 /// Marks the section that stays visible on a projector.
 fn shown_class(section: &'static Section, route: &CourseRoute) -> Option<&'static str> {
-    let shown = route.section.or(route.sections().first());
-    (shown == Some(section)).then_some("shown")
+    (route.projected_section() == Some(section)).then_some("shown")
 }
 
-fn render_lesson_links(section: &Section, props: &CourseProps) -> Html {
+fn render_lesson_links(section: &'static Section, props: &CourseProps) -> Html {
+    let leave = leave_from(&props.route.scene(section), &props.on_navigate);
     let sample_of = |id: &&str| props.samples.iter().find(|sample| sample.id == *id);
     let links = section
         .lessons
@@ -283,7 +307,7 @@ fn render_lesson_links(section: &Section, props: &CourseProps) -> Html {
                 .in_language(props.language)
                 .to_owned();
             let route = Route::parse(&sample.url_fragment());
-            Some(render_link(route, html! { title }, "", &props.on_navigate))
+            Some(render_link(route, html! { title }, "", &leave))
         });
     html! {
         if !section.lessons.is_empty() {

@@ -6,7 +6,7 @@ use crate::app::state::{FailureCause, PtrEqRc};
 use crate::app::worker_link::{WorkerConnection, WorkerEvent};
 use std::collections::BTreeMap;
 use std::rc::Rc;
-use storescope::lesson::essay::Section;
+use storescope::lesson::essay::{Essay, Section};
 use storescope::lesson::figure::Figure;
 use storescope::lesson::scene::Scene;
 use storescope::protocol::Response;
@@ -52,7 +52,10 @@ impl Simulations {
         let (Some(worker), None) = (&self.worker, &self.running) else {
             return;
         };
-        let mut scenes = route.sections().iter().map(|section| route.scene(section));
+        // One exercise replaces the other, and a wait would take the focus from its button.
+        let exercises = Essay::ALL.map(Essay::random_exercise);
+        let sections = route.sections().iter().chain(exercises);
+        let mut scenes = sections.map(|section| route.scene(section));
         self.running = scenes.find(|scene| {
             let latest = self.finished.get(scene.section.id);
             latest.is_none_or(|latest| latest.scene.store_state() != scene.store_state())

@@ -1,4 +1,4 @@
-//! The button that starts and pauses playback.
+//! The controls of a playback.
 
 use super::icons;
 use storescope::language::{Language, keys};
@@ -21,6 +21,30 @@ pub fn render_play_button(
                 aria-pressed={is_playing.to_string()} {onclick}>
             if is_playing { { icons::pause() } } else { { icons::play() } }
         </button>
+    }
+}
+
+/// A play button with a slider for the steps, which count from 1.
+pub struct Player {
+    /// The id of the button.
+    pub id: AttrValue,
+    pub is_playing: bool,
+    pub step: u32,
+    pub step_count: u32,
+    pub on_toggle: Callback<MouseEvent>,
+    pub on_slide: Callback<InputEvent>,
+}
+
+impl Player {
+    pub fn render(self, language: Language) -> Html {
+        html! {
+            <div class="picture-player">
+                { render_play_button(self.id, self.is_playing, self.on_toggle, language) }
+                <input type="range" min="1" max={self.step_count.to_string()}
+                       value={self.step.to_string()} data-control="step"
+                       aria-label={language.text(keys::STRIP_LABEL)} oninput={self.on_slide} />
+            </div>
+        }
     }
 }
 

@@ -2,12 +2,12 @@
 //! page and the lessons use it.
 
 use super::form::input_value;
-use super::play_button::{prefers_less_motion, render_play_button};
+use super::play_button::{Player, prefers_less_motion};
 use crate::app::state::{LoadedStore, PtrEqRc};
 use crate::app::views::sentence;
 use gloo::timers::callback::Timeout;
 use std::collections::BTreeSet;
-use storescope::language::{Language, keys};
+use storescope::language::Language;
 use storescope::recovery::replay::map::StoreStateAtStep;
 use storescope::view_model::common::steps::StepRow;
 use storescope::view_model::layout::{selection, story};
@@ -120,15 +120,15 @@ impl RecoveryPlayer {
         on_toggle: Callback<MouseEvent>,
         on_step: &Callback<Option<u32>>,
     ) -> Html {
-        let oninput = on_step.reform(|event: InputEvent| input_value(&event).parse().ok());
-        html! {
-            <div class="picture-player">
-                { render_play_button("picture-play", self.is_playing(), on_toggle, language) }
-                <input type="range" min="1" max={loaded.step_count().to_string()}
-                       value={self.step(loaded).to_string()}
-                       aria-label={language.text(keys::STRIP_LABEL)} {oninput} />
-            </div>
-        }
+        let player = Player {
+            id: "picture-play".into(),
+            is_playing: self.is_playing(),
+            step: self.step(loaded),
+            step_count: loaded.step_count(),
+            on_toggle,
+            on_slide: on_step.reform(|event: InputEvent| input_value(&event).parse().ok()),
+        };
+        player.render(language)
     }
 
     pub fn render_caption(&self, loaded: &LoadedStore, language: Language) -> Html {
