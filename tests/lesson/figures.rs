@@ -324,16 +324,8 @@ fn faults(scene: &Scene) -> Vec<String> {
 fn every_number_of_every_figure_is_that_of_the_outcome() {
     let all = Vec::from_iter(Section::all().flat_map(|it| sample(scenes(it), 3)));
     let faults = parallel_map(&all, faults).concat();
-    assert!(
-        faults.is_empty(),
-        "{} of {}: {:#?}",
-        faults.len(),
-        all.len(),
-        faults
-            .iter()
-            .step_by(faults.len() / 60 + 1)
-            .collect::<Vec<_>>()
-    );
+    let first = &faults[..faults.len().min(40)];
+    assert!(faults.is_empty(), "{} faults: {first:#?}", faults.len());
 }
 
 fn caption(section: &str, state: &str) -> String {

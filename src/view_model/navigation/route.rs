@@ -626,6 +626,7 @@ mod tests {
             for view in View::ALL {
                 for chosen in &places {
                     let route = Route {
+                        course: None,
                         source: source.clone(),
                         partition: None,
                         asked: RecoveryOptions {

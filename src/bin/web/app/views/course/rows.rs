@@ -153,12 +153,27 @@ fn slider(control: Control, drawing: &Drawing<'_>) -> Html {
 fn files(drawing: &Drawing<'_>) -> Html {
     let rows = drawing.scene.section.rows;
     let has_times = rows.contains(&Row::Slider(Control::LogTime));
-    let files = drawing.figure.files.iter().zip(&drawing.frame.files).map(|(file, look)| {
-        let name = drawing.sentence(keys::ESSAY_FILE, &facts! { file = file.number });
-        let time = drawing.sentence(keys::ESSAY_FILE_TIME, &facts! { time = clock(file.first_time) });
-        let label = html! { <>{ name.to_string() }if has_times { <small>{ time.to_string() }</small> }</> };
-        cell(*look, file.messages.clone(), label, drawing)
-    });
+    let files = drawing
+        .figure
+        .files
+        .iter()
+        .zip(&drawing.frame.files)
+        .map(|(file, look)| {
+            let name = drawing.sentence(keys::ESSAY_FILE, &facts! { file = file.number });
+            let time = drawing.sentence(
+                keys::ESSAY_FILE_TIME,
+                &facts! { time = clock(file.first_time) },
+            );
+            let label = html! {
+                <>
+                    <span class="name">{ name.to_string() }</span>
+                    // On a phone, a file with one message has room only for this.
+                    <span class="number">{ file.number }</span>
+                    if has_times { <small>{ time.to_string() }</small> }
+                </>
+            };
+            cell(*look, file.messages.clone(), label, drawing)
+        });
     html! { <>{ for files }if has_times { { time_limit(drawing) } }</> }
 }
 
