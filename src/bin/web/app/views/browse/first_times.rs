@@ -10,18 +10,25 @@ use storescope::recovery::result::outcome::FileFate;
 use storescope::store::{ReadError, StorePath};
 use yew::prelude::*;
 
-/// Returns the times of those `files` that are part of a commit log, once a worker has read them.
+/// A file that begins with damage is searched for its first message, which can take as long as
+/// reading all of it. In a larger log, only the files that recovery has looked at get a time.
+const MAX_LOG_BYTES: u64 = 256 << 20;
+
+/// Returns the times of those `files` that are part of a commit log, as far as they are known.
 #[hook]
 pub fn use_first_times(
     props: &ViewProps,
     files: &[FileFate],
 ) -> Result<BTreeMap<StorePath, i64>, ReadError> {
     let outcome = &props.loaded.outcome;
-    let is_readable = props.loaded.has_file_contents() && !outcome.broker.has_partitions();
-    let is_log = |file: &&MapFile| outcome.map.lanes[file.lane].kind == LaneKind::Log;
-    let is_listed = |file: &&MapFile| is_readable && files.iter().any(|it| it.path == file.path);
+    let is_log = |file: &&MapFile| {
+        outcome.map.lanes[file.lane].kind == LaneKind::Log && !outcome.broker.has_partitions()
+    };
+    let is_listed = |file: &&MapFile| files.iter().any(|it| it.path == file.path);
     let logs = Vec::from_iter(outcome.map.files.iter().filter(is_log).filter(is_listed));
-    let ticks = Vec::from_iter(logs.iter().map(|file| file.start));
+    let is_small = logs.iter().map(|file| file.size).sum::<u64>() <= MAX_LOG_BYTES;
+    let is_readable = is_small && props.loaded.has_file_contents();
+    let ticks = Vec::from_iter(logs.iter().filter(|_| is_readable).map(|file| file.start));
 
     let times = use_state(|| Ok(Vec::new()));
     let (queries, set_times) = (props.queries.clone(), times.setter());
@@ -36,7 +43,8 @@ pub fn use_first_times(
             queries.send(query::ReadTimes { request }, on_reply);
         }
     });
-    let times = BTreeMap::from_iter(Result::<Vec<(i64, i64)>, ReadError>::clone(&times)?);
+    let read = Result::<Vec<(i64, i64)>, ReadError>::clone(&times)?;
+    let times = BTreeMap::from_iter(outcome.map.clock.iter().copied().chain(read));
     let timed = |file: &MapFile| Some((file.path.clone(), *times.get(&file.start)?));
     Ok(logs.into_iter().filter_map(timed).collect())
 }
