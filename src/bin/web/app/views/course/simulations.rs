@@ -53,7 +53,8 @@ impl Simulations {
             return;
         };
         // One exercise replaces the other, and a wait would take the focus from its button.
-        let exercises = Essay::ALL.map(Essay::random_exercise);
+        let exercises = (route.essay.is_none()).then(|| Essay::ALL.map(Essay::random_exercise));
+        let exercises = exercises.into_iter().flatten();
         let sections = route.sections().iter().chain(exercises);
         let mut scenes = sections.map(|section| route.scene(section));
         self.running = scenes.find(|scene| {
