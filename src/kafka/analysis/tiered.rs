@@ -8,7 +8,7 @@
 
 use super::consumer::{LoadedBroker, ServedPartition};
 use super::offset_set::OffsetSet;
-use super::remote_segments::{offsets_of, read_remote_logs};
+use super::remote_segments::{RemoteLog, offsets_of, read_remote_logs};
 use crate::decode::num::pos_of;
 use crate::facts;
 use crate::kafka::format::checkpoint::{self, epoch_entry};
@@ -25,6 +25,7 @@ use crate::recovery::{Fact, Finding, Hazard, Location, Outcome, Severity};
 use crate::store::overlay::Overlay;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 
 /// Notes that the broker uses tiered storage, which creates its index cache at the first startup.
 pub(crate) fn tiered_storage_finding(store: &Store) -> Option<Finding> {
@@ -69,7 +70,8 @@ fn partly_remote(loaded: &LoadedBroker) -> impl Iterator<Item = (&ServedPartitio
     served.filter_map(|log| Some((log, log.remote_start?)))
 }
 
-/// Reports each tiered partition whose `leader-epoch-checkpoint` is absent or has no entry.
+/// Reports each tiered partition whose `leader-epoch-checkpoint` lacks the epochs of remote records.
+/// The file may be empty, or an earlier startup may have refilled it from the local segments.
 pub(crate) fn lost_epochs_findings(
     store: &Store,
     loaded: &LoadedBroker,
@@ -79,42 +81,77 @@ pub(crate) fn lost_epochs_findings(
         let path = log.dir.join(layout::LEADER_EPOCHS);
         let bytes = store.get(&path).map(|file| read_small_file(&**file));
         let bytes = bytes.transpose().map_err(|it| it.in_file(path.as_str()))?;
-        let epochs = checkpoint::entries(&bytes.unwrap_or_default(), epoch_entry);
-        if epochs.is_ok_and(|epochs| epochs.is_empty()) {
-            affected.push((log, start, path));
+        // Recovery itself reports a file that cannot be parsed.
+        if let Ok(epochs) = checkpoint::entries(&bytes.unwrap_or_default(), epoch_entry) {
+            let covered_from = epochs.first().map(|(_, offset)| *offset);
+            if covered_from.is_none_or(|offset| offset > start) {
+                affected.push((log, start..log.start, covered_from, path));
+            }
         }
     }
     if affected.is_empty() {
         return Ok(Vec::new());
     }
     let remote_logs = read_remote_logs(store)?;
-    let findings = affected.into_iter().map(|(log, start, path)| {
-        // Without a scanned batch, the first epoch is the one that the new leader begins.
-        let first_epoch = log.epochs.keys().next().copied().unwrap_or(i32::MAX);
-        let is_kept = |it: &&RemoteContents| it.epochs.iter().any(|(own, _)| *own >= first_epoch);
-        let last = log.start.saturating_sub(1);
-        let deleted = match remote_logs.get(&log.dir) {
-            Some(remote) => {
-                let kept = offsets_of(remote.segments(RemoteState::Copied).filter(is_kept));
-                OffsetSet::count(&kept.missing_ranges(start, last))
-            }
-            None if first_epoch == 0 => 0,
-            None => OffsetSet::count(&[(start, last)]),
-        };
-        let facts = facts! {
-            path = &path,
-            queue = Fact::queue(log.dir.as_str()),
-            start = start,
-            records = OffsetSet::count(&[(start, last)]),
-            deleted = deleted,
-        };
-        let place = Some(Location::whole(&path, 0));
-        Finding {
-            hazard: Some(Hazard::default()),
-            ..Finding::new(ids::K_TIERED_EPOCHS_LOST, Severity::Error, place, facts)
-        }
-    });
+    let findings = affected
+        .into_iter()
+        .filter_map(|(log, offsets, covered_from, path)| {
+            let remote = remote_logs.get(&log.dir);
+            let Range { start, end } = match covered_from {
+                Some(covered_from) => offsets_without_epoch(offsets, covered_from, remote)?,
+                None => offsets,
+            };
+            // Without a scanned batch, the first epoch is the one that the new leader begins.
+            let first_epoch = log.epochs.keys().next().copied().unwrap_or(i32::MAX);
+            let is_kept =
+                |it: &&RemoteContents| it.epochs.iter().any(|(own, _)| *own >= first_epoch);
+            let last = end.saturating_sub(1);
+            let deleted = match remote {
+                Some(remote) => {
+                    let kept = offsets_of(remote.segments(RemoteState::Copied).filter(is_kept));
+                    OffsetSet::count(&kept.missing_ranges(start, last))
+                }
+                None if first_epoch == 0 => 0,
+                None => OffsetSet::count(&[(start, last)]),
+            };
+            let facts = facts! {
+                path = &path,
+                queue = Fact::queue(log.dir.as_str()),
+                start = start,
+                records = OffsetSet::count(&[(start, last)]),
+                deleted = deleted,
+            };
+            let place = Some(Location::whole(&path, 0));
+            Some(Finding {
+                hazard: Some(Hazard::default()),
+                ..Finding::new(ids::K_TIERED_EPOCHS_LOST, Severity::Error, place, facts)
+            })
+        });
     Ok(findings.collect())
+}
+
+/// Returns those of the remote `offsets` that still exist before `covered_from`, where the first
+/// epoch begins.
+///
+/// Retention moves the first epoch too, up to a minute before it saves the log start offset. It
+/// deletes the segments at once, so the `remote` metadata tells the two apart. Without that
+/// metadata, the epochs count as lost if they cover no remote record at all.
+fn offsets_without_epoch(
+    offsets: Range<i64>,
+    covered_from: i64,
+    remote: Option<&RemoteLog>,
+) -> Option<Range<i64>> {
+    let Some(remote) = remote else {
+        return (covered_from >= offsets.end).then_some(offsets);
+    };
+    let start = remote
+        .segments(RemoteState::Copied)
+        .filter(|segment| {
+            offsets.start < segment.offsets.end && segment.offsets.end <= covered_from
+        })
+        .map(|segment| segment.offsets.start.max(offsets.start))
+        .min()?;
+    Some(start..covered_from.min(offsets.end)).filter(|lost| !lost.is_empty())
 }
 
 /// Yields the findings about lost epochs, each with the folder of its partition.
@@ -124,12 +161,19 @@ fn without_epochs(outcome: &Outcome) -> impl Iterator<Item = (StorePath, &Findin
     findings.filter_map(|finding| Some((finding.place.as_ref()?.file.parent(), finding)))
 }
 
+fn number(finding: &Finding, name: &str) -> i64 {
+    finding
+        .facts
+        .get(name)
+        .and_then(Fact::as_number)
+        .unwrap_or(0)
+}
+
 /// Yields what the broker deletes from remote storage because it has lost the epochs. A follower is
 /// no exception, because it does so once it leads.
 pub(crate) fn remote_deletions(outcome: &Outcome) -> impl Iterator<Item = Deletion> {
     without_epochs(outcome).map(|(log, finding)| {
-        let number = |name| finding.facts.get(name).and_then(Fact::as_number);
-        let [start, deleted] = ["start", "deleted"].map(|name| number(name).unwrap_or(0));
+        let [start, deleted] = ["start", "deleted"].map(|name| number(finding, name));
         Deletion {
             cause: finding.clone(),
             log,
@@ -159,14 +203,17 @@ pub(crate) fn scan_unreachable_records(
     damaged: &[DamagedRemoteMetadata<'_>],
     visit: &mut dyn FnMut(Loss),
 ) -> Result<Vec<Finding>, ReadError> {
-    let lacks_epochs = BTreeSet::from_iter(without_epochs(outcome).map(|(dir, _)| dir));
-    let (without_epochs, others): (Vec<_>, Vec<_>) =
-        partly_remote(loaded).partition(|(log, _)| lacks_epochs.contains(&log.dir));
-    for (log, start) in without_epochs {
-        visit(unreachable_records(
-            log,
-            (start, log.start.saturating_sub(1)),
-        ));
+    let lacks_epochs: BTreeMap<_, _> = without_epochs(outcome).collect();
+    let mut others = Vec::new();
+    for (log, start) in partly_remote(loaded) {
+        match lacks_epochs.get(&log.dir) {
+            Some(finding) => {
+                let [first, records] = ["start", "records"].map(|name| number(finding, name));
+                let last = first.saturating_add(records).saturating_sub(1);
+                visit(unreachable_records(log, (first, last)));
+            }
+            None => others.push((log, start)),
+        }
     }
     if damaged.is_empty() || others.is_empty() {
         return Ok(Vec::new());
