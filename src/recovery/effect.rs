@@ -91,6 +91,8 @@ pub enum FindingRole {
     Unformatted,
     TornSnapshot,
     TruncatedMetadata,
+    /// The metadata log is absent, or lacks a segment.
+    MissingMetadata,
     /// The cluster's metadata does not assign a log to this node.
     UnknownToMetadata,
     MissingLogFile,

@@ -156,7 +156,11 @@ fn find_cause(
                 find(&|it| is_of_queues && it.findings.iter().any(leaves_messages_unserved))
             }),
         Some(FindingRole::UnknownToMetadata) => find(&|it| {
-            let roles = [FindingRole::TornSnapshot, FindingRole::TruncatedMetadata];
+            let roles = [
+                FindingRole::TornSnapshot,
+                FindingRole::TruncatedMetadata,
+                FindingRole::MissingMetadata,
+            ];
             roles
                 .into_iter()
                 .any(|role| it.finding_with_role(role).is_some())

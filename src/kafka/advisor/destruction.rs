@@ -10,9 +10,11 @@ use crate::recovery::{Fact, Outcome};
 use crate::store::StorePath;
 
 pub(super) fn rules(outcome: &Outcome, loaded: &LoadedBroker) -> DestructionRules {
-    // Later versions only rename a stray partition.
+    // Later versions only rename a stray partition. If the metadata is lost, however, clients create
+    // the topics again, and new records take the offsets of the old ones.
+    let is_final = !loaded.policy.knows_stray || loaded.has_lost_metadata;
     let is_deleted = |log: &&ServedPartition| {
-        log.is_stray && !loaded.policy.knows_stray && !loaded.history.retired.contains(&log.dir)
+        log.is_stray && is_final && !loaded.history.retired.contains(&log.dir)
     };
     let logs = loaded.partitions.iter();
     let served = logs.clone().map(|log| (log.dir.clone(), log.replication));

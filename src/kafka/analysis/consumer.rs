@@ -153,6 +153,8 @@ pub(crate) struct LoadedBroker {
     /// True if another controller can resend any metadata that this node truncates. See
     /// [`NodeReplicationState::has_other_controllers`].
     pub has_other_controllers: bool,
+    /// True if this node is the only controller, and starts without any of its metadata.
+    pub has_lost_metadata: bool,
     /// The number of destroyed metadata records that a repair has replaced with placeholders.
     pub replaced_metadata: u64,
     pub history: History,
@@ -208,6 +210,7 @@ impl LoadedBroker {
             policy: broker.policy,
             rules: broker.rules.with_all_rules_enabled(),
             has_other_controllers: replicas.has_other_controllers,
+            has_lost_metadata: false,
             replaced_metadata: image.map_or(0, |image| image.replaced_records),
             history,
             assigned_roles: (replicas.assigned_partitions().into_iter().flatten())

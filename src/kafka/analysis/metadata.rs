@@ -8,8 +8,9 @@ use crate::kafka::ids;
 use crate::kafka::open::cluster::read_property;
 use crate::kafka::open::cluster_image::ClusterImage;
 use crate::kafka::open::detect_version::release_line_for_metadata_version;
+use crate::kafka::open::missing_directories::missing_directories_finding;
 use crate::kafka::open::preflight;
-use crate::kafka::open::replicas::is_broker_only;
+use crate::kafka::open::replicas::{is_broker_only, is_sole_voter};
 use crate::kafka::release::Release;
 use crate::kafka::startup::StartupContext;
 use crate::recovery::result::outcome::{EndKind, StartupEnd};
@@ -79,6 +80,21 @@ pub(crate) fn is_metadata_log_truncated(broker: &StartupContext<'_>) -> bool {
             let after = broker.disk.find(&path).map(|file| broker.disk.size(file));
             after < broker.store.get(&path).map(|file| file.size())
         })
+}
+
+/// Returns true if the metadata log of the only controller is absent, empty or newly formatted, and
+/// cannot be in a directory that was not provided. `image` is what the node replays.
+pub(crate) fn has_lost_only_log(
+    store: &Store,
+    options: &RecoveryOptions,
+    image: Option<&ClusterImage>,
+) -> bool {
+    let is_blank = |image: &ClusterImage| {
+        image.first_hole.is_none() && image.registered.is_empty() && image.topic_ids().is_empty()
+    };
+    image.is_none_or(is_blank)
+        && is_sole_voter(store, options, image)
+        && missing_directories_finding(store, options, image).is_none()
 }
 
 /// Removes the metadata snapshots from `store` if `release` does not load one. Before 3.6, a node

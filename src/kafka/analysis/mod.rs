@@ -190,13 +190,14 @@ impl LoadAnalysis {
         let marks = broker.partition_offset_summary();
         let files = broker.file_fates(&end);
         let is_stray = |dir: &StorePath| strays.contains_key(dir);
-        let loaded = consumer::LoadedBroker::new(
+        let mut loaded = consumer::LoadedBroker::new(
             broker,
             is_stray,
             &metadata.replicas,
             metadata.image.as_ref(),
             history,
         );
+        loaded.has_lost_metadata = metadata.blank_image.is_some();
         strays.retain(|dir, _| !loaded.history.retired.contains(dir));
         let mut analysis = Self {
             end,
@@ -344,6 +345,8 @@ struct ClusterMetadata {
     /// partitions.
     is_refetched: bool,
     is_truncated: bool,
+    /// The empty metadata with which the only controller starts if its log is gone.
+    blank_image: Option<ClusterImage>,
 }
 
 impl ClusterMetadata {
@@ -372,7 +375,7 @@ impl ClusterMetadata {
             .as_ref()
             .is_some_and(|image| image.first_hole.is_some());
         // An incomplete image may be out of date, so the input is then replayed past the damage.
-        let replicas = if is_truncated || has_hole {
+        let mut replicas = if is_truncated || has_hole {
             NodeReplicationState::read(store, options)
         } else {
             NodeReplicationState::from_image(store, options, image.as_ref())
@@ -382,7 +385,15 @@ impl ClusterMetadata {
         if is_emptied && !replicas.has_other_controllers {
             image.get_or_insert_default();
         }
+        let is_lost = open_result.is_ok()
+            && !is_truncated
+            && broker.policy.metadata_topic == Some(layout::METADATA_TOPIC)
+            && metadata::has_lost_only_log(store, options, image.as_ref());
+        if is_lost {
+            replicas.rule_out_leaders();
+        }
         Self {
+            blank_image: is_lost.then(ClusterImage::default),
             is_simulated,
             image,
             is_refetched: is_truncated && replicas.has_other_controllers,
@@ -440,7 +451,7 @@ impl ClusterMetadata {
         if self.is_refetched || torn_snapshot.is_some_and(Finding::blocks_startup) {
             return None;
         }
-        self.image.as_ref()
+        self.image.as_ref().or(self.blank_image.as_ref())
     }
 
     /// Reports a metadata log that is not simulated, or that has a gap.

@@ -113,7 +113,7 @@ pub(crate) fn runs_kraft(options: &RecoveryOptions) -> bool {
     has_role(options, "broker") || has_role(options, "controller")
 }
 
-fn configured_voters(options: &RecoveryOptions) -> BTreeSet<i64> {
+pub(super) fn configured_voters(options: &RecoveryOptions) -> BTreeSet<i64> {
     let voters = options
         .settings
         .get(VOTERS)

@@ -9,6 +9,7 @@
 
 use super::cluster::read_node_id;
 use super::cluster_image::{ClusterImage, PartitionAssignment};
+use super::preflight::configured_voters;
 use crate::broker::RecoveryOptions;
 use crate::decode::java;
 use crate::facts;
@@ -94,6 +95,13 @@ impl NodeReplicationState {
         }
     }
 
+    /// Notes that the cluster has lost its metadata, so that no other node can lead a partition.
+    pub fn rule_out_leaders(&mut self) {
+        if self.unlisted_role == ReplicationRole::Follower {
+            self.unlisted_role = ReplicationRole::Unknown;
+        }
+    }
+
     /// Returns the state of each partition that the node serves from `store`.
     fn roles(&self, store: &Store) -> Vec<ReplicationRole> {
         let served = self
@@ -164,6 +172,19 @@ impl NodeReplicationState {
 pub(crate) fn is_broker_only(options: &RecoveryOptions) -> bool {
     let roles = options.settings.get("process.roles");
     roles.is_some_and(|roles| roles.trim() == "broker")
+}
+
+/// Returns true if the files, or else the settings, show that this node is the only controller.
+pub(crate) fn is_sole_voter(
+    store: &Store,
+    options: &RecoveryOptions,
+    image: Option<&ClusterImage>,
+) -> bool {
+    let mut voters = read_voters(store, image);
+    if voters.is_empty() {
+        voters.extend(configured_voters(options));
+    }
+    !is_broker_only(options) && read_node_id(store).is_some_and(|node| voters == [node])
 }
 
 /// Returns the ids of the controllers from `quorum-state`, or else from the metadata log.

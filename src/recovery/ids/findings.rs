@@ -156,7 +156,7 @@ findings! {
         pub(crate) CONF_LACKS_FORMAT = "conf-lacks-format",
     }
     [NextStartup, Unserved, Measured, Restore] {
-        pub(crate) K_METADATA_MISSING = "k-metadata-missing" in MetadataLog,
+        pub(crate) K_METADATA_MISSING = "k-metadata-missing" as MissingMetadata in MetadataLog,
         pub(crate) K_TOPICS_FORGOTTEN = "k-topics-forgotten",
         pub(crate) K_REMOTE_SEGMENTS_UNKNOWN = "k-remote-segments-unknown" as FollowsLoss,
         pub(crate) NODES_FORKED = "nodes-forked" in OtherNodes,
