@@ -120,6 +120,21 @@ impl ReplicaComparison {
             .filter(|log| log.has_replica_needing_fix() && !log.metadata)
     }
 
+    /// Yields each log of which `node` lacks messages that another node has, with their number. It
+    /// leaves out what the node is certain to fetch: metadata, and the end of a fixed master's log.
+    /// Any other node can be elected before it has fetched anything.
+    pub fn shortfalls_of(&self, node: usize) -> impl Iterator<Item = (&str, u64)> {
+        self.logs.iter().filter_map(move |log| {
+            let copy = log.nodes.get(node)?;
+            let has_master = log
+                .nodes
+                .get(log.leader)
+                .is_some_and(|leader| leader.master && leader.missing == 0);
+            let follows = has_master && !log.elected && !copy.master && copy.catches_up;
+            (copy.missing > 0 && !log.metadata && !follows).then_some((&*log.name, copy.missing))
+        })
+    }
+
     /// Yields the names of the logs that only one of the nodes has.
     pub(crate) fn uncompared_logs(&self) -> impl Iterator<Item = &str> {
         let copies = |log: &ComparedLog| log.nodes.iter().filter_map(|copy| copy.start).count();

@@ -11,6 +11,7 @@ mod report;
 mod result;
 mod settings;
 mod target;
+mod uncopied;
 
 use super::recovery::run_after_startup;
 use crate::args::Args;
@@ -216,7 +217,8 @@ fn with_plan(typed: &Args, action: impl FnOnce(Chosen<'_>) -> Result<Ending>) ->
         let choice = Choice::select(&args, &analysis)?;
         let promise = Promise::of(&analysis, &choice)?;
         if choice.plan.steps().all(|step| step.path().is_none()) {
-            let status = Report::new(&args, &promise).print_unchanged(&choice);
+            let uncopied = uncopied::find(&args, &analysis);
+            let status = Report::new(&args, &promise).print_unchanged(&choice, uncopied);
             return Ok(Ending::Printed(status));
         }
         let release = promise.release.as_deref();
@@ -249,7 +251,12 @@ impl Chosen<'_> {
     fn print(&self) -> Result<Ending> {
         let links = self.target.links()?;
         let report = Report::new(self.args, &self.promise);
-        let status = report.print_changes(&self.choice, &self.target, &links);
+        let repaired = self
+            .analysis
+            .with_plan(self.choice.plan)
+            .map_err(Error::other)?;
+        let uncopied = uncopied::find(self.args, &repaired);
+        let status = report.print_changes(&self.choice, &self.target, &links, uncopied);
         Ok(Ending::Printed(status))
     }
 

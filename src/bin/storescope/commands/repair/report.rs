@@ -6,6 +6,7 @@ use super::promise::Promise;
 use super::result::{Recovered, Written, WrittenTo};
 use super::settings::{PathSettings, Replacement};
 use super::target::Target;
+use super::uncopied::{self, UncopiedLog};
 use crate::args::Args;
 use crate::exit::{EXIT_NEEDS_ATTENTION, EXIT_OK, attention_status};
 use crate::store_writer::links::Link;
@@ -34,6 +35,7 @@ pub struct Report<'a> {
     advice: Option<Advice>,
     /// True if files were written, and then found to be as intended.
     is_verified: bool,
+    uncopied: Vec<UncopiedLog>,
 }
 
 impl<'a> Report<'a> {
@@ -46,11 +48,22 @@ impl<'a> Report<'a> {
             links: Vec::new(),
             advice: None,
             is_verified: false,
+            uncopied: Vec::new(),
         }
     }
 
     /// Prints the result for a plan that changes no file.
-    pub fn print_unchanged(mut self, choice: &Choice<'_>) -> ExitCode {
+    pub fn print_unchanged(
+        mut self,
+        choice: &Choice<'_>,
+        uncopied: Result<Vec<UncopiedLog>, Error>,
+    ) -> ExitCode {
+        if !is_complete(&uncopied) {
+            self.add_text(keys::REPAIR_NOTHING_COPIED, facts! {});
+            self.add_plan_settings();
+            self.add_uncopied(uncopied);
+            return self.finish(EXIT_NEEDS_ATTENTION);
+        }
         self.add_text(keys::REPAIR_NOTHING, facts! {});
         if choice.number == BEST_PLAN_NUMBER {
             self.add_sentence(&choice.advice);
@@ -69,6 +82,7 @@ impl<'a> Report<'a> {
         choice: &Choice<'_>,
         target: &Target<'_>,
         links: &[Link],
+        uncopied: Result<Vec<UncopiedLog>, Error>,
     ) -> ExitCode {
         let language = self.args.language;
         let plan = choice.plan;
@@ -87,6 +101,7 @@ impl<'a> Report<'a> {
         for sentence in plan_text::describe_caveats_and_side_effects(plan, language) {
             self.add_sentence(&sentence.to_string());
         }
+        self.add_uncopied(uncopied);
         let can_repair_in_place = target.location_on_disk().is_ok();
         let next_step_key = if can_repair_in_place {
             keys::REPAIR_NEXT_APPLY
@@ -105,6 +120,9 @@ impl<'a> Report<'a> {
     pub fn print_written(mut self, written: &Written) -> ExitCode {
         let (recovered, verification) = written.assess(self.args);
         self.is_verified = verification.is_ok();
+        let is_complete = recovered
+            .as_ref()
+            .is_none_or(|result| is_complete(&result.uncopied));
         match &written.place {
             WrittenTo::Copy {
                 folder,
@@ -120,7 +138,7 @@ impl<'a> Report<'a> {
                             .plain(keys::REPAIR_COPIED_ARCHIVE, &facts! {}),
                     );
                 }
-                self.add_verification(verification);
+                self.add_verification(verification, is_complete);
                 self.add_path_settings(settings);
                 self.add_next_steps(
                     keys::REPAIR_NEXT_KEEP_ORIGINAL,
@@ -130,7 +148,7 @@ impl<'a> Report<'a> {
             WrittenTo::Store(undo, links) => {
                 self.add_undo_file(undo);
                 self.add_links(keys::REPAIR_LINK_WRITTEN, links);
-                self.add_verification(verification);
+                self.add_verification(verification, is_complete);
                 self.add_plan_settings();
                 self.add_next_steps(keys::REPAIR_NEXT_KEEP_UNDO, keys::REPAIR_NEXT_INSPECT);
             }
@@ -140,7 +158,7 @@ impl<'a> Report<'a> {
         }
         let action = self.advice.as_ref().map(|advice| advice.action);
         let is_ready = action == Some(AdvisedAction::Start);
-        let status = attention_status(!(self.is_verified && is_ready));
+        let status = attention_status(!(self.is_verified && is_ready && is_complete));
         self.finish(status)
     }
 
@@ -166,11 +184,27 @@ impl<'a> Report<'a> {
         }
     }
 
-    /// Says what has been checked, or which check has failed.
-    fn add_verification(&mut self, verification: Result<(), Error>) {
+    /// Says what the node lacks that the other nodes have, or why that is unknown.
+    fn add_uncopied(&mut self, uncopied: Result<Vec<UncopiedLog>, Error>) {
+        match uncopied {
+            Ok(logs) if logs.is_empty() => {}
+            Ok(logs) => {
+                self.warn(&uncopied::describe(&logs, self.args.language));
+                self.uncopied = logs;
+            }
+            Err(error) => self.warn(&error.text(self.args.language)),
+        }
+    }
+
+    /// Says what has been checked, or which check has failed. A repair that has left messages on
+    /// other nodes is not called verified.
+    fn add_verification(&mut self, verification: Result<(), Error>, is_complete: bool) {
         if let Err(why) = verification {
             let broken = Error::new(keys::REPAIR_BROKEN, facts! {}).then(why);
             return self.warn(&broken.text(self.args.language));
+        }
+        if !is_complete {
+            return;
         }
         match self.promise.intact_messages {
             Some(_) => self.add_text(keys::REPAIR_VERIFIED, facts! {}),
@@ -193,11 +227,16 @@ impl<'a> Report<'a> {
     }
 
     /// Ends the report with the advice of `recover`, after its cause and its warnings.
-    fn add_advice(&mut self, Recovered { outcome, plans }: Recovered) {
+    fn add_advice(&mut self, recovered: Recovered) {
+        let Recovered {
+            outcome,
+            plans,
+            uncopied,
+        } = recovered;
         let language = self.args.language;
         let summary = summary(&outcome, Some(&plans), &[], language);
-        // `recover` does not know the original, so it cannot overrule a failed verification.
-        if self.is_verified || summary.action != AdvisedAction::Start {
+        // `recover` knows neither the original nor the other nodes, so it cannot overrule them.
+        if self.is_verified && is_complete(&uncopied) || summary.action != AdvisedAction::Start {
             self.lines.push(String::new());
             self.add_text(keys::REPAIR_ADVICE, facts! {});
             let warnings = summary.warnings.iter().map(|warning| &warning.short);
@@ -206,6 +245,7 @@ impl<'a> Report<'a> {
             }
             self.add_sentence(&advice::sentence(&outcome, Some(&plans), language).to_string());
         }
+        self.add_uncopied(uncopied);
         self.advice = outcome.advice;
     }
 
@@ -347,12 +387,18 @@ impl<'a> Report<'a> {
             "settings": self.settings,
             "verified": self.is_verified,
             "links": self.links,
+            "uncopied": self.uncopied,
         });
         if let Some(advice) = self.advice {
             answer["advice"] = serde_json::json!(advice);
         }
         self.args.print_result_lines([answer.to_string()], status)
     }
+}
+
+/// Returns true if the node is known to have all that the other nodes have.
+fn is_complete(uncopied: &Result<Vec<UncopiedLog>, Error>) -> bool {
+    uncopied.as_ref().is_ok_and(Vec::is_empty)
 }
 
 fn are_writes_to_same_file(first: &Step, second: &Step) -> bool {

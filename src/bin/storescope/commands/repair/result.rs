@@ -4,6 +4,7 @@
 use super::Result;
 use super::promise::Promise;
 use super::settings::PathSettings;
+use super::uncopied::{self, UncopiedLog};
 use crate::args::{Args, Command};
 use crate::input::{note_ignored_input, open_for_command, open_with_replicas};
 use crate::progress::with_read_progress;
@@ -37,6 +38,7 @@ pub enum WrittenTo {
 pub struct Recovered {
     pub outcome: Outcome,
     pub plans: Vec<Plan>,
+    pub uncopied: Result<Vec<UncopiedLog>>,
 }
 
 impl Written {
@@ -54,7 +56,15 @@ impl Written {
             let outcome = outcome.map_err(unread)?;
             let plans = analysis.plans(&mut drop).map_err(unread)?.to_vec();
             note_ignored_input(&args, &outcome);
-            Ok((analysis, Recovered { outcome, plans }))
+            let uncopied = uncopied::find(&args, &analysis);
+            Ok((
+                analysis,
+                Recovered {
+                    outcome,
+                    plans,
+                    uncopied,
+                },
+            ))
         };
         match recover() {
             Ok((analysis, recovered)) => {
