@@ -11,7 +11,7 @@ use crate::recovery::result::plan::Plan;
 use crate::salvage;
 use crate::store::find::end_of_data;
 use crate::store::{ReadError, Store, StorePath};
-use crate::what_if::{SimulationError, options_with_setting_edits};
+use crate::what_if::{SimulationError, options_with_setting_edits, with_folders_moved_back};
 use std::ops::Range;
 use std::rc::Rc;
 
@@ -84,6 +84,41 @@ impl Analysis {
             answers: Answers::default(),
             ..*self
         })
+    }
+
+    /// Like [`Self::with_plan`], but counts the losses against this store, as the plan does. Its
+    /// [`Self::losses`] are therefore the messages that stay lost, including those that the plan
+    /// overwrites or truncates.
+    pub fn after_plan(&self, plan: &Plan) -> Result<Self, SimulationError> {
+        let timed = self.starting_now();
+        if plan.is_unrepaired() {
+            return Ok(timed);
+        }
+        if !self.opened.has_all_bytes() {
+            let why = "this capsule lacks the files to repair; use the store itself";
+            return Err(ReadError::of_file(self.store().name(), why).into());
+        }
+        let mut repaired = self.with_plan(plan)?;
+        repaired.options.at = timed.options.at;
+        Rc::make_mut(&mut repaired.opened).store.directories = self.store().directories.clone();
+        let original = with_folders_moved_back(self.baseline(), &plan.remedies);
+        Ok(repaired.with_unedited_store(original.into_owned()))
+    }
+
+    /// Like [`Self::after_plan`], for the plan that the advised steps apply: the best one that needs
+    /// no backup.
+    pub fn after_repair(
+        &self,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<Self, SimulationError> {
+        match self
+            .plans(progress)?
+            .iter()
+            .find(|plan| !plan.needs_a_backup())
+        {
+            Some(plan) => self.after_plan(plan),
+            None => Ok(self.starting_now()),
+        }
     }
 
     /// Returns the directories that `plan` changes, and the settings that point the broker at their

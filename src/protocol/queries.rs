@@ -186,6 +186,8 @@ pub enum Question {
         filter: Box<LossFilter>,
         lines: ExportFormat,
     },
+    /// Exports the user messages that stay lost after the advised repair, as CSV.
+    LossLinesAfterRepair,
     /// Searches the file of `place` for `needle`, starting at `place`.
     Seek {
         place: Location,
@@ -251,6 +253,7 @@ impl Question {
             | Self::LostTopics
             | Self::LogWindow(_)
             | Self::SliceTotals(_)
+            | Self::LossLinesAfterRepair
             | Self::LossLines { .. } => StoreSnapshotPoint::AfterReput,
             Self::Look { place, .. }
             | Self::Open { place }

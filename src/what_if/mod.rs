@@ -19,6 +19,8 @@ mod trial;
 pub(crate) mod unrepaired;
 mod verification;
 
+pub(crate) use trial::with_folders_moved_back;
+
 use crate::broker::{BadRequest, RecoveryOptions, RecoveryResult};
 use crate::brokers;
 use crate::evidence::Evidence;

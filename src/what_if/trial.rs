@@ -527,7 +527,7 @@ pub(super) fn permanently_lost(losses: Option<LossCount>) -> Option<u64> {
 }
 
 /// Returns the input with its misplaced files where `repairs` put them, so that their losses count.
-fn with_folders_moved_back<'s>(input: &'s Store, repairs: &[Repair]) -> Cow<'s, Store> {
+pub(crate) fn with_folders_moved_back<'s>(input: &'s Store, repairs: &[Repair]) -> Cow<'s, Store> {
     let mut store = Cow::Borrowed(input);
     let moves = repairs.iter().filter(|it| it.id == ids::REPAIR_FOLDER_BACK);
     for edit in moves.flat_map(|repair| &repair.edits) {

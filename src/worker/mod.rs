@@ -534,6 +534,7 @@ fn is_export(question: &Question) -> bool {
             | Question::Script { .. }
             | Question::Archive { .. }
             | Question::LossLines { .. }
+            | Question::LossLinesAfterRepair
     )
 }
 

@@ -336,6 +336,10 @@ impl StoreSession {
                 self.export_losses(&filter, format, out, progress)?;
                 Ok(PENDING_URL)
             })),
+            Question::LossLinesAfterRepair => Answer::LossLines(write_download(download, |out| {
+                self.export_losses_after_repair(out, progress)?;
+                Ok(PENDING_URL)
+            })),
             Question::Script {
                 plan,
                 as_it_is: unrepaired,
@@ -547,6 +551,29 @@ impl StoreSession {
             }
         };
         self.query_losses(progress, |lost, again| lost.each(filter, again, write))?;
+        Ok(written?)
+    }
+
+    /// Writes what `losses --after-repair --user-messages --csv` prints.
+    fn export_losses_after_repair(
+        &self,
+        text: &mut impl Write,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<(), WorkerError> {
+        let format = ExportFormat::Csv;
+        let mut written = format
+            .head()
+            .map_or(Ok(()), |head| writeln!(text, "{head}"));
+        let write = &mut |run: Loss| {
+            if written.is_ok() && run.is_lost_user_message() {
+                written = run
+                    .each()
+                    .try_for_each(|loss| writeln!(text, "{}", format.row(&loss)));
+            }
+        };
+        self.analysis
+            .after_repair(progress)?
+            .losses(write, progress)?;
         Ok(written?)
     }
 

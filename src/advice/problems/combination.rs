@@ -278,8 +278,11 @@ impl Combination<'_> {
         } else if best.is_some_and(|plan| !plan.is_served()) {
             self.give(&failures, &Remedy::Unblock);
         }
-        let loses = |it: &Problem| it.lost_as_it_is() > Some(0) && it.lost_as_advised() > Some(0);
-        if self.outcome.end.gets_ready() {
+        let loses = |it: &Problem| it.lost_as_advised() > Some(0);
+        if local
+            .and_then(|at| self.plans.get(at))
+            .is_some_and(Plan::is_served)
+        {
             self.give(&self.indexes_where(|_, it| loses(it)), &Remedy::ListLosses);
         }
         if local != Some(0) && !self.plans.is_empty() {

@@ -48,11 +48,13 @@ pub struct Args {
     pub only_user_messages: bool,
     /// `export`: select only the lost messages.
     pub only_lost: bool,
+    /// `losses` and `export --lost`: select the messages that stay lost after a plan.
+    pub is_after_repair: bool,
     /// `export`: the filter as it was typed.
     pub filter: String,
     /// With `plan`: print a repair script.
     pub as_script: bool,
-    /// With `plan --sh` or `repair`: the number of the plan, counted from 1.
+    /// With `plan --sh`, `repair` or `--after-repair`: the number of the plan, counted from 1.
     pub plan_number: Option<usize>,
     /// What `repair` writes.
     pub repair_mode: Mode,
@@ -85,6 +87,11 @@ impl Args {
         }
     }
 
+    /// Returns true if the command works with one plan, which may copy from other nodes.
+    pub fn chooses_plan(&self) -> bool {
+        self.is_after_repair || matches!(self.command, Command::Plan | Command::Repair)
+    }
+
     /// Returns true if the result is printed on a terminal.
     pub fn prints_to_terminal(&self) -> bool {
         self.output.is_none() && stdout().is_terminal()
@@ -98,7 +105,7 @@ impl Args {
             all_losses: self.command == Command::Check,
             // `--plan` counts the plans as `plan` lists them.
             faster_plans: self.command == Command::Plan
-                || self.command == Command::Repair && self.plan_number.is_some(),
+                || self.chooses_plan() && self.plan_number.is_some(),
             now_ms: now_ms(),
         }
     }
@@ -358,16 +365,23 @@ fn build_args(spec: &CommandSpec, matches: &ArgMatches) -> Result<Args, String> 
     let (left, right) = parse_comparison_options(&given.0)?;
     note_ignored_options(spec, &given);
     let repair_mode = Mode::parse(|name| given.value_for(spec, name))?;
+    let is_after_repair = parse_after_repair(spec, &given)?;
+    // The plan depends on the replicas, so they are named as for `repair`.
+    let paths_as_for = if is_after_repair {
+        Command::Repair
+    } else {
+        spec.command
+    };
     let mut all_paths = path_arguments(matches);
     let stores = if all_paths.is_empty() {
         all_paths = left.configured_directories(&repair_mode)?;
         vec![all_paths.clone()]
     } else {
-        group_into_stores(spec.command, given.has(flags::WITH), &all_paths)?
+        group_into_stores(paths_as_for, given.has(flags::WITH), &all_paths)?
     };
     // Where the options describe several nodes, one node's installation does not show their
     // version.
-    let is_one_node = stores.len() == 1 || matches!(spec.command, Command::Plan | Command::Repair);
+    let is_one_node = stores.len() == 1 || matches!(paths_as_for, Command::Plan | Command::Repair);
     let mut stores = stores.into_iter();
     let paths = stores.next().unwrap_or_default();
     let other_stores: Vec<_> = stores.collect();
@@ -385,6 +399,7 @@ fn build_args(spec: &CommandSpec, matches: &ArgMatches) -> Result<Args, String> 
         excel: given.has(flags::EXCEL),
         only_user_messages: given.has(flags::USER_MESSAGES),
         only_lost: given.has(flags::LOST),
+        is_after_repair,
         filter: given.value(flags::FILTER).unwrap_or_default().to_owned(),
         as_script: given.has(flags::SH),
         plan_number: given.parse(flags::PLAN, parse_plan_number)?,
@@ -467,6 +482,26 @@ fn parse_open_args(options: &GivenOptions<'_>, paths: &[PathBuf]) -> Result<Open
 fn parse_port(text: &str) -> Result<u16, String> {
     text.parse()
         .map_err(|_| format!("--port takes a number up to 65535, and got {text}"))
+}
+
+/// Returns true if `--after-repair` applies, and notes the options that have no effect without it.
+fn parse_after_repair(spec: &CommandSpec, given: &GivenOptions<'_>) -> Result<bool, String> {
+    if !spec.uses_option(flags::AFTER_REPAIR) {
+        return Ok(false);
+    }
+    if !given.has(flags::AFTER_REPAIR) {
+        for option in [flags::PLAN, flags::FULL]
+            .into_iter()
+            .filter(|option| given.has(option))
+        {
+            queue_note(&format!("--{option} has no effect without --after-repair"));
+        }
+        return Ok(false);
+    }
+    if spec.command == Command::Export && !given.has(flags::LOST) {
+        return Err("--after-repair selects among the lost messages; add --lost".to_owned());
+    }
+    Ok(true)
 }
 
 fn parse_plan_number(text: &str) -> Result<usize, String> {

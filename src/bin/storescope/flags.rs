@@ -1,6 +1,7 @@
 //! The long names of the command-line options.
 
 pub const ACCEPT: &str = "accept";
+pub const AFTER_REPAIR: &str = "after-repair";
 pub const AT: &str = "at";
 pub const BROKER: &str = "broker";
 pub const CHECK_REPLICAS: &str = "check-replicas";

@@ -187,13 +187,19 @@ back.",
             flags::CSV,
             flags::EXCEL,
             flags::USER_MESSAGES,
+            flags::AFTER_REPAIR,
+            flags::PLAN,
+            flags::FULL,
             flags::LANGUAGE,
             flags::OUTPUT,
         ],
         details: "\
 Examples:
   storescope losses /data/store
-  storescope losses /data/store --user-messages --csv --excel -o lost.csv
+  storescope losses /data/store --after-repair --user-messages --csv --excel -o lost.csv
+
+Use --after-repair before you repair, and with the same replicas: a repaired store no longer shows
+what it has lost.
 
 Exit status: 0 nothing is lost; 1 messages are lost; 2 the broker does not start; 3 the store could
 not be read, or the arguments are wrong.",
@@ -205,6 +211,9 @@ not be read, or the arguments are wrong.",
         paths: "PATH...",
         options: &[
             flags::LOST,
+            flags::AFTER_REPAIR,
+            flags::PLAN,
+            flags::FULL,
             flags::FILTER,
             flags::JSON,
             flags::LANGUAGE,
@@ -337,7 +346,7 @@ Examples:
 ];
 
 /// Each option's name, the name of its value if it takes one, and its help.
-pub const OPTIONS: [(&str, Option<&str>, &str); 40] = [
+pub const OPTIONS: [(&str, Option<&str>, &str); 41] = [
     (
         flags::VERBOSE,
         None,
@@ -353,6 +362,11 @@ pub const OPTIONS: [(&str, Option<&str>, &str); 40] = [
         flags::LOST,
         None,
         "Only messages that the next startup loses, or an earlier one lost",
+    ),
+    (
+        flags::AFTER_REPAIR,
+        None,
+        "Only messages that stay lost after the advised repair, or after --plan N",
     ),
     (
         flags::FILTER,

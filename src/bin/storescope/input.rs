@@ -85,7 +85,7 @@ pub fn open_with_replicas(
     options: &RecoveryOptions,
 ) -> Result<Analysis, String> {
     let analysis = open(paths, options)?.with_scope(args.assessment_scope());
-    if !matches!(args.command, Command::Plan | Command::Repair) {
+    if !args.chooses_plan() {
         return Ok(analysis);
     }
     let mut replicas = Vec::new();

@@ -33,7 +33,7 @@ mod values;
 mod wrap;
 
 use args::{Args, Command, ParseResult};
-use commands::recovery::run_after_startup;
+use commands::recovery::{run_after_startup, run_on_losses};
 use exit::usage_error;
 use std::process::ExitCode;
 use storescope::Analysis;
@@ -71,7 +71,9 @@ fn run_command(args: Args) -> ExitCode {
         Command::Report => with_store(args, commands::report::run),
         Command::Capsule => with_store(args, commands::capsule::run),
         Command::Export => with_store(args, run_export_command),
-        Command::Losses => with_outcome(args, commands::losses::run),
+        Command::Losses => with_store(args, |args, analysis| {
+            run_on_losses(args, &analysis, commands::losses::run)
+        }),
         Command::Plan => with_outcome(args, commands::plan::run),
         Command::Offsets => match &args.right.path {
             Some(other_node) => commands::offsets::compare_nodes(&args, other_node),
@@ -104,7 +106,7 @@ fn with_outcome(args: Args, command: fn(&Args, &Analysis, &Outcome) -> ExitCode)
 
 fn run_export_command(args: &Args, analysis: Analysis) -> ExitCode {
     analysis.conserve_memory();
-    run_after_startup(args, &analysis, commands::export::run)
+    run_on_losses(args, &analysis, commands::export::run)
 }
 
 fn run_offsets_command(args: &Args, analysis: Analysis) -> ExitCode {

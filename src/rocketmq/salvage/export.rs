@@ -28,7 +28,7 @@ use crate::rocketmq::startup::metadata::config;
 use crate::rocketmq::startup::record::delay_levels::DelayLevels;
 use crate::rocketmq::timer;
 use crate::store::overlay::Overlay;
-use crate::store::{ReadError, Store};
+use crate::store::{ReadError, Store, StorePath};
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use serde::Serialize;
@@ -176,6 +176,11 @@ pub(super) fn export(
     let tables = ConfigTables::of(&config::load(store, release.known)?, &release);
     let truncation = EarlierLogTruncation::find(store)?;
     let settings = settings_of(store, options);
+    let log_end = recovery
+        .outcome
+        .log_end(&StorePath::new(""))
+        .filter(|_| recovery.outcome.end.is_loaded())
+        .unwrap_or(0);
     let exporter = Exporter {
         store,
         selection,
@@ -188,7 +193,8 @@ pub(super) fn export(
         committed: LowestCommittedOffsets::new(&tables),
         recovered: RecoveredLogState::of(&recovery.outcome),
         staged: StagedMessages::scan(store, truncation.as_ref(), progress)?,
-        survivors_from: truncation.map(|truncation| truncation.survivors_from),
+        // A repair can make those records a part of the log again.
+        survivors_from: truncation.map(|truncation| truncation.survivors_from.max(log_end)),
         exported_ids: HashSet::new(),
         served_ids: HashSet::new(),
         summary: ExportSummary {

@@ -4,6 +4,9 @@ use crate::language::escape::shell_word;
 use crate::recovery::result::basis::Subject;
 use std::fmt;
 
+/// The option with which a command answers for the store after its repair.
+pub(super) const AFTER_REPAIR: &str = "--after-repair";
+
 /// How a command names the store. By default it has the placeholder `STORE`, and no options.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Invocation {
@@ -38,7 +41,7 @@ impl Invocation {
 
     /// Returns the storescope command `name` for this store, with further `arguments`.
     pub fn command(&self, name: &'static str, arguments: &[&str]) -> ShellCommand {
-        let plans = ["plan", "repair"].contains(&name);
+        let plans = ["plan", "repair"].contains(&name) || arguments.contains(&AFTER_REPAIR);
         let others = self.other_stores.iter().filter(|_| plans);
         let mut words = vec![format!("storescope {name}")];
         words.extend(self.paths.iter().chain(others).map(|it| shell_word(it)));
@@ -81,6 +84,13 @@ pub struct ShellCommand {
     pub subcommand: Option<&'static str>,
     /// The parts between which the line may break.
     pub words: Vec<String>,
+}
+
+impl ShellCommand {
+    /// Returns true if the command answers for the store after its repair.
+    pub fn is_after_repair(&self) -> bool {
+        self.words.iter().any(|word| word == AFTER_REPAIR)
+    }
 }
 
 impl fmt::Display for ShellCommand {

@@ -1,7 +1,7 @@
 //! Words the steps of the advice, each with its commands.
 
 use super::cause::subject_of;
-use super::invocation::ShellCommand;
+use super::invocation::{AFTER_REPAIR, ShellCommand};
 use super::problems::ListedCause;
 use super::{SummaryContext, join_sentences};
 use crate::advice::{AdvisedStep, StepKind};
@@ -240,10 +240,22 @@ impl StepWords<'_> {
                 } else if context.verdict.action == AdvisedAction::Start {
                     self.add_lack_of_repair();
                 }
-                let arguments = ["--user-messages", "--csv", "> lost.csv"];
-                self.add_command(keys::FIX_LIST_LOSSES, facts! {}, "losses", &arguments);
+                self.add_list_of_losses();
             }
         }
+    }
+
+    /// Adds the list for producers. It omits what a later step saves, which would arrive twice.
+    fn add_list_of_losses(&mut self) {
+        let mut plans = self.context.plans.iter();
+        let applied = plans.find(|plan| !plan.needs_a_backup());
+        let mut arguments = vec!["--user-messages", "--csv", "> lost.csv"];
+        let mut key = keys::FIX_LIST_LOSSES;
+        if applied.is_some_and(|plan| !plan.is_unrepaired()) {
+            arguments.insert(0, AFTER_REPAIR);
+            key = keys::FIX_LIST_REMAINING;
+        }
+        self.add_command(key, facts! {}, "losses", &arguments);
     }
 
     /// Adds the remedies for findings of one kind.

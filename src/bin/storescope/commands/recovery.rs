@@ -1,7 +1,8 @@
 //! The first step of the commands that build on a simulated recovery, such as `losses` and `plan`.
 
+use super::plan::plan_by_number;
 use crate::args::{Args, Command};
-use crate::exit::usage_error;
+use crate::exit::{fail, usage_error};
 use crate::input::note_ignored_input;
 use crate::progress::with_read_progress;
 use crate::terminal::{EXIT_FAILED, print_error, queue_note};
@@ -40,6 +41,42 @@ pub fn run_after_startup(
         note_failure_and_limits(outcome, args.language);
     }
     command(args, analysis, outcome)
+}
+
+/// Like [`run_after_startup`]. With `--after-repair`, that is the startup after the chosen plan.
+pub fn run_on_losses(
+    args: &Args,
+    analysis: &Analysis,
+    command: impl FnOnce(&Args, &Analysis, &Outcome) -> ExitCode,
+) -> ExitCode {
+    if !args.is_after_repair {
+        return run_after_startup(args, analysis, command);
+    }
+    match after_chosen_plan(args, analysis) {
+        Ok(repaired) => run_after_startup(args, &repaired, command),
+        Err(error) => fail(&error.to_string()),
+    }
+}
+
+fn after_chosen_plan(
+    args: &Args,
+    analysis: &Analysis,
+) -> Result<Analysis, Box<dyn std::error::Error>> {
+    let Some(number) = args.plan_number else {
+        return Ok(with_read_progress(|progress| {
+            analysis.after_repair(progress)
+        })?);
+    };
+    let plan = plan_by_number(
+        with_read_progress(|progress| analysis.plans(progress))?,
+        number,
+    )?;
+    if plan.needs_a_backup() {
+        return Err(format!(
+            "plan {number} needs files from elsewhere; restore them, and run this command without --plan"
+        ).into());
+    }
+    Ok(analysis.after_plan(plan)?)
 }
 
 /// Queues a note if the startup fails, and one for each error or warning that limits the result.

@@ -178,6 +178,8 @@ queries! {
         => Answer::Messages(Result<(String, ExportSummary), String>);
     ExportLosses { filter: Box<LossFilter>, format: ExportFormat } = Question::LossLines { filter, lines: format }
         => Answer::LossLines(Result<String, String>);
+    ExportLossesAfterRepair = Question::LossLinesAfterRepair
+        => Answer::LossLines(Result<String, String>);
     ExportScript { plan: Box<Plan>, unrepaired: ExpectedPlanResult, language: Language } = Question::Script { plan, as_it_is: unrepaired, language }
         => Answer::Script(Result<(Script, String), String>);
     ExportArchive { steps: Vec<Edit> } = Question::Archive { steps }

@@ -543,7 +543,7 @@ fn render_side_effects(view: &ViewProps) -> Html {
     }
 }
 
-fn download_losses(url: &str, format: ExportFormat) -> DownloadState {
+pub(super) fn download_losses(url: &str, format: ExportFormat) -> DownloadState {
     let name = match format {
         ExportFormat::Json => "lost-messages.jsonl",
         ExportFormat::Csv => "lost-messages.csv",

@@ -10,6 +10,7 @@ mod manual_edits;
 mod picture;
 pub mod plans;
 mod problems;
+mod remaining_losses;
 mod replicas;
 mod server_log;
 mod skipped_check;

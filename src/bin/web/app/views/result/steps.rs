@@ -3,6 +3,7 @@
 use super::findings::render_warnings;
 use super::plans::SCRIPT_FILTER;
 use super::problems::pin_class;
+use super::remaining_losses::RemainingLossesButton;
 use crate::app::views::shell::workbench::Dialog;
 use crate::app::views::{ViewProps, sentence};
 use storescope::broker::RecoveryOptions;
@@ -109,9 +110,11 @@ fn render_each_step(view: &ViewProps, summary: &Summary) -> Html {
             .pins
             .iter()
             .filter(|it| is_selective && numbers.contains(&it.number));
-        // The page itself lists, exports and analyses.
-        let commands =
-            (step.commands.iter()).filter(|it| it.subcommand.is_none_or(|it| it == "repair"));
+        // The page itself lists, exports and analyses, but it cannot repair a capsule.
+        let commands = step.commands.iter().filter(|command| {
+            command.subcommand.is_none_or(|name| name == "repair")
+                || command.is_after_repair() && !view.loaded.has_file_contents()
+        });
         // Nobody should run a command that was worked out for the past.
         let commands = Vec::from_iter(commands.filter(|_| !view.loaded.starts_in_the_past()));
         let is_long = text_width(&step.title.to_string()) > LONG_TITLE_WIDTH;
@@ -188,6 +191,10 @@ fn render_plan_button(view: &ViewProps, summary: &Summary) -> Option<Html> {
 
 /// Renders the button that does the work of `storescope losses` or `storescope export`.
 fn render_list_button(view: &ViewProps, step: &DescribedStep) -> Option<Html> {
+    if step.commands.iter().any(ShellCommand::is_after_repair) {
+        let has_files = view.loaded.has_file_contents();
+        return has_files.then(|| html! { <RemainingLossesButton ..view.clone() /> });
+    }
     let (id, label, onclick) = if runs(step, "losses") {
         let onclick = view.navigate_on_click(view.route.in_view(View::Losses));
         ("to-losses", keys::TO_DO_LIST, onclick)
