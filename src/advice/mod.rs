@@ -36,7 +36,6 @@ pub(crate) use headline::{Headline, WaitReason};
 pub use status::Status;
 pub(crate) use steps::{AdvisedStep, StepKind};
 
-use crate::recovery::Outcome;
 use crate::recovery::finding::FindingRole;
 use crate::recovery::harm::Harm;
 use crate::recovery::result::advice::AdvisedAction;
@@ -46,6 +45,7 @@ use crate::recovery::result::plan::Plan;
 use crate::recovery::result::premises::FILES_INCOMPLETE;
 use crate::recovery::result::problem::{Cost, Remedy};
 use crate::recovery::retention::RetentionForecast;
+use crate::recovery::{Finding, Outcome};
 
 /// The decision about one store, without its words.
 pub struct Verdict<'a> {
@@ -157,6 +157,12 @@ impl<'a> Verdict<'a> {
     /// advice.
     pub(crate) fn is_limited(&self) -> bool {
         self.doubt == Some(Doubt::Limited)
+    }
+
+    /// Yields the warnings about what the input lacks or what is not simulated.
+    pub(crate) fn limits(&self) -> impl Iterator<Item = &Finding> {
+        let findings = self.problems.iter().flat_map(|problem| &problem.findings);
+        findings.filter(|finding| finding.limits)
     }
 
     /// Returns the costs of all problems if the store is started as it is.

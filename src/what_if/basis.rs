@@ -43,7 +43,11 @@ impl Assessed<'_> {
             None => BrokerPremises::unknown(),
         };
         let failed_reads = brokers::failed_read_findings(self.store);
-        let incomplete = premises::incomplete_input(outcome.findings.iter().chain(&failed_reads));
+        let problems = self.plans.iter().flat_map(|plan| &plan.problems).flatten();
+        let assessed = problems.flat_map(|problem| &problem.findings);
+        let incomplete = premises::incomplete_input(
+            outcome.findings.iter().chain(assessed).chain(&failed_reads),
+        );
         Basis {
             version: self.version(),
             settings: settings(outcome, self.options),

@@ -24,6 +24,7 @@ pub(crate) use findings::partition_of;
 pub(crate) use startup::StartupProblems;
 pub(crate) use tally::LossTally;
 
+use crate::recovery::effect::Cure;
 use crate::recovery::harm::Harm;
 use crate::recovery::result::outcome::EndKind;
 use crate::recovery::result::plan::Plan;
@@ -69,7 +70,14 @@ pub(crate) fn findings_beyond(outcome: &Outcome, unrepaired: &Plan) -> Vec<Findi
     let of_problems = remedies
         .filter_map(Remedy::finding)
         .filter(|it| it.hazard.is_none() && !it.limits && !it.is_item() && !it.is_after_repair());
-    let all = unrepaired.contradictions().chain(of_problems);
+    let problems = unrepaired.problems.iter().flatten();
+    let of_input = problems
+        .flat_map(|problem| &problem.findings)
+        .filter(|finding| finding.has_cure(Cure::ProvideFiles));
+    let all = unrepaired
+        .contradictions()
+        .chain(of_problems)
+        .chain(of_input);
     Vec::from_iter(
         all.filter(|it| known.insert(findings::identity(outcome, it)))
             .cloned(),

@@ -490,6 +490,7 @@ findings! {
         pub(crate) POSSIBLY_LINKED = "possibly-linked",
         pub(crate) READ_FAILED = "read-failed",
         pub(crate) SEVERAL_STORES = "several-stores",
+        pub(crate) TOPICS_UNCONFIRMED = "topics-unconfirmed",
     }
     [Never, Nothing, Measured, ProvideMarker] {
         pub(crate) K_HIDDEN_FILES_MISSING = "k-hidden-files-missing",

@@ -1,5 +1,6 @@
 //! Derives the side effects of a RocketMQ startup, and what the operator must do before it.
 
+use super::deleted_topics::UnservedMessages;
 use super::witnesses::Witnesses;
 use super::{claims, log_end, premises, visit_annotated_losses};
 use crate::broker::RecoveryOptions;
@@ -14,6 +15,7 @@ use crate::recovery::result::plan::{ONLY_WITHOUT_REPLICAS, Repair};
 use crate::recovery::retention::RetentionForecast;
 use crate::recovery::{Fact, Finding, Progress, Severity, history};
 use crate::rocketmq::analysis::losses::QueueDefects;
+use crate::rocketmq::analysis::losses::normalized_input;
 use crate::rocketmq::analysis::retention::forecast_retention_after_startup;
 use crate::rocketmq::contents::inspect::settings_of;
 use crate::rocketmq::contents::running::{BrokerStateAfterStartup, RunningBroker};
@@ -49,6 +51,7 @@ struct LossTotals {
     damaged_timers: Vec<i64>,
     /// The damaged messages of the delay levels.
     damaged_delays: Vec<Slot>,
+    unserved: UnservedMessages,
 }
 
 impl LossTotals {
@@ -57,6 +60,7 @@ impl LossTotals {
         if loss.refetched {
             return;
         }
+        self.unserved.add(loss);
         if matches!(
             loss.fate,
             LossFate::Cut | LossFate::Gone | LossFate::Damaged
@@ -178,6 +182,7 @@ impl<'s> ImpactAnalysis<'s> {
         let mut findings = Vec::from_iter(self.findings(write_limit.as_ref()).cloned());
         findings.extend(unset.into_iter().chain(absent_config));
         findings.extend(self.contradictions()?);
+        findings.extend(self.possibly_deleted_topics(&findings)?);
         let lacks_log_data = (findings.iter())
             .any(|finding| finding.is_serious() && finding.has_cure(Cure::RestoreLog));
         let replication_note = self
@@ -239,6 +244,22 @@ impl<'s> ImpactAnalysis<'s> {
                 .collect(),
             ..StartupImpact::default()
         })
+    }
+
+    /// Asks for `config/` if only that can show whether some messages are lost.
+    fn possibly_deleted_topics(&self, others: &[Finding]) -> Result<Option<Finding>, ReadError> {
+        let (store, recovery) = (self.startup.edited, self.startup.started);
+        let is_left_out =
+            !store.is_dir(&layout::config_dir()) && !parts::is_brokers_own_directory(store);
+        if !is_left_out || !self.startup.remedies.is_empty() || !self.losses.unserved.has_unqueued()
+        {
+            return Ok(None);
+        }
+        let queues = normalized_input(store, &[], recovery.memory.downcast_ref(), &self.settings)?;
+        let needs_repair = self.defects.blocking > 0
+            || !recovery.outcome.end.gets_ready()
+            || others.iter().any(Finding::predicts_hang);
+        self.losses.unserved.finding(&queues, needs_repair)
     }
 
     /// Returns the repair of the committed offsets that are past the end of their queue.

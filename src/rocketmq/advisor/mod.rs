@@ -2,6 +2,7 @@
 //! cannot read afterwards.
 
 mod claims;
+mod deleted_topics;
 mod impact;
 mod log_end;
 mod premises;

@@ -4,6 +4,7 @@ use super::SummaryContext;
 use crate::advice::{AllClear, Headline, Objection, WaitReason};
 use crate::facts;
 use crate::language::{FindingText, Sentence, keys};
+use crate::recovery::effect::Cure;
 use crate::recovery::harm::Harm;
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::losses::LossCount;
@@ -33,7 +34,16 @@ pub(super) fn headline(context: &SummaryContext<'_>) -> (Tone, Sentence) {
                 (_, 1..) => keys::SUMMARY_UNKNOWN_LOSES,
                 _ => keys::SUMMARY_UNKNOWN,
             };
-            (Tone::Warn, context.count_sentence(key, lost))
+            // An absent file that decides has a headline of its own, which states the condition.
+            let own = context
+                .verdict
+                .limits()
+                .filter(|limit| limit.has_cure(Cure::ProvideFiles))
+                .find_map(|limit| context.finding_text(FindingText::WaitHeadline, limit));
+            (
+                Tone::Warn,
+                own.unwrap_or_else(|| context.count_sentence(key, lost)),
+            )
         }
         // The messages that an earlier startup left after the end of a commit log are those that
         // the next one truncates again, so they get one figure.

@@ -13,7 +13,7 @@ use crate::recovery::harm::Harm;
 use crate::recovery::result::advice::AdvisedAction;
 use crate::recovery::result::plan::{FROM_BACKUP, Plan};
 use crate::recovery::result::problem::Remedy;
-use crate::recovery::{Facts, Finding, Severity};
+use crate::recovery::{Facts, Finding};
 use crate::view_model::results::plans;
 use crate::view_model::results::verdict::advice_without_plans;
 use std::mem::{replace, take};
@@ -296,10 +296,7 @@ impl StepWords<'_> {
     fn add_limits(&mut self) {
         let context = self.context;
         let kinds = [FindingText::Fix, FindingText::Restore];
-        let limits = context
-            .outcome
-            .limits()
-            .filter(|it| it.severity < Severity::Info);
+        let limits = context.verdict.limits();
         let advice = limits.filter_map(|it| context.language.finding_text(&kinds, it));
         self.add(join_sentences(advice).unwrap_or_else(|| context.text(keys::FIX_LIMITED)));
     }

@@ -225,7 +225,7 @@ fn progress_reporter(log_bytes: u64, progress: &mut dyn FnMut(Progress)) -> impl
 
 /// Returns the input in the form that the scan reads: misnamed log files are renamed, and queues in
 /// RocksDB appear as files.
-fn normalized_input(
+pub(crate) fn normalized_input(
     input: &Store,
     renames: &[Edit],
     memory: Option<&BrokerStateAfterStartup>,

@@ -1,0 +1,107 @@
+//! Finds the unreachable messages that may belong to deleted topics, in an input without `config/`.
+//!
+//! Deleting a topic removes its queues and leaves its messages, just as losing the queues does. Only
+//! `config/topics.json` tells the two apart.
+
+use crate::decode::Cursor;
+use crate::decode::num::usize_of;
+use crate::facts;
+use crate::recovery::result::losses::{Loss, LossFate};
+use crate::recovery::{Fact, Finding, Severity};
+use crate::rocketmq::analysis::losses::queue_files;
+use crate::rocketmq::format::consume_queue::{self, UNIT_U64, Unit};
+use crate::rocketmq::format::topics;
+use crate::rocketmq::ids;
+use crate::store::{ReadAt, ReadError, ReadWindow, Store};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The intact messages that a startup does not serve.
+#[derive(Default)]
+pub(super) struct UnservedMessages {
+    /// For each topic that an operator can delete, those that are in no queue.
+    by_topic: BTreeMap<String, Unqueued>,
+    has_others: bool,
+}
+
+#[derive(Default)]
+struct Unqueued {
+    count: u64,
+    last_offset: i64,
+}
+
+impl UnservedMessages {
+    pub fn add(&mut self, loss: &Loss) {
+        if !loss.readable || !loss.fate.is_loss() {
+            return;
+        }
+        if loss.fate != LossFate::Unreachable || topics::is_internal(&loss.topic) {
+            self.has_others = true;
+            return;
+        }
+        let topic = self.by_topic.entry(loss.topic.clone()).or_default();
+        topic.count = topic.count.saturating_add(loss.messages());
+        topic.last_offset = topic
+            .last_offset
+            .max(loss.physical_offset.unwrap_or(i64::MAX));
+    }
+
+    pub fn has_unqueued(&self) -> bool {
+        !self.by_topic.is_empty()
+    }
+
+    /// Reports the topics whose unreachable messages precede all of their entries in `queues`. The
+    /// finding withholds the advice, unless the store `needs_repair` or loses other intact messages.
+    pub fn finding(
+        &self,
+        queues: &Store,
+        needs_repair: bool,
+    ) -> Result<Option<Finding>, ReadError> {
+        let files = queue_files(queues);
+        let mut deleted: BTreeMap<_, _> = self.by_topic.iter().collect();
+        let mut seen = BTreeSet::new();
+        for (path, queue, _) in &files {
+            if let Some((topic, file)) = deleted.get(&queue.topic).zip(queues.get(path))
+                && seen.insert(queue)
+            {
+                let first =
+                    first_log_offset(&**file).map_err(|error| error.in_file(path.as_str()))?;
+                // Deletion leaves no file, and dispatch creates none without an entry.
+                if first.is_none_or(|offset| offset <= topic.last_offset) {
+                    deleted.remove(&queue.topic);
+                }
+            }
+        }
+        // If no topic has kept its queues, they were lost.
+        let has_live_topic = files
+            .iter()
+            .any(|(_, queue, _)| !deleted.contains_key(&queue.topic));
+        let largest = deleted.iter().max_by_key(|(_, topic)| topic.count);
+        let Some((name, _)) = largest.filter(|_| has_live_topic) else {
+            return Ok(None);
+        };
+        let facts = facts! {
+            topic = Fact::topic(name.as_str()),
+            topics = deleted.len(),
+            n = deleted.values().map(|topic| topic.count).sum::<u64>(),
+        };
+        Ok(Some(Finding {
+            limits: !needs_repair && !self.has_others && deleted.len() == self.by_topic.len(),
+            ..Finding::new(ids::TOPICS_UNCONFIRMED, Severity::Warning, None, facts)
+        }))
+    }
+}
+
+/// Returns the log offset in the first entry of a queue file, after any padding.
+fn first_log_offset(file: &dyn ReadAt) -> Result<Option<i64>, ReadError> {
+    let mut window = ReadWindow::for_point_reads(file);
+    let size = usize_of(UNIT_U64);
+    for position in (0..file.size()).step_by(size) {
+        let bytes = window.bytes_at(position, size)?;
+        match consume_queue::parse_queue_entry(&mut Cursor::whole(bytes), &mut ()) {
+            Ok(entry) if entry == Unit::BLANK => {}
+            Ok(entry) if entry.is_valid() => return Ok(Some(entry.offset)),
+            _ => break,
+        }
+    }
+    Ok(None)
+}
