@@ -53,6 +53,10 @@ pub struct RecoveryOptions {
     /// the files, which for a copy is another one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub disk_usage: Option<u8>,
+    /// True if the user says that the store has no shutdown marker, such as RocketMQ's `abort`. A
+    /// selection of files does not show whether that file was only left out.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_no_marker: bool,
     /// The installation that `release` was read from, if the input does not contain it.
     #[doc(hidden)]
     #[serde(skip)]

@@ -20,7 +20,9 @@ pub(super) fn report_missing_parts(
     options: &RecoveryOptions,
     outcome: &mut Outcome,
 ) -> Result<(), BadRequest> {
-    let parts = broker.missing_paths(store);
+    let marker = broker.info().stop_file.map(StorePath::new);
+    let mut parts = broker.missing_paths(store);
+    parts.retain(|part| !options.has_no_marker || Some(part) != marker.as_ref());
     if parts.is_empty() {
         return Ok(());
     }
@@ -28,7 +30,7 @@ pub(super) fn report_missing_parts(
     let facts = facts! { parts = Fact::word(names.join(", ")) };
     let mut findings =
         vec![Finding::new(ids::PARTS_MISSING, Severity::Warning, None, facts).limiting()];
-    if let Some(marker) = broker.info().stop_file.map(StorePath::new)
+    if let Some(marker) = marker
         && parts.contains(&marker)
     {
         findings.push(missing_marker_finding(

@@ -50,6 +50,11 @@ pub(crate) fn version(outcome: &Outcome) -> Premise {
 }
 
 impl Basis {
+    /// Returns true if there is no advice until more files are provided.
+    pub fn lacks_input(&self) -> bool {
+        self.files.id == FILES_INCOMPLETE
+    }
+
     /// Returns the basis of the advice for a startup and its plans.
     ///
     /// The assessment records the basis in the plan without repairs. If the assessment failed, or

@@ -129,6 +129,13 @@ impl Inventory {
         })
     }
 
+    /// Returns true if the input lacks `abort`, which the store may have had.
+    pub fn lacks_abort(&self) -> bool {
+        let is_missing =
+            |kind: &FileKind| kind.id == file_roles::ABORT && kind.state == KindState::Missing;
+        self.kinds.iter().any(is_missing)
+    }
+
     /// Returns the inventory of an input that is not a store yet, from the findings of opening it.
     /// Returns `None` if no file was recognised.
     pub fn without_log(findings: &[Finding]) -> Option<Self> {

@@ -8,6 +8,7 @@ use crate::landing::drag_drop::DroppedOrPickedFiles;
 use crate::landing::picker::render_file_pickers;
 use storescope::facts;
 use storescope::language::{Language, keys};
+use storescope::recovery::result::basis::Basis;
 use storescope::view_model::browse::inventory::{FileKind, Inventory, KindState};
 use storescope::view_model::navigation::drops::DropAction;
 use yew::prelude::*;
@@ -32,7 +33,9 @@ pub struct FileActions {
 pub fn render_inventory_notice(view: &ViewProps, actions: &FileActions) -> Html {
     let outcome = &view.loaded.outcome;
     let language = view.language;
-    let can_be_completed = actions.add.is_some() && Inventory::is_partial(outcome);
+    let is_selection = Inventory::is_partial(outcome) || view.loaded.options.has_no_marker;
+    let needs_files = || Basis::of(outcome, view.repair_plans()).lacks_input();
+    let can_be_completed = actions.add.is_some() && (is_selection || needs_files());
     if !can_be_completed && actions.latest_drop.is_none() {
         return html! {};
     }
@@ -42,6 +45,7 @@ pub fn render_inventory_notice(view: &ViewProps, actions: &FileActions) -> Html 
     html! {
         <div class="notice" id="inventory" role="note">
             if shows_kinds { { render_file_kinds(&Inventory::of(outcome), view) } }
+            if is_selection && Inventory::of(outcome).lacks_abort() { { render_abort_switch(view) } }
             { render_latest_drop(actions, language) }
             if shows_kinds {
                 <button id="inventory-add" class="small" aria-haspopup="dialog"
@@ -50,6 +54,20 @@ pub fn render_inventory_notice(view: &ViewProps, actions: &FileActions) -> Html 
                 </button>
             }
         </div>
+    }
+}
+
+/// Lets the user say that `abort` was not left out. A clean shutdown deletes that file.
+fn render_abort_switch(view: &ViewProps) -> Html {
+    let mut options = view.route.asked.clone();
+    let checked = options.has_no_marker;
+    options.has_no_marker = !checked;
+    let onclick = view.navigate_on_click(view.route.with_options(options));
+    html! {
+        <label>
+            <input id="no-abort" type="checkbox" {checked} {onclick} />
+            { " " }{ view.language.text(keys::INVENTORY_NO_ABORT) }
+        </label>
     }
 }
 
