@@ -1,4 +1,4 @@
-//! The evidence in a capsule keeps every field that its version promises.
+//! The evidence in a capsule has exactly the fields that `evidence-schema.txt` lists.
 
 use crate::support::kafka::KafkaCase;
 use crate::support::{self, case, kafka, recovery_options, root, store_of};
@@ -18,7 +18,9 @@ fn add_fields(value: &Value, path: &str, fields: &mut BTreeSet<String>) {
     let kind = match value {
         Value::Nil => return,
         Value::Map(entries) => {
-            let is_dictionary = DICTIONARIES.contains(&path.rsplit('.').next().unwrap())
+            // The premise about the settings has fixed fields.
+            let is_dictionary = !path.ends_with("basis.settings")
+                && DICTIONARIES.contains(&path.rsplit('.').next().unwrap())
                 || path.ends_with("topics.*");
             for (key, entry) in entries {
                 let name = key.as_str().filter(|_| !is_dictionary).unwrap_or("*");
@@ -61,7 +63,7 @@ fn fields_of(store: &Store, asked: &RecoveryOptions) -> BTreeSet<String> {
 }
 
 #[test]
-fn no_stored_field_is_renamed_retyped_or_removed() {
+fn the_stored_fields_equal_the_schema() {
     let rocketmq = [
         "crash-crc-last-file",
         "crash-middle-file-missing",
@@ -91,13 +93,15 @@ fn no_stored_field_is_renamed_retyped_or_removed() {
         .unwrap();
     }
     let schema = fs::read_to_string(file).unwrap();
-    let missing: Vec<&str> = schema
-        .lines()
-        .filter(|field| !written.contains(*field))
-        .collect();
-    assert!(schema.lines().count() > 100);
+    let listed: BTreeSet<String> = schema.lines().map(str::to_owned).collect();
+    assert!(listed.len() > 100);
+    let (missing, unlisted) = (&listed - &written, &written - &listed);
     assert!(
         missing.is_empty(),
         "add a migration to src/capsule/stored.rs, then run with UPDATE_SCHEMA=1: {missing:#?}"
+    );
+    assert!(
+        unlisted.is_empty(),
+        "give new fields #[serde(default)], then run with UPDATE_SCHEMA=1: {unlisted:#?}"
     );
 }
