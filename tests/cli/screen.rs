@@ -3,7 +3,9 @@
 use crate::support::scratch::{Scratch, stdout};
 use std::fs;
 use std::process::Command;
+use storescope::broker::RecoveryOptions;
 use storescope::store::disk;
+use storescope::what_if::evidence::collect_evidence;
 use textwrap::core::display_width;
 
 /// Returns what `recover` prints, after asserting that it says what to type next, and fits one
@@ -136,9 +138,30 @@ fn the_diagram_of_a_report_shows_all_the_damage_among_more_than_ten_thousand_los
     let file = store.folder.path().join("report.svg");
     store.run(&format!("report -o {}", file.display()));
     let diagram = std::fs::read_to_string(file).unwrap();
-    for text in [">processOffset 11734463<", "KiB of zeros<", ">truncated<"] {
-        assert!(diagram.contains(text), "{text}");
+    for text in [
+        ">processOffset 11734463<",
+        ">4\u{a0}KiB of zeros<",
+        ">truncated<",
+        ">25 Dec 21:23:52<",
+        ">23471148<",
+        ">21:26:52<",
+    ] {
+        assert!(diagram.contains(text), "{text}: {diagram}");
     }
+
+    // No label has the end of the damage, so this checks the range from which its bar is drawn.
+    let options = RecoveryOptions {
+        disk_usage: Some(fixtures::disk::USAGE_PERCENT),
+        ..RecoveryOptions::default()
+    };
+    let analysis = storescope::Analysis::open(&store.store, &options).unwrap();
+    let evidence = collect_evidence(analysis.store(), &[], &options, &mut drop).unwrap();
+    let damage: Vec<_> = evidence
+        .damage
+        .iter()
+        .map(|range| (range.from, range.to))
+        .collect();
+    assert_eq!(damage, [(11_734_463, 11_739_615)]);
 }
 
 #[test]

@@ -14,6 +14,8 @@ use storescope::view_model::layout::timeline::TimelineLayout;
 
 /// The width of the diagram in a window of 1280 pixels.
 const WIDTH: f64 = 890.0;
+/// Even the loss of one byte must be drawn this wide.
+const MIN_LOSS_WIDTH: f64 = 5.0;
 
 struct Drawn {
     diagram: Diagram,
@@ -68,6 +70,23 @@ fn is_loss(element: &&Element) -> bool {
     element.attribute("class") == Some("bar loss")
 }
 
+/// Returns the width of the widest run of loss bars that touch each other.
+fn widest_loss(diagram: &Diagram) -> f64 {
+    let bars = elements(diagram).filter(is_loss);
+    let mut bars: Vec<_> = bars
+        .map(|bar| ["y", "x", "width"].map(|name| number(bar, name)))
+        .collect();
+    bars.sort_by(|a, b| a.partial_cmp(b).unwrap());
+    bars.dedup_by(|[y, x, width], [last_y, last_x, last_width]| {
+        let touches = y == last_y && *x <= *last_x + *last_width + 0.2;
+        if touches {
+            *last_width = last_width.max(*x + *width - *last_x);
+        }
+        touches
+    });
+    bars.iter().map(|[_, _, width]| *width).fold(0.0, f64::max)
+}
+
 fn defect(store: &Store, asked: &RecoveryOptions) -> Option<String> {
     let Drawn {
         diagram,
@@ -86,6 +105,10 @@ fn defect(store: &Store, asked: &RecoveryOptions) -> Option<String> {
         (
             "a loss is not marked",
             has_loss && !elements(&diagram).any(|element| is_loss(&element)),
+        ),
+        (
+            "the losses are too narrow",
+            has_loss && widest_loss(&diagram) < MIN_LOSS_WIDTH,
         ),
         ("the rows do not add up", counted != user_lost as f64),
         ("a bar is outside", elements(&diagram).any(is_outside)),
@@ -128,13 +151,10 @@ fn an_emptied_kafka_segment_is_marked_and_named() {
     let texts: Vec<&str> = elements(&diagram)
         .map(|element| element.text.as_str())
         .collect();
-    assert!(texts.iter().any(|text| text.contains(".log")), "{texts:?}");
-    assert!(
-        texts
-            .iter()
-            .any(|text| text.ends_with("damaged or missing")),
-        "{texts:?}"
-    );
+    let counts = elements(&diagram).filter(|element| element.attribute("data-lost").is_some());
+    let counts: Vec<&str> = counts.map(|element| element.text.as_str()).collect();
+    assert_eq!(counts, ["31"], "{texts:?}");
+    assert!(texts.contains(&"…126.log: damaged or missing"), "{texts:?}");
 }
 
 #[test]
