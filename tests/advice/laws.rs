@@ -31,6 +31,8 @@ const STORES: [&str; 6] = [
     "rocketmq-stale-offset-no-queue",
 ];
 const PAGE: usize = 4096;
+/// Segment lengths in batches. The last exceeds the advisor's `MAX_TAIL_BATCHES` of 20,000.
+const SEGMENT_LENGTHS: [i64; 3] = [60, 6000, 30_000];
 
 #[derive(Clone, Debug)]
 enum Change {
@@ -269,8 +271,8 @@ fn two_faults_are_both_named_costed_and_answered() {
     }
 }
 
-/// Returns the action for a crashed Kafka node whose only segment has `batches`, after `damage`.
-fn action_for_segment(batches: i64, damage: impl Fn(&mut Vec<u8>)) -> AdvisedAction {
+/// Returns a segment with one batch of 1,070 bytes for each offset.
+fn segment(offsets: Range<i64>) -> Vec<u8> {
     let batch = |offset| {
         let fields = BatchHeaderFields {
             leader_epoch: 0,
@@ -287,14 +289,21 @@ fn action_for_segment(batches: i64, damage: impl Fn(&mut Vec<u8>)) -> AdvisedAct
         };
         encode_batch(&fields, &[record]).unwrap()
     };
-    let mut log = Vec::from_iter((0..batches).flat_map(batch));
-    damage(&mut log);
+    offsets.map(batch).collect::<Vec<_>>().concat()
+}
+
+/// Returns the action for a crashed Kafka node with one partition. Each of its `files` is given by
+/// its base offset, its extension and its bytes.
+fn action_for_partition(recovery_point: i64, files: Vec<(i64, &str, Vec<u8>)>) -> AdvisedAction {
     let mut store = Store::new("logs");
+    for (base, extension, bytes) in files {
+        let path = format!("orders-0/{base:020}.{extension}");
+        store.insert(StorePath::new(&path), Rc::new(bytes));
+    }
     for (path, bytes) in [
-        ("orders-0/00000000000000000000.log", log),
         (
             "recovery-point-offset-checkpoint",
-            b"0\n1\norders 0 0\n".to_vec(),
+            format!("0\n1\norders 0 {recovery_point}\n").into_bytes(),
         ),
         ("meta.properties", b"version=0\nbroker.id=0\n".to_vec()),
         (".lock", Vec::new()),
@@ -312,7 +321,8 @@ fn action_for_segment(batches: i64, damage: impl Fn(&mut Vec<u8>)) -> AdvisedAct
 }
 
 #[test]
-fn a_fault_gets_the_same_action_in_a_segment_a_hundred_times_as_long() {
+fn a_fault_gets_the_same_action_in_a_segment_of_any_length() {
+    let logs = SEGMENT_LENGTHS.map(|batches| segment(0..batches));
     for seed in 0..9 {
         let percent = Rng::with_seed(seed).usize(5..80);
         let damage = |log: &mut Vec<u8>| {
@@ -324,7 +334,26 @@ fn a_fault_gets_the_same_action_in_a_segment_a_hundred_times_as_long() {
             }
         };
         let expected = [AdvisedAction::Repair, AdvisedAction::Start][usize::from(seed % 3 == 2)];
-        let actions = [60, 6000].map(|batches| action_for_segment(batches, damage));
-        assert_eq!(actions, [expected; 2], "seed {seed}");
+        let actions = logs.clone().map(|mut log| {
+            damage(&mut log);
+            action_for_partition(0, vec![(0, "log", log)])
+        });
+        assert_eq!(actions, [expected; 3], "seed {seed}");
     }
+}
+
+/// Recovery does not index a flushed segment again, so the advisor has to read all its batches to
+/// learn that retention would delete it too early.
+#[test]
+fn zeroed_indexes_get_the_same_action_in_a_flushed_segment_of_any_length() {
+    let actions = SEGMENT_LENGTHS.map(|batches| {
+        let files = vec![
+            (0, "log", segment(0..batches)),
+            (0, "index", vec![0; 8]),
+            (0, "timeindex", vec![0; 12]),
+            (batches, "log", segment(batches..batches + 1)),
+        ];
+        action_for_partition(batches, files)
+    });
+    assert_eq!(actions, [AdvisedAction::Repair; 3]);
 }
