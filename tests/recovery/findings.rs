@@ -3,7 +3,7 @@
 //! finding's wording does not count.
 //!
 //! `UPDATE_FINDINGS=1 cargo test --test integration recovery::` analyses all recorded cases, and
-//! rewrites that file.
+//! rewrites that file. It never adds a finding to the untested ones.
 
 use crate::architecture::direction::sources;
 use crate::support::case::Case;
@@ -19,6 +19,8 @@ use storescope::language::Language;
 
 const TABLE: &str = "tests/recovery/findings.tsv";
 const UNTESTED: &str = "untested";
+/// The number of untested findings. Never raise it: a new finding needs a case or a test.
+const UNTESTED_COUNT: usize = 62;
 /// The folders of `tests/cases` that hold stores of complete brokers.
 const STORE_FOLDERS: [&str; 7] = [
     "incidents",
@@ -110,6 +112,13 @@ fn all_cases() -> Vec<String> {
     paths
 }
 
+fn untested_ids(table: &str) -> BTreeSet<&str> {
+    let rows = table.lines().map(|line| line.split_once('\t').unwrap());
+    rows.filter(|(_, place)| *place == UNTESTED)
+        .map(|(id, _)| id)
+        .collect()
+}
+
 /// Writes the table. It prefers the small cases, which `all_cases` lists first.
 fn update_table(tests: &BTreeMap<String, String>) {
     let paths = all_cases();
@@ -124,6 +133,9 @@ fn update_table(tests: &BTreeMap<String, String>) {
         format!("{id}\t{}\n", place.map_or(UNTESTED, String::as_str))
     };
     let rows = String::from_iter(all_ids().into_iter().map(row));
+    let previous = fs::read_to_string(root().join(TABLE)).unwrap();
+    let added = &untested_ids(&rows) - &untested_ids(&previous);
+    assert!(added.is_empty(), "add a case or a test for {added:?}");
     fs::write(root().join(TABLE), rows).unwrap();
 }
 
@@ -141,6 +153,12 @@ fn every_kind_of_finding_has_a_case_or_a_test_or_is_listed_as_untested() {
         unmatched.is_empty(),
         "add or remove in {TABLE}: {unmatched:?}"
     );
+    let untested = untested_ids(&table).len();
+    assert!(
+        untested <= UNTESTED_COUNT,
+        "the list of untested findings may only shrink: add a case or a test"
+    );
+    assert_eq!(untested, UNTESTED_COUNT, "lower UNTESTED_COUNT");
 
     let places = BTreeSet::from_iter(rows.iter().map(|(_, place)| *place));
     let is_case = |place: &&str| *place != UNTESTED && !place.starts_with("tests/");
