@@ -105,8 +105,8 @@ impl Analysis {
         Ok(repaired.with_unedited_store(original.into_owned()))
     }
 
-    /// Like [`Self::after_plan`], for the plan that the advised steps apply: the best one that needs
-    /// no backup.
+    /// Like [`Self::after_plan`], for the plan that the advised steps apply: the best one that
+    /// needs no backup.
     pub fn after_repair(
         &self,
         progress: &mut dyn FnMut(Progress),

@@ -2,9 +2,9 @@
 //! capsules to the current version.
 //!
 //! The evidence is MessagePack with named fields. `tests/capsule/evidence-schema.txt` lists every
-//! field of the current version with its type, and a test fails if one of them is no longer
-//! written. A new field needs only `#[serde(default)]`. Any other change needs a migration at the
-//! end of [`MIGRATIONS`], which also raises [`VERSION`].
+//! field of the current version with its type, and a test fails unless exactly these are written.
+//! A new field needs `#[serde(default)]` and a run with `UPDATE_SCHEMA=1`. Any other change needs a
+//! migration at the end of [`MIGRATIONS`], which also raises [`VERSION`].
 
 use crate::evidence::Evidence;
 use rmpv::Value;

@@ -10,8 +10,8 @@ use crate::recovery::{Fact, Outcome};
 use crate::store::StorePath;
 
 pub(super) fn rules(outcome: &Outcome, loaded: &LoadedBroker) -> DestructionRules {
-    // Later versions only rename a stray partition. If the metadata is lost, however, clients create
-    // the topics again, and new records take the offsets of the old ones.
+    // Later versions only rename a stray partition. If the metadata is lost, however, clients
+    // create the topics again, and new records take the offsets of the old ones.
     let is_final = !loaded.policy.knows_stray || loaded.has_lost_metadata;
     let is_deleted = |log: &&ServedPartition| {
         log.is_stray && is_final && !loaded.history.retired.contains(&log.dir)

@@ -70,8 +70,9 @@ fn partly_remote(loaded: &LoadedBroker) -> impl Iterator<Item = (&ServedPartitio
     served.filter_map(|log| Some((log, log.remote_start?)))
 }
 
-/// Reports each tiered partition whose `leader-epoch-checkpoint` lacks the epochs of remote records.
-/// The file may be empty, or an earlier startup may have refilled it from the local segments.
+/// Reports each tiered partition whose `leader-epoch-checkpoint` lacks the epochs of remote
+/// records. The file may be empty, or an earlier startup may have refilled it from the local
+/// segments.
 pub(crate) fn lost_epochs_findings(
     store: &Store,
     loaded: &LoadedBroker,

@@ -1,7 +1,7 @@
 //! Finds the unreachable messages that may belong to deleted topics, in an input without `config/`.
 //!
-//! Deleting a topic removes its queues and leaves its messages, just as losing the queues does. Only
-//! `config/topics.json` tells the two apart.
+//! Deleting a topic removes its queues and leaves its messages, just as losing the queues does.
+//! Only `config/topics.json` tells the two apart.
 
 use crate::decode::Cursor;
 use crate::decode::num::usize_of;
@@ -25,6 +25,7 @@ pub(super) struct UnservedMessages {
 
 #[derive(Default)]
 struct Unqueued {
+    /// The user messages among them.
     count: u64,
     last_offset: i64,
 }
@@ -39,7 +40,9 @@ impl UnservedMessages {
             return;
         }
         let topic = self.by_topic.entry(loss.topic.clone()).or_default();
-        topic.count = topic.count.saturating_add(loss.messages());
+        if loss.is_user_message() {
+            topic.count = topic.count.saturating_add(loss.messages());
+        }
         topic.last_offset = topic
             .last_offset
             .max(loss.physical_offset.unwrap_or(i64::MAX));
@@ -50,11 +53,12 @@ impl UnservedMessages {
     }
 
     /// Reports the topics whose unreachable messages precede all of their entries in `queues`. The
-    /// finding withholds the advice, unless the store `needs_repair` or loses other intact messages.
+    /// finding withholds the advice, unless the store `keeps_advice` or loses other intact
+    /// messages.
     pub fn finding(
         &self,
         queues: &Store,
-        needs_repair: bool,
+        keeps_advice: bool,
     ) -> Result<Option<Finding>, ReadError> {
         let files = queue_files(queues);
         let mut deleted: BTreeMap<_, _> = self.by_topic.iter().collect();
@@ -85,7 +89,7 @@ impl UnservedMessages {
             n = deleted.values().map(|topic| topic.count).sum::<u64>(),
         };
         Ok(Some(Finding {
-            limits: !needs_repair && !self.has_others && deleted.len() == self.by_topic.len(),
+            limits: !keeps_advice && !self.has_others && deleted.len() == self.by_topic.len(),
             ..Finding::new(ids::TOPICS_UNCONFIRMED, Severity::Warning, None, facts)
         }))
     }

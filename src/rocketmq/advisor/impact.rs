@@ -256,10 +256,12 @@ impl<'s> ImpactAnalysis<'s> {
             return Ok(None);
         }
         let queues = normalized_input(store, &[], recovery.memory.downcast_ref(), &self.settings)?;
-        let needs_repair = self.defects.blocking > 0
+        // An input with `lock` is the entire directory, so there may be no `config/` to ask for.
+        let keeps_advice = store.get(&layout::lock_file()).is_some()
+            || self.defects.blocking > 0
             || !recovery.outcome.end.gets_ready()
             || others.iter().any(Finding::predicts_hang);
-        self.losses.unserved.finding(&queues, needs_repair)
+        self.losses.unserved.finding(&queues, keeps_advice)
     }
 
     /// Returns the repair of the committed offsets that are past the end of their queue.

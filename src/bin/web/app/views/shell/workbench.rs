@@ -322,8 +322,8 @@ fn schedule_background_jobs(ctx: &Context<OpenStoreScreen>) -> Option<Timeout> {
             if is_small {
                 link.send_message(Msg::RequestOffsets);
             }
-            // The recommended action depends on the repair plans, so they are simulated for a store of
-            // any size.
+            // The recommended action depends on the repair plans, so they are simulated for a store
+            // of any size.
             if is_unmodified {
                 enqueue(BackgroundJob::Plans);
             }
