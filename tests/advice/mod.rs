@@ -19,6 +19,10 @@ mod laws;
 #[cfg(unix)]
 mod problems;
 #[cfg(unix)]
+mod resending;
+#[cfg(unix)]
 mod roles;
+#[cfg(unix)]
+mod selected_files;
 #[cfg(unix)]
 mod startup_obstacles;

@@ -115,6 +115,7 @@ const EXCEPTIONS: &[(&str, &[(&str, &str)])] = &[
             ("kafka/analysis/partial", "entries"),
             ("kafka/analysis/partitions", "parse_offset_checkpoint"),
             ("kafka/analysis/retention", "entries"),
+            ("kafka/analysis/tiered", "entries"),
             ("kafka/open/directories", "entries"),
             ("kafka/open/file_use", "parse_offset_checkpoint"),
             ("kafka/repairs/clients", "read"),

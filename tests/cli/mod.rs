@@ -16,6 +16,8 @@ mod plan_script;
 pub mod repair;
 #[cfg(target_os = "linux")]
 mod repair_accidents;
+#[cfg(unix)]
+mod repair_from_nodes;
 pub mod screen;
 #[cfg(unix)]
 mod snapshots;

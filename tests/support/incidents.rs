@@ -37,6 +37,38 @@ pub fn node_of_site(name: &str, node: &str) -> Scratch {
     store
 }
 
+/// Unpacks the node in the folder `node` of a store of `advice/operations`, with its version, its
+/// time and its settings.
+pub fn operation(name: &str, node: &str) -> Scratch {
+    let mut rows = include_str!("../cases/advice/operations/index.tsv").lines();
+    let row = rows.find_map(|row| row.strip_prefix(&format!("{name}\t")));
+    let (broker, time) = row.unwrap().split_once('\t').unwrap();
+    let mut store =
+        Scratch::unpack(&format!("advice/operations/{name}")).with(&format!("--at {time}"));
+    store.store.extend(node.split_terminator('/'));
+    let top = store.store.clone();
+    let find = |names: &[&str]| {
+        names
+            .iter()
+            .map(|name| top.join(name))
+            .find(|path| path.exists())
+    };
+    let settings = find(&[
+        "broker.conf",
+        "conf/broker.conf",
+        "server.properties",
+        "config/server.properties",
+    ]);
+    store
+        .options
+        .extend(settings.map(|path| format!("--conf={}", path.display())));
+    store.store = find(&["store", "data"]).unwrap_or(store.store);
+    match broker {
+        "" => store,
+        _ => store.with(&format!("--broker {broker}")),
+    }
+}
+
 pub fn json(store: &Scratch, command: &str) -> Value {
     serde_json::from_slice(&store.run(&format!("{command} --json")).stdout).unwrap()
 }

@@ -3,6 +3,7 @@
 use super::incidents::json;
 use super::scratch::{Scratch, stdout};
 use serde_json::Value;
+use std::process::{Command, Output};
 
 /// Returns the text of `recover` up to its basis, on one line.
 pub fn screen(store: &Scratch) -> String {
@@ -24,19 +25,37 @@ pub fn commands(answer: &Value) -> Vec<&str> {
     commands.flat_map(str::lines).collect()
 }
 
-/// Runs the `repair` command of the steps as it is printed. Returns false if they have none.
-pub fn run_printed_repair(store: &Scratch) -> bool {
+/// Runs the steps' storescope command `name` as it is printed, beside the store.
+pub fn run_printed(store: &Scratch, name: &str) -> Option<Output> {
     let answer = json(store, "recover");
-    let mut commands = commands(&answer).into_iter();
-    let Some(arguments) = commands.find_map(|it| it.strip_prefix("storescope repair ")) else {
-        return false;
-    };
-    let output = std::process::Command::new("sh")
-        .args(["-c", &format!("\"$0\" repair {arguments}")])
+    let prefix = format!("storescope {name} ");
+    let arguments = commands(&answer)
+        .into_iter()
+        .find_map(|line| line.strip_prefix(&prefix))?;
+    let output = Command::new("sh")
+        .args(["-c", &format!("\"$0\" {name} {arguments}")])
         .arg(env!("CARGO_BIN_EXE_storescope"))
         .current_dir(store.folder.path())
-        .output()
-        .unwrap();
+        .output();
+    Some(output.unwrap())
+}
+
+/// Runs the `repair` command of the steps. Returns false if they have none.
+pub fn run_printed_repair(store: &Scratch) -> bool {
+    let Some(output) = run_printed(store, "repair") else {
+        return false;
+    };
     assert!(store.folder.path().join("undo.zip").exists(), "{output:?}");
     true
+}
+
+/// Returns the user messages that all problems lose as it is, and after the steps.
+pub fn stated_losses(store: &Scratch) -> [u64; 2] {
+    let answer = json(store, "recover");
+    ["asItIs", "advised"].map(|column| {
+        let problems = answer["problems"].as_array().unwrap().iter();
+        problems
+            .filter_map(|problem| problem["lost"][column].as_u64())
+            .sum()
+    })
 }

@@ -1,6 +1,7 @@
 //! `guard` holds back a startup that would destroy intact data, and no other.
 
 mod decision;
+mod lost_metadata;
 mod other_nodes;
 mod process;
 mod property;

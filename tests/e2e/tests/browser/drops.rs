@@ -2,6 +2,7 @@
 //! choice between adding and replacing.
 
 use crate::case::{self, Case, StoreFiles};
+use crate::stores;
 use e2e::{Browser, Page, Result, TempDir};
 use serde_json::{Value, json};
 use std::fs;
@@ -130,5 +131,35 @@ fn folders_are_added_in_the_open_view_and_the_user_can_replace_the_store_instead
     )?;
     assert!(browser.exists("#drop-instead")?);
     assert_eq!(browser.console_errors()?, [""; 0]);
+    Ok(())
+}
+
+#[test]
+fn the_five_items_of_a_healthy_store_give_its_timeline_and_no_alarm() -> Result<()> {
+    for (name, action) in [
+        ("rocketmq-deleted-topic", "unknown"),
+        ("rocketmq-index-duplicate-entry", "start"),
+    ] {
+        let folder = stores::recorded("advice/history", name)?;
+        let store = folder.0.join("store");
+        let items = ["commitlog", "consumequeue", "index", "checkpoint", "abort"];
+        let items: Vec<_> = items
+            .iter()
+            .map(|item| store.join(item))
+            .filter(|path| path.exists())
+            .collect();
+        let browser = open_page()?;
+        add(&browser, &items, "commitLog")?;
+        if !store.join("abort").exists() {
+            browser.click("#no-abort")?;
+        }
+        browser.wait_data("#advice", "action", action)?;
+        assert_eq!(
+            browser.text("#verdict")?.contains("config/"),
+            action == "unknown"
+        );
+        browser.show("recovery")?;
+        browser.wait_for_element("#timeline")?;
+    }
     Ok(())
 }

@@ -1,0 +1,65 @@
+//! Producers are told to send again only what stays lost after the steps.
+
+use crate::support::incidents::{incident, json, operation};
+use crate::support::scratch::{Scratch, json_lines};
+use crate::support::steps::{run_printed, stated_losses};
+use std::fs;
+
+fn damaged() -> Scratch {
+    operation("rocketmq-page-and-empty-files", "").with("--replicas 1")
+}
+
+#[test]
+fn the_printed_list_omits_what_the_repair_saves() {
+    let store = damaged();
+    assert_eq!(stated_losses(&store), [1210, 5]);
+    run_printed(&store, "losses").unwrap();
+    let list = fs::read_to_string(store.folder.path().join("lost.csv")).unwrap();
+    assert_eq!(list.lines().skip(1).count(), 5);
+    assert_eq!(
+        json_lines(&store.run("losses --user-messages --json")).len(),
+        1210
+    );
+}
+
+#[test]
+fn the_list_after_each_plan_has_the_losses_that_the_plan_states() {
+    for store in [
+        damaged(),
+        incident("kafka-page-zeroed").with("--replicas 1"),
+    ] {
+        let answer = json(&store, "plan");
+        let plans = answer["plans"].as_array().unwrap();
+        assert!(plans.len() > 2);
+        for (number, plan) in (1..).zip(plans) {
+            let output = store.run(&format!(
+                "losses --after-repair --plan {number} --user-messages --json"
+            ));
+            match plan["expect"]["userLost"].as_u64() {
+                Some(lost) => assert_eq!(json_lines(&output).len() as u64, lost, "{plan}"),
+                None => assert_eq!(output.status.code(), Some(3), "{plan}"),
+            }
+        }
+    }
+}
+
+#[test]
+fn the_export_omits_what_the_repair_saves() {
+    let store = incident("kafka-page-zeroed").with("--replicas 1");
+    assert!(!store.run("export --lost").stdout.is_empty());
+    let output = store.run("export --lost --after-repair");
+    assert_eq!((output.status.code(), output.stdout.len()), (Some(1), 0));
+    assert_eq!(store.run("export --after-repair").status.code(), Some(3));
+}
+
+#[test]
+fn the_report_names_the_same_list() {
+    let store = damaged();
+    let report = store.folder.path().join("report.md");
+    store.run(&format!("report -o {}", report.display()));
+    assert!(
+        fs::read_to_string(report)
+            .unwrap()
+            .contains("--after-repair")
+    );
+}

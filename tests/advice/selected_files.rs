@@ -1,0 +1,64 @@
+//! A selection of a healthy store's files raises no unconditional alarm.
+
+use super::history::{aged, index};
+use crate::support::incidents::{action, json, operation, zero_middle_page};
+use crate::support::scratch::list;
+use crate::support::steps::{commands, screen};
+use std::fs;
+use storescope::Analysis;
+use storescope::broker::RecoveryOptions;
+use storescope::store::StorePath;
+
+#[test]
+fn the_headline_asks_for_config_if_the_topic_may_have_been_deleted() {
+    let store = operation("rocketmq-five-items", "");
+    let text = screen(&store);
+    let headline = "No advice without config/: consumers would miss 92 messages, unless";
+    assert!(text.starts_with(headline), "{text}");
+    assert_eq!(action(&store), "unknown");
+    let answer = json(&store, "recover");
+    assert_eq!(answer["problems"][0]["id"], "topics-unconfirmed");
+    assert_eq!(commands(&answer), [""; 0]);
+}
+
+#[test]
+fn other_faults_get_their_advice_without_config() {
+    let without_queue = operation("rocketmq-five-items", "");
+    fs::remove_dir_all(without_queue.store.join("consumequeue/Orders/1")).unwrap();
+    for store in [
+        without_queue,
+        zero_middle_page(operation("rocketmq-five-items", "")),
+    ] {
+        assert_eq!(action(&store), "repair");
+        assert!(screen(&store).contains("which only config/ shows"));
+    }
+}
+
+#[test]
+fn the_five_items_of_a_healthy_store_get_the_advice_to_start_or_a_condition() {
+    let healthy =
+        index().filter(|[name, .., state]| name.starts_with("rocketmq") && *state == "healthy");
+    for [name, _, time, _] in healthy {
+        let store = aged(name, 0);
+        let mut files = list(&store.store);
+        for entry in files.list(&StorePath::new("")).unwrap() {
+            if !["commitlog", "consumequeue", "index", "checkpoint", "abort"]
+                .contains(&&*entry.name)
+            {
+                files.remove(&StorePath::new(&entry.name));
+            }
+        }
+        let options = RecoveryOptions {
+            at: time.parse().ok(),
+            has_no_marker: true,
+            ..RecoveryOptions::default()
+        };
+        let analysis = Analysis::from_files(files, &options, &mut drop).unwrap();
+        let advice = analysis.advice().unwrap().unwrap().sentence;
+        assert!(
+            advice.starts_with("Start the broker")
+                || advice.starts_with("No advice without config/"),
+            "{name}: {advice}"
+        );
+    }
+}
