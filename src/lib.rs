@@ -36,6 +36,11 @@
 //!
 //! # Internal modules
 //!
+//! ```text
+//! input ─► rocketmq, kafka ─► planner ─► advice ─► view_model ─► terminal, page, report
+//!               └──────────► cluster ──────┘         `analysis` runs this once for each store
+//! ```
+//!
 //! These modules are public for the programs of this package, and are hidden from this
 //! documentation. A module may use only the modules above it in this table.
 //! `tests/architecture/direction.rs` reads the table and enforces the order.
@@ -46,25 +51,30 @@
 //! | `decode` | Decodes bytes into named fields. |
 //! | `store` | Reads the input files from directories or archives, and keeps simulated writes in memory. |
 //! | `rocksdb` | Reads keys and values from RocksDB files. |
-//! | `recovery` | Defines the broker-independent types for a recovery: rules, steps, changes and the outcome. |
+//! | `model` | Defines the broker-independent types for a recovery: rules, steps, changes and the outcome. |
+//! | `server_log` | Reads and explains a broker's server log, and compares it with the simulated startup. |
 //! | `contents` | Defines the broker-independent types for the contents of a store: rows and filters. |
 //! | `advice` | Builds the problems of a store, and derives the action, the steps and the exit status from them. |
 //! | `broker` | Defines the trait that every supported broker implements. |
 //! | `language` | Holds every text that users see, in English and Chinese. |
-//! | `lesson` | Parses lessons, which are a teacher's questions about a store, and outlines the essays and their figures. |
+//! | `course` | Outlines the essays and their figures, and parses lessons, which are a teacher's questions about a store. |
 //! | `view_model` | Turns an outcome into diagrams, rows and sentences, independently of the broker and the DOM. |
 //! | `evidence` | Collects all analysis results for a store, and redacts them. |
 //! | `report` | Renders the evidence as a document. |
 //! | `capsule` | Writes and reads capsules: small files with the evidence, which can be opened in place of the store. |
 //! | `rocketmq` | Implements RocketMQ's file formats, startup and loss analysis. |
 //! | `kafka` | Implements the same for Kafka, with the same module layout. |
-//! | `brokers` | Lists the supported brokers, detects which one wrote a store, and runs the top-level operations. |
-//! | `salvage` | Exports messages, compares replicas and repairs one node from another. |
-//! | `what_if` | Tries other versions, settings, repairs and simulated faults on a store, and compares two stores. |
+//! | `input` | Finds the store, its settings and its log in the input, and detects which of the supported brokers wrote it. |
+//! | `operations` | Runs one operation on an opened store: recover, check, list the losses, search or export. |
+//! | `cluster` | Compares the stores of several nodes, and repairs one node from the others. |
+//! | `lab` | Tries other versions, settings, edits and simulated faults on a store. |
+//! | `planner` | Searches for the repairs that lose the least, and ranks the plans. |
 //! | `analysis` | Answers every question about one opened store, and computes each answer once. |
+//! | `course::simulation` | Builds and analyses the store of an essay's figure. |
 //! | `types` | Gathers the documented types. |
 //! | `protocol` | Defines the messages between the web page and its workers. |
 //! | `worker` | Handles the page's requests in a worker. |
+//! | `compat` | Keeps released names working. Other modules only re-export from it. |
 
 #![deny(
     clippy::unwrap_used,
@@ -95,25 +105,34 @@ pub mod advice;
 pub mod analysis;
 pub mod broker;
 #[doc(hidden)]
-pub mod brokers;
-#[doc(hidden)]
 pub mod capsule;
 #[doc(hidden)]
+pub mod cluster;
+mod compat;
+#[doc(hidden)]
 pub mod contents;
+#[doc(hidden)]
+pub mod course;
 #[doc(hidden)]
 pub mod decode;
 #[doc(hidden)]
 pub mod evidence;
 #[doc(hidden)]
+pub mod input;
+#[doc(hidden)]
 pub mod kafka;
+#[doc(hidden)]
+pub mod lab;
 #[doc(hidden)]
 pub mod language;
 #[doc(hidden)]
-pub mod lesson;
+pub mod model;
+#[doc(hidden)]
+pub mod operations;
+#[doc(hidden)]
+pub mod planner;
 #[doc(hidden)]
 pub mod protocol;
-#[doc(hidden)]
-pub mod recovery;
 #[doc(hidden)]
 pub mod report;
 #[doc(hidden)]
@@ -121,7 +140,7 @@ pub mod rocketmq;
 #[doc(hidden)]
 pub mod rocksdb;
 #[doc(hidden)]
-pub mod salvage;
+pub mod server_log;
 #[doc(hidden)]
 pub mod store;
 #[doc(hidden)]
@@ -129,8 +148,6 @@ pub mod tool;
 pub mod types;
 #[doc(hidden)]
 pub mod view_model;
-#[doc(hidden)]
-pub mod what_if;
 #[doc(hidden)]
 pub mod worker;
 
@@ -142,3 +159,5 @@ pub use analysis::OpenError;
 
 #[doc(hidden)]
 pub use self::worker as reader;
+#[doc(hidden)]
+pub use compat::{brokers, lesson, recovery, salvage, what_if};

@@ -6,8 +6,6 @@
 //! deliver.
 
 #[doc(inline)]
-pub use crate::brokers::OpenedStore;
-#[doc(inline)]
 pub use crate::capsule::{Manifest, ManifestFile};
 #[doc(inline)]
 pub use crate::contents::consumer_offsets::{
@@ -35,73 +33,75 @@ pub use crate::evidence::Evidence;
 #[doc(inline)]
 pub use crate::evidence::inputs::InputFile;
 #[doc(inline)]
-pub use crate::recovery::Progress;
+pub use crate::input::OpenedStore;
 #[doc(inline)]
-pub use crate::recovery::edit::{Edit, HexBytes};
+pub use crate::lab::SimulationError;
 #[doc(inline)]
-pub use crate::recovery::finding::{Finding, Hazard, Severity, StepReference};
+pub use crate::model::Progress;
 #[doc(inline)]
-pub use crate::recovery::lab_action::{
+pub use crate::model::edit::{Edit, HexBytes};
+#[doc(inline)]
+pub use crate::model::finding::{Finding, Hazard, Severity, StepReference};
+#[doc(inline)]
+pub use crate::model::lab_action::{
     SimulatedMessageSpec, SimulatedWriteOrFault, SurvivingPages, UnflushedRange, WriteStage,
 };
 #[doc(inline)]
-pub use crate::recovery::replay::fact::{Fact, Facts, UserDataKind};
+pub use crate::model::replay::fact::{Fact, Facts, UserDataKind};
 #[doc(inline)]
-pub use crate::recovery::replay::lane::{Lane, LaneKind};
+pub use crate::model::replay::lane::{Lane, LaneKind};
 #[doc(inline)]
-pub use crate::recovery::replay::map::{MapFile, StoreMap};
+pub use crate::model::replay::map::{MapFile, StoreMap};
 #[doc(inline)]
-pub use crate::recovery::replay::rule::{Phase, RuleCitation, StepKind, UpstreamBug};
+pub use crate::model::replay::rule::{Phase, RuleCitation, StepKind, UpstreamBug};
 #[doc(inline)]
-pub use crate::recovery::replay::sub_steps::{SubStep, SubStepRange, SubSteps};
+pub use crate::model::replay::sub_steps::{SubStep, SubStepRange, SubSteps};
 #[doc(inline)]
-pub use crate::recovery::replay::trace::{
+pub use crate::model::replay::trace::{
     Change, LaneEnd, LaneMove, Location, LogLevel, LogLine, Mark, RedactableName, RuleId, Step,
     StoreSnapshotPoint, Trace,
 };
 #[doc(inline)]
-pub use crate::recovery::result::advice::{Advice, AdvisedAction};
+pub use crate::model::result::advice::{Advice, AdvisedAction};
 #[doc(inline)]
-pub use crate::recovery::result::amount::{Amount, BeforeAfter};
+pub use crate::model::result::amount::{Amount, BeforeAfter};
 #[doc(inline)]
-pub use crate::recovery::result::basis::{Basis, Premise, PremiseState, StatedPremise, Subject};
+pub use crate::model::result::basis::{Basis, Premise, PremiseState, StatedPremise, Subject};
 #[doc(inline)]
-pub use crate::recovery::result::check_report::{CheckReport, CheckTotals};
-pub use crate::recovery::result::claim::{Claim, ClaimState, ClaimSubject, StatedClaim};
+pub use crate::model::result::check_report::{CheckReport, CheckTotals};
+pub use crate::model::result::claim::{Claim, ClaimState, ClaimSubject, StatedClaim};
 #[doc(inline)]
-pub use crate::recovery::result::damage::{DamageKind, NamedDamage, RecordInspection};
+pub use crate::model::result::damage::{DamageKind, NamedDamage, RecordInspection};
 #[doc(inline)]
-pub use crate::recovery::result::destruction::Destruction;
+pub use crate::model::result::destruction::Destruction;
 #[doc(inline)]
-pub use crate::recovery::result::effects::StartupSideEffects;
+pub use crate::model::result::effects::StartupSideEffects;
 #[doc(inline)]
-pub use crate::recovery::result::losses::{
-    Loss, LossCount, LossEvidence, LossFate, LossKind, Slot,
-};
+pub use crate::model::result::losses::{Loss, LossCount, LossEvidence, LossFate, LossKind, Slot};
 #[doc(inline)]
-pub use crate::recovery::result::outcome::{
+pub use crate::model::result::outcome::{
     AffectedMessageCount, AlternativeReleases, BrokerInfo, BrokerUsed, ComparedVerdictField,
     EndKind, EntryCounts, Fate, FileFate, Ledger, LogEntryKind, OptionsUsed, Outcome,
     SettingSource, Stage, StageName, StartupEnd, StateTree,
 };
 #[doc(inline)]
-pub use crate::recovery::result::partition::{PartitionFate, PartitionVerdict};
+pub use crate::model::result::partition::{PartitionFate, PartitionVerdict};
 #[doc(inline)]
-pub use crate::recovery::result::plan::{ExpectedPlanResult, ManualPrerequisite, Plan, Repair};
+pub use crate::model::result::plan::{ExpectedPlanResult, ManualPrerequisite, Plan, Repair};
 #[doc(inline)]
-pub use crate::recovery::result::preview::StartupPreview;
+pub use crate::model::result::preview::StartupPreview;
 #[doc(inline)]
-pub use crate::recovery::retention::{DeletionReason, RetentionForecast, ScheduledDeletion};
+pub use crate::model::retention::{DeletionReason, RetentionForecast, ScheduledDeletion};
 #[doc(inline)]
-pub use crate::recovery::server_log::explain::{
-    ExplainedLine, LogExplanation, LoggedNode, LoggedStartup,
-};
+pub use crate::model::versions::matrix::{ReleaseTestResult, TestedRelease};
 #[doc(inline)]
-pub use crate::recovery::server_log::{PastEventLogPattern, RecoveryLogMarkers};
+pub use crate::model::versions::release::ReleaseGroups;
 #[doc(inline)]
-pub use crate::recovery::versions::matrix::{ReleaseTestResult, TestedRelease};
+pub use crate::planner::assessment::AssessmentScope;
 #[doc(inline)]
-pub use crate::recovery::versions::release::ReleaseGroups;
+pub use crate::server_log::explain::{ExplainedLine, LogExplanation, LoggedNode, LoggedStartup};
+#[doc(inline)]
+pub use crate::server_log::{PastEventLogPattern, RecoveryLogMarkers};
 #[doc(inline)]
 pub use crate::store::overlay::Overlay;
 #[doc(inline)]
@@ -110,7 +110,3 @@ pub use crate::store::stripes::{
 };
 #[doc(inline)]
 pub use crate::store::{ReadAt, ReadError, Store, StorePath};
-#[doc(inline)]
-pub use crate::what_if::SimulationError;
-#[doc(inline)]
-pub use crate::what_if::assessment::AssessmentScope;

@@ -13,7 +13,7 @@ use std::path::{Path, PathBuf};
 /// The folder of the texts, relative to the package.
 pub const FOLDER: &str = "src/language/texts";
 /// The table that lists the findings, relative to the package.
-pub const FINDINGS_TABLE: &str = "src/recovery/ids/findings.rs";
+pub const FINDINGS_TABLE: &str = "src/model/ids/findings.rs";
 /// The start of the key under which a text is stored without its lead and its details.
 pub const SHORT_PREFIX: &str = "short.";
 

@@ -1,12 +1,12 @@
 //! The proof that a broker can be started without a loss and without a condition.
 
 use super::Verdict;
-use crate::recovery::finding::Finding;
-use crate::recovery::harm::Harm;
-use crate::recovery::ids;
-use crate::recovery::result::advice::AdvisedAction;
-use crate::recovery::result::basis::Premise;
-use crate::recovery::result::problem::{Problem, Remedy};
+use crate::model::finding::Finding;
+use crate::model::harm::Harm;
+use crate::model::ids;
+use crate::model::result::advice::AdvisedAction;
+use crate::model::result::basis::Premise;
+use crate::model::result::problem::{Problem, Remedy};
 
 /// The headline "no message will be lost" needs this value, which only [`Verdict::all_clear`]
 /// creates.

@@ -4,12 +4,12 @@ use super::Verdict;
 use super::grouping::group_by_cause;
 use super::problems::findings::{identity, problem_of};
 use crate::facts;
-use crate::recovery::finding::FindingRole;
-use crate::recovery::replay::trace::LaneMove;
-use crate::recovery::result::advice::AdvisedAction;
-use crate::recovery::result::basis::Basis;
-use crate::recovery::result::problem::{Origin, Problem, Remedy};
-use crate::recovery::{Change, Finding, Outcome, Severity, history, ids};
+use crate::model::finding::FindingRole;
+use crate::model::replay::trace::LaneMove;
+use crate::model::result::advice::AdvisedAction;
+use crate::model::result::basis::Basis;
+use crate::model::result::problem::{Origin, Problem, Remedy};
+use crate::model::{Change, Finding, Outcome, Severity, history, ids};
 use std::collections::BTreeMap;
 
 /// What the next startup has to do with a problem, in the order in which they are listed.

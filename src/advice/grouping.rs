@@ -4,8 +4,8 @@
 //! findings form one problem for each kind.
 
 use crate::decode::num::long_of;
-use crate::recovery::finding::FindingRole;
-use crate::recovery::{Fact, Finding, Severity, ids};
+use crate::model::finding::FindingRole;
+use crate::model::{Fact, Finding, Severity, ids};
 use std::collections::BTreeMap;
 use std::ops::Range;
 

@@ -4,15 +4,15 @@
 //! unattended, so it holds back only a startup after which the data is gone.
 
 use crate::decode::num::long_of;
-use crate::recovery::effect::{ClaimSubject, Cure, Grade, When};
-use crate::recovery::finding::FindingRole;
-use crate::recovery::harm::Harm;
-use crate::recovery::result::destruction::{Destruction, Fingerprint};
-use crate::recovery::result::effects::ReplicationRole;
-use crate::recovery::result::plan::Plan;
-use crate::recovery::result::premises::shows_incomplete_input;
-use crate::recovery::result::problem::{CauseKind, Cost, Problem, Scope};
-use crate::recovery::{Finding, Outcome, ids};
+use crate::model::effect::{ClaimSubject, Cure, Grade, When};
+use crate::model::finding::FindingRole;
+use crate::model::harm::Harm;
+use crate::model::result::destruction::{Destruction, Fingerprint};
+use crate::model::result::effects::ReplicationRole;
+use crate::model::result::plan::Plan;
+use crate::model::result::premises::shows_incomplete_input;
+use crate::model::result::problem::{CauseKind, Cost, Problem, Scope};
+use crate::model::{Finding, Outcome, ids};
 use std::collections::BTreeSet;
 
 /// The losses that the operator has accepted in advance.

@@ -1,16 +1,16 @@
 //! Chooses what the first line of the advice says.
 
 use super::{AllClear, Doubt, Objection, Verdict};
-use crate::recovery::finding::FindingRole;
-use crate::recovery::harm::Harm;
-use crate::recovery::ids::node_roles;
-use crate::recovery::result::advice::AdvisedAction;
-use crate::recovery::result::basis::Premise;
-use crate::recovery::result::claim::ClaimSubject;
-use crate::recovery::result::losses::LossEvidence;
-use crate::recovery::result::outcome::EndKind;
-use crate::recovery::result::problem::{Problem, Remedy};
-use crate::recovery::{Finding, history, ids};
+use crate::model::finding::FindingRole;
+use crate::model::harm::Harm;
+use crate::model::ids::node_roles;
+use crate::model::result::advice::AdvisedAction;
+use crate::model::result::basis::Premise;
+use crate::model::result::claim::ClaimSubject;
+use crate::model::result::losses::LossEvidence;
+use crate::model::result::outcome::EndKind;
+use crate::model::result::problem::{Problem, Remedy};
+use crate::model::{Finding, history, ids};
 
 /// The advised action with its main reason.
 pub(crate) enum Headline<'v> {

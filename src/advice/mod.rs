@@ -4,7 +4,7 @@
 //! statuses all follow from that list.
 //!
 //! The baseline is the broker that never stopped: what it would have left or deleted too is
-//! [history](crate::recovery::Finding::history), and decides nothing.
+//! [history](crate::model::Finding::history), and decides nothing.
 //!
 //! | module | responsibility |
 //! |---|---|
@@ -20,7 +20,6 @@
 
 mod all_clear;
 pub(crate) mod check;
-mod compat;
 mod grouping;
 mod guard;
 mod headline;
@@ -29,23 +28,23 @@ pub(crate) mod replicas;
 mod status;
 mod steps;
 
-pub use crate::recovery::result::problem::Problem;
+pub use crate::model::result::problem::Problem;
 pub(crate) use all_clear::{AllClear, Objection};
 pub use guard::{AcceptedLosses, GuardDecision, GuardVerdict, LostOnMaster, OtherCopy};
 pub(crate) use headline::{Headline, WaitReason};
 pub use status::Status;
 pub(crate) use steps::{AdvisedStep, StepKind};
 
-use crate::recovery::finding::FindingRole;
-use crate::recovery::harm::Harm;
-use crate::recovery::result::advice::AdvisedAction;
-use crate::recovery::result::basis::Basis;
-use crate::recovery::result::claim::Claim;
-use crate::recovery::result::plan::Plan;
-use crate::recovery::result::premises::FILES_INCOMPLETE;
-use crate::recovery::result::problem::{Cost, Remedy};
-use crate::recovery::retention::RetentionForecast;
-use crate::recovery::{Finding, Outcome};
+use crate::model::finding::FindingRole;
+use crate::model::harm::Harm;
+use crate::model::result::advice::AdvisedAction;
+use crate::model::result::basis::Basis;
+use crate::model::result::claim::Claim;
+use crate::model::result::plan::Plan;
+use crate::model::result::premises::FILES_INCOMPLETE;
+use crate::model::result::problem::{Cost, Remedy};
+use crate::model::retention::RetentionForecast;
+use crate::model::{Finding, Outcome};
 
 /// The decision about one store, without its words.
 pub struct Verdict<'a> {

@@ -1,7 +1,7 @@
 //! Decides the action for a group of nodes.
 
 use crate::contents::replicas::{ComparedLog, ReplicaComparison, ReplicaFix};
-use crate::recovery::result::advice::AdvisedAction;
+use crate::model::result::advice::AdvisedAction;
 
 /// Returns the action that the worst copy of any log calls for.
 pub(crate) fn action_for_replicas(comparison: &ReplicaComparison) -> AdvisedAction {

@@ -3,14 +3,14 @@
 use super::Verdict;
 use super::replicas::action_for_replicas;
 use crate::contents::replicas::ReplicaComparison;
-use crate::recovery::finding::FindingRole;
-use crate::recovery::result::advice::AdvisedAction;
-use crate::recovery::result::check_report::CheckReport;
-use crate::recovery::result::losses::LossCount;
-use crate::recovery::result::outcome::EndKind;
-use crate::recovery::result::plan::Plan;
-use crate::recovery::result::problem::{CauseKind, Origin, Problem};
-use crate::recovery::{Finding, Outcome, Severity};
+use crate::model::finding::FindingRole;
+use crate::model::result::advice::AdvisedAction;
+use crate::model::result::check_report::CheckReport;
+use crate::model::result::losses::LossCount;
+use crate::model::result::outcome::EndKind;
+use crate::model::result::plan::Plan;
+use crate::model::result::problem::{CauseKind, Origin, Problem};
+use crate::model::{Finding, Outcome, Severity};
 
 /// What an answer means to a script.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

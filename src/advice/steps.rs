@@ -1,11 +1,11 @@
 //! Puts the remedies of all problems in the order in which to apply them.
 
 use super::{Doubt, Verdict};
-use crate::recovery::effect::ClaimSubject;
-use crate::recovery::harm::Harm;
-use crate::recovery::result::advice::AdvisedAction;
-use crate::recovery::result::problem::{Problem, Remedy};
-use crate::recovery::{Finding, ids};
+use crate::model::effect::ClaimSubject;
+use crate::model::harm::Harm;
+use crate::model::result::advice::AdvisedAction;
+use crate::model::result::problem::{Problem, Remedy};
+use crate::model::{Finding, ids};
 
 /// One thing to do.
 pub(crate) struct AdvisedStep<'v> {

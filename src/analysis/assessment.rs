@@ -4,13 +4,13 @@
 use super::Analysis;
 use crate::broker::RecoveryResult;
 use crate::contents::loss_table::{LostTopic, LostTopics};
-use crate::recovery::result::losses::Loss;
-use crate::recovery::result::outcome::{AlternativeReleases, EndKind};
-use crate::recovery::result::plan::Plan;
-use crate::recovery::{Outcome, Progress};
+use crate::lab::{self, SimulationError};
+use crate::model::result::losses::Loss;
+use crate::model::result::outcome::{AlternativeReleases, EndKind};
+use crate::model::result::plan::Plan;
+use crate::model::{Outcome, Progress};
+use crate::planner::assessment::assess;
 use crate::view_model::text::fill_sentences;
-use crate::what_if::assessment::assess;
-use crate::what_if::{self, SimulationError};
 use std::collections::BTreeMap;
 
 /// The number of lost messages that are kept individually. Further ones are merged into ranges of
@@ -42,7 +42,7 @@ impl Assessment {
         let store = analysis.store();
         let options = analysis.options();
 
-        let simulated = what_if::simulate_other_versions(
+        let simulated = lab::simulate_other_versions(
             store,
             options,
             &recovery.outcome,

@@ -3,9 +3,9 @@
 use super::Analysis;
 use crate::advice::Verdict;
 use crate::broker::BadRequest;
-use crate::brokers;
-use crate::recovery::Progress;
-use crate::recovery::result::check_report::CheckReport;
+use crate::model::Progress;
+use crate::model::result::check_report::CheckReport;
+use crate::operations;
 use crate::view_model::{advice, text};
 
 impl Analysis {
@@ -14,7 +14,7 @@ impl Analysis {
     pub fn damage(&self, progress: &mut dyn FnMut(Progress)) -> Result<&CheckReport, BadRequest> {
         let outcome = &self.startup(progress)?.outcome;
         let search =
-            || brokers::check_store_with_outcome(self.store(), &self.options, outcome, progress);
+            || operations::check_store_with_outcome(self.store(), &self.options, outcome, progress);
         self.answers
             .damage
             .get_or_init(search)

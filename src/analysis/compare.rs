@@ -2,18 +2,18 @@
 
 use super::{Analysis, Answers};
 use crate::broker::RecoveryOptions;
-use crate::brokers;
+use crate::cluster::{self, Node};
 use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::contents::log_pair::LogComparison;
 use crate::contents::node_pair::NodePairComparison;
 use crate::contents::replicas::ReplicaComparison;
 use crate::contents::rows::Explanation;
-use crate::recovery::{Outcome, Progress};
-use crate::salvage::{self, Node};
+use crate::input;
+use crate::lab::{SimulationError, WhatIf};
+use crate::model::{Outcome, Progress};
+use crate::planner::assessment::{AssessmentScope, record_losses};
 use crate::store::{ReadError, Store};
 use crate::view_model::text;
-use crate::what_if::assessment::{AssessmentScope, record_losses};
-use crate::what_if::{self, SimulationError, WhatIf};
 use std::rc::Rc;
 
 /// Why a node cannot serve as a replica of another.
@@ -34,7 +34,7 @@ impl Analysis {
         options: &RecoveryOptions,
         progress: &mut dyn FnMut(Progress),
     ) -> Vec<(String, Self)> {
-        let nodes = brokers::SUPPORTED.open_nodes(files, options, progress);
+        let nodes = input::SUPPORTED.open_nodes(files, options, progress);
         nodes
             .into_iter()
             .map(|(folder, opened)| {
@@ -50,7 +50,7 @@ impl Analysis {
     #[doc(hidden)]
     pub fn check_replica(&self, name: &str, replica: &Self) -> Result<(), ReplicaError> {
         let broker_of = |store| {
-            brokers::model_for(store, &RecoveryOptions::default())
+            input::model_for(store, &RecoveryOptions::default())
                 .info()
                 .name
         };
@@ -59,7 +59,7 @@ impl Analysis {
             return Err(ReplicaError::NotAStore { broker });
         }
         let stores = [(self.store().name(), self.store()), (name, replica.store())];
-        salvage::ensure_same_group(stores).map_err(ReplicaError::OtherGroup)?;
+        cluster::ensure_same_group(stores).map_err(ReplicaError::OtherGroup)?;
         if replica.opened.stores.is_empty() || replica.opened.capsule.is_some() {
             return Err(ReplicaError::NotAStore { broker });
         }
@@ -104,7 +104,7 @@ impl Analysis {
         if !self.opened.has_all_bytes() || !other.opened.has_all_bytes() {
             return Ok(None);
         }
-        what_if::logs::compare(
+        cluster::logs::compare(
             (self.store(), &self.options),
             (other.store(), &other.options),
         )
@@ -122,7 +122,7 @@ impl Analysis {
             store: analysis.store().clone(),
             request: analysis.options.clone(),
         });
-        salvage::compare(&nodes.collect::<Vec<_>>(), progress)
+        cluster::compare(&nodes.collect::<Vec<_>>(), progress)
     }
 
     /// Returns the consumer offsets in `files`: a store, the saved output of `offsets --json`, or
@@ -132,7 +132,7 @@ impl Analysis {
         options: &RecoveryOptions,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<ConsumerOffsets, Explanation> {
-        what_if::nodes::read_node_offsets(files, options, progress)
+        cluster::nodes::read_node_offsets(files, options, progress)
     }
 
     /// Works out what is lost if only one of two nodes is kept. The text key of an error is
@@ -141,6 +141,6 @@ impl Analysis {
         left: &ConsumerOffsets,
         right: &ConsumerOffsets,
     ) -> Result<NodePairComparison, Explanation> {
-        what_if::nodes::compare_nodes(left, right)
+        cluster::nodes::compare_nodes(left, right)
     }
 }

@@ -3,14 +3,14 @@
 use super::Analysis;
 use super::assessment::LossRunCollector;
 use crate::broker::RecoveryOptions;
-use crate::brokers::OpenedStore;
 use crate::evidence::{Evidence, inputs};
-use crate::recovery::result::check_report::CheckReport;
-use crate::recovery::result::outcome::EndKind;
-use crate::recovery::{Finding, Outcome, Progress};
+use crate::input::OpenedStore;
+use crate::lab::SimulationError;
+use crate::model::result::check_report::CheckReport;
+use crate::model::result::outcome::EndKind;
+use crate::model::{Finding, Outcome, Progress};
+use crate::planner::assessment::AssessmentScope;
 use crate::store::Store;
-use crate::what_if::SimulationError;
-use crate::what_if::assessment::AssessmentScope;
 
 impl Analysis {
     /// Collects all answers for a report or a capsule, and sets the scope that those need. For a

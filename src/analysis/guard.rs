@@ -4,12 +4,12 @@
 use super::Analysis;
 use crate::advice::GuardVerdict;
 use crate::broker::{BadRequest, RecoveryOptions};
-use crate::brokers;
-use crate::recovery::Progress;
-use crate::recovery::result::destruction::Destruction;
+use crate::input;
+use crate::lab::SimulationError;
+use crate::model::Progress;
+use crate::model::result::destruction::Destruction;
+use crate::planner::unrepaired::assess_unrepaired;
 use crate::view_model::summary::happened::is_crash;
-use crate::what_if::SimulationError;
-use crate::what_if::unrepaired::assess_unrepaired;
 
 impl Analysis {
     /// Returns an analysis of the same store that is faster, because it leaves out the side effects
@@ -47,7 +47,7 @@ impl Analysis {
     /// files and the settings show them.
     #[doc(hidden)]
     pub fn node_names(&self) -> crate::broker::identity::NodeNames {
-        brokers::model_for(self.store(), self.options()).node_names(self.store(), self.options())
+        input::model_for(self.store(), self.options()).node_names(self.store(), self.options())
     }
 
     /// Returns true if the broker treats its last shutdown as a crash.

@@ -4,10 +4,10 @@
 use super::Analysis;
 use crate::broker::RecoveryOptions;
 use crate::broker::salvage::{LogEntry, LogEntryOrDamage, LogReplica as _};
-use crate::brokers;
 use crate::decode::num::u64_of;
-use crate::recovery::Location;
-use crate::recovery::edit::{self, Edit};
+use crate::input;
+use crate::model::Location;
+use crate::model::edit::{self, Edit};
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -98,7 +98,7 @@ impl Analysis {
         edited: &EditedRanges<'_>,
         visit: &mut dyn FnMut(&LogEntry),
     ) -> Result<(), ReadError> {
-        let Some(salvager) = brokers::model_for(self.store(), &self.options).salvager() else {
+        let Some(salvager) = input::model_for(self.store(), &self.options).salvager() else {
             return Ok(());
         };
         let mut files = Store::new(store.name());

@@ -2,13 +2,13 @@
 //! begins and ends and what kind it is.
 
 use super::Analysis;
-use crate::brokers;
 use crate::contents::log_records::{LogPoint, LogRecord};
 use crate::contents::loss_map::{DamagedRange, DiagramRowLosses, LossClass, LossMap};
 use crate::evidence::Evidence;
-use crate::recovery::{Location, Outcome};
+use crate::input;
+use crate::model::{Location, Outcome};
+use crate::planner::damage::diagnose;
 use crate::store::ReadError;
-use crate::what_if::damage::diagnose;
 
 /// Further damage is drawn from the lost messages alone, without a size or a kind.
 const MAX_DAMAGED_RANGES: usize = 256;
@@ -33,7 +33,7 @@ impl Analysis {
         from: &LogPoint,
         visit: &mut dyn FnMut(LogRecord) -> bool,
     ) -> Result<(), ReadError> {
-        match brokers::model_for(self.store(), &self.options).salvager() {
+        match input::model_for(self.store(), &self.options).salvager() {
             Some(salvager) => salvager.read_log(self.store(), &self.options, log, from, visit),
             None => Ok(()),
         }
@@ -58,7 +58,7 @@ impl Analysis {
                 }
             }
             for (mut range, place) in found.into_iter().take(MAX_DAMAGED_RANGES) {
-                let salvager = brokers::model_for(self.store(), &self.options).salvager();
+                let salvager = input::model_for(self.store(), &self.options).salvager();
                 if let (Some(salvager), Some(Location { file, offset, .. })) = (salvager, place) {
                     range.kind = diagnose(salvager, self.store(), outcome, &file, offset)
                         .map_err(|error| error.in_file(file.as_str()))?;

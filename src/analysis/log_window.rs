@@ -7,10 +7,10 @@ use crate::contents::log_records::{
 };
 use crate::contents::loss_map::{LossClass, offsets_in_log};
 use crate::contents::loss_table::{LossFilter, LossTable};
-use crate::recovery::Progress;
-use crate::recovery::result::losses::{Loss, Slot};
+use crate::model::Progress;
+use crate::model::result::losses::{Loss, Slot};
+use crate::planner::assessment::visit_losses;
 use crate::store::ReadError;
-use crate::what_if::assessment::visit_losses;
 use std::collections::BTreeMap;
 
 impl Analysis {

@@ -20,7 +20,6 @@ mod assessment;
 mod check;
 mod compare;
 mod evidence;
-mod figure;
 mod guard;
 mod intact_messages;
 mod log_map;
@@ -32,7 +31,6 @@ mod repaired;
 
 pub use compare::ReplicaError;
 pub use evidence::{collect_evidence, collect_evidence_in_scope};
-pub use figure::simulate_figure;
 pub use intact_messages::IntactMessages;
 #[cfg(not(target_arch = "wasm32"))]
 pub use open::{OpenError, names_file_path};
@@ -42,22 +40,22 @@ pub use repaired::{PathUse, path_use};
 use crate::advice::Verdict;
 use crate::broker::salvage::{ExportSelection, ExportSummary};
 use crate::broker::{BadRequest, RecoveryOptions, RecoveryResult};
-use crate::brokers::{self, OpenedStore};
 use crate::contents::consumer_offsets::ConsumerOffsets;
-use crate::recovery::result::advice::Advice;
-use crate::recovery::result::check_report::CheckReport;
-use crate::recovery::result::losses::{Loss, LossCount};
-use crate::recovery::result::plan::Plan;
-use crate::recovery::result::preview::StartupPreview;
-use crate::recovery::retention::RetentionForecast;
-use crate::recovery::{Outcome, Progress};
-use crate::salvage;
+use crate::input::{self, OpenedStore};
+use crate::lab::SimulationError;
+use crate::model::result::advice::Advice;
+use crate::model::result::check_report::CheckReport;
+use crate::model::result::losses::{Loss, LossCount};
+use crate::model::result::plan::Plan;
+use crate::model::result::preview::StartupPreview;
+use crate::model::retention::RetentionForecast;
+use crate::model::{Outcome, Progress};
+use crate::operations;
+use crate::planner::assessment::{AssessmentScope, record_assessment};
 use crate::store::{ReadError, Store};
 use crate::view_model::advice::record_advice;
 use crate::view_model::summary::Invocation;
 use crate::view_model::text;
-use crate::what_if::SimulationError;
-use crate::what_if::assessment::{AssessmentScope, record_assessment};
 use assessment::Assessment;
 use std::cell::OnceCell;
 use std::rc::Rc;
@@ -113,7 +111,7 @@ impl Analysis {
         options: &RecoveryOptions,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<Self, BadRequest> {
-        let opened = brokers::SUPPORTED.open(files, options, progress)?;
+        let opened = input::SUPPORTED.open(files, options, progress)?;
         Ok(Self::new(opened, options, AssessmentScope::default()))
     }
 
@@ -276,7 +274,7 @@ impl Analysis {
     ) -> Result<&Rc<RecoveryResult>, BadRequest> {
         let startup = self.answers.startup.get_or_init(|| {
             let mut started =
-                brokers::recover(self.store(), &self.options, self.with_state, progress)?;
+                operations::recover(self.store(), &self.options, self.with_state, progress)?;
             started
                 .outcome
                 .findings
@@ -339,13 +337,13 @@ impl Analysis {
     /// Returns the first steps of the startup without scanning the log. Returns `None` for a small
     /// store, whose full result arrives almost as fast.
     pub fn preview(&self) -> Option<StartupPreview> {
-        brokers::preview_startup(self.store(), &self.options)
+        operations::preview_startup(self.store(), &self.options)
     }
 
     /// Passes each readable message or batch to `line`, in the format of the real broker's dump.
     pub fn dump(&self, line: &mut dyn FnMut(serde_json::Value)) -> Result<(), ReadError> {
         let (store, options) = (self.store(), &self.options);
-        brokers::model_for(store, options).dump_log_as_json(store, options, line)
+        input::model_for(store, options).dump_log_as_json(store, options, line)
     }
 
     /// Like [`Self::outcome`], without the forecast of retention and without the sentences.
@@ -367,7 +365,7 @@ impl Analysis {
         outcome
             .candidates
             .clone_from(&assessment.other_version_results);
-        brokers::add_failed_read_findings(self.store(), &mut outcome.findings);
+        input::add_failed_read_findings(self.store(), &mut outcome.findings);
         let plans = assessment.plans.as_deref();
         record_assessment(outcome, plans);
         record_advice(outcome, plans.ok(), &self.invocation);
@@ -377,7 +375,7 @@ impl Analysis {
     /// Predicts what retention deletes in the first hour after a startup at `at`. Returns `None`
     /// before the startup was simulated.
     pub(crate) fn retention(&self, at: i64) -> Option<RetentionForecast> {
-        brokers::first_hour_retention(self.baseline(), self.known_startup()?, &self.options, at)
+        operations::first_hour_retention(self.baseline(), self.known_startup()?, &self.options, at)
     }
 
     /// Works out where each consumer group resumes.
@@ -387,7 +385,11 @@ impl Analysis {
     ) -> Result<&ConsumerOffsets, SimulationError> {
         let started = self.startup(progress)?;
         let offsets = self.answers.consumer_offsets.get_or_init(|| {
-            brokers::consumer_offsets(self.baseline(), started, &self.options_with_startup_time())
+            operations::consumer_offsets(
+                self.baseline(),
+                started,
+                &self.options_with_startup_time(),
+            )
         });
         Ok(offsets.as_ref().map_err(Clone::clone)?)
     }
@@ -400,7 +402,7 @@ impl Analysis {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<Option<LossCount>, SimulationError> {
         let started = self.startup(progress)?;
-        Ok(brokers::losses(
+        Ok(operations::losses(
             self.baseline(),
             started,
             &self.options,
@@ -419,8 +421,11 @@ impl Analysis {
         let started = self.startup(progress)?;
         let store = self.baseline();
         let options = &self.options;
-        Ok(salvage::export_intact_messages(
+        Ok(operations::export_intact_messages(
             store, started, options, selection, write, progress,
         )?)
     }
 }
+
+#[doc(hidden)]
+pub use crate::compat::analysis::*;

@@ -2,8 +2,8 @@
 
 use super::Analysis;
 use crate::broker::{BadRequest, RecoveryOptions};
-use crate::brokers::NEARBY_SETTINGS;
 use crate::capsule::NAMES_FILE_SUFFIX;
+use crate::input::NEARBY_SETTINGS;
 use crate::store::{Store, disk};
 use std::path::{Path, PathBuf};
 use std::{fmt, io};

@@ -1,18 +1,19 @@
 //! Writes the results of an assessment into an outcome, with their English sentences.
 
 use crate::broker::{RecoveryOptions, RecoveryResult};
-use crate::brokers;
-use crate::recovery::result::losses::Loss;
-use crate::recovery::result::outcome::{AlternativeReleases, EndKind, LARGE_LOG_BYTES};
-use crate::recovery::result::plan::Plan;
-use crate::recovery::{Outcome, Progress};
+use crate::input;
+use crate::lab::{self, SimulationError, WhatIf, options_with_setting_edits};
+use crate::model::result::losses::Loss;
+use crate::model::result::outcome::{AlternativeReleases, EndKind, LARGE_LOG_BYTES};
+use crate::model::result::plan::Plan;
+use crate::model::{Outcome, Progress};
+use crate::operations;
+use crate::planner::assessment::{self, AssessmentScope};
 use crate::store::Store;
 use crate::view_model::advice::record_advice;
 use crate::view_model::compare::side_by_side::RecoveryComparison;
 use crate::view_model::summary::Invocation;
 use crate::view_model::text;
-use crate::what_if::assessment::{self, AssessmentScope};
-use crate::what_if::{self, SimulationError, WhatIf, options_with_setting_edits};
 
 /// Assesses the store, and writes the count of losses and the advice into the outcome.
 ///
@@ -32,7 +33,7 @@ pub fn assess_and_record_advice(
         _ => assessment::evaluate_repair_plans(store, started, options, scope, visit, progress),
     };
     let outcome = &mut started.outcome;
-    brokers::add_failed_read_findings(store, &mut outcome.findings);
+    input::add_failed_read_findings(store, &mut outcome.findings);
     assessment::record_assessment(outcome, plans.as_deref());
     record_advice(outcome, plans.as_deref().ok(), &Invocation::default());
     plans
@@ -50,7 +51,7 @@ pub fn try_other_releases(
     progress: &mut dyn FnMut(Progress),
 ) -> Result<Vec<AlternativeReleases>, SimulationError> {
     let describe = text::fill_sentences;
-    Ok(what_if::simulate_other_versions(store, options, outcome, describe, progress)?.candidates)
+    Ok(lab::simulate_other_versions(store, options, outcome, describe, progress)?.candidates)
 }
 
 impl WhatIf {
@@ -66,7 +67,7 @@ impl WhatIf {
         // Count the losses of this scenario too, so that they can be compared with the baseline's.
         // For a small log, a read error becomes a finding.
         match other.outcome.ledger.total.bytes {
-            ..=LARGE_LOG_BYTES => drop(brokers::count_losses(
+            ..=LARGE_LOG_BYTES => drop(operations::count_losses(
                 store, &mut other, &options, &mut drop,
             )),
             _ => {

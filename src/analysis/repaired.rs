@@ -3,15 +3,16 @@
 use super::{Analysis, Answers};
 use crate::broker::repaired_copy::CopyLayout;
 use crate::broker::{BadRequest, RecoveryOptions};
-use crate::brokers::{self, OpenedStore};
-use crate::recovery::Progress;
-use crate::recovery::edit::{self, Edit};
-use crate::recovery::result::outcome::{Fate, FileFate};
-use crate::recovery::result::plan::Plan;
-use crate::salvage;
+use crate::input::{self, OpenedStore};
+use crate::lab::{SimulationError, options_with_setting_edits};
+use crate::model::Progress;
+use crate::model::edit::{self, Edit};
+use crate::model::result::outcome::{Fate, FileFate};
+use crate::model::result::plan::Plan;
+use crate::operations;
+use crate::planner::with_folders_moved_back;
 use crate::store::find::end_of_data;
 use crate::store::{ReadError, Store, StorePath};
-use crate::what_if::{SimulationError, options_with_setting_edits, with_folders_moved_back};
 use std::ops::Range;
 use std::rc::Rc;
 
@@ -45,7 +46,7 @@ pub fn path_use(release: Option<&str>) -> impl Fn(&StorePath) -> PathUse + use<>
             release: Some(release.to_owned()),
             ..RecoveryOptions::default()
         };
-        brokers::model_for(&Store::default(), &options)
+        input::model_for(&Store::default(), &options)
     });
     move |path| {
         let Some((broker, salvager)) = broker.and_then(|one| Some((one, one.salvager()?))) else {
@@ -128,12 +129,12 @@ impl Analysis {
         plan: &Plan,
         location: Option<&str>,
     ) -> Result<CopyLayout<'_>, ReadError> {
-        salvage::copy_layout(self.store(), &self.options, plan, location)
+        operations::copy_layout(self.store(), &self.options, plan, location)
     }
 
     /// Returns the file that a running broker locks in each of its directories.
     pub fn lock_file(&self) -> Option<StorePath> {
-        brokers::model_for(self.store(), &self.options)
+        input::model_for(self.store(), &self.options)
             .salvager()?
             .lock_file()
     }

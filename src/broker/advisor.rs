@@ -1,14 +1,14 @@
 //! The broker-specific analysis that storescope needs to recommend an action for a store.
 
 use super::{RecoveryOptions, RecoveryResult};
-use crate::recovery::ids::node_roles;
-use crate::recovery::result::basis::{Premise, PremiseState};
-use crate::recovery::result::claim::Claim;
-use crate::recovery::result::destruction::{Deletion, Destruction, DestructionRules};
-use crate::recovery::result::effects::StartupSideEffects;
-use crate::recovery::result::losses::Loss;
-use crate::recovery::result::plan::{ManualPrerequisite, Repair};
-use crate::recovery::{Finding, Progress};
+use crate::model::ids::node_roles;
+use crate::model::result::basis::{Premise, PremiseState};
+use crate::model::result::claim::Claim;
+use crate::model::result::destruction::{Deletion, Destruction, DestructionRules};
+use crate::model::result::effects::StartupSideEffects;
+use crate::model::result::losses::Loss;
+use crate::model::result::plan::{ManualPrerequisite, Repair};
+use crate::model::{Finding, Progress};
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -117,7 +117,7 @@ pub trait StartupImpactAnalyzer {
     fn path_settings(&self, store: &Store, options: &RecoveryOptions) -> Vec<(String, StorePath)>;
 }
 
-/// The part of a [`Basis`](crate::recovery::result::basis::Basis) that differs from broker to
+/// The part of a [`Basis`](crate::model::result::basis::Basis) that differs from broker to
 /// broker.
 pub struct BrokerPremises {
     pub role: Premise,

@@ -1,9 +1,9 @@
 //! The options for one simulated recovery.
 
 use super::{BrokerConf, BrokerUnixUser, InstalledVersion};
-use crate::recovery::Outcome;
-use crate::recovery::edit::Edit;
-use crate::recovery::lab_action::SimulatedWriteOrFault;
+use crate::model::Outcome;
+use crate::model::edit::Edit;
+use crate::model::lab_action::SimulatedWriteOrFault;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -25,11 +25,11 @@ pub struct RecoveryOptions {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub at: Option<i64>,
     /// Edits to make on a copy before startup. The caller applies them with
-    /// [`crate::recovery::edit::apply`].
+    /// [`crate::model::edit::apply`].
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub edits: Vec<Edit>,
     /// Simulated writes and faults to apply after `edits`. The caller applies them with
-    /// [`crate::what_if::lab::apply_actions`].
+    /// [`crate::lab::faults::apply_actions`].
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub actions: Vec<SimulatedWriteOrFault>,
     /// The keys of `settings` that come from the broker's settings file, or `None` without such a

@@ -2,8 +2,8 @@
 
 use super::RecoveryOptions;
 use crate::contents::rows::RecoveredLogState;
-use crate::recovery::Location;
-use crate::recovery::result::outcome::{Outcome, Stage};
+use crate::model::Location;
+use crate::model::result::outcome::{Outcome, Stage};
 use crate::store::Store;
 use serde::{Deserialize, Serialize};
 use std::any::Any;

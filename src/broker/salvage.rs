@@ -5,10 +5,10 @@ use super::repaired_copy::CopyLayout;
 use super::{RecoveryOptions, RecoveryResult};
 use crate::contents::filter::Filter;
 use crate::contents::log_records::{LogPoint, LogRecord};
-use crate::recovery::edit::Edit;
-use crate::recovery::result::damage::RecordInspection;
-use crate::recovery::result::plan::Plan;
-use crate::recovery::{Finding, Location, Progress};
+use crate::model::edit::Edit;
+use crate::model::result::damage::RecordInspection;
+use crate::model::result::plan::Plan;
+use crate::model::{Finding, Location, Progress};
 use crate::store::{ReadError, Store, StorePath};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -92,7 +92,7 @@ pub trait Salvager {
         true
     }
 
-    /// Divides a plan among the store's directories. See [`crate::salvage::copy_layout`].
+    /// Divides a plan among the store's directories. See [`crate::operations::copy_layout`].
     fn split_plan_by_directory<'s>(
         &self,
         store: &'s Store,
@@ -253,4 +253,4 @@ pub struct LogGap {
 }
 
 #[doc(hidden)]
-pub use crate::broker::compat::salvage::*;
+pub use crate::compat::broker::salvage::*;

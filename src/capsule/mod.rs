@@ -22,11 +22,10 @@
 //! field by field, and the bytes that decide a recovery are usually not valid. Even a checksum
 //! would reveal a short text to a brute-force search.
 //!
-//! [`crate::what_if::evidence`] computes the evidence.
+//! [`crate::analysis`] computes the evidence.
 //!
 //! [`Evidence`]: crate::evidence::Evidence
 
-mod compat;
 mod names;
 pub mod open;
 pub mod pack;
@@ -36,7 +35,7 @@ use crate::evidence::aliases::Aliases;
 use crate::facts;
 use crate::language::Language;
 use crate::language::keys;
-use crate::recovery::{Fact, Facts};
+use crate::model::{Fact, Facts};
 use crate::store::{ReadAt, ReadError, StorePath, read_at_most};
 use serde::{Deserialize, Serialize};
 use std::rc::Rc;
@@ -161,4 +160,4 @@ fn read_member(file: &Rc<dyn ReadAt>, path: &StorePath) -> Result<Vec<u8>, ReadE
 }
 
 #[doc(hidden)]
-pub use compat::root::*;
+pub use crate::compat::capsule::root::*;

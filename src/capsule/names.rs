@@ -10,7 +10,7 @@ use crate::decode::hex;
 use crate::evidence::Evidence;
 use crate::evidence::aliases::{AliasTable, Aliases};
 use crate::facts;
-use crate::recovery::{Finding, Severity, ids};
+use crate::model::{Finding, Severity, ids};
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 use sha2::{Digest, Sha256};
 use std::collections::BTreeSet;

@@ -8,8 +8,8 @@ use super::{
 use crate::evidence::Evidence;
 use crate::evidence::aliases::{AliasTable, Aliases};
 use crate::language::Language;
-use crate::recovery::Location;
-use crate::recovery::replay::trace::StoreSnapshotPoint;
+use crate::model::Location;
+use crate::model::replay::trace::StoreSnapshotPoint;
 use crate::store::as_zip::write_zip;
 use crate::store::in_page::embed_zip_in_html;
 use crate::store::{ReadError, Store, StorePath, read_range};
@@ -284,4 +284,4 @@ fn merge_ranges(pieces: &mut Vec<Range<u64>>) {
 }
 
 #[doc(hidden)]
-pub use crate::capsule::compat::pack::*;
+pub use crate::compat::capsule::pack::*;

@@ -9,9 +9,9 @@
 
 use super::epochs::Epochs;
 use super::rows::Explanation;
-use crate::recovery::Finding;
-use crate::recovery::result::missed::CommittedOffsets;
-use crate::recovery::result::outcome::BrokerUsed;
+use crate::model::Finding;
+use crate::model::result::missed::CommittedOffsets;
+use crate::model::result::outcome::BrokerUsed;
 use crate::store::StorePath;
 use serde::{Deserialize, Serialize};
 
@@ -20,7 +20,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ConsumerOffsets {
-    /// Identifies the format to other programs; see [`crate::recovery::result::outcome::SCHEMA`].
+    /// Identifies the format to other programs; see [`crate::model::result::outcome::SCHEMA`].
     #[serde(default)]
     pub schema: String,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -251,4 +251,4 @@ pub(crate) const MOVED_TO_QUEUE_END: &str = "beyond-to-end";
 pub(crate) const COMMIT_TRUNCATED: &str = "k-no-position";
 
 #[doc(hidden)]
-pub use crate::contents::compat::consumer_offsets::*;
+pub use crate::compat::contents::consumer_offsets::*;

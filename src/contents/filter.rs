@@ -3,7 +3,7 @@
 
 use super::rows::{BatchRecord, Message, MessageRow, RowContent, RowFate};
 use crate::decode::Value;
-use crate::recovery::result::losses::Loss;
+use crate::model::result::losses::Loss;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::ops::RangeInclusive;
@@ -335,7 +335,7 @@ fn matches_log_position(row: &MessageRow, range: &RangeInclusive<i64>) -> bool {
 }
 
 #[doc(hidden)]
-pub use crate::contents::compat::filter::*;
+pub use crate::compat::contents::filter::*;
 
 #[cfg(test)]
 mod tests {

@@ -41,4 +41,4 @@ impl EntryTotals {
 }
 
 #[doc(hidden)]
-pub use crate::contents::compat::log_pair::*;
+pub use crate::compat::contents::log_pair::*;

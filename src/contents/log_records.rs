@@ -4,8 +4,8 @@
 //! those of the records in a partition, and those of the bytes in a commit log.
 
 use super::loss_map::LossClass;
-use crate::recovery::Location;
-use crate::recovery::result::losses::Slot;
+use crate::model::Location;
+use crate::model::result::losses::Slot;
 use serde::{Deserialize, Serialize};
 
 /// The most records that a [`LogWindow`] holds. More would be narrower than two pixels.

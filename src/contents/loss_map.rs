@@ -1,9 +1,9 @@
 //! The map of each log: where it is damaged, and where its lost messages are. Every picture reads
 //! it. Lost messages may be merged into fewer ranges for drawing, but damage is exact.
 
-use crate::recovery::result::damage::DamageKind;
-use crate::recovery::result::losses::{Loss, LossFate, Slot};
-use crate::recovery::retention::ScheduledDeletion;
+use crate::model::result::damage::DamageKind;
+use crate::model::result::losses::{Loss, LossFate, Slot};
+use crate::model::retention::ScheduledDeletion;
 use crate::store::StorePath;
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;

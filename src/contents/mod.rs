@@ -1,7 +1,6 @@
 //! Broker-independent types for the contents of a store: table rows, filters, consumer offsets and
 //! decoded bytes.
 
-mod compat;
 pub mod consumer_offsets;
 pub mod epochs;
 pub mod filter;
@@ -14,7 +13,7 @@ pub mod replicas;
 pub mod rows;
 
 use crate::decode::FieldTree;
-use crate::recovery::Location;
+use crate::model::Location;
 use serde::{Deserialize, Serialize};
 
 /// A range of bytes from a file, with the decoded fields of the record there.
@@ -31,4 +30,4 @@ pub struct InspectedBytes {
 }
 
 #[doc(hidden)]
-pub use compat::root::*;
+pub use crate::compat::contents::root::*;

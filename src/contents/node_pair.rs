@@ -375,4 +375,4 @@ impl GroupOffsetRollback {
 }
 
 #[doc(hidden)]
-pub use crate::contents::compat::node_pair::*;
+pub use crate::compat::contents::node_pair::*;

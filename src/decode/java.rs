@@ -146,7 +146,7 @@ fn unicode_digit(c: char) -> Option<u32> {
 }
 
 #[doc(hidden)]
-pub use crate::decode::compat::java::*;
+pub use crate::compat::decode::java::*;
 
 #[cfg(test)]
 mod tests {

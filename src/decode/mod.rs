@@ -3,7 +3,6 @@
 
 pub mod calendar;
 mod charset;
-mod compat;
 pub mod crc;
 #[cfg(any(target_arch = "wasm32", test))]
 #[allow(
@@ -150,7 +149,7 @@ impl<'a> Cursor<'a> {
 }
 
 #[doc(hidden)]
-pub use compat::root::*;
+pub use crate::compat::decode::root::*;
 
 #[cfg(test)]
 mod tests {

@@ -79,4 +79,4 @@ pub fn java_div(a: i64, b: i64) -> i64 {
 }
 
 #[doc(hidden)]
-pub use crate::decode::compat::num::*;
+pub use crate::compat::decode::num::*;

@@ -2,20 +2,20 @@
 //! that a step quotes.
 //!
 //! Each fact (a value that fills a slot in a text) has a type that says whether it is user data:
-//! see [`crate::recovery::replay::fact`]. For the components of a path,
-//! [`crate::recovery::replay::reserved_names`] decides that. A name gets the same alias everywhere,
+//! see [`crate::model::replay::fact`]. For the components of a path,
+//! [`crate::model::replay::reserved_names`] decides that. A name gets the same alias everywhere,
 //! so that a reader can trace a queue through a report. Equal checksums get the same alias too,
 //! such as `number-1`. The [`AliasTable`] reverses the redaction.
 
 use super::redact::Redact;
 use crate::decode::hex;
-use crate::recovery::Outcome;
-use crate::recovery::edit::HexBytes;
-use crate::recovery::replay::fact::{Fact, Facts, UserDataKind};
-use crate::recovery::replay::lane::internal_prefix;
-use crate::recovery::replay::map::{Lane, LaneKind};
-use crate::recovery::replay::reserved_names::{self, NameOrigin};
-use crate::recovery::replay::trace::{LogLine, Mark, RedactableName};
+use crate::model::Outcome;
+use crate::model::edit::HexBytes;
+use crate::model::replay::fact::{Fact, Facts, UserDataKind};
+use crate::model::replay::lane::internal_prefix;
+use crate::model::replay::map::{Lane, LaneKind};
+use crate::model::replay::reserved_names::{self, NameOrigin};
+use crate::model::replay::trace::{LogLine, Mark, RedactableName};
 use crate::store::{ReadError, StorePath};
 use std::collections::{BTreeMap, HashMap};
 
@@ -333,14 +333,14 @@ impl Redact for Fact {
 }
 
 #[doc(hidden)]
-pub use crate::evidence::compat::aliases::*;
+pub use crate::compat::evidence::aliases::*;
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::facts;
-    use crate::recovery::replay::trace::LogLevel;
-    use crate::recovery::server_log::fill_template;
+    use crate::model::replay::trace::LogLevel;
+    use crate::server_log::fill_template;
 
     #[test]
     fn a_topic_has_one_alias_in_paths_lanes_and_facts() {

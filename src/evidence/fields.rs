@@ -13,24 +13,24 @@ use crate::contents::log_records::{
 use crate::contents::loss_map::{DamagedRange, DiagramRowLosses, LossMap};
 use crate::contents::loss_table::LostTopic;
 use crate::contents::rows::Explanation;
-use crate::recovery::edit::Edit;
-use crate::recovery::finding::{Finding, Hazard, StepReference};
-use crate::recovery::replay::map::{MapFile, StoreMap};
-use crate::recovery::replay::rule::{RuleCitation, UpstreamBug};
-use crate::recovery::replay::trace::{Change, Location, Step, Trace};
-use crate::recovery::result::basis::{Basis, Premise};
-use crate::recovery::result::check_report::CheckReport;
-use crate::recovery::result::claim::Claim;
-use crate::recovery::result::damage::NamedDamage;
-use crate::recovery::result::losses::Loss;
-use crate::recovery::result::missed::MissedMessages;
-use crate::recovery::result::outcome::{
+use crate::model::edit::Edit;
+use crate::model::finding::{Finding, Hazard, StepReference};
+use crate::model::replay::map::{MapFile, StoreMap};
+use crate::model::replay::rule::{RuleCitation, UpstreamBug};
+use crate::model::replay::trace::{Change, Location, Step, Trace};
+use crate::model::result::basis::{Basis, Premise};
+use crate::model::result::check_report::CheckReport;
+use crate::model::result::claim::Claim;
+use crate::model::result::damage::NamedDamage;
+use crate::model::result::losses::Loss;
+use crate::model::result::missed::MissedMessages;
+use crate::model::result::outcome::{
     AlternativeReleases, BrokerUsed, ComparedVerdictField, FileFate, OptionsUsed, Outcome,
     StartupEnd,
 };
-use crate::recovery::result::partition::PartitionFate;
-use crate::recovery::result::plan::{ManualPrerequisite, Plan, Repair};
-use crate::recovery::result::problem::{Cause, Cost, Problem, Remedy, Scope};
+use crate::model::result::partition::PartitionFate;
+use crate::model::result::plan::{ManualPrerequisite, Plan, Repair};
+use crate::model::result::problem::{Cause, Cost, Problem, Remedy, Scope};
 
 impl Evidence {
     /// Replaces all names with placeholders such as `topic-1`. Also removes the checksums, and all

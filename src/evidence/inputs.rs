@@ -6,8 +6,8 @@
 
 use crate::decode::hex;
 use crate::decode::num::{u64_of, usize_of};
-use crate::recovery::Progress;
-use crate::recovery::result::outcome::{Fate, FileFate};
+use crate::model::Progress;
+use crate::model::result::outcome::{Fate, FileFate};
 use crate::store::find::is_zeros;
 use crate::store::{ReadError, Store, StorePath};
 use serde::{Deserialize, Serialize};
@@ -123,7 +123,7 @@ pub fn digest(inputs: &[InputFile]) -> String {
 }
 
 #[doc(hidden)]
-pub use crate::evidence::compat::inputs::*;
+pub use crate::compat::evidence::inputs::*;
 
 #[cfg(test)]
 mod tests {

@@ -11,10 +11,9 @@
 //! [`crate::Analysis::evidence`] computes the evidence.
 
 pub mod aliases;
-mod compat;
 mod fields;
 pub mod inputs;
-mod redact;
+pub(crate) mod redact;
 
 pub(crate) use fields::PictureEvidence;
 
@@ -22,10 +21,10 @@ use crate::broker::RecoveryOptions;
 use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::contents::loss_map::DamagedRange;
 use crate::contents::loss_table::LostTopic;
-use crate::recovery::result::check_report::CheckReport;
-use crate::recovery::result::losses::Loss;
-use crate::recovery::result::plan::Plan;
-use crate::recovery::{Finding, Outcome};
+use crate::model::result::check_report::CheckReport;
+use crate::model::result::losses::Loss;
+use crate::model::result::plan::Plan;
+use crate::model::{Finding, Outcome};
 use crate::store::Store;
 use inputs::InputFile;
 use serde::{Deserialize, Serialize};

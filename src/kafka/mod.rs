@@ -30,7 +30,6 @@
 mod advisor;
 pub mod analysis;
 pub mod check;
-mod compat;
 pub mod consumer_offsets;
 pub mod contents;
 pub mod format;
@@ -61,20 +60,20 @@ use crate::contents::rows::{
     QueueOrIndexEntryList, ScanPosition,
 };
 use crate::decode::FieldTree;
-use crate::recovery::edit::Edit;
-use crate::recovery::lab_action::{SimulatedMessageSpec, UnflushedRange, WriteStage};
-use crate::recovery::replay::map::LaneKind;
-use crate::recovery::replay::trace::StoreSnapshotPoint;
-use crate::recovery::result::check_report::CheckReport;
-use crate::recovery::result::losses::Loss;
-use crate::recovery::result::outcome::{BrokerInfo, Outcome};
-use crate::recovery::result::plan::Repair;
-use crate::recovery::result::preview::StartupPreview;
-use crate::recovery::retention::RetentionForecast;
-use crate::recovery::server_log::{PastEventLogPattern, RecoveryLogMarkers};
-use crate::recovery::versions::matrix;
-use crate::recovery::versions::release::ReleaseGroups;
-use crate::recovery::{Finding, Location, Progress};
+use crate::model::edit::Edit;
+use crate::model::lab_action::{SimulatedMessageSpec, UnflushedRange, WriteStage};
+use crate::model::replay::map::LaneKind;
+use crate::model::replay::trace::StoreSnapshotPoint;
+use crate::model::result::check_report::CheckReport;
+use crate::model::result::losses::Loss;
+use crate::model::result::outcome::{BrokerInfo, Outcome};
+use crate::model::result::plan::Repair;
+use crate::model::result::preview::StartupPreview;
+use crate::model::retention::RetentionForecast;
+use crate::model::versions::matrix;
+use crate::model::versions::release::ReleaseGroups;
+use crate::model::{Finding, Location, Progress};
+use crate::server_log::{PastEventLogPattern, RecoveryLogMarkers};
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 use open::detect_version::detect_release;
 use release::{Release, ReleaseBehavior};
@@ -213,7 +212,7 @@ impl broker::StoreDetector for Kafka {
             .next()
     }
 
-    fn known_log_lines(&self) -> Option<crate::recovery::server_log::LogCatalog> {
+    fn known_log_lines(&self) -> Option<crate::server_log::LogCatalog> {
         Some(known_lines::catalog())
     }
 
@@ -577,4 +576,4 @@ fn release_policy(store: &Store, options: &RecoveryOptions) -> Option<ReleaseBeh
 }
 
 #[doc(hidden)]
-pub use compat::root::*;
+pub use crate::compat::kafka::root::*;

@@ -5,7 +5,7 @@
 //! the rule is disabled. The texts are in [`crate::language`] under `rule.<id>`. Classes are named
 //! as in 3.9; in 2.8, most of these methods are in `Log`.
 
-use crate::recovery::ids::rule_ids;
+use crate::model::ids::rule_ids;
 use crate::rules;
 
 rules! {

@@ -54,7 +54,7 @@ pub fn shell_word(word: &str) -> String {
 }
 
 #[doc(hidden)]
-pub use crate::language::compat::escape::*;
+pub use crate::compat::language::escape::*;
 
 #[cfg(test)]
 mod tests {

@@ -106,4 +106,4 @@ fn install(cell: &OnceLock<TextTable>, texts: BTreeMap<String, String>) {
 }
 
 #[doc(hidden)]
-pub use crate::language::compat::fetched::*;
+pub use crate::compat::language::fetched::*;

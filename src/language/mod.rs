@@ -15,7 +15,6 @@
 //! In the TOML files, a text may have a `lead` before it and `details` after it. Its key gives all
 //! three parts, and its short form is the text alone.
 
-mod compat;
 pub mod escape;
 pub mod fetched;
 mod finding_text;
@@ -27,7 +26,7 @@ pub(crate) use finding_text::FindingText;
 pub use sentence::{Sentence, TextSpan, TextStyle};
 
 use crate::decode::calendar;
-use crate::recovery::{Facts, Finding};
+use crate::model::{Facts, Finding};
 use serde::{Deserialize, Serialize};
 use tables::TextTable;
 
@@ -37,7 +36,7 @@ pub mod keys {
     include!(concat!(env!("OUT_DIR"), "/keys.rs"));
 
     #[doc(hidden)]
-    pub use super::compat::keys::*;
+    pub use crate::compat::language::keys::*;
 }
 
 /// A language of the user interface. Its methods look up and fill the texts.
@@ -205,7 +204,7 @@ fn find_in_tables(mut parts: impl Iterator<Item = TextTable>, key: &str) -> Opti
 }
 
 #[doc(hidden)]
-pub use compat::root::*;
+pub use crate::compat::language::root::*;
 
 #[cfg(test)]
 mod tests {

@@ -134,7 +134,7 @@ pub(crate) fn time_of_day_in_seconds(ms: i64) -> String {
 }
 
 #[doc(hidden)]
-pub use crate::language::compat::numbers::*;
+pub use crate::compat::language::numbers::*;
 
 #[cfg(test)]
 mod tests {

@@ -20,7 +20,7 @@
 
 use super::{Language, numbers};
 use crate::language::keys;
-use crate::recovery::replay::fact::{Fact, FactValue, Facts};
+use crate::model::replay::fact::{Fact, FactValue, Facts};
 use std::fmt;
 
 /// The style of a span of text.
@@ -336,7 +336,7 @@ fn short_file_name(path: &str) -> (String, Option<String>) {
 }
 
 #[doc(hidden)]
-pub use crate::language::compat::sentence::*;
+pub use crate::compat::language::sentence::*;
 
 #[cfg(test)]
 mod tests {

@@ -1,11 +1,11 @@
 //! Splits a recovery result into chunks for sending to the web page, and reassembles it.
 
 use super::OutcomeDetail;
-use crate::recovery::replay::map::{Lane, MapFile};
-use crate::recovery::replay::trace::Mark;
-use crate::recovery::result::outcome::{BeforeAfter, FileFate};
-use crate::recovery::result::partition::PartitionFate;
-use crate::recovery::{Finding, Outcome, Step, Trace};
+use crate::model::replay::map::{Lane, MapFile};
+use crate::model::replay::trace::Mark;
+use crate::model::result::outcome::{BeforeAfter, FileFate};
+use crate::model::result::partition::PartitionFate;
+use crate::model::{Finding, Outcome, Step, Trace};
 use serde::{Deserialize, Serialize};
 use std::mem::take;
 

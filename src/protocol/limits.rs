@@ -92,7 +92,7 @@ fn shorten_text(text: &mut String, max_chars: usize) {
 mod tests {
     use super::*;
     use crate::contents::rows::{BatchRecord, InternalRecord, MessageDetails, PayloadPart};
-    use crate::recovery::Location;
+    use crate::model::Location;
     use crate::store::StorePath;
 
     /// A record with a million headers or a value of several megabytes would freeze the page.

@@ -3,10 +3,10 @@
 use super::{Answer, OutcomeChunk, Question};
 use crate::broker::{BrokerConf, RecoveryOptions};
 use crate::contents::loss_map::LossMap;
-use crate::lesson::Lesson;
-use crate::recovery::result::losses::LossCount;
-use crate::recovery::result::preview::StartupPreview;
-use crate::recovery::{Facts, Finding};
+use crate::course::lesson::Lesson;
+use crate::model::result::losses::LossCount;
+use crate::model::result::preview::StartupPreview;
+use crate::model::{Facts, Finding};
 use crate::store::StorePath;
 use crate::view_model::results::overview::Overview;
 use serde::{Deserialize, Serialize};
@@ -103,7 +103,7 @@ pub enum Response {
     Counted {
         losses: Option<LossCount>,
         /// The English summary of the recovery, updated with the count; see
-        /// [`crate::recovery::result::outcome::StartupEnd::sentence`].
+        /// [`crate::model::result::outcome::StartupEnd::sentence`].
         sentence: String,
     },
     /// The warnings about what retention will delete if the broker is started now. They depend on
@@ -183,7 +183,7 @@ pub struct StoreSummary {
     pub capsule: Option<CapsuleSummary>,
     /// The explanation of the broker's logs, if the input has logs but no store.
     #[serde(default)]
-    pub explained_log: Option<crate::recovery::server_log::explain::LogExplanation>,
+    pub explained_log: Option<crate::server_log::explain::LogExplanation>,
 }
 
 /// What the page shows about an opened capsule (a saved analysis).

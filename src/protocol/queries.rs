@@ -13,24 +13,24 @@ use crate::contents::rows::{
     EntryRow, Explanation, FetchRequest, FetchResponse, KeyQuery, KeyQueryResult, LogScanProgress,
     MessageDetails, MessageRow, PullRequest, PullResponse, QueueOrIndexEntryList,
 };
+use crate::lab::{OutcomeSummary, WhatIf};
 use crate::language::Language;
-use crate::recovery::edit::Edit;
-use crate::recovery::lab_action::PowerLossRisk;
-use crate::recovery::replay::map::LaneKind;
-use crate::recovery::replay::sub_steps::{SubStepRange, SubSteps};
-use crate::recovery::replay::trace::StoreSnapshotPoint;
-use crate::recovery::result::check_report::CheckReport;
-use crate::recovery::result::plan::{ExpectedPlanResult, Plan, Repair};
-use crate::recovery::server_log::ServerLogCheck;
-use crate::recovery::versions::matrix;
-use crate::recovery::{Location, Step};
+use crate::model::edit::Edit;
+use crate::model::lab_action::PowerLossRisk;
+use crate::model::replay::map::LaneKind;
+use crate::model::replay::sub_steps::{SubStepRange, SubSteps};
+use crate::model::replay::trace::StoreSnapshotPoint;
+use crate::model::result::check_report::CheckReport;
+use crate::model::result::plan::{ExpectedPlanResult, Plan, Repair};
+use crate::model::versions::matrix;
+use crate::model::{Location, Step};
 use crate::report::loss_export::ExportFormat;
 use crate::report::script::Script;
 use crate::report::{Figure, ReportOptions};
+use crate::server_log::ServerLogCheck;
 use crate::store::find::SearchResult;
 use crate::store::{ReadError, StorePath};
 use crate::view_model::compare::side_by_side::RecoveryComparison;
-use crate::what_if::{OutcomeSummary, WhatIf};
 use serde::{Deserialize, Serialize};
 
 /// A query about the open store or its recovery. A new query needs a variant here, a variant of
@@ -281,7 +281,7 @@ pub enum OutcomeDetail {
 /// The reply to the [`Question`] variant of the same name.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Answer {
-    Figure(Result<Box<crate::lesson::figure::Figure>, String>),
+    Figure(Result<Box<crate::course::figure::Figure>, String>),
     Look(Result<InspectedBytes, ReadError>),
     Records(Result<Vec<LogRecordSpan>, ReadError>),
     AtRisk(Result<PowerLossRisk, ReadError>),

@@ -153,4 +153,4 @@ fn write_plans(report: &ReportContext<'_>, document: &mut Document) {
 }
 
 #[doc(hidden)]
-pub use crate::report::compat::consequences::*;
+pub use crate::compat::report::consequences::*;

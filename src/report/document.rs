@@ -5,7 +5,7 @@ use super::Figure;
 use crate::decode::num::long_of;
 use crate::facts;
 use crate::language::{Language, Sentence, TextSpan, TextStyle, keys, numbers};
-use crate::recovery::Facts;
+use crate::model::Facts;
 use crate::view_model::Tone;
 
 /// The maximum number of rows that a table shows. The JSON report has every row.

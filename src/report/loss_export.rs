@@ -1,7 +1,7 @@
 //! Exports the lost messages, one per line, for users who must send them again. Unlike a report,
 //! the export is never redacted.
 
-use crate::recovery::result::losses::{Loss, LossKind};
+use crate::model::result::losses::{Loss, LossKind};
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 
@@ -111,7 +111,7 @@ fn csv_cell(text: &str) -> Cow<'_, str> {
 }
 
 #[doc(hidden)]
-pub use crate::report::compat::loss_export::*;
+pub use crate::compat::report::loss_export::*;
 
 #[cfg(test)]
 mod tests {

@@ -20,7 +20,6 @@
 //! result.
 
 mod appendix;
-mod compat;
 pub mod consequences;
 mod document;
 mod first_page;
@@ -41,8 +40,8 @@ use crate::evidence::Evidence;
 use crate::evidence::aliases::Aliases;
 use crate::language::escape::escape_control_keeping_lines;
 use crate::language::{Language, Sentence, keys};
-use crate::recovery::replay::map::StoreStateAtStep;
-use crate::recovery::{Facts, Outcome};
+use crate::model::replay::map::StoreStateAtStep;
+use crate::model::{Facts, Outcome};
 use crate::store::StorePath;
 use crate::view_model::common::broker_terms::broker_specific_text_key;
 use crate::view_model::summary::{Summary, edited_notice, summary};
@@ -252,4 +251,4 @@ impl<'r> ReportContext<'r> {
 }
 
 #[doc(hidden)]
-pub use compat::root::*;
+pub use crate::compat::report::root::*;

@@ -4,7 +4,7 @@ use super::ReportContext;
 use super::document::{Block, ColumnKey, Document, count_cell};
 use crate::facts;
 use crate::language::{Sentence, TextSpan, TextStyle, keys};
-use crate::recovery::result::advice::AdvisedAction;
+use crate::model::result::advice::AdvisedAction;
 use crate::view_model::results::plans;
 use crate::view_model::summary::Summary;
 

@@ -18,7 +18,7 @@ use super::startup::metadata::config;
 use super::startup::record::delay_levels::DelayLevels;
 use crate::broker::RecoveryResult;
 use crate::decode::num::pos_of;
-use crate::recovery::{Fact, Finding, Outcome};
+use crate::model::{Fact, Finding, Outcome};
 use crate::rocketmq::ids;
 use crate::store::{ReadError, Store};
 use std::ops::{Range, RangeInclusive};

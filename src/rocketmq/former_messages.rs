@@ -13,7 +13,7 @@ use super::ids;
 use super::records;
 use super::release::SupportedRelease;
 use crate::facts;
-use crate::recovery::{Fact, Finding, Location, Severity};
+use crate::model::{Fact, Finding, Location, Severity};
 use crate::store::{ReadError, ReadWindow, Store};
 use std::collections::BTreeMap;
 

@@ -38,7 +38,6 @@
 mod advisor;
 pub mod analysis;
 pub mod check;
-mod compat;
 pub mod consumer_offsets;
 pub mod contents;
 mod delay_offsets;
@@ -76,21 +75,21 @@ use crate::contents::rows::{
     PullResponse, QueueOrIndexEntryList, ScanPosition,
 };
 use crate::decode::FieldTree;
-use crate::recovery::edit::Edit;
-use crate::recovery::lab_action::{SimulatedMessageSpec, UnflushedRange, WriteStage};
-use crate::recovery::replay::map::LaneKind;
-use crate::recovery::replay::sub_steps::{SubStepRange, SubSteps};
-use crate::recovery::replay::trace::StoreSnapshotPoint;
-use crate::recovery::result::check_report::CheckReport;
-use crate::recovery::result::losses::Loss;
-use crate::recovery::result::outcome::{BrokerInfo, Outcome};
-use crate::recovery::result::plan::Repair;
-use crate::recovery::result::preview::StartupPreview;
-use crate::recovery::retention::RetentionForecast;
-use crate::recovery::server_log::RecoveryLogMarkers;
-use crate::recovery::versions::matrix;
-use crate::recovery::versions::release::ReleaseGroups;
-use crate::recovery::{Finding, Location, Progress};
+use crate::model::edit::Edit;
+use crate::model::lab_action::{SimulatedMessageSpec, UnflushedRange, WriteStage};
+use crate::model::replay::map::LaneKind;
+use crate::model::replay::sub_steps::{SubStepRange, SubSteps};
+use crate::model::replay::trace::StoreSnapshotPoint;
+use crate::model::result::check_report::CheckReport;
+use crate::model::result::losses::Loss;
+use crate::model::result::outcome::{BrokerInfo, Outcome};
+use crate::model::result::plan::Repair;
+use crate::model::result::preview::StartupPreview;
+use crate::model::retention::RetentionForecast;
+use crate::model::versions::matrix;
+use crate::model::versions::release::ReleaseGroups;
+use crate::model::{Finding, Location, Progress};
+use crate::server_log::RecoveryLogMarkers;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 use contents::inspect::settings_of;
 use open::detect_version::detect_version;
@@ -205,7 +204,7 @@ impl broker::StoreDetector for RocketMq {
         open::parts::paths_omitted_from_input(store)
     }
 
-    fn known_log_lines(&self) -> Option<crate::recovery::server_log::LogCatalog> {
+    fn known_log_lines(&self) -> Option<crate::server_log::LogCatalog> {
         Some(known_lines::catalog())
     }
 
@@ -665,4 +664,4 @@ impl broker::StoreBrowser for RocketMq {
 }
 
 #[doc(hidden)]
-pub use compat::root::*;
+pub use crate::compat::rocketmq::root::*;

@@ -18,7 +18,7 @@ use super::startup::rocksdb_store::rocksdb_queues;
 use crate::broker::advisor::SimulatedStartup;
 use crate::decode::num::pos_of;
 use crate::facts;
-use crate::recovery::{Fact, Finding, Severity};
+use crate::model::{Fact, Finding, Severity};
 use crate::rocketmq::ids;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};

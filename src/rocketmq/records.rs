@@ -13,7 +13,7 @@
 use crate::decode::crc::rocketmq_crc32;
 use crate::decode::num::{long_of, pos_of, u32_bits, u64_of, usize_of};
 use crate::decode::{Cursor, CursorError};
-use crate::recovery::Location;
+use crate::model::Location;
 use crate::rocketmq::format::layout::{FileRole, Layout};
 use crate::rocketmq::format::message::{
     self, FRAME_LEN, Frame, MessageVersion, RecordHeaderAndBody, RecordParseError,

@@ -20,7 +20,7 @@ use super::startup::metadata::{config, config_in_rocksdb};
 use crate::broker::RecoveryResult;
 use crate::decode::num::{pos_of, u64_of};
 use crate::facts;
-use crate::recovery::{Fact, Finding, Hazard, Location, Outcome, Severity};
+use crate::model::{Fact, Finding, Hazard, Location, Outcome, Severity};
 use crate::rocketmq::ids;
 use crate::store::{ReadError, ReadWindow, Store};
 use std::collections::{BTreeMap, BTreeSet};

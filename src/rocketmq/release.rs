@@ -30,8 +30,8 @@
 
 use super::format::layout;
 use super::rules;
-use crate::recovery::result::outcome::{BrokerInfo, LogEntryKind};
-use crate::recovery::versions::release::{self, RuleSetVersions};
+use crate::model::result::outcome::{BrokerInfo, LogEntryKind};
+use crate::model::versions::release::{self, RuleSetVersions};
 
 /// A RocketMQ version such as `4.9.3`, together with the supported release whose recovery behaviour
 /// is simulated for it.
@@ -434,12 +434,12 @@ pub static BROKER_INFO: BrokerInfo = BrokerInfo {
 };
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::release::*;
+pub use crate::compat::rocketmq::release::*;
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::recovery::versions::release::ReleaseRuleSet as _;
+    use crate::model::versions::release::ReleaseRuleSet as _;
 
     #[test]
     fn unlisted_version_uses_the_rules_of_its_release_range() {

@@ -5,10 +5,10 @@
 //! disabled or absent from the release, the branch is not taken. The user-facing texts are in
 //! [`crate::language`], under `rule.<id>`.
 
-use crate::recovery::ids::rule_ids;
-use crate::recovery::replay::rule::RuleCitation;
-use crate::recovery::replay::trace::RuleId;
-pub use crate::recovery::versions::release::ActiveRules;
+use crate::model::ids::rule_ids;
+use crate::model::replay::rule::RuleCitation;
+use crate::model::replay::trace::RuleId;
+pub use crate::model::versions::release::ActiveRules;
 use crate::rules;
 use std::collections::BTreeMap;
 
@@ -236,4 +236,4 @@ pub(crate) fn cite_method_that_runs(
 }
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::rules::*;
+pub use crate::compat::rocketmq::rules::*;

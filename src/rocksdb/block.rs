@@ -188,4 +188,4 @@ pub fn decompress(compressed: Vec<u8>, kind: u8) -> Option<Vec<u8>> {
 }
 
 #[doc(hidden)]
-pub use crate::rocksdb::compat::block::*;
+pub use crate::compat::rocksdb::block::*;

@@ -124,4 +124,4 @@ impl<'f> MergedEntries<'f> {
 }
 
 #[doc(hidden)]
-pub use crate::rocksdb::compat::entries::*;
+pub use crate::compat::rocksdb::entries::*;

@@ -323,4 +323,4 @@ fn read_new_table(
 }
 
 #[doc(hidden)]
-pub use crate::rocksdb::compat::manifest::*;
+pub use crate::compat::rocksdb::manifest::*;

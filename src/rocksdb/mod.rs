@@ -16,7 +16,6 @@
 //! does not use, are reported as [`DamageKind::NotKnown`].
 
 pub mod block;
-mod compat;
 pub mod entries;
 pub mod manifest;
 pub mod record_log;
@@ -204,4 +203,4 @@ impl ColumnFamily {
 }
 
 #[doc(hidden)]
-pub use compat::root::*;
+pub use crate::compat::rocksdb::root::*;

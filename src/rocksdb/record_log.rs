@@ -187,4 +187,4 @@ impl<'f> RecordLog<'f> {
 }
 
 #[doc(hidden)]
-pub use crate::rocksdb::compat::record_log::*;
+pub use crate::compat::rocksdb::record_log::*;

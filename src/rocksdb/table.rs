@@ -360,7 +360,7 @@ impl Footer {
 }
 
 #[doc(hidden)]
-pub use crate::rocksdb::compat::table::*;
+pub use crate::compat::rocksdb::table::*;
 
 #[cfg(test)]
 mod tests {

@@ -77,7 +77,7 @@ pub fn masked_crc(crc: u32) -> u32 {
 }
 
 #[doc(hidden)]
-pub use crate::rocksdb::compat::varint::*;
+pub use crate::compat::rocksdb::varint::*;
 
 #[cfg(test)]
 mod tests {

@@ -241,7 +241,7 @@ impl<'a> WriteBatch<'a> {
 }
 
 #[doc(hidden)]
-pub use crate::rocksdb::compat::write_ahead::*;
+pub use crate::compat::rocksdb::write_ahead::*;
 
 #[cfg(test)]
 mod tests {

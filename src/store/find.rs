@@ -247,7 +247,7 @@ pub fn parse_search_term(typed: &str) -> Option<Vec<u8>> {
 }
 
 #[doc(hidden)]
-pub use crate::store::compat::find::*;
+pub use crate::compat::store::find::*;
 
 #[cfg(test)]
 mod tests {

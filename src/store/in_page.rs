@@ -33,7 +33,7 @@ fn split_html_around_embedded_zip(page: &str) -> Option<(&str, &str, &str)> {
 }
 
 #[doc(hidden)]
-pub use crate::store::compat::in_page::*;
+pub use crate::compat::store::in_page::*;
 
 #[cfg(test)]
 mod tests {

@@ -8,7 +8,6 @@ pub mod archive;
 pub mod as_tar;
 pub mod as_zip;
 pub(crate) mod cache;
-mod compat;
 mod compressed_page;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod disk;
@@ -477,7 +476,7 @@ impl Store {
 }
 
 #[doc(hidden)]
-pub use compat::root::*;
+pub use crate::compat::store::root::*;
 
 #[cfg(test)]
 mod tests {

@@ -668,7 +668,7 @@ impl ReadAt for MissingFileReader {
 }
 
 #[doc(hidden)]
-pub use crate::store::compat::overlay::*;
+pub use crate::compat::store::overlay::*;
 
 #[cfg(test)]
 mod tests {

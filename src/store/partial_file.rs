@@ -61,7 +61,7 @@ impl ReadAt for PartialFile {
 }
 
 #[doc(hidden)]
-pub use crate::store::compat::partial_file::*;
+pub use crate::compat::store::partial_file::*;
 
 #[cfg(test)]
 mod tests {

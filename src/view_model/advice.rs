@@ -6,12 +6,12 @@ use super::summary::{
 };
 use crate::advice::{Problem, Verdict};
 use crate::language::{Language, Sentence};
-use crate::recovery::result::advice::{Advice, StatedLoss, StatedProblem, StatedStep};
-use crate::recovery::result::basis::Basis;
-use crate::recovery::result::claim::StatedClaim;
-use crate::recovery::result::plan::Plan;
-use crate::recovery::result::problem::Scope;
-use crate::recovery::{Finding, Location, Outcome};
+use crate::model::result::advice::{Advice, StatedLoss, StatedProblem, StatedStep};
+use crate::model::result::basis::Basis;
+use crate::model::result::claim::StatedClaim;
+use crate::model::result::plan::Plan;
+use crate::model::result::problem::Scope;
+use crate::model::{Finding, Location, Outcome};
 use crate::store::StorePath;
 
 /// Returns the `advice` member of the JSON output. `plans` are the repair plans, best first, or

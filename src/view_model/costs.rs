@@ -12,7 +12,7 @@ use crate::contents::loss_map::LossClass;
 use crate::decode::num::long_of;
 use crate::facts;
 use crate::language::{Sentence, keys, numbers};
-use crate::recovery::result::advice::AdvisedAction;
+use crate::model::result::advice::AdvisedAction;
 use std::cmp::Reverse;
 
 /// A chapter names this many of the topics or partitions that lose the most.

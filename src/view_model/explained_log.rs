@@ -2,11 +2,11 @@
 
 use crate::facts;
 use crate::language::{Language, Sentence, TextStyle, keys};
-use crate::recovery::result::outcome::SCHEMA;
-use crate::recovery::server_log::explain::{
+use crate::model::result::outcome::SCHEMA;
+use crate::model::{Facts, Severity};
+use crate::server_log::explain::{
     ExplainedLine, LogExplanation, LoggedNode, LoggedStartup, Relevance,
 };
-use crate::recovery::{Facts, Severity};
 use serde_json::{Value, json};
 
 /// Names the most important cause, or says why nothing needs attention.
@@ -195,4 +195,4 @@ pub fn to_json(log: &LogExplanation) -> String {
 }
 
 #[doc(hidden)]
-pub use crate::view_model::compat::explained_log::*;
+pub use crate::compat::view_model::explained_log::*;

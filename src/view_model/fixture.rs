@@ -3,13 +3,13 @@
 //! lags, and an index file that recovery deletes.
 
 use crate::facts;
-use crate::recovery::replay::map::{Lane, LaneKind, MapFile, StoreMap};
-use crate::recovery::replay::rule::{Phase, StepKind};
-use crate::recovery::replay::trace::{LaneEnd, LaneMove, Mark};
-use crate::recovery::result::outcome::{
+use crate::model::replay::map::{Lane, LaneKind, MapFile, StoreMap};
+use crate::model::replay::rule::{Phase, StepKind};
+use crate::model::replay::trace::{LaneEnd, LaneMove, Mark};
+use crate::model::result::outcome::{
     Amount, BeforeAfter, BrokerInfo, BrokerUsed, EntryCounts, Ledger, LogEntryKind, Outcome,
 };
-use crate::recovery::{Change, Facts, Location, Step, Trace};
+use crate::model::{Change, Facts, Location, Step, Trace};
 use crate::store::StorePath;
 
 static BROKER_INFO: BrokerInfo = BrokerInfo {

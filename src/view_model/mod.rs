@@ -29,7 +29,6 @@ pub mod advice;
 pub mod browse;
 pub mod common;
 pub mod compare;
-mod compat;
 pub mod costs;
 pub mod diagram;
 pub mod explained_log;
@@ -91,4 +90,4 @@ pub struct Bar {
 }
 
 #[doc(hidden)]
-pub use compat::root::*;
+pub use crate::compat::view_model::root::*;

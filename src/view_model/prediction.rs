@@ -3,9 +3,9 @@
 use super::common::steps;
 use super::layout::selection;
 use super::summary::consequence;
+use crate::course::lesson::{AnswerChoice, Lesson, LocalizedText};
 use crate::language::{Language, keys};
-use crate::lesson::{AnswerChoice, Lesson, LocalizedText};
-use crate::recovery::Outcome;
+use crate::model::Outcome;
 use serde_json::Value;
 
 /// The text keys of the choices, which are also their values.

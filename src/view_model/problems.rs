@@ -6,10 +6,10 @@ pub use crate::advice::check::ProblemClass;
 use crate::decode::num::pos_of;
 use crate::facts;
 use crate::language::{FindingText, Language, Sentence, keys};
-use crate::recovery::finding::FindingRole;
-use crate::recovery::result::check_report::CheckReport;
-use crate::recovery::result::plan::Plan;
-use crate::recovery::{Fact, Finding, Outcome, Severity, ids};
+use crate::model::finding::FindingRole;
+use crate::model::result::check_report::CheckReport;
+use crate::model::result::plan::Plan;
+use crate::model::{Fact, Finding, Outcome, Severity, ids};
 
 impl ProblemClass {
     /// Returns the text key of the heading.

@@ -13,11 +13,11 @@ use super::results::{losses, startup_time};
 use super::summary::{edited_notice, startup_result};
 use crate::facts;
 use crate::language::{Language, Sentence, keys};
-use crate::recovery::result::advice::AdvisedAction;
-use crate::recovery::result::basis::{PremiseState, Subject};
-use crate::recovery::result::check_report::CheckReport;
-use crate::recovery::versions::release::VersionSource;
-use crate::recovery::{Fact, Finding, Outcome, Severity, Step};
+use crate::model::result::advice::AdvisedAction;
+use crate::model::result::basis::{PremiseState, Subject};
+use crate::model::result::check_report::CheckReport;
+use crate::model::versions::release::VersionSource;
+use crate::model::{Fact, Finding, Outcome, Severity, Step};
 
 /// Stores the English text in the outcome's result and findings, so that a reader of the JSON
 /// output does not have to look up text keys.
@@ -272,7 +272,7 @@ fn step_line(outcome: &Outcome, step: &Step, language: Language) -> String {
     format!("{:>5} {symbol} {:<28} {sentence}", step.number, step.rule)
 }
 
-fn final_store_state(outcome: &Outcome) -> crate::recovery::replay::map::StoreStateAtStep {
+fn final_store_state(outcome: &Outcome) -> crate::model::replay::map::StoreStateAtStep {
     outcome.map.at(&outcome.trace, u32::MAX)
 }
 
@@ -281,7 +281,7 @@ fn plain_text(sentence: &Sentence) -> String {
 }
 
 #[doc(hidden)]
-pub use crate::view_model::compat::text::*;
+pub use crate::compat::view_model::text::*;
 
 #[cfg(test)]
 mod tests {

@@ -3,12 +3,12 @@
 
 use super::error::WorkerError;
 use crate::broker::{BrowseContext, RecoveryOptions};
-use crate::brokers;
-use crate::brokers::message_search::MessageSearch;
 use crate::contents::filter::Filter;
 use crate::contents::rows::RecoveredLogState;
+use crate::input;
+use crate::model::{Location, Outcome};
+use crate::operations::message_search::MessageSearch;
 use crate::protocol::{Answer, Question, SearchProgress};
-use crate::recovery::{Location, Outcome};
 use crate::store::find::{self, SearchResult};
 use crate::store::{ReadError, Store};
 
@@ -40,7 +40,7 @@ impl BrowseState {
     /// other kind of question is an error.
     pub fn answer(&mut self, store: &Store, question: Question) -> Result<Answer, WorkerError> {
         let options = &self.options;
-        let broker = brokers::model_for(store, options);
+        let broker = input::model_for(store, options);
         let context = BrowseContext::of(store, options, &self.recovered_log);
         Ok(match question {
             Question::Find { filter, budget } => {

@@ -1,8 +1,8 @@
 //! The reasons why a request fails. The page receives only their messages.
 
 use crate::broker::BadRequest;
+use crate::lab::SimulationError;
 use crate::store::ReadError;
-use crate::what_if::SimulationError;
 use std::io;
 
 /// The reason why a request or a question has no answer.

@@ -13,35 +13,35 @@
 //! store (`storescope open`).
 
 mod browse;
-mod compat;
 mod error;
 mod session;
 mod verify;
 
-use crate::analysis::simulate_figure;
 use crate::broker::{RecoveryOptions, RecoveryResult};
-use crate::brokers::OpenedStore;
+use crate::course::simulation::simulate_figure;
+use crate::input::OpenedStore;
 
+use crate::cluster::nodes;
 use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::contents::loss_map::LossMap;
+use crate::course::essay::Section;
+use crate::course::figure::Figure;
+use crate::course::scene::Scene;
 use crate::decode::num::u64_of;
-use crate::lesson::essay::Section;
-use crate::lesson::figure::Figure;
-use crate::lesson::scene::Scene;
+use crate::lab::faults;
+use crate::model::edit;
+use crate::model::result::losses::LossCount;
+use crate::model::{Finding, Outcome, Progress, Severity, ids};
+use crate::planner::assessment::AssessmentScope;
 use crate::protocol::{
     Answer, BUILD, CapsuleSummary, OutcomeChunk, Question, Request, Response, StoreSummary,
     TrailingZeroOffsets,
 };
-use crate::recovery::edit;
-use crate::recovery::result::losses::LossCount;
-use crate::recovery::{Finding, Outcome, Progress, Severity, ids};
 use crate::store::Store;
 use crate::view_model::results::overview::Overview;
 use crate::view_model::results::plans;
 use crate::view_model::text;
-use crate::what_if::assessment::AssessmentScope;
-use crate::what_if::{lab, nodes};
-use crate::{Analysis, brokers, facts, salvage};
+use crate::{Analysis, cluster, facts, input, operations};
 
 use error::WorkerError;
 use session::StoreSession;
@@ -170,7 +170,7 @@ impl<H: WorkerHost> RequestHandler<H> {
 
     /// Sends a preview of the startup, if the names and sizes of the files give one.
     fn send_listing_preview(&self, options: &RecoveryOptions) -> Result<(), WorkerError> {
-        if let Some(preview) = brokers::preview_from_listing(self.input_files()?, options) {
+        if let Some(preview) = operations::preview_from_listing(self.input_files()?, options) {
             self.send(&Response::Foreseen(Box::new(preview)));
         }
         Ok(())
@@ -221,7 +221,7 @@ impl<H: WorkerHost> RequestHandler<H> {
 
     fn import_trailing_zero_offsets(&self) {
         if let (Some(session), Some(tails)) = (&self.session, &self.trailing_zeros)
-            && brokers::options_select_same_files(session.analysis.options(), &tails.asked)
+            && input::options_select_same_files(session.analysis.options(), &tails.asked)
         {
             session.cache.import_trailing_zero_offsets(&tails.starts);
         }
@@ -301,7 +301,7 @@ impl<H: WorkerHost> RequestHandler<H> {
             release: session.and_then(|session| session.analysis.options().release.clone()),
             ..RecoveryOptions::default()
         };
-        let comparison = salvage::compare_nodes_in_input(self.input_files()?, &options, progress);
+        let comparison = cluster::compare_nodes_in_input(self.input_files()?, &options, progress);
         Ok(Answer::Replicas(comparison.map(Box::new)))
     }
 
@@ -321,7 +321,7 @@ impl<H: WorkerHost> RequestHandler<H> {
         purpose: OpenPurpose,
     ) -> Result<&mut StoreSession, WorkerError> {
         let is_open = self.session.as_ref().is_some_and(|session| {
-            brokers::options_open_same_store(session.analysis.options(), options)
+            input::options_open_same_store(session.analysis.options(), options)
         });
         if !is_open {
             let session = self.open_session(options, purpose)?;
@@ -359,11 +359,8 @@ impl<H: WorkerHost> RequestHandler<H> {
             }
             OpenPurpose::Query => Box::new(|_| {}),
         };
-        let (mut opened, cache) = brokers::SUPPORTED.open_with_read_cache(
-            self.input_files()?,
-            options,
-            &mut *progress,
-        )?;
+        let (mut opened, cache) =
+            input::SUPPORTED.open_with_read_cache(self.input_files()?, options, &mut *progress)?;
         let (edited, loss_baseline) = apply_edits(&opened.store, options)?;
         let input = std::mem::replace(&mut opened.store, edited);
         opened.findings.extend(edit_findings(options));
@@ -402,7 +399,7 @@ impl<H: WorkerHost> RequestHandler<H> {
             .as_ref()
             .ok_or(WorkerError::NothingOpen)?
             .analysis;
-        if let Some(preview) = brokers::preview_startup(analysis.store(), analysis.options()) {
+        if let Some(preview) = operations::preview_startup(analysis.store(), analysis.options()) {
             self.send(&Response::Foreseen(Box::new(preview)));
         }
         Ok(())
@@ -494,7 +491,7 @@ fn apply_edits(
     options: &RecoveryOptions,
 ) -> Result<(Store, Option<Store>), WorkerError> {
     let edited = edit::apply(input, &options.edits)?;
-    let after_actions = lab::apply_actions(&edited, options, &options.actions)?;
+    let after_actions = faults::apply_actions(&edited, options, &options.actions)?;
     let loss_baseline = if options.has_no_store_edits() {
         None
     } else if options.actions.is_empty() {
@@ -582,4 +579,4 @@ fn progress_response(Progress { bytes, of }: Progress) -> Response {
 }
 
 #[doc(hidden)]
-pub use compat::root::*;
+pub use crate::compat::worker::root::*;

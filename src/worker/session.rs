@@ -9,28 +9,29 @@ use crate::capsule::pack::pack;
 use crate::contents::InspectedBytes;
 use crate::contents::loss_table::{LossFilter, LossTable, RereadLossesCallback};
 use crate::decode::num::usize_of;
+use crate::lab::{OutcomeSummary, WhatIf};
 use crate::language::{Language, Sentence};
+use crate::model::edit::{self, Edit};
+use crate::model::lab_action::PowerLossRisk;
+use crate::model::replay::sub_steps::SubStepRange;
+use crate::model::replay::trace::StoreSnapshotPoint;
+use crate::model::result::losses::{Loss, LossCount};
+use crate::model::result::outcome::StageName;
+use crate::model::result::plan::{ExpectedPlanResult, Plan};
+use crate::model::{Location, Outcome, Progress};
+use crate::planner;
+use crate::planner::assessment::{AssessmentScope, visit_losses};
 use crate::protocol::{Answer, Question};
-use crate::recovery::edit::{self, Edit};
-use crate::recovery::lab_action::PowerLossRisk;
-use crate::recovery::replay::sub_steps::SubStepRange;
-use crate::recovery::replay::trace::StoreSnapshotPoint;
-use crate::recovery::result::losses::{Loss, LossCount};
-use crate::recovery::result::outcome::StageName;
-use crate::recovery::result::plan::{ExpectedPlanResult, Plan};
-use crate::recovery::server_log::compare_server_log;
-use crate::recovery::{Location, Outcome, Progress};
 use crate::report::loss_export::ExportFormat;
 use crate::report::script::{self, Script};
 use crate::report::{self, Figure, ReportOptions};
+use crate::server_log::compare_server_log;
 use crate::store::as_tar::write_tar;
 use crate::store::cache::Cache;
 use crate::store::{ReadError, Store};
 use crate::view_model::browse::file_rows;
 use crate::view_model::{summary, text};
-use crate::what_if::assessment::{AssessmentScope, visit_losses};
-use crate::what_if::{self, OutcomeSummary, WhatIf};
-use crate::{Analysis, brokers, salvage};
+use crate::{Analysis, input, operations};
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use std::io::Write;
@@ -149,7 +150,7 @@ impl StoreSession {
         self.is_counted = true;
         let mut lost = LossTable::default();
         let keep = &mut |loss| lost.add(&loss, &started.outcome.map.clock);
-        let count = brokers::losses(
+        let count = operations::losses(
             self.analysis.baseline(),
             &started,
             self.analysis.options(),
@@ -242,7 +243,7 @@ impl StoreSession {
     }
 
     fn broker(&self) -> &'static dyn BrokerModel {
-        brokers::model_for(self.analysis.store(), self.analysis.options())
+        input::model_for(self.analysis.store(), self.analysis.options())
     }
 
     fn snapshot(&self, image: StoreSnapshotPoint) -> Option<&Store> {
@@ -480,7 +481,7 @@ impl StoreSession {
 
     fn list_repairs(&mut self, progress: &mut dyn FnMut(Progress)) -> Result<Answer, WorkerError> {
         let recovery = self.analysis.startup(progress)?;
-        let repairs = what_if::plans::available_repairs(
+        let repairs = planner::plans::available_repairs(
             self.analysis.store(),
             recovery,
             self.analysis.options(),
@@ -501,7 +502,7 @@ impl StoreSession {
         // without a path.
         let location = None;
         let store = self.analysis.store();
-        let layout = salvage::copy_layout(store, self.analysis.options(), plan, location)?;
+        let layout = operations::copy_layout(store, self.analysis.options(), plan, location)?;
         let script =
             script::script_for_layout(plan, unrepaired, location, &layout, language, progress)?
                 .with_notice(self.edited_notice(language));
@@ -518,7 +519,7 @@ impl StoreSession {
     ) -> Result<T, ReadError> {
         let lost = self.lost.as_mut().map_err(|error| error.clone())?;
         ask(lost, &mut |visit| match self.analysis.known_startup() {
-            Some(started) => brokers::losses(
+            Some(started) => operations::losses(
                 self.analysis.baseline(),
                 started,
                 self.analysis.options(),

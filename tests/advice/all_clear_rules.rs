@@ -7,7 +7,7 @@ use std::fs;
 use std::rc::Rc;
 use storescope::Analysis;
 use storescope::broker::RecoveryOptions;
-use storescope::recovery::edit::{self, Edit};
+use storescope::model::edit::{self, Edit};
 use storescope::store::{Store, StorePath, disk, find::end_of_data};
 use storescope::types::{Advice, AdvisedAction};
 

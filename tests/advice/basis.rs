@@ -7,10 +7,10 @@ use serde_json::{Value, json};
 use std::fs;
 use std::process::Command;
 use storescope::broker::RecoveryOptions;
-use storescope::recovery::result::advice::{Advice, AdvisedAction};
+use storescope::model::result::advice::{Advice, AdvisedAction};
+use storescope::planner::assessment::AssessmentScope;
 use storescope::store::{DiskUsage, disk};
-use storescope::what_if::assessment::AssessmentScope;
-use storescope::{Analysis, brokers};
+use storescope::{Analysis, input};
 
 /// Unpacks an incident, and selects one of its folders as the store.
 fn folder_of(name: &str, folder: &str, options: &str) -> Scratch {
@@ -211,7 +211,7 @@ fn on_disk(store: &Scratch, release: &str, percent: u64) -> (Advice, Vec<String>
         release: Some(release.to_owned()),
         ..RecoveryOptions::default()
     };
-    let analysis = Analysis::new(brokers::open(files), &options, AssessmentScope::default());
+    let analysis = Analysis::new(input::open(files), &options, AssessmentScope::default());
     let report = analysis.check(&mut drop).unwrap();
     let problems = report.findings.iter().take(report.problem_count());
     let ids = problems.map(|finding| finding.id.clone()).collect();

@@ -13,12 +13,12 @@ use serde_json::Value;
 use std::fs;
 use storescope::broker::RecoveryOptions;
 use storescope::broker::salvage::ExportSelection;
-use storescope::recovery::edit::{self, Edit};
-use storescope::recovery::result::advice::AdvisedAction;
-use storescope::recovery::result::losses::Loss;
-use storescope::recovery::result::plan::Plan;
-use storescope::what_if::assessment::AssessmentScope;
-use storescope::{Analysis, brokers};
+use storescope::model::edit::{self, Edit};
+use storescope::model::result::advice::AdvisedAction;
+use storescope::model::result::losses::Loss;
+use storescope::model::result::plan::Plan;
+use storescope::planner::assessment::AssessmentScope;
+use storescope::{Analysis, input};
 
 /// 2026-12-26T13:45Z, shortly after the newest store was written.
 const STARTUP_TIME_MS: i64 = 1_798_292_700_000;
@@ -34,7 +34,7 @@ const SLOW_STORES: [&str; 2] = [
 type Verdict = Result<bool, String>;
 
 pub fn analyse(store: &Scratch) -> Analysis {
-    let opened = brokers::open(list(&store.store));
+    let opened = input::open(list(&store.store));
     let options = RecoveryOptions {
         at: Some(STARTUP_TIME_MS),
         ..RecoveryOptions::default()
@@ -85,7 +85,7 @@ fn repair_keeps_its_promise(analysis: &Analysis) -> Verdict {
             options.settings.insert(setting.clone(), value.clone());
         }
     }
-    let mut opened = brokers::open(analysis.store().emptied());
+    let mut opened = input::open(analysis.store().emptied());
     (opened.store, opened.findings) = (edit::apply(analysis.store(), &steps).unwrap(), Vec::new());
     let repaired = Analysis::new(opened, &options, AssessmentScope::default());
     let after = unrepaired(&repaired);

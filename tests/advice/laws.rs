@@ -16,10 +16,10 @@ use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
 use storescope::kafka::format::record::Record;
 use storescope::kafka::writing::batch::{BatchHeaderFields, encode_batch};
-use storescope::recovery::result::advice::AdvisedAction;
+use storescope::model::result::advice::AdvisedAction;
+use storescope::planner::assessment::AssessmentScope;
 use storescope::store::{Store, StorePath};
-use storescope::what_if::assessment::AssessmentScope;
-use storescope::{Analysis, brokers};
+use storescope::{Analysis, input};
 use walkdir::WalkDir;
 
 const STORES: [&str; 6] = [
@@ -316,7 +316,7 @@ fn action_for_partition(recovery_point: i64, files: Vec<(i64, &str, Vec<u8>)>) -
         at: Some(1_700_000_100_000),
         ..RecoveryOptions::default()
     };
-    let analysis = Analysis::new(brokers::open(store), &options, AssessmentScope::default());
+    let analysis = Analysis::new(input::open(store), &options, AssessmentScope::default());
     analysis.outcome(&mut drop).unwrap().advice.unwrap().action
 }
 

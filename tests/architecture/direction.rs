@@ -68,10 +68,10 @@ struct ModuleTable {
 const ORDERED_FOLDERS: [&str; 20] = [
     "",
     "kafka",
-    "recovery",
-    "recovery/replay",
-    "recovery/result",
-    "recovery/versions",
+    "model",
+    "model/replay",
+    "model/result",
+    "model/versions",
     "rocketmq",
     "rocketmq/startup",
     "rocketmq/startup/common",
@@ -172,17 +172,19 @@ fn used_paths(code: &str, module: &[String]) -> Vec<Vec<String>> {
 fn order_violations(table: &ModuleTable, name: &str, text: &str) -> Vec<String> {
     let module = module_path(name);
     let row_of = |path: &[String]| {
-        let inner = path.strip_prefix(table.path.as_slice())?.first()?;
-        table.modules.iter().position(|member| member == inner)
+        let inner = path.strip_prefix(table.path.as_slice())?;
+        // A submodule may have a later row of its own.
+        let contains =
+            |member: &String| inner.starts_with(&module_path(&member.replace("::", "/")));
+        table.modules.iter().rposition(contains)
     };
     let Some(own) = row_of(&module) else {
         return Vec::new();
     };
-    // An alias at a former path may point to any module.
-    if module.iter().any(|part| part == "compat") {
-        return Vec::new();
-    }
-    let code: Vec<&str> = code_lines(text).map(|(_, line)| line).collect();
+    let code: Vec<&str> = code_lines(text)
+        .map(|(_, line)| line)
+        .filter(|line| !line.trim_start().starts_with("pub use crate::compat::"))
+        .collect();
     let named = used_paths(&code.join("\n"), &module);
     let above = named.iter().filter(|path| row_of(path) > Some(own));
     above
@@ -211,7 +213,7 @@ fn every_module_is_in_its_table() {
             let Some([member, ..]) = module.strip_prefix(table.path.as_slice()) else {
                 continue;
             };
-            let is_unlisted = ["lib", "bin", "compat"].contains(&member.as_str());
+            let is_unlisted = ["lib", "bin"].contains(&member.as_str());
             assert!(is_unlisted || table.modules.contains(member), "{name}");
         }
     }
@@ -229,24 +231,25 @@ fn an_import_against_the_order_is_found_between_any_two_neighbours() {
                     .iter()
                     .map(String::as_str)
                     .chain([member, "made_up"]);
-                format!("src/{}.rs", path.collect::<Vec<_>>().join("/"))
+                format!("src/{}.rs", path.collect::<Vec<_>>().join("/")).replace("::", "/")
             };
-            let names = |member: &str| {
+            let names = |user: &str, member: &str| {
+                let root = "super::".repeat(2 + user.matches("::").count());
                 let path: String = table.path.iter().map(|part| format!("{part}::")).collect();
                 [
                     format!("use crate::{path}{member}::Thing;"),
-                    format!("use super::super::{{{member}::{{A, B}}, other}};"),
+                    format!("use {root}{{{member}::{{A, B}}, other}};"),
                     format!("fn f() {{\n    crate::{path}{member}::f()\n}}"),
                 ]
             };
-            for text in names(high) {
+            for text in names(low, high) {
                 assert_eq!(
                     order_violations(&table, &file(low), &text).len().min(1),
                     1,
                     "{low}: {text}"
                 );
             }
-            for text in names(low) {
+            for text in names(high, low) {
                 assert!(
                     order_violations(&table, &file(high), &text).is_empty(),
                     "{high}: {text}"
@@ -261,12 +264,17 @@ fn a_broker_is_named_only_by_the_list_of_brokers() {
     let brokers = [
         "src/rocketmq/",
         "src/kafka/",
-        "src/brokers.rs",
-        "src/brokers/compat.rs",
-        "src/brokers/scanners.rs",
+        "src/compat/",
+        "src/input/mod.rs",
+        "src/input/scanners.rs",
     ];
     assert_absent(&["src"], &brokers, &["rocketmq::", "kafka::"]);
-    let tables = ["src/rocketmq/", "src/kafka/", "src/recovery/ids"];
+    let tables = [
+        "src/rocketmq/",
+        "src/kafka/",
+        "src/compat/",
+        "src/model/ids",
+    ];
     assert_absent(&["src"], &tables, &["rule_ids"]);
     assert_absent(&["src/rocketmq"], &[], &["kafka"]);
     assert_absent(&["src/kafka"], &[], &["rocketmq"]);
@@ -281,18 +289,16 @@ fn a_broker_knows_nothing_of_the_page_and_the_languages() {
 #[test]
 fn the_advice_and_the_plans_are_decided_without_a_view() {
     let shown = ["view_model", "crate::language", "crate::report"];
-    assert_absent(
-        &["src/advice", "src/what_if"],
-        &["src/what_if/compat.rs"],
-        &shown,
-    );
+    assert_absent(&["src/advice", "src/planner", "src/lab"], &[], &shown);
 }
 
 #[test]
 fn the_command_line_opens_and_analyses_a_store_only_through_analysis() {
     let engines = [
-        "what_if",
-        "storescope::salvage",
+        "storescope::planner",
+        "storescope::lab",
+        "storescope::operations",
+        "storescope::cluster",
         "storescope::kafka",
         "storescope::rocketmq",
         "Analysis::new",
@@ -311,7 +317,11 @@ fn the_command_line_opens_and_analyses_a_store_only_through_analysis() {
         "src/bin/storescope/paths.rs",
         "src/bin/storescope/settings_file.rs",
     ];
-    assert_absent(&["src/bin/storescope"], &without_a_store, &["brokers::"]);
+    assert_absent(
+        &["src/bin/storescope"],
+        &without_a_store,
+        &["storescope::input"],
+    );
 }
 
 #[test]
@@ -381,4 +391,31 @@ fn released_names_are_defined_only_in_compat_files() {
             assert!(!is_alias || line.contains("compat::"), "{name}: {line}");
         }
     }
+}
+
+#[test]
+fn only_the_tests_of_released_names_use_a_former_module() {
+    let former = ["brokers", "lesson", "recovery", "salvage", "what_if"];
+    let mut found = Vec::new();
+    for (name, text) in ["src", "tests"].into_iter().flat_map(sources) {
+        if name.starts_with("src/compat/") || name.starts_with("tests/released/") {
+            continue;
+        }
+        let is_library = name.starts_with("src/") && !name.starts_with("src/bin/");
+        let code: Vec<&str> = code_lines(&text).map(|(_, line)| line).collect();
+        let mut code = code.join("\n");
+        if !is_library {
+            code = code.replace("crate::", "own::");
+        }
+        code = code.replace("super::", "own::");
+        for path in used_paths(&code.replace("storescope::", "crate::"), &[]) {
+            if path
+                .first()
+                .is_some_and(|root| former.contains(&root.as_str()))
+            {
+                found.push(format!("{name} names {}", path.join("::")));
+            }
+        }
+    }
+    assert!(found.is_empty(), "{found:#?}");
 }

@@ -44,12 +44,12 @@ const COMMON_NAMES: [&str; 12] = [
 #[rustfmt::skip]
 const EXCEPTIONS: &[(&str, &[(&str, &str)])] = &[
     (
-        "The error is a failed read of an input file. The store has recorded it, and `brokers::failed_read_findings` limits the result.",
+        "The error is a failed read of an input file. The store has recorded it, and `input::failed_read_findings` limits the result.",
         &[
             ("analysis/evidence", "checksum_files consumer_offsets damaged_ranges"),
             ("bin/storescope/commands/dump", "end_of_data"),
             ("broker/config", "read_exact_at"),
-            ("brokers/server_log", "by_content read_text_from"),
+            ("input/server_log", "by_content read_text_from"),
             ("kafka/analysis/absent", "read_exact_at read_small_file"),
             ("kafka/analysis/mod", "end_of_data read read_past_damage"),
             ("kafka/analysis/partial", "read_small_file"),
@@ -66,7 +66,7 @@ const EXCEPTIONS: &[(&str, &[(&str, &str)])] = &[
             ("kafka/open/loose", "bytes_at"),
             ("kafka/open/preflight", "read_small_file"),
             ("kafka/open/replicas", "read_past_damage read_small_file"),
-            ("kafka/options", "read_exact_at"),
+            ("kafka/options/mod", "read_exact_at"),
             ("kafka/writing/append", "advance_recovery_point append_batch apply"),
             ("rocketmq/analysis/file_fates", "read_exact_at"),
             ("rocketmq/analysis/mod", "count_lost_entries"),
@@ -89,7 +89,7 @@ const EXCEPTIONS: &[(&str, &[(&str, &str)])] = &[
     (
         "The read only saves work. Its caller reads the same bytes again if it needs them, and that read reports the error.",
         &[
-            ("brokers/archives", "by_content"),
+            ("input/archives", "by_content"),
             ("store/archive/zip", "crc decode_to_end"),
             ("store/cache/file", "end_of_data"),
             ("store/cache/scan_memory", "append"),
@@ -102,9 +102,9 @@ const EXCEPTIONS: &[(&str, &[(&str, &str)])] = &[
         "The error has already become a finding, or the caller of this function reports the same error.",
         &[
             ("bin/storescope/commands/check", "plans"),
-            ("brokers/archives", "open_archive"),
+            ("input/archives", "open_archive"),
             ("analysis/recording", "count_losses"),
-            ("store/disk", "open"),
+            ("store/disk/mod", "open"),
         ],
     ),
     (
@@ -131,7 +131,7 @@ const EXCEPTIONS: &[(&str, &[(&str, &str)])] = &[
             ("kafka/format/record", "next_fields"),
             ("kafka/open/ids", "is_listed"),
             ("kafka/repairs/mod", "topic_id"),
-            ("what_if/claims", "compare"),
+            ("planner/claims", "compare"),
         ],
     ),
     (
@@ -143,9 +143,9 @@ const EXCEPTIONS: &[(&str, &[(&str, &str)])] = &[
         &[
             ("bin/web/file_io/pipe", "load"),
             ("bin/storescope/unfinished_file", "open"),
-            ("brokers/last_startup", "read"),
-            ("brokers/nodes", "open"),
-            ("brokers/operations", "open"),
+            ("input/last_startup", "read"),
+            ("input/nodes", "open"),
+            ("operations/mod", "open"),
             ("kafka/contents/dump", "crc"),
             ("rocksdb/block", "decompress"),
         ],

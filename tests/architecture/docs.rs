@@ -90,7 +90,7 @@ fn the_example_lesson_and_report_text_are_valid() {
         let text = read_to_string(root().join(page)).unwrap();
         docs::blocks(&text, "toml").remove(0)
     };
-    storescope::lesson::Lesson::read(&example("docs/development/lessons.md")).unwrap();
+    storescope::course::lesson::Lesson::read(&example("docs/development/lessons.md")).unwrap();
     let words: storescope::report::consequences::AuthorNotes =
         toml::from_str(&example("docs/reports.md")).unwrap();
     assert_eq!(words.sections().count(), 4);

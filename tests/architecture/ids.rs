@@ -92,7 +92,7 @@ fn shared_code_names_no_finding_of_a_broker() {
     });
     // Shared code reports these, and one broker refers to them.
     let shared = ["PARTIAL_PERHAPS", "RECOVERY_INTERRUPTED"];
-    let (_, table) = &sources("src/recovery/ids/findings.rs")[0];
+    let (_, table) = &sources("src/model/ids/findings.rs")[0];
     let mut owned = &kafka ^ &rocketmq;
     owned.retain(|name| table.contains(&format!(" {name} = ")) && !shared.contains(&&**name));
     assert!(owned.contains("K_METADATA_CUT") && owned.contains("LOG_HOLE"));

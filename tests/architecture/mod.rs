@@ -11,6 +11,5 @@ mod open;
 mod releases;
 mod third_party_broker;
 pub mod toy;
-mod unsupported;
 mod version;
 mod writes;

@@ -1,18 +1,18 @@
 //! A version is marked as tested only if `cargo xtask matrix` recorded a run without differences
 //! for it in `docs/releases`.
 
-use storescope::broker::Broker;
-use storescope::recovery::versions::matrix::ReleaseTestResult;
-use storescope::recovery::versions::release::{Release, ReleaseRuleSet};
+use storescope::broker::BrokerModel;
+use storescope::model::versions::matrix::ReleaseTestResult;
+use storescope::model::versions::release::{Release, ReleaseRuleSet};
 use storescope::{kafka, rocketmq};
 
 /// The minimum number of cases for a tested version: 100 named and 100 random ones.
 const MIN_CASES: u32 = 200;
 
 /// Asserts that a version is marked as tested exactly if it was run and no case differed.
-fn assert_tested_versions<K: ReleaseRuleSet>(broker: &dyn Broker) {
+fn assert_tested_versions<K: ReleaseRuleSet>(broker: &dyn BrokerModel) {
     let mut proved = Vec::new();
-    for line in broker.matrix() {
+    for line in broker.all_releases_with_test_status() {
         let release = Release::<K>::parse(&line.release).unwrap();
         assert_eq!(release.known.name(), line.rules_of, "{line:?}");
         let agrees = matches!(

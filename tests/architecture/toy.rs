@@ -7,12 +7,12 @@ use storescope::broker::{FaultSimulator, RepairProposer, StartupSimulator};
 use storescope::broker::{StoreAnalyzer, StoreBrowser, StoreDetector};
 use storescope::contents::filter::Filter;
 use storescope::contents::rows::{LogScanProgress, Message, MessageRow, RowContent, ScanPosition};
-use storescope::recovery::replay::map::{MapFile, StoreMap};
-use storescope::recovery::replay::trace::TraceRecorder;
-use storescope::recovery::result::check_report::{CheckReport, CheckTotals};
-use storescope::recovery::result::outcome::{Amount, BrokerInfo, BrokerUsed, LogEntryKind};
-use storescope::recovery::result::outcome::{Outcome, Stage, StageName};
-use storescope::recovery::{Change, Finding, Location, Progress, Severity};
+use storescope::model::replay::map::{MapFile, StoreMap};
+use storescope::model::replay::trace::TraceRecorder;
+use storescope::model::result::check_report::{CheckReport, CheckTotals};
+use storescope::model::result::outcome::{Amount, BrokerInfo, BrokerUsed, LogEntryKind};
+use storescope::model::result::outcome::{Outcome, Stage, StageName};
+use storescope::model::{Change, Finding, Location, Progress, Severity};
 use storescope::store::{ReadError, Store, StorePath, overlay::Overlay};
 use storescope::{facts, rules};
 

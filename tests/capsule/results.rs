@@ -7,22 +7,23 @@ use crate::support::sampling::sample;
 use crate::support::{self, case, cases, kafka, recovery_options, store_of};
 use serde_json::Value;
 use std::rc::Rc;
+use storescope::analysis::collect_evidence;
 use storescope::analysis::{assess_and_record_advice, try_other_releases};
 use storescope::broker::RecoveryOptions;
-use storescope::brokers::{self, OpenedStore};
 use storescope::capsule;
 use storescope::capsule::open::Capsule;
 use storescope::capsule::pack::{PackedCapsule, pack};
 use storescope::evidence::Evidence;
 use storescope::evidence::aliases::Aliases;
+use storescope::input::{self, OpenedStore};
 use storescope::language::Language;
-use storescope::recovery::Outcome;
-use storescope::recovery::result::outcome::EndKind;
+use storescope::model::Outcome;
+use storescope::model::result::outcome::EndKind;
+use storescope::operations;
+use storescope::planner::assessment::AssessmentScope;
 use storescope::report::{Format, ReportOptions, report};
 use storescope::store::{ReadAt, ReadError, Store, StorePath};
 use storescope::view_model::text;
-use storescope::what_if::assessment::AssessmentScope;
-use storescope::what_if::evidence::collect_evidence;
 
 /// The time at which the capsules are made and the broker would start.
 const NOW: i64 = 1_766_000_000_000;
@@ -37,7 +38,7 @@ fn capsule_as_input(packed: &PackedCapsule) -> Store {
 }
 
 pub fn opened(packed: &PackedCapsule) -> Capsule {
-    let zip = brokers::open(capsule_as_input(packed));
+    let zip = input::open(capsule_as_input(packed));
     assert!(zip.capsule.is_some());
     let mut unpacked = Vec::new();
     packed.write(&mut unpacked).unwrap();
@@ -56,7 +57,7 @@ pub fn opened(packed: &PackedCapsule) -> Capsule {
 fn analysis_results(opened: &OpenedStore, asked: &RecoveryOptions) -> [Value; 4] {
     let asked = asked.with_config(opened.conf.as_ref());
     let store = &opened.store;
-    let mut started = brokers::recover(store, &asked, false, &mut |_| {}).unwrap();
+    let mut started = operations::recover(store, &asked, false, &mut |_| {}).unwrap();
     let findings = &mut started.outcome.findings;
     findings.splice(0..0, opened.findings.iter().cloned());
     let scope = AssessmentScope {
@@ -66,8 +67,8 @@ fn analysis_results(opened: &OpenedStore, asked: &RecoveryOptions) -> [Value; 4]
     };
     let mut losses = Vec::new();
     let keep = &mut |loss| losses.push(loss);
-    brokers::losses(store, &started, &asked, keep, &mut |_| {}).unwrap();
-    let positions = brokers::consumer_offsets(store, &started, &asked).unwrap();
+    operations::losses(store, &started, &asked, keep, &mut |_| {}).unwrap();
+    let positions = operations::consumer_offsets(store, &started, &asked).unwrap();
     let plans =
         assess_and_record_advice(store, &mut started, &asked, scope, &mut drop, &mut drop).unwrap();
     let mut outcome = without_forecast(started.outcome);
@@ -131,20 +132,20 @@ fn difference(store: Store, asked: &RecoveryOptions) -> Option<String> {
         at: Some(NOW),
         ..asked.clone()
     };
-    let whole = brokers::ALL
+    let whole = input::SUPPORTED
         .open(store.clone(), asked, &mut |_| {})
         .unwrap();
-    let large = brokers::ALL
+    let large = input::SUPPORTED
         .open(with_ballast(store), asked, &mut |_| {})
         .unwrap();
     let truth = analysis_results(&whole, asked);
     if truth[0]["end"]["kind"] == "unreadable" {
         return None;
     }
-    let unnamed = brokers::open(with_names_file(&packed(&whole, asked, false)));
-    let again = brokers::open(capsule_as_input(&packed(&whole, asked, true)));
+    let unnamed = input::open(with_names_file(&packed(&whole, asked, false)));
+    let again = input::open(capsule_as_input(&packed(&whole, asked, true)));
     assert!(again.capsule.as_ref().unwrap().includes_all_store_bytes());
-    let pieces = brokers::open(capsule_as_input(&packed(&large, asked, true)));
+    let pieces = input::open(capsule_as_input(&packed(&large, asked, true)));
     assert!(!pieces.capsule.as_ref().unwrap().includes_all_store_bytes());
     let found = differing("whole", &truth, &again);
     let found = found.or_else(|| differing("without names", &truth, &unnamed));
@@ -212,11 +213,11 @@ fn capsules_of_sampled_kafka_stores_give_the_same_results() {
 fn a_redacted_capsule_gives_the_same_results_under_aliases() {
     let case = case("crash-torn-tail-body");
     let asked = now(&case);
-    let store = brokers::open(store_of(case.store()));
+    let store = input::open(store_of(case.store()));
     let packed = packed(&store, &asked, false);
-    let unnamed = brokers::open(capsule_as_input(&packed));
-    let mut truth = brokers::recover(&store.store, &asked, false, &mut |_| {}).unwrap();
-    brokers::count_losses(&store.store, &mut truth, &asked, &mut drop).unwrap();
+    let unnamed = input::open(capsule_as_input(&packed));
+    let mut truth = operations::recover(&store.store, &asked, false, &mut |_| {}).unwrap();
+    operations::count_losses(&store.store, &mut truth, &asked, &mut drop).unwrap();
     let mut aliased = truth.outcome.clone();
     Aliases::default().replace_in_outcome(&mut aliased);
     let again = support::recover(&unnamed.store, &RecoveryOptions::default());
@@ -224,7 +225,7 @@ fn a_redacted_capsule_gives_the_same_results_under_aliases() {
     assert_eq!(without_forecast(again.outcome), aliased);
 
     assert!(packed.table_as_json().contains("TopicA"));
-    let named = brokers::open(with_names_file(&packed));
+    let named = input::open(with_names_file(&packed));
     let again = support::recover(&named.store, &RecoveryOptions::default());
     assert_eq!(again.outcome.map, truth.outcome.map);
     assert_eq!(without_forecast(again.outcome).files, truth.outcome.files);
@@ -236,7 +237,7 @@ fn open_with_names_files(mut dropped: Store, files: &[(&str, &str)]) -> (Vec<Str
     for (name, text) in files {
         dropped.insert(StorePath::new(name), Rc::new(text.as_bytes().to_vec()));
     }
-    let opened = brokers::open(dropped);
+    let opened = input::open(dropped);
     let ids = opened.findings.iter().map(|finding| finding.id.clone());
     let has_aliases = opened
         .store
@@ -252,7 +253,7 @@ fn open_with_names_files(mut dropped: Store, files: &[(&str, &str)]) -> (Vec<Str
 fn a_names_file_is_applied_only_to_its_own_capsule() {
     let [own, other] = ["crash-torn-tail-body", "crash-intact"].map(|name| {
         let case = case(name);
-        packed(&brokers::open(store_of(case.store())), &now(&case), false)
+        packed(&input::open(store_of(case.store())), &now(&case), false)
     });
     let (names, others) = (own.table_as_json(), other.table_as_json());
     let open = |files: &[(&str, &str)]| open_with_names_files(capsule_as_input(&own), files);
@@ -310,9 +311,9 @@ fn an_unmarked_names_file_is_matched_by_its_aliases() {
 fn a_page_with_a_capsule_in_it_is_taken_for_the_capsule() {
     let case = case("crash-torn-tail-body");
     let asked = now(&case);
-    let store = brokers::open(store_of(case.store()));
-    let mut truth = brokers::recover(&store.store, &asked, false, &mut |_| {}).unwrap();
-    brokers::count_losses(&store.store, &mut truth, &asked, &mut drop).unwrap();
+    let store = input::open(store_of(case.store()));
+    let mut truth = operations::recover(&store.store, &asked, false, &mut |_| {}).unwrap();
+    operations::count_losses(&store.store, &mut truth, &asked, &mut drop).unwrap();
     let packed = packed(&store, &asked, false);
     let empty = r#"<!DOCTYPE html><script type="text/plain" id="capsule-inside"></script>"#;
     let mut page = Vec::new();
@@ -321,10 +322,10 @@ fn a_page_with_a_capsule_in_it_is_taken_for_the_capsule() {
 
     let mut dropped = Store::new("case");
     dropped.insert(StorePath::new("case.html"), Rc::new(page));
-    assert!(brokers::open(dropped.clone()).capsule.is_some());
+    assert!(input::open(dropped.clone()).capsule.is_some());
     let table = StorePath::new(&format!("case{}", capsule::NAMES_FILE_SUFFIX));
     dropped.insert(table, Rc::new(packed.table_as_json().into_bytes()));
-    let named = brokers::open(dropped);
+    let named = input::open(dropped);
     let again = support::recover(&named.store, &RecoveryOptions::default());
     assert_eq!(without_forecast(again.outcome).files, truth.outcome.files);
 }
@@ -334,16 +335,18 @@ fn a_page_with_a_capsule_in_it_is_taken_for_the_capsule() {
 fn a_capsule_of_a_large_store_keeps_the_deciding_bytes() {
     let case = case("crash-torn-tail-body");
     let asked = recovery_options(&case);
-    let store = brokers::open(with_ballast(store_of(case.store())));
-    let capsule = brokers::open(capsule_as_input(&packed(&store, &asked, true)));
-    let outcome = brokers::recover(&capsule.store, &asked, false, &mut |_| {})
+    let store = input::open(with_ballast(store_of(case.store())));
+    let capsule = input::open(capsule_as_input(&packed(&store, &asked, true)));
+    let outcome = operations::recover(&capsule.store, &asked, false, &mut |_| {})
         .unwrap()
         .outcome;
     let mut steps = outcome.trace.steps.iter();
     let torn = steps.rfind(|step| step.rule == "check.body-crc").unwrap();
     let place = torn.place.clone().unwrap();
-    let broker = brokers::broker_for(&capsule.store, &asked);
-    let fields = broker.fields(&capsule.store, &asked, &place).unwrap();
+    let broker = input::model_for(&capsule.store, &asked);
+    let fields = broker
+        .decode_fields_at(&capsule.store, &asked, &place)
+        .unwrap();
     assert!(fields.rows.len() > 10, "{fields:?}");
     let ballast = capsule.store.get(&StorePath::new("ballast.bin")).unwrap();
     let error = ballast.read_exact_at(4 << 20, &mut [0]).unwrap_err();
@@ -353,7 +356,7 @@ fn a_capsule_of_a_large_store_keeps_the_deciding_bytes() {
         release: Some("rocketmq-5.5.1".to_owned()),
         ..asked
     };
-    let other = brokers::recover(&capsule.store, &other, false, &mut |_| {}).unwrap();
+    let other = operations::recover(&capsule.store, &other, false, &mut |_| {}).unwrap();
     assert_ne!(other.outcome.broker, outcome.broker);
 }
 
@@ -361,11 +364,11 @@ fn a_capsule_of_a_large_store_keeps_the_deciding_bytes() {
 fn a_report_from_a_capsule_is_the_report_from_the_store() {
     let case = case("crash-torn-tail-body");
     let asked = now(&case);
-    let store = brokers::open(with_ballast(store_of(case.store())));
-    let capsule = brokers::open(capsule_as_input(&packed(&store, &asked, true)));
+    let store = input::open(with_ballast(store_of(case.store())));
+    let capsule = input::open(capsule_as_input(&packed(&store, &asked, true)));
     let [ours, theirs] = [store, capsule].map(|opened| {
-        let mut started = brokers::recover(&opened.store, &asked, false, &mut |_| {}).unwrap();
-        brokers::count_losses(&opened.store, &mut started, &asked, &mut drop).unwrap();
+        let mut started = operations::recover(&opened.store, &asked, false, &mut |_| {}).unwrap();
+        operations::count_losses(&opened.store, &mut started, &asked, &mut drop).unwrap();
         assert_eq!(started.outcome.end.kind, EndKind::Started);
         started.outcome.candidates.clear();
         let wanted = ReportOptions {
@@ -387,10 +390,10 @@ fn a_damaged_capsule_is_reported_and_gives_no_verdict() {
         StorePath::new(capsule::MANIFEST_FILE),
         Rc::new(b"{}".to_vec()),
     );
-    let opened = brokers::open(dropped);
+    let opened = input::open(dropped);
     let mut findings = opened.findings.iter();
     assert!(findings.any(|finding| finding.id == "capsule-unread"));
-    let started = brokers::recover(
+    let started = operations::recover(
         &opened.store,
         &RecoveryOptions::default(),
         false,

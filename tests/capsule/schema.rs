@@ -5,9 +5,9 @@ use crate::support::{self, case, kafka, recovery_options, root, store_of};
 use rmpv::Value;
 use std::collections::BTreeSet;
 use std::fs;
+use storescope::analysis::collect_evidence;
 use storescope::broker::RecoveryOptions;
 use storescope::store::Store;
-use storescope::what_if::evidence::collect_evidence;
 
 /// The keys of these maps are data, not field names.
 const DICTIONARIES: [&str; 8] = [

@@ -13,7 +13,7 @@ use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 use storescope::language::{Language, escape};
-use storescope::recovery::edit::Edit;
+use storescope::model::edit::Edit;
 use storescope::report::script;
 
 /// Returns `sh` and the other installed shells. BusyBox runs with its own utilities.

@@ -15,7 +15,7 @@ use storescope::broker::repaired_copy::PlannedDirectory;
 use storescope::decode::properties::properties;
 use storescope::language::Language;
 use storescope::report::script::script_for_layout;
-use storescope::{Analysis, salvage};
+use storescope::{Analysis, operations};
 use walkdir::WalkDir;
 
 /// The length and the checksum of each file. A folder has `None`.
@@ -164,7 +164,7 @@ fn below(contents: &Contents, folder: &Path) -> Contents {
 fn run_script(store: &Scratch, analysis: &Analysis) -> Result<PathBuf, String> {
     let plan = &analysis.plans(&mut drop).unwrap()[0];
     let mut layout =
-        salvage::copy_layout(analysis.store(), analysis.options(), plan, None).unwrap();
+        operations::copy_layout(analysis.store(), analysis.options(), plan, None).unwrap();
     let without_content = |directory: &PlannedDirectory<'_>| {
         let mut files = directory.files.clone();
         for (path, _) in directory.files.files() {

@@ -13,7 +13,7 @@ use std::io::{self, Write};
 use std::os::unix::fs::{MetadataExt, PermissionsExt, symlink};
 use std::path::Path;
 use std::process::{Command, Output, Stdio};
-use storescope::recovery::edit::{Edit, HexBytes};
+use storescope::model::edit::{Edit, HexBytes};
 use storescope::store::StorePath;
 use walkdir::WalkDir;
 

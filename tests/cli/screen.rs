@@ -3,9 +3,9 @@
 use crate::support::scratch::{Scratch, stdout};
 use std::fs;
 use std::process::Command;
+use storescope::analysis::collect_evidence;
 use storescope::broker::RecoveryOptions;
 use storescope::store::disk;
-use storescope::what_if::evidence::collect_evidence;
 use textwrap::core::display_width;
 
 /// Returns what `recover` prints, after asserting that it says what to type next, and fits one

@@ -5,7 +5,7 @@ use crate::support::archives::input_files;
 use crate::support::program::exit_status;
 use serde_json::Value;
 use std::fs;
-use storescope::brokers;
+use storescope::input;
 use storescope::language::Language;
 
 const NO_CRC: [&str; 2] = ["--set", "checkCRCOnRecover=false"];
@@ -165,7 +165,7 @@ fn a_lesson_keeps_its_title_in_any_encoding() {
         [before.as_bytes(), b"\xb6\xcf\xb5\xe7", after.as_bytes()].concat(),
         utf16(text),
     ] {
-        let lesson = brokers::open(input_files(&[("lesson.toml", bytes)])).lesson;
+        let lesson = input::open(input_files(&[("lesson.toml", bytes)])).lesson;
         let title = lesson.unwrap().unwrap().title;
         assert_eq!(title.in_language(Language::English), "断电");
     }

@@ -5,20 +5,21 @@ use crate::support::case::StoreFiles;
 use crate::support::texts::shows;
 use crate::support::{case, recovery_options, store_of};
 use std::rc::Rc;
+use storescope::analysis;
 use storescope::broker::RecoveryOptions;
-use storescope::brokers;
-use storescope::recovery::Fact;
-use storescope::recovery::result::outcome::{EndKind, Outcome};
+use storescope::input;
+use storescope::model::Fact;
+use storescope::model::result::outcome::{EndKind, Outcome};
+use storescope::operations;
 use storescope::store::{ReadAt, ReadError, Store, StorePath};
 use storescope::view_model::text;
-use storescope::what_if;
 
 const LOG: &str = "commitlog/00000000000000000000";
 
 /// Opens and recovers a store and renders its sentences, as the page and the command line do.
 pub fn outcome(store: Store, asked: &RecoveryOptions) -> Outcome {
-    let opened = brokers::open(store);
-    let mut outcome = brokers::recover(&opened.store, asked, false, &mut |_| {})
+    let opened = input::open(store);
+    let mut outcome = operations::recover(&opened.store, asked, false, &mut |_| {})
         .unwrap()
         .outcome;
     outcome.findings.splice(0..0, opened.findings);
@@ -114,8 +115,8 @@ fn where_there_is_no_store_there_is_no_verdict() {
             };
             let outcome = outcome(input_files(files), &asked);
             assert_eq!(outcome.end.kind, EndKind::Unreadable, "{files:?}");
-            let store = brokers::open(input_files(files)).store;
-            let others = what_if::try_other_releases(&store, &asked, &outcome, &mut |_| {});
+            let store = input::open(input_files(files)).store;
+            let others = analysis::try_other_releases(&store, &asked, &outcome, &mut |_| {});
             assert_eq!(
                 others,
                 Ok(Vec::new()),

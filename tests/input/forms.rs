@@ -9,8 +9,8 @@ use crate::support::kafka_archive::server_logs;
 use crate::support::{case, kafka, recovery_options, root, store_of};
 use rawzip::CompressionMethod;
 use storescope::broker::RecoveryOptions;
-use storescope::brokers::{self, OpenedStore};
-use storescope::recovery::server_log::compare_server_log;
+use storescope::input::{self, OpenedStore};
+use storescope::server_log::compare_server_log;
 use storescope::store::StorePath;
 use tar::EntryType;
 
@@ -25,7 +25,7 @@ fn tar_with(store: &StoreFiles, folder: &str) -> Vec<u8> {
 }
 
 fn open(files: &[(&str, Vec<u8>)]) -> OpenedStore {
-    brokers::open(input_files(files))
+    input::open(input_files(files))
 }
 
 #[track_caller]
@@ -212,15 +212,15 @@ fn a_lone_or_renamed_log_file_is_recognised_by_its_content() {
 fn input_that_may_be_incomplete_says_why() {
     let mut store = tiny();
     store.files.insert("lock".to_owned(), b"lock".to_vec());
-    assert!(brokers::open(store_of(store.clone())).findings.is_empty());
+    assert!(input::open(store_of(store.clone())).findings.is_empty());
     store.files.retain(|path, _| !path.starts_with("commitlog"));
     store.dirs.retain(|path| !path.starts_with("commitlog"));
-    assert_names(&brokers::open(store_of(store)), "symbolic link");
+    assert_names(&input::open(store_of(store)), "symbolic link");
 
     let mut directory = kafka::case("3.9.2", "crash-undamaged").store();
-    assert_names(&brokers::open(directory.clone()), "hidden files");
+    assert_names(&input::open(directory.clone()), "hidden files");
     directory.insert(StorePath::new(".lock"), std::rc::Rc::new(Vec::new()));
-    assert!(brokers::open(directory).findings.is_empty());
+    assert!(input::open(directory).findings.is_empty());
 }
 
 #[test]
@@ -246,7 +246,7 @@ fn a_server_log_is_matched_in_any_encoding_and_under_a_rotated_name() {
     ] {
         let mut files = directory.store();
         files.insert(StorePath::new("logs").join(name), std::rc::Rc::new(bytes));
-        let held = compare_server_log(&outcome, &[], &brokers::open(files).own_log.expect(name));
+        let held = compare_server_log(&outcome, &[], &input::open(files).own_log.expect(name));
         assert_eq!((held.same, held.others), (plain.same, 0), "{name}");
     }
 }
@@ -256,7 +256,7 @@ fn a_server_log_is_matched_in_any_encoding_and_under_a_rotated_name() {
 fn the_later_lines_of_a_series_are_no_contradiction() {
     let case = case("clean-crc-middle-file");
     let options: RecoveryOptions = recovery_options(&case);
-    let outcome = recovered(&brokers::open(store_of(case.store())), &options);
+    let outcome = recovered(&input::open(store_of(case.store())), &options);
     let line = |text: &str| format!("2023-11-16 02:05:00 INFO main - {text}\n");
     let log_with = |files: u64| {
         let loads = (0..files).map(|no| line(&format!("load /mq/commitlog/{:020} OK", no * 16384)));

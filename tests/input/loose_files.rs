@@ -5,7 +5,8 @@ use crate::support::case::StoreFiles;
 use crate::support::{case, case_of, recovery_options, store_of};
 use std::collections::BTreeMap;
 use std::rc::Rc;
-use storescope::brokers;
+use storescope::input;
+use storescope::operations;
 use storescope::store::{Store, StorePath};
 use storescope::view_model::browse::inventory::{Inventory, KindState};
 
@@ -50,7 +51,7 @@ fn every_file_is_recognised_by_its_contents_alone() {
         let files = written_files(case_of(release, name).store());
         let renamed = (files.files.values().rev().enumerate())
             .map(|(number, bytes)| (format!("attachment-{number}.bin"), bytes));
-        let found = contents(&brokers::open(input(renamed)).store);
+        let found = contents(&input::open(input(renamed)).store);
         let expected = contents(&store_of(files.clone()));
         assert_eq!(
             Vec::from_iter(found.keys()),
@@ -75,7 +76,7 @@ fn download_names_are_recognised_beside_the_folders_of_a_store() {
     let all = (log.iter().map(|(path, bytes)| ((*path).clone(), *bytes)))
         .chain(downloads)
         .chain(["abort (1)", "consumerOffset (2).json"].map(|name| (name.to_owned(), &empty)));
-    let store = brokers::open(input(all)).store;
+    let store = input::open(input(all)).store;
     let added = ["abort", "config/consumerOffset.json"];
     for path in files.keys().map(String::as_str).chain(added) {
         assert!(store.get(&StorePath::new(path)).is_some(), "{path}");
@@ -92,7 +93,7 @@ fn the_brokers_own_directory_is_not_rearranged() {
         files.files.insert(format!("{name}.old"), bytes);
     }
     let store = store_of(files);
-    assert!(contents(&brokers::open(store.clone()).store) == contents(&store));
+    assert!(contents(&input::open(store.clone()).store) == contents(&store));
 }
 
 #[test]
@@ -107,7 +108,7 @@ fn a_log_file_and_a_queue_file_are_recognised_after_damage_to_their_front() {
     let kept = |path: &String| path.starts_with("commitlog/") || *path == queue;
     let renamed = (files.iter().filter(|(path, _)| kept(path)).enumerate())
         .map(|(number, (_, bytes))| (format!("file{number}"), bytes));
-    let found = contents(&brokers::open(input(renamed)).store);
+    let found = contents(&input::open(input(renamed)).store);
     assert!(found.get(LOG) == files.get(LOG));
     assert!(found.get(&queue) == files.get(&queue), "{:?}", found.keys());
 }
@@ -128,15 +129,15 @@ fn the_inventory_lists_what_is_provided_missing_and_not_recognised() {
     let notes = b"These are my notes.\n".to_vec();
     let named = |name: &str, bytes| (name.to_owned(), bytes);
 
-    let early = brokers::open(input([named("a", queue), named("b", &files["checkpoint"])]));
+    let early = input::open(input([named("a", queue), named("b", &files["checkpoint"])]));
     let inventory = Inventory::without_log(&early.findings).unwrap();
     assert_eq!(states(&inventory, KindState::Provided), ["checkpoint"]);
     assert_eq!(states(&inventory, KindState::Unplaced), ["consumeQueue"]);
-    let nothing = brokers::open(input([named("notes", &notes)]));
+    let nothing = input::open(input([named("notes", &notes)]));
     assert_eq!(Inventory::without_log(&nothing.findings), None);
 
-    let later = brokers::open(input([named("a", &files[LOG]), named("notes", &notes)]));
-    let outcome = brokers::recover(&later.store, &recovery_options(&case), false, &mut drop);
+    let later = input::open(input([named("a", &files[LOG]), named("notes", &notes)]));
+    let outcome = operations::recover(&later.store, &recovery_options(&case), false, &mut drop);
     let inventory = Inventory::of(&outcome.unwrap().outcome);
     assert!(inventory.is_partial);
     assert_eq!(states(&inventory, KindState::Provided), ["commitLog"]);

@@ -6,11 +6,11 @@ use crate::support::kafka::{Case, KafkaCase, of_subject};
 use crate::support::{assert_none, compare, parallel_map};
 use serde_json::{Map, Value, json};
 use std::sync::LazyLock;
-use storescope::broker::{Broker, RecoveryOptions, RecoveryResult};
+use storescope::broker::{RecoveryOptions, RecoveryResult, RepairProposer, StoreAnalyzer};
 use storescope::kafka::open::cluster_image::ClusterImage;
 use storescope::kafka::{self, Kafka, release::Release, rules};
 use storescope::language::Language;
-use storescope::recovery::result::outcome::EndKind;
+use storescope::model::result::outcome::EndKind;
 use storescope::store::{Store, StorePath};
 use storescope::view_model::common::steps;
 use storescope::view_model::results::verdict;
@@ -63,7 +63,7 @@ fn every_metadata_rule_matters_and_has_complete_texts() {
 fn check_reports_what_stops_the_real_node_and_what_its_metadata_lacks() {
     for case in CASES.iter().filter(|case| case.release == "4.4.0") {
         let outcome = recover_case(case, None).outcome;
-        let checked = Kafka.check(
+        let checked = Kafka.check_integrity(
             &case.store(),
             &RecoveryOptions::default(),
             &outcome,
@@ -88,7 +88,7 @@ fn only_a_node_that_is_not_a_controller_is_advised_to_delete_its_metadata() {
     for roles in ["broker", "broker,controller", ""] {
         let mut asked = RecoveryOptions::default();
         asked.settings.insert("process.roles".into(), roles.into());
-        let remedy = Kafka.needed(&case.store(), &asked, &outcome);
+        let remedy = Kafka.required_repair(&case.store(), &asked, &outcome);
         assert_eq!(remedy.is_some(), roles == "broker");
     }
 }

@@ -7,10 +7,11 @@ use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
-use storescope::brokers;
 use storescope::contents::consumer_offsets::{ConsumerOffsets, GroupProgress};
+use storescope::input;
 use storescope::language::Language;
-use storescope::recovery::{Fact, Finding};
+use storescope::model::{Fact, Finding};
+use storescope::operations;
 use storescope::store::{Store, StorePath};
 use storescope::view_model::results::consumer_offsets::lines;
 
@@ -39,8 +40,8 @@ fn harness_options(case: &Case) -> RecoveryOptions {
 fn read_consumer_offsets(case: &Case, asked: &RecoveryOptions) -> ConsumerOffsets {
     let store = store_of(case.unpacked.clone());
     let started = support::recover(&store, asked);
-    let broker = brokers::broker_for(&store, asked);
-    broker.positions(&store, &started, asked).unwrap()
+    let broker = input::model_for(&store, asked);
+    broker.consumer_offsets(&store, &started, asked).unwrap()
 }
 
 /// Compares each partition's end offsets, each group's committed offsets, which of them expire, and
@@ -349,7 +350,7 @@ fn a_partition_without_a_topic_id_is_reported_if_the_version_treats_it_as_stray(
         let store = case.store();
         let started = support::recover(&store, &asked).outcome;
         assert_eq!(started.hazards().any(|told| told.id == id), is_told);
-        let checked = brokers::check(&store, &asked, &mut |_| {}).unwrap();
+        let checked = operations::check(&store, &asked, &mut |_| {}).unwrap();
         assert_eq!(checked.findings.iter().any(|told| told.id == id), is_told);
     }
 }
@@ -381,7 +382,7 @@ fn findings_with_second_directory(case: &Case, id: &str, says: impl Fn(&str) -> 
             dropped.insert(StorePath::new(&format!("{dir}/{path}")), Rc::new(bytes));
         }
     }
-    let opened = brokers::ALL.open(dropped, &harness_options(case), &mut |_| {});
+    let opened = input::SUPPORTED.open(dropped, &harness_options(case), &mut |_| {});
     let findings = opened.unwrap().findings.into_iter();
     findings.filter(|finding| finding.id == id).count()
 }

@@ -3,9 +3,9 @@
 
 use crate::support::kafka::{Case, KafkaCase, RELEASES, cases};
 use std::collections::BTreeSet;
-use storescope::brokers;
-use storescope::recovery::result::outcome::EndKind;
-use storescope::recovery::{Outcome, Severity};
+use storescope::model::result::outcome::EndKind;
+use storescope::model::{Outcome, Severity};
+use storescope::operations;
 
 const MODERN: [&str; 3] = ["2.8.2", "3.9.2", "4.4.0"];
 const SINCE_0_10: [&str; 4] = ["0.10.2.2", "2.8.2", "3.9.2", "4.4.0"];
@@ -65,7 +65,7 @@ impl RecoveredCase {
     }
 
     fn finds(&self, id: &str) -> bool {
-        let checked = brokers::check(
+        let checked = operations::check(
             &self.case.store(),
             &self.case.recovery_options(),
             &mut |_| {},
@@ -204,7 +204,7 @@ fn a_clean_shutdown_marker_keeps_torn_bytes_and_check_reports_them() {
         let start = RecoveredCase::of(release, "clean-torn-tail");
         assert!(start.starts() && start.fired("k.flag-present"), "{release}");
         assert_eq!(start.truncated_bytes(), 0, "{release}");
-        let checked = brokers::check(
+        let checked = operations::check(
             &start.case.store(),
             &start.case.recovery_options(),
             &mut |_| {},
@@ -278,7 +278,7 @@ fn compaction_gaps_and_an_index_built_later_are_not_damage() {
             .files()
             .keys()
             .any(|path| path.starts_with("compact-0/"));
-        let checked = brokers::check(
+        let checked = operations::check(
             &start.case.store(),
             &start.case.recovery_options(),
             &mut |_| {},

@@ -9,8 +9,8 @@ use storescope::kafka::format::compression::ZstdTrailingBytesHandling::ToTheEnd;
 use storescope::kafka::format::legacy::{self, LegacyMessage, WrapperDecodingMode};
 use storescope::kafka::format::record::{self, Record};
 use storescope::kafka::writing::batch::{BatchHeaderFields, encode_batch};
-use storescope::recovery::edit;
-use storescope::recovery::result::plan::Plan;
+use storescope::model::edit;
+use storescope::model::result::plan::Plan;
 use storescope::store::{Store, StorePath};
 
 const SEGMENT: &str = "t-0/00000000000000000000.log";

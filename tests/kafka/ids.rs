@@ -7,11 +7,11 @@ use crate::support::{assert_none, parallel_map, root};
 use serde_json::Value;
 use std::path::PathBuf;
 use std::rc::Rc;
-use storescope::broker::{Broker, RecoveryOptions};
+use storescope::broker::{RecoveryOptions, StoreDetector};
 use storescope::kafka::Kafka;
 use storescope::kafka::open::bootstrap;
 use storescope::kafka::open::ids::{LogDirMeta, find_meta_properties_error, finding};
-use storescope::recovery::edit::HexBytes;
+use storescope::model::edit::HexBytes;
 use storescope::store::{Store, StorePath};
 
 /// `IDS=FOLDER` selects newly recorded goldens: `FOLDER/ids-3.9.2.jsonl` and
@@ -78,7 +78,7 @@ fn mismatched_ids_are_reported_for_directories_that_are_opened_together() {
         asked
             .settings
             .insert("node.id".to_owned(), golden["node"].to_string());
-        let (store, mut told) = Kafka.open(&dropped, &StorePath::new("0"), &asked);
+        let (store, mut told) = Kafka.open_store(&dropped, &StorePath::new("0"), &asked);
         told.retain(|told| told.id != "k-hidden-files-missing");
         told.extend(finding(&store, &asked));
         (told.is_empty() != (golden["starts"] == true)).then(|| {

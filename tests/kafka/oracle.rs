@@ -9,10 +9,11 @@ use crate::support::{
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use storescope::broker::RecoveryOptions;
-use storescope::brokers;
+use storescope::input;
 use storescope::kafka::{self, release::Release, rules};
-use storescope::recovery::Outcome;
-use storescope::recovery::result::outcome::EndKind;
+use storescope::model::Outcome;
+use storescope::model::result::outcome::EndKind;
+use storescope::operations;
 use storescope::store::{Store, StorePath};
 
 /// Compares the state after loading, the bytes of every file, and `afterClose`, which is what a
@@ -59,8 +60,8 @@ fn every_batch_is_read_as_the_real_classes_read_it() {
     let cases = cases();
     let found = parallel_map(&cases, |case| {
         let mut got = Vec::new();
-        brokers::broker_for(&case.store(), &case.recovery_options())
-            .dump(&case.store(), &case.recovery_options(), &mut |line| {
+        input::model_for(&case.store(), &case.recovery_options())
+            .dump_log_as_json(&case.store(), &case.recovery_options(), &mut |line| {
                 got.push(line)
             })
             .unwrap();
@@ -76,9 +77,9 @@ fn a_directory_is_recognised_and_analysed_without_a_version_or_settings() {
     let mut cases = cases();
     cases.retain(|case| !case.name.starts_with("own-") && !case.release.starts_with("0."));
     let found = parallel_map(&cases, |case| {
-        let opened = brokers::open(case.store());
+        let opened = input::open(case.store());
         let started = |asked: &RecoveryOptions| {
-            let recovered = brokers::recover(&opened.store, asked, false, &mut |_| {});
+            let recovered = operations::recover(&opened.store, asked, false, &mut |_| {});
             let outcome = recovered.unwrap_or_else(|bad| panic!("{bad:?}")).outcome;
             assert_eq!(outcome.broker.family, "Kafka");
             outcome.end.kind == EndKind::Started
@@ -88,8 +89,8 @@ fn a_directory_is_recognised_and_analysed_without_a_version_or_settings() {
         }
         // If the files do not determine the version, the page must show that another candidate
         // behaves differently.
-        let broker = brokers::broker_for(&opened.store, &RecoveryOptions::default());
-        let others = broker.courses(&opened.store).allowed;
+        let broker = input::model_for(&opened.store, &RecoveryOptions::default());
+        let others = broker.releases_that_can_start(&opened.store).allowed;
         let told = others.into_iter().flatten().any(|number| {
             let release = Some(format!("kafka-{number}"));
             started(&RecoveryOptions {
@@ -171,17 +172,17 @@ fn with_file(case: &Case, path: &str, bytes: Vec<u8>) -> Store {
 
 /// Asserts that the byte totals add up and that the map can be replayed.
 fn assert_consistent(store: &Store, asked: &RecoveryOptions) {
-    let outcome = brokers::recover(store, asked, true, &mut |_| {})
+    let outcome = operations::recover(store, asked, true, &mut |_| {})
         .unwrap_or_else(|bad| panic!("{bad:?}"))
         .outcome;
     let ledger = &outcome.ledger;
     assert_eq!(support::sum_of_parts(ledger), ledger.total.bytes);
     outcome.map.at(&outcome.trace, u32::MAX);
-    brokers::broker_for(store, asked)
-        .check(store, asked, &outcome, &mut |_| {})
+    input::model_for(store, asked)
+        .check_integrity(store, asked, &outcome, &mut |_| {})
         .unwrap_or_else(|bad| panic!("{bad:?}"));
-    brokers::broker_for(store, asked)
-        .dump(store, asked, &mut |_| {})
+    input::model_for(store, asked)
+        .dump_log_as_json(store, asked, &mut |_| {})
         .unwrap();
 }
 
@@ -255,7 +256,7 @@ fn an_unsupported_version_is_refused() {
         release: Some("kafka-0.7.0".to_owned()),
         ..RecoveryOptions::default()
     };
-    assert!(brokers::recover(&case.store(), &asked, false, &mut |_| {}).is_err());
+    assert!(operations::recover(&case.store(), &asked, false, &mut |_| {}).is_err());
 }
 
 /// The clean shutdown marker makes recovery skip verification, but `check` reads everything.
@@ -266,7 +267,8 @@ fn after_a_clean_shutdown_only_check_finds_a_flipped_bit() {
         let outcome = case.recover();
         assert_eq!(outcome.end.kind, EndKind::Started);
         assert_eq!(outcome.ledger.cut_readable.bytes, 0);
-        let checked = brokers::check(&case.store(), &case.recovery_options(), &mut |_| {}).unwrap();
+        let checked =
+            operations::check(&case.store(), &case.recovery_options(), &mut |_| {}).unwrap();
         assert!(
             checked
                 .findings
@@ -282,7 +284,8 @@ fn after_a_clean_shutdown_only_check_finds_a_flipped_bit() {
 fn a_directory_stopped_cleanly_has_no_finding_above_info() {
     for release in support::kafka::RELEASES {
         let case = case(release, "clean-shutdown");
-        let checked = brokers::check(&case.store(), &case.recovery_options(), &mut |_| {}).unwrap();
+        let checked =
+            operations::check(&case.store(), &case.recovery_options(), &mut |_| {}).unwrap();
         assert_eq!(checked.problem_count(), 0, "{:?}", checked.findings);
         assert!(checked.seen.messages > 300, "{}", checked.seen.messages);
     }
@@ -293,8 +296,8 @@ fn a_directory_stopped_cleanly_has_no_finding_above_info() {
 fn a_single_partition_directory_is_accepted() {
     let case = case("3.9.2", "crash-undamaged");
     let partition = StorePath::new("txn-0");
-    let opened = brokers::open(case.store().rooted_at(&partition));
-    let outcome = brokers::recover(&opened.store, &case.recovery_options(), false, &mut |_| {})
+    let opened = input::open(case.store().rooted_at(&partition));
+    let outcome = operations::recover(&opened.store, &case.recovery_options(), false, &mut |_| {})
         .unwrap_or_else(|bad| panic!("{bad:?}"))
         .outcome;
     assert_eq!(outcome.broker.family, "Kafka");

@@ -7,8 +7,8 @@ use crate::support::{assert_none, parallel_map};
 use serde_json::Value;
 use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
-use storescope::recovery::Outcome;
-use storescope::recovery::result::partition::{PartitionFate, PartitionVerdict};
+use storescope::model::Outcome;
+use storescope::model::result::partition::{PartitionFate, PartitionVerdict};
 use storescope::store::{Store, StorePath};
 
 fn partition<'o>(outcome: &'o Outcome, name: &str) -> &'o PartitionFate {

@@ -6,8 +6,9 @@ use crate::support::{losses, parallel_map};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
-use storescope::brokers;
-use storescope::recovery::edit;
+use storescope::input;
+use storescope::model::edit;
+use storescope::operations;
 use storescope::store::{ReadAt, Store, StorePath};
 
 /// A set of records, each identified by topic, partition and offset.
@@ -139,11 +140,11 @@ fn a_cleanly_shut_down_directory_needs_no_repair() {
 /// Returns the case's intact records that are lost if the broker starts on `started_on` instead.
 fn intact_records_lost(case: &Case, started_on: &Store) -> Records {
     let (found, asked) = (case.store(), case.recovery_options());
-    let started = brokers::recover(started_on, &asked, false, &mut |_| {});
+    let started = operations::recover(started_on, &asked, false, &mut |_| {});
     let started = started.unwrap_or_else(|bad| panic!("{bad:?}"));
     let mut lost = Records::new();
-    brokers::broker_for(&found, &asked)
-        .losses(
+    input::model_for(&found, &asked)
+        .for_each_lost_message(
             &found,
             &started,
             &asked,

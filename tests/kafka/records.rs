@@ -4,12 +4,12 @@
 use crate::support;
 use serde_json::{Map, Value, json};
 use std::rc::Rc;
-use storescope::brokers;
 use storescope::decode::FieldTree;
+use storescope::input;
 use storescope::kafka::format::group_record::{self, GroupRecord, GroupValue};
 use storescope::kafka::format::metadata_record;
 use storescope::kafka::format::schema::{Members, SchemaValue};
-use storescope::recovery::Location;
+use storescope::model::Location;
 use storescope::store::{Store, StorePath};
 
 struct RecordedGroupRecord {
@@ -252,8 +252,8 @@ fn fields_in(topic: &str, bytes: Vec<u8>) -> FieldTree {
     let mut store = Store::new("logs");
     let place = Location::whole(&path, bytes.len() as u64);
     store.insert(path, Rc::new(bytes));
-    brokers::broker_for(&store, &storescope::broker::RecoveryOptions::default())
-        .fields(
+    input::model_for(&store, &storescope::broker::RecoveryOptions::default())
+        .decode_fields_at(
             &store,
             &storescope::broker::RecoveryOptions::default(),
             &place,

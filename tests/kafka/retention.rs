@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
-use storescope::recovery::Severity;
+use storescope::model::Severity;
 use storescope::store::{MemoryFileWithMtime, Store, StorePath};
 
 fn cases() -> Vec<Case> {

@@ -4,9 +4,9 @@
 use crate::support::kafka::{KafkaCase, case, cases};
 use crate::support::kafka_archive::server_logs;
 use crate::support::{assert_none, parallel_map, root};
-use storescope::brokers;
-use storescope::recovery::Fact;
-use storescope::recovery::server_log::{LineMatch, compare_server_log};
+use storescope::input;
+use storescope::model::Fact;
+use storescope::server_log::{LineMatch, compare_server_log};
 
 /// Lines that belong to no step: those of background tasks about deleted files, and those about
 /// producers and epochs that the log contradicts.
@@ -57,8 +57,8 @@ const EARLIER: &str = "\
 #[test]
 fn older_lines_reveal_earlier_truncation_and_expiry() {
     let case = case("3.9.2", "crash-undamaged");
-    let broker = brokers::broker_for(&case.store(), &case.recovery_options());
-    let held = compare_server_log(&case.recover(), broker.memories(), EARLIER);
+    let broker = input::model_for(&case.store(), &case.recovery_options());
+    let held = compare_server_log(&case.recover(), broker.past_data_loss_log_lines(), EARLIER);
     assert_eq!((held.same, held.others, held.before), (0, 0, 3));
     let told = held.lines.iter().map(|held| match &held.says {
         LineMatch::Before { id, facts } => {

@@ -7,12 +7,12 @@ use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
-use storescope::brokers;
+use storescope::input;
 use storescope::kafka::format::batch::TRANSACTIONAL;
 use storescope::kafka::format::record::Record;
 use storescope::kafka::release::SupportedRelease;
 use storescope::kafka::writing::batch::{BatchHeaderFields, encode_batch};
-use storescope::recovery::versions::release::ReleaseRuleSet as _;
+use storescope::model::versions::release::ReleaseRuleSet as _;
 use storescope::store::overlay::Overlay;
 use storescope::store::{ReadAt, ReadError, Store, StorePath};
 
@@ -102,7 +102,7 @@ fn assert_same_as_fresh_copy(store: &Store, options: &RecoveryOptions) {
 
 #[test]
 fn every_release_and_index_interval_resumes_to_its_own_result() {
-    let store = brokers::open(store_of(Rc::new(log()))).store;
+    let store = input::open(store_of(Rc::new(log()))).store;
     for release in SupportedRelease::PROVED {
         for interval in [1, 4096] {
             assert_same_as_fresh_copy(&store, &options(release.name(), interval));
@@ -112,7 +112,7 @@ fn every_release_and_index_interval_resumes_to_its_own_result() {
 
 #[test]
 fn an_edit_invalidates_the_saved_recovery() {
-    let store = brokers::open(store_of(Rc::new(log()))).store;
+    let store = input::open(store_of(Rc::new(log()))).store;
     let position = 1000 * batch(0, 0, 200).size();
     let corruption = vec![9; 30];
     let offset_jump = batch(1500, 0, 200);
@@ -122,7 +122,7 @@ fn an_edit_invalidates_the_saved_recovery() {
         let file = disk.find(&StorePath::new(SEGMENT)).unwrap();
         disk.write(file, position, &bytes).unwrap();
         let edited = disk.to_store();
-        let damaged_on_disk = brokers::open(fresh_copy(&edited)).store;
+        let damaged_on_disk = input::open(fresh_copy(&edited)).store;
         for store in [&store, &edited, &damaged_on_disk] {
             for release in ["3.9.2", "2.8.2", "1.1.1"] {
                 assert_same_as_fresh_copy(store, &options(release, 1));

@@ -8,16 +8,17 @@ use std::cell::Cell;
 use std::collections::BTreeSet;
 use std::rc::Rc;
 use storescope::broker::{BrowseContext, RecoveryOptions};
-use storescope::brokers;
-use storescope::brokers::message_search::MessageSearch;
 use storescope::contents::filter::{Filter, RowCategory, TextPattern};
 use storescope::contents::rows::{
     BatchRecord, EntryRow, FetchFrom, FetchRequest, MessageRow, RecoveredLogState, RowContent,
     RowFate,
 };
-use storescope::recovery::Location;
-use storescope::recovery::replay::map::LaneKind;
-use storescope::recovery::replay::trace::StoreSnapshotPoint;
+use storescope::input;
+use storescope::model::Location;
+use storescope::model::replay::map::LaneKind;
+use storescope::model::replay::trace::StoreSnapshotPoint;
+use storescope::operations;
+use storescope::operations::message_search::MessageSearch;
 use storescope::store::{ReadAt, ReadError, Store, StorePath};
 
 /// Returns all rows that match a filter. It searches and reads in small steps, as the page does.
@@ -88,8 +89,8 @@ fn difference(
     line: &Line<'_>,
 ) -> Option<String> {
     let record = of_record(row)?;
-    let opened = brokers::broker_for(store, asked)
-        .open_message(store, asked, &row.place)
+    let opened = input::model_for(store, asked)
+        .message_details(store, asked, &row.place)
         .unwrap();
     let part = |no: usize| size_and_crc(opened.parts[no].bytes.as_deref());
     let time = line.record["ts"].as_i64().filter(|time| *time >= 0);
@@ -189,8 +190,8 @@ fn records_after_a_corrupt_range_are_found() {
     assert!(hit > 0 && hit < before.len());
     assert_eq!(sound.len(), before.len() - hit);
     let last = sound.last().unwrap();
-    let opened = brokers::broker_for(&store, &asked)
-        .open_message(&store, &asked, &last.place)
+    let opened = input::model_for(&store, &asked)
+        .message_details(&store, &asked, &last.place)
         .unwrap();
     let heading = format!("mix-0 #{}", of_record(last).unwrap().offset);
     assert_eq!(opened.heading, Some(heading));
@@ -283,8 +284,8 @@ fn filters_select_records_by_their_own_and_their_batches_fields() {
     let known = RecoveredLogState::of(&case.recover());
     let all = rows(&store, &asked, &known, &Filter::default());
     let opened = |row: &MessageRow| {
-        brokers::broker_for(&store, &asked)
-            .open_message(&store, &asked, &row.place)
+        input::model_for(&store, &asked)
+            .message_details(&store, &asked, &row.place)
             .unwrap()
     };
     let middle = &all[all.len() / 2];
@@ -399,22 +400,26 @@ fn entries(
             continue;
         }
         let image = StoreSnapshotPoint::Before;
-        let list = brokers::broker_for(&store, &asked)
-            .list(
+        let list = input::model_for(&store, &asked)
+            .queue_or_index_entry_list(
                 BrowseContext::of(&store, &asked, known),
                 kind,
                 path.as_str(),
                 image,
             )
             .unwrap();
-        let rows = brokers::broker_for(&store, &asked)
-            .entries(BrowseContext::of(&store, &asked, known), &list)
+        let rows = input::model_for(&store, &asked)
+            .check_all_entries(BrowseContext::of(&store, &asked, known), &list)
             .unwrap();
         assert_eq!(rows.len() as u64, list.rows());
         for (at, row) in (0u64..).zip(&rows) {
             assert_eq!(row.fields.rows.len(), list.columns.len(), "{row:?}");
             assert_eq!(list.row_at(&row.place), Some(at));
-            let whose = brokers::broker_for(&store, &asked).list_of(&store, kind, &row.place.file);
+            let whose = input::model_for(&store, &asked).queue_or_index_of_file(
+                &store,
+                kind,
+                &row.place.file,
+            );
             assert_eq!(whose.as_deref(), Some(path.as_str()));
         }
         found.extend(rows.into_iter().map(|row| (kind, row)));
@@ -444,7 +449,8 @@ fn every_entry_of_an_intact_index_matches_its_batch() {
 fn wrong_entries_are_those_that_a_check_finds() {
     let cases = cases();
     let marked = parallel_map(&cases, |case| {
-        let checked = brokers::check(&case.store(), &case.recovery_options(), &mut |_| {}).unwrap();
+        let checked =
+            operations::check(&case.store(), &case.recovery_options(), &mut |_| {}).unwrap();
         let findings = checked.findings.into_iter();
         let of_check: BTreeSet<_> = findings
             .filter(|finding| finding.id == "k-index-entry")
@@ -490,8 +496,8 @@ fn every_record_is_read_as_a_consumer_reads_it() {
                 partition: partition.to_owned(),
                 from,
             };
-            brokers::broker_for(&store, &asked)
-                .fetch(
+            input::model_for(&store, &asked)
+                .simulate_fetch(
                     BrowseContext::of(&store, &asked, &known),
                     &fetch,
                     StoreSnapshotPoint::Before,
@@ -590,7 +596,7 @@ fn inspecting_one_batch_does_not_read_the_earlier_ones() {
     store.insert(named, Rc::new(index));
 
     let place = Location::before(&path, last + 5, 1);
-    let fields = brokers::broker_for(&store, &case.recovery_options()).fields(
+    let fields = input::model_for(&store, &case.recovery_options()).decode_fields_at(
         &store,
         &case.recovery_options(),
         &place,

@@ -4,8 +4,8 @@ use crate::support::case::Case;
 use crate::support::{cases_of_all_layouts, parallel_map, recover, recovery_options, store_of};
 use std::collections::BTreeSet;
 use storescope::language::{Language, Sentence, sentence};
-use storescope::recovery::Facts;
-use storescope::recovery::result::outcome::Outcome;
+use storescope::model::Facts;
+use storescope::model::result::outcome::Outcome;
 use storescope::view_model::common::steps;
 use storescope::view_model::results::verdict;
 

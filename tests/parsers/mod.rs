@@ -13,10 +13,10 @@ use rawzip::CompressionMethod;
 use std::path::Path;
 use std::rc::Rc;
 use std::{env, fs};
+use storescope::analysis::collect_evidence;
 use storescope::broker::RecoveryOptions;
 use storescope::capsule::pack::pack;
 use storescope::store::archive::{self, Limits};
-use storescope::what_if::evidence::collect_evidence;
 
 const TRIALS: u64 = 300;
 

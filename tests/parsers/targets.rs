@@ -6,7 +6,8 @@
 
 use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
-use storescope::brokers;
+use storescope::input;
+use storescope::operations;
 use storescope::rocksdb::write_ahead::WalRecoveryMode;
 use storescope::rocksdb::{Database, OpenOptions};
 use storescope::store::archive::{self, Limits};
@@ -84,7 +85,7 @@ pub fn kafka_log(bytes: &[u8]) {
 
 pub fn capsule(bytes: &[u8]) {
     if let Some(files) = unpack(bytes) {
-        analyse(&brokers::open(files).store);
+        analyse(&input::open(files).store);
     }
 }
 
@@ -99,6 +100,6 @@ fn analyse_files(files: &[(&str, &[u8])]) {
 /// `check` includes a recovery and the search for losses.
 fn analyse(store: &Store) {
     let asked = RecoveryOptions::default();
-    let _ = brokers::check(store, &asked, &mut |_| {});
-    let _ = brokers::broker_for(store, &asked).dump(store, &asked, &mut |_| {});
+    let _ = operations::check(store, &asked, &mut |_| {});
+    let _ = input::model_for(store, &asked).dump_log_as_json(store, &asked, &mut |_| {});
 }

@@ -1,6 +1,7 @@
 //! What released versions offered keeps working: their files, their output and their Rust items.
 
-pub mod broker_trait;
+mod broker_trait;
 mod files;
 mod former_paths;
 mod paths;
+mod unsupported;

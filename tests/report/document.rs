@@ -9,17 +9,17 @@ use crate::support::{case, cases, recover, recovery_options, store_of};
 use sha2::{Digest, Sha256};
 use std::collections::BTreeSet;
 use std::rc::Rc;
-use storescope::brokers;
+use storescope::analysis::collect_evidence;
 use storescope::evidence::Evidence;
 use storescope::evidence::inputs::{self, InputFile};
 use storescope::facts;
+use storescope::input;
 use storescope::language::Language;
-use storescope::recovery::Outcome;
-use storescope::recovery::replay::reserved_names;
+use storescope::model::Outcome;
+use storescope::model::replay::reserved_names;
 use storescope::report::consequences::AuthorNotes;
 use storescope::report::{Format, ReportOptions, report};
 use storescope::store::{Store, StorePath};
-use storescope::what_if::evidence::collect_evidence;
 
 const FORMATS: [Format; 3] = [Format::Html, Format::Markdown, Format::Json];
 
@@ -279,7 +279,7 @@ fn planted_secrets_are_not_in_a_report() {
     for (path, bytes) in files.files {
         store.insert(StorePath::new(&path), Rc::new(bytes));
     }
-    let opened = brokers::open(store);
+    let opened = input::open(store);
     let mut outcome = recover(&opened.store, &recovery_options(&case)).outcome;
     outcome.findings.splice(0..0, opened.findings);
     for text in all_reports(&opened.store, &outcome) {

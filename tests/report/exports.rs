@@ -7,11 +7,11 @@ use crate::support::{case, recovery_options, store_of};
 use std::cell::RefCell;
 use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
-use storescope::brokers;
 use storescope::facts;
+use storescope::input;
 use storescope::language::Language;
+use storescope::model::edit::Edit;
 use storescope::protocol::{Answer, Question, Request, Response};
-use storescope::recovery::edit::Edit;
 use storescope::report::loss_export::ExportFormat;
 use storescope::report::{Format, ReportOptions};
 use storescope::store::{Store, StorePath};
@@ -124,7 +124,7 @@ fn every_export_of_an_edited_store_starts_with_a_notice() {
             });
             let mut dropped = Store::new("case.zip");
             dropped.insert(StorePath::new("case.zip"), Rc::new(zip));
-            let capsule = brokers::open(dropped);
+            let capsule = input::open(dropped);
             assert_eq!(
                 edited_notice_from_findings(&capsule.findings, Language::English).is_some(),
                 is_edited

@@ -16,15 +16,15 @@ use sha1::Sha1;
 use sha2::{Digest, Sha256};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::rc::Rc;
+use storescope::analysis::collect_evidence;
 use storescope::broker::RecoveryOptions;
-use storescope::brokers;
 use storescope::capsule::open::Capsule;
 use storescope::capsule::pack::pack;
+use storescope::input;
 use storescope::language::Language;
-use storescope::recovery::Fact;
+use storescope::model::Fact;
 use storescope::report::{Format, ReportOptions, report};
 use storescope::store::{Store, StorePath};
-use storescope::what_if::evidence::collect_evidence;
 
 /// The minimum length of a searched byte string. Shorter ones occur in any text by chance.
 const SHORTEST: usize = 6;
@@ -186,7 +186,7 @@ fn all_reports(store: StoreFiles, name: &str, asked: &RecoveryOptions) -> Option
     for (path, bytes) in store.files {
         dropped.insert(StorePath::new(&path), Rc::new(bytes));
     }
-    let opened = brokers::ALL.open(dropped, asked, &mut |_| {}).ok()?;
+    let opened = input::SUPPORTED.open(dropped, asked, &mut |_| {}).ok()?;
     let asked = asked.with_config(opened.conf.as_ref());
     let evidence = collect_evidence(&opened.store, &opened.findings, &asked, &mut |_| {}).ok()?;
     let mut text = String::new();
@@ -210,7 +210,7 @@ fn all_reports(store: StoreFiles, name: &str, asked: &RecoveryOptions) -> Option
 
 /// Returns true for names that the broker defines itself.
 fn is_own(name: &str) -> bool {
-    storescope::recovery::replay::reserved_names::is_broker_defined_path(name) || name == "%SYS%"
+    storescope::model::replay::reserved_names::is_broker_defined_path(name) || name == "%SYS%"
 }
 
 /// Replaces each message's body, topic and properties, and recomputes its checksum. Every fifth

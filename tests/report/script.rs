@@ -9,8 +9,8 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 use storescope::decode::properties::properties;
 use storescope::language::Language;
-use storescope::recovery::edit::Edit;
-use storescope::recovery::result::plan::{Plan, Repair};
+use storescope::model::edit::Edit;
+use storescope::model::result::plan::{Plan, Repair};
 use storescope::report;
 use storescope::store::StorePath;
 

@@ -7,14 +7,15 @@ use crate::support::checks::{self, assert_found, kinds};
 use crate::support::{auxiliary, case, recovery_options, store_of};
 use std::collections::BTreeSet;
 use storescope::broker::{BrowseContext, RecoveryOptions};
-use storescope::brokers;
 use storescope::contents::rows::{PullRequest, RecoveredLogState};
 use storescope::decode::fields::{FieldTree, Value};
+use storescope::input;
 use storescope::language::Language;
-use storescope::recovery::Fact;
-use storescope::recovery::replay::trace::StoreSnapshotPoint;
-use storescope::recovery::result::outcome::{EndKind, Fate};
-use storescope::recovery::{Finding, Location, Outcome, Severity};
+use storescope::model::Fact;
+use storescope::model::replay::trace::StoreSnapshotPoint;
+use storescope::model::result::outcome::{EndKind, Fate};
+use storescope::model::{Finding, Location, Outcome, Severity};
+use storescope::operations;
 use storescope::rocketmq;
 use storescope::rocketmq::options;
 use storescope::store::StorePath;
@@ -39,7 +40,7 @@ fn recover_with_settings(
             .settings
             .insert((*key).to_owned(), (*value).to_owned());
     }
-    let recovered = brokers::recover(&store_of(store), &asked, false, &mut |_| {});
+    let recovered = operations::recover(&store_of(store), &asked, false, &mut |_| {});
     let mut outcome = recovered.unwrap_or_else(|bad| panic!("{bad}")).outcome;
     text::fill_sentences(&mut outcome);
     outcome
@@ -178,7 +179,7 @@ fn a_batch_topic_gets_no_ordinary_consume_queue() {
     let finding = finding_with_id(&outcome, "beside-batch-queues");
     assert_eq!(finding.facts.get("units"), Some(&Fact::Int(2)));
     assert_eq!(finding.facts.get("messages"), Some(&Fact::Int(7)));
-    let path = |file: &&storescope::recovery::result::outcome::FileFate| {
+    let path = |file: &&storescope::model::result::outcome::FileFate| {
         file.path.as_str().starts_with("consumequeue/TopicA/")
     };
     assert_eq!(outcome.files.iter().find(path), None);
@@ -257,9 +258,9 @@ fn form(kind: &str, change: impl FnOnce(&mut StoreFiles)) -> (LayoutCase, Outcom
 }
 
 fn open_and_recover(store: StoreFiles, asked: &RecoveryOptions) -> Outcome {
-    let opened = brokers::ALL.open(store_of(store), asked, &mut |_| {});
+    let opened = input::SUPPORTED.open(store_of(store), asked, &mut |_| {});
     let opened = opened.unwrap_or_else(|bad| panic!("{bad}"));
-    let recovered = brokers::recover(&opened.store, asked, false, &mut |_| {});
+    let recovered = operations::recover(&opened.store, asked, false, &mut |_| {});
     let mut outcome = recovered.unwrap_or_else(|bad| panic!("{bad}")).outcome;
     outcome.findings.splice(0..0, opened.findings);
     text::fill_sentences(&mut outcome);
@@ -420,8 +421,8 @@ fn other_folders_with_log_files_are_reported() {
 fn fields(form: &LayoutCase, path: &str, at: u64) -> FieldTree {
     let place = Location::before(&StorePath::new(path), at, 0);
     let (store, asked) = (store_of(form.store.clone()), RecoveryOptions::default());
-    brokers::broker_for(&store, &asked)
-        .fields(&store, &asked, &place)
+    input::model_for(&store, &asked)
+        .decode_fields_at(&store, &asked, &place)
         .unwrap()
 }
 
@@ -512,7 +513,7 @@ fn tags_in_extension_files_are_checked_and_filtered() {
         };
         let known = RecoveredLogState::of(&outcome);
         let (store, asked) = (store_of(store), RecoveryOptions::default());
-        let pulled = brokers::broker_for(&store, &asked).pull(
+        let pulled = input::model_for(&store, &asked).simulate_pull(
             BrowseContext::of(&store, &asked, &known),
             &pull,
             StoreSnapshotPoint::Before,

@@ -8,7 +8,7 @@ use crate::support::texts::shows_with;
 use crate::support::{auxiliary, case, case_of, cases, recovery_options};
 use std::collections::BTreeSet;
 use storescope::facts;
-use storescope::recovery::Severity;
+use storescope::model::Severity;
 
 #[test]
 fn a_store_that_was_stopped_and_not_touched_has_no_finding_above_info() {

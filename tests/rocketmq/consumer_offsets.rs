@@ -11,10 +11,11 @@ use serde_json::Value;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
-use storescope::brokers;
 use storescope::contents::consumer_offsets::{ConsumerOffsets, GroupProgress};
+use storescope::input;
 use storescope::language::Language;
-use storescope::recovery::Fact;
+use storescope::model::Fact;
+use storescope::operations;
 use storescope::rocketmq::consumer_offsets::tables::ConfigTables;
 use storescope::rocketmq::contents::messages;
 use storescope::rocketmq::release::Release;
@@ -97,8 +98,8 @@ fn consumer_offsets_of(case: &Case, files: &Value) -> ConsumerOffsets {
     put_config(&mut store, files);
     let asked = recovery_options(case);
     let started = recover(&store, &asked);
-    brokers::broker_for(&store, &asked)
-        .positions(&store, &started, &asked)
+    input::model_for(&store, &asked)
+        .consumer_offsets(&store, &started, &asked)
         .unwrap()
 }
 
@@ -300,7 +301,7 @@ impl Scenario {
             ..recovery_options(&self.case)
         };
         let started = recover(&store, &asked);
-        let positions = brokers::broker_for(&store, &asked).positions(&store, &started, &asked);
+        let positions = input::model_for(&store, &asked).consumer_offsets(&store, &started, &asked);
         let positions = positions.unwrap();
         for language in Language::ALL {
             for line in lines(&positions, language) {
@@ -425,7 +426,7 @@ fn a_home_directory_next_to_the_store_is_read() {
     dropped
         .files
         .insert(format!("data/home/{file}"), b"{}".to_vec());
-    let opened = brokers::open(store_of(dropped));
+    let opened = input::open(store_of(dropped));
     assert!(opened.store.get(&StorePath::new(file)).is_some());
 }
 
@@ -714,7 +715,7 @@ fn a_store_type_that_was_changed_in_place_is_reported() {
     };
     let store = store_of(form.store.clone());
     let started = recover(&store, &asked);
-    let found = brokers::consumer_offsets(&store, &started, &asked).unwrap();
+    let found = operations::consumer_offsets(&store, &started, &asked).unwrap();
     let told = found.findings.iter().find(|told| told.id == id).unwrap();
     assert_eq!(
         told.facts.get("messages").and_then(Fact::as_number),

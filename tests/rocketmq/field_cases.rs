@@ -7,13 +7,14 @@ use crate::support::{cases, recover, recovery_options, store_of};
 use serde_json::Value;
 use std::collections::BTreeSet;
 use storescope::broker::BrowseContext;
-use storescope::brokers;
 use storescope::contents::filter::{Filter, TextPattern};
 use storescope::contents::rows::{KeyQuery, MessageRow, RecoveredLogState, ScanPosition};
-use storescope::recovery::Fact;
-use storescope::recovery::replay::trace::StoreSnapshotPoint;
-use storescope::recovery::result::outcome::{Amount, EndKind};
-use storescope::recovery::{Outcome, Severity};
+use storescope::input;
+use storescope::model::Fact;
+use storescope::model::replay::trace::StoreSnapshotPoint;
+use storescope::model::result::outcome::{Amount, EndKind};
+use storescope::model::{Outcome, Severity};
+use storescope::operations;
 use storescope::store::Store;
 
 /// The offset of the commit log end.
@@ -115,7 +116,7 @@ impl RecoveredCase {
     /// Returns the ids of the warnings and errors of `check`.
     fn check_finding_ids(&self) -> BTreeSet<String> {
         let checked =
-            brokers::check(&self.store, &recovery_options(&self.case), &mut |_| {}).unwrap();
+            operations::check(&self.store, &recovery_options(&self.case), &mut |_| {}).unwrap();
         let grave = checked.findings.into_iter();
         let grave = grave.filter(|finding| finding.severity != Severity::Info);
         grave.map(|finding| finding.id).collect()
@@ -360,8 +361,8 @@ fn after_a_crash_the_index_is_deleted_and_only_replayed_messages_are_indexed() {
         };
         let known = RecoveredLogState::of(&start.ours);
         let look = |image| {
-            brokers::broker_for(&start.store, &recovery_options(&start.case))
-                .look_up(
+            input::model_for(&start.store, &recovery_options(&start.case))
+                .query_by_key(
                     BrowseContext::of(&start.store, &recovery_options(&start.case), &known),
                     &key,
                     image,
@@ -395,7 +396,7 @@ fn index_files_of_zeros_are_accepted() {
         let counted = counted.filter(|step| step.rule == "index.count-from-one");
         assert_eq!(counted.count(), 3);
         let checked =
-            brokers::check(&start.store, &recovery_options(&start.case), &mut |_| {}).unwrap();
+            operations::check(&start.store, &recovery_options(&start.case), &mut |_| {}).unwrap();
         let empty = checked
             .findings
             .iter()
@@ -506,8 +507,8 @@ fn half_messages_after_the_committed_offset_can_be_read_again() {
             true
         };
         let asked = recovery_options(&start.case);
-        brokers::broker_for(&start.store, &asked)
-            .search(
+        input::model_for(&start.store, &asked)
+            .search_messages(
                 BrowseContext::of(&start.store, &asked, &known),
                 &again,
                 ScanPosition::default(),

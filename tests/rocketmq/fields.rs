@@ -5,14 +5,14 @@ use crate::support::case::Case;
 use crate::support::{case, cases, parallel_map, recovery_options, store_of};
 use serde_json::Value as Json;
 use storescope::broker::RecoveryOptions;
-use storescope::brokers;
 use storescope::decode::fields::{FieldTree, Value};
-use storescope::recovery::Location;
+use storescope::input;
+use storescope::model::Location;
 use storescope::store::{Store, StorePath};
 
 fn tree(store: &Store, asked: &RecoveryOptions, path: &str, at: u64) -> FieldTree {
-    brokers::broker_for(store, asked)
-        .fields(
+    input::model_for(store, asked)
+        .decode_fields_at(
             store,
             asked,
             &Location::before(&StorePath::new(path), at, 0),

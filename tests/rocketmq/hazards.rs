@@ -6,11 +6,11 @@ use crate::support::case::Case;
 use crate::support::{case_of, cases, recovery_options, shared_outcome, store_of};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
-use storescope::brokers;
+use storescope::input;
 use storescope::language::Language;
-use storescope::recovery::Fact;
-use storescope::recovery::versions::release::ReleaseRuleSet as _;
-use storescope::recovery::{Change, Finding, Outcome};
+use storescope::model::Fact;
+use storescope::model::versions::release::ReleaseRuleSet as _;
+use storescope::model::{Change, Finding, Outcome};
 use storescope::rocketmq::format::message::{Transaction, transaction};
 use storescope::rocketmq::release::SupportedRelease;
 use storescope::store::Store;
@@ -76,8 +76,8 @@ impl RecoveredCase {
             })
             .collect();
         let mut found = Vec::new();
-        brokers::broker_for(&self.store, &recovery_options(&self.case))
-            .dump(&self.store, &recovery_options(&self.case), &mut |line| {
+        input::model_for(&self.store, &recovery_options(&self.case))
+            .dump_log_as_json(&self.store, &recovery_options(&self.case), &mut |line| {
                 let (Some(topic), Some(file)) = (line["topic"].as_str(), line["file"].as_str())
                 else {
                     return;
@@ -193,7 +193,7 @@ fn a_queue_offset_that_the_real_broker_reuses_is_reported() {
             continue;
         }
         let start = recover_case(case);
-        if start.ours.end.kind != storescope::recovery::result::outcome::EndKind::Started {
+        if start.ours.end.kind != storescope::model::result::outcome::EndKind::Started {
             continue;
         }
         let table = start.ready("topicQueueTable");

@@ -13,9 +13,9 @@ use serde_json::Value;
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
-use storescope::brokers;
 use storescope::decode::crc::rocketmq_crc32;
-use storescope::recovery::result::losses::Loss;
+use storescope::model::result::losses::Loss;
+use storescope::operations;
 use storescope::store::{ReadAt, ReadError, Store, StorePath};
 
 /// A message's topic, queue and offset.
@@ -274,10 +274,10 @@ fn a_log_file_that_is_left_out_of_the_search_is_not_read() {
         oldest.clone(),
         Rc::new(WatchedFile(file, Rc::clone(&reads))),
     );
-    let started = brokers::recover(&store, &options, false, &mut drop).unwrap();
+    let started = operations::recover(&store, &options, false, &mut drop).unwrap();
     let losses_in = |store: &Store| {
         let mut lost = Vec::new();
-        brokers::losses(
+        operations::losses(
             store,
             &started,
             &options,

@@ -8,12 +8,12 @@ use crate::support::{
 };
 use serde_json::Value;
 use storescope::broker::{RecoveryOptions, RecoveryResult};
-use storescope::brokers;
 use storescope::contents::consumer_offsets::ConsumerOffsets;
 use storescope::contents::epochs::Epochs;
 use storescope::contents::node_pair::{NodePairComparison, SlaveTruncationAction};
-use storescope::recovery::result::outcome::Outcome;
-use storescope::recovery::{Fact, Finding};
+use storescope::model::result::outcome::Outcome;
+use storescope::model::{Fact, Finding};
+use storescope::operations;
 
 /// `MEMBERS=FOLDER` selects newly recorded goldens, such as `FOLDER/5.1.4.jsonl.gz`.
 fn goldens() -> Vec<(&'static str, Value)> {
@@ -50,7 +50,7 @@ struct Node {
 fn start(store: StoreFiles, asked: &RecoveryOptions) -> Node {
     let store = store_of(store);
     let started = recover_with_state(&store, asked);
-    let positions = brokers::consumer_offsets(&store, &started, asked).unwrap();
+    let positions = operations::consumer_offsets(&store, &started, asked).unwrap();
     Node { started, positions }
 }
 

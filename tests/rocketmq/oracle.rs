@@ -7,7 +7,7 @@ use crate::support::{
     recover_with_state, recovery_options, store_of, store_with_varied_threads,
 };
 use serde_json::Value;
-use storescope::recovery::result::outcome::{EndKind, Outcome, StartupEnd};
+use storescope::model::result::outcome::{EndKind, Outcome, StartupEnd};
 
 /// The number of cases that storescope may exclude from the comparison by reporting a corrupt
 /// RocksDB table.

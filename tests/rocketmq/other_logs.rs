@@ -8,10 +8,10 @@ use crate::support::{
     recover_with_state, recovery_options, root, store_of,
 };
 use std::collections::BTreeSet;
-use storescope::brokers;
+use storescope::input;
 use storescope::language::Language;
-use storescope::recovery::replay::sub_steps::RunOfMessages;
-use storescope::recovery::result::outcome::EndKind;
+use storescope::model::replay::sub_steps::RunOfMessages;
+use storescope::model::result::outcome::EndKind;
 use storescope::rocketmq::contents::messages;
 
 /// Returns a 5.3.3 node that was killed, without any other damage.
@@ -79,8 +79,8 @@ fn playback_can_stop_at_every_entry() {
     let (store, asked) = (store_of(killed().store()), recovery_options(&killed()));
     let steps = recover(&store, &asked).outcome.trace.steps.clone();
     let run = steps.iter().find_map(RunOfMessages::of).unwrap();
-    let broker = brokers::broker_for(&store, &asked);
-    let found = broker.moments(&store, &asked, run.stretch, u32::MAX, &mut |_| {});
+    let broker = input::model_for(&store, &asked);
+    let found = broker.record_playback_steps(&store, &asked, run.stretch, u32::MAX, &mut |_| {});
     assert_eq!(found.unwrap().moments.len() as i64, run.messages);
 }
 

@@ -7,7 +7,7 @@ use crate::support::{
     assert_none, case, cases_of_all_layouts, parallel_map, recover, recovery_options, store_of,
 };
 use storescope::language::Language;
-use storescope::recovery::{Finding, Outcome, Severity};
+use storescope::model::{Finding, Outcome, Severity};
 use storescope::rocketmq::startup::PROCESS_OFFSET;
 
 fn is_log(dir: &str) -> bool {

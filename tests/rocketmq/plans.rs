@@ -6,11 +6,11 @@ use crate::support::plans::{self, plans_of, remedies, steps};
 use crate::support::texts::shows;
 use crate::support::{case, case_of, recovery_options, store_of};
 use std::collections::BTreeSet;
-use storescope::brokers;
 use storescope::language::Language;
-use storescope::recovery::Severity;
-use storescope::recovery::edit::{self, Edit};
-use storescope::recovery::result::plan::{NEVER_READY, Plan};
+use storescope::model::Severity;
+use storescope::model::edit::{self, Edit};
+use storescope::model::result::plan::{NEVER_READY, Plan};
+use storescope::operations;
 use storescope::store::StorePath;
 use storescope::view_model::results::plans as words;
 
@@ -72,8 +72,8 @@ fn the_optional_rebuild_keeps_the_queues_that_retention_has_emptied() {
     let is_old_log = |path: &str| ("commitlog/".."commitlog/00000000000000065536").contains(&path);
     files.files.retain(|path, _| !is_old_log(path));
     let store = store_of(files);
-    let started = brokers::recover(&store, &asked, false, &mut |_| {}).unwrap();
-    let repairs = storescope::what_if::plans::available_repairs(&store, &started, &asked).unwrap();
+    let started = operations::recover(&store, &asked, false, &mut |_| {}).unwrap();
+    let repairs = storescope::planner::plans::available_repairs(&store, &started, &asked).unwrap();
     let rebuild = repairs.last().unwrap();
     assert_eq!(rebuild.id, "queues-except-idle");
     let copy = edit::apply(&store, &rebuild.edits).unwrap();
@@ -138,7 +138,7 @@ fn a_repaired_copy_reports_its_filler_messages() {
     let (best, _) = plans::best_and_plain(&found, &asked);
     assert_eq!(remedies(&best), ["bridge"]);
     let copy = edit::apply(&found, &steps(&best)).unwrap();
-    let checked = brokers::check(&copy, &asked, &mut |_| {}).unwrap();
+    let checked = operations::check(&copy, &asked, &mut |_| {}).unwrap();
     assert!(best.expect.lost() > Some(0));
     assert_eq!(checked.losses.map(|losses| losses.lost()), Some(0));
     let told: BTreeSet<&str> = checked

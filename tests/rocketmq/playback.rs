@@ -14,12 +14,12 @@ use crate::support::{
 use serde_json::Value as Json;
 use std::collections::{BTreeMap, HashSet};
 use std::ops::Range;
-use storescope::brokers;
-use storescope::recovery::Phase;
-use storescope::recovery::replay::map::{LaneKind, StoreMap, StoreStateAtStep};
-use storescope::recovery::replay::sub_steps::RunOfMessages;
-use storescope::recovery::replay::trace::{Change, LaneEnd, LaneMove, Step};
-use storescope::recovery::result::outcome::{Fate, Outcome};
+use storescope::input;
+use storescope::model::Phase;
+use storescope::model::replay::map::{LaneKind, StoreMap, StoreStateAtStep};
+use storescope::model::replay::sub_steps::RunOfMessages;
+use storescope::model::replay::trace::{Change, LaneEnd, LaneMove, Step};
+use storescope::model::result::outcome::{Fate, Outcome};
 use storescope::rocketmq::startup::PROCESS_OFFSET;
 
 /// The state of the files, lanes, log and marks as plain values that can be compared.
@@ -252,7 +252,7 @@ fn lane<'m>(
     now: &'m StoreStateAtStep,
     kind: LaneKind,
     name: &str,
-) -> Option<&'m storescope::recovery::replay::map::LaneState> {
+) -> Option<&'m storescope::model::replay::map::LaneState> {
     now.lanes
         .iter()
         .find(|now| now.lane.kind == kind && now.lane.name == name)
@@ -664,8 +664,8 @@ fn inside_a_run_the_map_is_that_of_the_message() {
             else {
                 continue;
             };
-            let moments = brokers::broker_for(&store, &recovery_options(case))
-                .moments(
+            let moments = input::model_for(&store, &recovery_options(case))
+                .record_playback_steps(
                     &store,
                     &recovery_options(case),
                     run.stretch,

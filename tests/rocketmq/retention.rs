@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
-use storescope::recovery::{Finding, Severity};
+use storescope::model::{Finding, Severity};
 use storescope::store::{DiskUsage, MemoryFileWithMtime, Store, StorePath};
 
 /// `CLEAN_UP=FOLDER` selects newly recorded goldens, such as `FOLDER/4.9.3.jsonl.gz`.

@@ -10,9 +10,10 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc;
 use std::time::{Duration, Instant};
 use storescope::broker::RecoveryOptions;
-use storescope::brokers;
-use storescope::recovery::Location;
-use storescope::recovery::result::outcome::Outcome;
+use storescope::input;
+use storescope::model::Location;
+use storescope::model::result::outcome::Outcome;
+use storescope::operations;
 
 /// Returns a crashed store with a few messages, and its recovery options.
 fn tiny() -> (StoreFiles, RecoveryOptions) {
@@ -35,7 +36,7 @@ const LOG: &str = "commitlog/00000000000000000000";
 /// five steps that have a location.
 fn check(store: &StoreFiles, asked: &RecoveryOptions) -> Outcome {
     let store = store_of(store.clone());
-    let opened = brokers::open(store);
+    let opened = input::open(store);
     let outcome = support::recover(&opened.store, asked).outcome;
     let ledger = &outcome.ledger;
     assert_eq!(support::sum_of_parts(ledger), ledger.total.bytes);
@@ -48,8 +49,8 @@ fn check(store: &StoreFiles, asked: &RecoveryOptions) -> Outcome {
         .filter_map(|step| step.place.as_ref())
         .collect();
     for place in places.iter().rev().take(5) {
-        let tree = brokers::broker_for(&opened.store, asked)
-            .fields(&opened.store, asked, place)
+        let tree = input::model_for(&opened.store, asked)
+            .decode_fields_at(&opened.store, asked, place)
             .unwrap();
         let size = opened.store.get(&place.file).map_or(0, |file| file.size());
         assert!(
@@ -267,10 +268,10 @@ fn format_aware_damage_causes_no_panic_or_hang() {
         let mut dice = SeededRng::of_seed(seed);
         let mut store = dice.of(&stores).clone();
         damage(&mut store, &mut dice);
-        let (opened, asked) = (brokers::open(store_of(store)), RecoveryOptions::default());
-        brokers::check(&opened.store, &asked, &mut |_| {}).unwrap();
-        let broker = brokers::broker_for(&opened.store, &asked);
-        let _ = broker.dump(&opened.store, &asked, &mut |_| {});
+        let (opened, asked) = (input::open(store_of(store)), RecoveryOptions::default());
+        operations::check(&opened.store, &asked, &mut |_| {}).unwrap();
+        let broker = input::model_for(&opened.store, &asked);
+        let _ = broker.dump_log_as_json(&opened.store, &asked, &mut |_| {});
     });
 }
 
@@ -282,7 +283,7 @@ fn recovery_finishes_on_a_log_that_consists_of_size_fields() {
     let pair = [(4i32 << 20).to_be_bytes(), 0xdaa3_20a7_u32.to_be_bytes()].concat();
     store.files.insert(LOG.to_owned(), pair.repeat(1 << 20));
     let opened = store_of(store);
-    let checked = brokers::check(&opened, &asked, &mut |_| {}).unwrap();
+    let checked = operations::check(&opened, &asked, &mut |_| {}).unwrap();
     assert!(!checked.findings.is_empty());
 }
 

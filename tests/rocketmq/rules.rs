@@ -7,7 +7,7 @@ use crate::support::{
 };
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;
-use storescope::recovery::Outcome;
+use storescope::model::Outcome;
 use storescope::rocketmq::{self, release::Release, rules};
 
 /// Returns the cases and the rules that fire in each. They are computed once and shared.

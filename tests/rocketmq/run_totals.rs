@@ -9,9 +9,11 @@ use serde_json::{Value, json};
 use std::cell::Cell;
 use std::rc::Rc;
 use storescope::broker::{RecoveryOptions, RecoveryResult};
+use storescope::input;
+use storescope::operations;
+use storescope::planner;
 use storescope::store::stripes::{RecordTotals, ScanTask, StripeResults, TotalsKind};
 use storescope::store::{ReadAt, ReadError, Store, StorePath};
-use storescope::{brokers, what_if};
 
 const LOG_BYTES: usize = 8 << 20;
 const QUEUE_BYTES: usize = 4000;
@@ -99,17 +101,17 @@ fn trial_options(version: &str, index_entries: u32) -> RecoveryOptions {
 }
 
 fn with_cache(store: Store) -> Store {
-    brokers::open(store).store
+    input::open(store).store
 }
 
 fn start(store: &Store, options: &RecoveryOptions) -> RecoveryResult {
-    brokers::recover(store, options, false, &mut drop).unwrap()
+    operations::recover(store, options, false, &mut drop).unwrap()
 }
 
 /// Returns the outcome, the losses and the checksums of the files of a startup.
 fn describe(store: &Store, started: &RecoveryResult, options: &RecoveryOptions) -> Value {
     let mut losses = Vec::new();
-    let count = brokers::losses(
+    let count = operations::losses(
         store,
         started,
         options,
@@ -147,7 +149,7 @@ fn trials_have_the_same_results_with_and_without_totals() {
         }
         let [expected, actual] = [plain, cached].map(|store| {
             let first = start(&store, &options);
-            let plans = what_if::assessment::find_plans(&store, &first, &options, &mut drop);
+            let plans = planner::assessment::find_plans(&store, &first, &options, &mut drop);
             let trial = start(&store, &options);
             let mut crashed = first.stages.last().unwrap().after.to_store();
             crashed.insert(StorePath::new("abort"), Rc::new(Vec::new()));
@@ -232,6 +234,6 @@ fn a_trial_on_a_healthy_store_and_its_search_for_losses_skip_most_records() {
 
     let options = trial_options("5.3.3", 5000);
     let trial = start(&store, &options);
-    brokers::losses(&store, &trial, &options, &mut drop, &mut drop).unwrap();
+    operations::losses(&store, &trial, &options, &mut drop, &mut drop).unwrap();
     assert!(replayed.get() < first / 4, "{replayed:?} of {first}");
 }

@@ -6,10 +6,11 @@ use crate::support::case::{self, Case};
 use crate::support::{recover, recovery_options, root, store_of};
 use serde_json::Value;
 use std::rc::Rc;
-use storescope::brokers;
-use storescope::recovery::Fact;
-use storescope::recovery::result::check_report::CheckReport;
-use storescope::recovery::result::outcome::EndKind;
+use storescope::input;
+use storescope::model::Fact;
+use storescope::model::result::check_report::CheckReport;
+use storescope::model::result::outcome::EndKind;
+use storescope::operations;
 use storescope::rocketmq::open::detect_version;
 use storescope::store::StorePath;
 
@@ -39,7 +40,7 @@ impl RecoveredCase {
     }
 
     fn check(&self) -> CheckReport {
-        brokers::check(&self.store, &recovery_options(&self.case), &mut |_| {}).unwrap()
+        operations::check(&self.store, &recovery_options(&self.case), &mut |_| {}).unwrap()
     }
 
     fn finds(&self, id: &str) -> bool {
@@ -156,8 +157,8 @@ fn version_5_5_goes_back_ten_files_at_most() {
     assert!(many.fired("start.file-limit"));
     assert_eq!(many.start_file(), "00000000000000040960");
     let mut before = 0;
-    brokers::broker_for(&many.store, &recovery_options(&many.case))
-        .log_entries(
+    input::model_for(&many.store, &recovery_options(&many.case))
+        .for_each_log_entry(
             &many.store,
             &recovery_options(&many.case),
             &mut |_, offset, _| {

@@ -9,8 +9,8 @@ use std::fs;
 use std::path::PathBuf;
 use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
-use storescope::brokers;
-use storescope::recovery::Outcome;
+use storescope::input;
+use storescope::model::Outcome;
 use storescope::store::{ReadAt, ReadError, Store, StorePath};
 
 const SLOT: u64 = 32;
@@ -288,7 +288,7 @@ fn messages(store: &Store, asked: &RecoveryOptions) -> Vec<Message> {
             came_out: properties["TIMER_DEQUEUE_MS"].is_string(),
         });
     };
-    let broker = brokers::broker_for(store, asked);
-    broker.dump(store, asked, &mut add).unwrap();
+    let broker = input::model_for(store, asked);
+    broker.dump_log_as_json(store, asked, &mut add).unwrap();
     messages
 }

@@ -7,8 +7,8 @@ use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 use storescope::Analysis;
+use storescope::model::Outcome;
 use storescope::protocol::{Answer, Question};
-use storescope::recovery::Outcome;
 use storescope::store::{ReadAt, ReadError, Store, StorePath};
 
 const LOG_FILE_BYTES: u64 = 1 << 30;

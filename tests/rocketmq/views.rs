@@ -5,14 +5,14 @@ use crate::support::{case, case_of, cases, parallel_map, recover, recovery_optio
 use serde_json::Value;
 use std::collections::BTreeSet;
 use storescope::broker::{BrowseContext, RecoveryOptions};
-use storescope::brokers;
-use storescope::brokers::message_search::MessageSearch;
 use storescope::contents::filter::{Filter, RowCategory, TextPattern};
 use storescope::contents::rows::{
     KeyQuery, MessageRow, PullRequest, RecoveredLogState, RowContent, RowFate,
 };
-use storescope::recovery::replay::map::LaneKind;
-use storescope::recovery::replay::trace::StoreSnapshotPoint;
+use storescope::input;
+use storescope::model::replay::map::LaneKind;
+use storescope::model::replay::trace::StoreSnapshotPoint;
+use storescope::operations::message_search::MessageSearch;
 use storescope::store::{Store, StorePath};
 
 fn dump(store: &Store) -> Vec<Value> {
@@ -231,7 +231,7 @@ fn truncated_and_corrupt_messages_are_marked() {
     assert_eq!(wrong[0].wrong[0].id, "body-crc");
 }
 
-fn settings(asked: &RecoveryOptions, outcome: &storescope::recovery::Outcome) -> RecoveryOptions {
+fn settings(asked: &RecoveryOptions, outcome: &storescope::model::Outcome) -> RecoveryOptions {
     RecoveryOptions {
         settings: outcome.options.settings_as_strings(),
         ..asked.clone()
@@ -259,16 +259,16 @@ fn every_queue_and_index_entry_of_an_intact_store_matches_its_message() {
         let mut seen = 0;
         let lanes = &recovered.outcome.map.lanes;
         for lane in lanes.iter().filter(|lane| lane.kind != LaneKind::Log) {
-            let list = brokers::broker_for(&store, &asked)
-                .list(
+            let list = input::model_for(&store, &asked)
+                .queue_or_index_entry_list(
                     BrowseContext::of(&store, &asked, &known),
                     lane.kind,
                     &lane.name,
                     image,
                 )
                 .unwrap();
-            let rows = brokers::broker_for(&store, &asked)
-                .entries(BrowseContext::of(&store, &asked, &known), &list)
+            let rows = input::model_for(&store, &asked)
+                .check_all_entries(BrowseContext::of(&store, &asked, &known), &list)
                 .unwrap();
             assert_eq!(rows.len() as u64, list.rows());
             for row in rows {
@@ -293,19 +293,19 @@ fn entries_of_truncated_messages_are_wrong_before_startup_and_gone_after_it() {
         let lanes = recovered.outcome.map.lanes.iter();
         let mut ids = Vec::new();
         for lane in lanes.filter(|lane| lane.kind == LaneKind::Queue) {
-            let list = brokers::broker_for(store, &asked)
-                .list(
+            let list = input::model_for(store, &asked)
+                .queue_or_index_entry_list(
                     BrowseContext::of(store, &asked, &known),
                     lane.kind,
                     &lane.name,
                     image,
                 )
                 .unwrap();
-            let first = brokers::broker_for(store, &asked)
-                .first_wrong(BrowseContext::of(store, &asked, &known), &list)
+            let first = input::model_for(store, &asked)
+                .first_invalid_entry(BrowseContext::of(store, &asked, &known), &list)
                 .unwrap();
-            let rows = brokers::broker_for(store, &asked)
-                .entries(BrowseContext::of(store, &asked, &known), &list)
+            let rows = input::model_for(store, &asked)
+                .check_all_entries(BrowseContext::of(store, &asked, &known), &list)
                 .unwrap();
             assert_eq!(
                 first,
@@ -340,13 +340,18 @@ fn entries_of_messages_that_retention_deleted_are_not_wrong() {
     let outcome = recover(&store, &recovery_options(&case)).outcome;
     let asked = settings(&recovery_options(&case), &outcome);
     let known = RecoveredLogState::of(&outcome);
-    let broker = brokers::broker_for(&store, &asked);
+    let broker = input::model_for(&store, &asked);
     let context = || BrowseContext::of(&store, &asked, &known);
     for kind in [LaneKind::Queue, LaneKind::Index] {
         let mut expired = 0;
         for lane in outcome.map.lanes.iter().filter(|lane| lane.kind == kind) {
-            let list = broker.list(context(), kind, &lane.name, StoreSnapshotPoint::Before);
-            for row in broker.entries(context(), &list.unwrap()).unwrap() {
+            let list = broker.queue_or_index_entry_list(
+                context(),
+                kind,
+                &lane.name,
+                StoreSnapshotPoint::Before,
+            );
+            for row in broker.check_all_entries(context(), &list.unwrap()).unwrap() {
                 assert_eq!(row.wrong, None, "{}: {row:?}", lane.name);
                 expired += usize::from(row.note.is_some_and(|note| note.id == "expired"));
             }
@@ -371,8 +376,8 @@ fn every_key_is_found_where_the_broker_finds_it() {
             to_ms: i64::MAX,
             most: 64,
         };
-        brokers::broker_for(&store, &asked)
-            .look_up(
+        input::model_for(&store, &asked)
+            .query_by_key(
                 BrowseContext::of(&store, &asked, &known),
                 &key,
                 StoreSnapshotPoint::Before,
@@ -452,8 +457,8 @@ fn a_consumer_reads_a_queue_from_entry_to_message() {
                 tags: tags.to_owned(),
                 most: 1000,
             };
-            brokers::broker_for(&store, &asked)
-                .pull(
+            input::model_for(&store, &asked)
+                .simulate_pull(
                     BrowseContext::of(&store, &asked, &known),
                     &pull,
                     StoreSnapshotPoint::Before,

@@ -8,15 +8,16 @@ use std::fs::{self, File};
 use std::io::{Seek, SeekFrom, Write};
 use std::rc::Rc;
 use storescope::broker::{BadRequest, RecoveryOptions};
-use storescope::brokers::{self, OpenedStore};
+use storescope::input::{self, OpenedStore};
 use storescope::language::Language;
-use storescope::recovery::Outcome;
-use storescope::recovery::result::outcome::EndKind;
+use storescope::model::Outcome;
+use storescope::model::result::outcome::EndKind;
+use storescope::operations;
 use storescope::store::archive::{self, ArchiveError, Limits, SkipReason};
 use storescope::store::{ReadAt, ReadError, Store, StorePath};
 
 pub fn recovered(opened: &OpenedStore, asked: &RecoveryOptions) -> Outcome {
-    let recovered = brokers::recover(&opened.store, asked, true, &mut |_| {});
+    let recovered = operations::recover(&opened.store, asked, true, &mut |_| {});
     recovered.unwrap().outcome
 }
 
@@ -58,7 +59,7 @@ fn every_archive_format_gives_the_same_outcome() {
         let case = case(name);
         let asked = recovery_options(&case);
         let plain = case.store();
-        let expected = outcome_of(&brokers::open(store_of(plain.clone())), &asked);
+        let expected = outcome_of(&input::open(store_of(plain.clone())), &asked);
         for folder in ["", "./", "store/", "home/rocketmq/store/"] {
             let mut names = Vec::new();
             let entries = entries_of(&plain, &mut names, folder);
@@ -72,7 +73,7 @@ fn every_archive_format_gives_the_same_outcome() {
                 ("store.tar", tar),
             ];
             for (file, bytes) in archives {
-                let opened = brokers::open(input_files(&[(file, bytes)]));
+                let opened = input::open(input_files(&[(file, bytes)]));
                 assert_eq!(
                     input_findings(&opened),
                     [] as [&str; 0],
@@ -161,7 +162,7 @@ fn escaping_paths_links_and_duplicates_are_ignored_and_reported() {
     ]);
     // Join two archives by removing the end marker of the first.
     let bytes = [&links[..links.len() - 1024], &hostile].concat();
-    let opened = brokers::open(input_files(&[("x.tar", bytes)]));
+    let opened = input::open(input_files(&[("x.tar", bytes)]));
     let expected = [
         ("commitlog/0".to_owned(), b"second".to_vec()),
         ("etc/shadow".to_owned(), b"abs".to_vec()),
@@ -192,7 +193,7 @@ fn escaping_paths_links_and_duplicates_are_ignored_and_reported() {
         ],
         CompressionMethod::STORE,
     );
-    let opened = brokers::open(input_files(&[("x.zip", zip)]));
+    let opened = input::open(input_files(&[("x.zip", zip)]));
     assert_eq!(
         content(&opened.store),
         [("commitlog/0".to_owned(), b"of Windows".to_vec())]
@@ -282,7 +283,7 @@ fn overlapping_zip_entries_are_refused() {
 fn an_entry_with_an_oversized_name_is_skipped() {
     let name = "a/".repeat(3 << 20);
     let tar = tar_of(&[(&name, Some(b"x")), ("commitlog/0", Some(b"log"))]);
-    let opened = brokers::open(input_files(&[("a.tar.gz", gz(&tar))]));
+    let opened = input::open(input_files(&[("a.tar.gz", gz(&tar))]));
     assert_eq!(
         content(&opened.store),
         [("commitlog/0".to_owned(), b"log".to_vec())]
@@ -299,7 +300,7 @@ fn an_entry_with_an_oversized_name_is_skipped() {
 fn a_gz_of_many_members_reads_as_one() {
     let tar = tar_of(&[("commitlog/0", Some(&large()[..50_000]))]);
     let members: Vec<u8> = tar.chunks(7).flat_map(gz).collect();
-    let opened = brokers::open(input_files(&[("a.tar.gz", members)]));
+    let opened = input::open(input_files(&[("a.tar.gz", members)]));
     assert_eq!(content(&opened.store)[0].1, large()[..50_000]);
     assert_eq!(input_findings(&opened), [] as [&str; 0]);
 }
@@ -312,7 +313,7 @@ fn concatenated_archives_are_all_read() {
     let second = tar_of(&[("store/checkpoint", Some(&[0; 4096]))]);
     let padding = vec![0; first.len().next_multiple_of(10 << 10) - first.len()];
     let both = [first, padding, second].concat();
-    let opened = brokers::open(input_files(&[("store.tar", both)]));
+    let opened = input::open(input_files(&[("store.tar", both)]));
     let files: Vec<String> = content(&opened.store)
         .into_iter()
         .map(|(path, _)| path)
@@ -329,7 +330,7 @@ fn an_archive_may_end_anywhere_in_a_block_of_the_reader() {
         let body = vec![1; size];
         let tar = tar_of(&[("store/commitlog/00000000000000000000", Some(&body))]);
         let padded = [tar, vec![0; 9 << 10]].concat();
-        let opened = brokers::open(input_files(&[("store.tar", padded)]));
+        let opened = input::open(input_files(&[("store.tar", padded)]));
         let expected = [("commitlog/00000000000000000000".to_owned(), body)];
         assert!(content(&opened.store) == expected, "{size}");
     }
@@ -346,7 +347,7 @@ fn a_truncated_archive_shows_its_complete_entries() {
     let tar = tar_of(&entries);
     for (name, bytes) in [("a.tar.gz", gz(&tar)), ("a.tar", tar.clone())] {
         let cut = bytes[..bytes.len() / 2].to_vec();
-        let opened = brokers::open(input_files(&[(name, cut)]));
+        let opened = input::open(input_files(&[(name, cut)]));
         let expected = [("commitlog/0".to_owned(), b"whole".to_vec())];
         assert!(content(&opened.store) == expected, "{name}");
         let lines = input_findings(&opened);
@@ -360,7 +361,7 @@ fn a_truncated_archive_shows_its_complete_entries() {
     // The zstd decoder holds back its window until the frame continues, so a short truncated frame
     // yields nothing.
     let cut = zst(&tar)[..200_000].to_vec();
-    let opened = brokers::open(input_files(&[("a.tar.zst", cut)]));
+    let opened = input::open(input_files(&[("a.tar.zst", cut)]));
     assert!(
         input_findings(&opened)[0].starts_with("archive-damaged"),
         "{:?}",
@@ -368,7 +369,7 @@ fn a_truncated_archive_shows_its_complete_entries() {
     );
     // A zip's directory is at its end, and nothing can be read without it.
     let zip = zip_of(&entries, CompressionMethod::DEFLATE);
-    let opened = brokers::open(input_files(&[("a.zip", zip[..zip.len() / 2].to_vec())]));
+    let opened = input::open(input_files(&[("a.zip", zip[..zip.len() / 2].to_vec())]));
     assert!(
         input_findings(&opened)[0].starts_with("archive-damaged"),
         "{:?}",
@@ -411,7 +412,7 @@ fn an_incompletely_read_archive_gets_no_verdict() {
         ),
     ];
     for (name, bytes) in archives {
-        let opened = brokers::open(input_files(&[(name, bytes)]));
+        let opened = input::open(input_files(&[(name, bytes)]));
         let lines = input_findings(&opened);
         assert!(
             lines
@@ -423,12 +424,12 @@ fn an_incompletely_read_archive_gets_no_verdict() {
         let outcome = recovered(&opened, &asked);
         assert_eq!(outcome.end.kind, EndKind::Unreadable, "{name}");
         assert!(
-            brokers::broker_for(&opened.store, &asked)
-                .dump(&opened.store, &asked, &mut |_| {})
+            input::model_for(&opened.store, &asked)
+                .dump_log_as_json(&opened.store, &asked, &mut |_| {})
                 .is_err(),
             "{name}"
         );
-        let checked = brokers::check(&opened.store, &asked, &mut |_| {}).unwrap();
+        let checked = operations::check(&opened.store, &asked, &mut |_| {}).unwrap();
         assert!(checked.unread.is_some(), "{name}");
     }
 }
@@ -445,14 +446,14 @@ fn nested_archives_and_compressed_files_are_opened() {
         CompressionMethod::DEFLATE,
     );
     let expected = outcome_of(
-        &brokers::open(store_of(store.clone())),
+        &input::open(store_of(store.clone())),
         &recovery_options(&case),
     );
-    let opened = brokers::open(input_files(&[("4711.zip", zip)]));
+    let opened = input::open(input_files(&[("4711.zip", zip)]));
     assert_eq!(outcome_of(&opened, &recovery_options(&case)), expected);
 
     let log = &store.files["commitlog/00000000000000000000"];
-    let opened = brokers::open(input_files(&[("00000000000000000000.gz", gz(log))]));
+    let opened = input::open(input_files(&[("00000000000000000000.gz", gz(log))]));
     assert_eq!(
         content(&opened.store),
         [("commitlog/00000000000000000000".to_owned(), log.clone())]
@@ -471,7 +472,7 @@ fn a_zip_entry_with_a_wrong_checksum_gives_no_verdict() {
     for method in [CompressionMethod::STORE, CompressionMethod::DEFLATE] {
         let zip = zip_of(&entries, method);
         let told_of = |zip: Vec<u8>| {
-            let opened = brokers::open(input_files(&[("a.zip", zip)]));
+            let opened = input::open(input_files(&[("a.zip", zip)]));
             let end = recovered(&opened, &recovery_options(&case)).end.kind;
             (input_findings(&opened), end == EndKind::Unreadable)
         };
@@ -496,7 +497,7 @@ fn corrupt_compressed_data_is_a_read_error_with_its_offset() {
     let mut zip = zip_of(&[("commitlog/1", Some(&noise))], CompressionMethod::DEFLATE);
     let middle = zip.len() / 2;
     zip[middle] ^= 0x10;
-    let opened = brokers::open(input_files(&[("a.zip", zip)]));
+    let opened = input::open(input_files(&[("a.zip", zip)]));
     let file = opened.store.get(&StorePath::new("commitlog/1")).unwrap();
     let error = file.read_exact_at(file.size() - 1000, &mut [0; 1000]);
     let error = error.unwrap_err();
@@ -524,7 +525,7 @@ fn a_zst_with_a_wrong_checksum_is_not_a_store() {
     let sum = twox_hash::XxHash64::oneshot(0, &tar) as u32;
     let with_sum = |sum: u32| {
         let file = [frame.as_slice(), &sum.to_le_bytes()].concat();
-        let opened = brokers::open(input_files(&[("a.tar.zst", file)]));
+        let opened = input::open(input_files(&[("a.tar.zst", file)]));
         recovered(&opened, &asked).end.kind
     };
     assert_eq!(with_sum(sum), EndKind::Started);
@@ -544,7 +545,7 @@ fn encryption_and_unsupported_compression_methods_are_reported() {
     assert!(opened.left_out.contains_key(&SkipReason::Encrypted));
     zip[directory + 8] &= !1;
     zip[directory + 10] = 93;
-    let opened = brokers::open(input_files(&[("a.zip", zip)]));
+    let opened = input::open(input_files(&[("a.zip", zip)]));
     assert!(
         input_findings(&opened)[0].starts_with("archive-left-method"),
         "{:?}",
@@ -594,7 +595,7 @@ fn sparse_files_keep_their_length_and_their_zeros() {
     let pax = tar.into_inner().unwrap();
 
     for bytes in [gz(&gnu), gz(&pax), gnu, pax] {
-        let opened = brokers::open(input_files(&[("a.tar", bytes)]));
+        let opened = input::open(input_files(&[("a.tar", bytes)]));
         assert_eq!(input_findings(&opened), [] as [&str; 0]);
         let path = StorePath::new("commitlog/00000000000000000000");
         let file = opened.store.get(&path).unwrap();
@@ -620,7 +621,7 @@ fn of_several_stores_one_is_chosen_and_another_can_be_asked_for() {
     for (path, bytes) in a.store().files {
         all.insert(StorePath::new(&format!("broker-a/{path}")), Rc::new(bytes));
     }
-    let opened = brokers::open(all.clone());
+    let opened = input::open(all.clone());
     assert_eq!(opened.stores, ["broker-a", "broker-b/data/store"]);
     assert!(
         input_findings(&opened)[0].contains("broker-a"),
@@ -630,17 +631,18 @@ fn of_several_stores_one_is_chosen_and_another_can_be_asked_for() {
 
     let mut wanted = recovery_options(&b);
     wanted.store = Some("broker-b/data/store/".to_owned());
-    let opened = brokers::ALL
+    let opened = input::SUPPORTED
         .open(all.clone(), &wanted, &mut |_| {})
         .unwrap_or_else(|_| panic!());
-    let expected = brokers::open(store_of(b.store()));
+    let expected = input::open(store_of(b.store()));
     assert_eq!(
         outcome_of(&opened, &recovery_options(&b)),
         outcome_of(&expected, &recovery_options(&b))
     );
 
     wanted.store = Some("broker-c".to_owned());
-    let Err(BadRequest::Store { stores, .. }) = brokers::ALL.open(all, &wanted, &mut |_| {}) else {
+    let Err(BadRequest::Store { stores, .. }) = input::SUPPORTED.open(all, &wanted, &mut |_| {})
+    else {
         panic!("there is no broker-c");
     };
     assert_eq!(stores.len(), 2);
@@ -664,7 +666,7 @@ fn zip_entries_are_read_on_demand() {
     let read = Rc::new(std::cell::Cell::new(0));
     let mut store = Store::new("dropped");
     store.insert(StorePath::new("a.zip"), Rc::new(Counted(zip, read.clone())));
-    let opened = brokers::open(store);
+    let opened = input::open(store);
     assert!(read.get() < 2 << 20, "{} bytes were read", read.get());
     let file = opened.store.get(&StorePath::new("commitlog/0")).unwrap();
     file.read_exact_at(5, &mut [0; 10]).unwrap();
@@ -705,7 +707,7 @@ fn random_damage_to_an_archive_is_survived() {
                 let len = roll(bytes.len()).max(1);
                 bytes.truncate(len);
             }
-            let opened = brokers::open(input_files(&[("a.tar", bytes)]));
+            let opened = input::open(input_files(&[("a.tar", bytes)]));
             for (path, file) in opened.store.files() {
                 let mut start = vec![0; (file.size() as usize).min(4096)];
                 // A read may fail, but must give a reason.
@@ -731,7 +733,7 @@ fn zeros_that_end_at_a_header_or_near_the_end_are_reported() {
             ("store/abort", Some(&[1; 512])),
         ]);
         tar[second..second + zeroed].fill(0);
-        let opened = brokers::open(input_files(&[("store.tar", tar)]));
+        let opened = input::open(input_files(&[("store.tar", tar)]));
         assert!(
             opened
                 .findings

@@ -10,18 +10,20 @@ use std::path::Path;
 use std::rc::Rc;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use storescope::analysis::assess_and_record_advice;
 use storescope::broker::RecoveryOptions;
-use storescope::brokers;
+use storescope::cluster::{self, Node};
+use storescope::input;
 use storescope::kafka::writing::power::unflushed_ranges;
 use storescope::language::Language;
-use storescope::recovery::result::advice::AdvisedAction;
-use storescope::recovery::result::outcome::EndKind;
-use storescope::recovery::{Location, Outcome};
-use storescope::salvage::{self, Node};
+use storescope::model::result::advice::AdvisedAction;
+use storescope::model::result::outcome::EndKind;
+use storescope::model::{Location, Outcome};
+use storescope::operations;
+use storescope::planner::assessment::AssessmentScope;
 use storescope::store::as_zip::write_zip;
 use storescope::store::stripes::{ScanTask, ScanThreadPool, StripeResults};
 use storescope::store::{ReadAt, ReadError, Store, StorePath};
-use storescope::what_if::assessment::{AssessmentScope, assess_and_record_advice};
 
 const CAUSE: &str = "Input/output error";
 const EVERYWHERE: Range<u64> = 0..u64::MAX;
@@ -70,14 +72,14 @@ fn assess_with_bad_sectors(folder: &Path, path: &str, bad: Range<u64>) -> Option
     };
     let mut input = list(folder);
     input.insert(StorePath::new(path), Rc::new(file.clone()));
-    let opened = brokers::open(input);
+    let opened = input::open(input);
     if file.bad != EVERYWHERE {
         // Without room in the cache, logs are scanned on threads, as those of a large store are.
         let files = opened.store.files();
         files.for_each(|(_, file)| file.conserve_memory());
     }
     let request = RecoveryOptions::default().with_config(opened.conf.as_ref());
-    let mut started = brokers::recover(&opened.store, &request, false, &mut |_| {}).unwrap();
+    let mut started = operations::recover(&opened.store, &request, false, &mut |_| {}).unwrap();
     let scope = AssessmentScope::default();
     let plans = assess_and_record_advice(
         &opened.store,
@@ -258,12 +260,12 @@ fn a_comparison_names_the_file_that_changed_after_it_was_listed() {
     let stores = ["a", "b"].map(|name| (name, incident("kafka-killed")));
     let nodes = stores.each_ref().map(|(name, scratch)| Node {
         name: (*name).into(),
-        store: brokers::open(list(&scratch.store)).store,
+        store: input::open(list(&scratch.store)).store,
         request: RecoveryOptions::default(),
     });
     let segment = "orders-0/00000000000000000000.log";
     fs::write(stores[1].1.store.join(segment), "").unwrap();
-    let error = salvage::compare(&nodes, &mut drop).unwrap_err();
+    let error = cluster::compare(&nodes, &mut drop).unwrap_err();
     assert_eq!(error.id, "unread");
     assert!(format!("{error:?}").contains(segment), "{error:?}");
 }

@@ -12,8 +12,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use storescope::broker::RecoveryOptions;
 use storescope::contents::log_records::WindowRequest;
+use storescope::model::replay::trace::StoreSnapshotPoint;
 use storescope::protocol::{Answer, Question, Request, Response};
-use storescope::recovery::replay::trace::StoreSnapshotPoint;
 use storescope::store::stripes::{ScanTask, ScanThreadPool, StripeResults};
 use storescope::store::{ReadAt, ReadError, Store, disk};
 use storescope::worker::{Host, RequestHandler};
@@ -204,7 +204,7 @@ fn the_timeline_comes_before_the_unused_space_is_read_and_that_is_read_once() {
     assert!(other.bytes_read() <= 200 * MIB);
     let path = storescope::store::StorePath::new("checkpoint");
     let asked = RecoveryOptions {
-        edits: vec![storescope::recovery::edit::Edit::Delete { path }],
+        edits: vec![storescope::model::edit::Edit::Delete { path }],
         ..RecoveryOptions::default()
     };
     worker.send(Request::Recover { asked });

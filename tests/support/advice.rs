@@ -1,12 +1,13 @@
 //! The advice for a store, as the command line and the page give it.
 
 use super::recover;
+use storescope::analysis::assess_and_record_advice;
 use storescope::broker::RecoveryOptions;
 use storescope::language::Language;
-use storescope::recovery::Outcome;
+use storescope::model::Outcome;
+use storescope::planner::assessment::AssessmentScope;
 use storescope::store::Store;
 use storescope::view_model::advice::sentence;
-use storescope::what_if::assessment::{AssessmentScope, assess_and_record_advice};
 
 /// Returns the outcome with its advice, and the advice in words.
 pub fn advised(store: &Store, asked: &RecoveryOptions, language: Language) -> (Outcome, String) {

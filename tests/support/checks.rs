@@ -4,10 +4,10 @@ use super::case::StoreFiles;
 use super::{case, recovery_options, store_of};
 use std::collections::BTreeSet;
 use storescope::broker::RecoveryOptions;
-use storescope::brokers;
 use storescope::language::Language;
-use storescope::recovery::result::check_report::CheckReport;
-use storescope::recovery::{Finding, Severity};
+use storescope::model::result::check_report::CheckReport;
+use storescope::model::{Finding, Severity};
+use storescope::operations;
 use storescope::view_model::text;
 
 pub const LOG: &str = "commitlog/00000000000000000000";
@@ -20,7 +20,7 @@ pub const ENTRY_1: usize = 40 + 400 + 20;
 /// Runs `check` on a store.
 pub fn check(store: StoreFiles, asked: &RecoveryOptions) -> CheckReport {
     let mut told = 0;
-    let checked = brokers::check(&store_of(store), asked, &mut |progress| {
+    let checked = operations::check(&store_of(store), asked, &mut |progress| {
         assert!(progress.bytes <= progress.of);
         told += 1;
     });

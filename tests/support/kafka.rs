@@ -9,10 +9,10 @@ use serde_json::Value;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use storescope::broker::RecoveryOptions;
-use storescope::brokers;
 use storescope::kafka::release;
-use storescope::recovery::Outcome;
-use storescope::recovery::versions::release::ReleaseRuleSet as _;
+use storescope::model::Outcome;
+use storescope::model::versions::release::ReleaseRuleSet as _;
+use storescope::operations;
 use storescope::store::Store;
 
 /// The versions for which every scenario is recorded.
@@ -109,7 +109,7 @@ impl KafkaCase for Case {
 
     fn recover(&self) -> Outcome {
         let recovered =
-            brokers::recover(&self.store(), &self.recovery_options(), true, &mut |_| {});
+            operations::recover(&self.store(), &self.recovery_options(), true, &mut |_| {});
         recovered.unwrap_or_else(|bad| panic!("{bad:?}")).outcome
     }
 

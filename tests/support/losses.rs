@@ -2,11 +2,11 @@
 
 use super::recover;
 use storescope::broker::RecoveryOptions;
-use storescope::brokers;
 use storescope::language::{Language, numbers};
-use storescope::recovery::Outcome;
-use storescope::recovery::result::losses::Loss;
-use storescope::recovery::result::outcome::EndKind;
+use storescope::model::Outcome;
+use storescope::model::result::losses::Loss;
+use storescope::model::result::outcome::EndKind;
+use storescope::operations;
 use storescope::store::Store;
 use storescope::view_model::results::verdict::verdict;
 
@@ -16,7 +16,7 @@ pub fn lost_messages(store: &Store, asked: &RecoveryOptions) -> Vec<Loss> {
     let mut started = recover(store, asked);
     let mut listed = Vec::new();
     let keep = &mut |run: Loss| listed.extend(run.each());
-    started.outcome.losses = brokers::losses(store, &started, asked, keep, &mut |_| {}).unwrap();
+    started.outcome.losses = operations::losses(store, &started, asked, keep, &mut |_| {}).unwrap();
     listed.retain(|loss| loss.fate.is_loss());
     let mut names: Vec<_> = listed.iter().map(|loss| (&loss.topic, loss.slot)).collect();
     names.sort_unstable();

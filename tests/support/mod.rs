@@ -27,8 +27,8 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use std::sync::{LazyLock, Mutex};
 use storescope::broker::{RecoveryOptions, RecoveryResult};
-use storescope::brokers;
-use storescope::recovery::result::outcome::{Ledger, Outcome};
+use storescope::model::result::outcome::{Ledger, Outcome};
+use storescope::operations;
 use storescope::store::{Store, StorePath};
 
 /// The tests use the program's allocator, with which their thousands of recoveries take less time.
@@ -129,9 +129,9 @@ pub fn recover_with_state(store: &Store, asked: &RecoveryOptions) -> RecoveryRes
 }
 
 fn run_recovery(store: &Store, asked: &RecoveryOptions, with_state: bool) -> RecoveryResult {
-    let recovered = brokers::recover(store, asked, with_state, &mut |_| {});
+    let recovered = operations::recover(store, asked, with_state, &mut |_| {});
     let mut recovered = recovered.unwrap_or_else(|bad| panic!("{bad:?}"));
-    brokers::add_retention_forecast(store, &mut recovered, asked);
+    operations::add_retention_forecast(store, &mut recovered, asked);
     recovered
 }
 

@@ -1,15 +1,15 @@
 //! Helpers to compute and inspect repair plans.
 
 use storescope::broker::RecoveryOptions;
-use storescope::brokers;
-use storescope::recovery::edit::Edit;
-use storescope::recovery::result::plan::Plan;
+use storescope::model::edit::Edit;
+use storescope::model::result::plan::Plan;
+use storescope::operations;
+use storescope::planner::assessment;
 use storescope::store::Store;
-use storescope::what_if::assessment;
 
 /// Returns the plans for a store, best first.
 pub fn plans_of(store: &Store, asked: &RecoveryOptions) -> Vec<Plan> {
-    let started = brokers::recover(store, asked, false, &mut |_| {}).unwrap();
+    let started = operations::recover(store, asked, false, &mut |_| {}).unwrap();
     assessment::find_plans(store, &started, asked, &mut |_| {}).unwrap()
 }
 

@@ -2,7 +2,7 @@
 //! wording.
 
 use storescope::language::Language;
-use storescope::recovery::Facts;
+use storescope::model::Facts;
 
 /// Returns true if `output` contains the English text `key`, with any values in its slots.
 pub fn shows(output: &str, key: &str) -> bool {

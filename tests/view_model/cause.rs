@@ -3,10 +3,10 @@
 use crate::support::case::StoreFiles;
 use crate::support::kafka::KafkaCase;
 use crate::support::{case, kafka, recovery_options, store_of};
+use storescope::analysis::collect_evidence;
 use storescope::broker::RecoveryOptions;
 use storescope::language::Language;
 use storescope::view_model::summary::summary;
-use storescope::what_if::evidence::collect_evidence;
 
 /// A store without damage, and a log file in it.
 struct Log {

@@ -3,9 +3,9 @@
 use crate::support::kafka::KafkaCase;
 use crate::support::{self, kafka, parallel_map};
 use storescope::broker::RecoveryOptions;
-use storescope::brokers;
 use storescope::contents::loss_map::LossMap;
 use storescope::language::Language;
+use storescope::operations;
 use storescope::store::Store;
 use storescope::view_model::diagram::data::DiagramData;
 use storescope::view_model::diagram::svg::Element;
@@ -26,7 +26,7 @@ struct Drawn {
 fn drawn(store: &Store, asked: &RecoveryOptions) -> Drawn {
     let started = support::recover(store, asked);
     let mut losses = LossMap::default();
-    let count = brokers::losses(
+    let count = operations::losses(
         store,
         &started,
         asked,

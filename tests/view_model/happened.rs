@@ -5,7 +5,7 @@ use crate::support::kafka::KafkaCase;
 use crate::support::texts::shows;
 use crate::support::{case, kafka, recover, recovery_options, store_of};
 use storescope::language::{Language, numbers};
-use storescope::recovery::Outcome;
+use storescope::model::Outcome;
 use storescope::view_model::results::amounts::amounts;
 use storescope::view_model::summary::happened::what_happened;
 

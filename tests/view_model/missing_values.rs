@@ -7,7 +7,7 @@ use rayon::prelude::*;
 use std::collections::BTreeSet;
 use storescope::evidence::Evidence;
 use storescope::language::{Language, Sentence, keys};
-use storescope::recovery::result::outcome::{AffectedMessageCount, ComparedVerdictField};
+use storescope::model::result::outcome::{AffectedMessageCount, ComparedVerdictField};
 use storescope::report::{self, Format, ReportOptions};
 use storescope::view_model::browse::inventory::{Inventory, KindState};
 use storescope::view_model::compare::side_by_side::describe_main_difference;

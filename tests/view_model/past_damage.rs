@@ -4,9 +4,9 @@
 use crate::support::kafka::KafkaCase;
 use crate::support::{case, kafka, recover, recovery_options, store_of};
 use storescope::broker::RecoveryOptions;
-use storescope::brokers::message_search::MessageSearch;
 use storescope::contents::filter::{Filter, RowCategory};
 use storescope::contents::rows::{MessageRow, RecoveredLogState, RowContent};
+use storescope::operations::message_search::MessageSearch;
 use storescope::store::Store;
 use storescope::view_model::layout::readout;
 

@@ -14,16 +14,16 @@ use storescope::broker::RecoveryOptions;
 use storescope::evidence::Evidence;
 use storescope::evidence::aliases::Aliases;
 use storescope::language::Language;
-use storescope::recovery::Outcome;
-use storescope::recovery::result::plan::Plan;
+use storescope::model::Outcome;
+use storescope::model::result::plan::Plan;
+use storescope::planner::assessment::AssessmentScope;
 use storescope::report::{PictureOptions, saved_picture};
 use storescope::view_model::diagram::pin::Pins;
 use storescope::view_model::diagram::tracks::{self, TrackOptions};
 use storescope::view_model::diagram::{Diagram, DiagramInput};
 use storescope::view_model::results::groups::consumer_groups_under_plans;
 use storescope::view_model::summary::{Summary, summary};
-use storescope::what_if::assessment::AssessmentScope;
-use storescope::{Analysis, brokers};
+use storescope::{Analysis, input};
 
 const ENGLISH: Language = Language::English;
 
@@ -207,7 +207,7 @@ fn analyse_as_recorded(store: &mut Scratch) -> Analysis {
         ..RecoveryOptions::default()
     };
     Analysis::new(
-        brokers::open(list(&store.store)),
+        input::open(list(&store.store)),
         &options,
         AssessmentScope::default(),
     )
@@ -292,7 +292,7 @@ fn a_group_misses_the_lost_messages_that_it_has_not_consumed() {
     let groups = consumer_groups_under_plans(offsets, analysis.plans(&mut drop).unwrap());
     let mut unread = 0;
     let group = groups.iter().max_by_key(|group| group.missed()).unwrap();
-    let count = &mut |loss: storescope::recovery::result::losses::Loss| {
+    let count = &mut |loss: storescope::model::result::losses::Loss| {
         let is_unread = group.queues.iter().map(|it| it.progress).any(|row| {
             (&row.topic, row.queue_id) == (&loss.topic, loss.slot.queue_number())
                 && row

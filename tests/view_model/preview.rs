@@ -4,26 +4,28 @@ use crate::support::kafka::KafkaCase;
 use crate::support::{assert_none, cases, kafka, parallel_map, recovery_options, store_of};
 use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
-use storescope::brokers;
+use storescope::input;
 use storescope::language::Language;
-use storescope::recovery::Outcome;
-use storescope::recovery::result::outcome::EndKind;
-use storescope::recovery::result::preview::{StartupPreview, preview_file_filter};
+use storescope::model::Outcome;
+use storescope::model::result::outcome::EndKind;
+use storescope::model::result::preview::{StartupPreview, preview_file_filter};
+use storescope::operations;
 use storescope::store::{Store, StorePath};
 use storescope::view_model::results::preview::sentences;
 
 /// Compares both previews with the recovery: the one before the log is read, and the earlier one
 /// from the file listing.
 fn difference(store: &Store, asked: &RecoveryOptions) -> Option<String> {
-    let outcome = brokers::recover(store, asked, false, &mut |_| {}).unwrap();
+    let outcome = operations::recover(store, asked, false, &mut |_| {}).unwrap();
     let outcome = outcome.outcome;
-    let foreseen = brokers::broker_for(store, asked)
-        .foresee(store, asked)
+    let foreseen = input::model_for(store, asked)
+        .steps_before_log_scan(store, asked)
         .unwrap();
     // If startup fails earlier, there is no step about the shutdown to compare the listing's
     // preview with.
     let has_looked = !foreseen.is_refused || foreseen.steps.len() > 1;
-    let glanced = brokers::preview_from_listing(listing_only(store), asked).filter(|_| has_looked);
+    let glanced =
+        operations::preview_from_listing(listing_only(store), asked).filter(|_| has_looked);
     let at_a_glance = glanced.and_then(|glanced| preview_mismatch(&glanced, &outcome));
     preview_mismatch(&foreseen, &outcome).or(at_a_glance.map(|why| format!("at a glance: {why}")))
 }
@@ -44,7 +46,7 @@ fn listing_only(store: &Store) -> Store {
 /// Checks that each step of the preview is a step of the recovery, and that a predicted refusal
 /// happens.
 fn preview_mismatch(foreseen: &StartupPreview, outcome: &Outcome) -> Option<String> {
-    let alike = |told: &&storescope::recovery::Step| {
+    let alike = |told: &&storescope::model::Step| {
         let mut steps = outcome.trace.steps.iter();
         !steps.any(|step| step.rule == told.rule && step.facts == told.facts)
     };
@@ -86,7 +88,7 @@ fn the_listing_preview_shows_a_directory_that_stops_kafka_and_no_byte_counts() {
     dropped.insert(segment, Rc::new(Vec::new()));
     let told = |dropped: &Store| {
         let glanced =
-            brokers::preview_from_listing(dropped.clone(), &RecoveryOptions::default()).unwrap();
+            operations::preview_from_listing(dropped.clone(), &RecoveryOptions::default()).unwrap();
         let rules = glanced.steps.iter().map(|step| step.rule.to_string());
         (
             rules.collect::<Vec<_>>().join(" "),
@@ -113,7 +115,7 @@ fn the_listing_preview_shows_only_the_shutdown_marker_if_the_version_is_uncertai
     }
     let checkpoint = StorePath::new("recovery-point-offset-checkpoint");
     dropped.insert(checkpoint, Rc::new(b"0\n2\norders 0".to_vec()));
-    let glanced = brokers::preview_from_listing(dropped, &RecoveryOptions::default()).unwrap();
+    let glanced = operations::preview_from_listing(dropped, &RecoveryOptions::default()).unwrap();
     assert_eq!((glanced.steps.len(), glanced.is_refused), (1, false));
 }
 
@@ -122,7 +124,7 @@ fn unrelated_files_have_no_listing_preview() {
     let mut dropped = Store::new("holidays");
     dropped.insert(StorePath::new("2026/beach.jpg"), Rc::new(Vec::new()));
     assert_eq!(
-        brokers::preview_from_listing(dropped, &RecoveryOptions::default()),
+        operations::preview_from_listing(dropped, &RecoveryOptions::default()),
         None
     );
 }

@@ -4,15 +4,16 @@
 use crate::support::kafka::KafkaCase;
 use crate::support::sampling::sample;
 use crate::support::{self, kafka, parallel_map};
+use storescope::analysis::assess_and_record_advice;
 use storescope::broker::RecoveryOptions;
 use storescope::language::{Language, Sentence};
-use storescope::recovery::Outcome;
-use storescope::recovery::result::advice::AdvisedAction;
-use storescope::recovery::result::plan::Plan;
+use storescope::model::Outcome;
+use storescope::model::result::advice::AdvisedAction;
+use storescope::model::result::plan::Plan;
+use storescope::planner::assessment::AssessmentScope;
 use storescope::store::Store;
 use storescope::view_model::Tone;
 use storescope::view_model::summary::{Summary, summary};
-use storescope::what_if::assessment::{AssessmentScope, assess_and_record_advice};
 
 /// Returns the outcome and the plans as the page receives them.
 fn assessed(store: &Store, asked: &RecoveryOptions) -> (Outcome, Vec<Plan>) {

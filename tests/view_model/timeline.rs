@@ -6,19 +6,19 @@ use crate::support::scratch::list;
 use std::collections::BTreeSet;
 use storescope::broker::RecoveryOptions;
 use storescope::language::Language;
-use storescope::recovery::Outcome;
-use storescope::recovery::replay::rule::Phase;
+use storescope::model::Outcome;
+use storescope::model::replay::rule::Phase;
+use storescope::planner::assessment::AssessmentScope;
 use storescope::view_model::common::steps::{self, StepRow};
 use storescope::view_model::layout::animation::{self, Frame};
 use storescope::view_model::layout::replay::ReplayCache;
 use storescope::view_model::layout::{partition_steps, story};
 use storescope::view_model::results::overview::Overview;
-use storescope::what_if::assessment::AssessmentScope;
-use storescope::{Analysis, brokers};
+use storescope::{Analysis, input};
 
 fn recover(name: &str) -> (Outcome, Overview, Vec<StepRow>) {
     let store = incident(name);
-    let opened = brokers::open(list(&store.store));
+    let opened = input::open(list(&store.store));
     let analysis = Analysis::new(
         opened,
         &RecoveryOptions::default(),

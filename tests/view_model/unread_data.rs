@@ -10,13 +10,14 @@ use crate::support::{case, case_of, kafka, recovery_options, store_of};
 use std::collections::BTreeSet;
 use std::rc::Rc;
 use storescope::broker::{BrowseContext, RecoveryOptions};
-use storescope::brokers;
 use storescope::contents::rows::{PullRequest, RecoveredLogState};
 use storescope::facts;
+use storescope::input;
 use storescope::language::Language;
-use storescope::recovery::replay::trace::StoreSnapshotPoint;
-use storescope::recovery::result::outcome::{EndKind, Fate};
-use storescope::recovery::{Finding, Outcome};
+use storescope::model::replay::trace::StoreSnapshotPoint;
+use storescope::model::result::outcome::{EndKind, Fate};
+use storescope::model::{Finding, Outcome};
+use storescope::operations;
 use storescope::store::{Store, StorePath};
 use storescope::view_model::browse::partitions;
 use storescope::view_model::common::steps;
@@ -85,7 +86,7 @@ fn a_picture_is_no_consume_queue() {
     for (path, bytes) in [("beach.png", &b"\x89PNG\r\n\x1a\n"[..]), ("2023", &[1; 40])] {
         dropped.insert(StorePath::new(path), Rc::new(bytes.to_vec()));
     }
-    let opened = brokers::open(dropped);
+    let opened = input::open(dropped);
     let ids: Vec<&str> = opened.findings.iter().map(|one| one.id.as_str()).collect();
     assert_eq!(ids, ["not-a-store"]);
 }
@@ -118,7 +119,7 @@ fn a_consumer_beyond_the_end_starts_over_up_to_4_9_3_and_resumes_at_the_end_late
             release: Some(format!("rocketmq-{release}")),
             ..recovery_options(&case)
         };
-        let recovered = brokers::recover(&store, &asked, false, &mut |_| {}).unwrap();
+        let recovered = operations::recover(&store, &asked, false, &mut |_| {}).unwrap();
         let pull = PullRequest {
             queue: "Order_topic/0".to_owned(),
             offset: 1000,
@@ -126,8 +127,8 @@ fn a_consumer_beyond_the_end_starts_over_up_to_4_9_3_and_resumes_at_the_end_late
             most: 32,
         };
         let known = RecoveredLogState::of(&recovered.outcome);
-        let pulled = brokers::broker_for(&store, &asked)
-            .pull(
+        let pulled = input::model_for(&store, &asked)
+            .simulate_pull(
                 BrowseContext::of(&store, &asked, &known),
                 &pull,
                 StoreSnapshotPoint::Before,
@@ -184,7 +185,7 @@ fn a_partly_read_partition_says_how_much_was_verified() {
 #[test]
 fn a_missing_index_that_recovery_rebuilds_affects_no_consumer() {
     let case = kafka::case("3.9.2", "clean-index-deleted");
-    let checked = brokers::check(&case.store(), &case.recovery_options(), &mut |_| {}).unwrap();
+    let checked = operations::check(&case.store(), &case.recovery_options(), &mut |_| {}).unwrap();
     assert_eq!(
         (
             checked.problem_count(),
@@ -216,7 +217,7 @@ fn parts_that_were_not_provided_are_named_and_not_counted_as_losses() {
     let told = findings.find(|one| one.id == "stop-differs").unwrap();
     assert_eq!(
         told.facts.get("cut"),
-        Some(&storescope::recovery::Fact::Int(0))
+        Some(&storescope::model::Fact::Int(0))
     );
     let whole = recover_modified("clean-lag", |_| {});
     assert!(!whole.is_limited());

@@ -3,13 +3,13 @@
 use super::faults::{is_same_fault, location_facts};
 use super::findings::{attach, identity, position_of};
 use super::startup::{StartupProblems, remedy_for};
-use crate::recovery::edit::Edit;
-use crate::recovery::effect::{ClaimSubject, Cure, When};
-use crate::recovery::finding::FindingRole;
-use crate::recovery::harm::Harm;
-use crate::recovery::result::plan::Plan;
-use crate::recovery::result::problem::{Cause, CauseKind, Cost, Origin, Problem, Remedy, Scope};
-use crate::recovery::{Finding, Location, Outcome, history, ids};
+use crate::model::edit::Edit;
+use crate::model::effect::{ClaimSubject, Cure, When};
+use crate::model::finding::FindingRole;
+use crate::model::harm::Harm;
+use crate::model::result::plan::Plan;
+use crate::model::result::problem::{Cause, CauseKind, Cost, Origin, Problem, Remedy, Scope};
+use crate::model::{Finding, Location, Outcome, history, ids};
 use crate::store::StorePath;
 use std::collections::BTreeSet;
 

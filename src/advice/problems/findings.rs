@@ -1,10 +1,10 @@
 //! Turns a finding into a problem, and finds the problem that it follows from.
 
-use crate::recovery::effect::{Grade, When};
-use crate::recovery::finding::FindingRole;
-use crate::recovery::harm::Harm;
-use crate::recovery::result::problem::{Cause, CauseKind, Origin, Problem, Scope};
-use crate::recovery::{Fact, Facts, Finding, Outcome, ids};
+use crate::model::effect::{Grade, When};
+use crate::model::finding::FindingRole;
+use crate::model::harm::Harm;
+use crate::model::result::problem::{Cause, CauseKind, Origin, Problem, Scope};
+use crate::model::{Fact, Facts, Finding, Outcome, ids};
 use crate::store::StorePath;
 
 /// Returns the problem whose cause is `finding`.

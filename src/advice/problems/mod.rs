@@ -24,12 +24,12 @@ pub(crate) use findings::partition_of;
 pub(crate) use startup::StartupProblems;
 pub(crate) use tally::LossTally;
 
-use crate::recovery::effect::Cure;
-use crate::recovery::harm::Harm;
-use crate::recovery::result::outcome::EndKind;
-use crate::recovery::result::plan::Plan;
-use crate::recovery::result::problem::{Cause, CauseKind, Problem, Remedy, Scope};
-use crate::recovery::{Fact, Finding, Location, Outcome, Severity};
+use crate::model::effect::Cure;
+use crate::model::harm::Harm;
+use crate::model::result::outcome::EndKind;
+use crate::model::result::plan::Plan;
+use crate::model::result::problem::{Cause, CauseKind, Problem, Remedy, Scope};
+use crate::model::{Fact, Finding, Location, Outcome, Severity};
 use crate::store::StorePath;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;

@@ -6,19 +6,19 @@ use super::findings::{
 };
 use super::tally::{LossTally, Share};
 use crate::facts;
-use crate::recovery::effect::Cure;
-use crate::recovery::finding::FindingRole;
-use crate::recovery::harm::Harm;
-use crate::recovery::ids::{self, RuleRole, file_roles};
-use crate::recovery::replay::rule::StepKind;
-use crate::recovery::result::advice::AdvisedAction;
-use crate::recovery::result::claim::{Claim, ClaimState};
-use crate::recovery::result::destruction::Deletion;
-use crate::recovery::result::losses::LossFate;
-use crate::recovery::result::outcome::{EndKind, Fate};
-use crate::recovery::result::plan::Plan;
-use crate::recovery::result::problem::{Cause, CauseKind, Origin, Problem, Remedy, Scope};
-use crate::recovery::{Fact, Finding, Location, Outcome, Severity};
+use crate::model::effect::Cure;
+use crate::model::finding::FindingRole;
+use crate::model::harm::Harm;
+use crate::model::ids::{self, RuleRole, file_roles};
+use crate::model::replay::rule::StepKind;
+use crate::model::result::advice::AdvisedAction;
+use crate::model::result::claim::{Claim, ClaimState};
+use crate::model::result::destruction::Deletion;
+use crate::model::result::losses::LossFate;
+use crate::model::result::outcome::{EndKind, Fate};
+use crate::model::result::plan::Plan;
+use crate::model::result::problem::{Cause, CauseKind, Origin, Problem, Remedy, Scope};
+use crate::model::{Fact, Finding, Location, Outcome, Severity};
 use std::collections::BTreeSet;
 
 /// The harms that a plan counts as a whole, and not message by message.

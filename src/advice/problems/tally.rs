@@ -1,9 +1,9 @@
 //! Sorts the lost messages of one startup by what loses them, in bounded memory.
 
 use crate::decode::num::long_of;
-use crate::recovery::result::destruction::DestructionRules;
-use crate::recovery::result::losses::{Loss, LossFate, Slot};
-use crate::recovery::result::problem::Cost;
+use crate::model::result::destruction::DestructionRules;
+use crate::model::result::losses::{Loss, LossFate, Slot};
+use crate::model::result::problem::Cost;
 use crate::store::StorePath;
 use std::collections::BTreeMap;
 use std::ops::Range;

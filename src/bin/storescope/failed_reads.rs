@@ -4,7 +4,7 @@
 use super::terminal::queue_note;
 use std::cell::RefCell;
 use std::process::ExitCode;
-use storescope::brokers::failed_read_findings;
+use storescope::input::failed_read_findings;
 use storescope::language::Language;
 use storescope::store::Store;
 

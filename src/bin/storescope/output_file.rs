@@ -10,7 +10,7 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 use storescope::language::{Language, keys};
 use storescope::store::{StorePath, disk};
-use storescope::{brokers, facts};
+use storescope::{facts, input};
 
 pub const NULL_DEVICE: &str = "/dev/null";
 
@@ -137,7 +137,7 @@ fn find_ancestor(place: &Path, is_such: impl Fn(&Path) -> bool) -> Option<PathBu
 }
 
 fn is_store(folder: &Path) -> bool {
-    brokers::SUPPORTED.is_store(&disk::list_two_levels_of_names(folder), &StorePath::new(""))
+    input::SUPPORTED.is_store(&disk::list_two_levels_of_names(folder), &StorePath::new(""))
 }
 
 /// Returns true if every entry of `folder` is named by a 20-digit offset, as in a RocketMQ commit

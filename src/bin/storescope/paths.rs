@@ -4,7 +4,7 @@
 use super::grammar::Command;
 use std::fs;
 use std::path::{Path, PathBuf};
-use storescope::brokers::{DirectoryIdentity, DirectoryRelation};
+use storescope::input::{DirectoryIdentity, DirectoryRelation};
 use storescope::store::disk;
 
 /// Returns the paths of each store, in the order of the arguments. `has_second_startup` is true if

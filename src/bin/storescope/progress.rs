@@ -5,7 +5,7 @@ use super::args::Args;
 use std::io::{IsTerminal, Write, stderr};
 use std::time::{Duration, Instant};
 use storescope::language::numbers;
-use storescope::recovery::Progress;
+use storescope::model::Progress;
 
 /// The time between updates. Work that finishes sooner shows no progress line.
 const UPDATE_INTERVAL: Duration = Duration::from_millis(500);

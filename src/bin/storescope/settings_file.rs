@@ -4,7 +4,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 use storescope::broker::{BrokerConf, BrokerModel, InstalledVersion, RecoveryOptions};
-use storescope::brokers::{self, JAR_FOLDERS};
+use storescope::input::{self, JAR_FOLDERS};
 use storescope::store::StorePath;
 
 /// `config/kraft/server.properties` is this many levels below its installation.
@@ -26,7 +26,7 @@ impl SettingsFile {
 
     fn parse(path: &Path, bytes: Vec<u8>) -> Result<Self, String> {
         let name = path.to_string_lossy();
-        let (broker, conf) = brokers::read_conf_with_broker(&StorePath::new(&name), &bytes)
+        let (broker, conf) = input::read_conf_with_broker(&StorePath::new(&name), &bytes)
             .ok_or_else(|| {
                 format!("{name} contains no settings for a broker, or those of several")
             })?;
@@ -102,7 +102,7 @@ pub fn apply_version(options: &mut RecoveryOptions, installed: Option<InstalledV
 
 /// Returns the version of `broker`, if `jars` have exactly one.
 pub fn version_among(broker: &dyn BrokerModel, jars: &[String]) -> Option<InstalledVersion> {
-    brokers::installed_version(broker, jars.iter().map(String::as_str))
+    input::installed_version(broker, jars.iter().map(String::as_str))
 }
 
 pub fn jars_of_installation(root: &Path) -> Vec<String> {

@@ -5,7 +5,7 @@ use super::settings_file::{SettingsFile, apply_version};
 use super::{broker_version, flags, values};
 use std::path::PathBuf;
 use storescope::broker::RecoveryOptions;
-use storescope::recovery::edit::{Edit, HexBytes};
+use storescope::model::edit::{Edit, HexBytes};
 use storescope::store::StorePath;
 
 /// Returns the recovery options for both sides of a comparison: those before `--with`, and those

@@ -3,11 +3,11 @@
 use super::StoreDetector;
 use crate::broker::{BadRequest, RecoveryOptions, RecoveryResult, advisor, salvage};
 use crate::contents::consumer_offsets::ConsumerOffsets;
-use crate::recovery::Progress;
-use crate::recovery::result::check_report::CheckReport;
-use crate::recovery::result::losses::Loss;
-use crate::recovery::result::outcome::Outcome;
-use crate::recovery::retention::RetentionForecast;
+use crate::model::Progress;
+use crate::model::result::check_report::CheckReport;
+use crate::model::result::losses::Loss;
+use crate::model::result::outcome::Outcome;
+use crate::model::retention::RetentionForecast;
 use crate::store::{ReadError, Store, StorePath};
 
 /// Works out the damage in a store, and the effect of a startup on applications.

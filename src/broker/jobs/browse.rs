@@ -8,10 +8,10 @@ use crate::contents::rows::{
     MessageDetails, MessageRow, PullRequest, PullResponse, QueueOrIndexEntryList, ScanPosition,
 };
 use crate::decode::FieldTree;
-use crate::recovery::Location;
-use crate::recovery::replay::map::LaneKind;
-use crate::recovery::replay::trace::StoreSnapshotPoint;
-use crate::recovery::result::outcome::Outcome;
+use crate::model::Location;
+use crate::model::replay::map::LaneKind;
+use crate::model::replay::trace::StoreSnapshotPoint;
+use crate::model::result::outcome::Outcome;
 use crate::store::{ReadError, Store, StorePath};
 
 /// Reads the contents of a store.

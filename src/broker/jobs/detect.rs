@@ -3,9 +3,9 @@
 use crate::broker::{
     BrokerConf, RecoveryOptions, RequiredAccessLookup, RequiredFileAccess, identity,
 };
-use crate::recovery::Finding;
-use crate::recovery::result::outcome::BrokerInfo;
-use crate::recovery::server_log::{LogCatalog, PastEventLogPattern, RecoveryLogMarkers};
+use crate::model::Finding;
+use crate::model::result::outcome::BrokerInfo;
+use crate::server_log::{LogCatalog, PastEventLogPattern, RecoveryLogMarkers};
 use crate::store::{ReadAt, Store, StorePath};
 use std::collections::BTreeMap;
 

@@ -2,9 +2,9 @@
 
 use super::StoreDetector;
 use crate::broker::{BadRequest, RecoveryOptions, RecoveryResult};
-use crate::recovery::Location;
-use crate::recovery::edit::Edit;
-use crate::recovery::lab_action::{SimulatedMessageSpec, UnflushedRange, WriteStage};
+use crate::model::Location;
+use crate::model::edit::Edit;
+use crate::model::lab_action::{SimulatedMessageSpec, UnflushedRange, WriteStage};
 use crate::store::{ReadError, Store};
 
 /// Simulates writes and faults on a copy of a store.

@@ -2,10 +2,10 @@
 
 use super::StoreDetector;
 use crate::broker::RecoveryOptions;
-use crate::recovery::Finding;
-use crate::recovery::result::losses::Loss;
-use crate::recovery::result::outcome::{LARGE_LOG_BYTES, Outcome};
-use crate::recovery::result::plan::Repair;
+use crate::model::Finding;
+use crate::model::result::losses::Loss;
+use crate::model::result::outcome::{LARGE_LOG_BYTES, Outcome};
+use crate::model::result::plan::Repair;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 use std::collections::BTreeSet;
 

@@ -2,11 +2,11 @@
 
 use super::StoreDetector;
 use crate::broker::{BadRequest, RecoveryOptions, RecoveryResult};
-use crate::recovery::Progress;
-use crate::recovery::replay::sub_steps::{SubStepRange, SubStepRecorder, SubSteps};
-use crate::recovery::result::preview::StartupPreview;
-use crate::recovery::versions::matrix;
-use crate::recovery::versions::release::ReleaseGroups;
+use crate::model::Progress;
+use crate::model::replay::sub_steps::{SubStepRange, SubStepRecorder, SubSteps};
+use crate::model::result::preview::StartupPreview;
+use crate::model::versions::matrix;
+use crate::model::versions::release::ReleaseGroups;
 use crate::store::Store;
 
 /// Simulates the broker's startup on a store.

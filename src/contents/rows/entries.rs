@@ -3,9 +3,9 @@
 use super::{Explanation, RowFate};
 use crate::decode::FieldTree;
 use crate::decode::num::long_of;
-use crate::recovery::Location;
-use crate::recovery::replay::map::LaneKind;
-use crate::recovery::replay::trace::StoreSnapshotPoint;
+use crate::model::Location;
+use crate::model::replay::map::LaneKind;
+use crate::model::replay::trace::StoreSnapshotPoint;
 use crate::store::StorePath;
 use serde::{Deserialize, Serialize};
 

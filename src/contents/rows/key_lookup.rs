@@ -2,7 +2,7 @@
 
 use super::{EntryRow, Explanation, TargetMessage};
 use crate::decode::FieldTree;
-use crate::recovery::Location;
+use crate::model::Location;
 use crate::store::StorePath;
 use serde::{Deserialize, Serialize};
 

@@ -3,7 +3,7 @@
 use super::{Explanation, RowFate};
 use crate::decode::fields::is_zero;
 use crate::decode::{FieldTree, Value};
-use crate::recovery::Location;
+use crate::model::Location;
 use serde::{Deserialize, Serialize};
 
 /// A row of the messages table: a message, a record, or a marker such as the end of a file.

@@ -1,11 +1,11 @@
 //! The effect of recovery on the log, reduced to what the browsing tables need to mark each row as
 //! kept or truncated.
 
-use crate::recovery::Outcome;
-use crate::recovery::replay::map::LaneKind;
-use crate::recovery::replay::rule::Phase;
-use crate::recovery::replay::trace::StoreSnapshotPoint;
-use crate::recovery::result::partition::PartitionFate;
+use crate::model::Outcome;
+use crate::model::replay::map::LaneKind;
+use crate::model::replay::rule::Phase;
+use crate::model::replay::trace::StoreSnapshotPoint;
+use crate::model::result::partition::PartitionFate;
 use crate::store::StorePath;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

@@ -5,7 +5,7 @@ use crate::broker::advisor::SimulatedStartup;
 use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::kafka::analysis::consumer::LoadedBroker;
 use crate::kafka::format::layout;
-use crate::recovery::result::claim::{Checked, Claim, ClaimSubject};
+use crate::model::result::claim::{Checked, Claim, ClaimSubject};
 use crate::store::StorePath;
 
 /// Returns what the checks of a startup have compared.

@@ -4,9 +4,9 @@ use crate::decode::num::pos_of;
 use crate::kafka::analysis::consumer::{LoadedBroker, ServedPartition};
 use crate::kafka::analysis::{metadata, tiered};
 use crate::kafka::format::layout;
-use crate::recovery::result::destruction::{Deletion, Destruction, DestructionRules};
-use crate::recovery::result::effects::ReplicationRole;
-use crate::recovery::{Fact, Outcome};
+use crate::model::result::destruction::{Deletion, Destruction, DestructionRules};
+use crate::model::result::effects::ReplicationRole;
+use crate::model::{Fact, Outcome};
 use crate::store::StorePath;
 
 pub(super) fn rules(outcome: &Outcome, loaded: &LoadedBroker) -> DestructionRules {

@@ -10,8 +10,8 @@ use crate::kafka::history::written_ms;
 use crate::kafka::ids;
 use crate::kafka::startup::StartupContext;
 use crate::kafka::startup::segment::LogSegment;
-use crate::recovery::retention::{DeletionReason, Downtime, RetentionForecast};
-use crate::recovery::{Finding, Severity};
+use crate::model::retention::{DeletionReason, Downtime, RetentionForecast};
+use crate::model::{Finding, Severity};
 use crate::store::ReadError;
 use std::collections::BTreeMap;
 

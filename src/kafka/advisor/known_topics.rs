@@ -3,9 +3,9 @@
 use crate::facts;
 use crate::kafka::repairs::partition_dir_of;
 use crate::kafka::topics::{self, Reader};
-use crate::recovery::finding::FindingRole;
-use crate::recovery::result::losses::{Loss, LossFate};
-use crate::recovery::{Fact, Finding, Location, Severity};
+use crate::model::finding::FindingRole;
+use crate::model::result::losses::{Loss, LossFate};
+use crate::model::{Fact, Finding, Location, Severity};
 use crate::store::StorePath;
 use std::collections::BTreeMap;
 

@@ -6,8 +6,8 @@ use crate::kafka::analysis::losses::input_segments;
 use crate::kafka::analysis::offset_evidence::{OffsetEvidence, scan_known_offsets};
 use crate::kafka::release::SegmentReadMode;
 use crate::kafka::repairs::partition_dir_of;
-use crate::recovery::result::effects::ReplicationRole;
-use crate::recovery::result::losses::Loss;
+use crate::model::result::effects::ReplicationRole;
+use crate::model::result::losses::Loss;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeMap;
 

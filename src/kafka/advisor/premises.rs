@@ -5,19 +5,19 @@ use crate::broker::advisor::BrokerPremises;
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::decode::num::u64_of;
 use crate::facts;
-use crate::recovery::result::premises::FILES_COMPLETE;
+use crate::model::result::premises::FILES_COMPLETE;
 
 use crate::kafka::analysis::retention;
 use crate::kafka::format::layout;
 use crate::kafka::ids;
 use crate::kafka::open::replicas::NodeReplicationState;
-use crate::recovery::ids::node_roles;
-use crate::recovery::result::basis::{Premise, PremiseState};
-use crate::recovery::result::claim::contradiction;
-use crate::recovery::result::effects::ReplicationRole;
-use crate::recovery::result::outcome::Fate;
-use crate::recovery::result::partition::PartitionFate;
-use crate::recovery::{Finding, Outcome, Severity};
+use crate::model::ids::node_roles;
+use crate::model::result::basis::{Premise, PremiseState};
+use crate::model::result::claim::contradiction;
+use crate::model::result::effects::ReplicationRole;
+use crate::model::result::outcome::Fate;
+use crate::model::result::partition::PartitionFate;
+use crate::model::{Finding, Outcome, Severity};
 use crate::store::{Store, StorePath};
 
 /// The space that the smallest file occupies on common file systems.

@@ -13,9 +13,9 @@ use crate::kafka::open::missing_directories::lists_directories;
 use crate::kafka::open::replicas::NodeReplicationState;
 use crate::kafka::startup::batches::read_small_file;
 use crate::kafka::topics;
-use crate::recovery::result::claim::{Checked, ClaimSubject};
-use crate::recovery::result::partition::PartitionFate;
-use crate::recovery::{Finding, Location, Severity};
+use crate::model::result::claim::{Checked, ClaimSubject};
+use crate::model::result::partition::PartitionFate;
+use crate::model::{Finding, Location, Severity};
 use crate::store::{Store, StorePath};
 use std::collections::BTreeSet;
 

@@ -11,7 +11,7 @@ use crate::kafka::format::layout::{self, DirSuffix};
 use crate::kafka::open::cluster::is_zookeeper_directory;
 use crate::kafka::release::{ReleaseBehavior, SupportedRelease};
 use crate::kafka::startup::batches::LocatedBatchHeader;
-use crate::recovery::Location;
+use crate::model::Location;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 
 pub(crate) const TOPIC_LIMIT_KEY: &str = "max.message.bytes";

@@ -22,10 +22,10 @@ use crate::kafka::startup::parallel_crc::{BatchScanner, VerifiedBatches, is_comp
 use crate::kafka::startup::segment::Segments;
 use crate::kafka::startup::{BrokerException, StartupContext, StartupResult, none_if_thrown};
 use crate::kafka::topics::REMOTE_METADATA_TOPIC;
-use crate::recovery::Progress;
-use crate::recovery::result::claim::{Checked, ClaimSubject};
-use crate::recovery::result::effects::ReplicationRole;
-use crate::recovery::versions::release::ActiveRules;
+use crate::model::Progress;
+use crate::model::result::claim::{Checked, ClaimSubject};
+use crate::model::result::effects::ReplicationRole;
+use crate::model::versions::release::ActiveRules;
 use crate::store::overlay::Overlay;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 use std::collections::BTreeMap;

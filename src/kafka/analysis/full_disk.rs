@@ -8,8 +8,8 @@ use crate::facts;
 use crate::kafka::format::layout::{self, DirSuffix};
 use crate::kafka::ids;
 use crate::kafka::startup::observations::CheckpointOffsets;
-use crate::recovery::finding_collector::FindingCollector;
-use crate::recovery::{Fact, Finding, Hazard, Location, Severity};
+use crate::model::finding_collector::FindingCollector;
+use crate::model::{Fact, Finding, Hazard, Location, Severity};
 use crate::store::{Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 

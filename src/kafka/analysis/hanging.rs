@@ -9,9 +9,9 @@ use super::consumer::{LoadedBroker, OpenTransaction, ServedPartition};
 use super::coordinator_log::TransactionCoordinatorLog;
 use crate::facts;
 use crate::kafka::ids;
-use crate::recovery::result::effects::ReplicationRole;
-use crate::recovery::result::partition::PartitionFate;
-use crate::recovery::{Fact, Finding, Hazard, Location, Severity};
+use crate::model::result::effects::ReplicationRole;
+use crate::model::result::partition::PartitionFate;
+use crate::model::{Fact, Finding, Hazard, Location, Severity};
 use crate::store::{ReadError, Store};
 use std::collections::BTreeSet;
 

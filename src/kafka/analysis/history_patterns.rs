@@ -4,7 +4,7 @@
 //!
 //! The lines that startup itself logs are in `crate::kafka::startup::server_log`.
 
-use crate::recovery::server_log::PastEventLogPattern;
+use crate::server_log::PastEventLogPattern;
 
 /// The id of the event that recovery truncated a corrupt segment.
 pub(crate) const CORRUPTION: &str = "k-corrupt";

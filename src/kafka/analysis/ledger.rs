@@ -9,7 +9,7 @@ use crate::kafka::startup::StartupContext;
 use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader, record_count};
 use crate::kafka::startup::load_log::PartitionLog;
 use crate::kafka::startup::segment::LogSegment;
-use crate::recovery::result::outcome::{Amount, Ledger};
+use crate::model::result::outcome::{Amount, Ledger};
 use crate::store::find::end_of_data;
 use crate::store::{ReadAt, ReadError, StorePath};
 use std::collections::BTreeMap;

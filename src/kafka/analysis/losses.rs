@@ -28,9 +28,9 @@ use crate::kafka::release::SegmentReadMode;
 use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader, max_records_in};
 use crate::kafka::startup::{BrokerException, StartupContext};
 use crate::kafka::topics;
-use crate::recovery::result::effects::ReplicationRole;
-use crate::recovery::result::losses::{Loss, LossEvidence, LossFate, LossKind, Slot};
-use crate::recovery::{Fact, Finding, Location, Progress, Severity};
+use crate::model::result::effects::ReplicationRole;
+use crate::model::result::losses::{Loss, LossEvidence, LossFate, LossKind, Slot};
+use crate::model::{Fact, Finding, Location, Progress, Severity};
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
@@ -66,7 +66,7 @@ pub(crate) struct ConsumerVisibleProblems {
     pub blocked_partitions: BTreeSet<StorePath>,
     /// Counts of the aborted records that consumers receive, the committed records that they do
     /// not, and the transactions affected. See
-    /// [`crate::recovery::result::effects::StartupSideEffects`].
+    /// [`crate::model::result::effects::StartupSideEffects`].
     pub aborted_delivered: u64,
     pub committed_hidden: u64,
     pub transactions_changed: u64,

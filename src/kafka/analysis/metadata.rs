@@ -13,9 +13,9 @@ use crate::kafka::open::preflight;
 use crate::kafka::open::replicas::{is_broker_only, is_sole_voter};
 use crate::kafka::release::Release;
 use crate::kafka::startup::StartupContext;
-use crate::recovery::result::outcome::{EndKind, StartupEnd};
-use crate::recovery::result::partition::PartitionFate;
-use crate::recovery::{Fact, Finding, Hazard, Location, Outcome, Severity};
+use crate::model::result::outcome::{EndKind, StartupEnd};
+use crate::model::result::partition::PartitionFate;
+use crate::model::{Fact, Finding, Hazard, Location, Outcome, Severity};
 use crate::store::{ReadError, Store, StorePath};
 
 /// The ids of the findings about a torn snapshot that can be deleted: one that stops the node, and

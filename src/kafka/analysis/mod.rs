@@ -68,18 +68,18 @@ use super::{options, rules};
 use crate::broker::{BadSetting, RecoveryOptions, RecoveryResult};
 use crate::facts;
 use crate::kafka::ids;
-use crate::recovery::finding::Hazard;
-use crate::recovery::ids::file_roles;
-use crate::recovery::replay::rule::StepKind;
-use crate::recovery::replay::trace::Mark;
-use crate::recovery::result::claim::{Checked, ClaimSubject, contradiction};
-use crate::recovery::result::outcome::{
+use crate::model::finding::Hazard;
+use crate::model::ids::file_roles;
+use crate::model::replay::rule::StepKind;
+use crate::model::replay::trace::Mark;
+use crate::model::result::claim::{Checked, ClaimSubject, contradiction};
+use crate::model::result::outcome::{
     BeforeAfter, BrokerUsed, EndKind, Fate, FileFate, Outcome, Stage, StageName, StartupEnd,
 };
-use crate::recovery::result::partition::PartitionFate;
-use crate::recovery::result::preview::StartupPreview;
-use crate::recovery::versions::release::ActiveRules;
-use crate::recovery::{Fact, Finding, Location, Progress, Severity, Trace};
+use crate::model::result::partition::PartitionFate;
+use crate::model::result::preview::StartupPreview;
+use crate::model::versions::release::ActiveRules;
+use crate::model::{Fact, Finding, Location, Progress, Severity, Trace};
 use crate::store::find::end_of_data;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
@@ -767,4 +767,4 @@ fn deletions_to_force_recovery(trace: &Trace) -> Vec<Vec<StorePath>> {
 }
 
 #[doc(hidden)]
-pub use crate::kafka::compat::analysis::*;
+pub use crate::compat::kafka::analysis::*;

@@ -16,7 +16,7 @@ use crate::kafka::format::{legacy, record};
 use crate::kafka::release::SegmentReadMode;
 use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader, max_records_in};
 use crate::kafka::startup::{BrokerException, none_if_thrown};
-use crate::recovery::Location;
+use crate::model::Location;
 use crate::store::find::end_of_data;
 use crate::store::{ReadAt, ReadError, StorePath};
 use std::ops::Range;

@@ -11,8 +11,8 @@ use crate::kafka::ids;
 use crate::kafka::startup::StartupContext;
 use crate::kafka::startup::batches::read_small_file;
 use crate::kafka::startup::observations::OffsetCheckpoint;
-use crate::recovery::result::partial_log::MissingLogFilesCause;
-use crate::recovery::{Facts, Finding, Location, Severity};
+use crate::model::result::partial_log::MissingLogFilesCause;
+use crate::model::{Facts, Finding, Location, Severity};
 use crate::store::StorePath;
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -22,9 +22,9 @@ use crate::kafka::startup::StartupContext;
 use crate::kafka::startup::batches::read_small_file;
 use crate::kafka::startup::segment::LogSegment;
 use crate::kafka::topics;
-use crate::recovery::result::outcome::StageName;
-use crate::recovery::retention::{DeletionReason, Downtime, RetentionForecast, ScheduledDeletion};
-use crate::recovery::{Fact, Finding, Hazard, Location, Severity};
+use crate::model::result::outcome::StageName;
+use crate::model::retention::{DeletionReason, Downtime, RetentionForecast, ScheduledDeletion};
+use crate::model::{Fact, Finding, Hazard, Location, Severity};
 use crate::store::overlay::Overlay;
 use crate::store::{Store, StorePath};
 

@@ -14,7 +14,7 @@ use crate::kafka::startup::observations::OffsetCheckpoint;
 use crate::kafka::startup::producers::ProducerEntry;
 use crate::kafka::startup::segment::LogSegment;
 use crate::kafka::startup::{BrokerException, StartupContext, StartupResult};
-use crate::recovery::result::outcome::{EndKind, StartupEnd};
+use crate::model::result::outcome::{EndKind, StartupEnd};
 use crate::store::find::is_zeros;
 use crate::store::overlay::Overlay;
 use crate::store::{ReadAt, StorePath};

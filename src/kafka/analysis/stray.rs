@@ -16,7 +16,7 @@ use crate::kafka::open::preflight;
 use crate::kafka::startup::StartupContext;
 use crate::kafka::startup::load_log::PartitionLog;
 use crate::kafka::topics;
-use crate::recovery::{Finding, Hazard, Location, Severity};
+use crate::model::{Finding, Hazard, Location, Severity};
 use crate::store::{Store, StorePath};
 use std::collections::BTreeMap;
 

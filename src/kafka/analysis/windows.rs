@@ -7,7 +7,7 @@ use crate::facts;
 use crate::kafka::format::layout;
 use crate::kafka::ids;
 use crate::kafka::options::file::split_list;
-use crate::recovery::{Finding, Location, Severity};
+use crate::model::{Finding, Location, Severity};
 use crate::store::{Store, StorePath};
 
 /// Reports a log directory on a Windows drive, and a segment that was left half renamed. Elsewhere

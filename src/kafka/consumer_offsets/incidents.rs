@@ -13,8 +13,8 @@ use crate::kafka::analysis::coordinator_log::TransactionCoordinatorLog;
 use crate::kafka::format::layout::{self, DirSuffix};
 use crate::kafka::ids;
 use crate::kafka::release::GroupCoordinatorBehavior;
-use crate::recovery::finding_collector::FindingCollector;
-use crate::recovery::{Fact, Finding, Location, Severity};
+use crate::model::finding_collector::FindingCollector;
+use crate::model::{Fact, Finding, Location, Severity};
 use crate::store::{ReadError, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -12,7 +12,7 @@ use crate::kafka::format::batch::HEADER_TO_MAGIC;
 use crate::kafka::release::GroupCoordinatorBehavior;
 use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader, exception_for_record_error};
 use crate::kafka::startup::{BrokerException, StartupContext};
-use crate::recovery::Location;
+use crate::model::Location;
 use crate::store::ReadError;
 use std::collections::BTreeSet;
 

@@ -36,11 +36,11 @@ use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::contents::consumer_offsets::{
     ConsumerOffsets, GroupProgress, LogEnds, NextDelivery, QueueEnds,
 };
-use crate::recovery::Finding;
-use crate::recovery::finding_collector::FindingCollector;
-use crate::recovery::result::effects::ReplicationRole;
-use crate::recovery::result::partition::PartitionFate;
-use crate::recovery::retention::Downtime;
+use crate::model::Finding;
+use crate::model::finding_collector::FindingCollector;
+use crate::model::result::effects::ReplicationRole;
+use crate::model::result::partition::PartitionFate;
+use crate::model::retention::Downtime;
 use crate::store::{ReadError, Store};
 use coordinator::{CommitKey, CoordinatorState, OffsetCommit};
 use std::collections::{BTreeMap, BTreeSet};
@@ -430,4 +430,4 @@ impl<'s> ConsumerOffsetAnalysis<'s> {
 }
 
 #[doc(hidden)]
-pub use crate::kafka::compat::consumer_offsets::*;
+pub use crate::compat::kafka::consumer_offsets::*;

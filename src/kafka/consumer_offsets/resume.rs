@@ -14,7 +14,7 @@ use crate::kafka::analysis::consumer::{
     ServedPartition, batch_timestamp_at_offset, first_delivered_offset,
 };
 use crate::kafka::startup::StartupContext;
-use crate::recovery::Facts;
+use crate::model::Facts;
 use crate::store::ReadError;
 
 /// Returns where a group resumes after `commit`. `lost_commit` is a newer commit that startup

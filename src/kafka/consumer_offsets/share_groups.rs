@@ -15,8 +15,8 @@ use crate::kafka::format::share_record::{ShareKey, decode_share_record};
 use crate::kafka::history::read_topic_id;
 use crate::kafka::ids;
 use crate::kafka::topics::SHARE_STATE_TOPIC;
-use crate::recovery::finding_collector::FindingCollector;
-use crate::recovery::{Fact, Location, Severity};
+use crate::model::finding_collector::FindingCollector;
+use crate::model::{Fact, Location, Severity};
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeMap;
 

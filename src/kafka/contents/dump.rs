@@ -13,7 +13,7 @@ use crate::kafka::format::compression::Codec;
 use crate::kafka::format::record::{DecodedRecords, Record};
 use crate::kafka::startup::BrokerException;
 use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
-use crate::recovery::ids::dump_markers;
+use crate::model::ids::dump_markers;
 use crate::store::{ReadError, Store};
 use serde_json::{Map, Value as Json, json};
 

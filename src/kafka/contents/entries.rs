@@ -18,9 +18,9 @@ use crate::kafka::format::batch::NO_TIMESTAMP;
 use crate::kafka::format::index::AbortedTxn;
 use crate::kafka::format::layout;
 use crate::kafka::ids;
-use crate::recovery::Location;
-use crate::recovery::replay::map::LaneKind;
-use crate::recovery::replay::trace::StoreSnapshotPoint;
+use crate::model::Location;
+use crate::model::replay::map::LaneKind;
+use crate::model::replay::trace::StoreSnapshotPoint;
 use crate::store::{ReadError, ReadWindow, Store, StorePath};
 
 /// The column names of a partition's index table, which shows the entries of both its offset and
@@ -332,7 +332,7 @@ struct IndexEntryCheckResult {
 }
 
 impl IndexEntryCheckResult {
-    fn invalid_entry(id: &str, facts: crate::recovery::Facts) -> Self {
+    fn invalid_entry(id: &str, facts: crate::model::Facts) -> Self {
         Self {
             defect: Some(Explanation::new(id, facts)),
             ..Self::default()
@@ -482,7 +482,7 @@ impl SegmentBatchLookup<'_> {
 }
 
 #[doc(hidden)]
-pub use crate::kafka::compat::contents_entries::*;
+pub use crate::compat::kafka::contents_entries::*;
 
 #[cfg(test)]
 mod tests {

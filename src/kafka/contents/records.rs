@@ -28,8 +28,8 @@ use crate::kafka::format::record::{DecodedRecords, Record};
 use crate::kafka::startup::BrokerException;
 use crate::kafka::startup::axis::SegmentDiagramLayout;
 use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
-use crate::recovery::Location;
-use crate::recovery::result::outcome::LARGE_LOG_BYTES;
+use crate::model::Location;
+use crate::model::result::outcome::LARGE_LOG_BYTES;
 use crate::store::find::end_of_data;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 

@@ -14,8 +14,8 @@ use crate::kafka::format::index::OFFSET_ENTRY;
 use crate::kafka::format::layout;
 use crate::kafka::startup::axis::SegmentDiagramLayout;
 use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
-use crate::recovery::Location;
-use crate::recovery::replay::trace::StoreSnapshotPoint;
+use crate::model::Location;
+use crate::model::replay::trace::StoreSnapshotPoint;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeMap;
 

@@ -15,7 +15,7 @@ use crate::kafka::release::SegmentReadMode;
 use crate::kafka::startup::BrokerException;
 use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
 use crate::kafka::{options, release, rules};
-use crate::recovery::Location;
+use crate::model::Location;
 use crate::store::find::end_of_data;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 use std::rc::Rc;

@@ -317,7 +317,7 @@ pub fn attributes_text(attributes: i16) -> String {
 }
 
 #[doc(hidden)]
-pub use crate::kafka::compat::format_batch::*;
+pub use crate::compat::kafka::format_batch::*;
 
 #[cfg(test)]
 mod tests {

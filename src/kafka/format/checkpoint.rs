@@ -272,7 +272,7 @@ fn encode_uuid(bytes: [u8; 16]) -> String {
 }
 
 #[doc(hidden)]
-pub use crate::kafka::compat::format_checkpoint::*;
+pub use crate::compat::kafka::format_checkpoint::*;
 
 #[cfg(test)]
 mod tests {

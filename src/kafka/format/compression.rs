@@ -641,7 +641,7 @@ fn is_zstd_frame_prefix(bytes: &[u8]) -> bool {
 }
 
 #[doc(hidden)]
-pub use crate::kafka::compat::format_compression::*;
+pub use crate::compat::kafka::format_compression::*;
 
 #[cfg(test)]
 mod tests {

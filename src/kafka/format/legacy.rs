@@ -622,4 +622,4 @@ pub fn read_fields(cursor: &mut Cursor<'_>, fields: &mut impl Fields) -> Result<
 }
 
 #[doc(hidden)]
-pub use crate::kafka::compat::format_legacy::*;
+pub use crate::compat::kafka::format_legacy::*;

@@ -483,4 +483,4 @@ pub fn size_of(bytes: Option<&Vec<u8>>) -> Option<u64> {
 }
 
 #[doc(hidden)]
-pub use crate::kafka::compat::format_record::*;
+pub use crate::compat::kafka::format_record::*;

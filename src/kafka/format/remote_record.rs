@@ -120,7 +120,7 @@ fn contents(members: &Members) -> Option<RemoteContents> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::recovery::edit::HexBytes;
+    use crate::model::edit::HexBytes;
 
     fn decode(hex: &str) -> RemoteRecord {
         let bytes: HexBytes = serde_json::from_value(hex.into()).unwrap();

@@ -345,4 +345,4 @@ fn append_flattened_rows(path: String, node: &SchemaValue, to: &mut Vec<(String,
 }
 
 #[doc(hidden)]
-pub use crate::kafka::compat::format_schema::*;
+pub use crate::compat::kafka::format_schema::*;

@@ -108,7 +108,7 @@ fn decode_value(value: &[u8], is_snapshot: bool) -> Option<ShareValue> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::recovery::edit::HexBytes;
+    use crate::model::edit::HexBytes;
 
     const KEY_AFTER_TYPE: &str = "0007776f726b6572730000000000000001000000000000000200000003";
 

@@ -130,7 +130,7 @@ pub fn write(entries: &[SnapshotEntry]) -> Vec<u8> {
 }
 
 #[doc(hidden)]
-pub use crate::kafka::compat::format_snapshot::*;
+pub use crate::compat::kafka::format_snapshot::*;
 
 #[cfg(test)]
 mod tests {

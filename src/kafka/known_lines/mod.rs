@@ -18,12 +18,12 @@ mod wrappers;
 
 use super::ids;
 use super::startup::server_log;
-use crate::recovery::Fact;
-use crate::recovery::server_log::RecoveryLogMarkers;
-use crate::recovery::server_log::catalog::Impact::{Launch, Ready, Recovered, Routine, Underway};
-use crate::recovery::server_log::catalog::{KnownLine, KnownLines, LogCatalog};
-use crate::recovery::server_log::host::{self, HostIds};
-use crate::recovery::server_log::launch;
+use crate::model::Fact;
+use crate::server_log::RecoveryLogMarkers;
+use crate::server_log::catalog::Impact::{Launch, Ready, Recovered, Routine, Underway};
+use crate::server_log::catalog::{KnownLine, KnownLines, LogCatalog};
+use crate::server_log::host::{self, HostIds};
+use crate::server_log::launch;
 
 const METADATA_FILES: &[&str] = &["__cluster_metadata-0", "meta.properties"];
 const CHECKPOINTS: &[&str] = &[

@@ -1,8 +1,8 @@
 //! The errors of Kafka's protocol, by their names in `Errors.java` and as clients report them.
 
-use crate::recovery::server_log::catalog::Impact::Harmless;
-use crate::recovery::server_log::catalog::{KnownLine, OTHER};
-use crate::recovery::server_log::host::unrelated;
+use crate::server_log::catalog::Impact::Harmless;
+use crate::server_log::catalog::{KnownLine, OTHER};
+use crate::server_log::host::unrelated;
 
 pub(super) fn lines() -> Vec<KnownLine> {
     let groups = [

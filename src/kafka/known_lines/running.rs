@@ -2,10 +2,10 @@
 
 use super::{CHECKPOINTS, METADATA_FILES};
 use crate::kafka::ids;
-use crate::recovery::ids::samples;
-use crate::recovery::server_log::catalog::Impact::{Context, Degrades, Fails, Harms, Waits};
-use crate::recovery::server_log::catalog::{KnownLine, LineContext};
-use crate::recovery::server_log::host::{note, unrelated};
+use crate::model::ids::samples;
+use crate::server_log::catalog::Impact::{Context, Degrades, Fails, Harms, Waits};
+use crate::server_log::catalog::{KnownLine, LineContext};
+use crate::server_log::host::{note, unrelated};
 
 /// The id of the line with which a follower announces a truncation.
 const TRUNCATING: &str = "k-truncating";

@@ -3,12 +3,12 @@
 use super::{CHECKPOINTS, METADATA_FILES};
 use crate::kafka::startup::server_log::{self, templates_of_rule};
 use crate::kafka::{ids, rules};
-use crate::recovery::finding::MIXED_OWNERS;
-use crate::recovery::ids::samples;
-use crate::recovery::server_log::catalog::Impact::{Context, Fails, Harmless, Harms};
-use crate::recovery::server_log::catalog::KnownLine;
-use crate::recovery::server_log::host::{host_error, note};
-use crate::recovery::{self, Rule};
+use crate::model::finding::MIXED_OWNERS;
+use crate::model::ids::samples;
+use crate::model::{self, Rule};
+use crate::server_log::catalog::Impact::{Context, Fails, Harmless, Harms};
+use crate::server_log::catalog::KnownLine;
+use crate::server_log::host::{host_error, note};
 
 const CONFIG_FILES: &[&str] = &["server.properties"];
 const IDENTITY_FILES: &[&str] = &["meta.properties", "server.properties"];
@@ -74,7 +74,7 @@ fn directory_lines() -> Vec<KnownLine> {
             ]),
         Fails
             .text("interrupted")
-            .id(recovery::ids::RECOVERY_INTERRUPTED)
+            .id(model::ids::RECOVERY_INTERRUPTED)
             .cure("interrupted")
             .matching(&["Kafka server is still starting up, cannot shut down"]),
     ]
@@ -120,10 +120,10 @@ fn setting_lines() -> Vec<KnownLine> {
     let setting = |id| Fails.text(id).cure("setting").needs(CONFIG_FILES);
     vec![
         // Backslashes in a log are read as slashes.
-        setting(recovery::ids::SETTING_ESCAPE)
+        setting(model::ids::SETTING_ESCAPE)
             .generic()
             .matching(&["Malformed /uxxxx encoding"]),
-        setting(recovery::ids::SETTING_INVALID)
+        setting(model::ids::SETTING_INVALID)
             .add_text("setting-value")
             .matching(&[
                 "ConfigException: Invalid value {value} for configuration {key}:",
@@ -141,7 +141,7 @@ fn setting_lines() -> Vec<KnownLine> {
             .needs(&["__cluster_metadata-0", "server.properties"])
             .matching(&["Configured voter set: * is different from"]),
         setting("k-listeners")
-            .id(recovery::ids::SETTING_UNMET)
+            .id(model::ids::SETTING_UNMET)
             .matching(&[
                 "No security protocol defined for listener",
                 "Error creating broker listeners from",
@@ -173,7 +173,7 @@ fn setting_lines() -> Vec<KnownLine> {
             "No serviceName defined in either JAAS or Kafka config",
         ]),
         // This line for any exception in `KafkaConfig` comes last.
-        setting(recovery::ids::SETTING_UNMET).matching(&[
+        setting(model::ids::SETTING_UNMET).matching(&[
             "Exception: && KafkaConfig.validateValues(",
             "Exception: && KafkaConfig.<init>(",
             "kafka.common.config.ConfigException",

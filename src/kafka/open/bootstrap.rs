@@ -15,7 +15,7 @@ use crate::kafka::ids;
 use crate::kafka::release::Release;
 use crate::kafka::startup::batches::BatchReader;
 use crate::kafka::startup::{BrokerException, StartupResult};
-use crate::recovery::Finding;
+use crate::model::Finding;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 
 /// The reason why a broker rejects `bootstrap.checkpoint`.
@@ -166,4 +166,4 @@ pub fn finding(store: &Store, release: &Release) -> Option<Finding> {
 }
 
 #[doc(hidden)]
-pub use crate::kafka::compat::open_bootstrap::*;
+pub use crate::compat::kafka::open_bootstrap::*;

@@ -5,7 +5,7 @@ use crate::facts;
 use crate::kafka::format::layout::{self, META_PROPERTIES};
 use crate::kafka::ids;
 use crate::kafka::startup::batches::read_small_file;
-use crate::recovery::{Facts, Finding, Location};
+use crate::model::{Facts, Finding, Location};
 use crate::store::{Store, StorePath};
 
 /// Reports a log directory in the input whose cluster id differs from that of `folder`. A broker
@@ -140,4 +140,4 @@ pub fn read_property(store: &Store, path: &StorePath, name: &str) -> Option<Stri
 }
 
 #[doc(hidden)]
-pub use crate::kafka::compat::open_cluster::*;
+pub use crate::compat::kafka::open_cluster::*;

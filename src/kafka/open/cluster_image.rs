@@ -13,7 +13,7 @@ use crate::kafka::format::record::{DecodedRecords, Record};
 use crate::kafka::format::schema::{self, Members, SchemaValue};
 use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
 use crate::kafka::startup::{BrokerException, StartupResult};
-use crate::recovery::Location;
+use crate::model::Location;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -13,11 +13,11 @@ use crate::kafka::format::quorum_state::QuorumState;
 use crate::kafka::ids;
 use crate::kafka::release::{Release, SupportedRelease};
 use crate::kafka::startup::batches::{BatchReader, read_small_file};
-use crate::recovery::versions::release::VersionSource;
-use crate::recovery::versions::release::{
+use crate::model::versions::release::VersionSource;
+use crate::model::versions::release::{
     DetectedVersion, ReleaseRuleSet as _, VersionBound, VersionHint,
 };
-use crate::recovery::{Finding, Location, Severity};
+use crate::model::{Finding, Location, Severity};
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 use std::rc::Rc;
 
@@ -235,4 +235,4 @@ fn last_segments(store: &Store) -> impl Iterator<Item = (&StorePath, &Rc<dyn Rea
 }
 
 #[doc(hidden)]
-pub use crate::kafka::compat::open_detect_version::*;
+pub use crate::compat::kafka::open_detect_version::*;

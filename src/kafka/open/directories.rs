@@ -11,7 +11,7 @@ use crate::kafka::format::checkpoint;
 use crate::kafka::format::layout::{self, DirSuffix, META_PROPERTIES};
 use crate::kafka::ids;
 use crate::kafka::startup::batches::read_small_file;
-use crate::recovery::{Fact, Finding, Severity};
+use crate::model::{Fact, Finding, Severity};
 use crate::store::{ReadAt, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;

@@ -5,7 +5,7 @@ use crate::kafka::format::layout;
 use crate::kafka::release::{IndexMmapTiming, ReleaseBehavior};
 use crate::kafka::startup::batches::read_small_file;
 use crate::kafka::startup::log_dir::parse_offset_checkpoint;
-use crate::recovery::ids::file_roles;
+use crate::model::ids::file_roles;
 use crate::store::{Store, StorePath};
 use std::collections::BTreeMap;
 

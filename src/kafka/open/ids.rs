@@ -13,7 +13,7 @@ use crate::kafka::format::layout::{self, METADATA_DIR};
 use crate::kafka::ids;
 use crate::kafka::options::file::has_process_roles;
 use crate::kafka::startup::batches::read_small_file;
-use crate::recovery::Finding;
+use crate::model::Finding;
 
 use crate::store::{Store, StorePath};
 use base64::Engine;
@@ -331,7 +331,7 @@ fn parse_uuid(text: &str) -> Result<u128, &'static str> {
 }
 
 #[doc(hidden)]
-pub use crate::kafka::compat::open_ids::*;
+pub use crate::compat::kafka::open_ids::*;
 
 #[cfg(test)]
 mod tests {

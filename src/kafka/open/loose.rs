@@ -7,7 +7,7 @@ use crate::kafka::format::batch::{self, BatchHeader};
 use crate::kafka::format::layout;
 use crate::kafka::format::legacy::LegacyMessage;
 use crate::kafka::ids;
-use crate::recovery::{Fact, Finding, Severity};
+use crate::model::{Fact, Finding, Severity};
 use crate::store::stripes::MAX_RECORD_BYTES;
 use crate::store::{ReadAt, ReadWindow, Store, StorePath};
 

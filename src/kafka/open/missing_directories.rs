@@ -8,7 +8,7 @@ use crate::facts;
 use crate::kafka::format::layout::{self, DirSuffix, META_PROPERTIES};
 use crate::kafka::ids;
 use crate::kafka::options::file::split_list;
-use crate::recovery::{Fact, Finding, Severity};
+use crate::model::{Fact, Finding, Severity};
 use crate::store::{Store, StorePath};
 use std::collections::BTreeSet;
 

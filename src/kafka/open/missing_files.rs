@@ -3,7 +3,7 @@
 use crate::facts;
 use crate::kafka::format::layout;
 use crate::kafka::ids;
-use crate::recovery::{Finding, Severity};
+use crate::model::{Finding, Severity};
 use crate::store::{Store, StorePath};
 
 /// Returns the paths of the clean shutdown file and the recovery point checkpoint if the input has
@@ -30,4 +30,4 @@ pub(crate) fn missing_hidden_files_finding(input: &Store, folder: &StorePath) ->
 }
 
 #[doc(hidden)]
-pub use crate::kafka::compat::open_missing_files::*;
+pub use crate::compat::kafka::open_missing_files::*;

@@ -110,4 +110,4 @@ pub fn as_log_dir(store: &Store) -> Store {
 }
 
 #[doc(hidden)]
-pub use crate::kafka::compat::open::*;
+pub use crate::compat::kafka::open::*;

@@ -10,9 +10,9 @@ use crate::kafka::format::compression::Codec;
 use crate::kafka::format::layout::{self, DirSuffix};
 use crate::kafka::release::Release;
 use crate::kafka::startup::batches::LocatedBatchHeader;
-use crate::recovery::Location;
-use crate::recovery::result::outcome::LARGE_LOG_BYTES;
-use crate::recovery::versions::newer_format::NewerFormat;
+use crate::model::Location;
+use crate::model::result::outcome::LARGE_LOG_BYTES;
+use crate::model::versions::newer_format::NewerFormat;
 use crate::store::{ReadError, Store, StorePath};
 
 /// The last release that changed the format of a batch. It added zstd.

@@ -20,7 +20,7 @@ use crate::kafka::options::constraints::{self, SettingViolation};
 use crate::kafka::options::file::{self, VOTERS, ZOOKEEPER};
 use crate::kafka::release::Release;
 use crate::kafka::startup::batches::read_small_file;
-use crate::recovery::{Fact, Finding, Location, Severity};
+use crate::model::{Fact, Finding, Location, Severity};
 use crate::store::{Store, StorePath};
 use std::collections::BTreeSet;
 

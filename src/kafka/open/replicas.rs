@@ -17,9 +17,9 @@ use crate::kafka::format::layout;
 use crate::kafka::format::quorum_state::QuorumState;
 use crate::kafka::options::REPLICATION_SETTINGS;
 use crate::kafka::startup::batches::read_small_file;
-use crate::recovery::ids::node_roles;
-use crate::recovery::result::basis::{Premise, PremiseState, ROLE_OUTDATED};
-use crate::recovery::result::effects::ReplicationRole;
+use crate::model::ids::node_roles;
+use crate::model::result::basis::{Premise, PremiseState, ROLE_OUTDATED};
+use crate::model::result::effects::ReplicationRole;
 use crate::store::{Store, StorePath};
 use std::collections::BTreeMap;
 

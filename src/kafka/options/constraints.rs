@@ -6,7 +6,7 @@
 use super::file::{VOTERS, ZOOKEEPER, is_provided, split_list};
 use crate::decode::java;
 use crate::facts;
-use crate::recovery::{Fact, Finding};
+use crate::model::{Fact, Finding};
 use std::collections::{BTreeMap, BTreeSet};
 
 type Settings = BTreeMap<String, String>;

@@ -7,9 +7,9 @@ use crate::kafka::analysis::consumer::{LoadedBroker, ServedPartition};
 use crate::kafka::format::{layout, snapshot};
 use crate::kafka::ids;
 use crate::kafka::startup::batches::read_small_file;
-use crate::recovery::edit::Edit;
-use crate::recovery::result::losses::Loss;
-use crate::recovery::{Fact, Finding, Severity};
+use crate::model::edit::Edit;
+use crate::model::result::losses::Loss;
+use crate::model::{Fact, Finding, Severity};
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -28,7 +28,7 @@ use crate::kafka::format::record::Record;
 use crate::kafka::release::{ReleaseBehavior, SegmentReadMode};
 use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
 use crate::kafka::writing::batch::{BatchHeaderFields, encode_batch};
-use crate::recovery::edit::Edit;
+use crate::model::edit::Edit;
 use crate::store::{ReadAt, ReadError, Store, StorePath, read_range};
 use std::ops::Range;
 

@@ -7,7 +7,7 @@ use crate::kafka::format::{checkpoint, layout};
 use crate::kafka::open::directories::{CHECKPOINTS, read_offset_checkpoint};
 use crate::kafka::open::replicas::NodeReplicationState;
 use crate::kafka::startup::batches::read_small_file;
-use crate::recovery::result::plan::Repair;
+use crate::model::result::plan::Repair;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -9,10 +9,10 @@ use crate::kafka::ids;
 use crate::kafka::open::is_log_dir;
 use crate::kafka::open::missing_directories::configured_directories;
 use crate::kafka::startup::batches::{BatchReader, record_count};
-use crate::recovery::edit::Edit;
-use crate::recovery::ids::file_roles;
-use crate::recovery::result::plan::Repair;
-use crate::recovery::{Fact, Finding, Location, Severity};
+use crate::model::edit::Edit;
+use crate::model::ids::file_roles;
+use crate::model::result::plan::Repair;
+use crate::model::{Fact, Finding, Location, Severity};
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 
 /// Only the broker's own files are expendable. A segment is not so merely because its folder stops

@@ -14,8 +14,8 @@ use crate::kafka::options;
 use crate::kafka::release::{ReleaseBehavior, SegmentReadMode};
 use crate::kafka::startup::batches::BatchReader;
 use crate::kafka::startup::{BrokerException, none_if_thrown};
-use crate::recovery::edit::Edit;
-use crate::recovery::result::plan::Repair;
+use crate::model::edit::Edit;
+use crate::model::result::plan::Repair;
 use crate::store::{ReadError, Store};
 use std::collections::BTreeMap;
 

@@ -8,7 +8,7 @@ use crate::kafka::analysis::losses::input_segments;
 use crate::kafka::analysis::offset_evidence::{scan_known_offsets, scan_offsets};
 use crate::kafka::analysis::transactions::{MissingTransactionMarker, TransactionHistory};
 use crate::kafka::format::layout;
-use crate::recovery::edit::{self, Edit};
+use crate::model::edit::{self, Edit};
 use crate::store::{ReadError, Store, StorePath};
 
 /// The repair of one partition.

@@ -4,9 +4,9 @@
 use super::irreplaceable::is_own_file;
 use crate::kafka::format::layout;
 use crate::kafka::ids;
-use crate::recovery::edit::Edit;
-use crate::recovery::result::losses::Loss;
-use crate::recovery::result::plan::Repair;
+use crate::model::edit::Edit;
+use crate::model::result::losses::Loss;
+use crate::model::result::plan::Repair;
 use crate::store::{Store, StorePath};
 use std::collections::BTreeMap;
 

@@ -7,7 +7,7 @@ use crate::kafka::analysis::transactions::MissingTransactionMarker;
 use crate::kafka::format::record;
 use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
 use crate::kafka::startup::none_if_thrown;
-use crate::recovery::edit::Edit;
+use crate::model::edit::Edit;
 use crate::store::{ReadError, Store, StorePath};
 
 /// Returns the edits that remove the intact batches at the ascending `positions` of a segment.

@@ -26,7 +26,7 @@ use crate::kafka::format::legacy::LegacyMessage;
 use crate::kafka::release::SegmentReadMode;
 use crate::kafka::startup::batches::BatchReader;
 use crate::kafka::startup::{BrokerException, none_if_thrown};
-use crate::recovery::edit::Edit;
+use crate::model::edit::Edit;
 use crate::store::find::end_of_data;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 use std::iter::Peekable;

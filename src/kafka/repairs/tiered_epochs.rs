@@ -18,9 +18,9 @@ use crate::kafka::open::cluster_image::ClusterImage;
 use crate::kafka::open::directories::read_offset_checkpoint;
 use crate::kafka::options::REMOTE_STORAGE;
 use crate::kafka::topics::{self, REMOTE_METADATA_TOPIC};
-use crate::recovery::edit::{Edit, HexBytes};
-use crate::recovery::result::plan::Repair;
-use crate::recovery::{Finding, Location, Severity};
+use crate::model::edit::{Edit, HexBytes};
+use crate::model::result::plan::Repair;
+use crate::model::{Finding, Location, Severity};
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeMap;
 

@@ -22,9 +22,9 @@ use crate::kafka::open::cluster::read_node_id;
 use crate::kafka::open::cluster_image::ClusterImage;
 use crate::kafka::open::replicas::NodeReplicationState;
 use crate::kafka::release::SegmentReadMode;
-use crate::recovery::Location;
-use crate::recovery::edit::Edit;
-use crate::recovery::result::effects::ReplicationRole;
+use crate::model::Location;
+use crate::model::edit::Edit;
+use crate::model::result::effects::ReplicationRole;
 use crate::store::{ReadError, Store, StorePath, read_range};
 use std::collections::{BTreeMap, BTreeSet};
 

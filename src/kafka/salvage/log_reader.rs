@@ -12,8 +12,8 @@ use crate::kafka::format::layout::{self, DirSuffix, PartitionDirName};
 use crate::kafka::release::SegmentReadMode;
 use crate::kafka::startup::batches::BatchReader;
 use crate::kafka::topics;
-use crate::recovery::Location;
-use crate::recovery::result::losses::Slot;
+use crate::model::Location;
+use crate::model::result::losses::Slot;
 use crate::store::find::end_of_data;
 use crate::store::{ReadError, Store, StorePath};
 

@@ -20,10 +20,11 @@ use crate::contents::log_records::{LogPoint, LogRecord};
 use crate::decode::properties::properties;
 use crate::facts;
 use crate::kafka::ids;
-use crate::recovery::history::MAX_LISTED;
-use crate::recovery::result::damage::RecordInspection;
-use crate::recovery::result::plan::Plan;
-use crate::recovery::{Facts, Finding, Progress, Severity, server_log};
+use crate::model::history::MAX_LISTED;
+use crate::model::result::damage::RecordInspection;
+use crate::model::result::plan::Plan;
+use crate::model::{Facts, Finding, Progress, Severity};
+use crate::server_log;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeMap;
 

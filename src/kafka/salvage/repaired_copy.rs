@@ -13,8 +13,8 @@ use crate::kafka::open::cluster_image::ClusterImage;
 use crate::kafka::open::directories::{CHECKPOINTS, read_offset_checkpoint};
 use crate::kafka::options::file::split_list;
 use crate::kafka::startup::batches::read_small_file;
-use crate::recovery::edit::{self, Edit};
-use crate::recovery::result::plan::Plan;
+use crate::model::edit::{self, Edit};
+use crate::model::result::plan::Plan;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -24,9 +24,9 @@ use crate::kafka::format::{checkpoint, schema};
 use crate::kafka::ids;
 use crate::kafka::release::SegmentReadMode;
 use crate::kafka::startup::batches::BatchReader;
-use crate::recovery::history::MAX_LISTED;
-use crate::recovery::replay::trace::StoreSnapshotPoint;
-use crate::recovery::{Fact, Finding, Location, Severity};
+use crate::model::history::MAX_LISTED;
+use crate::model::replay::trace::StoreSnapshotPoint;
+use crate::model::{Fact, Finding, Location, Severity};
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 

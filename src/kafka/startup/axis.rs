@@ -5,8 +5,8 @@
 use super::load_log::PartitionLog;
 use crate::decode::num::long_of;
 use crate::kafka::format::layout;
-use crate::recovery::replay::map::{Lane, LaneKind, MapFile, StoreMap};
-use crate::recovery::replay::trace::{Change, LaneEnd, LaneMove};
+use crate::model::replay::map::{Lane, LaneKind, MapFile, StoreMap};
+use crate::model::replay::trace::{Change, LaneEnd, LaneMove};
 use crate::store::{Store, StorePath};
 use std::collections::BTreeMap;
 

@@ -12,7 +12,7 @@ use crate::kafka::format::metadata_record;
 use crate::kafka::format::record::{self, DecodedRecords, Record, RecordError};
 use crate::kafka::release::SegmentReadMode;
 use crate::kafka::rules;
-use crate::recovery::{Fact, Location};
+use crate::model::{Fact, Location};
 use crate::store::{PAGE, ReadAt, ReadError, ReadWindow, StorePath};
 use std::ops::Range;
 

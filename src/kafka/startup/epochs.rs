@@ -7,7 +7,7 @@ use crate::kafka::format::checkpoint::{self, TextFileError, epoch_entry};
 use crate::kafka::format::layout;
 use crate::kafka::release::LeaderEpochLoadingMode;
 use crate::kafka::rules;
-use crate::recovery::{Facts, Location, Rule};
+use crate::model::{Facts, Location, Rule};
 use crate::store::StorePath;
 
 /// The leader epoch cache of one partition.

@@ -13,7 +13,7 @@ use crate::facts;
 use crate::kafka::format::index::{ABORTED_TXN, AbortedTxn, OFFSET_ENTRY, TIME_ENTRY, aborted_txn};
 use crate::kafka::release::OffsetIndexMode;
 use crate::kafka::rules;
-use crate::recovery::Location;
+use crate::model::Location;
 use crate::store::overlay::{FileNo, Overlay, WrittenPrefix};
 use crate::store::{ReadError, StorePath};
 use std::cmp::Ordering;

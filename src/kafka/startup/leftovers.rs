@@ -9,7 +9,7 @@ use crate::facts;
 use crate::kafka::format::layout;
 use crate::kafka::release::SwapFileHandling;
 use crate::kafka::rules;
-use crate::recovery::{Fact, Location, Rule};
+use crate::model::{Fact, Location, Rule};
 use std::ops::Range;
 
 impl LogLoader {

@@ -14,7 +14,7 @@ use crate::facts;
 use crate::kafka::format::layout::{self, DirSuffix, PartitionDirName};
 use crate::kafka::release::{LegacyReleaseBehavior, OffsetIndexMode};
 use crate::kafka::rules;
-use crate::recovery::{Facts, Location};
+use crate::model::{Facts, Location};
 use crate::store::StorePath;
 
 impl PartitionLog {

@@ -22,7 +22,7 @@ use crate::kafka::format::layout::{self, DirSuffix, PartitionDirName};
 use crate::kafka::options::SegmentConfig;
 use crate::kafka::release::{IndexMmapTiming, SwapFileHandling};
 use crate::kafka::rules;
-use crate::recovery::{Facts, Location, Rule};
+use crate::model::{Facts, Location, Rule};
 use crate::store::StorePath;
 
 /// A partition's log once it is loaded.

@@ -11,7 +11,7 @@ use crate::kafka::format::checkpoint::{self, TextFileError, offset_entry};
 use crate::kafka::format::layout::{self, DirSuffix, PartitionDirName};
 use crate::kafka::release::{DeletedDirParsing, ReleaseBehavior};
 use crate::kafka::rules;
-use crate::recovery::{Fact, Location, Rule};
+use crate::model::{Fact, Location, Rule};
 use crate::store::StorePath;
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -23,7 +23,7 @@ use crate::kafka::format::{legacy, metadata_record};
 use crate::kafka::options::SegmentConfig;
 use crate::kafka::release::SupportedRelease;
 use crate::kafka::rules;
-use crate::recovery::{Facts, Location, Rule};
+use crate::model::{Facts, Location, Rule};
 use crate::store::{ReadAt, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -2,7 +2,7 @@
 //! longer shows.
 
 use super::StartupContext;
-use crate::recovery::Rule;
+use crate::model::Rule;
 use crate::store::{ReadAt, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;

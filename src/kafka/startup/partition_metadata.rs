@@ -5,7 +5,7 @@ use super::{BrokerException, ExceptionDetails, StartupContext, StartupResult, fa
 use crate::kafka::format::checkpoint::{self, PartitionMetadataError};
 use crate::kafka::format::layout;
 use crate::kafka::rules;
-use crate::recovery::Location;
+use crate::model::Location;
 use crate::store::StorePath;
 
 /// Returns the topic id, or `None` if the partition has no `partition.metadata`

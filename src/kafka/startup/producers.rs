@@ -16,7 +16,7 @@ use crate::kafka::format::record::{Record, end_marker};
 use crate::kafka::format::snapshot::{self, SnapshotEntry, SnapshotError};
 use crate::kafka::release::{ProducerHashTableKind, ProducerQuirks};
 use crate::kafka::rules;
-use crate::recovery::{Fact, Location};
+use crate::model::{Fact, Location};
 use crate::store::StorePath;
 use std::collections::{BTreeMap, VecDeque};
 
@@ -602,7 +602,7 @@ impl ProducerState {
         &mut self,
         broker: &mut StartupContext<'_>,
         offset: i64,
-        rule: &'static crate::recovery::Rule,
+        rule: &'static crate::model::Rule,
     ) {
         let path = self.snapshots.get(&offset).cloned();
         if self.remove_snapshot(broker, offset)
@@ -816,7 +816,7 @@ fn handle_corrupt_snapshot(
     Ok(())
 }
 
-fn corrupt_snapshot_message_args(path: &StorePath, bad: SnapshotError) -> crate::recovery::Facts {
+fn corrupt_snapshot_message_args(path: &StorePath, bad: SnapshotError) -> crate::model::Facts {
     let mut facts = facts! { path = path };
     match bad {
         SnapshotError::Cut => {

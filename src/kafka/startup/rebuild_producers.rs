@@ -9,7 +9,7 @@ use crate::facts;
 use crate::kafka::format::batch::NO_PRODUCER_ID;
 use crate::kafka::release::ReplaySnapshotPolicy;
 use crate::kafka::rules;
-use crate::recovery::Location;
+use crate::model::Location;
 use crate::store::StorePath;
 use std::collections::BTreeMap;
 use std::ops::Range;

@@ -1,7 +1,7 @@
 //! The lines that the broker writes to `server.log` during startup, so that a real log line can be
 //! matched to a simulated step. Most lines are logged when a recovery rule applies, and the startup
 //! code logs the others explicitly. Each line has the wording of its release (see
-//! [`crate::recovery::server_log`]).
+//! [`crate::server_log`]).
 //!
 //! These placeholders come from the step's path: `{loader}` is the logger prefix, `{dir}` the
 //! partition folder, `{partition}` its name without a suffix, `{name}` the file name and `{base}`
@@ -14,9 +14,9 @@ use super::StartupContext;
 use crate::kafka::format::layout::{self, DirSuffix};
 use crate::kafka::release::SupportedRelease;
 use crate::kafka::rules;
-use crate::recovery::replay::trace::LogLevel;
-use crate::recovery::server_log::{self, LogTemplate};
-use crate::recovery::{Fact, Facts, Rule};
+use crate::model::replay::trace::LogLevel;
+use crate::model::{Fact, Facts, Rule};
+use crate::server_log::{self, LogTemplate};
 use crate::store::StorePath;
 
 /// The name of the broker's application log.

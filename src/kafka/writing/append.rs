@@ -18,8 +18,8 @@ use crate::kafka::open::detect_version::detect_release;
 use crate::kafka::release::Release;
 use crate::kafka::startup::batches::{BatchReader, read_small_file};
 use crate::kafka::startup::none_if_thrown;
-use crate::recovery::edit::{self, Edit, HexBytes};
-use crate::recovery::lab_action::{SimulatedMessageSpec, WriteStage};
+use crate::model::edit::{self, Edit, HexBytes};
+use crate::model::lab_action::{SimulatedMessageSpec, WriteStage};
 use crate::store::{ReadError, Store, StorePath};
 
 /// Returns the edits that remove all partitions and leave the files of a clean shutdown.
@@ -239,4 +239,4 @@ fn advance_recovery_point(
 }
 
 #[doc(hidden)]
-pub use crate::kafka::compat::writing_append::*;
+pub use crate::compat::kafka::writing_append::*;

@@ -91,4 +91,4 @@ fn put_length_prefixed_bytes(into: &mut Vec<u8>, bytes: Option<&[u8]>) -> Option
 }
 
 #[doc(hidden)]
-pub use crate::kafka::compat::writing_batch::*;
+pub use crate::compat::kafka::writing_batch::*;

@@ -5,4 +5,4 @@ pub mod batch;
 pub mod power;
 
 #[doc(hidden)]
-pub use crate::kafka::compat::writing::*;
+pub use crate::compat::kafka::writing::*;

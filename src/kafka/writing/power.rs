@@ -5,15 +5,15 @@
 //! Each partition is flushed independently, so the other partitions are assumed to be fully on
 //! disk.
 //!
-//! [`crate::recovery::lab_action::SurvivingPages`] decides which unflushed pages survive. Indexes
+//! [`crate::model::lab_action::SurvivingPages`] decides which unflushed pages survive. Indexes
 //! are assumed to be on disk, because recovering a segment rebuilds them.
 
 use crate::kafka::format::checkpoint::{self, offset_entry};
 use crate::kafka::format::layout;
 use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader, read_small_file};
 use crate::kafka::startup::none_if_thrown;
-use crate::recovery::Location;
-use crate::recovery::lab_action::UnflushedRange;
+use crate::model::Location;
+use crate::model::lab_action::UnflushedRange;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 
 /// Returns the byte ranges from the batch at `location` to the end of its partition. Returns
@@ -96,4 +96,4 @@ fn recovery_point(store: &Store, folder: &StorePath) -> Result<i64, ReadError> {
 }
 
 #[doc(hidden)]
-pub use crate::kafka::compat::writing_power::*;
+pub use crate::compat::kafka::writing_power::*;

@@ -13,10 +13,10 @@ use crate::facts;
 use crate::language::escape::{escape_control, is_control_or_bidi};
 use crate::language::numbers::with_plain_spaces;
 use crate::language::{Language, Sentence, keys};
-use crate::recovery::edit::Edit;
-use crate::recovery::replay::reserved_names;
-use crate::recovery::result::plan::{ExpectedPlanResult, Plan};
-use crate::recovery::{Fact, Progress};
+use crate::model::edit::Edit;
+use crate::model::replay::reserved_names;
+use crate::model::result::plan::{ExpectedPlanResult, Plan};
+use crate::model::{Fact, Progress};
 use crate::store::as_zip::write_zip;
 use crate::store::find::end_of_data;
 use crate::store::{ReadError, Store, StorePath};
@@ -78,7 +78,7 @@ pub fn script(
 }
 
 /// Generates the script for a plan, and reads the files that it will copy. `location` is as in
-/// [`crate::salvage::copy_layout`].
+/// [`crate::operations::copy_layout`].
 pub fn script_for_layout(
     plan: &Plan,
     as_it_is: &ExpectedPlanResult,
@@ -521,4 +521,4 @@ fn octal_escapes(bytes: &[u8]) -> String {
 }
 
 #[doc(hidden)]
-pub use crate::report::compat::script::*;
+pub use crate::compat::report::script::*;

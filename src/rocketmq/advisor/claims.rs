@@ -3,10 +3,10 @@
 use crate::broker::advisor::SimulatedStartup;
 use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::facts;
-use crate::recovery::ids::subject;
-use crate::recovery::result::claim::{Checked, Claim, ClaimSubject};
-use crate::recovery::result::effects::ReplicationRole;
-use crate::recovery::{Finding, Location, Severity};
+use crate::model::ids::subject;
+use crate::model::result::claim::{Checked, Claim, ClaimSubject};
+use crate::model::result::effects::ReplicationRole;
+use crate::model::{Finding, Location, Severity};
 use crate::rocketmq::contents::running::BrokerStateAfterStartup;
 use crate::rocketmq::format::{layout, topics};
 use crate::rocketmq::ids;

@@ -6,8 +6,8 @@
 use crate::decode::Cursor;
 use crate::decode::num::usize_of;
 use crate::facts;
-use crate::recovery::result::losses::{Loss, LossFate};
-use crate::recovery::{Fact, Finding, Severity};
+use crate::model::result::losses::{Loss, LossFate};
+use crate::model::{Fact, Finding, Severity};
 use crate::rocketmq::analysis::losses::queue_files;
 use crate::rocketmq::format::consume_queue::{self, UNIT_U64, Unit};
 use crate::rocketmq::format::topics;

@@ -4,7 +4,7 @@
 use super::simulated_release;
 use crate::broker::RecoveryResult;
 use crate::facts;
-use crate::recovery::{Finding, Location, Outcome, Severity};
+use crate::model::{Finding, Location, Outcome, Severity};
 use crate::rocketmq::consumer_offsets::tables::ConfigTables;
 use crate::rocketmq::contents::running::{BrokerStateAfterStartup, RunningBroker};
 use crate::rocketmq::format::index_file::read_header;

@@ -26,11 +26,11 @@ use crate::broker::advisor::{
     BrokerPremises, SimulatedStartup, StartupImpact, StartupImpactAnalyzer,
 };
 use crate::broker::{RecoveryOptions, RecoveryResult};
-use crate::recovery::Progress;
-use crate::recovery::result::destruction::DestructionRules;
-use crate::recovery::result::effects::ReplicationRole;
-use crate::recovery::result::losses::{Loss, LossFate};
-use crate::recovery::result::plan::Repair;
+use crate::model::Progress;
+use crate::model::result::destruction::DestructionRules;
+use crate::model::result::effects::ReplicationRole;
+use crate::model::result::losses::{Loss, LossFate};
+use crate::model::result::plan::Repair;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -4,12 +4,12 @@
 use crate::broker::advisor::BrokerPremises;
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::facts;
-use crate::recovery::effect::Cure;
-use crate::recovery::result::basis::{Premise, PremiseState};
-use crate::recovery::result::effects::ReplicationRole;
-use crate::recovery::result::premises::FILES_COMPLETE;
-use crate::recovery::retention::RetentionForecast;
-use crate::recovery::{Finding, Outcome, Severity};
+use crate::model::effect::Cure;
+use crate::model::result::basis::{Premise, PremiseState};
+use crate::model::result::effects::ReplicationRole;
+use crate::model::result::premises::FILES_COMPLETE;
+use crate::model::retention::RetentionForecast;
+use crate::model::{Finding, Outcome, Severity};
 use crate::rocketmq::contents::inspect::settings_of;
 use crate::rocketmq::format::layout;
 use crate::rocketmq::ids;

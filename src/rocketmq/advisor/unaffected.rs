@@ -6,7 +6,7 @@
 use crate::broker::RecoveryResult;
 use crate::decode::Cursor;
 use crate::decode::num::{long_of, pos_of};
-use crate::recovery::Outcome;
+use crate::model::Outcome;
 use crate::rocketmq::analysis::losses;
 use crate::rocketmq::contents::running::BrokerStateAfterStartup;
 use crate::rocketmq::format::message::{self, BLANK_MAGIC};

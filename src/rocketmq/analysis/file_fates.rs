@@ -3,7 +3,7 @@
 //! The byte totals of the commit log are computed in [`super::ledger`].
 
 use crate::decode::num::{long_of, pos_of};
-use crate::recovery::result::outcome::{EndKind, Fate, FileFate, StartupEnd};
+use crate::model::result::outcome::{EndKind, Fate, FileFate, StartupEnd};
 use crate::rocketmq::format::auxiliary::AuxiliaryStore;
 use crate::rocketmq::format::consume_queue::UNIT_U64;
 use crate::rocketmq::format::layout::{self, FileRole, Layout};

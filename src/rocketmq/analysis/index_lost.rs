@@ -5,7 +5,7 @@
 //! Those are recognised by the digests of their runs, and only the others are looked up one by one.
 
 use super::index_entries::{IndexEntries, RangeChoice};
-use crate::recovery::result::outcome::LARGE_LOG_BYTES;
+use crate::model::result::outcome::LARGE_LOG_BYTES;
 use crate::rocketmq::format::index_file::IndexEntry;
 use crate::rocketmq::startup::StartupContext;
 use crate::rocketmq::startup::key_index::index_service::IndexFile;

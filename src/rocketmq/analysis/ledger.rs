@@ -4,8 +4,8 @@
 
 use crate::decode::num::{distance, long_of, pos_of};
 use crate::decode::{Cursor, java};
-use crate::recovery::Location;
-use crate::recovery::result::outcome::{Amount, Ledger};
+use crate::model::Location;
+use crate::model::result::outcome::{Amount, Ledger};
 use crate::rocketmq::format::message;
 use crate::rocketmq::format::{dledger, layout};
 use crate::rocketmq::startup::StartupContext;

@@ -6,9 +6,9 @@
 //! replica is truncated to match a given master.
 
 use crate::facts;
-use crate::recovery::finding::Hazard;
-use crate::recovery::versions::release::ReleaseRuleSet as _;
-use crate::recovery::{Fact, Finding, Location, Severity};
+use crate::model::finding::Hazard;
+use crate::model::versions::release::ReleaseRuleSet as _;
+use crate::model::{Fact, Finding, Location, Severity};
 use crate::rocketmq::format::broker_identity::BrokerIdentity;
 use crate::rocketmq::format::layout::{EPOCHS, IDENTITY};
 use crate::rocketmq::ids;

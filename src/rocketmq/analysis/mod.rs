@@ -37,13 +37,13 @@ use crate::broker::{BadSetting, RecoveryOptions, RecoveryResult};
 use crate::contents::consumer_offsets::LogEnds;
 use crate::decode::num::pos_of;
 use crate::facts;
-use crate::recovery::replay::map::StoreMap;
-use crate::recovery::replay::sub_steps::{SubStepRange, SubStepRecorder, SubSteps};
-use crate::recovery::result::outcome::{
+use crate::model::replay::map::StoreMap;
+use crate::model::replay::sub_steps::{SubStepRange, SubStepRecorder, SubSteps};
+use crate::model::result::outcome::{
     BrokerUsed, EntryCounts, Outcome, Stage, StageName, StartupEnd,
 };
-use crate::recovery::result::preview::StartupPreview;
-use crate::recovery::{Fact, Finding, Location, Progress, Severity};
+use crate::model::result::preview::StartupPreview;
+use crate::model::{Fact, Finding, Location, Progress, Severity};
 use crate::rocketmq::ids;
 use crate::store::{Store, StorePath};
 use index_lost::LostIndexEntries;
@@ -456,4 +456,4 @@ impl StartupContext<'_> {
 }
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::analysis::*;
+pub use crate::compat::rocketmq::analysis::*;

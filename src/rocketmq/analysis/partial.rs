@@ -7,9 +7,9 @@
 
 use crate::decode::num::long_len;
 use crate::facts;
-use crate::recovery::replay::map::LaneKind;
-use crate::recovery::result::partial_log::MissingLogFilesCause;
-use crate::recovery::{Fact, Finding, Location, Severity};
+use crate::model::replay::map::LaneKind;
+use crate::model::result::partial_log::MissingLogFilesCause;
+use crate::model::{Fact, Finding, Location, Severity};
 use crate::rocketmq::format::layout;
 use crate::rocketmq::ids;
 use crate::rocketmq::release::{CleanShutdownScanStart, ReputStart};

@@ -20,8 +20,8 @@
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::decode::num::pos_of;
 use crate::facts;
-use crate::recovery::retention::{DeletionReason, RetentionForecast, ScheduledDeletion};
-use crate::recovery::{Fact, Finding, Location, Severity};
+use crate::model::retention::{DeletionReason, RetentionForecast, ScheduledDeletion};
+use crate::model::{Fact, Finding, Location, Severity};
 use crate::rocketmq::contents::inspect::settings_of;
 use crate::rocketmq::contents::running::RunningBroker;
 use crate::rocketmq::format::consume_queue::UNIT;

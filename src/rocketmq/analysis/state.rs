@@ -4,7 +4,7 @@
 use crate::decode::Cursor;
 use crate::decode::crc::rocketmq_crc32;
 use crate::decode::num::{java_div, long_len, pos_of, usize_of};
-use crate::recovery::result::outcome::{EndKind, StartupEnd, StateTree};
+use crate::model::result::outcome::{EndKind, StartupEnd, StateTree};
 use crate::rocketmq::format::checkpoint::parse_checkpoint;
 use crate::rocketmq::format::consume_queue::{self, UNIT_U64};
 use crate::rocketmq::format::layout;

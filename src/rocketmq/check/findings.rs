@@ -1,11 +1,11 @@
 //! Sorts the findings of a check, and links each to the recovery step that depends on it.
 
 use crate::facts;
-use crate::recovery::finding::StepReference;
-use crate::recovery::finding_collector::FindingCollector;
-use crate::recovery::replay::rule::StepKind;
-use crate::recovery::replay::trace::{Change, LaneMove, Step};
-use crate::recovery::{Finding, Location, Outcome, Severity};
+use crate::model::finding::StepReference;
+use crate::model::finding_collector::FindingCollector;
+use crate::model::replay::rule::StepKind;
+use crate::model::replay::trace::{Change, LaneMove, Step};
+use crate::model::{Finding, Location, Outcome, Severity};
 use crate::rocketmq::ids;
 use crate::rocketmq::rules;
 

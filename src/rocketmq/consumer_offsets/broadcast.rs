@@ -7,8 +7,8 @@
 use crate::contents::consumer_offsets::{ConsumerOffsetFile, GroupProgress};
 use crate::contents::rows::Explanation;
 use crate::facts;
-use crate::recovery::finding_collector::FindingCollector;
-use crate::recovery::{Fact, Location, Severity};
+use crate::model::finding_collector::FindingCollector;
+use crate::model::{Fact, Location, Severity};
 use crate::rocketmq::contents::running::RunningBroker;
 use crate::rocketmq::format::{fastjson, layout};
 use crate::rocketmq::ids;

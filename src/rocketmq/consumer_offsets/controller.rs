@@ -10,8 +10,8 @@
 
 use crate::contents::consumer_offsets::{QueueEnds, ReplicaEpochState};
 use crate::facts;
-use crate::recovery::finding_collector::FindingCollector;
-use crate::recovery::{Location, Severity};
+use crate::model::finding_collector::FindingCollector;
+use crate::model::{Location, Severity};
 use crate::rocketmq::contents::running::{BrokerStateAfterStartup, RunningBroker};
 use crate::rocketmq::format::checkpoint::FIELD_LEN;
 use crate::rocketmq::format::layout;

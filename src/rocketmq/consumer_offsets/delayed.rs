@@ -5,7 +5,7 @@
 //! unique key.
 
 use crate::facts;
-use crate::recovery::{Finding, Location, Severity};
+use crate::model::{Finding, Location, Severity};
 use crate::rocketmq::analysis::losses::log_search::LogSearch;
 use crate::rocketmq::contents::running::RunningBroker;
 use crate::rocketmq::ids;

@@ -43,9 +43,9 @@ use crate::contents::consumer_offsets::{
 };
 use crate::contents::rows::{Explanation, RecoveredLogState};
 use crate::facts;
-use crate::recovery::finding_collector::FindingCollector;
-use crate::recovery::replay::trace::StoreSnapshotPoint;
-use crate::recovery::{Finding, Outcome, Severity};
+use crate::model::finding_collector::FindingCollector;
+use crate::model::replay::trace::StoreSnapshotPoint;
+use crate::model::{Finding, Outcome, Severity};
 use crate::rocketmq::ids;
 use crate::store::{ReadError, Store, StorePath};
 pub(crate) use duplicates::count_redelivered;
@@ -446,4 +446,4 @@ fn consumer_progress_row(
 }
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::consumer_offsets::*;
+pub use crate::compat::rocketmq::consumer_offsets::*;

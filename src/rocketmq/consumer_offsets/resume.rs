@@ -6,7 +6,7 @@ use crate::contents::consumer_offsets::{GroupProgress, LogEnds, MessageSpan, Nex
 use crate::contents::rows::Explanation;
 use crate::decode::num::pos_of;
 use crate::facts;
-use crate::recovery::{Fact, Facts};
+use crate::model::{Fact, Facts};
 use crate::rocketmq::contents::running::{OffsetReset, PullOutcome, PullResult, RunningBroker};
 use crate::rocketmq::format::topics::RETRY_PREFIX;
 use crate::rocketmq::release::Release;

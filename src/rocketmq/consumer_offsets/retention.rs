@@ -8,9 +8,9 @@ use crate::contents::consumer_offsets::{
 };
 use crate::decode::num::u64_of;
 use crate::facts;
-use crate::recovery::finding_collector::FindingCollector;
-use crate::recovery::retention::Downtime;
-use crate::recovery::{Fact, Location, Severity};
+use crate::model::finding_collector::FindingCollector;
+use crate::model::retention::Downtime;
+use crate::model::{Fact, Location, Severity};
 use crate::rocketmq::analysis::retention::LogFileAges;
 use crate::rocketmq::contents::running::RunningBroker;
 use crate::rocketmq::format::layout;

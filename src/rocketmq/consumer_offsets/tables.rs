@@ -97,4 +97,4 @@ pub fn parse_committed_offsets(json: &Value) -> CommittedOffsets {
 }
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::consumer_offsets_tables::*;
+pub use crate::compat::rocketmq::consumer_offsets_tables::*;

@@ -12,9 +12,9 @@ use crate::contents::rows::{
 use crate::decode::num::{java_div, long_of, pos_of, usize_of};
 use crate::decode::{Cursor, FieldTree, java};
 use crate::facts;
-use crate::recovery::replay::map::LaneKind;
-use crate::recovery::replay::trace::StoreSnapshotPoint;
-use crate::recovery::{Fact, Location};
+use crate::model::replay::map::LaneKind;
+use crate::model::replay::trace::StoreSnapshotPoint;
+use crate::model::{Fact, Location};
 use crate::rocketmq::format::index_file::{entry_at, read_header};
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
 use crate::rocketmq::format::message::{self, Transaction};
@@ -419,4 +419,4 @@ pub(crate) fn index_key_hash(topic: &str, key: &str) -> (String, i64) {
 }
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::contents_entries::*;
+pub use crate::compat::rocketmq::contents_entries::*;

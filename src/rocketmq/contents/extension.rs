@@ -4,7 +4,7 @@
 
 use crate::decode::Cursor;
 use crate::decode::num::pos_of;
-use crate::recovery::Location;
+use crate::model::Location;
 use crate::rocketmq::format::layout;
 use crate::rocketmq::format::queue_ext;
 use crate::store::{ReadError, ReadWindow, Store};

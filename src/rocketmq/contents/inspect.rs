@@ -5,9 +5,9 @@ use crate::broker::{LogRecordSpan, RecordKind};
 use crate::decode::crc::rocketmq_crc32;
 use crate::decode::num::{long_of, pos_of, u32_bits, u64_of, usize_of};
 use crate::decode::{Cursor, CursorError, FieldTree, Fields, Value, java};
-use crate::recovery::Location;
-use crate::recovery::replay::map::MapFile;
-use crate::recovery::result::outcome::Outcome;
+use crate::model::Location;
+use crate::model::replay::map::MapFile;
+use crate::model::result::outcome::Outcome;
 use crate::rocketmq::format::auxiliary::{AuxiliaryStore, is_dledger_data};
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
 use crate::rocketmq::format::message::{self, RecordParseError};
@@ -512,7 +512,7 @@ pub fn settings_of(store: &Store, options: &crate::broker::RecoveryOptions) -> S
 }
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::contents_inspect::*;
+pub use crate::compat::rocketmq::contents_inspect::*;
 
 #[cfg(test)]
 mod tests {

@@ -15,8 +15,8 @@ use crate::contents::rows::{
 use crate::decode::num::{java_rem, long_of, pos_of, usize_of};
 use crate::decode::{Cursor, java};
 use crate::facts;
-use crate::recovery::Location;
-use crate::recovery::replay::trace::StoreSnapshotPoint;
+use crate::model::Location;
+use crate::model::replay::trace::StoreSnapshotPoint;
 use crate::rocketmq::format::{consume_queue, index_file};
 use crate::rocketmq::options::Settings;
 use crate::rocketmq::release::Release;

@@ -16,9 +16,9 @@ use crate::decode::field_names;
 use crate::decode::num::{java_int, java_rem, long_of, pos_of, u64_of, usize_of};
 use crate::decode::{Cursor, FieldTree, Value, java};
 use crate::facts;
-use crate::recovery::ids::dump_markers;
-use crate::recovery::versions::release::ActiveRules;
-use crate::recovery::{Fact, Location};
+use crate::model::ids::dump_markers;
+use crate::model::versions::release::ActiveRules;
+use crate::model::{Fact, Location};
 use crate::rocketmq::format::message::{
     self, Frame, Host, RecordHeaderAndBody, TopicAndProperties,
 };
@@ -930,4 +930,4 @@ fn message_title(fields: &FieldTree) -> Option<String> {
 }
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::contents_messages::*;
+pub use crate::compat::rocketmq::contents_messages::*;

@@ -9,7 +9,7 @@ use crate::broker::RecoveryResult;
 use crate::contents::consumer_offsets::LogEnds;
 use crate::decode::num::{java_rem, pos_of, usize_of};
 use crate::decode::{Cursor, num};
-use crate::recovery::result::outcome::StageName;
+use crate::model::result::outcome::StageName;
 use crate::rocketmq::format::consume_queue::{self, UNIT, Unit};
 use crate::rocketmq::format::layout::QueueKey;
 use crate::rocketmq::format::{dledger, message};

@@ -104,4 +104,4 @@ pub(crate) fn is_dledger_data(path: &StorePath) -> bool {
 }
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::format_auxiliary::*;
+pub use crate::compat::rocketmq::format_auxiliary::*;

@@ -59,4 +59,4 @@ pub fn parse_batch_queue_entry(
 }
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::format_batch_queue::*;
+pub use crate::compat::rocketmq::format_batch_queue::*;

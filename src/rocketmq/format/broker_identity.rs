@@ -37,7 +37,7 @@ pub fn parse_identity(bytes: &[u8], is_temporary: bool) -> Option<BrokerIdentity
 }
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::format_broker_identity::*;
+pub use crate::compat::rocketmq::format_broker_identity::*;
 
 #[cfg(test)]
 mod tests {

@@ -91,7 +91,7 @@ impl Checkpoint {
 }
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::format_checkpoint::*;
+pub use crate::compat::rocketmq::format_checkpoint::*;
 
 #[cfg(test)]
 mod tests {

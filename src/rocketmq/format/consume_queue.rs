@@ -83,4 +83,4 @@ pub fn parse_queue_entry(
 }
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::format_consume_queue::*;
+pub use crate::compat::rocketmq::format_consume_queue::*;

@@ -131,4 +131,4 @@ pub fn parse_entry_header(
 }
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::format_dledger::*;
+pub use crate::compat::rocketmq::format_dledger::*;

@@ -78,7 +78,7 @@ fn lines_with_offsets(text: &str) -> impl Iterator<Item = (u64, &str)> {
 }
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::format_epoch_file::*;
+pub use crate::compat::rocketmq::format_epoch_file::*;
 
 #[cfg(test)]
 mod tests {

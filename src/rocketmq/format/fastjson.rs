@@ -284,7 +284,7 @@ fn integer_part(word: &str) -> Option<i64> {
 }
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::format_fastjson::*;
+pub use crate::compat::rocketmq::format_fastjson::*;
 
 #[cfg(test)]
 mod tests {

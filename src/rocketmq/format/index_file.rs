@@ -172,4 +172,4 @@ pub fn key_hash(java_hash: i32) -> i32 {
 }
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::format_index_file::*;
+pub use crate::compat::rocketmq::format_index_file::*;

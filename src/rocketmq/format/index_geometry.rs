@@ -113,4 +113,4 @@ fn entry_fits(file: &[u8], slots: u64, number: i64, index_count: i64) -> bool {
 }
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::format_index_geometry::*;
+pub use crate::compat::rocketmq::format_index_geometry::*;

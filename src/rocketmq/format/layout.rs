@@ -5,7 +5,7 @@ use super::auxiliary::{AuxiliaryStore, is_dledger_data};
 use super::dledger;
 use crate::decode::num::{long_of, pos_of};
 use crate::decode::{Cursor, java};
-use crate::recovery::ids::file_roles;
+use crate::model::ids::file_roles;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath, read_at_most};
 use std::collections::BTreeMap;
 
@@ -351,7 +351,7 @@ fn first_dledger_entry(store: &Store, path: &StorePath) -> Option<dledger::Entry
 }
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::format_layout::*;
+pub use crate::compat::rocketmq::format_layout::*;
 
 #[cfg(test)]
 mod tests {

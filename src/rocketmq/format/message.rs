@@ -614,7 +614,7 @@ pub(crate) fn label(topic: &str, queue_id: i64, queue_offset: i64) -> String {
 }
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::format_message::*;
+pub use crate::compat::rocketmq::format_message::*;
 
 #[cfg(test)]
 mod tests {

@@ -21,4 +21,4 @@ pub mod timer;
 pub(crate) mod topics;
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::format::*;
+pub use crate::compat::rocketmq::format::*;

@@ -112,7 +112,7 @@ pub fn parse_extension_entry(
 }
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::format_queue_ext::*;
+pub use crate::compat::rocketmq::format_queue_ext::*;
 
 #[cfg(test)]
 mod tests {

@@ -116,7 +116,7 @@ pub fn parse_offset_record(key: &[u8], value: &[u8]) -> Option<OffsetRecord> {
 }
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::format_rocksdb_queue::*;
+pub use crate::compat::rocketmq::format_rocksdb_queue::*;
 
 #[cfg(test)]
 mod tests {

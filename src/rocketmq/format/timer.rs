@@ -148,4 +148,4 @@ pub fn parse_checkpoint(
 }
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::format_timer::*;
+pub use crate::compat::rocketmq::format_timer::*;

@@ -19,12 +19,12 @@ mod wrappers;
 
 use super::ids;
 use super::startup::common::store_log::lines;
-use crate::recovery::Fact;
-use crate::recovery::server_log::RecoveryLogMarkers;
-use crate::recovery::server_log::catalog::Impact::{Launch, Ready, Routine};
-use crate::recovery::server_log::catalog::{KnownLine, KnownLines, LogCatalog};
-use crate::recovery::server_log::host::{self, HostIds};
-use crate::recovery::server_log::launch;
+use crate::model::Fact;
+use crate::server_log::RecoveryLogMarkers;
+use crate::server_log::catalog::Impact::{Launch, Ready, Routine};
+use crate::server_log::catalog::{KnownLine, KnownLines, LogCatalog};
+use crate::server_log::host::{self, HostIds};
+use crate::server_log::launch;
 
 /// The id of the lines about a commit log directory that does not exist yet.
 const NO_COMMITLOG_YET: &str = "no-commitlog-yet";

@@ -1,14 +1,14 @@
 //! The lines about settings, the loading of files, and recovery.
 
 use super::{CONF_FILES, RECOVERY_FILES};
-use crate::recovery;
-use crate::recovery::ids::samples;
-use crate::recovery::server_log::catalog::Impact::{Context, Degrades, Fails, Harmless, Harms};
-use crate::recovery::server_log::catalog::KnownLine;
-use crate::recovery::server_log::host::{host_error, note};
-use crate::recovery::server_log::launch::empty_restart;
+use crate::model;
+use crate::model::ids::samples;
 use crate::rocketmq::startup::common::store_log::lines;
 use crate::rocketmq::{ids, rules};
+use crate::server_log::catalog::Impact::{Context, Degrades, Fails, Harmless, Harms};
+use crate::server_log::catalog::KnownLine;
+use crate::server_log::host::{host_error, note};
+use crate::server_log::launch::empty_restart;
 
 /// Returns the lines that look like a general error of the host, but have a more specific cause.
 pub(super) fn apparent_host_errors() -> Vec<KnownLine> {
@@ -22,7 +22,7 @@ pub(super) fn apparent_host_errors() -> Vec<KnownLine> {
             .when(|line| {
                 line.facts
                     .get("value")
-                    .and_then(recovery::Fact::as_text)
+                    .and_then(model::Fact::as_text)
                     .is_some_and(|path| path.ends_with("/config"))
             }),
         host_error("folder-for-file")
@@ -61,19 +61,19 @@ pub(super) fn lines() -> Vec<KnownLine> {
 fn setting_lines() -> Vec<KnownLine> {
     let setting = |id| Fails.text(id).cure("setting").needs(CONF_FILES);
     vec![
-        Fails.text("lock").id(recovery::ids::LOCK_HELD).cure("lock").needs(&["lock"])
+        Fails.text("lock").id(model::ids::LOCK_HELD).cure("lock").needs(&["lock"])
             .matching(&["Lock failed, MQ already started", "OverlappingFileLockException && rocketmq", "RocksDBException: * lock file && rocketmq"]),
-        setting(recovery::ids::SETTING_INVALID).id(ids::PORT_NONE).generic()
+        setting(model::ids::SETTING_INVALID).id(ids::PORT_NONE).generic()
             .existing_text("finding.port-none")
             .matching(&["port out of range:{port}"]),
         // Backslashes in a log are read as slashes.
-        setting(recovery::ids::SETTING_ESCAPE).generic().matching(&["Malformed /uxxxx encoding"]),
-        setting(recovery::ids::SETTING_INVALID).matching(&[
+        setting(model::ids::SETTING_ESCAPE).generic().matching(&["Malformed /uxxxx encoding"]),
+        setting(model::ids::SETTING_INVALID).matching(&[
             "The Name Server Address[{value}] illegal",
             "ThreadPoolExecutor.<init> && IllegalArgumentException && BrokerController.init",
             "queue type * is not supported && rocketmq",
         ]),
-        setting("dledger-peers").id(recovery::ids::SETTING_UNMET).cure("dledger-peers").matching(&[
+        setting("dledger-peers").id(model::ids::SETTING_UNMET).cure("dledger-peers").matching(&[
             "NullPointerException && DLedgerConfig.getSelfId",
             "NullPointerException && MessageStoreConfig.getdLegerSelfId",
             "Exception && dledger.MemberState.<init>",
@@ -83,15 +83,15 @@ fn setting_lines() -> Vec<KnownLine> {
             "name=UNKNOWN_MEMBER",
             "name=UNEXPECTED_MEMBER",
         ]),
-        setting("acl-file").id(recovery::ids::SETTING_UNMET).cure("acl-file")
+        setting("acl-file").id(model::ids::SETTING_UNMET).cure("acl-file")
             .matching(&["Exception && BrokerController.initialAcl(", "Exception && PlainPermission#.load("]),
-        setting(recovery::ids::SETTING_UNMET).matching(&[
+        setting(model::ids::SETTING_UNMET).matching(&[
             "Slave's brokerId must be > 0",
             "enableControllerMode and enableDLegerCommitLog cannot both be true",
             "Please set the ROCKETMQ_HOME variable",
             "The queue type of topic: * should be",
         ]),
-        setting(recovery::ids::SETTING_INVALID).rule(&rules::DELAY_LEVELS).matching(&[
+        setting(model::ids::SETTING_INVALID).rule(&rules::DELAY_LEVELS).matching(&[
             "parseDelayLevel exception",
             "parse message delay level failed",
             "ScheduleMessageService.parseDelayLevel(",
@@ -240,7 +240,7 @@ fn load_lines() -> Vec<KnownLine> {
         ]),
         Harms
             .text("hole")
-            .id(recovery::ids::LOG_HOLE)
+            .id(model::ids::LOG_HOLE)
             .cure("recover")
             .simulated(&lines::HOLE)
             .and("/commitlog")

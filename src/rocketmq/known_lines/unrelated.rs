@@ -1,9 +1,9 @@
 //! The harmless lines, and those about clients and other nodes.
 
-use crate::recovery::server_log::catalog::Impact::{Context, Harmless, Name};
-use crate::recovery::server_log::catalog::{KnownLine, OTHER};
-use crate::recovery::server_log::host::{note, unrelated};
 use crate::rocketmq::startup::common::store_log::lines;
+use crate::server_log::catalog::Impact::{Context, Harmless, Name};
+use crate::server_log::catalog::{KnownLine, OTHER};
+use crate::server_log::host::{note, unrelated};
 
 /// The id of the line with which a shutdown begins.
 const SHUTDOWN: &str = "shutdown";

@@ -12,7 +12,7 @@
 use crate::decode::Cursor;
 use crate::decode::num::{pos_of, u64_of};
 use crate::facts;
-use crate::recovery::{Finding, Location, Severity};
+use crate::model::{Finding, Location, Severity};
 use crate::rocketmq::format::auxiliary::{AuxiliaryStore, is_dledger_data};
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
 use crate::rocketmq::format::{batch_queue, dledger, timer};
@@ -307,4 +307,4 @@ fn scan_records(
 }
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::open_auxiliary::*;
+pub use crate::compat::rocketmq::open_auxiliary::*;

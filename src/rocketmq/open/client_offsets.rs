@@ -18,4 +18,4 @@ pub fn import_client_offsets(input: &Store, store: &mut Store) {
 }
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::open_client_offsets::*;
+pub use crate::compat::rocketmq::open_client_offsets::*;

@@ -7,9 +7,9 @@
 
 use super::raw_message::{MessageFeatures, sample_newest_messages};
 use crate::decode::Cursor;
-use crate::recovery::Location;
-use crate::recovery::versions::release::VersionBound::{Since, Until};
-use crate::recovery::versions::release::{DetectedVersion, VersionBound, VersionHint};
+use crate::model::Location;
+use crate::model::versions::release::VersionBound::{Since, Until};
+use crate::model::versions::release::{DetectedVersion, VersionBound, VersionHint};
 use crate::rocketmq::format::checkpoint::{self, Checkpoint, FIELD_LEN};
 use crate::rocketmq::format::message::MessageVersion;
 use crate::rocketmq::format::{index_file, layout};
@@ -180,4 +180,4 @@ fn add_index_evidence(store: &Store, hints: &mut Vec<VersionHint>) -> Result<(),
 }
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::open_detect_version::*;
+pub use crate::compat::rocketmq::open_detect_version::*;

@@ -9,7 +9,7 @@
 
 use crate::decode::Cursor;
 use crate::facts;
-use crate::recovery::{Fact, Finding, Location, Severity};
+use crate::model::{Fact, Finding, Location, Severity};
 use crate::rocketmq::format::auxiliary::AuxiliaryStore;
 use crate::rocketmq::format::layout;
 use crate::rocketmq::format::message;
@@ -267,4 +267,4 @@ fn folder_finding(
 }
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::open_log_roots::*;
+pub use crate::compat::rocketmq::open_log_roots::*;

@@ -9,8 +9,8 @@ use super::raw_message::decode_message;
 use crate::decode::Cursor;
 use crate::decode::num::{long_of, pos_of, usize_of};
 use crate::facts;
-use crate::recovery::result::coverage::SOME_QUEUES;
-use crate::recovery::{Fact, Finding, Location, Severity};
+use crate::model::result::coverage::SOME_QUEUES;
+use crate::model::{Fact, Finding, Location, Severity};
 use crate::rocketmq::format::consume_queue::{self, UNIT, UNIT_U64};
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
 use crate::rocketmq::format::message::{self, FRAME_LEN, MessageVersion};
@@ -293,4 +293,4 @@ fn queue_of_message(
 }
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::open_loose_files::*;
+pub use crate::compat::rocketmq::open_loose_files::*;

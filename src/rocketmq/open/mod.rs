@@ -37,4 +37,4 @@ mod raw_message;
 pub(crate) mod replication;
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::open::*;
+pub use crate::compat::rocketmq::open::*;

@@ -9,7 +9,7 @@
 use super::raw_message::sample_newest_messages;
 use crate::broker::RecoveryOptions;
 use crate::facts;
-use crate::recovery::{Finding, Location, Severity};
+use crate::model::{Finding, Location, Severity};
 use crate::rocketmq::format::{layout, topics};
 use crate::rocketmq::ids;
 use crate::store::{ReadError, Store, StorePath};

@@ -3,8 +3,8 @@
 
 use super::raw_message::{MessageFeatures, read_message_features, sample_newest_messages};
 use crate::decode::num::pos_of;
-use crate::recovery::versions::newer_format::NewerFormat;
-use crate::recovery::{Location, Phase, Step, StepKind, Trace};
+use crate::model::versions::newer_format::NewerFormat;
+use crate::model::{Location, Phase, Step, StepKind, Trace};
 use crate::rocketmq::format::message::{FRAME_LEN, MessageVersion};
 use crate::rocketmq::release::Release;
 use crate::store::{ReadError, ReadWindow, Store, StorePath};

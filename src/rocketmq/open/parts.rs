@@ -4,7 +4,7 @@
 
 use super::broker_conf::{BROKER_NAME, CLUSTER_NAME};
 use crate::facts;
-use crate::recovery::{Fact, Finding, Severity};
+use crate::model::{Fact, Finding, Severity};
 use crate::rocketmq::format::layout;
 use crate::rocketmq::ids;
 use crate::store::{Store, StorePath};
@@ -124,4 +124,4 @@ pub(crate) fn absent_config_finding(store: &Store) -> Option<Finding> {
 }
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::open_parts::*;
+pub use crate::compat::rocketmq::open_parts::*;

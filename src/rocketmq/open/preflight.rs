@@ -7,7 +7,7 @@
 use crate::broker::RecoveryOptions;
 use crate::decode::java;
 use crate::facts;
-use crate::recovery::{Fact, Finding, Location};
+use crate::model::{Fact, Finding, Location};
 use crate::rocketmq::format::layout;
 use crate::rocketmq::ids;
 use crate::rocketmq::options::{NAME_SERVERS, PORTS, Settings, file};

@@ -2,7 +2,7 @@
 
 use crate::decode::Cursor;
 use crate::decode::num::{pos_of, u64_of, usize_of};
-use crate::recovery::Location;
+use crate::model::Location;
 use crate::rocketmq::format::layout;
 use crate::rocketmq::format::message::{
     self, FRAME_LEN, MessageVersion, RecordHeaderAndBody, TopicAndProperties,

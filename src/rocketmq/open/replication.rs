@@ -2,9 +2,9 @@
 
 use crate::broker::RecoveryOptions;
 use crate::facts;
-use crate::recovery::ids::node_roles;
-use crate::recovery::result::basis::{Premise, PremiseState};
-use crate::recovery::result::effects::ReplicationRole;
+use crate::model::ids::node_roles;
+use crate::model::result::basis::{Premise, PremiseState};
+use crate::model::result::effects::ReplicationRole;
 use crate::rocketmq::format::layout;
 use crate::rocketmq::options::{Settings, file};
 use crate::store::Store;

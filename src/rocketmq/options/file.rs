@@ -15,7 +15,7 @@ use crate::broker::RecoveryOptions;
 use crate::decode::java;
 use crate::decode::properties::has_malformed_unicode_escape;
 use crate::facts;
-use crate::recovery::{Fact, Facts, Finding, Severity};
+use crate::model::{Fact, Facts, Finding, Severity};
 use crate::rocketmq::ids;
 use crate::rocketmq::release::Release;
 use std::borrow::Cow;

@@ -1,9 +1,9 @@
 //! Lowers the committed offsets that point past the end of their queue. A group would otherwise
 //! skip the messages that are written before it reconnects.
 
-use crate::recovery::edit::Edit;
-use crate::recovery::result::plan::Repair;
-use crate::recovery::{Fact, Finding};
+use crate::model::edit::Edit;
+use crate::model::result::plan::Repair;
+use crate::model::{Fact, Finding};
 use crate::rocketmq::consumer_offsets::tables::parse_committed_offsets;
 use crate::rocketmq::format::{fastjson, layout};
 use crate::rocketmq::ids;

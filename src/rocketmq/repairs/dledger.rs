@@ -2,9 +2,9 @@
 //!
 //! Log entries are never edited, because they must be byte-identical on every node.
 
-use crate::recovery::edit::Edit;
-use crate::recovery::result::outcome::StartupEnd;
-use crate::recovery::result::plan::Repair;
+use crate::model::edit::Edit;
+use crate::model::result::outcome::StartupEnd;
+use crate::model::result::plan::Repair;
 use crate::rocketmq::format::{dledger, layout};
 use crate::rocketmq::ids;
 use crate::rocketmq::rules;

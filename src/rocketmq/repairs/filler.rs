@@ -17,7 +17,7 @@
 use super::record::{self, PROPERTY_CRC_LEN};
 use crate::decode::crc::rocketmq_crc32;
 use crate::decode::num::{java_int, long_len, pos_of, usize_of};
-use crate::recovery::result::losses::Loss;
+use crate::model::result::losses::Loss;
 use crate::rocketmq::format::message::{FILLER_FLAG, MESSAGE_MAGIC, MESSAGE_MAGIC_V2};
 use crate::rocketmq::format::topics;
 use crate::rocketmq::records::MIN_RECORD_SIZE;
@@ -253,7 +253,7 @@ fn transaction_op_record_body(decided: &[i64], len: usize) -> Vec<u8> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::recovery::result::losses::Slot;
+    use crate::model::result::losses::Slot;
 
     #[test]
     fn a_filler_in_a_queue_has_a_body_at_every_size() {

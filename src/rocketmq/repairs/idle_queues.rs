@@ -3,7 +3,7 @@
 
 use super::create_padded_file;
 use crate::decode::num::{java_rem, long_of, pos_of, usize_of};
-use crate::recovery::result::plan::Repair;
+use crate::model::result::plan::Repair;
 use crate::rocketmq::format::consume_queue::{UNIT, UNIT_U64, Unit};
 use crate::rocketmq::format::layout::{self, QueueKey};
 use crate::rocketmq::ids;

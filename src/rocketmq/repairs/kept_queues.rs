@@ -3,8 +3,8 @@
 use super::idle_queues::queues_absent_from_log;
 use crate::decode::java;
 use crate::decode::num::pos_of;
-use crate::recovery::edit::Edit;
-use crate::recovery::result::plan::Repair;
+use crate::model::edit::Edit;
+use crate::model::result::plan::Repair;
 use crate::rocketmq::analysis::idle_queues::find_idle_queues;
 use crate::rocketmq::format::auxiliary::AuxiliaryStore;
 use crate::rocketmq::format::consume_queue::UNIT;

@@ -31,10 +31,10 @@ use super::options::Settings;
 use super::records;
 use super::release::Release;
 use crate::broker::RecoveryOptions;
-use crate::recovery::edit::{Edit, HexBytes};
-use crate::recovery::result::effects::ReplicationRole;
-use crate::recovery::result::losses::Loss;
-use crate::recovery::result::plan::Repair;
+use crate::model::edit::{Edit, HexBytes};
+use crate::model::result::effects::ReplicationRole;
+use crate::model::result::losses::Loss;
+use crate::model::result::plan::Repair;
 use crate::rocketmq::ids;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeSet;
@@ -189,4 +189,4 @@ pub fn files_to_restore(
 }
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::repairs::*;
+pub use crate::compat::rocketmq::repairs::*;

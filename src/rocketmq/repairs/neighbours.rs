@@ -1,7 +1,7 @@
 //! Uses the intact records around a damaged range to work out which lost messages and transaction
 //! decisions its filler records must replace.
 
-use crate::recovery::result::losses::Loss;
+use crate::model::result::losses::Loss;
 use crate::rocketmq::analysis::losses::identity::MessageForm;
 use crate::rocketmq::format::message::{self, Transaction};
 use crate::rocketmq::format::topics;
@@ -139,7 +139,7 @@ impl CommittedTransactions {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::recovery::Location;
+    use crate::model::Location;
     use crate::rocketmq::records::StoredHeaderFields;
     use crate::store::StorePath;
 

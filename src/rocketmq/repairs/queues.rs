@@ -13,10 +13,10 @@
 use super::{create_padded_file, setting_edit};
 use crate::broker::RecoveryOptions;
 use crate::decode::num::pos_of;
-use crate::recovery::edit::{self, Edit};
-use crate::recovery::result::losses::{Loss, LossEvidence};
-use crate::recovery::result::plan::Repair;
-use crate::recovery::versions::release::ActiveRules;
+use crate::model::edit::{self, Edit};
+use crate::model::result::losses::{Loss, LossEvidence};
+use crate::model::result::plan::Repair;
+use crate::model::versions::release::ActiveRules;
 use crate::rocketmq::analysis;
 use crate::rocketmq::analysis::losses::generations::find_restarts;
 use crate::rocketmq::format::consume_queue::{UNIT_U64, Unit};

@@ -5,7 +5,7 @@
 use crate::decode::Cursor;
 use crate::decode::crc::rocketmq_crc32;
 use crate::decode::num::{long_len, pos_of, usize_of};
-use crate::recovery::result::losses::Loss;
+use crate::model::result::losses::Loss;
 use crate::rocketmq::format::message::{self, MESSAGE_MAGIC, MESSAGE_MAGIC_V2, is_port, is_topic};
 use crate::rocketmq::records::{Record, checksums_nearly_match};
 use crate::rocketmq::startup::record::check_message::{

@@ -2,9 +2,9 @@
 //! of its own log.
 
 use crate::decode::num::pos_of;
-use crate::recovery::edit::Edit;
-use crate::recovery::result::losses::Loss;
-use crate::recovery::result::plan::Repair;
+use crate::model::edit::Edit;
+use crate::model::result::losses::Loss;
+use crate::model::result::plan::Repair;
 use crate::rocketmq::ids;
 use crate::rocketmq::records;
 use crate::store::Store;

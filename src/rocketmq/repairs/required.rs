@@ -5,10 +5,10 @@ use super::{bridge, dledger, record, setting_edit};
 
 use crate::decode::java;
 use crate::decode::num::pos_of;
-use crate::recovery::edit::Edit;
-use crate::recovery::result::outcome::StartupEnd;
-use crate::recovery::result::plan::Repair;
-use crate::recovery::{Fact, Location, Outcome};
+use crate::model::edit::Edit;
+use crate::model::result::outcome::StartupEnd;
+use crate::model::result::plan::Repair;
+use crate::model::{Fact, Location, Outcome};
 use crate::rocketmq::analysis::losses::file_names;
 use crate::rocketmq::format::auxiliary::AuxiliaryStore;
 use crate::rocketmq::format::consume_queue::UNIT;

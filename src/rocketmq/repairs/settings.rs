@@ -3,8 +3,8 @@
 use super::kept_queues::deletes_rocksdb_queues;
 use super::setting_edit;
 use crate::broker::RecoveryOptions;
-use crate::recovery::edit::Edit;
-use crate::recovery::result::plan::Repair;
+use crate::model::edit::Edit;
+use crate::model::result::plan::Repair;
 use crate::rocketmq::options::ROCKSDB_STORE_TYPE;
 use crate::rocketmq::options::file::key_in_release;
 use crate::rocketmq::release::Release;

@@ -3,7 +3,7 @@
 use crate::decode::Cursor;
 use crate::decode::crc::{IEEE, rocketmq_crc32};
 use crate::decode::num::{u32_bits, usize_of};
-use crate::recovery::result::damage::{DamageKind, RecordInspection};
+use crate::model::result::damage::{DamageKind, RecordInspection};
 use crate::rocketmq::format::message::{self, MessageVersion};
 
 /// RocketMQ clears this bit of every checksum.

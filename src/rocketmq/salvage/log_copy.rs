@@ -10,8 +10,8 @@ use crate::broker::salvage::{
 use crate::contents::epochs::Epochs;
 use crate::decode::Cursor;
 use crate::decode::num::{long_of, pos_of, u64_of};
-use crate::recovery::edit::{Edit, HexBytes};
-use crate::recovery::result::effects::ReplicationRole;
+use crate::model::edit::{Edit, HexBytes};
+use crate::model::result::effects::ReplicationRole;
 use crate::rocketmq::contents::inspect::settings_of;
 use crate::rocketmq::format::{dledger, epoch_file, layout, message};
 use crate::rocketmq::open::replication;

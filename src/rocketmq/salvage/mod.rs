@@ -17,10 +17,11 @@ use crate::broker::salvage::{ExportSelection, ExportSummary, GroupIdentity, LogC
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::contents::log_records::{LogPoint, LogRecord};
 use crate::facts;
-use crate::recovery::history::MAX_LISTED;
-use crate::recovery::result::damage::RecordInspection;
-use crate::recovery::{Fact, Finding, Progress, Severity, server_log};
+use crate::model::history::MAX_LISTED;
+use crate::model::result::damage::RecordInspection;
+use crate::model::{Fact, Finding, Progress, Severity};
 use crate::rocketmq::ids;
+use crate::server_log;
 use crate::store::{ReadError, Store, StorePath, read_range};
 use std::collections::BTreeMap;
 use truncation::EarlierLogTruncation;
@@ -79,7 +80,7 @@ impl Salvager for RocketMqSalvager {
 
     fn logged_truncations(&self, server_log: &str) -> Vec<Finding> {
         const LINE: &str = "maxPhyOffsetOfConsumeQueue({end}) >= processOffset({offset}), truncate dirty logic files";
-        let finding = |facts: crate::recovery::Facts| {
+        let finding = |facts: crate::model::Facts| {
             let number = |name| facts.get(name).and_then(Fact::as_number);
             let (end, offset) = number("end").zip(number("offset"))?;
             let facts = facts! { offset = offset, bytes = end.saturating_sub(offset), time = facts.get("time")?.clone() };

@@ -1,6 +1,6 @@
 //! Reports the progress of a pass over the commit log.
 
-use crate::recovery::Progress;
+use crate::model::Progress;
 use crate::rocketmq::records::{self, Record};
 use crate::store::Store;
 

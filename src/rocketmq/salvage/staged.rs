@@ -7,7 +7,7 @@
 use super::is_intact;
 use super::progress::ProgressMeter;
 use super::truncation::EarlierLogTruncation;
-use crate::recovery::Progress;
+use crate::model::Progress;
 use crate::rocketmq::analysis::losses::identity::{MessageForm, WaitingMessages};
 use crate::rocketmq::format::message;
 use crate::rocketmq::format::topics;

@@ -8,7 +8,7 @@ use super::truncation::{EarlierLogTruncation, for_each_intact_record};
 use crate::decode::Cursor;
 use crate::decode::num::{java_div, long_of, u64_of, usize_of};
 use crate::facts;
-use crate::recovery::{Fact, Finding, Location, Severity};
+use crate::model::{Fact, Finding, Location, Severity};
 use crate::rocketmq::analysis::losses::queue_files;
 use crate::rocketmq::format::consume_queue::{self, UNIT_U64, Unit};
 use crate::rocketmq::format::layout::QueueKey;

@@ -15,8 +15,8 @@
 
 use super::is_intact;
 use crate::facts;
-use crate::recovery::history::MAX_LISTED;
-use crate::recovery::{Fact, Finding, Location, Severity};
+use crate::model::history::MAX_LISTED;
+use crate::model::{Fact, Finding, Location, Severity};
 use crate::rocketmq::format::{message, topics};
 use crate::rocketmq::ids;
 use crate::rocketmq::records::{self, Record, RecordDetail, ScanItem};

@@ -11,7 +11,7 @@ use super::{StartupContext, StartupError, StartupResult};
 use crate::decode::num::{java_int, long_of, pos_of, u64_of, usize_of};
 use crate::decode::{Cursor, java};
 use crate::facts;
-use crate::recovery::{Fact, Finding, Location, Severity};
+use crate::model::{Fact, Finding, Location, Severity};
 use crate::rocketmq::format::batch_queue::{self, UNIT};
 use crate::rocketmq::format::layout::{COMPACTION_LOG, COMPACTION_QUEUE, QueueKey};
 use crate::rocketmq::format::message::{self, FRAME_LEN, MessageVersion};

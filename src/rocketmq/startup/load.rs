@@ -17,9 +17,9 @@ use super::{
 };
 use crate::decode::{Cursor, java, num};
 use crate::facts;
-use crate::recovery::replay::map::LaneKind;
-use crate::recovery::replay::trace::Change;
-use crate::recovery::{Fact, Finding, Location, Rule, Severity};
+use crate::model::replay::map::LaneKind;
+use crate::model::replay::trace::Change;
+use crate::model::{Fact, Finding, Location, Rule, Severity};
 use crate::rocketmq::format::checkpoint::{self, Checkpoint};
 use crate::rocketmq::format::layout::{self, QueueKey};
 use crate::rocketmq::ids;

@@ -56,12 +56,12 @@ use super::options::Settings;
 use super::release::ConfirmOffset;
 use crate::decode::num::pos_of;
 use crate::facts;
-use crate::recovery::replay::map::{Lane, LaneKind, MapFile, StoreMap};
-use crate::recovery::replay::sub_steps::SubStepRecorder;
-use crate::recovery::replay::trace::{Change, Mark, TraceRecorder};
-use crate::recovery::result::outcome::{EndKind, Outcome, StartupEnd};
-use crate::recovery::versions::release::ActiveRules;
-use crate::recovery::{Facts, Location, Progress, Rule};
+use crate::model::replay::map::{Lane, LaneKind, MapFile, StoreMap};
+use crate::model::replay::sub_steps::SubStepRecorder;
+use crate::model::replay::trace::{Change, Mark, TraceRecorder};
+use crate::model::result::outcome::{EndKind, Outcome, StartupEnd};
+use crate::model::versions::release::ActiveRules;
+use crate::model::{Facts, Location, Progress, Rule};
 use crate::rocketmq::ids;
 use crate::store::overlay::{FileNo, Overlay};
 use crate::store::{ReadError, Store};
@@ -529,4 +529,4 @@ pub(crate) fn log_location(broker: &StartupContext<'_>, offset: i64, length: i32
 }
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::startup::*;
+pub use crate::compat::rocketmq::startup::*;

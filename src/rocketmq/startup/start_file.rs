@@ -13,7 +13,7 @@ use super::{StartupContext, StartupResult};
 
 use crate::decode::num::{u32_bits, u64_of, usize_of};
 use crate::facts;
-use crate::recovery::{Fact, Facts, Location, Rule};
+use crate::model::{Fact, Facts, Location, Rule};
 use crate::rocketmq::format::message::{self, FRAME_LEN, INT_LEN, LONG_LEN, MessageVersion};
 use crate::rocketmq::format::{checkpoint, layout};
 use crate::rocketmq::release::{CleanShutdownScanStart, CrashRecoveryScanStart};

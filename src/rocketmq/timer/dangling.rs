@@ -9,9 +9,9 @@
 
 use super::recover::{self, TimerFiles};
 use super::wheel::TimerWheel;
-use crate::recovery::Outcome;
-use crate::recovery::edit::Edit;
-use crate::recovery::result::plan::Repair;
+use crate::model::Outcome;
+use crate::model::edit::Edit;
+use crate::model::result::plan::Repair;
 use crate::rocketmq::format::timer::WheelSlot;
 use crate::rocketmq::ids;
 use crate::rocketmq::options::Settings;

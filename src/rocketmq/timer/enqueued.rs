@@ -5,7 +5,7 @@
 
 use super::log::{ScanMode, scan_file};
 use super::recover::recover_files;
-use crate::recovery::result::losses::{Loss, LossFate};
+use crate::model::result::losses::{Loss, LossFate};
 use crate::rocketmq::contents::running::RunningBroker;
 use crate::rocketmq::format::topics;
 use crate::rocketmq::options::Settings;

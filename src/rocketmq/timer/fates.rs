@@ -15,7 +15,7 @@ use super::log::{ScanMode, scan_file};
 use super::messages::{TIMER_QUEUE, TimerProperties, message_location, read_scheduled};
 use super::recover::TimerStore;
 use crate::decode::num::{pos_of, usize_of};
-use crate::recovery::Location;
+use crate::model::Location;
 use crate::rocketmq::analysis::losses::log_search::LogSearch;
 use crate::rocketmq::contents::running::RunningBroker;
 use crate::rocketmq::format::timer::MAGIC_DELETE;

@@ -6,10 +6,10 @@
 
 use super::log::{ScanMode, TimerLog, scan_file, timer_log_dir};
 use crate::decode::num::pos_of;
-use crate::recovery::Outcome;
-use crate::recovery::edit::Edit;
-use crate::recovery::result::claim::contradiction;
-use crate::recovery::result::plan::Repair;
+use crate::model::Outcome;
+use crate::model::edit::Edit;
+use crate::model::result::claim::contradiction;
+use crate::model::result::plan::Repair;
 use crate::rocketmq::format::layout;
 use crate::rocketmq::ids;
 use crate::rocketmq::options::Settings;

@@ -2,7 +2,7 @@
 
 use crate::decode::num::{pos_of, usize_of};
 use crate::decode::{Cursor, java};
-use crate::recovery::Location;
+use crate::model::Location;
 use crate::rocketmq::contents::running::RunningBroker;
 use crate::rocketmq::format::consume_queue::Unit;
 use crate::rocketmq::format::message::{self, MessageVersion};

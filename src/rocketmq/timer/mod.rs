@@ -37,8 +37,8 @@ use super::options::Settings;
 use super::release::Release;
 use super::startup::{TIMER_TOPIC, last_store_time};
 use crate::broker::{RecoveryOptions, RecoveryResult};
-use crate::recovery::Finding;
-use crate::recovery::result::outcome::{Fate, FileFate};
+use crate::model::Finding;
+use crate::model::result::outcome::{Fate, FileFate};
 use crate::store::{ReadError, Store, StorePath};
 use messages::TIMER_QUEUE;
 use serde_json::{Value, json};
@@ -237,4 +237,4 @@ fn record_timer_file_changes(files: &mut [FileFate], write_positions: &BTreeMap<
 }
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::timer::*;
+pub use crate::compat::rocketmq::timer::*;

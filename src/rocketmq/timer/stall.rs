@@ -6,7 +6,7 @@
 use super::log::timer_log_dir;
 use super::messages::{TIMER_QUEUE, read_scheduled};
 use crate::facts;
-use crate::recovery::{Finding, Location, Severity};
+use crate::model::{Finding, Location, Severity};
 use crate::rocketmq::contents::running::RunningBroker;
 use crate::rocketmq::ids;
 use crate::rocketmq::options::TIMER_SKIPS_ERRORS;

@@ -6,4 +6,4 @@ pub mod record;
 pub mod simulate_writes;
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::writing::*;
+pub use crate::compat::rocketmq::writing::*;

@@ -10,14 +10,14 @@
 //! checkpoints queue entries that were only dispatched. The simulation treats that data as flushed,
 //! which is one of the possible outcomes of a real failure.
 //!
-//! [`crate::recovery::lab_action::SurvivingPages`] decides which unflushed pages survive. The index
+//! [`crate::model::lab_action::SurvivingPages`] decides which unflushed pages survive. The index
 //! is treated as flushed, so it can be ahead of the log, as it can after a real failure.
 
 use crate::decode::field_names;
 use crate::decode::num::{long_of, pos_of};
 use crate::decode::{Cursor, FieldTree, Value};
-use crate::recovery::Location;
-use crate::recovery::lab_action::UnflushedRange;
+use crate::model::Location;
+use crate::model::lab_action::UnflushedRange;
 use crate::rocketmq::contents::inspect;
 use crate::rocketmq::format::checkpoint::{Checkpoint, parse_checkpoint};
 use crate::rocketmq::format::consume_queue::{UNIT_U64, parse_queue_entry};
@@ -126,4 +126,4 @@ fn first_entry_position_from_offset(file: &dyn ReadAt, from: i64) -> Result<u64,
 }
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::writing_power_failure::*;
+pub use crate::compat::rocketmq::writing_power_failure::*;

@@ -69,4 +69,4 @@ pub fn fits_in_file(record: &[u8], left: i64) -> bool {
 }
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::writing_record::*;
+pub use crate::compat::rocketmq::writing_record::*;

@@ -14,9 +14,9 @@ use super::record;
 use crate::broker::{BadRequest, RecoveryOptions, RecoveryResult};
 use crate::decode::Cursor;
 use crate::decode::num::{long_len, long_of, pos_of};
-use crate::recovery::edit::{self, Edit};
-use crate::recovery::lab_action::{SimulatedMessageSpec, WriteStage};
-use crate::recovery::replay::trace::Mark;
+use crate::model::edit::{self, Edit};
+use crate::model::lab_action::{SimulatedMessageSpec, WriteStage};
+use crate::model::replay::trace::Mark;
 use crate::rocketmq::analysis::simulate_startup;
 use crate::rocketmq::format::checkpoint::{self, Checkpoint, parse_checkpoint};
 use crate::rocketmq::format::consume_queue::UNIT;
@@ -401,7 +401,7 @@ fn checkpoint_edit(
 }
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::writing_simulate_writes::*;
+pub use crate::compat::rocketmq::writing_simulate_writes::*;
 
 #[cfg(test)]
 mod tests {

@@ -547,7 +547,7 @@ fn past_end_error(offset: u64, len: usize, size: u64) -> ReadError {
 }
 
 #[doc(hidden)]
-pub use crate::store::compat::archive::*;
+pub use crate::compat::store::archive::*;
 
 #[cfg(test)]
 mod tests {

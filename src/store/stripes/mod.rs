@@ -40,7 +40,7 @@ pub trait RecordScanner: Send + Sync {
     fn scan_records(&self, buffer: ScanBuffer<'_>, output: &mut Vec<u8>) -> ScanProgress;
 
     /// Serializes the scanner, so that a web worker can rebuild it with
-    /// [`crate::brokers::deserialize_scanner`].
+    /// [`crate::input::deserialize_scanner`].
     fn serialize_for_worker(&self) -> String;
 
     /// Returns true if the output for a record depends only on that record's bytes. The scan then
@@ -190,7 +190,7 @@ impl ParallelScan {
 }
 
 #[doc(hidden)]
-pub use crate::store::compat::stripes::*;
+pub use crate::compat::store::stripes::*;
 
 #[cfg(test)]
 pub(crate) mod tests {

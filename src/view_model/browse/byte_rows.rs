@@ -165,7 +165,7 @@ pub fn format_value(value: &Value, differs: &impl Fn(&str, &str) -> String) -> S
 }
 
 #[doc(hidden)]
-pub use crate::view_model::compat::browse_byte_rows::*;
+pub use crate::compat::view_model::browse_byte_rows::*;
 
 #[cfg(test)]
 mod tests {

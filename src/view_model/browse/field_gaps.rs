@@ -49,7 +49,7 @@ fn declared_end(tree: &FieldTree) -> Option<u64> {
 }
 
 #[doc(hidden)]
-pub use crate::view_model::compat::browse_field_gaps::*;
+pub use crate::compat::view_model::browse_field_gaps::*;
 
 #[cfg(test)]
 mod tests {

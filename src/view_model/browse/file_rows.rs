@@ -5,12 +5,12 @@
 use crate::decode::num::long_of;
 use crate::facts;
 use crate::language::{Language, keys};
-use crate::recovery::ids::file_roles;
-use crate::recovery::replay::map::LaneKind;
-use crate::recovery::replay::rule::StepKind;
-use crate::recovery::result::outcome::{Fate, FileFate};
-use crate::recovery::retention::{DeletionReason, ScheduledDeletion};
-use crate::recovery::{Change, Outcome, Step};
+use crate::model::ids::file_roles;
+use crate::model::replay::map::LaneKind;
+use crate::model::replay::rule::StepKind;
+use crate::model::result::outcome::{Fate, FileFate};
+use crate::model::retention::{DeletionReason, ScheduledDeletion};
+use crate::model::{Change, Outcome, Step};
 use crate::store::StorePath;
 use crate::view_model::Tone;
 use crate::view_model::common::broker_terms::broker_specific_text_key;
@@ -222,7 +222,7 @@ pub fn length_change(fate: &FileFate) -> Option<i64> {
 }
 
 #[doc(hidden)]
-pub use crate::view_model::compat::browse_file_rows::*;
+pub use crate::compat::view_model::browse_file_rows::*;
 
 #[cfg(test)]
 mod tests {

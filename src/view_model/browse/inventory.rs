@@ -3,13 +3,13 @@
 
 use crate::facts;
 use crate::language::{Language, keys};
-use crate::recovery::finding::FindingRole;
-use crate::recovery::ids::file_roles;
-use crate::recovery::{Finding, Outcome, ids};
+use crate::model::finding::FindingRole;
+use crate::model::ids::file_roles;
+use crate::model::{Finding, Outcome, ids};
 use crate::store::StorePath;
 
 /// The roles of the files that a recovery depends on, as in
-/// [`crate::recovery::result::outcome::FileFate::role`].
+/// [`crate::model::result::outcome::FileFate::role`].
 const COMMIT_LOG_KINDS: [&str; 6] = [
     file_roles::COMMIT_LOG,
     file_roles::CONSUME_QUEUE,

@@ -1,8 +1,8 @@
 //! Lists the queues or index files that the user can browse.
 
 use super::file_rows;
-use crate::recovery::Outcome;
-use crate::recovery::replay::map::{LaneKind, StoreStateAtStep};
+use crate::model::Outcome;
+use crate::model::replay::map::{LaneKind, StoreStateAtStep};
 
 /// A queue or an index file, with its numbers of entries if they are known.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -51,12 +51,12 @@ pub fn queue_or_index_summaries<'o>(
 }
 
 #[doc(hidden)]
-pub use crate::view_model::compat::browse_list_names::*;
+pub use crate::compat::view_model::browse_list_names::*;
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::recovery::result::outcome::{Fate, FileFate};
+    use crate::model::result::outcome::{Fate, FileFate};
     use crate::store::StorePath;
     use crate::view_model::fixture;
 

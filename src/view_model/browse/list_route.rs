@@ -2,7 +2,7 @@
 //! `list:TopicA/0 image:reput offset:17 tags:"A || B"`.
 
 use super::message_filter::{format_term, split_terms};
-use crate::recovery::replay::trace::StoreSnapshotPoint;
+use crate::model::replay::trace::StoreSnapshotPoint;
 
 /// The selected queue or index file, and the pull or key query to run on it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -90,7 +90,7 @@ impl ListRoute {
 }
 
 #[doc(hidden)]
-pub use crate::view_model::compat::browse_list_route::*;
+pub use crate::compat::view_model::browse_list_route::*;
 
 #[cfg(test)]
 mod tests {

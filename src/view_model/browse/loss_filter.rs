@@ -4,7 +4,7 @@
 use super::message_filter::{self, FilterFields};
 use crate::contents::loss_table::LossFilter;
 use crate::language::numbers;
-use crate::recovery::result::losses::{LossCount, LossFate};
+use crate::model::result::losses::{LossCount, LossFate};
 
 /// The field names that the filter accepts, in the order in which the help lists them.
 pub const LOSS_FIELDS: FilterFields = &[
@@ -94,7 +94,7 @@ pub fn toggle_terms(text: &str, terms: &[String]) -> String {
 }
 
 #[doc(hidden)]
-pub use crate::view_model::compat::browse_loss_filter::*;
+pub use crate::compat::view_model::browse_loss_filter::*;
 
 #[cfg(test)]
 mod tests {

@@ -7,7 +7,7 @@
 
 use super::time_range::parse_time_range;
 use crate::contents::filter::{Filter, RowCategory, TextPattern};
-use crate::recovery::Outcome;
+use crate::model::Outcome;
 use std::ops::RangeInclusive;
 
 /// A parsed filter, with the terms that could not be parsed.
@@ -185,7 +185,7 @@ fn parse_number(text: &str) -> Option<i64> {
 }
 
 #[doc(hidden)]
-pub use crate::view_model::compat::browse_message_filter::*;
+pub use crate::compat::view_model::browse_message_filter::*;
 
 #[cfg(test)]
 mod tests {

@@ -7,11 +7,11 @@
 use crate::decode::num::{long_len, long_of};
 use crate::facts;
 use crate::language::{Language, Sentence, keys, numbers};
-use crate::recovery::replay::map::MapFile;
-use crate::recovery::replay::rule::StepKind;
-use crate::recovery::result::outcome::BeforeAfter;
-use crate::recovery::result::partition::{PartitionFate, PartitionVerdict};
-use crate::recovery::{Facts, Outcome};
+use crate::model::replay::map::MapFile;
+use crate::model::replay::rule::StepKind;
+use crate::model::result::outcome::BeforeAfter;
+use crate::model::result::partition::{PartitionFate, PartitionVerdict};
+use crate::model::{Facts, Outcome};
 use crate::store::StorePath;
 use crate::view_model::common::scale::Scale;
 use crate::view_model::common::steps;
@@ -310,13 +310,13 @@ impl fmt::Display for PartitionFilter {
 }
 
 #[doc(hidden)]
-pub use crate::view_model::compat::browse_partitions::*;
+pub use crate::compat::view_model::browse_partitions::*;
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::recovery::result::outcome::Amount;
-    use crate::recovery::result::partition::sort_worst_first;
+    use crate::model::result::outcome::Amount;
+    use crate::model::result::partition::sort_worst_first;
 
     fn partition(name: &str, verdict: PartitionVerdict, cut: u64) -> PartitionFate {
         PartitionFate {

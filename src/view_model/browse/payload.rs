@@ -33,7 +33,7 @@ impl Write for BoundedBuffer {
 }
 
 #[doc(hidden)]
-pub use crate::view_model::compat::browse_payload::*;
+pub use crate::compat::view_model::browse_payload::*;
 
 #[cfg(test)]
 mod tests {

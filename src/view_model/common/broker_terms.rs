@@ -3,14 +3,14 @@
 
 use crate::facts;
 use crate::language::{Language, keys};
-use crate::recovery::Outcome;
-use crate::recovery::ids::version_sources;
-use crate::recovery::result::outcome::BrokerUsed;
+use crate::model::Outcome;
+use crate::model::ids::version_sources;
+use crate::model::result::outcome::BrokerUsed;
 
 /// Returns true for a topic or partition that the broker keeps for itself, including RocketMQ's
 /// retry topics. Views fold these.
 pub fn is_internal_topic(name: &str) -> bool {
-    crate::recovery::replay::lane::is_internal_topic(name)
+    crate::model::replay::lane::is_internal_topic(name)
 }
 
 /// Returns the variant of a text key for the outcome's broker, or the key itself if there is no
@@ -49,4 +49,4 @@ pub fn release_label(broker: &BrokerUsed, language: Language) -> String {
 }
 
 #[doc(hidden)]
-pub use crate::view_model::compat::common_broker_terms::*;
+pub use crate::compat::view_model::common_broker_terms::*;

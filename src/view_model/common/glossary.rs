@@ -3,8 +3,8 @@
 //! `spellings.<broker>.<id>` lists its spellings, separated by `|`.
 
 use crate::language::{Language, Sentence, TextStyle};
-use crate::recovery::Facts;
-use crate::recovery::result::outcome::BrokerUsed;
+use crate::model::Facts;
+use crate::model::result::outcome::BrokerUsed;
 
 /// The glossary of one broker: every spelling in lower case, longest first, with the key of the
 /// text that defines it.
@@ -128,7 +128,7 @@ pub fn definition(key: &str, language: Language) -> Option<Sentence> {
 }
 
 #[doc(hidden)]
-pub use crate::view_model::compat::common_glossary::*;
+pub use crate::compat::view_model::common_glossary::*;
 
 #[cfg(test)]
 mod tests {

@@ -287,7 +287,7 @@ fn spaced_ticks(scale: &Scale, offsets: impl Iterator<Item = i64>) -> Vec<AxisTi
 }
 
 #[doc(hidden)]
-pub use crate::view_model::compat::common_scale::*;
+pub use crate::compat::view_model::common_scale::*;
 
 #[cfg(test)]
 mod tests {

@@ -222,7 +222,7 @@ impl<R> RowCache<R> {
 }
 
 #[doc(hidden)]
-pub use crate::view_model::compat::common_scroll::*;
+pub use crate::compat::view_model::common_scroll::*;
 
 #[cfg(test)]
 mod tests {

@@ -1,8 +1,8 @@
 //! The list of recovery steps: its rows, and the text and colour of each step.
 
 use crate::language::{Language, Sentence, keys, sentence};
-use crate::recovery::replay::rule::{Phase, StepKind};
-use crate::recovery::{Facts, Outcome, Step, Trace};
+use crate::model::replay::rule::{Phase, StepKind};
+use crate::model::{Facts, Outcome, Step, Trace};
 use crate::view_model::Tone;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -168,4 +168,4 @@ pub fn tally_sentence(rule: &str, language: Language) -> Sentence {
 }
 
 #[doc(hidden)]
-pub use crate::view_model::compat::common_steps::*;
+pub use crate::compat::view_model::common_steps::*;

@@ -12,9 +12,9 @@
 
 use crate::facts;
 use crate::language::{Language, Sentence};
-use crate::recovery::replay::map::LaneKind;
-use crate::recovery::result::losses::{Loss, LossFate};
-use crate::recovery::{Change, Facts, Outcome, Step};
+use crate::model::replay::map::LaneKind;
+use crate::model::result::losses::{Loss, LossFate};
+use crate::model::{Change, Facts, Outcome, Step};
 use crate::view_model::Tone;
 use std::collections::BTreeMap;
 
@@ -265,4 +265,4 @@ fn question_that_reveals_loss(fate: LossFate) -> DesignQuestion {
 }
 
 #[doc(hidden)]
-pub use crate::view_model::compat::compare_designs::*;
+pub use crate::compat::view_model::compare_designs::*;

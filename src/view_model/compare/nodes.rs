@@ -5,7 +5,7 @@ use crate::contents::node_pair::{FailoverResult, NodePairComparison, SlaveTrunca
 use crate::contents::rows::Explanation;
 use crate::facts;
 use crate::language::{Language, Sentence, keys};
-use crate::recovery::{Fact, Facts};
+use crate::model::{Fact, Facts};
 use crate::view_model::results::consumer_offsets;
 
 /// The suffix for the name of a store that `storescope open` serves. The suffix distinguishes a
@@ -203,4 +203,4 @@ fn advise_on_lagging_offsets(candidate: &TakeoverCandidate<'_>, language: Langua
 }
 
 #[doc(hidden)]
-pub use crate::view_model::compat::compare_nodes::*;
+pub use crate::compat::view_model::compare_nodes::*;

@@ -4,10 +4,10 @@
 use super::side_by_side::describe_main_difference;
 use crate::facts;
 use crate::language::{Language, Sentence, keys};
-use crate::recovery::Outcome;
-use crate::recovery::ids::totals;
-use crate::recovery::result::difference::ComparedVerdictField;
-use crate::recovery::versions::release::VersionSource;
+use crate::model::Outcome;
+use crate::model::ids::totals;
+use crate::model::result::difference::ComparedVerdictField;
+use crate::model::versions::release::VersionSource;
 use crate::view_model::Tone;
 
 /// A group of releases that recover identically, with the differences between their verdict and the
@@ -235,7 +235,7 @@ fn minor_version(release: &str) -> &str {
 }
 
 #[doc(hidden)]
-pub use crate::view_model::compat::compare_release_chips::*;
+pub use crate::compat::view_model::compare_release_chips::*;
 
 #[cfg(test)]
 mod tests {

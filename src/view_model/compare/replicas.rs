@@ -5,8 +5,8 @@ use crate::contents::replicas::{ComparedLog, ReplicaComparison, ReplicaFix, Repl
 use crate::facts;
 use crate::language::escape::shell_word;
 use crate::language::{Language, Sentence, keys};
-use crate::recovery::result::advice::AdvisedAction;
-use crate::recovery::{Fact, Facts};
+use crate::model::result::advice::AdvisedAction;
+use crate::model::{Fact, Facts};
 use crate::view_model::Tone;
 use std::collections::{BTreeMap, BTreeSet};
 

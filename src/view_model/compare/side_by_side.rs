@@ -5,16 +5,16 @@ use crate::contents::log_pair::{EntryTotals, LogComparison};
 use crate::decode::num::{long_len, long_of};
 use crate::facts;
 use crate::language::{FindingText, Language, Sentence, keys, numbers};
-use crate::recovery::harm::Harm;
-use crate::recovery::ids::{self, totals};
-use crate::recovery::replay::map::StoreMap;
-use crate::recovery::replay::rule::RuleCitation;
-use crate::recovery::replay::trace::Mark;
-use crate::recovery::result::difference::{
+use crate::model::harm::Harm;
+use crate::model::ids::{self, totals};
+use crate::model::replay::map::StoreMap;
+use crate::model::replay::rule::RuleCitation;
+use crate::model::replay::trace::Mark;
+use crate::model::result::difference::{
     self, AffectedMessageCount, ComparedVerdictField, OutcomeDifference, StepAlignment, UNUSED_MARK,
 };
-use crate::recovery::result::outcome::{Amount, EndKind, Outcome};
-use crate::recovery::{Fact, Step};
+use crate::model::result::outcome::{Amount, EndKind, Outcome};
+use crate::model::{Fact, Step};
 use crate::view_model::common::steps;
 use crate::view_model::results::verdict::{self, Amounts};
 use serde::{Deserialize, Serialize};
@@ -502,11 +502,11 @@ fn describe_log_range(range: EntryTotals, language: Language) -> String {
 }
 
 #[doc(hidden)]
-pub use crate::view_model::compat::compare_side_by_side::*;
+pub use crate::compat::view_model::compare_side_by_side::*;
 
 #[cfg(test)]
 mod tests {
-    use crate::recovery::result::difference::{StepAlignment, difference, verdict_differences};
+    use crate::model::result::difference::{StepAlignment, difference, verdict_differences};
     use crate::view_model::fixture;
 
     #[test]

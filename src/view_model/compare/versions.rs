@@ -4,7 +4,7 @@ use super::release_chips::format_version_ranges;
 use super::side_by_side::RecoveryComparison;
 use crate::facts;
 use crate::language::{Language, Sentence, keys};
-use crate::recovery::result::difference::ComparedVerdictField;
+use crate::model::result::difference::ComparedVerdictField;
 
 /// Versions whose recoveries have the same result.
 pub struct VersionResult<'c> {

@@ -2,9 +2,9 @@
 //! part that recovery works on fills the width.
 
 use crate::contents::loss_map::LossMap;
-use crate::recovery::Outcome;
-use crate::recovery::replay::map::StoreStateAtStep;
-use crate::recovery::replay::trace::LaneMove;
+use crate::model::Outcome;
+use crate::model::replay::map::StoreStateAtStep;
+use crate::model::replay::trace::LaneMove;
 use crate::view_model::common::scale::MAX_BREAKS;
 use crate::view_model::layout::timeline::{self, TimelineLayout};
 use std::cmp::Reverse;

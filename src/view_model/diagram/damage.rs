@@ -7,8 +7,8 @@ use super::partition_log::PartitionLog;
 use crate::contents::loss_map::{DamagedRange, LossClass};
 use crate::facts;
 use crate::language::keys;
-use crate::recovery::Location;
-use crate::recovery::result::damage::DamageKind;
+use crate::model::Location;
+use crate::model::result::damage::DamageKind;
 
 pub(super) const DESTROYED: Paint = Paint::Loss(LossClass::Destroyed);
 

@@ -4,11 +4,11 @@
 use super::DiagramInput;
 use super::axis::CollapsedAxis;
 use crate::contents::loss_map::LossMap;
-use crate::recovery::Outcome;
-use crate::recovery::replay::lane::is_internal_topic;
-use crate::recovery::replay::map::{LaneState, StoreStateAtStep};
-use crate::recovery::result::coverage::QueueCoverage;
-use crate::recovery::result::partition::{PartitionFate, PartitionVerdict};
+use crate::model::Outcome;
+use crate::model::replay::lane::is_internal_topic;
+use crate::model::replay::map::{LaneState, StoreStateAtStep};
+use crate::model::result::coverage::QueueCoverage;
+use crate::model::result::partition::{PartitionFate, PartitionVerdict};
 use crate::store::StorePath;
 use crate::view_model::common::scale::Scale;
 use crate::view_model::layout::lane_filter::QueueRowFilter;

@@ -5,7 +5,7 @@ use super::damage;
 use super::paint::Paint;
 use super::svg::{Element, VerticalExtent, shorten_to_width, text};
 use crate::contents::loss_map::{DiagramRowLosses, LossClass, LossRange};
-use crate::recovery::replay::map::StoreStateAtStep;
+use crate::model::replay::map::StoreStateAtStep;
 use crate::view_model::common::scale::Scale;
 use crate::view_model::layout::log_bars::LogRegion;
 

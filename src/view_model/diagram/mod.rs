@@ -31,8 +31,8 @@ pub mod tracks;
 use super::common::broker_terms::broker_specific_text_key;
 use super::layout::timeline::TimelineLayout;
 use crate::language::{Language, keys};
-use crate::recovery::replay::map::StoreStateAtStep;
-use crate::recovery::{Facts, Outcome};
+use crate::model::replay::map::StoreStateAtStep;
+use crate::model::{Facts, Outcome};
 use data::DiagramData;
 use paint::Paint;
 use svg::Element;
@@ -185,5 +185,6 @@ pub fn result_table(input: &DiagramInput<'_>) -> DiagramTable {
     }
 }
 
+pub use crate::compat::view_model::steps::{self, draw_result};
 #[doc(hidden)]
-pub use super::compat::{diagram_partitions as partitions, overview, steps, steps::draw_result};
+pub use crate::compat::view_model::{diagram_partitions as partitions, overview};

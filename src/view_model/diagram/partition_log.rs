@@ -8,9 +8,9 @@ use super::log_row::{PaintedRange, paint_over, push_or_extend};
 use super::paint::Paint;
 use crate::contents::loss_map::{DiagramRowLosses, LossClass};
 use crate::decode::num::long_of;
-use crate::recovery::replay::map::{MapFile, StoreStateAtStep};
-use crate::recovery::result::amount::BeforeAfter;
-use crate::recovery::result::partition::PartitionFate;
+use crate::model::replay::map::{MapFile, StoreStateAtStep};
+use crate::model::result::amount::BeforeAfter;
+use crate::model::result::partition::PartitionFate;
 use crate::view_model::layout::timeline::interpolate;
 
 const TRUNCATED: Paint = Paint::Loss(LossClass::Truncated);

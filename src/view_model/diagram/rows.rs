@@ -13,8 +13,8 @@ use crate::contents::loss_map::{LossClass, LossRange};
 use crate::decode::num::long_of;
 use crate::facts;
 use crate::language::{keys, numbers};
-use crate::recovery::replay::map::StoreStateAtStep;
-use crate::recovery::replay::trace::LaneMove;
+use crate::model::replay::map::StoreStateAtStep;
+use crate::model::replay::trace::LaneMove;
 use crate::view_model::layout::lane_filter::QueueRowFilter;
 use crate::view_model::layout::timeline;
 

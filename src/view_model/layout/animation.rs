@@ -3,10 +3,10 @@
 
 use super::replay::ReplayCache;
 use crate::decode::num::{long_len, long_of, pos_of};
-use crate::recovery::replay::map::{LaneKind, StoreStateAtStep};
-use crate::recovery::replay::rule::StepKind;
-use crate::recovery::replay::trace::{LaneEnd, LaneMove};
-use crate::recovery::{Change, Outcome, Step};
+use crate::model::replay::map::{LaneKind, StoreStateAtStep};
+use crate::model::replay::rule::StepKind;
+use crate::model::replay::trace::{LaneEnd, LaneMove};
+use crate::model::{Change, Outcome, Step};
 use crate::view_model::common::scale::{to_float, to_int};
 use crate::view_model::common::steps::{self, StepRow};
 use std::num::NonZeroUsize;

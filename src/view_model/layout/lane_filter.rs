@@ -3,8 +3,8 @@
 //! pinned queue is always shown, at the top.
 
 use super::lanes::name_sort_key;
-use crate::recovery::replay::map::{LaneState, StoreStateAtStep};
-use crate::recovery::replay::trace::{LaneEnd, LaneMove};
+use crate::model::replay::map::{LaneState, StoreStateAtStep};
+use crate::model::replay::trace::{LaneEnd, LaneMove};
 use std::cmp::Reverse;
 use std::fmt;
 
@@ -153,7 +153,7 @@ impl fmt::Display for QueueRowFilter {
 }
 
 #[doc(hidden)]
-pub use crate::view_model::compat::layout_lane_filter::*;
+pub use crate::compat::view_model::layout_lane_filter::*;
 
 #[cfg(test)]
 mod tests {

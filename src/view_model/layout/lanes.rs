@@ -1,6 +1,6 @@
 //! The order of the queues in a diagram.
 
-use crate::recovery::replay::map::{LaneKind, LaneState, StoreStateAtStep};
+use crate::model::replay::map::{LaneKind, LaneState, StoreStateAtStep};
 
 /// Returns the queues' indices in `last.lanes`: truncated queues first, then rebuilt, then lagging,
 /// and empty ones last. Ties are sorted by name. The order is based on the final state, so that
@@ -27,4 +27,4 @@ pub fn name_sort_key(name: &str) -> (&str, u64, &str) {
 }
 
 #[doc(hidden)]
-pub use crate::view_model::compat::lanes::*;
+pub use crate::compat::view_model::lanes::*;

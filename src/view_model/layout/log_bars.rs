@@ -1,9 +1,9 @@
 //! Which parts of each log file recovery has verified, skipped and truncated at one step.
 
 use crate::decode::num::long_of;
-use crate::recovery::replay::map::{FileState, LaneKind, StoreStateAtStep};
-use crate::recovery::replay::scanned_ranges::ScannedRanges;
-use crate::recovery::replay::trace::Mark;
+use crate::model::replay::map::{FileState, LaneKind, StoreStateAtStep};
+use crate::model::replay::scanned_ranges::ScannedRanges;
+use crate::model::replay::trace::Mark;
 use crate::view_model::Tone;
 use crate::view_model::common::scale::Scale;
 use serde::{Deserialize, Serialize};
@@ -271,4 +271,4 @@ pub fn short_name(name: &str) -> String {
 }
 
 #[doc(hidden)]
-pub use crate::view_model::compat::log_bars::*;
+pub use crate::compat::view_model::log_bars::*;

@@ -5,8 +5,8 @@ pub use super::timeline::MAX_TABLE_ROWS;
 
 use super::step_changes;
 use super::timeline::TimelineLayout;
-use crate::recovery::replay::map::{LaneKind, StoreStateAtStep};
-use crate::recovery::result::outcome::Fate;
+use crate::model::replay::map::{LaneKind, StoreStateAtStep};
+use crate::model::result::outcome::Fate;
 
 /// The table row of a file.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -133,7 +133,7 @@ pub fn fate_id(fate: Fate) -> &'static str {
 }
 
 #[doc(hidden)]
-pub use crate::view_model::compat::layout_map_table::*;
+pub use crate::compat::view_model::layout_map_table::*;
 
 #[cfg(test)]
 mod tests {

@@ -27,4 +27,4 @@ pub mod story;
 pub mod timeline;
 
 #[doc(hidden)]
-pub use super::compat::{close_up, magnifier, partition_steps, phase_strip, readout};
+pub use crate::compat::view_model::{close_up, magnifier, partition_steps, phase_strip, readout};

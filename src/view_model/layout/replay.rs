@@ -1,8 +1,8 @@
 //! Computes the state of the store at any recovery step by replaying the trace from the nearest
 //! cached state. This takes less than one animation frame, even for a million steps.
 
-use crate::recovery::replay::map::{FileState, StoreStateAtStep};
-use crate::recovery::{Outcome, Trace};
+use crate::model::replay::map::{FileState, StoreStateAtStep};
+use crate::model::{Outcome, Trace};
 use crate::store::StorePath;
 use foldhash::HashMap;
 use std::collections::BTreeMap;
@@ -70,7 +70,7 @@ impl ReplayCache {
     }
 
     /// Returns the state after step `number`. The result equals that of
-    /// [`crate::recovery::replay::map::StoreMap::at`].
+    /// [`crate::model::replay::map::StoreMap::at`].
     pub fn at(&self, trace: &Trace, number: u32) -> StoreStateAtStep {
         let Some((done, cached)) = self.cached_states.range(..=number).next_back() else {
             return StoreStateAtStep::default();
@@ -88,12 +88,12 @@ impl ReplayCache {
 }
 
 #[doc(hidden)]
-pub use crate::view_model::compat::layout_replay::*;
+pub use crate::compat::view_model::layout_replay::*;
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::recovery::Step;
+    use crate::model::Step;
     use crate::view_model::fixture;
 
     #[test]

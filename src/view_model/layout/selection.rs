@@ -2,12 +2,12 @@
 //! log offset that a step concerns.
 
 use super::replay::ReplayCache;
-use crate::recovery::replay::map::LaneKind;
-use crate::recovery::replay::rule::{Phase, StepKind};
-use crate::recovery::replay::trace::StoreSnapshotPoint;
-use crate::recovery::result::outcome::EndKind;
-use crate::recovery::result::partition::PartitionVerdict;
-use crate::recovery::{Location, Outcome, Step, Trace};
+use crate::model::replay::map::LaneKind;
+use crate::model::replay::rule::{Phase, StepKind};
+use crate::model::replay::trace::StoreSnapshotPoint;
+use crate::model::result::outcome::EndKind;
+use crate::model::result::partition::PartitionVerdict;
+use crate::model::{Location, Outcome, Step, Trace};
 use crate::view_model::browse::partitions;
 use crate::view_model::common::steps::{self, StepRow};
 
@@ -108,7 +108,8 @@ pub fn log_offset_of(replay: &ReplayCache, place: Option<&Location>) -> Option<i
 }
 
 #[doc(hidden)]
-pub use crate::view_model::compat::{layout_selection::*, selection::*};
+pub use crate::compat::view_model::layout_selection::*;
+pub use crate::compat::view_model::selection::*;
 
 #[cfg(test)]
 mod tests {

@@ -1,6 +1,6 @@
 //! What a step changed in a queue or an index.
 
-use crate::recovery::replay::map::{LaneState, StoreStateAtStep};
+use crate::model::replay::map::{LaneState, StoreStateAtStep};
 
 /// Returns the range of log offsets over which the end of queue or index `number` moved, or `None`
 /// if the step did not change it.
@@ -18,4 +18,4 @@ pub fn changed_range(
 }
 
 #[doc(hidden)]
-pub use crate::view_model::compat::step_changes::*;
+pub use crate::compat::view_model::step_changes::*;

@@ -3,12 +3,12 @@
 use crate::decode::num::long_of;
 use crate::facts;
 use crate::language::{Language, Sentence, keys};
-use crate::recovery::ids::RuleRole;
-use crate::recovery::replay::map::{LaneKind, StoreStateAtStep};
-use crate::recovery::replay::rule::{Phase, StepKind};
-use crate::recovery::replay::trace::{LaneMove, Mark};
-use crate::recovery::result::partition::{PartitionFate, PartitionVerdict};
-use crate::recovery::{Change, Fact, Facts, Outcome, Step};
+use crate::model::ids::RuleRole;
+use crate::model::replay::map::{LaneKind, StoreStateAtStep};
+use crate::model::replay::rule::{Phase, StepKind};
+use crate::model::replay::trace::{LaneMove, Mark};
+use crate::model::result::partition::{PartitionFate, PartitionVerdict};
+use crate::model::{Change, Fact, Facts, Outcome, Step};
 use crate::view_model::browse::partitions;
 use crate::view_model::common::broker_terms::broker_specific_text_key;
 use crate::view_model::common::steps::StepRow;

@@ -1,9 +1,9 @@
 //! The extent of the log and the order of the queues, which all steps of a recovery share.
 
-use crate::recovery::replay::map::{LaneKind, StoreStateAtStep};
-use crate::recovery::replay::trace::Mark;
-use crate::recovery::result::outcome::Fate;
-use crate::recovery::{Change, Location, Outcome};
+use crate::model::replay::map::{LaneKind, StoreStateAtStep};
+use crate::model::replay::trace::Mark;
+use crate::model::result::outcome::Fate;
+use crate::model::{Change, Location, Outcome};
 use crate::view_model::common::scale::{self};
 use crate::view_model::layout::lanes::{self};
 use crate::view_model::layout::log_bars::{LogLayout, PROCESS_OFFSET};
@@ -125,7 +125,7 @@ pub(crate) fn without_backward_times(clock: &[(i64, i64)]) -> Vec<(i64, i64)> {
 
 /// Converts a log offset to a location, if a log file contains it.
 pub fn location_at(outcome: &Outcome, offset: i64) -> Option<Location> {
-    let lane_of = |file: &crate::recovery::replay::map::MapFile| outcome.map.lanes.get(file.lane);
+    let lane_of = |file: &crate::model::replay::map::MapFile| outcome.map.lanes.get(file.lane);
     let files = outcome.map.files.iter();
     let file = files
         .filter(|file| lane_of(file).is_some_and(|lane| lane.kind == LaneKind::Log))
@@ -156,4 +156,4 @@ pub(crate) fn interpolate((x0, y0): (i64, i64), (x1, y1): (i64, i64), x: i64) ->
 }
 
 #[doc(hidden)]
-pub use crate::view_model::compat::timeline::*;
+pub use crate::compat::view_model::timeline::*;

@@ -2,8 +2,8 @@
 //!
 //! `#course=rocketmq&figure=scan&figure.scan=message:2,letter:1&projector=1`
 
-use crate::lesson::essay::{Essay, Section};
-use crate::lesson::scene::Scene;
+use crate::course::essay::{Essay, Section};
+use crate::course::scene::Scene;
 use std::collections::BTreeMap;
 
 pub(super) const COURSE: &str = "course";

@@ -4,7 +4,7 @@
 //! Only names are known at this point, so the decision is a default. The page always offers the
 //! other action too.
 
-use crate::recovery::server_log::PASTED_FILE;
+use crate::server_log::PASTED_FILE;
 use std::collections::HashSet;
 
 /// The folders of a store that users drop one at a time.

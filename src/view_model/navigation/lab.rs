@@ -2,7 +2,7 @@
 //! simulated faults, offers further ones, and implements undo and redo.
 //!
 //! The applied and the undone actions are part of the route (the state in the URL), so a link
-//! reproduces both. [`crate::what_if::lab`] applies the actions to the store's bytes.
+//! reproduces both. [`crate::lab::faults`] applies the actions to the store's bytes.
 
 use super::route::Route;
 use crate::broker::{LogRecordSpan, RecoveryOptions};
@@ -11,12 +11,12 @@ use crate::decode::num::long_of;
 use crate::decode::{FieldRow, FieldTree, Value};
 use crate::facts;
 use crate::language::{Language, Sentence, keys};
-use crate::recovery::lab_action::{
+use crate::model::lab_action::{
     PAGE, PowerLossRisk, SimulatedMessageSpec, SimulatedWriteOrFault, SurvivingPages, WriteStage,
 };
-use crate::recovery::result::difference::ComparedVerdictField;
-use crate::recovery::result::outcome::SettingSource;
-use crate::recovery::{Fact, Location, Outcome};
+use crate::model::result::difference::ComparedVerdictField;
+use crate::model::result::outcome::SettingSource;
+use crate::model::{Fact, Location, Outcome};
 use crate::store::StorePath;
 use crate::view_model::common::broker_terms;
 use crate::view_model::compare::side_by_side::{self, ComparedValue, RecoveryComparison};
@@ -443,4 +443,4 @@ pub fn editable_fields(fields: &FieldTree) -> Vec<(String, String)> {
 }
 
 #[doc(hidden)]
-pub use crate::view_model::compat::navigation_lab::*;
+pub use crate::compat::view_model::navigation_lab::*;

@@ -4,7 +4,7 @@
 use super::route::View;
 use crate::facts;
 use crate::language::{Language, keys, numbers};
-use crate::recovery::{Outcome, Step};
+use crate::model::{Outcome, Step};
 use crate::view_model::common::{broker_terms, steps};
 
 /// The id of the button that copies the outcome as JSON.
@@ -213,7 +213,7 @@ fn step_and_offset_entries(
 }
 
 #[doc(hidden)]
-pub use crate::view_model::compat::navigation_palette::*;
+pub use crate::compat::view_model::navigation_palette::*;
 
 #[cfg(test)]
 mod tests {

@@ -8,11 +8,11 @@
 
 use super::course::{self, CourseRoute};
 use crate::broker::RecoveryOptions;
+use crate::course::scene::Scene;
 use crate::language::keys;
-use crate::lesson::scene::Scene;
-use crate::recovery::Location;
-use crate::recovery::lab_action::SimulatedWriteOrFault;
-use crate::recovery::replay::trace::StoreSnapshotPoint;
+use crate::model::Location;
+use crate::model::lab_action::SimulatedWriteOrFault;
+use crate::model::replay::trace::StoreSnapshotPoint;
 use crate::store::StorePath;
 use crate::view_model::compare::designs::FaultScenario;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
@@ -589,12 +589,12 @@ fn parse_location(text: &str) -> Option<Location> {
 }
 
 #[doc(hidden)]
-pub use crate::view_model::compat::navigation_route::*;
+pub use crate::compat::view_model::navigation_route::*;
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::recovery::edit::Edit;
+    use crate::model::edit::Edit;
 
     fn place(file: &str, image: StoreSnapshotPoint) -> Location {
         Location::before(&StorePath::new(file), 4096, 301).in_snapshot(image)

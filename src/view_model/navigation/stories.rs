@@ -2,8 +2,8 @@
 //! `story.<sample>.happened`, `.watch` and `.why`, and points the user to one recovery step.
 
 use super::route::StoreSource;
-use crate::recovery::Trace;
-pub use crate::recovery::ids::samples::STORIES;
+use crate::model::Trace;
+pub use crate::model::ids::samples::STORIES;
 
 /// Returns true if the store is a built-in sample that comes with an explanation (a story).
 pub fn is_sample_with_explanation(source: &StoreSource) -> bool {
@@ -19,4 +19,4 @@ pub fn step_to_watch(sample: &str, trace: &Trace) -> Option<u32> {
 }
 
 #[doc(hidden)]
-pub use crate::view_model::compat::navigation_stories::*;
+pub use crate::compat::view_model::navigation_stories::*;

@@ -1,8 +1,8 @@
 //! Totals of how much of the log recovery verifies, truncates and does not read.
 
 use crate::decode::num::long_of;
-use crate::recovery::Outcome;
-use crate::recovery::replay::map::{FileState, LaneKind, StoreStateAtStep};
+use crate::model::Outcome;
+use crate::model::replay::map::{FileState, LaneKind, StoreStateAtStep};
 use crate::view_model::layout::log_bars::{self, ScanCoverage};
 use crate::view_model::layout::timeline;
 use serde::{Deserialize, Serialize};

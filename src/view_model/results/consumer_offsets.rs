@@ -7,7 +7,7 @@ use crate::contents::consumer_offsets::{
 use crate::decode::num::{long_len, long_of};
 use crate::facts;
 use crate::language::{FindingText, Language, Sentence, keys, numbers};
-use crate::recovery::{Fact, Finding, Severity};
+use crate::model::{Fact, Finding, Severity};
 use std::collections::BTreeMap;
 
 /// Returns the consumer offsets as lines for a terminal: findings, source files, groups, and then
@@ -366,7 +366,7 @@ pub(crate) fn thousandths(offset: i64, first: i64, last: i64) -> i64 {
 }
 
 #[doc(hidden)]
-pub use crate::view_model::compat::results_consumer_offsets::*;
+pub use crate::compat::view_model::results_consumer_offsets::*;
 
 #[cfg(test)]
 mod tests {

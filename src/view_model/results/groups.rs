@@ -6,11 +6,11 @@ use crate::contents::consumer_offsets::{
 };
 use crate::facts;
 use crate::language::{FindingText, Language, Sentence, keys};
-use crate::recovery::finding::FindingRole;
-use crate::recovery::replay::lane::is_internal_topic;
-use crate::recovery::result::outcome::BrokerUsed;
-use crate::recovery::result::plan::Plan;
-use crate::recovery::{Fact, Finding};
+use crate::model::finding::FindingRole;
+use crate::model::replay::lane::is_internal_topic;
+use crate::model::result::outcome::BrokerUsed;
+use crate::model::result::plan::Plan;
+use crate::model::{Fact, Finding};
 use crate::view_model::common::broker_terms::key_for_broker;
 use std::collections::BTreeMap;
 

@@ -3,8 +3,8 @@
 use crate::contents::loss_table::{LostOffsets, LostTopic};
 use crate::facts;
 use crate::language::{Language, Sentence, keys, numbers};
-use crate::recovery::result::losses::{Loss, LossCount, LossFate};
-use crate::recovery::result::outcome::BrokerUsed;
+use crate::model::result::losses::{Loss, LossCount, LossFate};
+use crate::model::result::outcome::BrokerUsed;
 use crate::view_model::common::broker_terms;
 use std::collections::BTreeMap;
 
@@ -226,4 +226,4 @@ fn intact_text_key(intact: u64, lost: u64) -> &'static str {
 }
 
 #[doc(hidden)]
-pub use crate::view_model::compat::results_losses::*;
+pub use crate::compat::view_model::results_losses::*;

@@ -2,7 +2,7 @@
 //! page stays responsive.
 
 use super::verdict::VerdictData;
-use crate::recovery::Outcome;
+use crate::model::Outcome;
 use crate::view_model::common::steps::StepGroup;
 use crate::view_model::layout::phase_strip::PhaseSection;
 use crate::view_model::layout::timeline::TimelineLayout;

@@ -5,8 +5,8 @@ use crate::broker::RecoveryOptions;
 use crate::decode::num::long_of;
 use crate::facts;
 use crate::language::{Language, Sentence, keys, numbers};
-use crate::recovery::edit::Edit;
-use crate::recovery::result::plan::{ExpectedPlanResult, Plan, Repair};
+use crate::model::edit::Edit;
+use crate::model::result::plan::{ExpectedPlanResult, Plan, Repair};
 use crate::store::StorePath;
 use crate::view_model::Tone;
 
@@ -425,12 +425,12 @@ pub fn describe_fastest_plan(plans: &[Plan], language: Language) -> Option<Sente
 }
 
 #[doc(hidden)]
-pub use crate::view_model::compat::results_plans::*;
+pub use crate::compat::view_model::results_plans::*;
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::recovery::result::losses::LossCount;
+    use crate::model::result::losses::LossCount;
     use crate::store::StorePath;
 
     fn plan(steps: Vec<Edit>, starts: bool, lost: Option<u64>) -> Plan {

@@ -3,8 +3,8 @@
 use super::startup_time;
 use crate::facts;
 use crate::language::{Language, Sentence, keys};
-use crate::recovery::Step;
-use crate::recovery::result::preview::StartupPreview;
+use crate::model::Step;
+use crate::model::result::preview::StartupPreview;
 use crate::view_model::common::steps;
 
 /// Describes how the broker stopped, what recovery has decided so far, and how much it will read.

@@ -4,9 +4,9 @@
 use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::facts;
 use crate::language::{Language, Sentence, keys};
-use crate::recovery::Outcome;
-use crate::recovery::result::outcome::EndKind;
-use crate::recovery::result::plan::{ExpectedPlanResult, Plan};
+use crate::model::Outcome;
+use crate::model::result::outcome::EndKind;
+use crate::model::result::plan::{ExpectedPlanResult, Plan};
 
 fn unrepaired(plans: &[Plan]) -> Option<&ExpectedPlanResult> {
     let plan = plans.iter().find(|plan| plan.is_unrepaired())?;
@@ -70,4 +70,4 @@ pub fn total_of_lost_column(outcome: &Outcome, plans: &[Plan]) -> Option<u64> {
 }
 
 #[doc(hidden)]
-pub use crate::view_model::compat::verdict::unlisted_losses_tile;
+pub use crate::compat::view_model::verdict::unlisted_losses_tile;

@@ -4,9 +4,9 @@
 use crate::decode::num::long_of;
 use crate::facts;
 use crate::language::{Language, Sentence, keys, numbers};
-use crate::recovery::replay::rule::Phase;
-use crate::recovery::result::basis::Basis;
-use crate::recovery::{Fact, Outcome};
+use crate::model::replay::rule::Phase;
+use crate::model::result::basis::Basis;
+use crate::model::{Fact, Outcome};
 use crate::view_model::common::steps;
 
 /// The default read speed in MB per second, which is that of an ordinary disk in a data centre.
@@ -52,4 +52,4 @@ pub fn last_known_write(outcome: &Outcome, basis: &Basis) -> Option<i64> {
 }
 
 #[doc(hidden)]
-pub use crate::view_model::compat::results_startup_time::*;
+pub use crate::compat::view_model::results_startup_time::*;

@@ -4,11 +4,11 @@ pub use super::amounts::{Amounts, amounts};
 use crate::decode::num::long_of;
 use crate::facts;
 use crate::language::{FindingText, Language, Sentence, keys, numbers};
-use crate::recovery::ids::file_roles;
-use crate::recovery::replay::map::StoreStateAtStep;
-use crate::recovery::result::outcome::{EndKind, EntryCounts};
-use crate::recovery::result::partial_log;
-use crate::recovery::{Fact, Facts, Finding, Outcome, Severity, ids};
+use crate::model::ids::file_roles;
+use crate::model::replay::map::StoreStateAtStep;
+use crate::model::result::outcome::{EndKind, EntryCounts};
+use crate::model::result::partial_log;
+use crate::model::{Fact, Facts, Finding, Outcome, Severity, ids};
 use crate::view_model::Tone;
 use crate::view_model::common::broker_terms::{broker_specific_text_key, broker_text};
 use crate::view_model::common::steps;
@@ -345,12 +345,13 @@ fn needs_queue_tiles(outcome: &Outcome) -> bool {
 }
 
 #[doc(hidden)]
-pub use crate::view_model::compat::{results_verdict::*, verdict::*};
+pub use crate::compat::view_model::results_verdict::*;
+pub use crate::compat::view_model::verdict::*;
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::recovery::result::losses::LossCount;
+    use crate::model::result::losses::LossCount;
     use crate::view_model::fixture;
 
     fn english_verdict(outcome: &Outcome) -> Verdict {

@@ -4,10 +4,10 @@
 use super::{SummaryContext, join_sentences};
 use crate::facts;
 use crate::language::{FindingText, Language, Sentence, keys};
-use crate::recovery::ids::node_roles;
-use crate::recovery::result::advice::AdvisedAction;
-use crate::recovery::result::basis::{Basis, Premise, StatedPremise};
-use crate::recovery::result::premises::FILES_INCOMPLETE;
+use crate::model::ids::node_roles;
+use crate::model::result::advice::AdvisedAction;
+use crate::model::result::basis::{Basis, Premise, StatedPremise};
+use crate::model::result::premises::FILES_INCOMPLETE;
 
 /// Returns one short sentence for each premise.
 pub(super) fn basis_line(context: &SummaryContext<'_>) -> Sentence {

@@ -3,10 +3,10 @@
 use super::{SummaryContext, join_sentences};
 use crate::facts;
 use crate::language::{FindingText, Sentence, TextStyle, keys};
-use crate::recovery::finding::FindingRole;
-use crate::recovery::result::damage::DamageKind;
-use crate::recovery::result::problem::{Cause, CauseKind, Problem, Remedy, Scope};
-use crate::recovery::{Fact, Finding};
+use crate::model::finding::FindingRole;
+use crate::model::result::damage::DamageKind;
+use crate::model::result::problem::{Cause, CauseKind, Problem, Remedy, Scope};
+use crate::model::{Fact, Finding};
 use crate::store::StorePath;
 use std::collections::BTreeSet;
 

@@ -3,11 +3,11 @@
 use super::{SummaryContext, basis};
 use crate::facts;
 use crate::language::{FindingText, Language, Sentence, keys};
-use crate::recovery::effect::Cure;
-use crate::recovery::harm::Harm;
-use crate::recovery::result::advice::AdvisedAction;
-use crate::recovery::result::plan::Plan;
-use crate::recovery::{Fact, Finding};
+use crate::model::effect::Cure;
+use crate::model::harm::Harm;
+use crate::model::result::advice::AdvisedAction;
+use crate::model::result::plan::Plan;
+use crate::model::{Fact, Finding};
 use crate::view_model::results::plans;
 use crate::view_model::results::verdict::{advice_to_copy_older_files, describe_unchecked_parts};
 

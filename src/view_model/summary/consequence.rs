@@ -4,8 +4,8 @@
 use super::{Invocation, SummaryContext, cause, warnings};
 use crate::facts;
 use crate::language::{FindingText, Language, Sentence, keys};
-use crate::recovery::Outcome;
-use crate::recovery::result::outcome::EndKind;
+use crate::model::Outcome;
+use crate::model::result::outcome::EndKind;
 use crate::view_model::results::{losses, verdict};
 
 const MAX_SIDE_EFFECTS: usize = 2;
@@ -25,7 +25,7 @@ pub fn consequence(outcome: &Outcome, language: Language) -> Sentence {
 }
 
 /// Says whether the broker starts, and then why not or at what cost.
-pub(in crate::view_model) fn startup_result(outcome: &Outcome, language: Language) -> Sentence {
+pub(crate) fn startup_result(outcome: &Outcome, language: Language) -> Sentence {
     let end = &outcome.end;
     let of_rule = end.rule.as_ref().map(|rule| FindingText::End.key(rule));
     if let Some(own) = of_rule.and_then(|key| language.find_sentence(&key, &end.facts)) {

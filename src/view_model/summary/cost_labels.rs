@@ -3,12 +3,12 @@
 use super::SummaryContext;
 use crate::facts;
 use crate::language::keys;
-use crate::recovery::effect::{Effect, When};
-use crate::recovery::harm::Harm;
-use crate::recovery::result::advice::AdvisedAction;
-use crate::recovery::result::outcome::EndKind;
-use crate::recovery::result::problem::{CauseKind, Cost, Origin, Problem, Remedy, total_costs};
-use crate::recovery::{Finding, history};
+use crate::model::effect::{Effect, When};
+use crate::model::harm::Harm;
+use crate::model::result::advice::AdvisedAction;
+use crate::model::result::outcome::EndKind;
+use crate::model::result::problem::{CauseKind, Cost, Origin, Problem, Remedy, total_costs};
+use crate::model::{Finding, history};
 use crate::view_model::Tone;
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -3,8 +3,8 @@
 use super::SummaryContext;
 use crate::facts;
 use crate::language::{Sentence, keys};
-use crate::recovery::harm::Harm;
-use crate::recovery::result::plan::Plan;
+use crate::model::harm::Harm;
+use crate::model::result::plan::Plan;
 
 /// Returns the most serious way in which `plan` is worse than the advised plan, or `None` if `plan`
 /// loses more messages anyway.

@@ -3,11 +3,11 @@
 
 use crate::facts;
 use crate::language::{Language, Sentence, keys};
-use crate::recovery::effect::Cure;
-use crate::recovery::ids::RuleRole;
-use crate::recovery::replay::trace::Mark;
-use crate::recovery::result::outcome::EndKind;
-use crate::recovery::{Fact, Facts, Outcome};
+use crate::model::effect::Cure;
+use crate::model::ids::RuleRole;
+use crate::model::replay::trace::Mark;
+use crate::model::result::outcome::EndKind;
+use crate::model::{Fact, Facts, Outcome};
 
 /// Returns how the broker stopped and what its recovery will do, or `None` if recovery could not be
 /// simulated.

@@ -4,12 +4,12 @@ use super::SummaryContext;
 use crate::advice::{AllClear, Headline, Objection, WaitReason};
 use crate::facts;
 use crate::language::{FindingText, Sentence, keys};
-use crate::recovery::effect::Cure;
-use crate::recovery::harm::Harm;
-use crate::recovery::result::advice::AdvisedAction;
-use crate::recovery::result::losses::LossCount;
-use crate::recovery::result::outcome::EndKind;
-use crate::recovery::result::problem::{CauseKind, Problem};
+use crate::model::effect::Cure;
+use crate::model::harm::Harm;
+use crate::model::result::advice::AdvisedAction;
+use crate::model::result::losses::LossCount;
+use crate::model::result::outcome::EndKind;
+use crate::model::result::problem::{CauseKind, Problem};
 use crate::view_model::Tone;
 
 /// Returns the colour and the first line of a summary.

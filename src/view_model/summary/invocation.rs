@@ -1,7 +1,7 @@
 //! The shell commands of the advice.
 
 use crate::language::escape::shell_word;
-use crate::recovery::result::basis::Subject;
+use crate::model::result::basis::Subject;
 use std::fmt;
 
 /// The option with which a command answers for the store after its repair.

@@ -20,7 +20,7 @@ mod warnings;
 pub use basis::{role_label, stated_premises};
 pub use conditions::plan_conditions;
 pub use consequence::consequence;
-pub(super) use consequence::startup_result;
+pub(crate) use consequence::startup_result;
 pub use cost_labels::CostLabels;
 pub use invocation::{Invocation, ShellCommand};
 pub use problems::ListedCause;
@@ -32,10 +32,10 @@ use super::diagram::pin::Pin;
 use crate::advice::{Problem, Verdict};
 use crate::facts;
 use crate::language::{FindingText, Language, Sentence, keys};
-use crate::recovery::result::advice::AdvisedAction;
-use crate::recovery::result::losses::LossCount;
-use crate::recovery::result::plan::Plan;
-use crate::recovery::{Facts, Finding, Outcome, ids};
+use crate::model::result::advice::AdvisedAction;
+use crate::model::result::losses::LossCount;
+use crate::model::result::plan::Plan;
+use crate::model::{Facts, Finding, Outcome, ids};
 use std::collections::BTreeSet;
 
 /// The localized result of an assessment, in the order in which it is shown.

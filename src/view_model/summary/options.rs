@@ -5,10 +5,10 @@ use super::drawback::drawback;
 use super::{PlanComparisonRow, SummaryContext};
 use crate::facts;
 use crate::language::{Sentence, keys};
-use crate::recovery::edit::Edit;
-use crate::recovery::harm::Harm;
-use crate::recovery::result::advice::AdvisedAction;
-use crate::recovery::result::plan::Plan;
+use crate::model::edit::Edit;
+use crate::model::harm::Harm;
+use crate::model::result::advice::AdvisedAction;
+use crate::model::result::plan::Plan;
 use crate::view_model::results::losses::permanently_lost_other_records;
 use crate::view_model::results::plans::describe_faster_startup;
 

@@ -4,10 +4,10 @@
 use super::{Invocation, Summary, SummaryContext};
 use crate::facts;
 use crate::language::{Language, keys};
-use crate::recovery::Outcome;
-use crate::recovery::result::advice::AdvisedAction;
-use crate::recovery::result::outcome::EndKind;
-use crate::recovery::result::plan::Plan;
+use crate::model::Outcome;
+use crate::model::result::advice::AdvisedAction;
+use crate::model::result::outcome::EndKind;
+use crate::model::result::plan::Plan;
 use crate::view_model::Tone;
 
 impl Summary {

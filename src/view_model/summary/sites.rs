@@ -3,11 +3,11 @@
 use super::SummaryContext;
 use crate::facts;
 use crate::language::keys;
-use crate::recovery::effect::FindingRole;
-use crate::recovery::harm::Harm;
-use crate::recovery::replay::map::LaneKind;
-use crate::recovery::result::problem::{Problem, Scope};
-use crate::recovery::{Fact, Location, Outcome, history};
+use crate::model::effect::FindingRole;
+use crate::model::harm::Harm;
+use crate::model::replay::map::LaneKind;
+use crate::model::result::problem::{Problem, Scope};
+use crate::model::{Fact, Location, Outcome, history};
 use crate::view_model::diagram::pin::{Site, SiteKind};
 
 pub(super) fn site_of(context: &SummaryContext<'_>, problem: &Problem) -> Site {

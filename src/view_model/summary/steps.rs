@@ -8,12 +8,12 @@ use crate::advice::{AdvisedStep, StepKind};
 use crate::facts;
 use crate::language::escape::shell_word;
 use crate::language::{FindingText, Language, Sentence, keys, sentence};
-use crate::recovery::edit::Edit;
-use crate::recovery::harm::Harm;
-use crate::recovery::result::advice::AdvisedAction;
-use crate::recovery::result::plan::{FROM_BACKUP, Plan};
-use crate::recovery::result::problem::Remedy;
-use crate::recovery::{Facts, Finding};
+use crate::model::edit::Edit;
+use crate::model::harm::Harm;
+use crate::model::result::advice::AdvisedAction;
+use crate::model::result::plan::{FROM_BACKUP, Plan};
+use crate::model::result::problem::Remedy;
+use crate::model::{Facts, Finding};
 use crate::view_model::results::plans;
 use crate::view_model::results::verdict::advice_without_plans;
 use std::mem::{replace, take};
@@ -376,7 +376,7 @@ impl StepWords<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::recovery::Severity;
+    use crate::model::Severity;
 
     #[test]
     fn a_finding_gets_the_command_whose_values_it_has() {

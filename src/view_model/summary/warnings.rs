@@ -2,8 +2,8 @@
 
 use super::{SummaryContext, Warning};
 use crate::language::{FindingText, keys};
-use crate::recovery::Finding;
-use crate::recovery::result::problem::{Problem, Remedy};
+use crate::model::Finding;
+use crate::model::result::problem::{Problem, Remedy};
 use std::collections::BTreeSet;
 
 /// Returns the warnings without duplicate texts. The first warning of each kind comes before all

@@ -14,7 +14,7 @@ use std::fs::{self, File};
 use std::ops::Range;
 use storescope::Analysis;
 use storescope::broker::RecoveryOptions;
-use storescope::recovery::replay::trace::Mark;
+use storescope::model::replay::trace::Mark;
 use storescope::store::{Store, StorePath};
 
 /// Each aged store, and whether other nodes of its cluster are in sync.
@@ -122,7 +122,7 @@ fn before_and_after(store: &Scratch) -> [BTreeSet<Record>; 2] {
     };
     let conf = (store.options.iter()).find_map(|it| it.strip_prefix("--conf="));
     let conf = conf.and_then(|path| {
-        storescope::brokers::read_conf(&StorePath::new(path), &fs::read(path).unwrap())
+        storescope::input::read_conf(&StorePath::new(path), &fs::read(path).unwrap())
     });
     let options = RecoveryOptions {
         release: option("--broker"),

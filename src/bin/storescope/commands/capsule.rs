@@ -15,7 +15,7 @@ use storescope::Analysis;
 use storescope::advice::Verdict;
 use storescope::analysis::names_file_path;
 use storescope::capsule::pack::{PackedCapsule, pack};
-use storescope::recovery::result::outcome::EndKind;
+use storescope::model::result::outcome::EndKind;
 
 /// Returns the web page as one HTML file, into which a saved analysis (a capsule) can be embedded.
 /// `build.rs` builds the file.

@@ -11,10 +11,10 @@ use storescope::Analysis;
 
 use storescope::contents::log_pair::LogComparison;
 use storescope::language::Language;
-use storescope::recovery::edit::Edit;
-use storescope::recovery::result::difference::{OutcomeDifference, difference};
-use storescope::recovery::result::outcome::{EndKind, Outcome, SCHEMA};
-use storescope::recovery::{Step, ids};
+use storescope::model::edit::Edit;
+use storescope::model::result::difference::{OutcomeDifference, difference};
+use storescope::model::result::outcome::{EndKind, Outcome, SCHEMA};
+use storescope::model::{Step, ids};
 
 use storescope::view_model::common::steps;
 use storescope::view_model::compare::side_by_side::{self, DivergentStep};

@@ -7,8 +7,8 @@ use crate::terminal::{EXIT_FAILED, queue_note};
 use serde_json::Value;
 use std::process::ExitCode;
 use storescope::Analysis;
-use storescope::recovery::ids::dump_markers;
-use storescope::recovery::{Finding, Severity};
+use storescope::model::ids::dump_markers;
+use storescope::model::{Finding, Severity};
 use storescope::store::find::end_of_data;
 use storescope::store::{Store, StorePath};
 

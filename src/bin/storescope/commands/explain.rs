@@ -9,11 +9,11 @@ use std::fs::File;
 use std::io::{self, IsTerminal, Read};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
-use storescope::brokers::{self, ExplainedInput};
 use storescope::facts;
+use storescope::input::{ExplainedInput, SUPPORTED};
 use storescope::language::keys;
-use storescope::recovery::Severity;
-use storescope::recovery::server_log::explain::LogExplanation;
+use storescope::model::Severity;
+use storescope::server_log::explain::LogExplanation;
 use storescope::store::{Store, StorePath};
 use storescope::view_model::explained_log;
 
@@ -53,7 +53,7 @@ pub fn run(args: &Args) -> ExitCode {
 }
 
 fn read_and_explain(args: &Args) -> Result<ExplainedInput, String> {
-    let mut reader = brokers::SUPPORTED.log_reader(&args.options);
+    let mut reader = SUPPORTED.log_reader(&args.options);
     let (streams, paths): (Vec<_>, Vec<_>) =
         args.paths.iter().partition(|path| paths::is_stream(path));
     let files = list_files(&paths)?;

@@ -9,7 +9,7 @@ use storescope::Analysis;
 use storescope::broker::salvage::ExportSelection;
 use storescope::facts;
 use storescope::language::keys;
-use storescope::recovery::Outcome;
+use storescope::model::Outcome;
 use storescope::view_model::browse::message_filter;
 use storescope::view_model::results::export;
 

@@ -14,8 +14,8 @@ use storescope::Analysis;
 use storescope::contents::node_pair::NodePairComparison;
 use storescope::contents::replicas::ReplicaComparison;
 use storescope::contents::rows::Explanation;
-use storescope::recovery::Outcome;
-use storescope::recovery::Severity;
+use storescope::model::Outcome;
+use storescope::model::Severity;
 use storescope::types::Store;
 
 use storescope::view_model::compare::nodes;

@@ -13,11 +13,11 @@ use storescope::advice::Verdict;
 use storescope::broker::repaired_copy::CopyLayout;
 use storescope::facts;
 use storescope::language::{Language, Sentence, keys};
-use storescope::recovery::result::advice::{Advice, AdvisedAction};
-use storescope::recovery::result::effects::StartupSideEffects;
-use storescope::recovery::result::losses::LossCount;
-use storescope::recovery::result::outcome::Outcome;
-use storescope::recovery::result::plan::{ExpectedPlanResult, Plan};
+use storescope::model::result::advice::{Advice, AdvisedAction};
+use storescope::model::result::effects::StartupSideEffects;
+use storescope::model::result::losses::LossCount;
+use storescope::model::result::outcome::Outcome;
+use storescope::model::result::plan::{ExpectedPlanResult, Plan};
 use storescope::report::script;
 use storescope::types::OpenedStore;
 

@@ -9,8 +9,8 @@ use crate::terminal::{EXIT_FAILED, print_error, queue_note};
 use std::process::ExitCode;
 use storescope::Analysis;
 use storescope::language::Language;
-use storescope::recovery::Severity;
-use storescope::recovery::result::outcome::{EndKind, Outcome};
+use storescope::model::Severity;
+use storescope::model::result::outcome::{EndKind, Outcome};
 use storescope::view_model::summary::summary;
 use storescope::view_model::text;
 

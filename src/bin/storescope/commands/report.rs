@@ -12,7 +12,7 @@ use std::process::ExitCode;
 use storescope::Analysis;
 use storescope::advice::Verdict;
 use storescope::evidence::Evidence;
-use storescope::recovery::Outcome;
+use storescope::model::Outcome;
 use storescope::report::{self, Format, ReportOptions};
 use storescope::types::SimulationError;
 

@@ -7,10 +7,10 @@ use std::iter;
 use storescope::decode::num::long_of;
 use storescope::facts;
 use storescope::language::{Language, keys, numbers};
-use storescope::recovery::Outcome;
-use storescope::recovery::result::advice::AdvisedAction;
-use storescope::recovery::result::outcome::EndKind;
-use storescope::recovery::result::plan::Plan;
+use storescope::model::Outcome;
+use storescope::model::result::advice::AdvisedAction;
+use storescope::model::result::outcome::EndKind;
+use storescope::model::result::plan::Plan;
 use storescope::view_model::summary::happened::what_happened;
 use storescope::view_model::summary::{
     Invocation, ShellCommand, Summary, edited_notice, summary_with_commands,

@@ -18,7 +18,7 @@ use storescope::facts;
 use storescope::language::keys;
 
 /// One step of a plan, with a path on this host. It has the meaning of the
-/// [`storescope::recovery::edit::Edit`] of the same name.
+/// [`storescope::model::edit::Edit`] of the same name.
 #[derive(Clone, Debug)]
 pub enum Step {
     Delete(RelativePath),

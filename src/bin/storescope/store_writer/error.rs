@@ -4,7 +4,7 @@ use std::path::Path;
 use std::{fmt, io};
 use storescope::facts;
 use storescope::language::{Language, Sentence, keys};
-use storescope::recovery::{Fact, Facts};
+use storescope::model::{Fact, Facts};
 
 pub type Result<T> = std::result::Result<T, Error>;
 

@@ -16,26 +16,26 @@ use storescope::contents::rows::{
     EntryRow, Explanation, FetchRequest, FetchResponse, KeyQuery, KeyQueryResult, MessageDetails,
     MessageRow, PullRequest, PullResponse, QueueOrIndexEntryList,
 };
+use storescope::course;
+use storescope::lab::{OutcomeSummary, WhatIf};
 use storescope::language::Language;
-use storescope::lesson;
+use storescope::model::edit::Edit;
+use storescope::model::lab_action::PowerLossRisk;
+use storescope::model::replay::map::LaneKind;
+use storescope::model::replay::sub_steps::{SubStepRange, SubSteps};
+use storescope::model::replay::trace::StoreSnapshotPoint;
+use storescope::model::result::check_report::CheckReport;
+use storescope::model::result::plan::{ExpectedPlanResult, Plan, Repair};
+use storescope::model::versions::matrix::TestedRelease;
+use storescope::model::{Location, Step};
 use storescope::protocol::{Answer, Question, SearchProgress};
-use storescope::recovery::edit::Edit;
-use storescope::recovery::lab_action::PowerLossRisk;
-use storescope::recovery::replay::map::LaneKind;
-use storescope::recovery::replay::sub_steps::{SubStepRange, SubSteps};
-use storescope::recovery::replay::trace::StoreSnapshotPoint;
-use storescope::recovery::result::check_report::CheckReport;
-use storescope::recovery::result::plan::{ExpectedPlanResult, Plan, Repair};
-use storescope::recovery::server_log::ServerLogCheck;
-use storescope::recovery::versions::matrix::TestedRelease;
-use storescope::recovery::{Location, Step};
 use storescope::report::loss_export::ExportFormat;
 use storescope::report::script::Script;
 use storescope::report::{Figure, ReportOptions};
+use storescope::server_log::ServerLogCheck;
 use storescope::store::find::SearchResult;
 use storescope::store::{ReadError, StorePath};
 use storescope::view_model::compare::side_by_side::RecoveryComparison;
-use storescope::what_if::{OutcomeSummary, WhatIf};
 
 /// A query for a worker. Each query is sent as a [`Question`] variant, and the documentation of
 /// that variant explains what it asks for.
@@ -162,7 +162,7 @@ queries! {
 
     // The course.
     SimulateFigure { section: String, state: String } = Question::Figure { section, state }
-        => Answer::Figure(Result<Box<lesson::figure::Figure>, String>);
+        => Answer::Figure(Result<Box<course::figure::Figure>, String>);
 
     // Exports.
     ExportJson = Question::Json

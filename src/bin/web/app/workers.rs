@@ -10,8 +10,8 @@ use super::state::{LoadedStore, PtrEqRc};
 use super::worker_link::{WorkerConnection, WorkerEvent};
 use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
+use storescope::model::replay::trace::StoreSnapshotPoint;
 use storescope::protocol::{OutcomeDetail, Question, Request, TrailingZeroOffsets};
-use storescope::recovery::replay::trace::StoreSnapshotPoint;
 use yew::Callback;
 
 /// Identifies one of the workers by its job.

@@ -13,7 +13,7 @@ use js_sys::{Array, Function, Int32Array, Object, Reflect, SharedArrayBuffer, Ui
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use std::sync::Arc;
-use storescope::brokers;
+use storescope::input;
 use storescope::store::stripes::{
     RecordScanner, ScanTask, StripeResults, StripeScanState, VerifiedRecordRange,
 };
@@ -246,7 +246,7 @@ impl Lane {
         let look = if look == PassThroughScanner.serialize_for_worker() {
             Arc::new(PassThroughScanner)
         } else {
-            brokers::deserialize_scanner(look)?
+            input::deserialize_scanner(look)?
         };
         let part = 0..size as u64;
         Some(Self {

@@ -5,7 +5,7 @@ use crate::js;
 use gloo::events::{EventListener, EventListenerOptions};
 use js_sys::Array;
 use storescope::language::{Language, keys};
-use storescope::recovery::server_log::PASTED_FILE;
+use storescope::server_log::PASTED_FILE;
 use wasm_bindgen::JsCast;
 use web_sys::{DataTransfer, Element, Event, File};
 use yew::prelude::*;

@@ -3,8 +3,8 @@
 use super::fetch::{await_promise, fetch_asset};
 use crate::js;
 use serde::Deserialize;
+use storescope::course::essay::lesson_order;
 use storescope::language::Language;
-use storescope::lesson::essay::lesson_order;
 use wasm_bindgen::JsValue;
 
 /// A row of `samples/index.json`.

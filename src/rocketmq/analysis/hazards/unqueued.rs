@@ -8,8 +8,8 @@
 use super::{all_releases, releases_where, releases_with_rule};
 use crate::decode::Cursor;
 use crate::decode::num::{java_div, java_rem, long_of, pos_of, usize_of};
-use crate::recovery::result::outcome::{EndKind, StartupEnd};
-use crate::recovery::{Location, Rule};
+use crate::model::result::outcome::{EndKind, StartupEnd};
+use crate::model::{Location, Rule};
 use crate::rocketmq::format::consume_queue::{self, UNIT, UNIT_U64, Unit};
 use crate::rocketmq::format::dledger;
 use crate::rocketmq::format::layout::QueueKey;

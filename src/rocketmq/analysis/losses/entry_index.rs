@@ -6,7 +6,7 @@
 
 use crate::decode::Cursor;
 use crate::decode::num::{long_of, pos_of, usize_of};
-use crate::recovery::Location;
+use crate::model::Location;
 use crate::rocketmq::format::consume_queue::{self, UNIT, UNIT_U64, Unit};
 use crate::rocketmq::startup::queues::unit_summary::{QueueEntrySummary, SummarizedQueueFile};
 use crate::rocketmq::startup::record::run_totals::{EntrySequenceHash, QueueTotals};

@@ -3,7 +3,7 @@
 //! start.
 
 use crate::decode::num::long_of;
-use crate::recovery::edit::Edit;
+use crate::model::edit::Edit;
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
 use crate::rocketmq::records;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};

@@ -9,7 +9,7 @@
 use super::identity::{
     MessageForm, StagedKey, WaitingMessages, may_follow_staged_message, possible_original_topics,
 };
-use crate::recovery::result::losses::{Loss, LossKind};
+use crate::model::result::losses::{Loss, LossKind};
 use crate::rocketmq::format::message::{self, property_value};
 use crate::rocketmq::format::topics;
 use crate::rocketmq::records::Record;

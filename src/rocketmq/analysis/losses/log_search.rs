@@ -67,7 +67,7 @@ fn is_same_log(one: &LogFiles, other: &LogFiles) -> Result<bool, ReadError> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::recovery::edit::{self, Edit, HexBytes};
+    use crate::model::edit::{self, Edit, HexBytes};
     use crate::store::read_range;
 
     const LOG: &str = "commitlog/00000000000000000000";

@@ -4,7 +4,7 @@
 use super::corrupt_ranges::CorruptRanges;
 use super::generations::Generations;
 use super::open_input_queues;
-use crate::recovery::Location;
+use crate::model::Location;
 use crate::rocketmq::format::layout::QueueKey;
 use crate::rocketmq::records::{self, Record, RecordDetail, ScanItem};
 use crate::store::{ReadError, Store};

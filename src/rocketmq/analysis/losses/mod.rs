@@ -33,9 +33,9 @@ pub use misplaced_records::{MisplacedRecord, misplaced};
 
 use crate::broker::RecoveryResult;
 use crate::decode::num::{long_of, pos_of};
-use crate::recovery::edit::{self, Edit};
-use crate::recovery::result::losses::{Loss, LossEvidence, LossFate, Slot};
-use crate::recovery::{Finding, Location, Outcome, Progress};
+use crate::model::edit::{self, Edit};
+use crate::model::result::losses::{Loss, LossEvidence, LossFate, Slot};
+use crate::model::{Finding, Location, Outcome, Progress};
 use crate::rocketmq::contents::running::BrokerStateAfterStartup;
 use crate::rocketmq::format::consume_queue::Unit;
 use crate::rocketmq::format::layout::{FileRole, Layout, QueueKey};
@@ -954,4 +954,4 @@ fn loss_without_details(queue: &QueueKey, queue_offset: i64) -> Loss {
 }
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::analysis_losses::*;
+pub use crate::compat::rocketmq::analysis_losses::*;

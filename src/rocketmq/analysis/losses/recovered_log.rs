@@ -2,7 +2,7 @@
 //! is damaged in the input may be restored, or replaced by other bytes.
 
 use crate::decode::num::pos_of;
-use crate::recovery::Location;
+use crate::model::Location;
 use crate::rocketmq::format::consume_queue::Unit;
 use crate::rocketmq::format::layout::QueueKey;
 use crate::rocketmq::format::message;

@@ -4,8 +4,8 @@ use super::CheckedQueue;
 use crate::decode::Cursor;
 use crate::decode::num::{java_div, long_of, pos_of};
 use crate::facts;
-use crate::recovery::finding_collector::FindingCollector;
-use crate::recovery::{Fact, Severity};
+use crate::model::finding_collector::FindingCollector;
+use crate::model::{Fact, Severity};
 use crate::rocketmq::check::{CheckContext, log};
 use crate::rocketmq::format::consume_queue::{UNIT_U64, Unit};
 use crate::rocketmq::format::{layout, message};
@@ -331,7 +331,7 @@ fn message_at(
 mod tests {
     use super::super::QueueFile;
     use super::*;
-    use crate::recovery::{Finding, Progress};
+    use crate::model::{Finding, Progress};
     use crate::rocketmq::startup::record::delay_levels::DelayLevels;
 
     const GARBAGE: Unit = Unit {

@@ -3,9 +3,9 @@
 
 use crate::contents::consumer_offsets::LogEnds;
 use crate::facts;
-use crate::recovery::replay::trace::Mark;
-use crate::recovery::result::outcome::BeforeAfter;
-use crate::recovery::{Facts, Finding, Location};
+use crate::model::replay::trace::Mark;
+use crate::model::result::outcome::BeforeAfter;
+use crate::model::{Facts, Finding, Location};
 use crate::rocketmq::format::checkpoint::Checkpoint;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;

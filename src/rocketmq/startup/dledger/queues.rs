@@ -8,7 +8,7 @@ use super::{DLedgerRecovery, DLedgerState, NO_ENTRY};
 use crate::decode::Cursor;
 use crate::decode::num::{long_of, pos_of, u64_of, usize_of};
 use crate::facts;
-use crate::recovery::{Finding, Location, Phase, Severity};
+use crate::model::{Finding, Location, Phase, Severity};
 use crate::rocketmq::format::dledger::{self, BODY_AT};
 use crate::rocketmq::format::message::{self, MessageVersion};
 use crate::rocketmq::ids;

@@ -12,9 +12,9 @@ use super::lazy_rebuild::{
 use crate::decode::java;
 use crate::decode::num::{pos_of, u64_of, usize_of};
 use crate::facts;
-use crate::recovery::replay::map::{Lane, LaneKind};
-use crate::recovery::replay::trace::{Change, LaneEnd, LaneMove};
-use crate::recovery::{Fact, Finding, Location, Severity};
+use crate::model::replay::map::{Lane, LaneKind};
+use crate::model::replay::trace::{Change, LaneEnd, LaneMove};
+use crate::model::{Fact, Finding, Location, Severity};
 use crate::rocketmq::format::index_file::{HEADER, IndexHeader, SLOT, read_header};
 use crate::rocketmq::format::layout;
 use crate::rocketmq::format::message::{self, Transaction};

@@ -6,7 +6,7 @@
 
 use crate::decode::num::{java_div, java_int, u64_of, usize_of};
 use crate::decode::{Cursor, java};
-use crate::recovery::versions::release::ActiveRules;
+use crate::model::versions::release::ActiveRules;
 use crate::rocketmq::format::index_file::{
     self, ENTRY, IndexEntry, IndexHeader, SLOT, entry_at, slot_at,
 };

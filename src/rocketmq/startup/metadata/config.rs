@@ -9,9 +9,9 @@ use super::{config_in_rocksdb, config_types};
 use crate::decode::java;
 use crate::decode::num::{u64_of, usize_of};
 use crate::facts;
-use crate::recovery::finding::Hazard;
-use crate::recovery::versions::release::ReleaseRuleSet as _;
-use crate::recovery::{Finding, Location, Severity};
+use crate::model::finding::Hazard;
+use crate::model::versions::release::ReleaseRuleSet as _;
+use crate::model::{Finding, Location, Severity};
 use crate::rocketmq::format::{fastjson, layout};
 use crate::rocketmq::ids;
 use crate::rocketmq::release::SupportedRelease;
@@ -321,4 +321,4 @@ pub fn read_text(store: &Store, path: &StorePath) -> Result<Option<String>, Read
 const MAX_FILE_BYTES: u64 = 256 << 20;
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::startup_metadata_config::*;
+pub use crate::compat::rocketmq::startup_metadata_config::*;

@@ -11,7 +11,7 @@
 //! (`configManagerVersion=v2`), is not supported.
 
 use crate::decode::java;
-use crate::recovery::Location;
+use crate::model::Location;
 use crate::rocketmq::format::{fastjson, layout};
 use crate::rocksdb::write_ahead::WalRecoveryMode;
 use crate::rocksdb::{ColumnFamily, Database, DatabaseError, DatabaseResult, OpenOptions};

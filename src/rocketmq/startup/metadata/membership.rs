@@ -6,7 +6,7 @@
 
 use crate::contents::epochs::Epochs;
 use crate::decode::num::usize_of;
-use crate::recovery::Location;
+use crate::model::Location;
 use crate::rocketmq::format::broker_identity::{BrokerIdentity, parse_identity};
 use crate::rocketmq::format::epoch_file::{EpochFileError, parse_epochs};
 use crate::rocketmq::format::layout::{EPOCHS, IDENTITY};
@@ -87,4 +87,4 @@ fn read_small_file(store: &Store, path: &StorePath) -> Result<Option<Vec<u8>>, R
 }
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::startup_metadata_membership::*;
+pub use crate::compat::rocketmq::startup_metadata_membership::*;

@@ -10,9 +10,9 @@ use super::unit_summary::{
 use crate::decode::num::{java_div, long_of, pos_of};
 use crate::decode::{Cursor, java};
 use crate::facts;
-use crate::recovery::replay::map::{Lane, LaneKind};
-use crate::recovery::replay::trace::{Change, LaneEnd, LaneMove};
-use crate::recovery::{Fact, Facts, Location};
+use crate::model::replay::map::{Lane, LaneKind};
+use crate::model::replay::trace::{Change, LaneEnd, LaneMove};
+use crate::model::{Fact, Facts, Location};
 use crate::rocketmq::format::consume_queue::{self, UNIT, UNIT_U64, Unit};
 use crate::rocketmq::format::layout::QueueKey;
 use crate::rocketmq::release::QueueEnd;
@@ -703,7 +703,7 @@ impl StartupContext<'_> {
     pub(crate) fn delete_mapped_file(
         &mut self,
         file: &MappedFile,
-        rule: &'static crate::recovery::Rule,
+        rule: &'static crate::model::Rule,
         more: Facts,
     ) {
         let place = self.file_location(file.file);

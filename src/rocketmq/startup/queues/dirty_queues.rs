@@ -3,8 +3,8 @@
 
 use super::consume_queues::{ConsumeQueue, QueueEntryReader, write_position_change};
 use crate::facts;
-use crate::recovery::replay::trace::{Change, LaneEnd, LaneMove};
-use crate::recovery::{Fact, Location, Rule};
+use crate::model::replay::trace::{Change, LaneEnd, LaneMove};
+use crate::model::{Fact, Location, Rule};
 use crate::rocketmq::format::consume_queue::{UNIT, UNIT_U64, Unit};
 use crate::rocketmq::format::layout;
 use crate::rocketmq::release::QueueEnd;

@@ -10,7 +10,7 @@ use super::consume_queues::ConsumeQueue;
 use crate::decode::Cursor;
 use crate::decode::num::{long_of, pos_of};
 use crate::facts;
-use crate::recovery::{Fact, Finding, Location, Rule, Severity};
+use crate::model::{Fact, Finding, Location, Rule, Severity};
 use crate::rocketmq::format::layout::file_name;
 use crate::rocketmq::format::queue_ext::{self, ExtUnit};
 use crate::rocketmq::ids;

@@ -11,8 +11,8 @@ use super::dispatch_request::{DispatchProperties, DispatchRequest};
 use super::reject::RejectReason;
 use crate::decode::crc::rocketmq_crc32;
 use crate::decode::{Cursor, CursorError, java, num};
-use crate::recovery::Rule;
-use crate::recovery::versions::release::ActiveRules;
+use crate::model::Rule;
+use crate::model::versions::release::ActiveRules;
 use crate::rocketmq::format::message::{self, Frame, MessageVersion, RecordParseError};
 use crate::rocketmq::rules;
 use memchr::memmem::Finder;
@@ -531,7 +531,7 @@ pub(super) fn delayed_delivery_time(
 pub const SCHEDULE_TOPIC: &str = "SCHEDULE_TOPIC_XXXX";
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::startup_record_check_message::*;
+pub use crate::compat::rocketmq::startup_record_check_message::*;
 
 #[cfg(test)]
 pub(crate) mod tests {

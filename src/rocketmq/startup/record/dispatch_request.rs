@@ -213,7 +213,7 @@ pub fn belongs_to_a_queue(request: &DispatchRequest) -> bool {
 }
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::startup_record_dispatch_request::*;
+pub use crate::compat::rocketmq::startup_record_dispatch_request::*;
 
 #[cfg(test)]
 mod tests {

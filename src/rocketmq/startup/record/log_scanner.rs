@@ -10,7 +10,7 @@ use super::delay_levels::DelayLevels;
 use super::summary::RecordSummaries;
 use crate::decode::Cursor;
 use crate::decode::num::pos_of;
-use crate::recovery::versions::release::ActiveRules;
+use crate::model::versions::release::ActiveRules;
 use crate::rocketmq::release::SupportedRelease;
 use crate::store::{PAGE, ReadAt, ReadError, ReadWindow};
 use std::ops::Range;

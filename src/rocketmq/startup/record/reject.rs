@@ -1,6 +1,6 @@
 //! The reasons for which a commit log record fails validation, and the rule for each.
 
-use crate::recovery::Rule;
+use crate::model::Rule;
 use crate::rocketmq::rules;
 
 /// The reason why a commit log record is invalid.
@@ -108,4 +108,4 @@ impl RejectReason {
 }
 
 #[doc(hidden)]
-pub use crate::rocketmq::compat::startup_record_reject::*;
+pub use crate::compat::rocketmq::startup_record_reject::*;

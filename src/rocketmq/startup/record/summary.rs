@@ -13,7 +13,7 @@ use super::run_totals::{KeyHashes, RunTotals};
 use crate::decode::Cursor;
 use crate::decode::crc::rocketmq_crc32;
 use crate::decode::num::{u32_bits, usize_of};
-use crate::recovery::versions::release::{ActiveRules, ReleaseRuleSet as _};
+use crate::model::versions::release::{ActiveRules, ReleaseRuleSet as _};
 use crate::rocketmq::format::message::{self, MessageVersion};
 use crate::rocketmq::format::topics;
 use crate::rocketmq::release::SupportedRelease;

@@ -11,7 +11,7 @@
 use super::queue_bounds::{QueueBounds, TruncationResult};
 use super::rocksdb_queues::{self, read_original_queue_entry, read_queue_bounds};
 use crate::facts;
-use crate::recovery::{Fact, Finding, Location, Severity};
+use crate::model::{Fact, Finding, Location, Severity};
 use crate::rocketmq::format::layout::QueueKey;
 use crate::rocketmq::format::message;
 use crate::rocketmq::format::rocksdb_queue::PhyAndCqOffset;

@@ -2,7 +2,7 @@
 
 use crate::contents::loss_map::LossRanges;
 use crate::decode::num::long_of;
-use crate::recovery::Location;
+use crate::model::Location;
 use crate::view_model::common::scale::window_around;
 use crate::view_model::diagram::DiagramInput;
 use crate::view_model::diagram::partition_log::PartitionLog;

@@ -4,7 +4,7 @@
 use super::canvas::{Canvas, LINE};
 use crate::facts;
 use crate::language::{keys, numbers};
-use crate::recovery::ids::RuleRole;
+use crate::model::ids::RuleRole;
 use crate::view_model::diagram::log_row::RowGeometry;
 use crate::view_model::diagram::svg::{Element, group, path, shorten_to_width, text, text_width};
 use crate::view_model::layout::log_bars::process_offset;

@@ -7,7 +7,7 @@ use super::{TrackOptions, close_up, problems};
 use crate::decode::num::long_len;
 use crate::facts;
 use crate::language::keys;
-use crate::recovery::replay::map::StoreStateAtStep;
+use crate::model::replay::map::StoreStateAtStep;
 use crate::view_model::common::scale::{Scale, to_float};
 use crate::view_model::diagram::DiagramInput;
 use crate::view_model::diagram::log_row::{PaintedRange, RowGeometry, row_name};

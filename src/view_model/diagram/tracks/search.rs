@@ -3,8 +3,8 @@
 use super::canvas::{Canvas, LINE};
 use crate::facts;
 use crate::language::{keys, numbers};
-use crate::recovery::Fact;
-use crate::recovery::replay::rule::Phase;
+use crate::model::Fact;
+use crate::model::replay::rule::Phase;
 use crate::view_model::diagram::svg::{group, path, text, text_width};
 
 /// The height of the arrows above the labels.

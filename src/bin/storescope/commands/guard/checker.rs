@@ -12,8 +12,8 @@ use storescope::Analysis;
 use storescope::advice::{GuardDecision, GuardVerdict};
 use storescope::facts;
 use storescope::language::keys;
-use storescope::recovery::Outcome;
-use storescope::recovery::result::outcome::EndKind;
+use storescope::model::Outcome;
+use storescope::model::result::outcome::EndKind;
 use storescope::view_model::summary::summary;
 
 /// Names the log of a broker whose settings lack its name.

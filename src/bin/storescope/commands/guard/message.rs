@@ -11,9 +11,9 @@ use storescope::Analysis;
 use storescope::advice::{GuardDecision, GuardVerdict, OtherCopy};
 use storescope::facts;
 use storescope::language::keys;
-use storescope::recovery::result::advice::AdvisedAction;
-use storescope::recovery::result::basis::Subject;
-use storescope::recovery::{Facts, Outcome};
+use storescope::model::result::advice::AdvisedAction;
+use storescope::model::result::basis::Subject;
+use storescope::model::{Facts, Outcome};
 use storescope::view_model::summary::{
     Invocation, ShellCommand, Summary, summary, summary_with_commands,
 };

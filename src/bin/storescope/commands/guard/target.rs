@@ -6,8 +6,8 @@ use crate::args::Args;
 use crate::flags;
 use crate::settings_file::{SettingsFile, apply_version, version_among};
 use std::path::{Path, PathBuf};
-use storescope::brokers::SUPPORTED;
 use storescope::facts;
+use storescope::input::SUPPORTED;
 use storescope::language::keys;
 
 /// Fills in `args`, and returns the reasons why the broker may use other files than those at its

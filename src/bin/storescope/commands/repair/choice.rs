@@ -7,10 +7,10 @@ use crate::progress::with_read_progress;
 use crate::store_writer::Error;
 use storescope::advice::Verdict;
 use storescope::language::keys;
-use storescope::recovery::Outcome;
-use storescope::recovery::result::advice::AdvisedAction;
-use storescope::recovery::result::basis::{Basis, Subject};
-use storescope::recovery::result::plan::{ExpectedPlanResult, Plan};
+use storescope::model::Outcome;
+use storescope::model::result::advice::AdvisedAction;
+use storescope::model::result::basis::{Basis, Subject};
+use storescope::model::result::plan::{ExpectedPlanResult, Plan};
 use storescope::view_model::advice;
 use storescope::{Analysis, facts};
 

@@ -9,10 +9,10 @@ use crate::store_writer::{Error, UndoFile};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use storescope::language::{Language, keys};
-use storescope::recovery::Finding;
-use storescope::recovery::edit::Edit;
-use storescope::recovery::ids::node_roles;
-use storescope::recovery::result::plan::Plan;
+use storescope::model::Finding;
+use storescope::model::edit::Edit;
+use storescope::model::ids::node_roles;
+use storescope::model::result::plan::Plan;
 use storescope::view_model::results::plans as words;
 use storescope::{Analysis, facts};
 

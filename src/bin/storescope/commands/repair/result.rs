@@ -13,8 +13,8 @@ use crate::store_writer::{Error, UndoFile};
 use std::path::PathBuf;
 use storescope::broker::RecoveryOptions;
 use storescope::language::keys;
-use storescope::recovery::Outcome;
-use storescope::recovery::result::plan::Plan;
+use storescope::model::Outcome;
+use storescope::model::result::plan::Plan;
 use storescope::{Analysis, facts};
 
 /// A repair that has been written and read back.

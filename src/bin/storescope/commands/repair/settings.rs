@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use storescope::Analysis;
 use storescope::broker::repaired_copy::{PathEntry, PathSetting};
 use storescope::language::keys;
-use storescope::recovery::result::plan::Plan;
+use storescope::model::result::plan::Plan;
 use storescope::store::StorePath;
 
 /// The path settings for a copy.

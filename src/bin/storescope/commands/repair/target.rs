@@ -17,8 +17,8 @@ use std::rc::Rc;
 use storescope::analysis::path_use;
 use storescope::broker::repaired_copy::{CopyLayout, PlannedDirectory};
 use storescope::language::keys;
-use storescope::recovery::edit::Edit;
-use storescope::recovery::result::plan::Plan;
+use storescope::model::edit::Edit;
+use storescope::model::result::plan::Plan;
 use storescope::store::{ReadAt, Store, StorePath, disk};
 use storescope::{Analysis, facts};
 

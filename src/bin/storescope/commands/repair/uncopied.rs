@@ -8,7 +8,7 @@ use crate::store_writer::Error;
 use serde::Serialize;
 use storescope::broker::RecoveryOptions;
 use storescope::language::{Language, keys};
-use storescope::recovery::Fact;
+use storescope::model::Fact;
 use storescope::{Analysis, facts};
 
 /// A log of which the other nodes have more messages.

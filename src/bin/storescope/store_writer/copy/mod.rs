@@ -19,7 +19,7 @@ use destination::Destination;
 use std::collections::BTreeSet;
 use std::path::Path;
 use storescope::language::keys;
-use storescope::recovery::Progress;
+use storescope::model::Progress;
 use storescope::store::Store;
 use tree::Tree;
 

@@ -15,7 +15,7 @@ use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use storescope::language::keys;
-use storescope::recovery::Progress;
+use storescope::model::Progress;
 use storescope::store::disk::current_metadata;
 use storescope::store::find::end_of_data;
 use storescope::store::{ReadAt, Store};

@@ -5,9 +5,9 @@
 //! newline starts an exception. The `{file}` slot holds a file name that every store has; all other
 //! text slots hold user data.
 
-use crate::recovery::replay::trace::LogLevel;
-use crate::recovery::server_log;
+use crate::model::replay::trace::LogLevel;
 use crate::rocketmq::release::SupportedRelease;
+use crate::server_log;
 
 /// A log statement of the broker, with its wordings in all releases.
 pub type BrokerLogStatement = server_log::LogEvent<SupportedRelease>;

@@ -11,10 +11,10 @@ mod records;
 use super::mapped_file_queue::MappedFileQueue;
 use crate::decode::calendar::{self, DAY_MS};
 use crate::facts;
-use crate::recovery::Facts;
-use crate::recovery::replay::trace::LogLine;
-use crate::recovery::server_log::{PendingLogLines, fill_template};
+use crate::model::Facts;
+use crate::model::replay::trace::LogLine;
 use crate::rocketmq::release::SupportedRelease;
+use crate::server_log::{PendingLogLines, fill_template};
 use lines::{BrokerLogStatement, ReleaseLogWording};
 
 /// Collects the simulated broker's log lines until they are attached to a recovery step. Optionally
@@ -157,7 +157,7 @@ pub(crate) fn format_timestamp(ms: i64) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::recovery::versions::release::ReleaseRuleSet as _;
+    use crate::model::versions::release::ReleaseRuleSet as _;
 
     #[test]
     fn repeated_line_is_kept_three_times_and_then_counted() {

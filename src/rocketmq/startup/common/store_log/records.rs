@@ -3,7 +3,7 @@
 use super::lines;
 use crate::decode::num::i32_bits;
 use crate::facts;
-use crate::recovery::{Fact, Facts};
+use crate::model::{Fact, Facts};
 use crate::rocketmq::format::message::BODY_CRC_AT;
 use crate::rocketmq::startup::StartupContext;
 use crate::rocketmq::startup::record::reject::RejectReason;

@@ -12,18 +12,18 @@ use std::collections::HashMap;
 use std::mem::discriminant;
 use storescope::decode::num::long_of;
 use storescope::facts;
+use storescope::lab::{OutcomeSummary, WhatIf};
 use storescope::language::{Language, keys, numbers};
-use storescope::recovery::edit::Edit;
-use storescope::recovery::replay::trace::StoreSnapshotPoint;
-use storescope::recovery::result::outcome::{Fate, FileFate};
-use storescope::recovery::{Location, Step};
+use storescope::model::edit::Edit;
+use storescope::model::replay::trace::StoreSnapshotPoint;
+use storescope::model::result::outcome::{Fate, FileFate};
+use storescope::model::{Location, Step};
 use storescope::store::StorePath;
 use storescope::view_model::browse::file_rows::{self, FileDetail};
 use storescope::view_model::common::{broker_terms, steps};
 use storescope::view_model::compare::side_by_side;
 use storescope::view_model::layout::map_table;
 use storescope::view_model::navigation::route::{Navigation, View};
-use storescope::what_if::{OutcomeSummary, WhatIf};
 use yew::prelude::*;
 
 /// The maximum number of rows. A store may have ten thousand files, so the user filters by name to

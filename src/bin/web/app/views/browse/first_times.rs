@@ -5,8 +5,8 @@ use crate::app::query;
 use crate::app::views::ViewProps;
 use std::collections::BTreeMap;
 use storescope::contents::log_records::{LogWindow, WindowRequest};
-use storescope::recovery::replay::map::{LaneKind, MapFile};
-use storescope::recovery::result::outcome::FileFate;
+use storescope::model::replay::map::{LaneKind, MapFile};
+use storescope::model::result::outcome::FileFate;
 use storescope::store::{ReadError, StorePath};
 use yew::prelude::*;
 

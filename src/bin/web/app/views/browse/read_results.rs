@@ -11,8 +11,8 @@ use storescope::decode::num::long_of;
 use storescope::decode::{FieldTree, Value};
 use storescope::facts;
 use storescope::language::{Language, keys, numbers};
-use storescope::recovery::Location;
-use storescope::recovery::replay::trace::StoreSnapshotPoint;
+use storescope::model::Location;
+use storescope::model::replay::trace::StoreSnapshotPoint;
 use storescope::view_model::navigation::route::View;
 use yew::prelude::*;
 

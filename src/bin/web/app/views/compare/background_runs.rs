@@ -7,13 +7,13 @@ use crate::app::query_sender::ComparisonWorkerEvent;
 use crate::app::state::{LoadedStore, PtrEqRc};
 use crate::app::views::ViewProps;
 use std::collections::{BTreeMap, VecDeque};
+use storescope::lab::WhatIf;
 use storescope::language::Language;
-use storescope::recovery::result::outcome::EndKind;
-use storescope::recovery::result::plan::{Plan, Repair};
+use storescope::model::result::outcome::EndKind;
+use storescope::model::result::plan::{Plan, Repair};
 use storescope::report::script::Script;
 use storescope::view_model::compare::release_chips::{self, ReleaseDifferences};
 use storescope::view_model::compare::side_by_side::RecoveryComparison;
-use storescope::what_if::WhatIf;
 use yew::Callback;
 
 /// Stores up to this size are compared across releases automatically. Each comparison reads the

@@ -8,10 +8,10 @@ use crate::app::state::LoadedStore;
 use crate::app::views::ViewProps;
 use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
+use storescope::lab::WhatIf;
 use storescope::language::keys;
 use storescope::protocol::StoreSummary;
 use storescope::view_model::compare::side_by_side::RecoveryComparison;
-use storescope::what_if::WhatIf;
 use yew::prelude::*;
 
 /// Renders the drop zone for the other store, and then the comparison.

@@ -6,7 +6,7 @@ use crate::app::views::widgets::legend::fill_for_tone;
 use storescope::decode::num::long_of;
 use storescope::facts;
 use storescope::language::{Sentence, keys, numbers};
-use storescope::recovery::Outcome;
+use storescope::model::Outcome;
 use storescope::view_model::Tone;
 use storescope::view_model::compare::release_chips::is_simulated_with_any_release;
 use storescope::view_model::compare::side_by_side::startup_result_label;

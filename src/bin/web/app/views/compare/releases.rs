@@ -13,7 +13,7 @@ use crate::app::views::widgets::release_picker::{self, selected_release};
 use crate::app::views::widgets::table_screen::{TableScreen, render_folded};
 use storescope::facts;
 use storescope::language::{Sentence, keys};
-use storescope::recovery::Step;
+use storescope::model::Step;
 use storescope::view_model::common::steps;
 use storescope::view_model::compare::side_by_side::describe_differences;
 use storescope::view_model::navigation::route::{Navigation, View};

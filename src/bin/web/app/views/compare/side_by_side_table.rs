@@ -5,7 +5,7 @@ use crate::app::views::{ViewProps, sentence};
 use storescope::decode::num::long_len;
 use storescope::facts;
 use storescope::language::{Language, keys};
-use storescope::recovery::Step;
+use storescope::model::Step;
 use storescope::view_model::common::steps;
 use storescope::view_model::compare::side_by_side::{
     self, ComparisonRow, DivergentStep, RecoveryComparison,

@@ -7,7 +7,7 @@ use crate::app::views::widgets::table_head::render_table_head;
 use crate::app::views::widgets::table_screen::render_folded;
 use storescope::facts;
 use storescope::language::keys;
-use storescope::recovery::versions::matrix::{ReleaseTestResult, TestedRelease};
+use storescope::model::versions::matrix::{ReleaseTestResult, TestedRelease};
 use yew::prelude::*;
 
 const COLUMN_KEYS: [&str; 5] = [

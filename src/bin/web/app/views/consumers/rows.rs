@@ -5,8 +5,8 @@ use storescope::contents::consumer_offsets::{ConsumerOffsets, MessageSpan, Queue
 use storescope::decode::num::long_of;
 use storescope::facts;
 use storescope::language::{Language, Sentence, keys, numbers};
-use storescope::recovery::result::plan::Plan;
-use storescope::recovery::{Finding, Outcome, Severity};
+use storescope::model::result::plan::Plan;
+use storescope::model::{Finding, Outcome, Severity};
 use storescope::view_model::common::broker_terms::{broker_text, is_internal_topic};
 use storescope::view_model::results::consumer_offsets::{ConsumerOffsetDrawing, incidents, ruler};
 use storescope::view_model::results::groups::{

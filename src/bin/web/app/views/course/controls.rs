@@ -1,8 +1,8 @@
 //! The buttons and switches below a figure's rows.
 
 use super::figure::Drawing;
+use storescope::course::control::Control;
 use storescope::language::keys;
-use storescope::lesson::control::Control;
 use yew::prelude::*;
 
 /// Renders each control that is not part of a row.

@@ -2,11 +2,11 @@
 
 use super::controls::render_choices;
 use super::figure::Drawing;
+use storescope::course::control::Control;
+use storescope::course::essay::Essay;
+use storescope::course::scene::Scene;
 use storescope::facts;
 use storescope::language::keys;
-use storescope::lesson::control::Control;
-use storescope::lesson::essay::Essay;
-use storescope::lesson::scene::Scene;
 use yew::prelude::*;
 
 /// A question with its choices, and the index of the correct one.

@@ -3,11 +3,11 @@
 use super::figure::Drawing;
 use crate::app::views::sentence::render_sentence;
 use std::ops::Range;
+use storescope::course::control::{Control, clock};
+use storescope::course::essay::{Essay, Row};
+use storescope::course::figure::{Look, Message, MessageBytes};
 use storescope::facts;
 use storescope::language::keys;
-use storescope::lesson::control::{Control, clock};
-use storescope::lesson::essay::{Essay, Row};
-use storescope::lesson::figure::{Look, Message, MessageBytes};
 use yew::prelude::*;
 
 pub fn render_rows(drawing: &Drawing<'_>) -> Html {

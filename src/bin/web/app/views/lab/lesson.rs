@@ -13,14 +13,14 @@ use crate::app::views::{ViewProps, send_query, sentence};
 use crate::landing::preferences;
 use serde_json::Value;
 use storescope::broker::RecoveryOptions;
-use storescope::facts;
-use storescope::language::{Language, Sentence, keys, sentence as template};
-use storescope::lesson::essay::precedes_checkpoint;
-use storescope::lesson::{
+use storescope::course::essay::precedes_checkpoint;
+use storescope::course::lesson::{
     AnswerChoice, Lesson as LessonContent, LocalizedText, SuggestedStoreEdits,
 };
-use storescope::recovery::Facts;
-use storescope::recovery::replay::map::StoreStateAtStep;
+use storescope::facts;
+use storescope::language::{Language, Sentence, keys, sentence as template};
+use storescope::model::Facts;
+use storescope::model::replay::map::StoreStateAtStep;
 use storescope::view_model::navigation::route::{Navigation, View};
 use storescope::view_model::prediction;
 use web_sys::Element;

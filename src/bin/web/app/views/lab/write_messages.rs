@@ -5,7 +5,7 @@ use crate::app::views::ViewProps;
 use crate::app::views::widgets::form::input_value;
 use storescope::broker::RecoveryOptions;
 use storescope::language::keys;
-use storescope::recovery::lab_action::{SimulatedMessageSpec, SimulatedWriteOrFault, WriteStage};
+use storescope::model::lab_action::{SimulatedMessageSpec, SimulatedWriteOrFault, WriteStage};
 use storescope::view_model::navigation::lab;
 use storescope::view_model::navigation::route::Route;
 use yew::prelude::*;

@@ -8,7 +8,7 @@ use crate::app::views::{ViewProps, sentence};
 use storescope::broker::RecoveryOptions;
 use storescope::facts;
 use storescope::language::{Language, keys, numbers};
-use storescope::recovery::result::basis::{Basis, PremiseState};
+use storescope::model::result::basis::{Basis, PremiseState};
 use storescope::view_model::results::startup_time::last_known_write;
 use storescope::view_model::summary::{Summary, role_label};
 use yew::prelude::*;

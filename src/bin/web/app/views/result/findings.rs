@@ -4,7 +4,7 @@
 use crate::app::views::{ViewProps, sentence};
 use storescope::facts;
 use storescope::language::{Language, keys};
-use storescope::recovery::{Finding, Severity};
+use storescope::model::{Finding, Severity};
 use storescope::view_model::navigation::route::View;
 use storescope::view_model::results::consumer_offsets::serious_incident_labels;
 use storescope::view_model::summary::Warning;

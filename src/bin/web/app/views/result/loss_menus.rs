@@ -6,7 +6,7 @@ use storescope::contents::loss_table::LostTopic;
 use storescope::decode::num::long_of;
 use storescope::facts;
 use storescope::language::{keys, numbers};
-use storescope::recovery::result::losses::{LossCount, LossFate};
+use storescope::model::result::losses::{LossCount, LossFate};
 use storescope::view_model::browse::{loss_filter, message_filter};
 use storescope::view_model::navigation::route::{Navigation, View};
 use storescope::view_model::results::losses;

@@ -9,7 +9,7 @@ use crate::app::views::{ViewProps, sentence};
 use std::rc::Rc;
 use storescope::facts;
 use storescope::language::{Language, keys};
-use storescope::recovery::server_log::{LineMatch, MatchedLine, ServerLogCheck};
+use storescope::server_log::{LineMatch, MatchedLine, ServerLogCheck};
 use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 

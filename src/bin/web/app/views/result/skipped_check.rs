@@ -6,15 +6,15 @@ use crate::app::query;
 use crate::app::views::widgets::table_head::render_table_head;
 use crate::app::views::{ViewProps, sentence};
 use storescope::facts;
+use storescope::lab::{OutcomeSummary, WhatIf};
 use storescope::language::{Language, Sentence, keys, numbers};
-use storescope::recovery::edit::Edit;
-use storescope::recovery::result::check_report::CheckReport;
-use storescope::recovery::result::outcome::{EndKind, LARGE_LOG_BYTES};
-use storescope::recovery::{Facts, Outcome, Severity};
+use storescope::model::edit::Edit;
+use storescope::model::result::check_report::CheckReport;
+use storescope::model::result::outcome::{EndKind, LARGE_LOG_BYTES};
+use storescope::model::{Facts, Outcome, Severity};
 use storescope::store::StorePath;
 use storescope::view_model::navigation::route::View;
 use storescope::view_model::summary::consequence;
-use storescope::what_if::{OutcomeSummary, WhatIf};
 use yew::prelude::*;
 
 /// The maximum number of findings on the card. The Check view has them all.

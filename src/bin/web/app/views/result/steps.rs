@@ -9,7 +9,7 @@ use crate::app::views::{ViewProps, sentence};
 use storescope::broker::RecoveryOptions;
 use storescope::facts;
 use storescope::language::{Sentence, keys};
-use storescope::recovery::result::advice::AdvisedAction;
+use storescope::model::result::advice::AdvisedAction;
 use storescope::view_model::diagram::svg::text_width;
 use storescope::view_model::navigation::route::View;
 use storescope::view_model::summary::{DescribedStep, Invocation, ShellCommand, Summary};

@@ -3,7 +3,7 @@
 use crate::app::views::compare::background_runs::recovery_reached_verdict;
 use crate::app::views::{ViewProps, sentence};
 use storescope::language::{Sentence, keys};
-use storescope::recovery::result::basis::Basis;
+use storescope::model::result::basis::Basis;
 use storescope::view_model::summary::{self, Invocation, Summary};
 use yew::prelude::*;
 

@@ -8,7 +8,7 @@ use crate::landing::drag_drop::DroppedOrPickedFiles;
 use crate::landing::picker::render_file_pickers;
 use storescope::facts;
 use storescope::language::{Language, keys};
-use storescope::recovery::result::basis::Basis;
+use storescope::model::result::basis::Basis;
 use storescope::view_model::browse::inventory::{FileKind, Inventory, KindState};
 use storescope::view_model::navigation::drops::DropAction;
 use yew::prelude::*;

@@ -6,7 +6,7 @@ use crate::app::views::sentence;
 use crate::app::{App, AppMsg};
 use storescope::facts;
 use storescope::language::{Language, keys};
-use storescope::recovery::Progress;
+use storescope::model::Progress;
 use storescope::view_model::results::preview;
 use yew::html::Scope;
 use yew::prelude::*;

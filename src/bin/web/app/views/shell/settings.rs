@@ -8,8 +8,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use storescope::broker::RecoveryOptions;
 use storescope::facts;
 use storescope::language::{Language, keys, numbers};
-use storescope::recovery::Fact;
-use storescope::recovery::result::outcome::SettingSource;
+use storescope::model::Fact;
+use storescope::model::result::outcome::SettingSource;
 use yew::prelude::*;
 
 /// The properties of the Settings dialog.

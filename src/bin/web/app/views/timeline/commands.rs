@@ -5,7 +5,7 @@ use super::{Msg, TimelineView};
 use crate::app::views::ViewProps;
 use crate::app::views::widgets::keyboard::{is_dialog_open, is_pressed_inside, is_shortcut_key};
 use crate::app::views::widgets::tracks::TrackEvent;
-use storescope::recovery::replay::trace::StoreSnapshotPoint;
+use storescope::model::replay::trace::StoreSnapshotPoint;
 use storescope::view_model::layout::selection::{StepMove, step_after_move, step_location};
 use storescope::view_model::layout::story::stops;
 use storescope::view_model::navigation::route::{Navigation, Route, View};

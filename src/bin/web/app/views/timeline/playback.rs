@@ -9,8 +9,8 @@
 use crate::app::state::LoadedStore;
 use gloo::timers::callback::Timeout;
 use std::collections::VecDeque;
-use storescope::recovery::replay::map::StoreStateAtStep;
-use storescope::recovery::replay::sub_steps::{RunOfMessages, SubStepRange, SubSteps};
+use storescope::model::replay::map::StoreStateAtStep;
+use storescope::model::replay::sub_steps::{RunOfMessages, SubStepRange, SubSteps};
 use storescope::view_model::common::steps::{self, StepRow};
 use storescope::view_model::layout::animation::{self, Frame, GROWTH_MS};
 use storescope::view_model::navigation::route::Navigation;

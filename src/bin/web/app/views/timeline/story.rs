@@ -11,7 +11,7 @@ use crate::app::views::widgets::term_tooltips::render_with_glossary_tooltips;
 use storescope::decode::num::long_of;
 use storescope::facts;
 use storescope::language::{Sentence, keys, numbers};
-use storescope::recovery::Step;
+use storescope::model::Step;
 use storescope::view_model::common::steps;
 use storescope::view_model::compare::side_by_side::describe_rule_releases;
 use storescope::view_model::costs::CostChapter;

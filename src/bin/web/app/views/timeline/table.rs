@@ -4,7 +4,7 @@ use super::TimelineView;
 use crate::app::views::ViewProps;
 use storescope::facts;
 use storescope::language::{Language, keys, numbers};
-use storescope::recovery::replay::map::LaneKind;
+use storescope::model::replay::map::LaneKind;
 use storescope::view_model::layout::map_table::{self, FileLine, LaneLine, MarkLine};
 use yew::prelude::*;
 

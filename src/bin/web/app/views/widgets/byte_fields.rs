@@ -6,7 +6,7 @@ use storescope::contents::InspectedBytes;
 use storescope::decode::{FieldTree, Value};
 use storescope::facts;
 use storescope::language::{Language, keys};
-use storescope::recovery::Location;
+use storescope::model::Location;
 use storescope::store::StorePath;
 use storescope::view_model::Tone;
 use storescope::view_model::browse::byte_rows::{self, ByteRun};

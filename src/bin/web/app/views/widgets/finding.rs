@@ -5,7 +5,7 @@ use crate::app::views::ViewProps;
 use crate::app::views::sentence::render_sentence;
 use storescope::facts;
 use storescope::language::keys;
-use storescope::recovery::{Finding, Location};
+use storescope::model::{Finding, Location};
 use storescope::view_model::problems::related_step;
 use storescope::view_model::results::groups::remedy;
 use yew::prelude::*;

@@ -8,7 +8,7 @@ use crate::app::views::sentence;
 use gloo::timers::callback::Timeout;
 use std::collections::BTreeSet;
 use storescope::language::Language;
-use storescope::recovery::replay::map::StoreStateAtStep;
+use storescope::model::replay::map::StoreStateAtStep;
 use storescope::view_model::common::steps::StepRow;
 use storescope::view_model::layout::{selection, story};
 use yew::prelude::*;

@@ -5,7 +5,7 @@ use super::form::use_select_value;
 use crate::app::state::{LoadedStore, PtrEqRc};
 use storescope::facts;
 use storescope::language::{Language, keys};
-use storescope::recovery::ids::version_sources;
+use storescope::model::ids::version_sources;
 use storescope::view_model::common::broker_terms;
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;

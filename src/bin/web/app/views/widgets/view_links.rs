@@ -4,9 +4,9 @@
 use crate::app::views::ViewProps;
 use storescope::facts;
 use storescope::language::keys;
-use storescope::recovery::replay::map::LaneKind;
-use storescope::recovery::replay::trace::StoreSnapshotPoint;
-use storescope::recovery::{Location, Outcome};
+use storescope::model::replay::map::LaneKind;
+use storescope::model::replay::trace::StoreSnapshotPoint;
+use storescope::model::{Location, Outcome};
 use storescope::view_model::browse::file_rows;
 use storescope::view_model::navigation::route::View;
 use yew::prelude::*;

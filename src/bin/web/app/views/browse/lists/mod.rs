@@ -12,9 +12,9 @@ use storescope::contents::rows::{
     PullResponse, QueueOrIndexEntryList,
 };
 use storescope::language::keys;
-use storescope::recovery::Location;
-use storescope::recovery::replay::map::LaneKind;
-use storescope::recovery::replay::trace::StoreSnapshotPoint;
+use storescope::model::Location;
+use storescope::model::replay::map::LaneKind;
+use storescope::model::replay::trace::StoreSnapshotPoint;
 use storescope::store::ReadError;
 use storescope::store::StorePath;
 use storescope::view_model::browse::list_names::{self, QueueOrIndexSummary};

@@ -19,7 +19,7 @@ use sample_recovery::SampleRecovery;
 use storescope::broker::RecoveryOptions;
 use storescope::facts;
 use storescope::language::{Language, keys};
-use storescope::recovery::Facts;
+use storescope::model::Facts;
 use storescope::view_model::Tone;
 use storescope::view_model::compare::designs::{
     DesignComparisonColumn, DesignQuestion, FaultScenario, RELEASES,

@@ -10,8 +10,8 @@ use crate::landing::fetch;
 use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
 use storescope::language::Language;
+use storescope::model::Outcome;
 use storescope::protocol::{Request, Response};
-use storescope::recovery::Outcome;
 use storescope::view_model::compare::designs::DesignComparisonColumn;
 use yew::Callback;
 

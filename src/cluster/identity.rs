@@ -1,0 +1,61 @@
+//! Decides whether stores belong to one RocketMQ broker group or one Kafka cluster.
+
+use crate::broker::RecoveryOptions;
+use crate::broker::salvage::GroupIdentity;
+use crate::contents::rows::Explanation;
+use crate::facts;
+use crate::input;
+use crate::model::Fact;
+use crate::store::{ReadError, Store};
+
+/// Returns the names of the group whose logs a store replicates, if its files or its settings file
+/// show it.
+pub(super) fn group_of(store: &Store) -> Result<GroupIdentity, ReadError> {
+    match input::model_for(store, &RecoveryOptions::default()).salvager() {
+        Some(salvager) => salvager.group_identity(store),
+        None => Ok(GroupIdentity::new()),
+    }
+}
+
+/// Returns an error if two stores, each with its name, belong to different groups. Its text key is
+/// `nodes.<id>`.
+pub fn ensure_same_group(stores: [(&str, &Store); 2]) -> Result<(), Explanation> {
+    let [(left, left_store), (right, right_store)] = stores;
+    let [ours, theirs] = [left_store, right_store].map(|store| group_of(store).map_err(unread));
+    match first_conflict(&ours?, &theirs?) {
+        Some((setting, ours, theirs)) => Err(Explanation::new(
+            "other-group",
+            facts! {
+                left = Fact::path(left), right = Fact::path(right), setting = Fact::word(setting),
+                ours = Fact::path(ours), theirs = Fact::path(theirs),
+            },
+        )),
+        None => Ok(()),
+    }
+}
+
+/// Returns the first name that both groups have and that differs, with both values.
+pub(super) fn first_conflict<'g>(
+    ours: &'g GroupIdentity,
+    theirs: &'g GroupIdentity,
+) -> Option<(&'static str, &'g str, &'g str)> {
+    ours.iter().find_map(|(setting, name)| {
+        let other = theirs.get(setting).filter(|other| *other != name)?;
+        Some((*setting, name.as_str(), other.as_str()))
+    })
+}
+
+pub(super) fn unread(error: ReadError) -> Explanation {
+    let facts = facts! { path = Fact::path(error.file.as_str()), why = error.why };
+    Explanation::new("unread", facts)
+}
+
+/// Returns true if the pairs of `related` nodes connect all of `nodes`.
+pub(super) fn are_connected(nodes: &[usize], related: impl Fn(usize, usize) -> bool) -> bool {
+    let mut unreached = nodes.to_vec();
+    let mut frontier = Vec::from_iter(unreached.pop());
+    while let Some(node) = frontier.pop() {
+        frontier.extend(unreached.extract_if(.., |other| related(node, *other)));
+    }
+    unreached.is_empty()
+}

@@ -1,0 +1,133 @@
+//! A simulated recovery of a figure's store, as the frames that the page draws.
+
+use crate::broker::RecoveryOptions;
+use crate::model::Facts;
+use serde::{Deserialize, Serialize};
+use std::ops::Range;
+
+/// The messages of a figure's store, and what recovery does with them.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Figure {
+    /// The edits and lab actions that turn the essay's empty store into this one.
+    pub options: RecoveryOptions,
+    /// The messages that were sent.
+    pub messages: Vec<Message>,
+    pub files: Vec<LogFile>,
+    /// The selected message, if it is on the disk.
+    pub bytes: Option<MessageBytes>,
+    /// The first frame shows the files that the broker finds, and the last shows the result.
+    pub frames: Vec<Frame>,
+    pub answers: Answers,
+}
+
+/// A RocketMQ message or a Kafka record.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Message {
+    /// The number by which the texts name it: RocketMQ's count from 1, and Kafka's are offsets.
+    pub number: i64,
+    /// The offset in the log.
+    pub offset: i64,
+    /// The indexes of the messages that share one checksum with it.
+    pub batch: Range<usize>,
+}
+
+/// A commit log file or a segment.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct LogFile {
+    /// The number by which the texts name it: RocketMQ's count from 1, and Kafka's are offsets.
+    pub number: i64,
+    /// The second at which its first message was stored.
+    pub first_time: i64,
+    /// The indexes of its messages.
+    pub messages: Range<usize>,
+}
+
+/// The parts of a stored message that its checksum test needs.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct MessageBytes {
+    /// The size of the message or of its batch.
+    pub size: u64,
+    pub stored_checksum: u32,
+    pub computed_checksum: u32,
+    pub body: String,
+}
+
+/// The state after one step.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Frame {
+    pub files: Vec<Look>,
+    /// These three have one element for each message.
+    pub log: Vec<Look>,
+    pub queue: Vec<Look>,
+    pub index: Vec<Look>,
+    /// The second before which the first file to scan must begin.
+    pub limit: Option<i64>,
+    /// The indexes of the files that the search has rejected.
+    pub too_new: Vec<usize>,
+    /// The index of the file at which the scan begins.
+    pub start: Option<usize>,
+    /// The number of messages that stay in the log, and the offset at which it ends.
+    pub end: Option<(usize, i64)>,
+    /// The index of the message that the consumer receives next.
+    pub resumes: Option<usize>,
+    pub caption: Vec<Phrase>,
+}
+
+/// The state of a file, a message or an entry.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Look {
+    /// It is not on the disk.
+    Absent,
+    Stored,
+    /// It has a flipped bit that recovery has not found.
+    Damaged,
+    /// Recovery keeps it without reading it.
+    Trusted,
+    Verified,
+    Rejected,
+    Truncated,
+    Rebuilt,
+    /// It is intact and stays in the log, but no consumer receives it.
+    Unreachable,
+}
+
+impl Look {
+    /// Returns the id that style sheets and text keys use.
+    pub fn id(self) -> &'static str {
+        match self {
+            Self::Absent => "absent",
+            Self::Stored => "stored",
+            Self::Damaged => "damaged",
+            Self::Trusted => "trusted",
+            Self::Verified => "verified",
+            Self::Rejected => "rejected",
+            Self::Truncated => "truncated",
+            Self::Rebuilt => "rebuilt",
+            Self::Unreachable => "unreachable",
+        }
+    }
+}
+
+/// A sentence in no language yet. [`super::essay::Essay::sentence`] fills it.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Phrase {
+    pub key: String,
+    pub facts: Facts,
+}
+
+impl Phrase {
+    pub(crate) fn new(key: &str, facts: Facts) -> Self {
+        let key = key.to_owned();
+        Self { key, facts }
+    }
+}
+
+/// What an exercise asks the reader to predict.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Answers {
+    /// The index of the file at which the scan begins, if anything is scanned.
+    pub start: Option<usize>,
+    /// The number of messages that stay in the log.
+    pub kept: usize,
+    pub lost: usize,
+}

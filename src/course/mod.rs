@@ -1,0 +1,17 @@
+//! The course: two essays with interactive figures, and lessons on real stores.
+//!
+//! | module | responsibility |
+//! |---|---|
+//! | [`lesson`] | Parses `lesson.toml`: a story and a question about a store. |
+//! | [`essay`] | Outlines the essays and their sections. |
+//! | [`control`] | The controls with which a reader changes a figure. |
+//! | [`scene`] | The state of a figure's controls. |
+//! | [`figure`] | What a figure shows. |
+//! | [`simulation`] | Builds a scene's store and recovers it. It alone runs the analysis. |
+
+pub mod control;
+pub mod essay;
+pub mod figure;
+pub mod lesson;
+pub mod scene;
+pub mod simulation;

@@ -1,0 +1,108 @@
+//! Reports how the last startup ended, according to the broker's log in the input.
+//!
+//! The simulation sees only the store. A broker that failed because of its host or its cluster
+//! fails again, however healthy its files are.
+
+use crate::broker::BrokerModel;
+use crate::facts;
+use crate::language::keys;
+use crate::model::effect::Cure;
+use crate::model::finding::FindingRole;
+use crate::model::{Fact, Finding, Severity, ids};
+use crate::server_log::explain::{ExplainedLine, LogExplainer, LogExplanation, LoggedStartup};
+use crate::store::Store;
+use std::convert::Infallible;
+
+/// The number of bytes to read from the end of the log. A broker with thousands of partitions logs
+/// several MiB while it exits.
+const TAIL_BYTES: usize = 8 << 20;
+
+/// Returns a warning if the last startup failed for a reason that may still exist, or a note if it
+/// did not. A log that shows no end of a startup, or several nodes, gives neither.
+pub(super) fn last_startup_finding(
+    broker: &dyn BrokerModel,
+    store: &Store,
+    log: &str,
+) -> Option<Finding> {
+    let explanation = explain_tail(broker, log)?;
+    let [node] = explanation.nodes.as_slice() else {
+        return None;
+    };
+    // A full disk also stops a running broker, and is still full afterwards.
+    if explanation.events.iter().any(shows_full_disk) && store.disk().is_none() {
+        let id = ids::DISK_FULL_IN_LOG;
+        return Some(Finding::new(id, Severity::Warning, None, facts! {}));
+    }
+    match node.last_startup {
+        LoggedStartup::Completed => {
+            let id = ids::LAST_STARTUP_COMPLETED;
+            Some(Finding::new(id, Severity::Info, None, facts! {}))
+        }
+        LoggedStartup::Failed => {
+            let cause = node.cause.and_then(|index| explanation.events.get(index));
+            Some(failure_finding(broker, cause))
+        }
+        LoggedStartup::NotShown | LoggedStartup::Interrupted | LoggedStartup::Unfinished => None,
+    }
+}
+
+fn explain_tail(broker: &dyn BrokerModel, log: &str) -> Option<LogExplanation> {
+    let catalog = (broker.info().name, broker.known_log_lines()?);
+    let mut explainer = LogExplainer::new(vec![catalog], false);
+    let tail = log.as_bytes().get(log.len().saturating_sub(TAIL_BYTES)..)?;
+    let mut tail = tail.to_vec();
+    let name = broker.server_log_file_name();
+    let mut next_chunk = || Ok::<_, Infallible>(std::mem::take(&mut tail));
+    let Ok(()) = explainer.read(name, name, &mut next_chunk);
+    explainer.finish().0
+}
+
+/// Reports a failed startup. Only a cause that the simulation covers lets an all-clear remain.
+fn failure_finding(broker: &dyn BrokerModel, cause: Option<&ExplainedLine>) -> Finding {
+    let unexplained = |facts| {
+        Finding::new(
+            ids::LAST_STARTUP_UNEXPLAINED,
+            Severity::Warning,
+            None,
+            facts,
+        )
+    };
+    let Some(cause) = cause else {
+        return unexplained(facts! { cause = Fact::word(keys::LAST_STARTUP_NO_CAUSE) });
+    };
+    let Some(text) = cause.texts.first().filter(|_| !cause.is_unknown()) else {
+        return unexplained(facts! {
+            cause = Fact::word(keys::LAST_STARTUP_UNKNOWN_CAUSE),
+            quote = Fact::text(cause.exception.as_ref().unwrap_or(&cause.quote)),
+        });
+    };
+    let mut facts = cause.facts.clone();
+    facts.insert("cause".into(), Fact::word(text.clone()));
+    if let Some(cure) = &cause.cure {
+        facts.insert("cure".into(), Fact::word(cure.clone()));
+    }
+    if shows_full_disk(cause) || is_checked_in_store(broker, cause) {
+        Finding::new(ids::LAST_STARTUP_CHECKED, Severity::Info, None, facts)
+    } else if cause.cure.is_some() {
+        Finding::new(ids::LAST_STARTUP_FAILED, Severity::Warning, None, facts)
+    } else {
+        unexplained(facts)
+    }
+}
+
+/// Returns true if the disk was full, and no later startup has completed.
+fn shows_full_disk(line: &ExplainedLine) -> bool {
+    let is_no_space = ids::role(&line.id) == Some(FindingRole::FullDisk);
+    is_no_space && line.is_host_error && line.needs_attention()
+}
+
+/// Returns true if the cause is damage that the simulation finds for as long as it exists.
+fn is_checked_in_store(broker: &dyn BrokerModel, cause: &ExplainedLine) -> bool {
+    let catalog = broker.known_log_lines();
+    let is_rule = catalog.is_some_and(|catalog| catalog.lines.has_rule(&cause.id));
+    let is_damage = ids::find(&cause.id).is_some_and(|(_, effect)| {
+        use Cure::{Repair, RepairOrRestore, Restore, RestoreLog};
+        [Repair, RepairOrRestore, Restore, RestoreLog].contains(&effect.cure)
+    });
+    !cause.is_host_error && (is_rule || is_damage)
+}

@@ -1,0 +1,81 @@
+//! Reports the parts of a store that are missing from the input, and how the verdict depends on
+//! them.
+
+use crate::broker::{BadRequest, BrokerModel, RecoveryOptions};
+use crate::facts;
+use crate::model::{Fact, Finding, Outcome, Severity, ids};
+use crate::store::{Store, StorePath};
+use std::rc::Rc;
+
+/// The size limit of a log for which recovery is simulated a second time, to see how a missing
+/// shutdown marker file changes the result.
+const MAX_RERUN_BYTES: u64 = 256 << 20;
+
+/// Adds a finding if parts of the store are missing from the input. If the shutdown marker file is
+/// missing, recovery is simulated again with that file added, and a second finding says whether the
+/// result changes.
+pub(crate) fn report_missing_parts(
+    broker: &dyn BrokerModel,
+    store: &Store,
+    options: &RecoveryOptions,
+    outcome: &mut Outcome,
+) -> Result<(), BadRequest> {
+    let marker = broker.info().stop_file.map(StorePath::new);
+    let mut parts = broker.missing_paths(store);
+    parts.retain(|part| !options.has_no_marker || Some(part) != marker.as_ref());
+    if parts.is_empty() {
+        return Ok(());
+    }
+    let names: Vec<&str> = parts.iter().map(StorePath::as_str).collect();
+    let facts = facts! { parts = Fact::word(names.join(", ")) };
+    let mut findings =
+        vec![Finding::new(ids::PARTS_MISSING, Severity::Warning, None, facts).limiting()];
+    if let Some(marker) = marker
+        && parts.contains(&marker)
+    {
+        findings.push(missing_marker_finding(
+            broker, store, options, outcome, &marker,
+        )?);
+    }
+    outcome.findings.splice(0..0, findings);
+    Ok(())
+}
+
+/// Reports how `outcome` changes if the shutdown `marker` file is added. For a large store, the
+/// finding leaves that question open.
+fn missing_marker_finding(
+    broker: &dyn BrokerModel,
+    store: &Store,
+    options: &RecoveryOptions,
+    outcome: &Outcome,
+    marker: &StorePath,
+) -> Result<Finding, BadRequest> {
+    let mut facts = facts! { path = marker, cut = truncated_bytes(outcome) };
+    if outcome.ledger.total.bytes > MAX_RERUN_BYTES || outcome.has_many_files() {
+        return Ok(Finding::new(ids::STOP_OPEN, Severity::Warning, None, facts));
+    }
+    let mut with_marker = store.clone();
+    with_marker.insert(marker.clone(), Rc::new(Vec::new()));
+    let options = options.pinned_to_version_of(outcome);
+    let with_state = false;
+    let rerun = broker
+        .simulate_startup(&with_marker, &options, with_state, &mut |_| {})?
+        .outcome;
+    facts.insert("other".into(), truncated_bytes(&rerun).into());
+    let (id, severity) = if rerun.end.kind != outcome.end.kind {
+        (ids::STOP_ENDS, Severity::Warning)
+    } else if truncated_bytes(&rerun) == truncated_bytes(outcome) {
+        (ids::STOP_SAME, Severity::Info)
+    } else {
+        (ids::STOP_DIFFERS, Severity::Warning)
+    };
+    Ok(Finding::new(id, severity, None, facts))
+}
+
+fn truncated_bytes(outcome: &Outcome) -> u64 {
+    let ledger = &outcome.ledger;
+    ledger
+        .cut_readable
+        .bytes
+        .saturating_add(ledger.cut_unreadable.bytes)
+}

@@ -1,0 +1,102 @@
+//! Finds the stores of several nodes in one input.
+
+use super::{BrokerList, OpenedStore};
+use crate::broker::RecoveryOptions;
+use crate::model::Progress;
+use crate::store::{Store, StorePath};
+use std::collections::BTreeSet;
+
+/// The maximum number of other nodes whose files are used as sources for a repair.
+const MAX_REPLICAS: usize = 8;
+
+impl BrokerList<'_> {
+    /// Opens the store of each broker node in the input, and returns it with the node's folder
+    /// name. The result is empty if the input holds only one node.
+    pub fn open_nodes(
+        self,
+        input: Store,
+        options: &RecoveryOptions,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Vec<(String, OpenedStore)> {
+        let (input, _) = self.expand_archives(input, progress);
+        let folders = self.store_folders(&input);
+        if self.split_store_main_folder(&input, &folders).is_some() {
+            return Vec::new();
+        }
+        node_folders(&folders)
+            .into_iter()
+            .filter_map(|node| Some((node.to_string(), self.open_node(&input, &node, options)?)))
+            .collect()
+    }
+
+    /// Returns the stores of the other nodes in an input. `folders` are all its stores, and
+    /// `chosen` is the one that is analysed.
+    pub(super) fn open_other_node_stores(
+        self,
+        input: &Store,
+        folders: &[StorePath],
+        chosen: &StorePath,
+        options: &RecoveryOptions,
+    ) -> Vec<Store> {
+        let others = node_folders(folders)
+            .into_iter()
+            .filter(|node| node != chosen && chosen.below(node).is_none());
+        others
+            .take(MAX_REPLICAS)
+            .filter_map(|node| Some(self.open_node(input, &node, options)?.store))
+            .collect()
+    }
+
+    fn open_node(
+        self,
+        input: &Store,
+        node: &StorePath,
+        options: &RecoveryOptions,
+    ) -> Option<OpenedStore> {
+        let options = RecoveryOptions {
+            store: None,
+            ..options.clone()
+        };
+        self.open(input.rooted_at(node), &options, &mut |_| {}).ok()
+    }
+}
+
+/// Returns one folder for each broker node. These are the direct subfolders of the stores' deepest
+/// common ancestor.
+fn node_folders(stores: &[StorePath]) -> BTreeSet<StorePath> {
+    let [first, _, ..] = stores else {
+        return BTreeSet::new();
+    };
+    let parent = |folder: &StorePath| (!folder.as_str().is_empty()).then(|| folder.parent());
+    let mut ancestors = std::iter::successors(Some(first.parent()), parent);
+    let contains_all_stores =
+        |folder: &StorePath| stores.iter().all(|store| store.below(folder).is_some());
+    let common_ancestor = ancestors
+        .find(contains_all_stores)
+        .unwrap_or_else(|| StorePath::new(""));
+    let node_folder_of = |store: &StorePath| {
+        let name = store.below(&common_ancestor)?.split('/').next()?;
+        (!name.is_empty()).then(|| common_ancestor.join(name))
+    };
+    stores.iter().filter_map(node_folder_of).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_node_is_the_folder_in_which_the_paths_of_the_stores_first_differ() {
+        let nodes = |stores: &[&str]| {
+            let stores: Vec<StorePath> = stores.iter().map(|path| StorePath::new(path)).collect();
+            node_folders(&stores)
+                .iter()
+                .map(ToString::to_string)
+                .collect::<Vec<_>>()
+        };
+        assert_eq!(nodes(&["a/store", "b/store"]), ["a", "b"]);
+        assert_eq!(nodes(&["x/n1/d1", "x/n1/d2", "x/n2/d1"]), ["x/n1", "x/n2"]);
+        assert_eq!(nodes(&["", "backup"]), ["backup"]);
+        assert!(nodes(&["a/store"]).is_empty());
+    }
+}

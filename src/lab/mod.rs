@@ -1,0 +1,270 @@
+//! Tries other versions, settings, edits and simulated faults on a store, and compares the
+//! outcomes.
+//!
+//! The store is never modified: edits apply to a copy of its file list.
+
+pub mod faults;
+
+use crate::broker::{BadRequest, RecoveryOptions, RecoveryResult};
+use crate::evidence::Evidence;
+use crate::input;
+use crate::model::edit::{self, Edit};
+use crate::model::result::difference::{ComparedVerdictField, verdict_differences};
+use crate::model::result::outcome::{
+    AlternativeReleases, BrokerUsed, EndKind, EntryCounts, Ledger, StartupEnd,
+};
+use crate::model::{Outcome, Progress};
+use crate::operations;
+use crate::store::{ReadError, Store};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::fmt;
+use std::rc::Rc;
+
+/// An alternative scenario: other options, and edits to the store.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct WhatIf {
+    /// The version and settings of the startup.
+    pub asked: RecoveryOptions,
+    pub edits: Vec<Edit>,
+}
+
+/// The reason why a scenario could not be simulated.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum SimulationError {
+    Asked(BadRequest),
+    Unread(ReadError),
+}
+
+impl From<BadRequest> for SimulationError {
+    fn from(bad: BadRequest) -> Self {
+        Self::Asked(bad)
+    }
+}
+
+impl From<ReadError> for SimulationError {
+    fn from(error: ReadError) -> Self {
+        Self::Unread(error)
+    }
+}
+
+impl fmt::Display for SimulationError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Asked(bad) => bad.fmt(f),
+            Self::Unread(error) => error.fmt(f),
+        }
+    }
+}
+
+impl std::error::Error for SimulationError {}
+
+/// A summary of an outcome, without its steps.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct OutcomeSummary {
+    pub end: StartupEnd,
+    pub ledger: Ledger,
+    pub counts: EntryCounts,
+    /// How the verdict differs from that of the baseline startup, which is the left side of each
+    /// difference.
+    pub differs: Vec<ComparedVerdictField>,
+}
+
+impl OutcomeSummary {
+    /// Summarizes an outcome without comparing it.
+    pub fn of(outcome: &Outcome) -> Self {
+        Self {
+            end: outcome.end.clone(),
+            ledger: outcome.ledger,
+            counts: outcome.counts,
+            differs: Vec::new(),
+        }
+    }
+
+    /// Summarizes `other`, with its differences from the baseline `outcome`.
+    pub fn compared_with(outcome: &Outcome, other: &Outcome) -> Self {
+        Self {
+            differs: verdict_differences(outcome, other),
+            ..Self::of(other)
+        }
+    }
+}
+
+impl WhatIf {
+    /// Simulates the startup in this scenario.
+    pub fn recover(
+        &self,
+        store: &Store,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<RecoveryResult, SimulationError> {
+        let edited = edit::apply(store, &self.edits)?;
+        let options = options_with_setting_edits(&self.asked, &self.edits);
+        Ok(operations::recover(&edited, &options, false, progress)?)
+    }
+
+    /// Returns the scenario that changes only the version.
+    pub fn with_release(options: &RecoveryOptions, release: String) -> Self {
+        Self {
+            asked: RecoveryOptions {
+                release: Some(release),
+                ..options.clone()
+            },
+            edits: Vec::new(),
+        }
+    }
+}
+
+/// Returns the options with every `Edit::Set` in `edits` applied. These edits change broker
+/// settings, which are not in the store's files.
+pub fn options_with_setting_edits(options: &RecoveryOptions, edits: &[Edit]) -> RecoveryOptions {
+    let mut options = options.clone();
+    for edit in edits {
+        if let Edit::Set { setting, value } = edit {
+            options.override_setting(setting, value);
+            for topic in options.topics.values_mut() {
+                if let Some(own) = topic.get_mut(setting) {
+                    own.clone_from(value);
+                }
+            }
+        }
+    }
+    options
+}
+
+/// Returns the other groups of broker versions that could have written the files, or none if the
+/// options name a version.
+pub(crate) fn other_release_groups(
+    store: &Store,
+    options: &RecoveryOptions,
+    used: &BrokerUsed,
+) -> Vec<Vec<&'static str>> {
+    let mut groups = match options.release {
+        None => {
+            input::model_for(store, options)
+                .releases_that_can_start(store)
+                .allowed
+        }
+        Some(_) => Vec::new(),
+    };
+    let own = used.rules_of.as_ref().unwrap_or(&used.release);
+    groups.retain(|group| !group.contains(&own.as_str()));
+    groups
+}
+
+/// Startups on one store, by the option that selects their version.
+pub(crate) type StartupsByVersion = BTreeMap<String, Rc<RecoveryResult>>;
+
+/// The results under the other versions that could have written a store's files.
+#[derive(Default)]
+pub(crate) struct OtherVersions {
+    pub candidates: Vec<AlternativeReleases>,
+    /// The search for plans takes these, so that it need not simulate them again.
+    pub startups: StartupsByVersion,
+}
+
+impl OtherVersions {
+    pub fn without_startups(candidates: &[AlternativeReleases]) -> Self {
+        Self {
+            candidates: candidates.to_vec(),
+            ..Self::default()
+        }
+    }
+
+    /// Adds the result for a `group` of releases with identical recovery, compared with `outcome`.
+    ///
+    /// One startup normally covers the group. Its releases can differ in their earlier checks, such
+    /// as those of settings, so a release that fails such a check covers only itself.
+    fn simulate_group(
+        &mut self,
+        group: &[&str],
+        store: &Store,
+        options: &RecoveryOptions,
+        outcome: &Outcome,
+        describe: fn(&mut Outcome),
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<(), SimulationError> {
+        let trial_options = options.for_trial();
+        let mut remaining = group.iter();
+        while let Some(release) = remaining.next() {
+            let version = outcome.broker.release_option(release);
+            let scenario = WhatIf::with_release(&trial_options, version.clone());
+            let mut recovery = scenario.recover(store, progress)?;
+            describe(&mut recovery.outcome);
+
+            let fails_early_check = recovery.outcome.end.beside && !outcome.end.beside;
+            let mut releases = vec![(*release).to_owned()];
+            if !fails_early_check {
+                // This startup covers the rest of the group, which ends the loop.
+                releases.extend(remaining.by_ref().map(|&name| name.to_owned()));
+            }
+            self.candidates.push(AlternativeReleases {
+                releases,
+                differs: verdict_differences(outcome, &recovery.outcome),
+                end: recovery.outcome.end.clone(),
+            });
+            self.startups.insert(version, Rc::new(recovery));
+        }
+        Ok(())
+    }
+}
+
+/// Simulates the startup under every other broker version that could have written the files.
+/// `describe` adds the sentences to each outcome.
+///
+/// The result is empty if the options name a version, if the store has no verdict, or if one of the
+/// startups would read too much.
+pub(crate) fn simulate_other_versions(
+    store: &Store,
+    options: &RecoveryOptions,
+    outcome: &Outcome,
+    describe: fn(&mut Outcome),
+    progress: &mut dyn FnMut(Progress),
+) -> Result<OtherVersions, SimulationError> {
+    if let Some(saved) = Evidence::from_capsule_if_options_match(store, options)
+        && saved.asked.release == options.release
+    {
+        return Ok(OtherVersions::without_startups(&saved.outcome.candidates));
+    }
+    let mut others = OtherVersions::default();
+    let groups = other_release_groups(store, options, &outcome.broker);
+    if outcome.end.kind == EndKind::Unreadable || !are_affordable(&groups, store, options, outcome)?
+    {
+        return Ok(others);
+    }
+    for group in groups {
+        others.simulate_group(&group, store, options, outcome, describe, progress)?;
+        // The search for plans tries no other version on such a store.
+        if outcome.has_large_log() || outcome.has_many_files() {
+            others.startups.clear();
+        }
+    }
+    Ok(others)
+}
+
+/// Returns true if the startup under each of `groups` reads little enough to be simulated unasked.
+fn are_affordable(
+    groups: &[Vec<&str>],
+    store: &Store,
+    options: &RecoveryOptions,
+    outcome: &Outcome,
+) -> Result<bool, BadRequest> {
+    /// After a clean shutdown, RocketMQ scans three commit log files of 1 GiB.
+    const MAX_BYTES: u64 = 4 << 30;
+    const MAX_FILES: usize = 50_000;
+    if outcome.count_used_files() > MAX_FILES {
+        return Ok(false);
+    }
+    if outcome.ledger.total.bytes <= MAX_BYTES {
+        return Ok(true);
+    }
+    let broker = input::model_for(store, options);
+    for release in groups.iter().filter_map(|group| group.first()) {
+        let scenario = WhatIf::with_release(options, outcome.broker.release_option(release));
+        let preview = broker.steps_before_log_scan(store, &scenario.asked)?;
+        if !preview.is_refused && preview.reads.is_none_or(|bytes| bytes > MAX_BYTES) {
+            return Ok(false);
+        }
+    }
+    Ok(true)
+}

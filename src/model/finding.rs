@@ -1,0 +1,295 @@
+//! Findings: things that the user should know about a store, whether or not the broker notices
+//! them.
+
+pub use super::effect::FindingRole;
+use super::effect::{Cure, Effect, When};
+use super::harm::Harm;
+use super::replay::fact::{Fact, Facts};
+use super::replay::trace::{Location, RuleId};
+use crate::decode::properties::has_malformed_unicode_escape;
+use crate::facts;
+use crate::model::ids;
+use crate::store::{ReadError, StorePath};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// The id of the finding that the broker's operating system user lacks a file permission that
+/// startup needs.
+pub(crate) const MIXED_OWNERS: &str = ids::OWNERS_MIXED;
+
+/// How serious a finding is. The most serious sorts first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Severity {
+    Error,
+    Warning,
+    Info,
+}
+
+/// One observation about a store, such as damage, a risk or a limit of the analysis.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Finding {
+    /// An id such as `file.unknown`. Its text key in [`crate::language`] is `finding.<id>`.
+    pub id: String,
+    pub severity: Severity,
+    pub place: Option<Location>,
+    pub facts: Facts,
+    /// The text of the finding in English, for users who read the JSON output.
+    #[serde(default)]
+    pub sentence: String,
+    /// True if the finding affects a step of the recovery.
+    pub decisive: bool,
+    /// True if the finding concerns something that is not simulated, so that the predicted result
+    /// is incomplete.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub limits: bool,
+    /// True if ordinary operation would have left the same in a broker that never stopped, as with
+    /// a deleted topic or an abandoned group. Such a finding has no effect on the advice.
+    #[serde(default)]
+    pub history: bool,
+    /// Present if the finding describes harm that a startup does without logging it (a hazard).
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub hazard: Option<Hazard>,
+    /// The recovery step that the finding affects, or in which the reported harm occurs. It is
+    /// `None` if the step is not known.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub depends_on: Option<StepReference>,
+}
+
+/// Harm that a startup does silently because of how the broker works. It is not caused by damage,
+/// and the broker does not log it.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Hazard {
+    /// The tested releases that have this behaviour, such as `4.9.3`.
+    pub releases: Vec<String>,
+    /// The number of affected messages, or `None` if they were not read.
+    pub messages: Option<u64>,
+    /// The locations of the first affected messages.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub places: Vec<Location>,
+    /// True if the broker refuses to start because of something other than its message log, such as
+    /// an invalid setting or an auxiliary file.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub beside: bool,
+    /// True if the harm occurs only after startup, because data expires or the disk is too full.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub later: bool,
+}
+
+/// The recovery step that a finding links to: the step that the problem affects, or the step in
+/// which the harm occurs.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StepReference {
+    pub step: u32,
+    pub rule: RuleId,
+}
+
+/// The fact that marks a finding about the repaired store.
+const AFTER_REPAIR: &str = "afterRepair";
+/// The fact that marks a finding about one queue or topic of another finding.
+const ITEM: &str = "item";
+/// The fact that marks data that would not have expired in a broker that never stopped.
+const DOWNTIME: &str = "downtime";
+/// The fact that marks an unplaced loose file as a log file that was never written.
+const PREALLOCATED: &str = "preallocated";
+/// The fact that names a setting whose value is followed by a space.
+const SPACED: &str = "spaced";
+
+impl Finding {
+    /// Limits a result that lacks findings because of `error`. The store's own record of failed
+    /// reads is not enough, because it leaves out the bytes that a capsule did not keep.
+    pub(crate) fn failed_read(error: ReadError) -> Self {
+        let facts =
+            facts! { path = &StorePath::new(&error.file), at = error.offset, why = error.why };
+        Self::new(ids::READ_FAILED, Severity::Warning, None, facts).limiting()
+    }
+
+    /// Marks a finding of a repair plan, for a list of findings about the unchanged store.
+    pub(crate) fn mark_as_after_repair(&mut self) {
+        self.facts.insert(AFTER_REPAIR.into(), 1i64.into());
+    }
+
+    /// Marks the finding as one item of another. It only has the values for one command.
+    pub(crate) fn into_item(mut self) -> Self {
+        self.facts.insert(ITEM.into(), 1i64.into());
+        self
+    }
+
+    pub(crate) fn is_item(&self) -> bool {
+        self.facts.contains_key(ITEM)
+    }
+
+    /// Turns a finding about retention into a warning that the outage is to blame.
+    pub(crate) fn caused_by_downtime(mut self) -> Self {
+        self.facts.insert(DOWNTIME.into(), 1i64.into());
+        Self {
+            severity: Severity::Warning,
+            history: false,
+            ..self
+        }
+    }
+
+    pub(crate) fn is_caused_by_downtime(&self) -> bool {
+        self.facts.contains_key(DOWNTIME)
+    }
+
+    /// Returns a key that sorts the most harmful finding first. The table of findings breaks a tie.
+    pub(crate) fn rank(&self) -> Option<(Harm, usize)> {
+        ids::find(&self.id).map(|(position, effect)| (effect.harm, position))
+    }
+
+    pub(crate) fn about_preallocated_log(mut self) -> Self {
+        self.facts.insert(PREALLOCATED.into(), 1i64.into());
+        self
+    }
+
+    pub(crate) fn is_about_preallocated_log(&self) -> bool {
+        self.facts.contains_key(PREALLOCATED)
+    }
+
+    pub(crate) fn is_after_repair(&self) -> bool {
+        self.facts.contains_key(AFTER_REPAIR)
+    }
+
+    /// Returns true if the finding says how many messages it affects.
+    pub(crate) fn counts_messages(&self) -> bool {
+        self.facts.contains_key("messages")
+    }
+
+    /// Creates a plain finding. Its English sentence is filled in later.
+    pub fn new(id: &str, severity: Severity, place: Option<Location>, facts: Facts) -> Self {
+        Self {
+            id: id.to_owned(),
+            severity,
+            place,
+            facts,
+            sentence: String::new(),
+            decisive: false,
+            limits: false,
+            history: false,
+            hazard: None,
+            depends_on: None,
+        }
+    }
+
+    /// Returns true if the finding prevents startup; see [`Hazard::beside`].
+    pub fn blocks_startup(&self) -> bool {
+        self.hazard.as_ref().is_some_and(|hazard| hazard.beside)
+    }
+
+    /// Returns what the finding means for the advice.
+    pub(crate) fn effect(&self) -> Option<Effect> {
+        ids::find(&self.id).map(|(_, effect)| effect)
+    }
+
+    pub(crate) fn harm(&self) -> Option<Harm> {
+        self.effect().map(|effect| effect.harm)
+    }
+
+    /// Returns true if a service of the broker will hang because of this finding.
+    pub(crate) fn predicts_hang(&self) -> bool {
+        self.is_serious() && self.harm() == Some(Harm::Hang)
+    }
+
+    /// Returns true if the table of findings gives this one the role.
+    pub fn is(&self, role: FindingRole) -> bool {
+        ids::role(&self.id) == Some(role)
+    }
+
+    pub(crate) fn has_cure(&self, cure: Cure) -> bool {
+        self.effect().is_some_and(|effect| effect.cure == cure)
+    }
+
+    /// Returns true if the finding says in which order to start the nodes.
+    pub fn orders_nodes(&self) -> bool {
+        self.effect()
+            .is_some_and(|effect| effect.when == When::Joining)
+    }
+
+    /// Returns true for a warning or an error that is not [history](Self::history).
+    pub(crate) fn is_serious(&self) -> bool {
+        self.severity < Severity::Info && !self.history
+    }
+
+    /// Turns the finding into a note about the broker's [history](Self::history).
+    pub(crate) fn into_history(self) -> Self {
+        Self {
+            severity: Severity::Info,
+            history: true,
+            hazard: None,
+            ..self
+        }
+    }
+
+    /// Returns true if the finding describes harm that occurs only after startup; see
+    /// [`Hazard::later`].
+    pub fn is_later(&self) -> bool {
+        self.hazard.as_ref().is_some_and(|hazard| hazard.later)
+    }
+
+    /// Creates a finding that prevents startup; see [`Hazard::beside`].
+    pub fn startup_blocker(id: &str, place: Option<Location>, facts: Facts) -> Self {
+        Self {
+            hazard: Some(Hazard {
+                beside: true,
+                ..Hazard::default()
+            }),
+            ..Self::new(id, Severity::Warning, place, facts)
+        }
+    }
+
+    /// Creates the finding that the broker exits because the setting `key` has an invalid value.
+    /// `takes` describes the valid values.
+    pub(crate) fn invalid_setting(key: &str, takes: String) -> Self {
+        let facts = facts! { key = Fact::word(key.to_owned()), takes = Fact::word(takes) };
+        Self::startup_blocker(ids::SETTING_INVALID, None, facts)
+    }
+
+    /// Returns a finding if a value in the settings file has a malformed `\u` escape, which makes
+    /// the broker exit.
+    pub(crate) fn malformed_setting(settings: &BTreeMap<String, String>) -> Option<Self> {
+        let (key, _) = settings
+            .iter()
+            .find(|(_, value)| has_malformed_unicode_escape(value))?;
+        let facts = facts! { key = Fact::word(key.clone()) };
+        Some(Self::startup_blocker(ids::SETTING_ESCAPE, None, facts))
+    }
+
+    /// Creates the finding that the broker exits because the setting `given` requires the setting
+    /// `needs`. Both are written as in a configuration file.
+    pub(crate) fn unmet_setting_dependency(given: &'static str, needs: &'static str) -> Self {
+        Self::startup_blocker(
+            ids::SETTING_UNMET,
+            None,
+            facts! { given = given, needs = needs },
+        )
+    }
+
+    /// Notes that the finding exists only because a space follows the value of the setting `key`.
+    /// The settings file then seems to have the right value.
+    pub(crate) fn caused_by_space(mut self, key: Option<&'static str>) -> Self {
+        self.facts
+            .extend(key.map(|key| (SPACED.into(), key.into())));
+        self
+    }
+
+    /// Returns the setting that [`Self::caused_by_space`] has noted.
+    pub(crate) fn spaced_setting(&self) -> Option<&str> {
+        self.facts.get(SPACED).and_then(Fact::as_text)
+    }
+
+    /// Marks the finding as one about something that is not simulated, so that the predicted result
+    /// counts as incomplete.
+    pub fn limiting(mut self) -> Self {
+        self.limits = true;
+        self
+    }
+
+    /// Marks the finding as one that a recovery step depends on.
+    pub fn decisive(mut self) -> Self {
+        self.decisive = true;
+        self
+    }
+}

@@ -1,0 +1,149 @@
+//! The single recommended action for a store. Every command, the web page and the report get it
+//! from [`crate::advice::Verdict`].
+
+use super::basis::{StatedPremise, Subject};
+use super::claim::{ClaimState, StatedClaim};
+use crate::model::effect::{Cure, Grade};
+use crate::model::finding::Finding;
+use crate::model::harm::Harm;
+use crate::model::replay::fact::Fact;
+use crate::model::replay::trace::Location;
+use serde::{Deserialize, Serialize};
+
+/// The fact that overrides the action which the table of findings gives.
+const DEMANDED_ACTION: &str = "action";
+
+/// The recommended action for a store.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum AdvisedAction {
+    /// Start the broker without repairs. This is advised if nothing will be lost, if no repair can
+    /// save the lost messages, or if other replicas will send them again.
+    Start,
+    /// Apply the best repair plan before starting.
+    Repair,
+    /// Get files from a replica or a backup before starting.
+    Restore,
+    /// Change a setting, a permission or the version before starting.
+    Configure,
+    /// The analysis is incomplete.
+    Unknown,
+}
+
+/// The recommended action and its explanation, as the `advice` member of the JSON output.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Advice {
+    pub action: AdvisedAction,
+    /// The advice as an English sentence, for users who read the JSON output.
+    pub sentence: String,
+    /// The premises of the advice, one for each subject.
+    #[serde(default)]
+    pub basis: Vec<StatedPremise>,
+    /// The subjects that are not settled and could change the action.
+    #[serde(default, rename = "dependsOn")]
+    pub depends_on: Vec<Subject>,
+    /// What the files claim about each other, and whether that holds.
+    #[serde(default)]
+    pub claims: Vec<StatedClaim>,
+    /// What to do, in order.
+    #[serde(default)]
+    pub steps: Vec<StatedStep>,
+}
+
+/// One thing to do, as an element of `advice.steps` in the JSON output.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StatedStep {
+    /// The step in English.
+    pub sentence: String,
+    /// The shell commands that carry it out, one per line.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub command: Option<String>,
+    /// The indexes of the problems that it is for.
+    pub problems: Vec<usize>,
+}
+
+/// One cause with the findings that follow from it, as an element of `problems` in the JSON output.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StatedProblem {
+    /// The kind of cause.
+    #[serde(default)]
+    pub id: String,
+    /// The cause and its cost in English.
+    pub sentence: String,
+    /// Indexes into the list of findings. A cause that only a recovery step shows has none.
+    pub findings: Vec<usize>,
+    /// Where the cause is. The place of a problem of the host is the store, with an empty path.
+    #[serde(default)]
+    pub places: Vec<Location>,
+    #[serde(default)]
+    pub lost: StatedLoss,
+}
+
+/// The user messages that a problem loses. A number is `None` if the plan's total is unknown.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct StatedLoss {
+    pub as_it_is: Option<u64>,
+    pub advised: Option<u64>,
+}
+
+impl Advice {
+    /// Returns true if the files contradict each other.
+    pub fn has_broken_claim(&self) -> bool {
+        let mut claims = self.claims.iter();
+        claims.any(|claim| claim.state == ClaimState::Broken)
+    }
+}
+
+impl AdvisedAction {
+    /// Returns the action for a finding that remains under a plan, if it asks for any.
+    pub(crate) fn for_finding(finding: &Finding) -> Option<Self> {
+        if let Some(demanded) = finding.facts.get(DEMANDED_ACTION).and_then(Fact::as_text) {
+            let actions = [Self::Start, Self::Restore, Self::Configure, Self::Unknown];
+            return actions.into_iter().find(|it| it.as_str() == demanded);
+        }
+        let effect = finding.effect()?;
+        let action = match effect.cure {
+            _ if finding.is_caused_by_downtime() => Self::Configure,
+            // The ranking of the plans weighs any other harm that a repair could have cured.
+            Cure::Repair if effect.harm == Harm::Hang => Self::Restore,
+            Cure::Nothing
+            | Cure::Resend
+            | Cure::Repair
+            | Cure::ProvideFiles
+            | Cure::ProvideMarker
+            | Cure::ChoosePlan => return None,
+            Cure::Precaution | Cure::AfterStartup => Self::Start,
+            Cure::RepairOrRestore | Cure::Restore | Cure::RestoreLog => Self::Restore,
+            Cure::Configure
+            | Cure::StopBroker
+            | Cure::FreeSpace
+            | Cure::OtherVersion
+            | Cure::MoveFiles => Self::Configure,
+        };
+        Some(match effect.grade {
+            Grade::Measured => action,
+            Grade::Guessed => Self::Start,
+        })
+    }
+
+    /// Marks `finding` as asking for this action. That is needed only if an earlier release, or the
+    /// broker of another package, has chosen the action.
+    pub(crate) fn demand_for(self, mut finding: Finding) -> Finding {
+        finding
+            .facts
+            .insert(DEMANDED_ACTION.into(), self.as_str().into());
+        finding
+    }
+
+    /// Returns the id that is used in JSON and in style sheets.
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::Start => "start",
+            Self::Repair => "repair",
+            Self::Restore => "restore",
+            Self::Configure => "configure",
+            Self::Unknown => "unknown",
+        }
+    }
+}

@@ -1,0 +1,157 @@
+//! The intact data that a startup truncates or deletes, and that nothing brings back.
+//!
+//! Intact data is precious unless a rule in [`DestructionRules`] says why not.
+
+use super::effects::ReplicationRole;
+use super::losses::{Loss, LossFate, LossKind};
+use crate::decode::hex;
+use crate::model::Finding;
+use crate::store::StorePath;
+use sha2::{Digest, Sha256};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// What a startup destroys. Data that is already damaged or missing does not count, and neither
+/// does data that stays on disk without being served.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Destruction {
+    pub user_messages: u64,
+    /// Records of committed offsets and of the groups that own them.
+    pub committed_offsets: u64,
+    /// Records of the cluster's metadata.
+    pub metadata_records: u64,
+    /// The broker's other records by their topic, such as the state of transactions.
+    pub internal_records: BTreeMap<String, u64>,
+    /// The records that an earlier startup has truncated already. They are not destroyed again.
+    pub(crate) remains: u64,
+    pub(crate) token: Option<String>,
+}
+
+impl Destruction {
+    /// Returns true if nothing is destroyed.
+    pub fn is_empty(&self) -> bool {
+        self.user_messages == 0
+            && self.committed_offsets == 0
+            && self.metadata_records == 0
+            && self.internal_records.is_empty()
+    }
+
+    /// Returns a short name for exactly this loss. It does not depend on the startup time.
+    pub fn token(&self) -> String {
+        (self.token.clone()).unwrap_or_else(|| Fingerprint::default().token())
+    }
+
+    pub(crate) fn add(&mut self, other: &Self) {
+        add_to(&mut self.user_messages, other.user_messages);
+        add_to(&mut self.committed_offsets, other.committed_offsets);
+        add_to(&mut self.metadata_records, other.metadata_records);
+        add_to(&mut self.remains, other.remains);
+        for (topic, records) in &other.internal_records {
+            self.add_internal(topic, *records);
+        }
+    }
+
+    fn add_internal(&mut self, topic: &str, records: u64) {
+        match self.internal_records.get_mut(topic) {
+            Some(count) => add_to(count, records),
+            None => drop(self.internal_records.insert(topic.to_owned(), records)),
+        }
+    }
+}
+
+fn add_to(count: &mut u64, amount: u64) {
+    *count = count.saturating_add(amount);
+}
+
+/// What a broker knows about one startup that decides which of its losses are gone for good.
+#[derive(Debug, Default)]
+#[doc(hidden)]
+pub struct DestructionRules {
+    /// This node's role for each log. The commit log has an empty name.
+    pub(crate) roles: BTreeMap<StorePath, ReplicationRole>,
+    /// The logs that the broker deletes entirely.
+    pub(crate) deleted_logs: BTreeSet<StorePath>,
+    /// The offset in the commit log from which the records are the remains of an earlier
+    /// truncation. A broker that had kept running would overwrite them too.
+    pub(crate) remains_from: Option<i64>,
+    /// The topic that holds the committed offsets, if one does.
+    pub(crate) offsets_topic: Option<&'static str>,
+    pub(crate) deletions: Vec<Deletion>,
+}
+
+/// Intact records that the broker deletes, and that have no row among the losses.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub struct Deletion {
+    pub(crate) cause: Finding,
+    pub(crate) log: StorePath,
+    /// The offsets that identify the part of the log.
+    pub(crate) offsets: [i64; 2],
+    /// It is empty if that part is not due yet at this startup time.
+    pub(crate) destroyed: Destruction,
+}
+
+impl DestructionRules {
+    /// Returns true if `loss` is intact, leaves the disk, and is not fetched again.
+    pub(crate) fn erases(&self, loss: &Loss) -> bool {
+        let is_in_deleted_log =
+            || !self.deleted_logs.is_empty() && self.deleted_logs.contains(&loss.log());
+        loss.readable
+            && !loss.refetched
+            && !self.is_remains(loss)
+            && (loss.fate == LossFate::Cut || is_in_deleted_log())
+    }
+
+    fn is_remains(&self, loss: &Loss) -> bool {
+        let offsets = self.remains_from.zip(loss.physical_offset);
+        offsets.is_some_and(|(remains, offset)| offset >= remains)
+    }
+
+    /// Counts what `loss` destroys. No application expects the records of an aborted transaction.
+    pub(crate) fn count(&self, loss: &Loss, destroyed: &mut Destruction) {
+        let records = loss.messages();
+        match loss.kind {
+            _ if self.is_remains(loss) => add_to(&mut destroyed.remains, records),
+            _ if !self.erases(loss) => {}
+            _ if self.offsets_topic == Some(loss.topic.as_str()) => {
+                add_to(&mut destroyed.committed_offsets, records);
+            }
+            Some(LossKind::Aborted) => {}
+            _ if loss.is_user_message() => add_to(&mut destroyed.user_messages, records),
+            _ => destroyed.add_internal(&loss.topic, records),
+        }
+    }
+}
+
+/// Identifies a loss. Operators keep its token in their settings, so the bytes that are hashed must
+/// not change.
+#[derive(Clone, Default)]
+pub(crate) struct Fingerprint(Sha256);
+
+impl Fingerprint {
+    /// Adds erased records of any kind, so that the token is the same whether or not a timed
+    /// message is due.
+    pub fn add_loss(&mut self, loss: &Loss) {
+        let numbers = [
+            i64::from(loss.slot.queue_number()),
+            loss.slot.offset(),
+            loss.physical_offset.unwrap_or(-1),
+            loss.store_timestamp.unwrap_or(-1),
+        ];
+        self.add(&loss.topic, &numbers);
+    }
+
+    /// Adds the part of the log `name` that `numbers` describe.
+    pub fn add(&mut self, name: &str, numbers: &[i64]) {
+        self.0.update(name);
+        self.0.update([0]);
+        for number in numbers {
+            self.0.update(number.to_be_bytes());
+        }
+    }
+
+    pub fn token(&self) -> String {
+        const TOKEN_BYTES: usize = 8;
+        let digest = self.0.clone().finalize();
+        hex(digest.get(..TOKEN_BYTES).unwrap_or_default())
+    }
+}

@@ -1,0 +1,343 @@
+//! The single assessment on which every command, view and report is based.
+//!
+//! An assessment is the list of plans for a store, best first. The plan without repairs holds the
+//! losses and side effects of starting the store as it is, and
+//! [`crate::advice::Verdict`] derives the advice from the list.
+
+use super::basis::Assessed;
+use super::damage::name_damage;
+use super::plans::PlanSearch;
+use super::trial::{PlanSimulator, list_truncation, without_files};
+use crate::advice::problems;
+use crate::broker::{RecoveryOptions, RecoveryResult};
+use crate::evidence::Evidence;
+use crate::facts;
+use crate::input;
+use crate::lab::{OtherVersions, SimulationError, StartupsByVersion};
+use crate::model::effect::Cure;
+use crate::model::result::advice::AdvisedAction;
+use crate::model::result::effects::StartupSideEffects;
+use crate::model::result::losses::{Loss, LossCount};
+use crate::model::result::outcome::Outcome;
+use crate::model::result::plan::{ExpectedPlanResult, ManualPrerequisite, Plan};
+use crate::model::{Fact, Finding, Progress, Severity, history, ids};
+use crate::operations;
+use crate::store::{ReadError, Store, StorePath};
+use std::collections::BTreeSet;
+
+/// Options that select how thoroughly a store is assessed.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct AssessmentScope {
+    /// Search all of a large log for losses, and not only the files that startup affects.
+    pub whole_log: bool,
+    /// Count the losses of the unrepaired store in all files of a large log. Repair plans are still
+    /// evaluated only on the files that startup affects.
+    pub all_losses: bool,
+    /// Also look for repair plans that only shorten the startup. Such plans never change the
+    /// recommended action.
+    pub faster_plans: bool,
+    /// The current time in Unix milliseconds. The plans assume a startup at this time, unless the
+    /// options give another.
+    pub now_ms: Option<i64>,
+}
+
+impl AssessmentScope {
+    /// Returns the default scope for a store that is about to be started.
+    pub fn at(now_ms: i64) -> Self {
+        Self {
+            now_ms: Some(now_ms),
+            ..Self::default()
+        }
+    }
+
+    /// Returns true if an assessment in this scope has everything that `other` asks for, whatever
+    /// their times.
+    pub(crate) fn includes(self, other: Self) -> bool {
+        self.whole_log >= other.whole_log
+            && self.all_losses >= other.all_losses
+            && self.faster_plans >= other.faster_plans
+    }
+
+    /// Adjusts the scope for a report or a saved analysis. These also list plans that only shorten
+    /// the startup, unless the log is large and is not read in full.
+    pub(crate) fn for_report_or_capsule(self, outcome: &Outcome) -> Self {
+        Self {
+            faster_plans: self.whole_log || !outcome.has_large_log(),
+            ..self
+        }
+    }
+}
+
+/// Counts the losses of a startup as [`evaluate_repair_plans`] does, without trying any plan.
+/// `original` is the store before any edit.
+pub(crate) fn count_losses(
+    original: &Store,
+    started: &RecoveryResult,
+    options: &RecoveryOptions,
+    progress: &mut dyn FnMut(Progress),
+) -> Result<Option<LossCount>, ReadError> {
+    visit_losses(original, started, options, &mut drop, progress)
+}
+
+/// Like [`count_losses`], and passes each loss to `visit`.
+pub(crate) fn visit_losses(
+    original: &Store,
+    recovery: &RecoveryResult,
+    options: &RecoveryOptions,
+    visit: &mut dyn FnMut(Loss),
+    progress: &mut dyn FnMut(Progress),
+) -> Result<Option<LossCount>, ReadError> {
+    let skipped_files = files_skipped_in_loss_search(original, recovery, options)?;
+    let examined = without_files(original, &skipped_files);
+    let mut count = operations::losses(&examined, recovery, options, visit, progress)?;
+    // Files that were left out of the search look as if retention had deleted them, so the
+    // retention count would be wrong.
+    if !skipped_files.is_empty()
+        && let Some(count) = &mut count
+    {
+        count.cleaned = 0;
+    }
+    Ok(count)
+}
+
+/// Counts the losses as [`evaluate_repair_plans`] does, and writes the counts into the outcome. A
+/// file that cannot be read adds a finding.
+pub fn record_losses(
+    original: &Store,
+    started: &mut RecoveryResult,
+    options: &RecoveryOptions,
+) -> Result<(), ReadError> {
+    let counted = count_losses(original, started, options, &mut |_| {});
+    started.outcome.losses =
+        counted.inspect_err(|error| record_read_error(&mut started.outcome, error))?;
+    Ok(())
+}
+
+/// Returns the files of a large log that need not be searched for losses.
+fn files_skipped_in_loss_search(
+    store: &Store,
+    started: &RecoveryResult,
+    options: &RecoveryOptions,
+) -> Result<BTreeSet<StorePath>, ReadError> {
+    match input::model_for(store, options).impact_analyzer() {
+        Some(advisor) if started.outcome.has_large_log() => {
+            advisor.unaffected_files(store, started)
+        }
+        _ => Ok(BTreeSet::new()),
+    }
+}
+
+/// Returns the plans for a store, best first. `visit` receives the losses of `started`, the startup
+/// on the unrepaired store.
+pub fn evaluate_repair_plans(
+    store: &Store,
+    started: &RecoveryResult,
+    options: &RecoveryOptions,
+    scope: AssessmentScope,
+    visit: &mut dyn FnMut(Loss),
+    progress: &mut dyn FnMut(Progress),
+) -> Result<Vec<Plan>, SimulationError> {
+    let other_versions = OtherVersions::without_startups(&started.outcome.candidates);
+    assess(
+        store,
+        started,
+        options,
+        scope,
+        other_versions,
+        visit,
+        progress,
+    )
+}
+
+/// Like [`evaluate_repair_plans`]. `other_versions` are the results under the other versions that
+/// could have written the files.
+pub(crate) fn assess(
+    store: &Store,
+    recovery: &RecoveryResult,
+    options: &RecoveryOptions,
+    scope: AssessmentScope,
+    other_versions: OtherVersions,
+    visit: &mut dyn FnMut(Loss),
+    progress: &mut dyn FnMut(Progress),
+) -> Result<Vec<Plan>, SimulationError> {
+    // A capsule (a saved analysis) without all bytes of the store cannot be assessed again, so
+    // return the plans that were saved in it.
+    if let Some(evidence) = Evidence::from_capsule_if_options_match(store, options) {
+        evidence.losses.iter().flatten().cloned().for_each(visit);
+        return Ok(evidence.plans.clone().unwrap_or_default());
+    }
+
+    let OtherVersions {
+        candidates,
+        startups,
+    } = other_versions;
+    let mut search = prepare_search(store, recovery, options, scope, startups, progress)?;
+    let has_tried_plans_elsewhere = !search.other_versions.is_empty();
+    let mut newest_loss_ms = None;
+    let (mut plans, obstacle) = search.find_best_plans(recovery, &mut |loss| {
+        if loss.readable {
+            newest_loss_ms = newest_loss_ms.max(loss.store_timestamp);
+        }
+        visit(loss);
+    })?;
+    let revealed = search.revealed;
+    let outcome = &recovery.outcome;
+    let unrepaired = plans.iter_mut().find(|plan| plan.is_unrepaired());
+    if let Some(plan) = unrepaired.filter(|_| outcome.truncates_before_failing()) {
+        list_truncation(store, recovery, options, plan, visit, progress)?;
+    }
+    let mut all = problems::combine(outcome, &mut plans, revealed);
+    name_damage(store, options, outcome, &mut all)?;
+    if let Some(unrepaired) = plans.iter_mut().find(|plan| plan.is_unrepaired()) {
+        unrepaired.problems = Some(all);
+    }
+    (obstacle.iter()).for_each(|finding| add_finding(outcome, &mut plans, finding));
+
+    let assessed = Assessed {
+        store,
+        options,
+        recovery,
+        other_versions: &candidates,
+        plans: &plans,
+        newest_loss_ms,
+        has_tried_plans_elsewhere,
+    };
+    let basis = assessed.basis();
+    let claims = assessed.shared_claims(&basis, progress);
+    if let Some(unrepaired) = plans.iter_mut().find(|plan| plan.is_unrepaired()) {
+        unrepaired.basis = Some(basis);
+        unrepaired.claims.extend(claims);
+    }
+    let contradictions = plans.iter().flat_map(|plan| &plan.claims);
+    let shared = contradictions.filter(|claim| claim.subject.is_beyond_startup());
+    for finding in Vec::from_iter(shared.filter_map(|claim| claim.finding.clone())) {
+        add_finding(outcome, &mut plans, &finding);
+    }
+    plans.iter_mut().for_each(forget_counts_on_full_disk);
+    Ok(plans)
+}
+
+/// Adds a finding that no simulated startup has made to the problems. It becomes the prerequisite
+/// of starting the store as it is, if it is the most urgent.
+fn add_finding(outcome: &Outcome, plans: &mut [Plan], finding: &Finding) {
+    problems::add_finding(outcome, plans, finding);
+    if let Some(plan) = plans.iter_mut().find(|plan| plan.is_unrepaired()) {
+        let own = AdvisedAction::for_finding(finding).map(|action| ManualPrerequisite {
+            action,
+            finding: finding.clone(),
+        });
+        let candidates = own.into_iter().chain(plan.prerequisite.take());
+        plan.prerequisite = candidates.min_by_key(ManualPrerequisite::urgency);
+    }
+}
+
+/// A startup on a full disk fails at an unknown point, and can lose anything before it does.
+fn forget_counts_on_full_disk(plan: &mut Plan) {
+    let prerequisite = plan.prerequisite.as_ref();
+    let effect = prerequisite.and_then(|prerequisite| prerequisite.finding.effect());
+    let is_full = effect.is_some_and(|it| it.precedes_startup() && it.cure == Cure::FreeSpace);
+    if is_full && plan.is_unrepaired() {
+        plan.expect = ExpectedPlanResult {
+            effects: Some(StartupSideEffects::default()),
+            ..ExpectedPlanResult::default()
+        };
+    }
+}
+
+/// Sets up the search for plans. Unless `scope` asks for the entire log, the search on a large
+/// store skips the files that `recovery` does not affect, and tests no other broker version.
+fn prepare_search<'s>(
+    store: &'s Store,
+    recovery: &RecoveryResult,
+    options: &RecoveryOptions,
+    scope: AssessmentScope,
+    other_startups: StartupsByVersion,
+    progress: &'s mut dyn FnMut(Progress),
+) -> Result<PlanSearch<'s>, ReadError> {
+    let simulator = prepare_simulator(store, recovery, options, scope, progress)?;
+    let broker_used = &recovery.outcome.broker;
+    let is_small = simulator.skipped_files.is_empty() && !recovery.outcome.has_many_files();
+    let is_thorough = scope.whole_log || is_small;
+    let other_versions = if is_thorough {
+        crate::lab::other_release_groups(store, options, broker_used)
+            .iter()
+            .filter_map(|group| group.first())
+            .map(|release| broker_used.release_option(release))
+            .collect()
+    } else {
+        Vec::new()
+    };
+
+    Ok(PlanSearch {
+        simulator,
+        other_versions,
+        other_startups,
+        always_tests_second_crash: is_thorough,
+        seeks_faster_plan: scope.faster_plans,
+        counts_all_losses: scope.all_losses,
+        last_startup: None,
+        version_conflict: None,
+        revealed: Vec::new(),
+    })
+}
+
+pub(super) fn prepare_simulator<'s>(
+    store: &'s Store,
+    recovery: &RecoveryResult,
+    options: &RecoveryOptions,
+    scope: AssessmentScope,
+    progress: &'s mut dyn FnMut(Progress),
+) -> Result<PlanSimulator<'s>, ReadError> {
+    Ok(PlanSimulator {
+        original: store,
+        options: options.pinned_to_version_of(&recovery.outcome),
+        broker: input::model_for(store, options),
+        time_ms: options.at.or(scope.now_ms),
+        skipped_files: match scope.whole_log {
+            true => BTreeSet::new(),
+            false => files_skipped_in_loss_search(store, recovery, options)?,
+        },
+        progress,
+        startup_count: 0,
+        finishing: Vec::new(),
+        committed_offsets: Default::default(),
+    })
+}
+
+/// Returns the plans worth offering, best first, after reading the entire log. They always include
+/// starting the store unchanged.
+pub fn find_plans(
+    store: &Store,
+    started: &RecoveryResult,
+    options: &RecoveryOptions,
+    progress: &mut dyn FnMut(Progress),
+) -> Result<Vec<Plan>, SimulationError> {
+    let scope = AssessmentScope {
+        whole_log: true,
+        faster_plans: true,
+        ..AssessmentScope::default()
+    };
+    evaluate_repair_plans(store, started, options, scope, &mut drop, progress)
+}
+
+/// Writes the result of [`evaluate_repair_plans`] into an outcome.
+pub(crate) fn record_assessment(outcome: &mut Outcome, plans: Result<&[Plan], &SimulationError>) {
+    match plans {
+        Ok(plans) => {
+            if let Some(unrepaired) = plans.iter().find(|plan| plan.is_unrepaired()) {
+                outcome.losses = unrepaired.expect.losses;
+                history::append_new_findings(&mut outcome.findings, &unrepaired.history);
+                let causes = problems::findings_beyond(outcome, unrepaired);
+                outcome.findings.extend(causes);
+            }
+        }
+        Err(SimulationError::Unread(error)) => record_read_error(outcome, error),
+        Err(SimulationError::Asked(_)) => {}
+    }
+}
+
+fn record_read_error(outcome: &mut Outcome, error: &ReadError) {
+    let facts = facts! { path = Fact::path(error.file.as_str()), at = error.offset, why = error.why.clone() };
+    let finding = Finding::new(ids::LOSSES_UNREAD, Severity::Warning, None, facts);
+    outcome.findings.insert(0, finding.limiting());
+}
