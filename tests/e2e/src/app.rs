@@ -5,6 +5,9 @@ use serde_json::{Value, json};
 use std::env;
 use std::path::Path;
 
+/// Matches if the application has replaced the first screen, and waits for no reply.
+pub(crate) const IDLE: &str = "html:not([data-pending]):not(:has(#first))";
+
 /// Returns the section that contains a view. The comparison of versions belongs to no section.
 pub fn section_of(view: &str) -> Option<&'static str> {
     match view {
@@ -69,6 +72,22 @@ impl Browser {
         self.goto(&format!("{}{link}", page.url()))?;
         self.opened.replace(Some(page));
         self.wait_for_element(".workbench")
+    }
+
+    /// Waits until the page has received and rendered all pending replies.
+    pub fn wait_until_idle(&self) -> Result<()> {
+        self.wait_for("the pending replies", Self::is_idle)
+    }
+
+    /// Returns true if the page stays idle for two frames. A view that has just been rendered
+    /// measures its width in the first frame, and may then send another query.
+    pub(crate) fn is_idle(&self) -> Result<bool> {
+        let script = "for (let frame = 0; document.querySelector(arguments[0]); frame++) {
+                if (frame === 2 || document.hidden) return true;
+                await new Promise(requestAnimationFrame);
+            }
+            return false;";
+        Ok(self.js(script, &json!([IDLE]))? == true)
     }
 
     /// Opens a view as a user does: first its section, then its tab.

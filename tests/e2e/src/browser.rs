@@ -125,29 +125,41 @@ impl Browser {
         Ok(())
     }
 
-    /// Waits for an element and clicks its centre. It is an error if the element is hidden or
-    /// covered. A reply of a worker can move the element after the driver has aimed at it, so a
-    /// click that misses is withheld from the page and repeated.
+    /// Waits for an element and for the page's pending replies, and clicks the element's centre
+    /// once. It is an error if the element is hidden or covered, or moves away from the pointer.
     pub fn click(&self, css: &str) -> Result<()> {
-        const ATTEMPTS: usize = 3;
-        self.wait_for(css, |browser| browser.exists(css))?;
-        for _ in 0..ATTEMPTS {
-            self.js(CLICK_GUARD, &json!([css]))?;
-            self.post_to_element(css, "click", &json!({}))?;
-            if self.js("return self.endClickGuard?.()", &json!([]))? != true {
-                return Ok(());
+        self.wait_for(css, |browser| {
+            if !browser.is_idle()? {
+                return Err("the page has pending replies".into());
             }
-        }
-        Err(format!("{css} moved away from {ATTEMPTS} clicks").into())
+            browser.exists(css)
+        })?;
+        self.click_once(css)
     }
 
-    fn post_to_element(&self, css: &str, command: &str, body: &Value) -> Result<()> {
-        retry_if_stale(|| {
-            let path = format!("/element/{}/{command}", self.find(css)?);
-            self.session.post(&path, body)
-        })
-        .map_err(|error| format!("{command} on {css}: {error}"))?;
+    /// Like [`Self::click`], for a test that acts before the page has finished its work.
+    pub fn click_while_busy(&self, css: &str) -> Result<()> {
+        self.wait_for(css, |browser| browser.exists(css))?;
+        self.click_once(css)
+    }
+
+    fn click_once(&self, css: &str) -> Result<()> {
+        self.js(CLICK_GUARD, &json!([css]))?;
+        let clicked = self.post_to_element(css, "click", &json!({}));
+        let missed = self.js("return self.endClickGuard?.()", &json!([]));
+        clicked?;
+        if missed? == true {
+            return Err(
+                format!("{css} moved away from the click\n{}", self.failure_report()).into(),
+            );
+        }
         Ok(())
+    }
+
+    fn post_to_element(&self, css: &str, command: &str, body: &Value) -> Result<Value> {
+        let path = format!("/element/{}/{command}", self.find(css)?);
+        let reply = self.session.post(&path, body);
+        reply.map_err(|error| format!("{command} on {css}: {error}").into())
     }
 
     /// Presses and releases a key wherever the focus is. Names are those of `KeyboardEvent.key`,
@@ -162,7 +174,8 @@ impl Browser {
     /// Chooses files (or a folder, if the input takes one) for an `<input type=file>`.
     pub fn set_files(&self, css: &str, paths: &[impl AsRef<Path>]) -> Result<()> {
         let text = absolute(paths)?.join("\n");
-        self.post_to_element(css, "value", &json!({ "text": text }))
+        retry_if_stale(|| self.post_to_element(css, "value", &json!({ "text": text })))?;
+        Ok(())
     }
 
     /// Drops local files and directories on the centre of an element's visible part.

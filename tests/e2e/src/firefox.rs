@@ -4,6 +4,7 @@
 //! A message is its length in decimal, a colon, and JSON. A command is `[0, id, name, parameters]`,
 //! and its reply `[1, id, error, result]`.
 
+use crate::app::IDLE;
 use crate::session::retry_if_stale;
 use crate::{OtherEngine, Result, TempDir};
 use serde_json::{Value, json};
@@ -108,8 +109,11 @@ impl OtherEngine for Firefox {
     }
 
     fn click(&mut self, css: &str) -> Result<()> {
-        self.element_command("ElementClick", css, json!({}))
-            .map(drop)
+        self.wait_for(css)?;
+        self.wait_for(IDLE)?;
+        // A reply may have replaced the element.
+        let id = self.wait_for(css)?;
+        self.command("ElementClick", &json!({ "id": id })).map(drop)
     }
 
     fn type_into(&mut self, css: &str, text: &str) -> Result<()> {

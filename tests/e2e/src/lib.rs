@@ -34,7 +34,7 @@ pub type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;
 pub trait OtherEngine {
     /// Navigates to `url`.
     fn goto(&mut self, url: &str) -> Result<()>;
-    /// Waits for an element and clicks it.
+    /// Waits for an element and for the page's pending replies, and clicks the element once.
     fn click(&mut self, css: &str) -> Result<()>;
     /// Types into an element. For a file input, `text` is the path to choose.
     fn type_into(&mut self, css: &str, text: &str) -> Result<()>;

@@ -1,5 +1,6 @@
 //! WebKitGTK, which has Safari's engine, driven by its own WebDriver server on a virtual display.
 
+use crate::app::IDLE;
 use crate::firefox::{ELEMENT, Process, retry};
 use crate::session::retry_if_stale;
 use crate::webdriver::{request, string};
@@ -86,7 +87,11 @@ impl OtherEngine for WebKit {
     }
 
     fn click(&mut self, css: &str) -> Result<()> {
-        self.element_command("click", css, Some(&json!({})))
+        self.wait_for(css)?;
+        self.wait_for(IDLE)?;
+        // A reply may have replaced the element.
+        let id = string(&self.wait_for(css)?)?;
+        self.send(&format!("/element/{id}/click"), Some(&json!({})))
             .map(drop)
     }
 

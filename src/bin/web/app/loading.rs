@@ -3,6 +3,7 @@
 
 use super::crash_reason::CrashReason;
 use super::input::{self, FolderWalkProgress, InputFiles};
+use super::pending::PendingWork;
 use super::query_sender::ComparisonWorkerCommand;
 use super::state::{FailureCause, LoadFailure, LoadJob, LoadStage, LoadedStore, PtrEqRc, Screen};
 use super::worker_link::{WorkerConnection, WorkerEvent};
@@ -43,6 +44,7 @@ impl App {
             source,
             options,
             preview: None,
+            _work: PendingWork::begin(),
         });
         // Progress appears only after a delay, so that it does not flash during a fast load.
         let link = ctx.link().clone();
@@ -256,6 +258,7 @@ impl App {
             source: StoreSource::Sample(id.clone()),
             options,
             preview: None,
+            _work: PendingWork::begin(),
         });
         self.current = None;
         self.await_input_files(ctx, token, fetch_sample(id));

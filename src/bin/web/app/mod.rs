@@ -9,6 +9,7 @@ mod history;
 mod input;
 mod loading;
 mod outbox;
+mod pending;
 mod query;
 mod query_sender;
 mod state;
@@ -25,6 +26,7 @@ use crate::landing::{self, RootProps, load_language_or_english, preferences, sam
 use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
 use input::{FolderWalkProgress, InputFiles};
+use pending::PendingWork;
 use query_sender::{
     ComparisonWorkerCommand, ComparisonWorkerEvent, ComparisonWorkerHandle, QuerySender,
     QueryWithReplyCallback,
@@ -186,6 +188,7 @@ impl Component for App {
         ));
         let route = history::current_route();
         link.send_future(async {
+            let _work = PendingWork::begin();
             // The page works without samples, so a failed fetch leaves the list empty.
             AppMsg::Samples(samples::fetch_sample_list().await.unwrap_or_default())
         });
@@ -264,6 +267,7 @@ impl Component for App {
             AppMsg::Cancel | AppMsg::StartOver => self.start_over(ctx),
             AppMsg::SetLanguage(language) => {
                 ctx.link().send_future(async move {
+                    let _work = PendingWork::begin();
                     AppMsg::LanguageLoaded(load_language_or_english(language).await)
                 });
             }

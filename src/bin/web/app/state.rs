@@ -3,6 +3,7 @@
 
 use super::crash_reason::CrashReason;
 use super::input::{FolderWalkProgress, InputFiles};
+use super::pending::PendingWork;
 use std::cell::RefCell;
 use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
@@ -65,7 +66,6 @@ pub enum FailureCause {
 }
 
 /// A load in progress. Messages with another token belong to an earlier load and are ignored.
-#[derive(Clone, Debug, PartialEq)]
 pub struct LoadJob {
     pub token: u32,
     pub name: String,
@@ -79,6 +79,7 @@ pub struct LoadJob {
     pub options: RecoveryOptions,
     /// The early result that is shown while the log is scanned.
     pub preview: Option<Box<StartupPreview>>,
+    pub _work: PendingWork,
 }
 
 /// The phase that a load has reached.

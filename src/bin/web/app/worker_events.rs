@@ -9,7 +9,7 @@ use super::state::{
 use super::views::widgets::failure;
 use super::worker_link::WorkerEvent;
 use super::workers::WorkerRole;
-use super::{App, AppMsg, expose_outcome_to_js, history, state};
+use super::{App, AppMsg, expose_outcome_to_js, history, pending, state};
 use gloo::timers::callback::Timeout;
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -174,7 +174,9 @@ impl App {
     /// each long enough to block input.
     fn render_in_next_task(&mut self, ctx: &Context<Self>) {
         let link = ctx.link().clone();
-        self.render_timer = Some(Timeout::new(0, move || link.send_message(AppMsg::Render)));
+        self.render_timer = Some(pending::timeout(0, move || {
+            link.send_message(AppMsg::Render)
+        }));
     }
 
     /// Records the progress of the running load. Returns true if that progress is visible.

@@ -4,6 +4,7 @@
 use super::crash_reason::CrashReason;
 use super::input::InputFiles;
 use super::outbox::WorkerSendQueue;
+use super::pending::PendingReplies;
 use super::query::Query;
 use super::state::LoadedStore;
 use crate::js;
@@ -11,6 +12,7 @@ use crate::landing::fetch;
 use crate::wire::{self, WorkerMessageAttachments};
 use gloo::timers::callback::Timeout;
 use js_sys::Array;
+use std::cell::RefCell;
 use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
 use storescope::protocol::{
@@ -39,6 +41,7 @@ const PANIC_MESSAGE_WAIT_MS: u32 = 100;
 pub struct WorkerConnection {
     worker: Worker,
     outbox: Rc<WorkerSendQueue>,
+    pending: Rc<RefCell<PendingReplies>>,
     outcome_detail: OutcomeDetail,
     zero_tails: Option<Rc<TrailingZeroOffsets>>,
     _on_message: Closure<dyn FnMut(MessageEvent)>,
@@ -53,10 +56,16 @@ impl WorkerConnection {
         let worker = Worker::new_with_options(&fetch::asset_url("worker.js"), &options)
             .map_err(|error| js::error_message(&error))?;
         let on_send_failure = on_event.reform(|why| WorkerEvent::Crashed(CrashReason::Error(why)));
+        let pending: Rc<RefCell<PendingReplies>> = Rc::default();
         let on_message = {
+            let pending = Rc::clone(&pending);
             let on_event = on_event.clone();
             Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
-                on_event.emit(decode_event(&event.data()))
+                let event = decode_event(&event.data());
+                if let WorkerEvent::Response(response) = &event {
+                    pending.borrow_mut().on_response(response);
+                }
+                on_event.emit(event);
             })
         };
         let on_error = delayed_error_handler(on_event);
@@ -65,6 +74,7 @@ impl WorkerConnection {
         Ok(Self {
             outbox: WorkerSendQueue::new(worker.clone(), on_send_failure),
             worker,
+            pending,
             outcome_detail: OutcomeDetail::Nothing,
             zero_tails: None,
             _on_message: on_message,
@@ -147,6 +157,7 @@ impl WorkerConnection {
 
     /// Queues a request for the worker.
     pub fn send(&self, request: Request) {
+        self.pending.borrow_mut().on_request(&request);
         self.outbox
             .send(move || wire::encode_message(&request, WorkerMessageAttachments::default()));
     }

@@ -124,6 +124,44 @@ fn clicks_and_keys_arrive_as_trusted_events() -> Result<()> {
 }
 
 #[test]
+fn a_click_waits_for_pending_replies() -> Result<()> {
+    let browser = empty_page()?;
+    browser.js(
+        r#"
+        const state = document.documentElement.dataset;
+        const button = document.body.appendChild(document.createElement("button"));
+        button.textContent = "waits";
+        button.onclick = () => button.textContent = "pending" in state ? "early" : "clicked";
+        state.pending = "";
+        setTimeout(() => delete state.pending, 1000);
+        "#,
+        &json!([]),
+    )?;
+    browser.click("button")?;
+    assert_eq!(browser.text("button")?, "clicked");
+    Ok(())
+}
+
+#[test]
+fn a_click_fails_if_the_button_jumps_away_once() -> Result<()> {
+    let browser = empty_page()?;
+    browser.js(
+        r#"
+        const button = document.body.appendChild(document.createElement("button"));
+        button.textContent = "jumps";
+        button.style.marginLeft = "300px";
+        button.onpointermove = () => button.style.marginTop = "200px";
+        button.onclick = () => button.textContent = "clicked";
+        "#,
+        &json!([]),
+    )?;
+    let error = browser.click("button").err().ok_or("the click succeeded")?;
+    assert!(error.to_string().contains("moved away"), "{error}");
+    assert_eq!(browser.text("button")?, "jumps");
+    Ok(())
+}
+
+#[test]
 fn the_viewport_and_the_colour_scheme_can_be_set() -> Result<()> {
     let folder = on_disk()?;
     let browser = empty_page()?;

@@ -257,7 +257,7 @@ fn long_work_shows_progress_and_can_be_cancelled() -> Result<()> {
     browser.wait_for_element("#working progress[value]")?;
     let text = browser.text("#working")?;
     assert!(text.contains("MiB") || text.contains("GiB"), "{text}");
-    browser.click("#cancel")?;
+    browser.click_while_busy("#cancel")?;
     browser.wait_for("the start page", |browser| {
         Ok(browser.exists("#drop")? && !browser.exists("#working")?)
     })?;

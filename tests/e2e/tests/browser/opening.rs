@@ -162,7 +162,7 @@ fn the_preview_of_a_large_folder_shows_the_shutdown_before_the_files_are_read() 
     for key in ["foreseen.reads", "foreseen.reads-nothing"] {
         assert!(!has_text(&preview, key, &[]), "{preview}");
     }
-    browser.click("#cancel")?;
+    browser.click_while_busy("#cancel")?;
     browser.wait_for_element("#drop")
 }
 
@@ -263,7 +263,7 @@ fn a_store_dropped_before_the_application_loads_is_opened() -> Result<()> {
     browser.goto(Page::shared()?.url())?;
     browser.wait_for_element("#first .sample")?;
     let head = browser.text("h1")?;
-    browser.click("#language")?;
+    browser.click_while_busy("#language")?;
     browser.wait_for(
         "another language",
         |browser| Ok(browser.text("h1")? != head),

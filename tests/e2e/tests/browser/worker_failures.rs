@@ -139,18 +139,21 @@ fn a_late_query_about_the_previous_store_does_not_fail_the_next_load() -> Result
 fn a_slow_query_shows_progress_and_can_be_cancelled() -> Result<()> {
     let browser = open("#sample=flipped-byte&view=messages")?;
     browser.wait_data("#messages-count", "done", "true")?;
+    browser.show("result")?;
+    browser.wait_until_idle()?;
     // Imitate a store of terabytes: the worker receives no requests, and only reports progress.
     let stall = "const slow = workers.inspect;
         slow.postMessage = () => {};
         const data = { message: JSON.stringify({ Answering: { id: 0, bytes: 2 ** 30, of: 2 ** 41 } }) };
         setInterval(() => slow.dispatchEvent(new MessageEvent('message', { data })), 100);";
     browser.js(stall, &json!([]))?;
-    browser.show("check")?;
+    browser.click_while_busy("[data-view='check']")?;
     browser.wait_for("the progress bar", |browser| {
         browser.exists("#answering progress[value='1073741824']")
     })?;
 
-    browser.click("#give-up")?;
+    assert!(browser.exists("html[data-pending]")?);
+    browser.click_while_busy("#give-up")?;
     browser.wait_for("the verdict", |browser| browser.exists("#verdict"))?;
     assert!(!browser.exists("#answering")?);
     browser.show("check")?;
@@ -166,7 +169,7 @@ fn a_crash_after_a_cancelled_load_is_reported() -> Result<()> {
     let stall = "window.fetch = () => new Promise(() => {}); location.hash = '#sample=torn-tail';";
     browser.js(stall, &json!([]))?;
     browser.wait_for("the progress", |browser| browser.exists("#cancel"))?;
-    browser.click("#cancel")?;
+    browser.click_while_busy("#cancel")?;
     kill(&browser, "inspect", NO_MEMORY)?;
     browser.wait_for("the error message", |browser| browser.exists("#trouble"))
 }
@@ -179,6 +182,7 @@ fn a_late_reply_does_not_appear_under_another_list() -> Result<()> {
     })?;
     browser.click("[data-lane='TopicA/0']")?;
     browser.click("[data-image='reput']")?;
+    browser.wait_until_idle()?;
     let hold = "const deliver = workers.recover.onmessage;
         workers.recover.onmessage = event => {
             if (!JSON.stringify(event.data).includes('OFFSET_OVERFLOW_BADLY')) return deliver(event);
@@ -187,9 +191,9 @@ fn a_late_reply_does_not_appear_under_another_list() -> Result<()> {
         };";
     browser.js(hold, &json!([]))?;
     browser.fill("#pull-offset", "20")?;
-    browser.click("#pull-go")?;
+    browser.click_while_busy("#pull-go")?;
     browser.wait_data("body", "held", "true")?;
-    browser.click("[data-image='before']")?;
+    browser.click_while_busy("[data-image='before']")?;
     browser.wait_data("#pulled", "status", "FOUND")?;
     browser.js("release()", &json!([]))?;
     assert_eq!(browser.data("#pulled", "status")?, "FOUND");

@@ -315,20 +315,23 @@ fn schedule_background_jobs(ctx: &Context<OpenStoreScreen>) -> Option<Timeout> {
     let is_unmodified = loaded.options.has_no_store_edits();
     let has_files = loaded.has_file_contents();
     let is_small = BackgroundSimulationQueue::should_auto_compare_releases(loaded);
-    Some(Timeout::new(BACKGROUND_DELAY_MS, move || {
-        let enqueue = |job| link.send_message(Msg::Background(BackgroundRunMsg::Enqueue(job)));
-        if is_small {
-            link.send_message(Msg::RequestOffsets);
-        }
-        // The recommended action depends on the repair plans, so they are simulated for a store of
-        // any size.
-        if is_unmodified {
-            enqueue(BackgroundJob::Plans);
-        }
-        if is_small && has_files {
-            enqueue(BackgroundJob::ReleaseGroups);
-        }
-    }))
+    Some(crate::app::pending::timeout(
+        BACKGROUND_DELAY_MS,
+        move || {
+            let enqueue = |job| link.send_message(Msg::Background(BackgroundRunMsg::Enqueue(job)));
+            if is_small {
+                link.send_message(Msg::RequestOffsets);
+            }
+            // The recommended action depends on the repair plans, so they are simulated for a store
+            // of any size.
+            if is_unmodified {
+                enqueue(BackgroundJob::Plans);
+            }
+            if is_small && has_files {
+                enqueue(BackgroundJob::ReleaseGroups);
+            }
+        },
+    ))
 }
 
 fn all_views(props: &ViewProps) -> Vec<View> {

@@ -118,7 +118,7 @@ fn SelectedRange(
         let count = move || queries.send(query, move |reply| set_totals.set(Some(reply)));
         let timer = loaded
             .has_file_contents()
-            .then(|| gloo::timers::callback::Timeout::new(COUNT_DELAY_MS, count));
+            .then(|| crate::app::pending::timeout(COUNT_DELAY_MS, count));
         move || drop(timer)
     });
     let table = match &*totals {

@@ -249,9 +249,12 @@ impl MessagesView {
     fn debounce_filter(&mut self, ctx: &Context<Self>, text: String) {
         self.filter_text.clone_from(&text);
         let link = ctx.link().clone();
-        self.debounce = Some(Timeout::new(FILTER_DEBOUNCE_MS, move || {
-            link.send_message(Msg::ApplyFilter(text));
-        }));
+        self.debounce = Some(crate::app::pending::timeout(
+            FILTER_DEBOUNCE_MS,
+            move || {
+                link.send_message(Msg::ApplyFilter(text));
+            },
+        ));
     }
 
     /// Returns true for a reply to an earlier search, or about a message that is no longer
