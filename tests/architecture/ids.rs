@@ -57,8 +57,8 @@ fn findings_and_repairs_are_named_by_constants() {
 }
 
 fn id_modules() -> impl Iterator<Item = String> {
-    let modules = ["recovery", "rocketmq", "kafka"].into_iter();
-    let files = modules.flat_map(|module| sources(&format!("src/{module}/ids.rs")));
+    let modules = ["model/ids/mod", "rocketmq/ids", "kafka/ids"].into_iter();
+    let files = modules.flat_map(|module| sources(&format!("src/{module}.rs")));
     files.map(|(_, source)| source)
 }
 
