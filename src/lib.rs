@@ -1,26 +1,33 @@
 //! storescope predicts what a RocketMQ or Kafka broker will do with its store files at the next
 //! startup.
 //!
-//! An [`Analysis`] holds an opened store, and answers every question about it. Its answers are in
-//! [`types`]. To support another broker, implement the traits in [`broker`].
+//! An [`Analysis`] holds an opened store, and answers every question about it. Its main answer is
+//! the [`Diagnosis`]: what is wrong, what that costs, and what to do. The others are in [`types`].
+//! To support another broker, implement the traits in [`broker`].
 //!
 //! # Example
 //!
-//! This opens a RocketMQ store in which one page of the commit log was zeroed, and prints the
-//! advice and the messages that will be lost. The path may name a directory or an archive.
+//! This opens a RocketMQ store in which one page of the commit log was zeroed. The path may name a
+//! directory or an archive.
 //!
 //! ```
 //! use storescope::Analysis;
+//! use storescope::types::AdvisedAction;
 //!
 //! let path = "tests/cases/incidents/rocketmq-5.3.3-page-zeroed.tar.zst";
 //! let analysis = Analysis::open(path, &Default::default())?;
 //!
-//! let advice = analysis.advice()?.ok_or("no advice")?;
-//! println!("{}", advice.sentence);
-//! assert_eq!(advice.action.as_str(), "repair");
+//! let diagnosis = analysis.diagnosis(&mut |_progress| {})?;
+//! assert_eq!(diagnosis.action(), AdvisedAction::Repair);
+//! for problem in diagnosis.problems() {
+//!     println!("{} in {:?}", problem.id(), problem.scope());
+//! }
+//! let (as_it_is, advised) = diagnosis.as_it_is().zip(diagnosis.advised()).ok_or("not counted")?;
+//! assert!(advised.lost() < as_it_is.lost());
 //!
-//! let lost = analysis.losses(&mut |loss| println!("{loss:?}"), &mut |_progress| {})?;
-//! assert!(lost.is_some_and(|count| count.lost() > 0));
+//! // These are the messages that producers must send again after the repair.
+//! let repaired = analysis.after_repair(&mut |_progress| {})?;
+//! repaired.losses(&mut |loss| println!("{loss:?}"), &mut |_progress| {})?;
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
@@ -54,7 +61,7 @@
 //! | `model` | Defines the broker-independent types for a recovery: rules, steps, changes and the outcome. |
 //! | `server_log` | Reads and explains a broker's server log, and compares it with the simulated startup. |
 //! | `contents` | Defines the broker-independent types for the contents of a store: rows and filters. |
-//! | `advice` | Builds the problems of a store, and derives the action, the steps and the exit status from them. |
+//! | `advice` | Builds the problems of a store, and derives its diagnosis from them: the action, the costs, the steps and the exit status. |
 //! | `broker` | Defines the trait that every supported broker implements. |
 //! | `language` | Holds every text that users see, in English and Chinese. |
 //! | `course` | Outlines the essays and their figures, and parses lessons, which are a teacher's questions about a store. |
@@ -152,10 +159,12 @@ pub mod view_model;
 pub mod worker;
 
 #[doc(inline)]
-pub use analysis::Analysis;
+pub use advice::Diagnosis;
 #[cfg(not(target_arch = "wasm32"))]
 #[doc(inline)]
 pub use analysis::OpenError;
+#[doc(inline)]
+pub use analysis::{Analysis, GuardAnalysis};
 
 #[doc(hidden)]
 pub use self::worker as reader;

@@ -1,7 +1,7 @@
 //! The types that [`Analysis`](crate::Analysis) and the traits in [`broker`](crate::broker) take
 //! and return.
 //!
-//! Begin with [`Outcome`], which has the result of a startup, its [`Advice`] and each [`Finding`].
+//! An [`Outcome`] has the result of a startup, its [`Advice`] in words, and each [`Finding`].
 //! A [`Plan`] is one way to start the broker, and a [`Loss`] is a message that it would not
 //! deliver.
 
@@ -38,6 +38,8 @@ pub use crate::input::OpenedStore;
 pub use crate::lab::SimulationError;
 #[doc(inline)]
 pub use crate::model::Progress;
+#[doc(inline)]
+pub use crate::model::Scope;
 #[doc(inline)]
 pub use crate::model::edit::{Edit, HexBytes};
 #[doc(inline)]

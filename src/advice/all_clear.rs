@@ -1,58 +1,59 @@
 //! The proof that a broker can be started without a loss and without a condition.
 
-use super::Verdict;
+use super::grounds::Grounds;
 use crate::model::finding::Finding;
 use crate::model::harm::Harm;
 use crate::model::ids;
 use crate::model::result::advice::AdvisedAction;
-use crate::model::result::basis::Premise;
 use crate::model::result::problem::{Problem, Remedy};
 
-/// The headline "no message will be lost" needs this value, which only [`Verdict::all_clear`]
+/// The headline "no message will be lost" needs this value, which only [`Grounds::all_clear`]
 /// creates.
 pub(crate) struct AllClear(());
 
 /// Why a store that may be started gets no all-clear.
-pub(crate) enum Objection<'v> {
+pub(crate) enum Objection {
     /// The startup does this harm, in this amount.
     Harm(Harm, u64),
     /// The startup truncates this many bytes of incomplete data.
     TornBytes(u64),
     /// Files are absent that could change the advice.
-    AbsentFiles(&'v Premise),
+    AbsentFiles,
     /// The plan has a condition.
     Condition,
     Precaution,
-    BrokenClaim(&'v Finding),
+    BrokenClaim(Box<Finding>),
     /// A feature is in use that is not simulated.
     Unsimulated,
-    /// This problem loses nothing, but needs attention.
-    Problem(&'v Problem),
+    /// The problem with this index loses nothing, but needs attention.
+    Problem(usize),
 }
 
-impl Verdict<'_> {
+impl Grounds<'_> {
     /// Proves that starting the store as it is does no harm. The error is the most serious
     /// objection.
-    pub(super) fn all_clear(&self) -> Result<AllClear, Objection<'_>> {
+    pub(super) fn all_clear(&self) -> Result<AllClear, Objection> {
         let cost = self.cost_as_it_is();
         let mut harms = cost.harms.iter().filter(|(harm, _)| ends_all_clear(**harm));
         let mut causes = self.problems.iter().filter(|problem| problem.is_cause());
         if let Some((harm, amount)) = harms.next() {
             Err(Objection::Harm(*harm, *amount))
         } else if self.basis.files.is_decisive {
-            Err(Objection::AbsentFiles(&self.basis.files))
+            Err(Objection::AbsentFiles)
         } else if cost.torn_bytes > 0 {
             Err(Objection::TornBytes(cost.torn_bytes))
         } else if self.unrepaired.is_some_and(|plan| !plan.notes.is_empty()) {
             Err(Objection::Condition)
-        } else if let Some(finding) = causes.clone().find_map(contradiction) {
-            Err(Objection::BrokenClaim(finding))
+        } else if let Some(finding) = causes.find_map(contradiction) {
+            Err(Objection::BrokenClaim(Box::new(finding.clone())))
         } else if self.remedies().any(Remedy::is_precaution) {
             Err(Objection::Precaution)
         } else if self.outcome.is_limited() {
             Err(Objection::Unsimulated)
-        } else if let Some(problem) = causes.next().filter(|_| self.is_recorded) {
-            Err(Objection::Problem(problem))
+        } else if let Some(index) = self.problems.iter().position(Problem::is_cause)
+            && self.is_recorded
+        {
+            Err(Objection::Problem(index))
         } else {
             Ok(AllClear(()))
         }
@@ -72,6 +73,7 @@ fn ends_all_clear(harm: Harm) -> bool {
         | Harm::Hang
         | Harm::Unserved
         | Harm::LostMessages
+        | Harm::Altered
         | Harm::FailedWrites
         | Harm::AbortedDelivered
         | Harm::BlockedConsumers
@@ -85,6 +87,7 @@ fn ends_all_clear(harm: Harm) -> bool {
         | Harm::LostMetadata
         | Harm::ShiftedInternalOffsets
         | Harm::ChangedTransactions
+        | Harm::Skipped
         | Harm::EarlyDelivery
         | Harm::ShiftedOffsets
         | Harm::LostByCrash

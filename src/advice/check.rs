@@ -1,13 +1,15 @@
 //! Joins the findings of a check, which reads the entire store, with the problems of the startup.
 
-use super::Verdict;
-use super::grouping::group_by_cause;
+use super::Diagnosis;
+use super::problems::damaged_bytes::{DamagedBytes, is_damage};
 use super::problems::findings::{identity, problem_of};
+use super::problems::settle_costs;
 use crate::facts;
 use crate::model::finding::FindingRole;
 use crate::model::replay::trace::LaneMove;
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::basis::Basis;
+use crate::model::result::plan::Plan;
 use crate::model::result::problem::{Origin, Problem, Remedy};
 use crate::model::{Change, Finding, Outcome, Severity, history, ids};
 use std::collections::BTreeMap;
@@ -62,80 +64,126 @@ fn is_rebuilt(finding: &Finding, outcome: &Outcome) -> bool {
         && step.is_some_and(|step| step.changes.iter().any(rebuilds))
 }
 
-impl Verdict<'_> {
-    /// Returns the problems, each with the indexes of its warnings and errors among `findings`.
-    /// Findings that none of them explains follow as further problems, which cost nothing at
-    /// startup.
-    pub(crate) fn problems_with(&self, findings: &[Finding]) -> Vec<(Problem, Vec<usize>)> {
-        let outcome = self.outcome;
-        let mut listed = Vec::from_iter(self.problems.iter().map(|it| (it.clone(), Vec::new())));
+impl Diagnosis {
+    /// Returns the problems, each with the indexes of its warnings and errors among `findings`, the
+    /// damage first. Findings that none of them explains follow as further problems, which cost
+    /// nothing at startup: one for each damaged range, and one for each other kind of finding.
+    pub(crate) fn problems_with(
+        &self,
+        outcome: &Outcome,
+        plans: &[Plan],
+        findings: &[Finding],
+    ) -> Vec<(Problem, Vec<usize>)> {
         let mut owners = BTreeMap::new();
         for (index, problem) in self.problems.iter().enumerate() {
             for finding in &problem.findings {
                 owners.entry(identity(outcome, finding)).or_insert(index);
             }
         }
-        let owner = |index: &usize| {
-            owners
-                .get(&identity(outcome, findings.get(*index)?))
-                .copied()
-        };
-        for group in group_by_cause(findings, outcome.broker.has_partitions()) {
-            let cause = group.first().and_then(|index| findings.get(*index));
-            let fault = cause.and_then(|cause| self.fault_at(cause));
-            let mut rest = Vec::new();
-            for index in group {
-                match owner(&index).or(fault).and_then(|at| listed.get_mut(at)) {
-                    Some((_, indexes)) => indexes.push(index),
-                    None => rest.push(index),
-                }
+        let mut damage = DamagedBytes::of(outcome, &self.problems);
+        let listed = findings
+            .iter()
+            .enumerate()
+            .filter(|(_, finding)| finding.severity < Severity::Info);
+        let mut listed: Vec<_> = listed
+            .map(|(index, finding)| {
+                let is_cause = is_damage(finding) && finding.is_serious();
+                (
+                    index,
+                    finding,
+                    damage.extent_of(finding).filter(|_| is_cause),
+                )
+            })
+            .collect();
+        // Damage must be known before what follows from it, and in order, so that neighbours join.
+        listed.sort_by_cached_key(|(_, finding, extent)| {
+            let position = extent
+                .as_ref()
+                .map(|extent| (extent.log.clone(), extent.bytes.start));
+            (
+                position.is_none(),
+                position,
+                finding.marks.rest_of.is_some(),
+            )
+        });
+
+        let mut members = vec![Vec::new(); self.problems.len()];
+        let mut own_problem_of_kind = BTreeMap::new();
+        let mut last_problem_of_kind = BTreeMap::new();
+        for (index, finding, extent) in listed {
+            let new = members.len();
+            let continued = finding
+                .marks
+                .rest_of
+                .as_ref()
+                .and_then(|id| last_problem_of_kind.get(id));
+            let known = owners
+                .get(&identity(outcome, finding))
+                .or(continued)
+                .copied();
+            let problem = match known.or_else(|| damage.explain(finding)) {
+                Some(problem) => problem,
+                None if extent.is_some() => new,
+                None => *own_problem_of_kind.entry(&finding.id).or_insert(new),
+            };
+            members.resize(new.max(problem.saturating_add(1)), Vec::new());
+            if let Some(members) = members.get_mut(problem) {
+                let is_rest = finding.marks.rest_of.is_some();
+                members.push((is_rest, extent.is_none(), finding.severity, index));
             }
-            if let Some(cause) = rest.first().and_then(|index| findings.get(*index)) {
-                let mut problem = problem_of(outcome, cause);
-                super::problems::settle_costs(&mut problem, self.plans);
-                listed.push((problem, rest));
+            last_problem_of_kind.insert(&finding.id, problem);
+            if let Some(extent) = extent {
+                damage.add(extent, problem);
             }
         }
-        listed
-    }
 
-    /// Returns the index of the fault in whose bytes a check has found `damage`.
-    fn fault_at(&self, damage: &Finding) -> Option<usize> {
-        let found = damage
-            .place
-            .as_ref()
-            .filter(|_| damage.is(FindingRole::LogDamage))?;
-        let start = damage.facts.get("position").and_then(|it| it.as_number());
-        let start = start.map_or(found.offset, i64::unsigned_abs);
-        self.problems.iter().position(|problem| {
-            problem.is_log_fault()
-                && problem.places.iter().any(|place| {
-                    place.file == found.file
-                        && place.offset <= found.offset.saturating_add(found.length)
-                        && start <= place.offset.saturating_add(place.length)
-                })
-        })
+        let mut members = members.into_iter().map(|mut members| {
+            members.sort_unstable();
+            members
+                .into_iter()
+                .map(|(.., index)| index)
+                .collect::<Vec<_>>()
+        });
+        let mut problems: Vec<_> = self
+            .problems
+            .iter()
+            .cloned()
+            .zip(members.by_ref())
+            .collect();
+        let mut further: Vec<_> = members.collect();
+        further.sort_by_cached_key(|indexes| indexes.iter().min().copied());
+        problems.extend(further.into_iter().filter_map(|indexes| {
+            let mut problem = problem_of(outcome, findings.get(*indexes.first()?)?);
+            settle_costs(&mut problem, plans);
+            Some((problem, indexes))
+        }));
+        problems
     }
 
     /// Adds the reasons for the advice and the broker's history to `findings`, and sorts them by
     /// severity. If the advice is to repair, configure or restore, there is then a warning or an
     /// error.
-    pub(crate) fn add_reasons_to(&self, findings: &mut Vec<Finding>) {
+    pub(crate) fn add_reasons_to(
+        &self,
+        outcome: &Outcome,
+        plans: &[Plan],
+        findings: &mut Vec<Finding>,
+    ) {
         for reason in reasons_for_advice(self) {
             // A higher severity sorts first, so this finds one that is at least as severe.
             let covers_reason = |known: &Finding| {
                 known.id == reason.id
                     && known.severity <= reason.severity
-                    && identity(self.outcome, known) == identity(self.outcome, &reason)
+                    && identity(outcome, known) == identity(outcome, &reason)
             };
             if !findings.iter().any(covers_reason) {
                 findings.push(reason);
             }
         }
         if findings.iter().all(|it| it.severity == Severity::Info) {
-            findings.extend(consequence_of_startup(self));
+            findings.extend(consequence_of_startup(self.action, outcome, plans));
         }
-        for plan in self.plans {
+        for plan in plans {
             history::append_new_findings(findings, &plan.history);
         }
         findings.sort_by_key(|finding| finding.severity);
@@ -144,14 +192,14 @@ impl Verdict<'_> {
 
 /// Returns the findings that limit the advice, break a claim, stop the startup or call for a step,
 /// and a warning for each premise that could change the advice.
-fn reasons_for_advice(verdict: &Verdict<'_>) -> Vec<Finding> {
+fn reasons_for_advice(diagnosis: &Diagnosis) -> Vec<Finding> {
     let mut reasons = Vec::new();
-    for problem in verdict
+    for problem in diagnosis
         .problems
         .iter()
         .filter(|it| it.origin != Origin::History)
     {
-        for finding in problem.findings.iter().filter(|it| !it.is_item()) {
+        for finding in problem.findings.iter().filter(|finding| !finding.is_item()) {
             let is_own = |remedy: &&Remedy| remedy.finding().is_some_and(|it| it.id == finding.id);
             let remedy = problem.remedies.iter().find(is_own);
             let breaks_claim = problem.breaks_claim && ids::subject(&finding.id).is_some();
@@ -177,7 +225,7 @@ fn reasons_for_advice(verdict: &Verdict<'_>) -> Vec<Finding> {
         version,
         files,
         ..
-    } = &verdict.basis;
+    } = diagnosis.basis();
     if files.is_decisive && reasons.iter().all(|reason| !reason.is_serious()) {
         reasons.push(Finding::new(
             ids::DEPENDS_ON_FILES,
@@ -206,13 +254,16 @@ fn reasons_for_advice(verdict: &Verdict<'_>) -> Vec<Finding> {
 /// Says why the store should not be started as it is, for a store in which no file fails a check.
 /// The finding is an error at the first loss or at the last step of a failed startup, or a general
 /// warning if that location is unknown.
-fn consequence_of_startup(verdict: &Verdict<'_>) -> Option<Finding> {
+fn consequence_of_startup(
+    action: AdvisedAction,
+    outcome: &Outcome,
+    plans: &[Plan],
+) -> Option<Finding> {
     // `Unknown` needs no finding here. Either a finding already says what limits the advice, or an
     // earlier version of storescope saved the plans.
-    if let AdvisedAction::Start | AdvisedAction::Unknown = verdict.action {
+    if let AdvisedAction::Start | AdvisedAction::Unknown = action {
         return None;
     }
-    let (outcome, plans) = (verdict.outcome, verdict.plans);
     let (id, location) = if outcome.end.gets_ready() {
         let mut losses = plans.iter().flat_map(|plan| &plan.first_losses);
         let first_loss = losses.find_map(|loss| loss.place.as_ref());

@@ -4,6 +4,7 @@
 //! unattended, so it holds back only a startup after which the data is gone.
 
 use crate::decode::num::long_of;
+use crate::model::Scope;
 use crate::model::effect::{ClaimSubject, Cure, Grade, When};
 use crate::model::finding::FindingRole;
 use crate::model::harm::Harm;
@@ -11,7 +12,7 @@ use crate::model::result::destruction::{Destruction, Fingerprint};
 use crate::model::result::effects::ReplicationRole;
 use crate::model::result::plan::Plan;
 use crate::model::result::premises::shows_incomplete_input;
-use crate::model::result::problem::{CauseKind, Cost, Problem, Scope};
+use crate::model::result::problem::{CauseKind, Cost, Problem};
 use crate::model::{Finding, Outcome, ids};
 use std::collections::BTreeSet;
 

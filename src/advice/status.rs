@@ -1,6 +1,6 @@
 //! The exit status of each answer. It follows from the problem that is of most concern.
 
-use super::Verdict;
+use super::grounds::Grounds;
 use super::replicas::action_for_replicas;
 use crate::contents::replicas::ReplicaComparison;
 use crate::model::finding::FindingRole;
@@ -45,7 +45,7 @@ impl Status {
     pub fn of_losses(outcome: &Outcome, count: Option<&LossCount>) -> Self {
         let mut plan = Plan::default();
         plan.expect.losses = count.copied();
-        Verdict::new(outcome, Some(&[plan])).status_for(Question::Losses)
+        Grounds::new(outcome, Some(&[plan])).status_for(Question::Losses)
     }
 
     /// Returns the status of a search for damage.
@@ -68,7 +68,7 @@ impl Status {
 /// What a command asks about a store. A problem that matters to one question also matters to those
 /// that follow it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Question {
+pub(super) enum Question {
     /// Will messages be lost?
     Losses,
     /// Is there anything to do before the startup?
@@ -113,18 +113,8 @@ fn finding_matters_to(finding: &Finding) -> Option<Question> {
     has_cost.then_some(Question::Startup)
 }
 
-impl Verdict<'_> {
-    /// Returns the status of starting the store as it is.
-    pub fn status(&self) -> Status {
-        self.status_for(Question::Startup)
-    }
-
-    /// Like [`Self::status`], without the costs that no plan is meant to avoid.
-    pub fn status_of_plans(&self) -> Status {
-        self.status_for(Question::Plans)
-    }
-
-    fn status_for(&self, question: Question) -> Status {
+impl Grounds<'_> {
+    pub(super) fn status_for(&self, question: Question) -> Status {
         let end = &self.outcome.end;
         let is_of_startup = question == Question::Startup;
         match end.kind {

@@ -1,22 +1,45 @@
 //! Puts the remedies of all problems in the order in which to apply them.
 
-use super::{Doubt, Verdict};
+use super::grounds::{Doubt, Grounds};
 use crate::model::effect::ClaimSubject;
 use crate::model::harm::Harm;
 use crate::model::result::advice::AdvisedAction;
+use crate::model::result::plan::Plan;
 use crate::model::result::problem::{Problem, Remedy};
 use crate::model::{Finding, ids};
 
 /// One thing to do.
-pub(crate) struct AdvisedStep<'v> {
-    pub kind: StepKind<'v>,
-    /// The indexes of the problems that it is for.
-    pub problems: Vec<usize>,
+pub struct AdvisedStep {
+    pub(crate) kind: StepKind,
+    pub(crate) problems: Vec<usize>,
 }
 
-pub(crate) enum StepKind<'v> {
+impl AdvisedStep {
+    /// Returns the indexes of the problems that the step is for.
+    pub fn problems(&self) -> &[usize] {
+        &self.problems
+    }
+
+    /// Returns the index of the plan whose edits the step applies, if it repairs the store.
+    pub fn repair(&self) -> Option<usize> {
+        match &self.kind {
+            StepKind::Apply(remedies) => remedies.iter().find_map(|remedy| match remedy {
+                Remedy::Repair { plan } | Remedy::Offer { plan, .. } => Some(*plan),
+                _ => None,
+            }),
+            _ => None,
+        }
+    }
+
+    /// Returns true if the step starts the broker.
+    pub fn starts_broker(&self) -> bool {
+        matches!(self.kind, StepKind::Start(_))
+    }
+}
+
+pub(crate) enum StepKind {
     /// Remedies of one kind, such as the same step for several groups.
-    Apply(Vec<&'v Remedy>),
+    Apply(Vec<Remedy>),
     /// Work out the plans, which this analysis lacks.
     Assess,
     /// Check by other means what the analysis leaves out.
@@ -27,8 +50,10 @@ pub(crate) enum StepKind<'v> {
     WithoutCopy,
     /// There is no copy to restore, and the broker cannot serve without one.
     Salvage,
+    /// Export this many intact messages that stay lost, before the startup destroys them.
+    ExportIntact(u64),
     /// Start the broker, and then apply the remedies of each kind.
-    Start(Vec<Vec<&'v Remedy>>),
+    Start(Vec<Vec<Remedy>>),
 }
 
 /// The parts of the steps, in their order.
@@ -71,10 +96,10 @@ impl Phase {
     }
 }
 
-impl Verdict<'_> {
+impl Grounds<'_> {
     /// Returns what to do. Unless the analysis is incomplete, the last step starts the broker, or
     /// repeats the analysis that will say when to.
-    pub(crate) fn steps(&self) -> Vec<AdvisedStep<'_>> {
+    pub(super) fn steps(&self) -> Vec<AdvisedStep> {
         let for_all = |kind| AdvisedStep {
             kind,
             problems: self.indexes_where(Problem::is_cause),
@@ -97,13 +122,12 @@ impl Verdict<'_> {
         }
     }
 
-    fn steps_to_startup(&self) -> Vec<AdvisedStep<'_>> {
+    fn steps_to_startup(&self) -> Vec<AdvisedStep> {
         let mut steps = self.steps_in(Phase::Export);
         let restores = self.steps_in(Phase::Restore);
         if !restores.is_empty() {
-            let mut local = self.plans.iter().filter(|plan| !plan.needs_a_backup());
             let stops = |it: &Finding| it.harm() == Some(Harm::FailedStartup);
-            let can_serve = local.next().is_some_and(|plan| plan.is_served())
+            let can_serve = Plan::best_local(self.plans).is_some_and(Plan::is_served)
                 && !self
                     .remedies()
                     .filter(|it| needs_copy(it))
@@ -118,45 +142,56 @@ impl Verdict<'_> {
             let otherwise = follow_up(&restores, StepKind::WithoutCopy);
             steps.extend(restores.into_iter().chain([again, otherwise]));
         }
-        let phases = [
-            Phase::Prepare,
-            Phase::ListLosses,
-            Phase::Repair,
-            Phase::Settings,
-            Phase::Precaution,
-        ];
+        steps.extend(self.steps_in(Phase::Prepare));
+        let lists = self.steps_in(Phase::ListLosses);
+        let intact = self.intact_messages_that_stay_lost();
+        let export = (intact > 0 && !lists.is_empty() && self.exportable_messages().is_none())
+            .then(|| follow_up(&lists, StepKind::ExportIntact(intact)));
+        steps.extend(lists.into_iter().chain(export));
+        let phases = [Phase::Repair, Phase::Settings, Phase::Precaution];
         steps.extend(phases.into_iter().flat_map(|phase| self.steps_in(phase)));
         let later = StepKind::Start(self.remedies_by_kind(Phase::AfterStartup));
         steps.push(follow_up(&self.steps_in(Phase::AfterStartup), later));
         steps
     }
 
+    fn intact_messages_that_stay_lost(&self) -> u64 {
+        let losses = Plan::best_local(self.plans).and_then(|plan| plan.expect.losses);
+        losses.map_or(0, |losses| {
+            losses
+                .intact_lost_user_messages()
+                .min(losses.permanently_lost_user_messages())
+        })
+    }
+
     /// Returns the remedies in `phase`, the most urgent kind first.
-    fn remedies_by_kind(&self, phase: Phase) -> Vec<Vec<&Remedy>> {
+    fn remedies_by_kind(&self, phase: Phase) -> Vec<Vec<Remedy>> {
         let mut remedies = Vec::from_iter(self.remedies().filter(|it| Phase::of(it) == phase));
         // No plan was simulated without the obstacle that comes first, so one may still exist.
         if remedies.iter().any(|it| it.precedes_plans()) {
             remedies.retain(|it| **it != Remedy::Unblock);
         }
         remedies.sort_by_cached_key(|remedy| remedy.urgency());
-        let mut kinds: Vec<Vec<&Remedy>> = Vec::new();
+        let mut kinds: Vec<Vec<Remedy>> = Vec::new();
         for remedy in remedies {
             match kinds
                 .iter_mut()
-                .find(|kind| kind.iter().any(|it| is_alike(it, remedy)))
+                .find(|kind| kind.first().is_some_and(|first| is_alike(first, remedy)))
             {
-                Some(kind) if kind.contains(&remedy) => {}
-                Some(kind) => kind.push(remedy),
-                None => kinds.push(vec![remedy]),
+                Some(kind) if kind.contains(remedy) => {}
+                Some(kind) => kind.push(remedy.clone()),
+                None => kinds.push(vec![remedy.clone()]),
             }
         }
         kinds
     }
 
     /// Returns one step for each kind of remedy in `phase`.
-    fn steps_in(&self, phase: Phase) -> Vec<AdvisedStep<'_>> {
+    fn steps_in(&self, phase: Phase) -> Vec<AdvisedStep> {
         let step = |kind: Vec<_>| AdvisedStep {
-            problems: self.indexes_where(|it| it.remedies.iter().any(|it| kind.contains(&it))),
+            problems: self.indexes_where(|problem| {
+                problem.remedies.iter().any(|remedy| kind.contains(remedy))
+            }),
             kind: StepKind::Apply(kind),
         };
         self.remedies_by_kind(phase).into_iter().map(step).collect()
@@ -193,7 +228,7 @@ fn needs_copy(remedy: &Remedy) -> bool {
 }
 
 /// Returns a step for the same problems as the `earlier` ones.
-fn follow_up<'v>(earlier: &[AdvisedStep<'v>], kind: StepKind<'v>) -> AdvisedStep<'v> {
+fn follow_up(earlier: &[AdvisedStep], kind: StepKind) -> AdvisedStep {
     let mut problems = Vec::from_iter(earlier.iter().flat_map(|step| step.problems.clone()));
     problems.sort_unstable();
     problems.dedup();

@@ -1,12 +1,11 @@
 //! Searches the store for damage, and adds the findings on which the advice rests.
 
 use super::Analysis;
-use crate::advice::Verdict;
 use crate::broker::BadRequest;
 use crate::model::Progress;
 use crate::model::result::check_report::CheckReport;
 use crate::operations;
-use crate::view_model::{advice, text};
+use crate::view_model::text;
 
 impl Analysis {
     /// Reads the entire store and reports all damage, including damage that startup does not look
@@ -41,10 +40,13 @@ impl Analysis {
         let outcome = self.outcome(progress)?;
         // The damage is reported even without plans. If a read failed for them, the outcome has a
         // finding that says so.
-        let plans = self.assessment(progress)?.plans.as_deref().unwrap_or(&[]);
-        Verdict::new(&outcome, Some(plans)).add_reasons_to(&mut report.findings);
-        text::fill_finding_sentences(&mut report.findings);
-        let problems = advice::stated_problems(&outcome, Some(plans), &report.findings);
+        let problems = self.with_diagnosis(&outcome, |diagnosed| {
+            diagnosed
+                .diagnosis
+                .add_reasons_to(&outcome, diagnosed.plans, &mut report.findings);
+            text::fill_finding_sentences(&mut report.findings);
+            diagnosed.stated_problems(&report.findings)
+        });
         Ok(CheckReport {
             losses: outcome.losses,
             advice: outcome.advice,

@@ -114,7 +114,7 @@ impl Analysis {
     ) -> Result<Outcome, SimulationError> {
         let mut outcome = startup.clone();
         outcome.findings.drain(..self.opened.findings.len());
-        self.record_assessment(&mut outcome, progress)?;
+        self.add_assessment(&mut outcome, progress)?;
         outcome.advice = None;
         outcome.problems = None;
         Ok(outcome)

@@ -6,8 +6,8 @@
 //! | `assessment` | Keeps the plans, and the losses in a bounded size. |
 //! | `check` | Adds the grounds of the advice to the search for damage. |
 //! | `compare` | Compares two startups, and the logs and consumer offsets of several nodes. |
+//! | `diagnosis` | Builds the diagnosis once, and writes it into the outcome. |
 //! | `evidence` | Collects all answers for a report or a capsule. |
-//! | `figure` | Builds and recovers the stores of the essays. |
 //! | `guard` | Judges an unattended startup, without searching for plans. |
 //! | `intact_messages` | Compares the intact messages before and after a plan. |
 //! | `log_map` | Finds the extent and the kind of the damage in each log. |
@@ -19,6 +19,7 @@
 mod assessment;
 mod check;
 mod compare;
+mod diagnosis;
 mod evidence;
 mod guard;
 mod intact_messages;
@@ -31,33 +32,32 @@ mod repaired;
 
 pub use compare::ReplicaError;
 pub use evidence::{collect_evidence, collect_evidence_in_scope};
+pub use guard::GuardAnalysis;
 pub use intact_messages::IntactMessages;
 #[cfg(not(target_arch = "wasm32"))]
 pub use open::{OpenError, names_file_path};
 pub use recording::{assess_and_record_advice, try_other_releases};
 pub use repaired::{PathUse, path_use};
 
-use crate::advice::Verdict;
 use crate::broker::salvage::{ExportSelection, ExportSummary};
 use crate::broker::{BadRequest, RecoveryOptions, RecoveryResult};
 use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::input::{self, OpenedStore};
 use crate::lab::SimulationError;
+use crate::model::Progress;
 use crate::model::result::advice::Advice;
 use crate::model::result::check_report::CheckReport;
 use crate::model::result::losses::{Loss, LossCount};
 use crate::model::result::plan::Plan;
 use crate::model::result::preview::StartupPreview;
 use crate::model::retention::RetentionForecast;
-use crate::model::{Outcome, Progress};
 use crate::operations;
-use crate::planner::assessment::{AssessmentScope, record_assessment};
+use crate::planner::assessment::AssessmentScope;
 use crate::store::{ReadError, Store};
-use crate::view_model::advice::record_advice;
 use crate::view_model::summary::Invocation;
-use crate::view_model::text;
 use assessment::Assessment;
-use std::cell::OnceCell;
+use diagnosis::KnownDiagnosis;
+use std::cell::{OnceCell, RefCell};
 use std::rc::Rc;
 
 /// How long plans stay valid. They expire because the files that retention deletes depend on the
@@ -86,6 +86,7 @@ struct Answers {
     startup: OnceCell<Result<Rc<RecoveryResult>, BadRequest>>,
     damage: OnceCell<Result<CheckReport, BadRequest>>,
     assessment: OnceCell<Rc<Assessment>>,
+    diagnosis: RefCell<Option<KnownDiagnosis>>,
     consumer_offsets: OnceCell<Result<ConsumerOffsets, ReadError>>,
 }
 
@@ -182,6 +183,7 @@ impl Analysis {
         }
         if !is_recent || !self.scope.includes(scope) {
             self.answers.assessment.take();
+            self.answers.diagnosis.take();
             self.scope = scope;
         }
     }
@@ -311,25 +313,7 @@ impl Analysis {
             .map_err(Clone::clone)
     }
 
-    /// Returns the startup with its counts of losses, its advice and the results under other
-    /// versions. If a file could not be read for the plans, the advice is "unknown" and a finding
-    /// says why.
-    pub fn outcome(&self, progress: &mut dyn FnMut(Progress)) -> Result<Outcome, BadRequest> {
-        let mut outcome = self.startup(progress)?.outcome.clone();
-        if let Some(at) = self.options.at
-            && let Some(forecast) = self.retention(at)
-        {
-            let plans = self.assessment(progress)?.plans.as_deref().ok();
-            let forecast = Verdict::new(&outcome, plans).judge_retention(forecast);
-            outcome.add_retention(at, forecast);
-        }
-        self.record_assessment(&mut outcome, progress)?;
-        text::fill_sentences(&mut outcome);
-        Ok(outcome)
-    }
-
-    /// Returns what to do before the next startup. [`Self::outcome`] gives the same advice with its
-    /// findings, and reports progress.
+    /// Returns the [`Self::diagnosis`] in English, as the JSON output has it.
     pub fn advice(&self) -> Result<Option<Advice>, BadRequest> {
         Ok(self.outcome(&mut |_| {})?.advice)
     }
@@ -344,32 +328,6 @@ impl Analysis {
     pub fn dump(&self, line: &mut dyn FnMut(serde_json::Value)) -> Result<(), ReadError> {
         let (store, options) = (self.store(), &self.options);
         input::model_for(store, options).dump_log_as_json(store, options, line)
-    }
-
-    /// Like [`Self::outcome`], without the forecast of retention and without the sentences.
-    pub(crate) fn outcome_without_retention(
-        &self,
-        progress: &mut dyn FnMut(Progress),
-    ) -> Result<Outcome, BadRequest> {
-        let mut outcome = self.startup(progress)?.outcome.clone();
-        self.record_assessment(&mut outcome, progress)?;
-        Ok(outcome)
-    }
-
-    fn record_assessment(
-        &self,
-        outcome: &mut Outcome,
-        progress: &mut dyn FnMut(Progress),
-    ) -> Result<(), BadRequest> {
-        let assessment = self.assessment(progress)?;
-        outcome
-            .candidates
-            .clone_from(&assessment.other_version_results);
-        input::add_failed_read_findings(self.store(), &mut outcome.findings);
-        let plans = assessment.plans.as_deref();
-        record_assessment(outcome, plans);
-        record_advice(outcome, plans.ok(), &self.invocation);
-        Ok(())
     }
 
     /// Predicts what retention deletes in the first hour after a startup at `at`. Returns `None`

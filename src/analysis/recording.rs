@@ -1,5 +1,7 @@
 //! Writes the results of an assessment into an outcome, with their English sentences.
 
+use super::diagnosis::record_advice;
+use crate::advice::Diagnosis;
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::input;
 use crate::lab::{self, SimulationError, WhatIf, options_with_setting_edits};
@@ -10,7 +12,6 @@ use crate::model::{Outcome, Progress};
 use crate::operations;
 use crate::planner::assessment::{self, AssessmentScope};
 use crate::store::Store;
-use crate::view_model::advice::record_advice;
 use crate::view_model::compare::side_by_side::RecoveryComparison;
 use crate::view_model::summary::Invocation;
 use crate::view_model::text;
@@ -35,7 +36,13 @@ pub fn assess_and_record_advice(
     let outcome = &mut started.outcome;
     input::add_failed_read_findings(store, &mut outcome.findings);
     assessment::record_assessment(outcome, plans.as_deref());
-    record_advice(outcome, plans.as_deref().ok(), &Invocation::default());
+    let known = plans.as_deref().ok();
+    record_advice(
+        outcome,
+        &Diagnosis::new(outcome, known),
+        known,
+        &Invocation::default(),
+    );
     plans
 }
 

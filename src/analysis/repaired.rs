@@ -76,7 +76,8 @@ impl Analysis {
     /// bytes.
     pub fn with_plan(&self, plan: &Plan) -> Result<Self, SimulationError> {
         let steps: Vec<Edit> = plan.steps().cloned().collect();
-        let repaired = edit::apply(self.store(), &steps)?;
+        let mut repaired = edit::apply(self.store(), &steps)?;
+        repaired.directories = self.store().directories.clone();
         Ok(Self {
             opened: Rc::new(OpenedStore::new(repaired, Vec::new())),
             unedited: None,
@@ -101,7 +102,6 @@ impl Analysis {
         }
         let mut repaired = self.with_plan(plan)?;
         repaired.options.at = timed.options.at;
-        Rc::make_mut(&mut repaired.opened).store.directories = self.store().directories.clone();
         let original = with_folders_moved_back(self.baseline(), &plan.remedies);
         Ok(repaired.with_unedited_store(original.into_owned()))
     }
@@ -112,11 +112,7 @@ impl Analysis {
         &self,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<Self, SimulationError> {
-        match self
-            .plans(progress)?
-            .iter()
-            .find(|plan| !plan.needs_a_backup())
-        {
+        match Plan::best_local(self.plans(progress)?) {
             Some(plan) => self.after_plan(plan),
             None => Ok(self.starting_now()),
         }

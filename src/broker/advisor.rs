@@ -201,3 +201,24 @@ pub struct StartupImpact {
     /// for plans does not add them.
     pub ineffective_repairs: Vec<&'static str>,
 }
+
+impl StartupImpact {
+    pub(crate) fn findings_mut(&mut self) -> impl Iterator<Item = &mut Finding> {
+        let lists = [
+            &mut self.notes,
+            &mut self.findings,
+            &mut self.resolved,
+            &mut self.history,
+        ];
+        lists
+            .into_iter()
+            .flatten()
+            .chain(self.prerequisite.iter_mut().map(|first| &mut first.finding))
+            .chain(
+                self.deletions
+                    .iter_mut()
+                    .map(|deletion| &mut deletion.cause),
+            )
+            .chain(self.claims.iter_mut().flat_map(|claim| &mut claim.finding))
+    }
+}

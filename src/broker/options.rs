@@ -1,11 +1,13 @@
 //! The options for one simulated recovery.
 
 use super::{BrokerConf, BrokerUnixUser, InstalledVersion};
-use crate::model::Outcome;
 use crate::model::edit::Edit;
 use crate::model::lab_action::SimulatedWriteOrFault;
+use crate::model::{Finding, Outcome};
 use serde::{Deserialize, Serialize};
+use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 /// The options for one simulated recovery. Every field is optional.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -71,12 +73,39 @@ pub struct RecoveryOptions {
     #[doc(hidden)]
     #[serde(skip)]
     pub omits_side_effects: bool,
+    /// True if the advice is given findings and steps without their facts. A test shows with this
+    /// that no decision reads them. The texts are then unusable.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub withholds_facts: bool,
 }
 
 impl RecoveryOptions {
     /// Returns true if recovery runs on the input files with no edits or simulated faults.
     pub fn has_no_store_edits(&self) -> bool {
         self.edits.is_empty() && self.actions.is_empty()
+    }
+
+    /// Returns the outcome as the advice sees it; see [`Self::withholds_facts`].
+    pub(crate) fn input_for_advice<'o>(&self, outcome: &'o Outcome) -> Cow<'o, Outcome> {
+        let mut outcome = Cow::Borrowed(outcome);
+        if self.withholds_facts {
+            let outcome = outcome.to_mut();
+            self.withhold_facts(&mut outcome.findings);
+            outcome.end.facts.clear();
+            Arc::make_mut(&mut outcome.trace)
+                .steps
+                .iter_mut()
+                .for_each(|step| step.facts.clear());
+        }
+        outcome
+    }
+
+    /// Prepares findings for the advice; see [`Self::withholds_facts`].
+    pub(crate) fn withhold_facts<'f>(&self, findings: impl IntoIterator<Item = &'f mut Finding>) {
+        for finding in findings.into_iter().take_while(|_| self.withholds_facts) {
+            finding.facts.clear();
+        }
     }
 
     /// Returns these options for a trial; see [`Self::is_trial`].

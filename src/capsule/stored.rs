@@ -7,11 +7,15 @@
 //! migration at the end of [`MIGRATIONS`], which also raises [`VERSION`].
 
 use crate::evidence::Evidence;
+use crate::model::{Finding, unstated};
 use rmpv::Value;
+use serde::de::DeserializeOwned;
 use serde_transcode::Transcoder;
 
 /// The migration at index `n` turns version `n + 1` into version `n + 2`.
-const MIGRATIONS: [fn(&mut Value); 1] = [drop_fake_clean_shutdown_plans];
+const MIGRATIONS: [Migration; 2] = [drop_fake_clean_shutdown_plans, state_scopes_of_findings];
+
+type Migration = fn(&mut Value) -> Result<(), EvidenceError>;
 
 pub(super) const VERSION: usize = MIGRATIONS.len().saturating_add(1);
 
@@ -28,6 +32,8 @@ pub(super) enum EvidenceError {
     Migration(#[from] rmpv::encode::Error),
     #[error("the capsule is damaged: {0}")]
     Fields(#[from] serde_json::Error),
+    #[error("the capsule is damaged: {0}")]
+    Finding(#[from] rmp_serde::encode::Error),
 }
 
 /// Serializes analysis results as MessagePack, in the current format version.
@@ -46,15 +52,21 @@ pub(super) fn decode(mut bytes: &[u8], version: usize) -> Result<Evidence, Evide
         return Ok(deserialize(bytes)?);
     }
     let mut value = rmpv::decode::read_value_with_max_depth(&mut bytes, MAX_DEPTH)?;
-    migrations.iter().for_each(|migrate| migrate(&mut value));
-    let mut migrated = Vec::new();
-    rmpv::encode::write_value(&mut migrated, &value)?;
-    Ok(deserialize(&migrated)?)
+    for migrate in migrations {
+        migrate(&mut value)?;
+    }
+    from_value(&value)
+}
+
+fn from_value<T: DeserializeOwned>(value: &Value) -> Result<T, EvidenceError> {
+    let mut bytes = Vec::new();
+    rmpv::encode::write_value(&mut bytes, value)?;
+    Ok(deserialize(&bytes)?)
 }
 
 /// Decodes MessagePack by way of JSON. The program has a JSON decoder for these types anyway, and a
 /// second decoder would make the page's worker a sixth larger.
-fn deserialize(bytes: &[u8]) -> serde_json::Result<Evidence> {
+fn deserialize<T: DeserializeOwned>(bytes: &[u8]) -> serde_json::Result<T> {
     let mut decoder = rmp_serde::Deserializer::from_read_ref(bytes);
     decoder.set_max_depth(MAX_DEPTH);
     let json = serde_json::to_string(&Transcoder::new(&mut decoder))?;
@@ -72,13 +84,13 @@ fn field_of_map<'v>(map: &'v Value, name: &str) -> Option<&'v Value> {
 
 /// Removes the repair plans that fake a clean shutdown of Kafka. Format version 1 could contain
 /// them. They are unsafe, because retention deletes live data after such a repair.
-fn drop_fake_clean_shutdown_plans(evidence: &mut Value) {
+fn drop_fake_clean_shutdown_plans(evidence: &mut Value) -> Result<(), EvidenceError> {
     let is_withdrawn = |remedy: &Value| {
         let id = field_of_map(remedy, "id").and_then(Value::as_str);
         matches!(id, Some("flag-there" | "stopped-there"))
     };
     let Value::Map(fields) = evidence else {
-        return;
+        return Ok(());
     };
     for (name, value) in fields {
         if let (Some("plans"), Value::Array(plans)) = (name.as_str(), value) {
@@ -87,5 +99,28 @@ fn drop_fake_clean_shutdown_plans(evidence: &mut Value) {
                 !remedies.into_iter().flatten().any(is_withdrawn)
             });
         }
+    }
+    Ok(())
+}
+
+/// Gives each finding in `value` the scopes and the marks that version 2 kept among its facts.
+fn state_scopes_of_findings(value: &mut Value) -> Result<(), EvidenceError> {
+    let has_field = |name| field_of_map(value, name).is_some();
+    if ["id", "severity", "facts", "decisive"]
+        .into_iter()
+        .all(has_field)
+    {
+        let mut finding: Finding = from_value(value)?;
+        finding.scopes = unstated::scopes_of(&finding);
+        finding.marks = unstated::marks_of(&finding);
+        *value = rmpv::decode::read_value(&mut rmp_serde::to_vec_named(&finding)?.as_slice())?;
+        return Ok(());
+    }
+    match value {
+        Value::Array(items) => items.iter_mut().try_for_each(state_scopes_of_findings),
+        Value::Map(fields) => fields
+            .iter_mut()
+            .try_for_each(|(_, field)| state_scopes_of_findings(field)),
+        _ => Ok(()),
     }
 }

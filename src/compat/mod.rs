@@ -11,7 +11,7 @@ pub mod salvage;
 pub mod what_if;
 
 // These modules still exist, and re-export their former names from here.
-mod advice;
+pub(crate) mod advice;
 pub(crate) mod analysis;
 pub(crate) mod broker;
 pub(crate) mod capsule;

@@ -13,8 +13,9 @@ use crate::contents::log_records::{
 use crate::contents::loss_map::{DamagedRange, DiagramRowLosses, LossMap};
 use crate::contents::loss_table::LostTopic;
 use crate::contents::rows::Explanation;
+use crate::model::Scope;
 use crate::model::edit::Edit;
-use crate::model::finding::{Finding, Hazard, StepReference};
+use crate::model::finding::{Finding, Hazard, Marks, StepReference};
 use crate::model::replay::map::{MapFile, StoreMap};
 use crate::model::replay::rule::{RuleCitation, UpstreamBug};
 use crate::model::replay::trace::{Change, Location, Step, Trace};
@@ -30,7 +31,7 @@ use crate::model::result::outcome::{
 };
 use crate::model::result::partition::PartitionFate;
 use crate::model::result::plan::{ManualPrerequisite, Plan, Repair};
-use crate::model::result::problem::{Cause, Cost, Problem, Remedy, Scope};
+use crate::model::result::problem::{Cause, Cost, Problem, Remedy};
 
 impl Evidence {
     /// Replaces all names with placeholders such as `topic-1`. Also removes the checksums, and all
@@ -165,9 +166,10 @@ redactions! {
     UpstreamBug { issue: keep, mended: keep }
 
     Finding {
-        facts, place, hazard, depends_on, sentence: remove, id: keep;
+        facts, place, hazard, depends_on, scopes, marks, sentence: remove, id: keep;
         severity, decisive, limits, history
     }
+    Marks { rest_of: keep; is_item, is_after_repair, is_caused_by_downtime, is_preallocated, messages, action }
     Hazard { places, releases: keep; messages, beside, later }
     StepReference { rule: keep; step }
     CheckReport {
@@ -177,7 +179,7 @@ redactions! {
 
     Loss {
         topic: topic, keys: name, tag: name, uniq_key: name, place;
-        slot, fate, evidence, readable, internal, kind, consumed, refetched, physical_offset, size,
+        slot, fate, evidence, readable, altered, internal, kind, consumed, refetched, physical_offset, size,
         damage_start, store_timestamp, more
     }
     LostTopic { topic: topic, queues: keep, hours: keep; lost, readable, between, timeless, stored }
@@ -208,6 +210,7 @@ redactions! {
         ::File { path: path_unless_empty }
         ::Setting { key: keep }
         ::Store {}
+        ::Bytes { file: path_unless_empty; from, to }
     Remedy
         ::First { finding }
         ::ByHand { finding }

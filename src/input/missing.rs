@@ -3,7 +3,7 @@
 
 use crate::broker::{BadRequest, BrokerModel, RecoveryOptions};
 use crate::facts;
-use crate::model::{Fact, Finding, Outcome, Severity, ids};
+use crate::model::{Fact, Finding, Outcome, Scope, Severity, ids};
 use crate::store::{Store, StorePath};
 use std::rc::Rc;
 
@@ -52,7 +52,9 @@ fn missing_marker_finding(
 ) -> Result<Finding, BadRequest> {
     let mut facts = facts! { path = marker, cut = truncated_bytes(outcome) };
     if outcome.ledger.total.bytes > MAX_RERUN_BYTES || outcome.has_many_files() {
-        return Ok(Finding::new(ids::STOP_OPEN, Severity::Warning, None, facts));
+        return Ok(
+            Finding::new(ids::STOP_OPEN, Severity::Warning, None, facts).about(Scope::file(marker))
+        );
     }
     let mut with_marker = store.clone();
     with_marker.insert(marker.clone(), Rc::new(Vec::new()));
@@ -69,7 +71,7 @@ fn missing_marker_finding(
     } else {
         (ids::STOP_DIFFERS, Severity::Warning)
     };
-    Ok(Finding::new(id, severity, None, facts))
+    Ok(Finding::new(id, severity, None, facts).about(Scope::file(marker)))
 }
 
 fn truncated_bytes(outcome: &Outcome) -> u64 {

@@ -124,6 +124,8 @@ pub enum FindingRole {
     SkipsTimers,
     /// A check for destroyed data could not be completed.
     GaveUp,
+    /// It describes how consumers behave, which the startup does not change.
+    Workload,
 }
 
 /// What a claim is about. `docs/advice.md` says which files make each one.
@@ -156,5 +158,35 @@ impl ClaimSubject {
                 | Self::BrokerLog
                 | Self::OtherNodes
         )
+    }
+}
+
+/// The recommended action for a store.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum AdvisedAction {
+    /// Start the broker without repairs. This is advised if nothing will be lost, if no repair can
+    /// save the lost messages, or if other replicas will send them again.
+    Start,
+    /// Apply the best repair plan before starting.
+    Repair,
+    /// Get files from a replica or a backup before starting.
+    Restore,
+    /// Change a setting, a permission or the version before starting.
+    Configure,
+    /// The analysis is incomplete.
+    Unknown,
+}
+
+impl AdvisedAction {
+    /// Returns the id that is used in JSON and in style sheets.
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::Start => "start",
+            Self::Repair => "repair",
+            Self::Restore => "restore",
+            Self::Configure => "configure",
+            Self::Unknown => "unknown",
+        }
     }
 }

@@ -2,10 +2,11 @@
 //! them.
 
 pub use super::effect::FindingRole;
-use super::effect::{Cure, Effect, When};
+use super::effect::{AdvisedAction, Cure, Effect, When};
 use super::harm::Harm;
 use super::replay::fact::{Fact, Facts};
 use super::replay::trace::{Location, RuleId};
+use super::scope::Scope;
 use crate::decode::properties::has_malformed_unicode_escape;
 use crate::facts;
 use crate::model::ids;
@@ -34,6 +35,11 @@ pub struct Finding {
     pub id: String,
     pub severity: Severity,
     pub place: Option<Location>,
+    /// What the finding is about, the most specific first. If the list is empty, that is the
+    /// partition or the file of its place, or else the entire store.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub scopes: Vec<Scope>,
+    /// The values for its texts. No decision depends on them.
     pub facts: Facts,
     /// The text of the finding in English, for users who read the JSON output.
     #[serde(default)]
@@ -55,6 +61,43 @@ pub struct Finding {
     /// `None` if the step is not known.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub depends_on: Option<StepReference>,
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Marks::is_empty")]
+    pub marks: Marks,
+}
+
+/// What the advice must know about one finding, besides the effect of its kind.
+#[doc(hidden)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct Marks {
+    /// It is about one queue or topic of another finding, and only has the values for a command.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) is_item: bool,
+    /// It is about the repaired store.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) is_after_repair: bool,
+    /// The data would not have expired in a broker that never stopped.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) is_caused_by_downtime: bool,
+    /// The unplaced loose file is a log file that was never written.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) is_preallocated: bool,
+    /// The number of affected messages. Those of an earlier truncation are the intact ones.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) messages: Option<u64>,
+    /// It overrides the action that the table of findings gives.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) action: Option<AdvisedAction>,
+    /// The finding stands for the unlisted findings with this id.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) rest_of: Option<String>,
+}
+
+impl Marks {
+    fn is_empty(&self) -> bool {
+        *self == Self::default()
+    }
 }
 
 /// Harm that a startup does silently because of how the broker works. It is not caused by damage,
@@ -86,14 +129,6 @@ pub struct StepReference {
     pub rule: RuleId,
 }
 
-/// The fact that marks a finding about the repaired store.
-const AFTER_REPAIR: &str = "afterRepair";
-/// The fact that marks a finding about one queue or topic of another finding.
-const ITEM: &str = "item";
-/// The fact that marks data that would not have expired in a broker that never stopped.
-const DOWNTIME: &str = "downtime";
-/// The fact that marks an unplaced loose file as a log file that was never written.
-const PREALLOCATED: &str = "preallocated";
 /// The fact that names a setting whose value is followed by a space.
 const SPACED: &str = "spaced";
 
@@ -101,29 +136,59 @@ impl Finding {
     /// Limits a result that lacks findings because of `error`. The store's own record of failed
     /// reads is not enough, because it leaves out the bytes that a capsule did not keep.
     pub(crate) fn failed_read(error: ReadError) -> Self {
-        let facts =
-            facts! { path = &StorePath::new(&error.file), at = error.offset, why = error.why };
-        Self::new(ids::READ_FAILED, Severity::Warning, None, facts).limiting()
+        let path = StorePath::new(&error.file);
+        let facts = facts! { path = &path, at = error.offset, why = error.why };
+        Self::new(ids::READ_FAILED, Severity::Warning, None, facts)
+            .about(Scope::file(&path))
+            .limiting()
+    }
+
+    /// Adds a scope, which must be less specific than those that the finding has.
+    pub fn about(mut self, scope: Scope) -> Self {
+        self.scopes.push(scope);
+        self
+    }
+
+    /// States how many messages the finding affects.
+    pub(crate) fn affecting(mut self, messages: u64) -> Self {
+        self.marks.messages = Some(messages);
+        self
+    }
+
+    /// Returns how many messages the finding affects, if they were counted.
+    pub(crate) fn affected_messages(&self) -> Option<u64> {
+        self.marks
+            .messages
+            .or_else(|| self.hazard.as_ref()?.messages)
+    }
+
+    /// Returns true if the finding is about damage in a log, or damage would explain it.
+    pub(crate) fn is_about_log_damage(&self) -> bool {
+        use FindingRole::{FollowsLogDamage, LogDamage, MissingLogFile, SkipsLogDamage};
+        matches!(
+            ids::role(&self.id),
+            Some(LogDamage | MissingLogFile | FollowsLogDamage | SkipsLogDamage)
+        )
     }
 
     /// Marks a finding of a repair plan, for a list of findings about the unchanged store.
     pub(crate) fn mark_as_after_repair(&mut self) {
-        self.facts.insert(AFTER_REPAIR.into(), 1i64.into());
+        self.marks.is_after_repair = true;
     }
 
     /// Marks the finding as one item of another. It only has the values for one command.
     pub(crate) fn into_item(mut self) -> Self {
-        self.facts.insert(ITEM.into(), 1i64.into());
+        self.marks.is_item = true;
         self
     }
 
     pub(crate) fn is_item(&self) -> bool {
-        self.facts.contains_key(ITEM)
+        self.marks.is_item
     }
 
     /// Turns a finding about retention into a warning that the outage is to blame.
     pub(crate) fn caused_by_downtime(mut self) -> Self {
-        self.facts.insert(DOWNTIME.into(), 1i64.into());
+        self.marks.is_caused_by_downtime = true;
         Self {
             severity: Severity::Warning,
             history: false,
@@ -132,7 +197,7 @@ impl Finding {
     }
 
     pub(crate) fn is_caused_by_downtime(&self) -> bool {
-        self.facts.contains_key(DOWNTIME)
+        self.marks.is_caused_by_downtime
     }
 
     /// Returns a key that sorts the most harmful finding first. The table of findings breaks a tie.
@@ -141,21 +206,16 @@ impl Finding {
     }
 
     pub(crate) fn about_preallocated_log(mut self) -> Self {
-        self.facts.insert(PREALLOCATED.into(), 1i64.into());
+        self.marks.is_preallocated = true;
         self
     }
 
     pub(crate) fn is_about_preallocated_log(&self) -> bool {
-        self.facts.contains_key(PREALLOCATED)
+        self.marks.is_preallocated
     }
 
     pub(crate) fn is_after_repair(&self) -> bool {
-        self.facts.contains_key(AFTER_REPAIR)
-    }
-
-    /// Returns true if the finding says how many messages it affects.
-    pub(crate) fn counts_messages(&self) -> bool {
-        self.facts.contains_key("messages")
+        self.marks.is_after_repair
     }
 
     /// Creates a plain finding. Its English sentence is filled in later.
@@ -164,7 +224,9 @@ impl Finding {
             id: id.to_owned(),
             severity,
             place,
+            scopes: Vec::new(),
             facts,
+            marks: Marks::default(),
             sentence: String::new(),
             decisive: false,
             limits: false,
@@ -244,7 +306,7 @@ impl Finding {
     /// `takes` describes the valid values.
     pub(crate) fn invalid_setting(key: &str, takes: String) -> Self {
         let facts = facts! { key = Fact::word(key.to_owned()), takes = Fact::word(takes) };
-        Self::startup_blocker(ids::SETTING_INVALID, None, facts)
+        Self::startup_blocker(ids::SETTING_INVALID, None, facts).about(Scope::setting(key))
     }
 
     /// Returns a finding if a value in the settings file has a malformed `\u` escape, which makes
@@ -254,7 +316,7 @@ impl Finding {
             .iter()
             .find(|(_, value)| has_malformed_unicode_escape(value))?;
         let facts = facts! { key = Fact::word(key.clone()) };
-        Some(Self::startup_blocker(ids::SETTING_ESCAPE, None, facts))
+        Some(Self::startup_blocker(ids::SETTING_ESCAPE, None, facts).about(Scope::setting(key)))
     }
 
     /// Creates the finding that the broker exits because the setting `given` requires the setting

@@ -1,6 +1,6 @@
 //! Collects the findings of a check, with a limit on how many of each kind are listed.
 
-use super::{Facts, Finding, Location, Severity};
+use super::{Facts, Finding, Location, Scope, Severity};
 use crate::facts;
 use crate::model::ids;
 use std::collections::BTreeMap;
@@ -32,11 +32,25 @@ impl FindingCollector {
         facts: Facts,
         history: bool,
     ) {
-        let count = self.counts.entry((id, history)).or_default();
-        *count = count.saturating_add(1);
-        if *count <= MAX_LISTED {
-            let finding = Finding::new(id, severity, Some(place), facts);
-            self.findings.push(Finding { history, ..finding });
+        self.next_finding()
+            .add_with_origin(id, severity, place, facts, history);
+    }
+
+    /// Begins a finding with this scope; see [`Finding::about`].
+    pub(crate) fn about(&mut self, scope: Scope) -> NextFinding<'_> {
+        self.next_finding().about(scope)
+    }
+
+    /// Begins a finding that affects this many messages.
+    pub(crate) fn affecting(&mut self, messages: u64) -> NextFinding<'_> {
+        self.next_finding().affecting(messages)
+    }
+
+    fn next_finding(&mut self) -> NextFinding<'_> {
+        NextFinding {
+            collector: self,
+            scopes: Vec::new(),
+            messages: None,
         }
     }
 
@@ -53,11 +67,54 @@ impl FindingCollector {
                 .unwrap_or(Severity::Info);
             let more = count.saturating_sub(MAX_LISTED);
             let facts = facts! { kind = id, more = more, listed = MAX_LISTED };
-            findings.push(Finding {
-                history,
-                ..Finding::new(ids::NOT_LISTED, severity, None, facts)
-            });
+            let mut rest = Finding::new(ids::NOT_LISTED, severity, None, facts);
+            rest.history = history;
+            rest.marks.rest_of = Some(id.to_owned());
+            findings.push(rest);
         }
         findings
+    }
+}
+
+/// What is stated about the finding that a collector gets next.
+#[must_use]
+pub(crate) struct NextFinding<'c> {
+    collector: &'c mut FindingCollector,
+    scopes: Vec<Scope>,
+    messages: Option<u64>,
+}
+
+impl NextFinding<'_> {
+    pub fn about(mut self, scope: Scope) -> Self {
+        self.scopes.push(scope);
+        self
+    }
+
+    pub fn affecting(mut self, messages: u64) -> Self {
+        self.messages = Some(messages);
+        self
+    }
+
+    pub fn add(self, id: &'static str, severity: Severity, place: Location, facts: Facts) {
+        self.add_with_origin(id, severity, place, facts, false);
+    }
+
+    pub fn add_with_origin(
+        self,
+        id: &'static str,
+        severity: Severity,
+        place: Location,
+        facts: Facts,
+        history: bool,
+    ) {
+        let count = self.collector.counts.entry((id, history)).or_default();
+        *count = count.saturating_add(1);
+        if *count <= MAX_LISTED {
+            let mut finding = Finding::new(id, severity, Some(place), facts);
+            finding.history = history;
+            finding.scopes = self.scopes;
+            finding.marks.messages = self.messages;
+            self.collector.findings.push(finding);
+        }
     }
 }

@@ -12,6 +12,8 @@ pub(crate) enum Harm {
     /// Messages are intact, but the broker does not serve them.
     Unserved,
     LostMessages,
+    /// Consumers receive messages with a damaged body, because they verify no checksum.
+    Altered,
     FailedWrites,
     AbortedDelivered,
     /// Records of any kind are lost, under the worst of the possible versions.
@@ -22,6 +24,8 @@ pub(crate) enum Harm {
     LostMetadata,
     ShiftedInternalOffsets,
     ChangedTransactions,
+    /// A group skips new messages, because its committed offset is past the end of a log.
+    Skipped,
     EarlyDelivery,
     ShiftedOffsets,
     /// A crash directly after the startup loses further messages.
@@ -32,20 +36,33 @@ pub(crate) enum Harm {
     LostInternal,
     /// Such records are missing until another replica sends them again.
     RefetchInternal,
-    Redelivery,
-    LostIndex,
     /// Retention deletes data that has expired.
     Retention,
+    Redelivery,
+    LostIndex,
     Nothing,
+}
+
+/// The harms that are about equally serious. A headline names a harm of the worst class.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum HarmClass {
+    BrokerFails,
+    /// Messages are lost, altered or never served.
+    MessagesLost,
+    /// Messages are skipped, arrive at the wrong time, or are at risk.
+    MessagesSkipped,
+    /// Messages are delivered again, or no application is affected.
+    Minor,
 }
 
 impl Harm {
     /// Every harm, the most serious first.
-    pub const ALL: [Self; 22] = [
+    pub const ALL: [Self; 24] = [
         Self::FailedStartup,
         Self::Hang,
         Self::Unserved,
         Self::LostMessages,
+        Self::Altered,
         Self::FailedWrites,
         Self::AbortedDelivered,
         Self::LostRecords,
@@ -55,24 +72,38 @@ impl Harm {
         Self::LostMetadata,
         Self::ShiftedInternalOffsets,
         Self::ChangedTransactions,
+        Self::Skipped,
         Self::EarlyDelivery,
         Self::ShiftedOffsets,
         Self::LostByCrash,
         Self::Refetch,
         Self::LostInternal,
         Self::RefetchInternal,
+        Self::Retention,
         Self::Redelivery,
         Self::LostIndex,
-        Self::Retention,
     ];
 
     /// Each row of the losses counts under one of these.
-    pub const OF_LOSSES: [Self; 4] = [
+    pub const OF_LOSSES: [Self; 5] = [
         Self::LostMessages,
+        Self::Altered,
         Self::Refetch,
         Self::LostInternal,
         Self::RefetchInternal,
     ];
+
+    pub fn class(self) -> HarmClass {
+        if self <= Self::Hang {
+            HarmClass::BrokerFails
+        } else if self < Self::Skipped {
+            HarmClass::MessagesLost
+        } else if self <= Self::LostByCrash {
+            HarmClass::MessagesSkipped
+        } else {
+            HarmClass::Minor
+        }
+    }
 
     /// Returns true if avoiding the harm is worth a repair. Redelivery is not: both brokers deliver
     /// at least once, and a plan that saves more messages also redelivers more.

@@ -1,6 +1,6 @@
 //! The findings about the past: earlier truncations, and the traces of ordinary operation.
 
-use super::{Fact, Finding, Outcome};
+use super::{Finding, Outcome};
 use crate::model::finding::FindingRole;
 use crate::model::ids;
 
@@ -21,8 +21,7 @@ pub(crate) fn main_earlier_truncation_finding<'f>(
 /// Returns the number of truncated messages that are still intact on disk, according to a finding
 /// about an earlier truncation.
 pub(crate) fn intact_truncated_message_count(finding: &Finding) -> u64 {
-    let intact = finding.facts.get("intact").and_then(Fact::as_number);
-    intact.map_or(0, i64::unsigned_abs)
+    finding.marks.messages.unwrap_or(0)
 }
 
 impl Outcome {

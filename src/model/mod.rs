@@ -11,10 +11,12 @@
 //! | `harm` | The kinds of harm, in order of severity. |
 //! | `effect` | What a finding means for the advice. |
 //! | `ids` | The ids of findings and repairs, and other shared ids. |
+//! | [`scope`] | The parts of a store that findings, problems and repairs are about. |
 //! | [`edit`] | Edits to a copy of a store. |
 //! | [`lab_action`] | The simulated writes and faults of the crash lab. |
 //! | [`replay`] | Rules, steps and the store map. |
 //! | [`finding`] | What the user should know about a store. |
+//! | `unstated` | Derives the scopes of findings that state none. |
 //! | [`finding_collector`] | Collects findings, with a limit for each kind. |
 //! | `history` | The ids of the findings about earlier truncations. |
 //! | [`retention`] | What retention deletes in the first hour. |
@@ -33,6 +35,8 @@ pub mod lab_action;
 pub mod replay;
 pub mod result;
 pub mod retention;
+pub mod scope;
+pub(crate) mod unstated;
 pub mod versions;
 
 pub use finding::{Finding, Hazard, Severity, StepReference};
@@ -40,6 +44,7 @@ pub use replay::fact::{Fact, Facts};
 pub use replay::rule::{Phase, Rule, StepKind};
 pub use replay::trace::{Change, Location, Step, Trace};
 pub use result::outcome::Outcome;
+pub use scope::Scope;
 
 /// The progress of a long operation. There is no cancellation: the caller terminates the worker or
 /// process, which is safe because the library writes nothing.

@@ -2,7 +2,7 @@
 //!
 //! An assessment is the list of plans for a store, best first. The plan without repairs holds the
 //! losses and side effects of starting the store as it is, and
-//! [`crate::advice::Verdict`] derives the advice from the list.
+//! the [`crate::Diagnosis`] derives the advice from the list.
 
 use super::basis::Assessed;
 use super::damage::name_damage;
@@ -174,14 +174,16 @@ pub(crate) fn assess(
     let mut search = prepare_search(store, recovery, options, scope, startups, progress)?;
     let has_tried_plans_elsewhere = !search.other_versions.is_empty();
     let mut newest_loss_ms = None;
-    let (mut plans, obstacle) = search.find_best_plans(recovery, &mut |loss| {
+    let (mut plans, mut obstacle) = search.find_best_plans(recovery, &mut |loss| {
         if loss.readable {
             newest_loss_ms = newest_loss_ms.max(loss.store_timestamp);
         }
         visit(loss);
     })?;
     let revealed = search.revealed;
-    let outcome = &recovery.outcome;
+    let past = plans.iter_mut().flat_map(|plan| &mut plan.history);
+    options.withhold_facts(past.chain(&mut obstacle));
+    let outcome = &*options.input_for_advice(&recovery.outcome);
     let unrepaired = plans.iter_mut().find(|plan| plan.is_unrepaired());
     if let Some(plan) = unrepaired.filter(|_| outcome.truncates_before_failing()) {
         list_truncation(store, recovery, options, plan, visit, progress)?;
@@ -203,7 +205,8 @@ pub(crate) fn assess(
         has_tried_plans_elsewhere,
     };
     let basis = assessed.basis();
-    let claims = assessed.shared_claims(&basis, progress);
+    let mut claims = assessed.shared_claims(&basis, progress);
+    options.withhold_facts(claims.iter_mut().flat_map(|claim| &mut claim.finding));
     if let Some(unrepaired) = plans.iter_mut().find(|plan| plan.is_unrepaired()) {
         unrepaired.basis = Some(basis);
         unrepaired.claims.extend(claims);

@@ -1,7 +1,7 @@
 //! Records the premises of an assessment, and decides which of the unsettled ones could change its
 //! action.
 
-use crate::advice::Verdict;
+use crate::advice::action_for;
 use crate::broker::advisor::BrokerPremises;
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::facts;
@@ -176,7 +176,7 @@ impl Assessed<'_> {
                  cut, damaged, gone, ..
              }| cut > 0 || damaged > 0 || gone > 0,
         );
-        let action = Verdict::new(&self.recovery.outcome, Some(self.plans)).action;
+        let action = action_for(&self.recovery.outcome, Some(self.plans));
         let avoids_startup = matches!(action, AdvisedAction::Repair | AdvisedAction::Restore);
         // Replicas are known to exist, so the role decides whether anything is lost at all.
         let may_refetch = role.id == ROLE_OUTDATED;

@@ -8,6 +8,7 @@
 //! | `safeguard` | Refuses a repair that discards irreplaceable data. |
 //! | `trial` | Simulates one plan. |
 //! | `finishing` | Adds the repairs that depend on the result of the others. |
+//! | `only_copy` | Adds the repair for someone who has nothing to restore from. |
 //! | `ranking` | Orders the plans by their harm, which decides the advised one. |
 //! | `verification` | Assesses the result of the advised plan as a store of its own. |
 //! | `unrepaired` | Lists the problems of a startup without any plan, for `guard`. |
@@ -20,6 +21,7 @@ mod claims;
 mod combinations;
 pub(crate) mod damage;
 mod finishing;
+mod only_copy;
 pub mod plans;
 mod ranking;
 mod safeguard;

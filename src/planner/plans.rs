@@ -274,6 +274,7 @@ impl PlanSearch<'_> {
         }
 
         self.offer_restore(&mut plans, damaged, &local_search)?;
+        self.add_plan_of_only_copy(&mut plans)?;
         Ok((plans, None))
     }
 

@@ -212,8 +212,10 @@ impl PlanSimulator<'_> {
             asked: options,
             time_ms: self.time_ms,
         };
-        let cost = self.measure_cost(&startup, visit)?;
+        let mut cost = self.measure_cost(&startup, visit)?;
         let next_repair = self.broker.required_repair(edited, options, outcome);
+        options.withhold_facts(cost.impact.findings_mut());
+        let outcome = &*options.input_for_advice(outcome);
         let next_repair = next_repair.or_else(|| cost.impact.required_repair.clone());
         let expect = self.expected_result(&startup, &cost);
         let paths = match self.broker.impact_analyzer() {
@@ -493,7 +495,9 @@ pub(super) fn list_truncation(
 ) -> Result<(), ReadError> {
     let outcome = &recovery.outcome;
     let rules = destruction_rules(store, recovery, options)?;
-    let deletions = rules.deletions.clone();
+    let mut deletions = rules.deletions.clone();
+    options.withhold_facts(deletions.iter_mut().map(|deletion| &mut deletion.cause));
+    let outcome = &*options.input_for_advice(outcome);
     let mut tally = LossTally::new(rules);
     if outcome.ledger.cut_readable.bytes > 0 {
         let visit = &mut |loss| {

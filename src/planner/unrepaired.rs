@@ -28,7 +28,7 @@ pub(crate) fn assess_unrepaired(
     options: &RecoveryOptions,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<(Plan, Fingerprint), SimulationError> {
-    let outcome = &recovery.outcome;
+    let outcome = &*options.input_for_advice(&recovery.outcome);
     let rules = destruction_rules(store, recovery, options)?;
     let mut fingerprint = Fingerprint::default();
     let visit = &mut |loss: Loss| {
@@ -70,7 +70,11 @@ fn may_lose_data(
 ) -> Result<bool, ReadError> {
     let outcome = &recovery.outcome;
     let is_about_data = |finding: &Finding| {
-        finding.is_serious() && matches!(finding.harm(), Some(Harm::LostMessages | Harm::Unserved))
+        finding.is_serious()
+            && matches!(
+                finding.harm(),
+                Some(Harm::LostMessages | Harm::Unserved | Harm::Skipped)
+            )
     };
     let ends_below_watermark = |log: &PartitionFate| log.high_watermark.before > log.log_end.after;
     let forecast = |at| operations::first_hour_retention(store, recovery, options, at);

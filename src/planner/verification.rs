@@ -116,9 +116,8 @@ impl PlanSearch<'_> {
         Ok(ranked.into_iter().next().unwrap_or_default())
     }
 
-    /// Returns a search that treats the `repaired` store as its input, and only looks for further
-    /// repairs.
-    fn follow_up_search<'r>(
+    /// Returns a search that treats the `repaired` store as its input, and tries no other version.
+    pub(super) fn follow_up_search<'r>(
         &'r mut self,
         repaired: &'r Store,
         options: RecoveryOptions,

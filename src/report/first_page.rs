@@ -4,7 +4,7 @@ use super::ReportContext;
 use super::document::{
     Block, ColumnKey, Document, count_cell, join_sentences, optional_count_cell,
 };
-use crate::advice::Verdict;
+use crate::advice::Ledger;
 use crate::contents::loss_table::LostTopic;
 use crate::facts;
 use crate::language::{Sentence, keys, numbers};
@@ -12,7 +12,6 @@ use crate::model::Fact;
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::basis::Basis;
 use crate::model::result::outcome::EndKind;
-use crate::model::result::problem::Cost;
 use crate::model::versions::release::VersionSource;
 use crate::view_model::Tone;
 use crate::view_model::results::{consumer_offsets, losses, reconcile, startup_time};
@@ -77,8 +76,10 @@ pub(super) fn write_first_page(
 /// that after the recommended steps.
 fn incident(report: &ReportContext<'_>, summary: &Summary) -> [Sentence; 3] {
     let (outcome, language) = (report.outcome, report.language);
-    let verdict = Verdict::new(outcome, report.evidence.plans.as_deref());
-    let amount = |cost: &Cost, n| amount(n, cost.is_lower_bound, language);
+    let diagnosis = &report.diagnosis;
+    let amount = |ledger: Option<&Ledger>, n| {
+        amount(n, ledger.is_some_and(Ledger::is_lower_bound), language)
+    };
     let stop = match (is_crash(outcome), summary.causes.len()) {
         (true, 0) => keys::INCIDENT_CRASH,
         (true, _) => keys::INCIDENT_CRASH_PROBLEMS,
@@ -95,23 +96,27 @@ fn incident(report: &ReportContext<'_>, summary: &Summary) -> [Sentence; 3] {
         _ if outcome.end.kind != EndKind::Started => keys::INCIDENT_FAILS,
         0 if summary.action == AdvisedAction::Unknown => keys::INCIDENT_UNKNOWN,
         0 => keys::INCIDENT_LOSES_NONE,
+        n if diagnosis
+            .as_it_is()
+            .is_some_and(|ledger| ledger.altered() == n) =>
+        {
+            keys::INCIDENT_ALTERS
+        }
         _ => keys::INCIDENT_LOSES,
     };
-    let advised = verdict.cost_as_advised().unwrap_or_default();
-    let is_after_known = verdict.cost_as_advised().is_some()
-        && verdict.problems().iter().all(|it| it.advised.is_some());
+    let advised = diagnosis.advised().map(|ledger| ledger.total.lost());
     let after = match summary.action {
         AdvisedAction::Unknown => keys::INCIDENT_NO_ADVICE,
         _ if summary.is_fix_export => keys::INCIDENT_EXPORT,
         _ if summary.fix.is_none() => keys::INCIDENT_NO_STEP,
-        _ if !is_after_known => keys::INCIDENT_AFTER_UNKNOWN,
-        _ if advised.lost() == 0 => keys::INCIDENT_AFTER_NONE,
+        _ if advised.is_none() => keys::INCIDENT_AFTER_UNKNOWN,
+        _ if advised == Some(0) => keys::INCIDENT_AFTER_NONE,
         _ => keys::INCIDENT_AFTER,
     };
     [
         report.sentence(stop, &facts),
-        report.sentence(as_it_is, &amount(&verdict.cost_as_it_is(), summary.lost)),
-        report.sentence(after, &amount(&advised, advised.lost())),
+        report.sentence(as_it_is, &amount(diagnosis.as_it_is(), summary.lost)),
+        report.sentence(after, &amount(diagnosis.advised(), advised.unwrap_or(0))),
     ]
 }
 

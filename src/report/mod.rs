@@ -35,6 +35,7 @@ pub mod script;
 pub use picture::Figure;
 pub use saved_picture::{PictureOptions, saved_picture, timeline_svg};
 
+use crate::advice::Diagnosis;
 use crate::contents::loss_table::{LostTopic, LostTopics};
 use crate::evidence::Evidence;
 use crate::evidence::aliases::Aliases;
@@ -44,7 +45,7 @@ use crate::model::replay::map::StoreStateAtStep;
 use crate::model::{Facts, Outcome};
 use crate::store::StorePath;
 use crate::view_model::common::broker_terms::broker_specific_text_key;
-use crate::view_model::summary::{Summary, edited_notice, summary};
+use crate::view_model::summary::{Diagnosed, Invocation, Summary, edited_notice};
 use crate::view_model::{advice, text};
 use consequences::AuthorNotes;
 use document::{Block, Document};
@@ -188,6 +189,7 @@ struct ReportContext<'r> {
     outcome: &'r Outcome,
     options: &'r ReportOptions,
     figures: &'r [Figure],
+    diagnosis: Diagnosis,
     summary: Summary,
     /// The state of the store's files and queues after the last recovery step.
     last: StoreStateAtStep,
@@ -210,18 +212,25 @@ impl<'r> ReportContext<'r> {
             }
             topics.top_by_losses(usize::MAX)
         };
+        let plans = evidence.plans.as_deref();
+        let diagnosis = Diagnosis::new(outcome, plans);
+        let diagnosed = Diagnosed {
+            diagnosis: &diagnosis,
+            outcome,
+            plans: plans.unwrap_or_default(),
+        };
         Self {
             language: options.language,
             evidence,
             outcome,
             options,
             figures,
-            summary: summary(
-                outcome,
-                evidence.plans.as_deref(),
+            summary: diagnosed.summary(
                 &evidence.first_hour,
                 options.language,
+                &Invocation::default(),
             ),
+            diagnosis,
             last: outcome.map.at(&outcome.trace, u32::MAX),
             lost_topics: evidence.lost_topics.clone().unwrap_or_else(from_rows),
         }

@@ -13,7 +13,7 @@ use super::ids;
 use super::records;
 use super::release::SupportedRelease;
 use crate::facts;
-use crate::model::{Fact, Finding, Location, Severity};
+use crate::model::{Fact, Finding, Location, Scope, Severity};
 use crate::store::{ReadError, ReadWindow, Store};
 use std::collections::BTreeMap;
 
@@ -187,11 +187,9 @@ impl<'s> FormerMessages<'s> {
             messages = messages.fold(0, u64::saturating_add),
         };
         let place = Some(Location::whole(&first.folder(), 0));
-        Some(Finding::new(
-            ids::QUEUE_RESTARTED,
-            Severity::Warning,
-            place,
-            facts,
-        ))
+        Some(
+            Finding::new(ids::QUEUE_RESTARTED, Severity::Warning, place, facts)
+                .about(Scope::queue(first.label())),
+        )
     }
 }

@@ -27,6 +27,8 @@ pub(crate) struct History {
     last_change_ms: Option<i64>,
     /// An upper bound on the changes other than the creation of the present topics.
     other_changes: Option<i64>,
+    /// True if the table is the backup, so that the last change is unknown.
+    is_outdated: bool,
 }
 
 impl History {
@@ -36,9 +38,7 @@ impl History {
 
     /// Like [`Self::read`], for `files` that are already loaded.
     pub fn of(store: &Store, files: &[LoadedConfig], release: SupportedRelease) -> Self {
-        let file = files
-            .iter()
-            .find(|file| file.name == layout::TOPICS && file.unreadable.is_empty());
+        let file = files.iter().find(|file| file.name == layout::TOPICS);
         let Some(table) = file.and_then(|file| file.said.get("topicConfigTable")?.as_object())
         else {
             return Self::default();
@@ -47,8 +47,10 @@ impl History {
         let unlisted = with_queues.iter().filter(|topic| {
             !table.contains_key(**topic) && !topics::is_retry_or_dead_letter(topic)
         });
-        // Recovery gives a deleted topic queues again, but most queues belong to live topics.
-        if unlisted.count() > with_queues.len() / 2 || table.is_empty() {
+        let is_outdated = file.is_some_and(|file| !file.unreadable.is_empty());
+        // Recovery gives a deleted topic queues again, but most queues belong to live topics. The
+        // backup lacks the newest of them.
+        if !is_outdated && unlisted.count() > with_queues.len() / 2 || table.is_empty() {
             return Self::default();
         }
         // The transaction topics are built in only since 5.0, like the timer.
@@ -68,6 +70,7 @@ impl History {
             topics: Some(queue_counts.collect()),
             last_change_ms: version("timestamp"),
             other_changes: version("counter").map(|all| all.saturating_sub(created)),
+            is_outdated,
         }
     }
 
@@ -79,7 +82,7 @@ impl History {
             .is_some_and(|topics| !topics.contains_key(topic))
             && !topics::is_internal(topic)
             && self.allows_deletion_after(
-                stored_ms.filter(|_| !topics::is_retry_or_dead_letter(topic)),
+                stored_ms.filter(|_| self.is_outdated || !topics::is_retry_or_dead_letter(topic)),
             )
     }
 
@@ -105,7 +108,8 @@ impl History {
 
     /// Returns true if no topic can have been deleted and created again after `time_ms`.
     pub fn rules_out_deletion_after(&self, time_ms: i64) -> bool {
-        !self.may_have_changed_after(Some(time_ms)) || matches!(self.other_changes, Some(0 | 1))
+        let is_unchanged = !self.may_have_changed_after(Some(time_ms));
+        !self.is_outdated && (is_unchanged || matches!(self.other_changes, Some(0 | 1)))
     }
 
     fn may_have_changed_after(&self, time_ms: Option<i64>) -> bool {

@@ -18,7 +18,7 @@ use super::startup::rocksdb_store::rocksdb_queues;
 use crate::broker::advisor::SimulatedStartup;
 use crate::decode::num::pos_of;
 use crate::facts;
-use crate::model::{Fact, Finding, Severity};
+use crate::model::{Fact, Finding, Scope, Severity};
 use crate::rocketmq::ids;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
@@ -99,6 +99,7 @@ fn summarize_resets(restarted: &BTreeMap<QueueKey, i64>) -> OffsetResets {
         let queue = Fact::queue(first.label());
         let facts = facts! { queues = restarted.len(), queue = queue, messages = offsets };
         Finding::new(ids::PLAN_QUEUES_RESTART, Severity::Warning, None, facts)
+            .about(Scope::queue(first.label()))
     });
     OffsetResets {
         offsets,

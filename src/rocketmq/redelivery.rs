@@ -20,7 +20,7 @@ use super::startup::metadata::{config, config_in_rocksdb};
 use crate::broker::RecoveryResult;
 use crate::decode::num::{pos_of, u64_of};
 use crate::facts;
-use crate::model::{Fact, Finding, Hazard, Location, Outcome, Severity};
+use crate::model::{Fact, Finding, Hazard, Location, Outcome, Scope, Severity};
 use crate::rocketmq::ids;
 use crate::store::{ReadError, ReadWindow, Store};
 use std::collections::{BTreeMap, BTreeSet};
@@ -133,6 +133,7 @@ pub(super) fn skipped_delayed_messages_finding(
             facts! { messages = skipped.len(), topic = Fact::topic(first.queue.0.as_str()) };
         let place = Some(first.location.clone());
         Finding::new(ids::DELAY_OFFSET_SKIPPED, Severity::Warning, place, facts)
+            .about(Scope::topic(first.queue.0.as_str()))
     }))
 }
 

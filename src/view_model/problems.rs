@@ -1,7 +1,7 @@
 //! Words the findings of a check under their problems, for the page's table.
 
 use super::diagram::{DiagramInput, damage};
-use crate::advice::Verdict;
+use crate::advice::Diagnosis;
 pub use crate::advice::check::ProblemClass;
 use crate::decode::num::pos_of;
 use crate::facts;
@@ -52,12 +52,12 @@ pub fn list_problems(
     input: &DiagramInput<'_>,
 ) -> Vec<ListedProblem> {
     let mut findings = report.findings.clone();
-    let verdict = Verdict::new(input.outcome, Some(plans));
+    let diagnosis = Diagnosis::new(input.outcome, Some(plans));
     if !plans.is_empty() {
-        verdict.add_reasons_to(&mut findings);
+        diagnosis.add_reasons_to(input.outcome, plans, &mut findings);
     }
     let mut problems = Vec::new();
-    for (_, indexes) in verdict.problems_with(&findings) {
+    for (_, indexes) in diagnosis.problems_with(input.outcome, plans, &findings) {
         let members = indexes.iter().filter_map(|index| findings.get(*index));
         let mut kinds = by_kind(members, input.language).into_iter();
         let cause = kinds.next();
@@ -138,7 +138,7 @@ fn by_kind<'f>(
         }
     }
     for rest in unlisted {
-        let id = rest.facts.get("kind").and_then(Fact::as_text).unwrap_or("");
+        let id = rest.marks.rest_of.as_deref().unwrap_or("");
         let more = rest.facts.get("more").and_then(Fact::as_number);
         if let Some(kind) = find(&kinds, id, None).and_then(|at| kinds.get_mut(at)) {
             kind.count = kind.count.saturating_add(pos_of(more.unwrap_or(0)));

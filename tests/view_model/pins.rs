@@ -313,7 +313,7 @@ fn a_startup_in_the_past_gets_no_order_to_start() {
     let analysis = analyse(&store);
     let page = Page::open(&analysis);
     let now = summary_of(&page);
-    assert_eq!(now.split_headline(ENGLISH).0, "Start the broker");
+    assert_eq!(now.lead, "Start the broker");
     let past = now.in_the_past(&page.outcome, analysis.plans(&mut drop).ok(), ENGLISH);
     let headline = past.headline.to_string();
     assert!(

@@ -1,15 +1,17 @@
 //! Joins the problems of several startups into those of the store, and gives each its remedies.
 
-use super::faults::{is_same_fault, location_facts};
-use super::findings::{attach, identity, position_of};
+use super::faults::is_same_fault;
+use super::findings::identity;
+use super::join::{attach, position_of};
 use super::startup::{StartupProblems, remedy_for};
+use crate::model::Scope;
 use crate::model::edit::Edit;
 use crate::model::effect::{ClaimSubject, Cure, When};
 use crate::model::finding::FindingRole;
 use crate::model::harm::Harm;
 use crate::model::result::plan::Plan;
-use crate::model::result::problem::{Cause, CauseKind, Cost, Origin, Problem, Remedy, Scope};
-use crate::model::{Finding, Location, Outcome, history, ids};
+use crate::model::result::problem::{Cause, CauseKind, Cost, Origin, Problem, Remedy};
+use crate::model::{Facts, Finding, Outcome, history, ids};
 use crate::store::StorePath;
 use std::collections::BTreeSet;
 
@@ -27,8 +29,7 @@ pub(crate) fn combine(
         problems
     }));
     let unrepaired = plans.iter().position(Plan::is_unrepaired);
-    // The best plan that needs no files from elsewhere.
-    let local = plans.iter().position(|plan| !plan.needs_a_backup());
+    let local = Plan::best_local_index(plans);
     let mut take =
         |index: Option<usize>| index.and_then(|at| lists.get_mut(at)).map(std::mem::take);
     let mut list = Combination {
@@ -51,7 +52,7 @@ pub(crate) fn combine(
 
 /// Adds a finding that no simulated startup has made, such as one about the other nodes.
 pub(crate) fn add_finding(outcome: &Outcome, plans: &mut [Plan], finding: &Finding) {
-    let local = plans.iter().position(|plan| !plan.needs_a_backup());
+    let local = Plan::best_local_index(plans);
     let is_cured = |plan: &Plan| match ids::subject(&finding.id) {
         Some(ClaimSubject::SecondStartup) => !plan.is_unrepaired(),
         Some(ClaimSubject::OtherNodes) => plan.copies_from_replica(),
@@ -166,7 +167,7 @@ impl Combination<'_> {
                 _ => true,
             });
         }
-        remaining.into_iter().for_each(|it| self.add_remaining(it));
+        let side_effects = self.add_remaining(remaining);
 
         let is_cured = |finding: &Finding| {
             !outlasts_repairs(finding) && !left.contains(&identity(outcome, finding))
@@ -175,7 +176,11 @@ impl Combination<'_> {
         let is_helped = |at: usize, problem: &Problem| {
             let nothing = Cost::default();
             let after = problem.advised.as_ref().unwrap_or(&nothing);
-            let vanishes = problem.cause.kind != CauseKind::Finding && problem.advised.is_none();
+            let vanishes = match problem.cause.kind {
+                CauseKind::Finding => false,
+                CauseKind::Failure => true,
+                _ => problem.advised.is_none(),
+            };
             problem.origin <= Origin::Suspected
                 && !failures.contains(&at)
                 && (vanishes
@@ -188,11 +193,10 @@ impl Combination<'_> {
         };
         let mut helped = self.indexes_where(is_helped);
         if helped.is_empty() {
-            helped = self.indexes_where(|_, it| it.findings.iter().any(is_cured));
-        }
-        if helped.is_empty() {
+            // Only the costs of the two startups show that the repair is better.
             helped.push(self.problems.len());
-            self.problems.push(problem_that_plan_shows(outcome, plan));
+            let cause = Cause::new(CauseKind::SideEffect, Facts::new());
+            self.problems.push(Problem::new(cause, Scope::Store, None));
         }
         let is_setting = |step: &Edit| matches!(step, Edit::Set { .. });
         if !plan.steps().all(is_setting) {
@@ -201,45 +205,105 @@ impl Combination<'_> {
         if plan.steps().any(is_setting) {
             self.give(&helped, &Remedy::Settings { plan: index });
         }
+        for effect in side_effects {
+            self.add_side_effect(plan, &helped, effect);
+        }
     }
 
-    /// Adds the cost and the remedies of a problem that remains after the repair.
-    fn add_remaining(&mut self, mut remaining: Problem) {
-        let cost = remaining.as_it_is.take().unwrap_or_default();
-        let mut remedies = std::mem::take(&mut remaining.remedies);
-        let index = match self.find(&remaining) {
-            Some(index) => index,
-            None if cost.lost() == 0 && remedies.is_empty() => return,
-            None => {
-                if self.outcome.end.is_loaded() {
-                    (remaining.findings.iter_mut()).for_each(Finding::mark_as_after_repair);
+    /// Adds the costs and the remedies that are `remaining` after a repair. Returns those that the
+    /// store did not have before, and that the repair therefore causes.
+    fn add_remaining(&mut self, remaining: Vec<Problem>) -> Vec<Problem> {
+        let mut side_effects = Vec::new();
+        for mut problem in remaining {
+            // A failed startup hides any problem, and a truncation hides later damage.
+            let was_hidden = !self.outcome.end.is_loaded()
+                || problem.is_log_fault()
+                || problem.cause.kind == CauseKind::Failure;
+            match self.find(&problem) {
+                Some(index) => self.add_outcome_of_repair(index, problem),
+                None if problem.lost_as_it_is().unwrap_or(0) == 0
+                    && problem.remedies.is_empty() =>
+                {
+                    side_effects.push(Problem {
+                        findings: Vec::new(),
+                        ..problem
+                    });
                 }
-                remaining.breaks_claim = false;
-                self.problems.push(remaining);
-                self.problems.len().saturating_sub(1)
+                None if was_hidden => {
+                    self.problems.push(Problem {
+                        as_it_is: None,
+                        remedies: Vec::new(),
+                        breaks_claim: false,
+                        ..problem.clone()
+                    });
+                    self.add_outcome_of_repair(self.problems.len().saturating_sub(1), problem);
+                }
+                None => {
+                    problem
+                        .findings
+                        .iter_mut()
+                        .for_each(Finding::mark_as_after_repair);
+                    side_effects.push(problem);
+                }
             }
+        }
+        side_effects
+    }
+
+    /// Charges what `plan` causes to one of the problems that it mends, preferably in the same log.
+    fn add_side_effect(&mut self, plan: &Plan, mended: &[usize], mut effect: Problem) {
+        let log = effect.log(self.outcome);
+        let is_in_same_log = |index: &&usize| {
+            self.problems
+                .get(**index)
+                .is_some_and(|problem| problem.log(self.outcome) == log)
         };
+        let Some(&index) = mended.iter().find(is_in_same_log).or(mended.first()) else {
+            return;
+        };
+        // The operator need not look into a file that the repair itself has changed.
+        let is_intended = |finding: &Finding| {
+            finding.has_cure(Cure::Precaution)
+                && finding
+                    .place
+                    .as_ref()
+                    .is_some_and(|place| plan.edits(&place.file))
+        };
+        effect.findings.retain(|finding| !is_intended(finding));
+        effect
+            .remedies
+            .retain(|remedy| !remedy.finding().is_some_and(is_intended));
+        if let Some(problem) = self.problems.get_mut(index) {
+            problem.findings.append(&mut effect.findings);
+        }
+        self.add_outcome_of_repair(index, effect);
+    }
+
+    /// Gives the problem at `index` the cost and the remedies of what is `remaining` of it.
+    fn add_outcome_of_repair(&mut self, index: usize, remaining: Problem) {
         let Some(problem) = self.problems.get_mut(index) else {
             return;
         };
-        for remedy in &mut remedies {
-            // A count of messages differs from plan to plan.
-            if let Remedy::ByHand { finding } = remedy
-                && finding.counts_messages()
-                && problem.findings.iter().all(|it| it.facts != finding.facts)
-            {
-                finding.mark_as_after_repair();
+        for mut remedy in remaining.remedies {
+            // The repair can cause a finding, or change its count of messages.
+            if let Remedy::ByHand { finding } = &mut remedy {
+                let is_unchanged = |known: &Finding| {
+                    known.id == finding.id
+                        && !known.is_after_repair()
+                        && known.affected_messages() == finding.affected_messages()
+                };
+                if !problem.findings.iter().any(is_unchanged) {
+                    finding.mark_as_after_repair();
+                }
             }
+            give(problem, remedy);
         }
-        remedies
-            .into_iter()
-            .for_each(|remedy| give(problem, remedy));
         let is_lower_bound = problem
             .as_it_is
             .as_ref()
-            .is_some_and(|it| it.is_lower_bound);
+            .is_some_and(|cost| cost.is_lower_bound);
         let advised = problem.advised.get_or_insert_default();
-        advised.add(&cost);
+        advised.add(&remaining.as_it_is.unwrap_or_default());
         advised.is_lower_bound |= is_lower_bound;
     }
 
@@ -256,7 +320,8 @@ impl Combination<'_> {
             file.is_some_and(|file| edited.contains(file))
                 && position_of(outcome, remaining, finding).is_none()
         };
-        for problem in &mut self.problems {
+        let mut mended = Vec::new();
+        for (at, problem) in self.problems.iter_mut().enumerate() {
             let is_replaced = |remedy: &mut Remedy| remedy.finding().is_some_and(is_cured);
             let replaced = Vec::from_iter(problem.remedies.extract_if(.., is_replaced));
             if !replaced.is_empty() {
@@ -265,7 +330,21 @@ impl Combination<'_> {
                     plan: index,
                     is_precaution,
                 });
+                mended.push(at);
             }
+        }
+        if mended.is_empty() {
+            return;
+        }
+        self.problems
+            .iter_mut()
+            .for_each(|problem| problem.advised = None);
+        let costs = remaining.iter().map(|problem| Problem {
+            remedies: Vec::new(),
+            ..problem.clone()
+        });
+        for effect in self.add_remaining(costs.collect()) {
+            self.add_side_effect(plan, &mended, effect);
         }
     }
 
@@ -286,10 +365,9 @@ impl Combination<'_> {
             self.give(&self.indexes_where(|_, it| loses(it)), &Remedy::ListLosses);
         }
         if local != Some(0) && !self.plans.is_empty() {
-            let is_destroyed =
-                |it: &Problem| it.is_log_fault() || it.cause.kind == CauseKind::Failure;
-            let mut damaged = self.indexes_where(|_, it| is_destroyed(it));
-            damaged.extend(damaged.is_empty().then_some(0));
+            let damaged = self.indexes_where(|_, it| {
+                it.is_log_fault() || it.cause.kind == CauseKind::Failure || loses(it)
+            });
             self.give(&damaged, &Remedy::Restore);
         }
     }
@@ -342,24 +420,4 @@ fn is_in(problem: &Problem, files: &BTreeSet<&StorePath>) -> bool {
         .places
         .iter()
         .any(|place| files.contains(&place.file))
-}
-
-/// Returns the problem of a store in which only the first edit of its repair shows what is wrong.
-fn problem_that_plan_shows(outcome: &Outcome, plan: &Plan) -> Problem {
-    let (kind, place) = match plan.steps().next() {
-        Some(Edit::Write { path, offset, .. }) => (
-            CauseKind::WrongBytes,
-            Some(Location::before(path, *offset, 0)),
-        ),
-        step => match step.and_then(Edit::path) {
-            Some(path) => (CauseKind::WrongFile, Some(Location::whole(path, 0))),
-            None => (CauseKind::SideEffect, None),
-        },
-    };
-    let facts = place.as_ref().map(|place| location_facts(outcome, place));
-    Problem::new(
-        Cause::new(kind, facts.unwrap_or_default()),
-        Scope::Store,
-        place,
-    )
 }

@@ -1,9 +1,11 @@
 //! Finds the faults of each log: where recovery truncates it, and each range of destroyed or
 //! missing messages. An intact message that is truncated belongs to the truncation.
 
+use super::findings::partition_of;
 use super::tally::{LossTally, Share};
-use crate::decode::num::{long_of, pos_of};
+use crate::decode::num::long_of;
 use crate::facts;
+use crate::model::Scope;
 use crate::model::finding::FindingRole;
 use crate::model::ids::RuleRole;
 use crate::model::replay::map::MapFile;
@@ -11,8 +13,8 @@ use crate::model::replay::rule::StepKind;
 use crate::model::result::losses::{Loss, LossEvidence, Slot};
 use crate::model::result::outcome::FileFate;
 use crate::model::result::partition::PartitionFate;
-use crate::model::result::problem::{Cause, CauseKind, Cost, Problem, Scope};
-use crate::model::{Fact, Facts, Location, Outcome, Step};
+use crate::model::result::problem::{Cause, CauseKind, Cost, Problem};
+use crate::model::{Facts, Location, Outcome, Step};
 use crate::store::StorePath;
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -136,10 +138,10 @@ impl<'o> Log<'o> {
         let dirty = self.outcome.map.dirty.first().map(|(from, _)| *from);
         let offset = match self.partition {
             Some(_) => self.end(),
-            None => step.and_then(|step| number(step, "offset")).or(dirty),
+            None => dirty.or(self.end().filter(|_| step.is_some())),
         };
         let offset = offset.or(lost.map(|it| it.offsets.start)).unwrap_or(0);
-        let rejected = step.and_then(|step| self.rejected_record(step));
+        let rejected = step.and_then(|step| self.rejected_record(step, offset));
         let (kind, place) = match (rejected, self.replacing_segment()) {
             (Some(place), _) if self.is_metadata() => (CauseKind::TruncatedMetadata, Some(place)),
             (Some(place), _) => (CauseKind::RejectedRecord, Some(place)),
@@ -164,7 +166,7 @@ impl<'o> Log<'o> {
         let mut findings = self.outcome.findings.iter();
         findings.any(|finding| {
             finding.is(FindingRole::TruncatedMetadata)
-                && finding.facts.get("path").and_then(Fact::as_text) == Some(self.name.as_str())
+                && partition_of(self.outcome, finding).as_ref() == Some(&self.name)
         })
     }
 
@@ -188,13 +190,26 @@ impl<'o> Log<'o> {
 
     /// Returns the beginning of the record that `step` rejects. The step's own location covers only
     /// the invalid field.
-    fn rejected_record(&self, step: &Step) -> Option<Location> {
+    fn rejected_record(&self, step: &Step, offset: i64) -> Option<Location> {
         let field = step.place.as_ref()?;
         let start = match self.partition {
-            Some(_) => number(step, "at").map(|at| Location::before(&field.file, pos_of(at), 0)),
-            None => number(step, "offset").and_then(|offset| self.place_at(offset)),
+            Some(_) => (self.cut_position(step, &field.file))
+                .filter(|position| *position <= field.offset)
+                .map(|position| Location::before(&field.file, position, 0)),
+            None => self.place_at(offset),
         };
         start.or_else(|| Some(field.clone()))
+    }
+
+    /// Returns the position at which `segment` is truncated because of `step`.
+    fn cut_position(&self, step: &Step, segment: &StorePath) -> Option<u64> {
+        let (_, last) = self.partition?.steps?;
+        (step.number..=last)
+            .filter_map(|number| self.outcome.trace.step(number))
+            .filter(|later| later.kind == StepKind::Cut)
+            .filter_map(|cut| cut.place.as_ref())
+            .find(|place| place.file == *segment)
+            .map(|place| place.offset)
     }
 
     /// Returns the segment that an interrupted compaction has left to replace others.
@@ -272,10 +287,6 @@ impl<'o> Log<'o> {
     }
 }
 
-fn number(step: &Step, name: &str) -> Option<i64> {
-    step.facts.get(name)?.as_number()
-}
-
 /// Returns true if two faults touch each other in a log, by their offsets or in a file.
 pub(super) fn is_same_fault(one: &Problem, other: &Problem) -> bool {
     let (
@@ -322,13 +333,16 @@ pub(super) fn place_of_loss(outcome: &Outcome, loss: &Loss) -> Option<Location> 
     in_commit_log.or_else(|| loss.place.clone())
 }
 
-/// Returns the values `path` and `offset` for a text. The offset is the physical offset in a commit
-/// log, or the byte in any other file.
+/// Returns the values `path` and `offset` for a text.
 pub(super) fn location_facts(outcome: &Outcome, place: &Location) -> Facts {
+    facts! { path = &place.file, offset = offset_for_text(outcome, place) }
+}
+
+/// Returns the physical offset in a commit log, or the byte in any other file.
+pub(super) fn offset_for_text(outcome: &Outcome, place: &Location) -> i64 {
     let mut files = (outcome.map.log_files()).filter(|_| !outcome.broker.has_partitions());
     let start = files
         .find(|file| file.path == place.file)
         .map(|file| file.start);
-    let offset = start.unwrap_or(0).saturating_add(long_of(place.offset));
-    facts! { path = &place.file, offset = offset }
+    start.unwrap_or(0).saturating_add(long_of(place.offset))
 }

@@ -7,14 +7,18 @@
 //! |---|---|
 //! | `tally` | Sorts the lost messages by what loses them. |
 //! | `faults` | Finds the faults of each log. |
-//! | `findings` | Puts each finding under its cause. |
+//! | `findings` | Turns a finding into a problem, in its stated scope. |
+//! | `damaged_bytes` | Finds the damage that a finding overlaps. |
+//! | `join` | Puts each finding under its cause. |
 //! | `startup` | Lists the problems of one startup, with their costs. |
 //! | `combination` | Joins the startups' problems, and gives each its remedies. |
 //! | `unrecorded` | Derives the problems of an analysis that has not recorded any. |
 
 mod combination;
+pub(super) mod damaged_bytes;
 mod faults;
 pub(super) mod findings;
+mod join;
 mod startup;
 mod tally;
 mod unrecorded;
@@ -24,11 +28,12 @@ pub(crate) use findings::partition_of;
 pub(crate) use startup::StartupProblems;
 pub(crate) use tally::LossTally;
 
+use crate::model::Scope;
 use crate::model::effect::Cure;
 use crate::model::harm::Harm;
 use crate::model::result::outcome::EndKind;
 use crate::model::result::plan::Plan;
-use crate::model::result::problem::{Cause, CauseKind, Problem, Remedy, Scope};
+use crate::model::result::problem::{Cause, CauseKind, Problem, Remedy};
 use crate::model::{Fact, Finding, Location, Outcome, Severity};
 use crate::store::StorePath;
 use std::cmp::Reverse;

@@ -1,11 +1,11 @@
 //! Lists the problems of one simulated startup, and divides its costs among them.
 
-use super::faults::{location_facts, log_faults, place_of_loss};
-use super::findings::{
-    attach, identity, leaves_messages_unserved, origin_of, partition_at, position_of,
-};
+use super::faults::{location_facts, log_faults, offset_for_text, place_of_loss};
+use super::findings::{identity, origin_of, partition_of, scope_of_file, stated_scopes};
+use super::join::{attach, leaves_messages_unserved, position_of};
 use super::tally::{LossTally, Share};
 use crate::facts;
+use crate::model::Scope;
 use crate::model::effect::Cure;
 use crate::model::finding::FindingRole;
 use crate::model::harm::Harm;
@@ -17,7 +17,7 @@ use crate::model::result::destruction::Deletion;
 use crate::model::result::losses::LossFate;
 use crate::model::result::outcome::{EndKind, Fate};
 use crate::model::result::plan::Plan;
-use crate::model::result::problem::{Cause, CauseKind, Origin, Problem, Remedy, Scope};
+use crate::model::result::problem::{Cause, CauseKind, Origin, Problem, Remedy};
 use crate::model::{Fact, Finding, Location, Outcome, Severity};
 use std::collections::BTreeSet;
 
@@ -81,24 +81,56 @@ impl<'s> StartupProblems<'s> {
         }
     }
 
-    /// Gives the `problems` of `plan` the side effects that it counts. Each goes to the problem
-    /// with a finding about that harm, or else to the first fault.
+    /// Gives the `problems` of `plan` the side effects that it counts. A problem gets as many as its
+    /// findings have counted. The rest goes to a problem with a finding about that harm, or else to
+    /// the first fault.
     pub(super) fn add_side_effects(problems: &mut Vec<Problem>, plan: &Plan) {
         for harm in SIDE_EFFECTS {
-            let amount = plan.amount_of(harm);
-            let is_of_harm = |it: &Finding| match it.is(FindingRole::OutdatedRepair) {
-                true => harm == Harm::BlockedConsumers,
-                false => it.harm() == Some(harm),
+            let is_of_harm = |finding: &&Finding| {
+                if finding.is(FindingRole::OutdatedRepair) {
+                    return harm == Harm::BlockedConsumers;
+                }
+                finding.harm() == Some(harm)
             };
-            let shows_harm = |it: &Problem| it.findings.iter().any(is_of_harm);
+            let mut rest = plan.amount_of(harm);
+            if rest == 0 {
+                continue;
+            }
+            let mut uncounted = None;
+            let mut first = None;
+            for (index, problem) in problems.iter_mut().enumerate() {
+                let findings = problem.findings.iter().filter(is_of_harm);
+                let Some(count) = findings.map(Finding::affected_messages).max() else {
+                    continue;
+                };
+                first = first.or(Some(index));
+                uncounted = uncounted.or(count.is_none().then_some(index));
+                let share = count
+                    .filter(|_| harm == Harm::Redelivery)
+                    .unwrap_or(0)
+                    .min(rest);
+                rest = rest.saturating_sub(share);
+                problem
+                    .as_it_is
+                    .get_or_insert_default()
+                    .add_harm(harm, share);
+            }
             let fault = || problems.iter().position(Problem::is_log_fault);
-            let finding = || problems.iter().position(|it| it.origin == Origin::Fault);
-            let index = match problems.iter().position(shows_harm) {
-                _ if amount == 0 => continue,
-                Some(index) => index,
+            let finding = || {
+                problems
+                    .iter()
+                    .position(|problem| problem.origin == Origin::Fault)
+            };
+            let index = match uncounted.or(first).or_else(fault) {
+                _ if rest == 0 => continue,
+                Some(index)
+                    if first.is_some() || harm.ranks_plans() || harm == Harm::Redelivery =>
+                {
+                    index
+                }
                 // Any broker has these, so they need no cause.
-                None if !harm.ranks_plans() => continue,
-                None => fault().or_else(finding).unwrap_or(problems.len()),
+                _ if !harm.ranks_plans() => continue,
+                _ => finding().unwrap_or(problems.len()),
             };
             if index == problems.len() {
                 let cause = Cause::new(CauseKind::SideEffect, facts! {});
@@ -108,7 +140,7 @@ impl<'s> StartupProblems<'s> {
                 problem
                     .as_it_is
                     .get_or_insert_default()
-                    .add_harm(harm, amount);
+                    .add_harm(harm, rest);
             }
         }
     }
@@ -151,29 +183,32 @@ impl<'s> StartupProblems<'s> {
     /// consumers. `name` is that of their queue or partition.
     fn add_unserved(&mut self, fate: LossFate, name: String, share: &Share) {
         let place = place_of_loss(self.outcome, &share.first);
-        let mut facts = place
-            .as_ref()
-            .map_or(facts! {}, |it| location_facts(self.outcome, it));
+        let first_unserved = place.as_ref().map(|place| {
+            facts! { log = &place.file, offset = offset_for_text(self.outcome, place) }
+        });
         let index = self
             .cause_of_unserved(fate, &name, share)
             .unwrap_or_else(|| {
-                facts.extend(facts! { queue = Fact::queue(&name) });
+                let mut facts = facts! { queue = Fact::queue(&name) };
+                facts.extend(
+                    place
+                        .iter()
+                        .flat_map(|place| location_facts(self.outcome, place)),
+                );
                 let (kind, scope) = match fate {
                     LossFate::Undelivered => (CauseKind::Undelivered, Scope::Store),
                     _ => (CauseKind::Unreachable, Scope::Queue { name }),
                 };
                 self.problems
-                    .push(Problem::new(Cause::new(kind, facts.clone()), scope, place));
+                    .push(Problem::new(Cause::new(kind, facts), scope, place));
                 self.problems.len().saturating_sub(1)
             });
         let Some(problem) = self.problems.get_mut(index) else {
             return;
         };
         problem.as_it_is.get_or_insert_default().add(&share.cost);
-        if let (Some(log), Some(offset)) = (facts.get("path"), facts.get("offset"))
-            && problem.cause.first_unserved.is_empty()
-        {
-            problem.cause.first_unserved = facts! { log = log.clone(), offset = offset.clone() };
+        if problem.cause.first_unserved.is_empty() {
+            problem.cause.first_unserved = first_unserved.unwrap_or_default();
         }
     }
 
@@ -193,8 +228,8 @@ impl<'s> StartupProblems<'s> {
                 .map(|(index, _)| index)
         };
         let names_queue = |finding: &Finding| {
-            let mut names = finding.facts.values().filter_map(Fact::as_text);
-            names.any(|it| it == name)
+            stated_scopes(finding).contains(&Scope::queue(name))
+                || partition_of(self.outcome, finding).is_some_and(|log| log.as_str() == name)
         };
         // A consumer cannot read past a damaged batch of its partition.
         let damage = || {
@@ -255,11 +290,7 @@ fn failure(outcome: &Outcome) -> Option<Problem> {
     let place = step.and_then(|step| step.place.clone());
     let scope = place
         .as_ref()
-        .map_or(Scope::Store, |Location { file, .. }| {
-            let path = file.clone();
-            partition_at(outcome, file.as_str())
-                .map_or(Scope::File { path }, |log| Scope::Partition { log })
-        });
+        .map_or(Scope::Store, |place| scope_of_file(outcome, &place.file));
     Some(Problem::new(cause, scope, place))
 }
 

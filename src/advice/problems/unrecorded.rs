@@ -6,10 +6,11 @@
 use super::combination::{add_finding, combine};
 use super::startup::StartupProblems;
 use super::tally::LossTally;
+use crate::model::Scope;
 use crate::model::harm::Harm;
 use crate::model::result::damage::NamedDamage;
 use crate::model::result::plan::{ManualPrerequisite, Plan};
-use crate::model::result::problem::{Cause, CauseKind, Cost, Problem, Scope};
+use crate::model::result::problem::{Cause, CauseKind, Cost, Problem};
 use crate::model::{Facts, Finding, Outcome};
 
 pub(super) fn problems(outcome: &Outcome, plans: &[Plan]) -> Vec<Problem> {

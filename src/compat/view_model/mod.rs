@@ -19,6 +19,33 @@ pub mod steps;
 pub(crate) mod timeline;
 pub(crate) mod verdict;
 
+pub(crate) mod advice {
+    use crate::model::result::advice::{Advice, StatedProblem};
+    use crate::model::result::plan::Plan;
+    use crate::model::{Finding, Outcome};
+    use crate::view_model::summary::{Invocation, with_diagnosis};
+
+    pub fn advice_with_commands(
+        outcome: &Outcome,
+        plans: Option<&[Plan]>,
+        invocation: &Invocation,
+    ) -> Advice {
+        with_diagnosis(outcome, plans, |diagnosed| {
+            diagnosed.stated_advice(invocation)
+        })
+    }
+
+    pub fn stated_problems(
+        outcome: &Outcome,
+        plans: Option<&[Plan]>,
+        findings: &[Finding],
+    ) -> Vec<StatedProblem> {
+        with_diagnosis(outcome, plans, |diagnosed| {
+            diagnosed.stated_problems(findings)
+        })
+    }
+}
+
 pub(crate) mod browse_byte_rows {
     pub use crate::view_model::browse::byte_rows::{
         BYTES_PER_ROW as ROW, field_bytes as chosen, format_value as value,
@@ -522,6 +549,18 @@ pub(crate) mod results_verdict {
     impl VerdictData {
         pub fn of(outcome: &Outcome, last: &StoreStateAtStep) -> Self {
             Self::new(outcome, last)
+        }
+    }
+}
+
+mod summary {
+    use crate::language::{Language, Sentence};
+    use crate::view_model::summary::Summary;
+
+    #[doc(hidden)]
+    impl Summary {
+        pub fn split_headline(&self, _language: Language) -> (&'static str, Sentence) {
+            (self.lead, self.reason())
         }
     }
 }

@@ -145,6 +145,7 @@ struct CompactLoss {
     fate: LossFate,
     evidence: LossEvidence,
     readable: bool,
+    altered: bool,
     internal: bool,
     kind: Option<LossKind>,
     consumed: Option<bool>,

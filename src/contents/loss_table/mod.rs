@@ -299,6 +299,7 @@ mod tests {
 
     fn loss(topic: &str, queue_offset: i64, fate: LossFate) -> Loss {
         Loss {
+            altered: false,
             topic: topic.to_owned(),
             slot: Slot::Queue {
                 queue_id: 0,

@@ -23,7 +23,7 @@ use crate::model::result::losses::{Loss, LossEvidence, LossFate, LossKind};
 use crate::model::result::partition::PartitionFate;
 use crate::model::result::plan::{MUST_LEAD, NEEDS_CONTROLLERS, ONLY_WITHOUT_REPLICAS};
 use crate::model::retention::RetentionForecast;
-use crate::model::{Finding, Progress, Severity, history};
+use crate::model::{Finding, Progress, Scope, Severity, history};
 use crate::store::{ReadError, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -386,7 +386,7 @@ impl<'t> AffectedPartitions<'t> {
         }
         let is_source = |dir: &&StorePath| self.role(dir) == ReplicationRole::Source;
         if let Some(dir) = self.lost.iter().find(is_source) {
-            notes.push(warning(MUST_LEAD, facts! { path = dir }));
+            notes.push(warning(MUST_LEAD, facts! { path = dir }).about(Scope::partition(dir)));
         }
         // A replica that is out of sync can still have the damaged records, and would keep them
         // where this node has a filler.

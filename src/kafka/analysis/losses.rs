@@ -30,7 +30,7 @@ use crate::kafka::startup::{BrokerException, StartupContext};
 use crate::kafka::topics;
 use crate::model::result::effects::ReplicationRole;
 use crate::model::result::losses::{Loss, LossEvidence, LossFate, LossKind, Slot};
-use crate::model::{Fact, Finding, Location, Progress, Severity};
+use crate::model::{Fact, Finding, Location, Progress, Scope, Severity};
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
@@ -181,7 +181,7 @@ fn transaction_note(id: &str, dir: &StorePath, span: &TransactionSpan) -> Findin
         last = Fact::word(span.last.to_string()),
         producer = Fact::word(span.producer.to_string()),
     };
-    Finding::new(id, Severity::Warning, None, facts)
+    Finding::new(id, Severity::Warning, None, facts).about(Scope::partition(dir))
 }
 
 /// Passes every lost record to `visit`, using the `committed` offsets as further evidence of what

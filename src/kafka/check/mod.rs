@@ -28,7 +28,7 @@ use crate::facts;
 use crate::kafka::ids;
 use crate::model::finding_collector::FindingCollector;
 use crate::model::result::check_report::{CheckReport, CheckTotals};
-use crate::model::{Fact, Facts, Finding, Location, Outcome, Progress, Severity};
+use crate::model::{Fact, Facts, Finding, Location, Outcome, Progress, Scope, Severity};
 use crate::store::find::{end_of_data, end_of_data_before};
 use crate::store::{ReadAt, ReadError, Store, StorePath, read_at_most};
 use std::collections::BTreeMap;
@@ -424,7 +424,15 @@ impl IntegrityCheck<'_> {
                     offset = offset,
                     position = log_position,
                 };
-                self.report_error(ids::K_INDEX_ENTRY, location, facts);
+                let segment = StorePath::new(&path.as_str().replace(".index", ".log"));
+                let position = i64::from(log_position);
+                let target = position..position.saturating_add(1);
+                self.findings.about(Scope::bytes(segment, target)).add(
+                    ids::K_INDEX_ENTRY,
+                    Severity::Error,
+                    location,
+                    facts,
+                );
             }
         }
     }

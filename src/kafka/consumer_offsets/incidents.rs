@@ -14,7 +14,7 @@ use crate::kafka::format::layout::{self, DirSuffix};
 use crate::kafka::ids;
 use crate::kafka::release::GroupCoordinatorBehavior;
 use crate::model::finding_collector::FindingCollector;
-use crate::model::{Fact, Finding, Location, Severity};
+use crate::model::{Fact, Finding, Location, Scope, Severity};
 use crate::store::{ReadError, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -109,7 +109,10 @@ fn report_rewound_commits(
             messages = totals.messages,
         };
         let location = Location::whole(dir, 0);
-        findings.add(ids::K_COMMITS_CUT, Severity::Warning, location, facts);
+        findings
+            .about(Scope::group(group))
+            .affecting(totals.messages)
+            .add(ids::K_COMMITS_CUT, Severity::Warning, location, facts);
     }
 }
 
@@ -122,7 +125,12 @@ fn report_lost_commits(findings: &mut FindingCollector, dir: &StorePath, rows: &
         let facts =
             facts! { group = Fact::group(group), path = dir, partitions = totals.partitions };
         let location = Location::whole(dir, 0);
-        findings.add(ids::K_POSITIONS_GONE, Severity::Warning, location, facts);
+        findings.about(Scope::group(group)).add(
+            ids::K_POSITIONS_GONE,
+            Severity::Warning,
+            location,
+            facts,
+        );
     }
 }
 
@@ -151,7 +159,7 @@ fn report_expiring_commits(
         };
         let location = Location::whole(dir, 0);
         let is_abandoned = !active_groups.contains(group);
-        findings.add_with_origin(
+        findings.about(Scope::group(group)).add_with_origin(
             ids::K_POSITIONS_EXPIRE,
             Severity::Warning,
             location,
@@ -209,7 +217,13 @@ pub(super) fn report_out_of_range_commits(
         facts.extend(facts! { topic = Fact::topic(row.topic.as_str()), partition = row.queue_id });
         let dir = StorePath::new(&format!("{}-{}", row.topic, row.queue_id));
         let is_history = id == ids::K_POSITION_BEFORE_LOG || deleted.contains(&dir);
-        findings.add_with_origin(id, severity, Location::whole(&dir, 0), facts, is_history);
+        findings.about(Scope::group(&row.group)).add_with_origin(
+            id,
+            severity,
+            Location::whole(&dir, 0),
+            facts,
+            is_history,
+        );
     }
 }
 

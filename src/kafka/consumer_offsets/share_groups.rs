@@ -16,7 +16,7 @@ use crate::kafka::history::read_topic_id;
 use crate::kafka::ids;
 use crate::kafka::topics::SHARE_STATE_TOPIC;
 use crate::model::finding_collector::FindingCollector;
-use crate::model::{Fact, Location, Severity};
+use crate::model::{Fact, Location, Scope, Severity};
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeMap;
 
@@ -187,7 +187,12 @@ fn report(findings: &mut FindingCollector, row: &GroupProgress, state_dir: &Stor
         facts.extend(facts! { queue = queue, topic = topic, partition = row.queue_id });
         let dir = StorePath::new(&format!("{}-{}", row.topic, row.queue_id));
         let place = Location::whole(&dir, 0);
-        return findings.add(ids::K_SHARE_PAST_END, Severity::Warning, place, facts);
+        return findings.about(Scope::group(&row.group)).add(
+            ids::K_SHARE_PAST_END,
+            Severity::Warning,
+            place,
+            facts,
+        );
     }
     let id = match row.next.again {
         Some(again) => {
@@ -199,5 +204,10 @@ fn report(findings: &mut FindingCollector, row: &GroupProgress, state_dir: &Stor
     };
     let source = incidents::partition_name_argument(&row.topic, row.queue_id);
     facts.extend(facts! { path = state_dir, source = source });
-    findings.add(id, Severity::Warning, Location::whole(state_dir, 0), facts);
+    findings.about(Scope::group(&row.group)).add(
+        id,
+        Severity::Warning,
+        Location::whole(state_dir, 0),
+        facts,
+    );
 }

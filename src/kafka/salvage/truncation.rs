@@ -26,7 +26,7 @@ use crate::kafka::release::SegmentReadMode;
 use crate::kafka::startup::batches::BatchReader;
 use crate::model::history::MAX_LISTED;
 use crate::model::replay::trace::StoreSnapshotPoint;
-use crate::model::{Fact, Finding, Location, Severity};
+use crate::model::{Fact, Finding, Location, Scope, Severity};
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -255,16 +255,19 @@ fn truncation_finding(partition: &str, commits: CommitsPastTruncation) -> Option
         offset = end,
         last = committed.offset.saturating_sub(1),
         records = pos_of(committed.offset.saturating_sub(end)),
-        group = Fact::group(group),
+        group = Fact::group(&group),
         time = committed.time_ms,
     };
     let location = Location::whole(&dir, 0);
-    Some(Finding::new(
-        ids::K_TRUNCATED_EARLIER,
-        Severity::Warning,
-        Some(location),
-        facts,
-    ))
+    Some(
+        Finding::new(
+            ids::K_TRUNCATED_EARLIER,
+            Severity::Warning,
+            Some(location),
+            facts,
+        )
+        .about(Scope::group(group)),
+    )
 }
 
 /// Looks up the timestamps of a partition's batches by offset.
@@ -446,8 +449,10 @@ fn deleted_segments_finding(
         .map(|run| run.last)
         .max();
     Ok(segments.first().zip(last).map(|(first, last)| {
-        let facts = facts! { path = &first.path, segments = segments.len(), intact = last.saturating_sub(first.base).saturating_add(1) };
-        Finding::new(ids::K_TRUNCATED_SEGMENTS, Severity::Warning, Some(Location::whole(&first.path, 0)), facts)
+        let intact = pos_of(last.saturating_sub(first.base).saturating_add(1));
+        let facts = facts! { path = &first.path, segments = segments.len(), intact = intact };
+        let place = Some(Location::whole(&first.path, 0));
+        Finding::new(ids::K_TRUNCATED_SEGMENTS, Severity::Warning, place, facts).affecting(intact)
     }))
 }
 

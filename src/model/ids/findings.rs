@@ -137,9 +137,9 @@ findings! {
 
     // The broker runs, but a part of it hangs.
     [AsMaster, Hang, Measured, Repair] {
-        pub(crate) HAZARD_TIMER_DANGLING = "hazard-timer-dangling" in Timer,
         pub(crate) HAZARD_TIMER_CIRCLE = "hazard-timer-circle" in Timer,
-        pub(crate) DELAY_STALLS = "delay-stalls" in Topics,
+        pub(crate) HAZARD_TIMER_DANGLING = "hazard-timer-dangling" in Timer,
+        pub(crate) DELAY_STALLS = "delay-stalls" as FollowsLogDamage in Topics,
         pub(crate) TIMER_CANNOT_SKIP = "timer-cannot-skip" in Timer,
     }
     [AsMaster, Hang, Measured, Configure] {
@@ -288,7 +288,7 @@ findings! {
         pub(crate) K_POSITION_BEFORE_LOG = "k-position-before-log",
         pub(crate) K_POSITIONS_EXPIRE = "k-positions-expire",
     }
-    [AsMaster, LostMessages, Measured, AfterStartup] {
+    [AsMaster, Skipped, Measured, AfterStartup] {
         pub(crate) POSITIONS_BEYOND_AGAIN = "positions-beyond-again" as FollowsLoss in CommittedOffsets,
         pub(crate) POSITIONS_BEYOND = "positions-beyond" as FollowsLoss in CommittedOffsets,
         pub(crate) K_POSITION_BEHIND_LOG = "k-position-behind-log" as FollowsLoss in CommittedOffsets,
@@ -659,10 +659,10 @@ findings! {
         pub(crate) PARTIAL_SEARCHED = "partial-searched",
         pub(crate) PARTIAL_UNREAD = "partial-unread",
         pub(crate) POSITIONS_CLIENT_IDS = "positions-client-ids",
-        pub(crate) POSITIONS_DEAD_LETTERS = "positions-dead-letters",
+        pub(crate) POSITIONS_DEAD_LETTERS = "positions-dead-letters" as Workload,
         pub(crate) POSITIONS_IN_ROCKSDB = "positions-in-rocksdb",
-        pub(crate) POSITIONS_MOVED_NOTICES = "positions-moved-notices",
-        pub(crate) POSITIONS_RETRIES_GROW = "positions-retries-grow",
+        pub(crate) POSITIONS_MOVED_NOTICES = "positions-moved-notices" as Workload,
+        pub(crate) POSITIONS_RETRIES_GROW = "positions-retries-grow" as Workload,
         pub(crate) READ_FAILED_MORE = "read-failed-more",
         pub(crate) RETENTION_OVERDUE = "retention-overdue",
         pub(crate) FIRST_ENTRY_EXPIRED = "first-entry-expired",

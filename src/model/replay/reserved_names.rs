@@ -53,6 +53,22 @@ const NAMES: [&str; 45] = [
     "topics.json.bak",
 ];
 
+/// The name prefixes of the groups that every RocketMQ broker has built in.
+const BUILT_IN_GROUPS: [&str; 5] = [
+    "CID_ONS",
+    "CID_RMQ_SYS_",
+    "FILTERSRV_CONSUMER",
+    "SELF_TEST_C_GROUP",
+    "TOOLS_CONSUMER",
+];
+
+/// Returns true for a consumer group that belongs to the broker, and not to an application.
+pub(crate) fn is_built_in_group(group: &str) -> bool {
+    BUILT_IN_GROUPS
+        .iter()
+        .any(|prefix| group.starts_with(prefix))
+}
+
 /// The topics that the brokers create for themselves. Their names are not user data.
 pub const TOPICS: [&str; 11] = [
     "@metadata",

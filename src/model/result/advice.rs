@@ -1,34 +1,14 @@
 //! The single recommended action for a store. Every command, the web page and the report get it
-//! from [`crate::advice::Verdict`].
+//! from [`crate::Diagnosis`].
 
 use super::basis::{StatedPremise, Subject};
 use super::claim::{ClaimState, StatedClaim};
+pub use crate::model::effect::AdvisedAction;
 use crate::model::effect::{Cure, Grade};
 use crate::model::finding::Finding;
 use crate::model::harm::Harm;
-use crate::model::replay::fact::Fact;
 use crate::model::replay::trace::Location;
 use serde::{Deserialize, Serialize};
-
-/// The fact that overrides the action which the table of findings gives.
-const DEMANDED_ACTION: &str = "action";
-
-/// The recommended action for a store.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub enum AdvisedAction {
-    /// Start the broker without repairs. This is advised if nothing will be lost, if no repair can
-    /// save the lost messages, or if other replicas will send them again.
-    Start,
-    /// Apply the best repair plan before starting.
-    Repair,
-    /// Get files from a replica or a backup before starting.
-    Restore,
-    /// Change a setting, a permission or the version before starting.
-    Configure,
-    /// The analysis is incomplete.
-    Unknown,
-}
 
 /// The recommended action and its explanation, as the `advice` member of the JSON output.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -98,9 +78,8 @@ impl Advice {
 impl AdvisedAction {
     /// Returns the action for a finding that remains under a plan, if it asks for any.
     pub(crate) fn for_finding(finding: &Finding) -> Option<Self> {
-        if let Some(demanded) = finding.facts.get(DEMANDED_ACTION).and_then(Fact::as_text) {
-            let actions = [Self::Start, Self::Restore, Self::Configure, Self::Unknown];
-            return actions.into_iter().find(|it| it.as_str() == demanded);
+        if finding.marks.action.is_some() {
+            return finding.marks.action;
         }
         let effect = finding.effect()?;
         let action = match effect.cure {
@@ -130,20 +109,7 @@ impl AdvisedAction {
     /// Marks `finding` as asking for this action. That is needed only if an earlier release, or the
     /// broker of another package, has chosen the action.
     pub(crate) fn demand_for(self, mut finding: Finding) -> Finding {
+        finding.marks.action = Some(self);
         finding
-            .facts
-            .insert(DEMANDED_ACTION.into(), self.as_str().into());
-        finding
-    }
-
-    /// Returns the id that is used in JSON and in style sheets.
-    pub fn as_str(self) -> &'static str {
-        match self {
-            Self::Start => "start",
-            Self::Repair => "repair",
-            Self::Restore => "restore",
-            Self::Configure => "configure",
-            Self::Unknown => "unknown",
-        }
     }
 }

@@ -22,6 +22,9 @@ pub struct Loss {
     pub evidence: LossEvidence,
     /// The message is intact in the input files, so it can be saved.
     pub readable: bool,
+    /// Consumers receive the message with a damaged body and without an error.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub altered: bool,
     /// True if the lost record is the broker's own bookkeeping. This duplicates `kind`, and is kept
     /// for programs that read it from the JSON.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -79,6 +82,7 @@ impl Loss {
             fate: LossFate::Gone,
             evidence: LossEvidence::Gap,
             readable: false,
+            altered: false,
             internal: false,
             kind: None,
             consumed: None,

@@ -108,7 +108,7 @@ pub struct Plan {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_optional: bool,
     /// The problems of the store. Only the plan without repairs has them, and only if this version
-    /// of storescope made it. [`crate::advice::Verdict::problems`] lists them for any plans.
+    /// of storescope made it. [`crate::Diagnosis::problems`] lists them for any plans.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub problems: Option<Vec<Problem>>,
     /// The lost messages that each group has not consumed yet. It is `None` if the losses are not
@@ -187,6 +187,22 @@ pub(crate) const MUST_LEAD: &str = ids::PLAN_MUST_LEAD;
 pub(crate) const FROM_BACKUP: &str = ids::REPAIR_RESTORE_BACKUP;
 
 impl Plan {
+    /// Returns the best of `plans` that needs no files from elsewhere. The steps for someone
+    /// without a backup or a replica apply it.
+    pub(crate) fn best_local(plans: &[Self]) -> Option<&Self> {
+        plans.get(Self::best_local_index(plans)?)
+    }
+
+    pub(crate) fn best_local_index(plans: &[Self]) -> Option<usize> {
+        plans.iter().position(|plan| !plan.needs_a_backup())
+    }
+
+    /// Returns true if a repair writes, moves or deletes the file at `path`, or a folder above it.
+    pub(crate) fn edits(&self, path: &StorePath) -> bool {
+        let mut edited = self.steps().filter_map(Edit::path);
+        edited.any(|edited| path == edited || path.below(edited).is_some())
+    }
+
     /// Yields the edits of all repairs in order.
     pub fn steps(&self) -> impl Iterator<Item = &Edit> {
         self.remedies.iter().flat_map(|remedy| &remedy.edits)
@@ -234,8 +250,10 @@ impl Plan {
             Harm::Redelivery => effects.redelivered,
             Harm::LostIndex => expect.index_lost,
             Harm::Retention => effects.deleted_by_retention,
-            // Unserved messages are among the lost ones, and failed writes have no count.
-            Harm::Unserved | Harm::FailedWrites | Harm::Nothing => 0,
+            // Unserved and altered messages are among the lost ones. The others have no count.
+            Harm::Unserved | Harm::Altered | Harm::FailedWrites | Harm::Skipped | Harm::Nothing => {
+                0
+            }
         }
     }
 

@@ -12,6 +12,7 @@ use crate::model::finding::{Finding, FindingRole};
 use crate::model::harm::Harm;
 use crate::model::replay::fact::Facts;
 use crate::model::replay::trace::Location;
+use crate::model::scope::Scope;
 use crate::store::StorePath;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -86,43 +87,11 @@ pub(crate) enum CauseKind {
     Undelivered,
     /// Recovery truncates queue entries, although no message is known to be lost.
     QueuesAhead,
-    /// Only the advised repair shows which bytes or files are wrong.
+    /// Only the advised repair shows which bytes or files are wrong. Only old capsules have these.
     WrongBytes,
     WrongFile,
     /// The startup has a side effect that nothing else explains.
     SideEffect,
-}
-
-/// The part of a store that a problem concerns. It explains nothing outside it.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub(crate) enum Scope {
-    /// Offsets of the commit log, whose name is empty, or of the partition `log`.
-    LogRange {
-        log: StorePath,
-        from: i64,
-        to: i64,
-    },
-    Partition {
-        log: StorePath,
-    },
-    Topic {
-        name: String,
-    },
-    Queue {
-        name: String,
-    },
-    Group {
-        name: String,
-    },
-    File {
-        path: StorePath,
-    },
-    Setting {
-        key: String,
-    },
-    /// The entire store, or its host.
-    Store,
 }
 
 /// Where a problem comes from.
@@ -234,14 +203,25 @@ impl Problem {
         &self.places
     }
 
-    /// Returns the number of user messages that are lost if the store is started as it is.
+    /// Returns the number of user messages that are lost or altered if the store is started as it
+    /// is.
     pub fn lost_as_it_is(&self) -> Option<u64> {
         self.as_it_is.as_ref().map(Cost::lost)
     }
 
-    /// Returns the number of user messages that are lost after the advised steps.
+    /// Returns the number of user messages that are lost or altered after the advised steps.
     pub fn lost_as_advised(&self) -> Option<u64> {
         self.advised.as_ref().map(Cost::lost)
+    }
+
+    /// Returns the part of the store that the cause is in.
+    pub fn scope(&self) -> &Scope {
+        &self.scope
+    }
+
+    /// Returns the findings that follow from the cause.
+    pub fn findings(&self) -> &[Finding] {
+        &self.findings
     }
 
     pub(crate) fn is_log_fault(&self) -> bool {
@@ -349,9 +329,11 @@ impl Cost {
         self.harms.get(&harm).copied().unwrap_or(0)
     }
 
-    /// Returns the number of user messages that no replica sends again.
+    /// Returns the number of user messages that consumers never receive as they were sent. It
+    /// includes the altered ones, and none that a replica sends again.
     pub fn lost(&self) -> u64 {
         self.of(Harm::LostMessages)
+            .saturating_add(self.of(Harm::Altered))
     }
 
     /// Returns true if this node loses a record of any kind, or truncates a part of one.
@@ -369,6 +351,7 @@ impl Cost {
     /// Counts the messages of `loss` under the harm that it does.
     pub fn add_loss(&mut self, loss: &Loss) {
         let harm = match (loss.is_user_message(), loss.refetched) {
+            (true, false) if loss.altered => Harm::Altered,
             (true, false) => Harm::LostMessages,
             (true, true) => Harm::Refetch,
             (false, false) => Harm::LostInternal,

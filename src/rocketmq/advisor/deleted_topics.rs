@@ -7,7 +7,7 @@ use crate::decode::Cursor;
 use crate::decode::num::usize_of;
 use crate::facts;
 use crate::model::result::losses::{Loss, LossFate};
-use crate::model::{Fact, Finding, Severity};
+use crate::model::{Fact, Finding, Scope, Severity};
 use crate::rocketmq::analysis::losses::queue_files;
 use crate::rocketmq::format::consume_queue::{self, UNIT_U64, Unit};
 use crate::rocketmq::format::topics;
@@ -91,6 +91,7 @@ impl UnservedMessages {
         Ok(Some(Finding {
             limits: !keeps_advice && !self.has_others && deleted.len() == self.by_topic.len(),
             ..Finding::new(ids::TOPICS_UNCONFIRMED, Severity::Warning, None, facts)
+                .about(Scope::topic(name.as_str()))
         }))
     }
 }

@@ -13,7 +13,7 @@ use crate::model::result::effects::{ReplicationRole, StartupSideEffects};
 use crate::model::result::losses::{Loss, LossCount, LossFate, Slot};
 use crate::model::result::plan::{ONLY_WITHOUT_REPLICAS, Repair};
 use crate::model::retention::RetentionForecast;
-use crate::model::{Fact, Finding, Progress, Severity, history};
+use crate::model::{Fact, Finding, Progress, Scope, Severity, history};
 use crate::rocketmq::analysis::losses::QueueDefects;
 use crate::rocketmq::analysis::losses::normalized_input;
 use crate::rocketmq::analysis::retention::forecast_retention_after_startup;
@@ -201,11 +201,10 @@ impl<'s> ImpactAnalysis<'s> {
             ReplicationRole::OnlyCopy | ReplicationRole::Source
         );
         let history_of = |id, severity, queue: &Option<QueueKey>| {
-            let facts = facts! { queue = Fact::queue(queue.as_ref()?.label()) };
-            Some(Finding {
-                history: true,
-                ..Finding::new(id, severity, None, facts)
-            })
+            let label = queue.as_ref()?.label();
+            let facts = facts! { queue = Fact::queue(&label) };
+            let finding = Finding::new(id, severity, None, facts);
+            Some(finding.about(Scope::queue(label)).into_history())
         };
         let defects = &self.defects;
         let of_queues = [

@@ -7,7 +7,7 @@ use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::decode::calendar::DAY_MS;
 use crate::facts;
 use crate::model::result::losses::Slot;
-use crate::model::{Fact, Facts, Finding, Location, Severity};
+use crate::model::{Fact, Facts, Finding, Location, Scope, Severity};
 use crate::rocketmq::analysis::retention::LogFileAges;
 use crate::rocketmq::consumer_offsets::tables::parse_committed_offsets;
 use crate::rocketmq::contents::running::RunningBroker;
@@ -149,11 +149,8 @@ impl Witnesses<'_> {
                     offset_without_target(&self.running, topics::SCHEDULE, id, number)?
             {
                 let facts = facts! { level = id.saturating_add(1), offset = offset };
-                return Ok(Some(warning(
-                    ids::DELAY_STALLS,
-                    &layout::commit_log_dir(),
-                    facts,
-                )));
+                let stall = warning(ids::DELAY_STALLS, &layout::commit_log_dir(), facts);
+                return Ok(Some(stall.about(Scope::message_at(offset))));
             }
         }
         Ok(None)
@@ -175,12 +172,10 @@ impl Witnesses<'_> {
             let first = running.offset_range(topics::SCHEDULE, queue.id).min_offset;
             if running.log_offset(topics::SCHEDULE, queue.id, first)? >= Some(waiting) {
                 let facts = facts! { path = &queue.folder().parent() };
-                return Ok(Some(Finding::new(
-                    ids::DELAY_QUEUES_UNBUILT,
-                    Severity::Warning,
-                    None,
-                    facts,
-                )));
+                return Ok(Some(
+                    Finding::new(ids::DELAY_QUEUES_UNBUILT, Severity::Warning, None, facts)
+                        .about(Scope::file(&queue.folder().parent())),
+                ));
             }
         }
         Ok(None)
@@ -246,7 +241,7 @@ impl Witnesses<'_> {
             configured = Fact::text(configured),
         };
         let (id, place) = (ids::MEMBER_NAME_DIFFERS, identity.place.clone());
-        Some(Finding::new(id, Severity::Error, place, facts))
+        Some(Finding::new(id, Severity::Error, place, facts).about(Scope::setting(key)))
     }
 
     /// Returns true for `storeType=defaultRocksDB`, from the release on which it was tried.

@@ -43,7 +43,7 @@ use crate::model::result::outcome::{
     BrokerUsed, EntryCounts, Outcome, Stage, StageName, StartupEnd,
 };
 use crate::model::result::preview::StartupPreview;
-use crate::model::{Fact, Finding, Location, Progress, Severity};
+use crate::model::{Fact, Finding, Location, Progress, Scope, Severity};
 use crate::rocketmq::ids;
 use crate::store::{Store, StorePath};
 use index_lost::LostIndexEntries;
@@ -206,12 +206,7 @@ fn unknown_or_empty_file_finding(
         _ => return None,
     };
     let place = Location::whole(path, size);
-    Some(Finding::new(
-        id,
-        severity,
-        Some(place),
-        facts! { path = path },
-    ))
+    Some(Finding::new(id, severity, Some(place), facts! { path = path }).about(Scope::file(path)))
 }
 
 /// Returns true for the lock file, the write-ahead logs and the text logs of a RocksDB database in

@@ -21,7 +21,7 @@ use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::decode::num::pos_of;
 use crate::facts;
 use crate::model::retention::{DeletionReason, RetentionForecast, ScheduledDeletion};
-use crate::model::{Fact, Finding, Location, Severity};
+use crate::model::{Fact, Finding, Location, Scope, Severity};
 use crate::rocketmq::contents::inspect::settings_of;
 use crate::rocketmq::contents::running::RunningBroker;
 use crate::rocketmq::format::consume_queue::UNIT;
@@ -282,7 +282,8 @@ impl RetentionSimulation<'_> {
             let path = self.running.disk.path(file.file);
             let facts = facts! { path = &path, time = time };
             let location = Some(Location::whole(&path, 0));
-            let finding = Finding::new(ids::RETENTION_BLOCKED, Severity::Warning, location, facts);
+            let finding = Finding::new(ids::RETENTION_BLOCKED, Severity::Warning, location, facts)
+                .about(Scope::file(&path));
             self.forecast.add_finding(finding, false);
         }
         Ok(())

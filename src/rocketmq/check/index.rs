@@ -12,7 +12,7 @@ use crate::decode::num::{long_of, pos_of, u64_of, usize_of};
 use crate::decode::{Cursor, java};
 use crate::facts;
 use crate::model::finding_collector::FindingCollector;
-use crate::model::{Location, Severity};
+use crate::model::{Location, Scope, Severity};
 use crate::rocketmq::format::index_file::{self, ENTRY, HEADER, IndexEntry, IndexHeader, SLOT};
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
 use crate::rocketmq::format::message::{self, Transaction};
@@ -528,13 +528,18 @@ impl<'s> IndexChecker<'s> {
         } else {
             (ids::ENTRY_DANGLING, Severity::Error)
         };
-        findings.add(id, severity, file.entry_location(self.next_entry), facts);
+        findings.about(Scope::message_at(entry.phy_offset)).add(
+            id,
+            severity,
+            file.entry_location(self.next_entry),
+            facts,
+        );
     }
 
     fn report_entry_pointing_too_far(&self, entry: IndexEntry, findings: &mut FindingCollector) {
         if let Some(file) = self.files.get(self.file_index) {
             let inside = entry.phy_offset < self.log_end && entry.phy_offset >= 0;
-            findings.add(
+            findings.about(Scope::message_at(entry.phy_offset)).add(
                 if inside {
                     ids::ENTRY_DANGLING
                 } else {

@@ -14,7 +14,7 @@ use crate::decode::Cursor;
 use crate::decode::num::{long_of, pos_of, u64_of, usize_of};
 use crate::facts;
 use crate::model::finding_collector::FindingCollector;
-use crate::model::{Fact, Facts, Location, Severity};
+use crate::model::{Fact, Facts, Location, Scope, Severity};
 use crate::rocketmq::format::dledger;
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
 use crate::rocketmq::format::message::{self, INT_LEN, LONG_LEN};
@@ -178,7 +178,7 @@ impl LogChecker<'_, '_> {
             .get(&file.path)
             .map_or(0, |data| data.size());
         if size != pos_of(expected_size) {
-            self.findings.add(
+            self.findings.about(Scope::file(&file.path)).add(
                 ids::LOG_LENGTH,
                 Severity::Error,
                 Location::whole(&file.path, size),
@@ -193,14 +193,14 @@ impl LogChecker<'_, '_> {
         let end = file.start.saturating_add(file_size);
         if next.start > end {
             let missing_path = file.path.parent().join(&layout::file_name(end));
-            self.findings.add(
+            self.findings.about(Scope::commit_log(end..next.start)).add(
                 ids::LOG_HOLE,
                 Severity::Warning,
                 Location::missing(&missing_path),
                 facts! { path = &missing_path, from = end, to = next.start },
             );
         } else if next.start < end {
-            self.findings.add(
+            self.findings.about(Scope::file(&next.path)).add(
                 ids::LOG_OVERLAP,
                 Severity::Error,
                 Location::before(&next.path, 0, 0),
@@ -484,7 +484,7 @@ impl LogChecker<'_, '_> {
         let properties = request.property_bytes(message.texts);
         if let Some((first_zero, zero_count)) = first_zero_and_zero_count(properties) {
             let properties_start = message.size().saturating_sub(u64_of(properties.len()));
-            self.findings.add(
+            self.findings.about(Scope::commit_log(message.offset..message.offset.saturating_add_unsigned(message.size()))).add(
                 ids::PROPERTIES_TORN,
                 Severity::Warning,
                 message.field_location(properties_start.saturating_add(first_zero), zero_count),

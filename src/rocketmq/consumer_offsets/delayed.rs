@@ -47,12 +47,15 @@ pub fn delayed_redelivery_finding(
     };
     let location = Location::whole(path, original.get(path).map_or(0, |file| file.size()));
     let facts = facts! { path = path, messages = count, first = first_time, last = last_time };
-    Ok(Some(Finding::new(
-        ids::POSITIONS_DELAYED_TWICE,
-        Severity::Warning,
-        Some(location),
-        facts,
-    )))
+    Ok(Some(
+        Finding::new(
+            ids::POSITIONS_DELAYED_TWICE,
+            Severity::Warning,
+            Some(location),
+            facts,
+        )
+        .affecting(count),
+    ))
 }
 
 /// The number of delivered copies of delayed messages, and the range of their store times.

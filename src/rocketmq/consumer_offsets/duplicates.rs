@@ -66,15 +66,16 @@ pub(crate) fn count_redelivered(
 
 /// Counts the delayed, timer and transactional messages that `findings` report as redelivered.
 fn redelivered_by_broker<'f>(findings: impl Iterator<Item = &'f Finding> + Clone) -> u64 {
-    let message_count =
-        |finding: &Finding| u64::try_from(finding.facts.get("messages")?.as_number()?).ok();
     // Several findings can count the same delayed messages, so only the most precise one is used.
-    let delayed = DELAYED_REDELIVERY_FINDINGS
-        .iter()
-        .find_map(|id| message_count(findings.clone().find(|finding| finding.id == *id)?));
+    let delayed = DELAYED_REDELIVERY_FINDINGS.iter().find_map(|id| {
+        findings
+            .clone()
+            .find(|finding| finding.id == *id)?
+            .affected_messages()
+    });
     findings
         .filter(|finding| OTHER_REDELIVERY_FINDINGS.contains(&finding.id.as_str()))
-        .filter_map(message_count)
+        .filter_map(Finding::affected_messages)
         .fold(delayed.unwrap_or(0), u64::saturating_add)
 }
 

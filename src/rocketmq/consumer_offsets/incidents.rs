@@ -11,7 +11,8 @@ use crate::contents::consumer_offsets::{ConsumerOffsets, GroupProgress, MessageS
 use crate::decode::num::{long_len, pos_of};
 use crate::facts;
 use crate::model::finding_collector::FindingCollector;
-use crate::model::{Fact, Finding, Location, Outcome, Severity};
+use crate::model::replay::reserved_names::is_built_in_group;
+use crate::model::{Fact, Finding, Location, Outcome, Scope, Severity};
 use crate::rocketmq::contents::running::RunningBroker;
 use crate::rocketmq::format::auxiliary::AuxiliaryStore;
 use crate::rocketmq::format::{fastjson, layout, topics};
@@ -326,7 +327,9 @@ fn report_offsets_backup_used(
     };
     let location = Location::whole(&path, corrupt_file.size());
     let facts = facts! { path = &path, messages = messages };
-    findings.add(id, Severity::Warning, location, facts);
+    findings
+        .affecting(messages)
+        .add(id, Severity::Warning, location, facts);
     Ok(())
 }
 
@@ -359,15 +362,6 @@ fn committed_offset(stored: &CommittedOffsets, row: &GroupProgress) -> Option<i6
     queues.get(&row.queue_id).copied()
 }
 
-/// The name prefixes of the groups that every broker has built in.
-const BUILT_IN_GROUPS: [&str; 5] = [
-    "CID_ONS",
-    "CID_RMQ_SYS_",
-    "FILTERSRV_CONSUMER",
-    "SELF_TEST_C_GROUP",
-    "TOOLS_CONSUMER",
-];
-
 fn report_missing_offsets(
     id: &'static str,
     tables: &ConfigTables,
@@ -375,8 +369,10 @@ fn report_missing_offsets(
     is_history: bool,
     findings: &mut FindingCollector,
 ) {
-    let is_built_in = |group: &&String| BUILT_IN_GROUPS.iter().any(|own| group.starts_with(own));
-    let mut groups = tables.groups.iter().filter(|group| !is_built_in(group));
+    let mut groups = tables
+        .groups
+        .iter()
+        .filter(|group| !is_built_in_group(group));
     let count = groups.clone().count();
     if let (true, Some(first)) = (tables.positions.is_empty(), groups.next()) {
         let facts =
@@ -471,13 +467,16 @@ fn report_missing_topics(
         facts.extend(facts! { topics = topics.len() });
         (ids::POSITIONS_TOPICS_GONE, layout::consume_queue_dir())
     };
-    findings.add_with_origin(
-        id,
-        Severity::Warning,
-        Location::whole(&dir, 0),
-        facts,
-        is_history,
-    );
+    findings
+        .about(Scope::file(&path))
+        .affecting(messages)
+        .add_with_origin(
+            id,
+            Severity::Warning,
+            Location::whole(&dir, 0),
+            facts,
+            is_history,
+        );
     let item = |(name, topic): (&&str, &UnconfiguredTopic)| {
         let facts = facts! {
             path = &path,
@@ -485,7 +484,10 @@ fn report_missing_topics(
             messages = topic.messages,
             queues = topic.queue_count,
         };
-        Finding::new(ids::POSITIONS_TOPIC_GONE, Severity::Warning, None, facts).into_item()
+        Finding::new(ids::POSITIONS_TOPIC_GONE, Severity::Warning, None, facts)
+            .about(Scope::file(&path))
+            .about(Scope::topic(*name))
+            .into_item()
     };
     topics
         .iter()
@@ -541,13 +543,15 @@ fn report_hidden_queues_of_topic(
         messages = messages,
     };
     let location = Location::whole(&layout::consume_queue_dir().join(&last_hidden.topic), 0);
-    findings.add_with_origin(
-        ids::POSITIONS_QUEUES_HIDDEN,
-        Severity::Warning,
-        location,
-        facts,
-        is_history,
-    );
+    findings
+        .about(Scope::topic(&last_hidden.topic))
+        .add_with_origin(
+            ids::POSITIONS_QUEUES_HIDDEN,
+            Severity::Warning,
+            location,
+            facts,
+            is_history,
+        );
 }
 
 /// Counts the messages of a queue from the lowest offset that any group has committed.
@@ -636,7 +640,7 @@ fn report_offsets_below_minimum(
         queue = queue_label(worst),
         until = resume_time.unwrap_or(UNKNOWN_TIME),
     };
-    findings.add_with_origin(
+    findings.about(Scope::group(&worst.group)).add_with_origin(
         ids::POSITIONS_CLEANED,
         Severity::Warning,
         location.clone(),
@@ -687,7 +691,13 @@ fn report_offsets_above_maximum(
     } else {
         ids::POSITIONS_BEYOND
     };
-    findings.add_with_origin(id, Severity::Warning, location.clone(), facts, is_history);
+    findings.about(Scope::group(&worst.group)).add_with_origin(
+        id,
+        Severity::Warning,
+        location.clone(),
+        facts,
+        is_history,
+    );
     let item = |row: &&GroupProgress| {
         let end = row.broker_offset?;
         let mut facts = facts! {
@@ -703,7 +713,12 @@ fn report_offsets_above_maximum(
             // It ignores the offset 0, so there is no command for an empty queue.
             facts.extend(facts! { resetTo = end });
         }
-        Some(Finding::new(id, Severity::Warning, Some(location.clone()), facts).into_item())
+        Some(
+            Finding::new(id, Severity::Warning, Some(location.clone()), facts)
+                .about(Scope::group(&row.group))
+                .about(Scope::queue(format!("{}/{}", row.topic, row.queue_id)))
+                .into_item(),
+        )
     };
     rows.iter().filter_map(item).collect()
 }
@@ -753,8 +768,13 @@ fn late_dispatch_findings(
     {
         let label = format!("{}/{}", queue.topic, queue.queue_id);
         let place = Location::whole(&layout::consume_queue_dir().join(&label), 0);
-        let facts = facts! { queue = Fact::queue(label), messages = span.messages };
-        findings.add(ids::QUEUE_REBUILT, Severity::Warning, place, facts);
+        let facts = facts! { queue = Fact::queue(&label), messages = span.messages };
+        findings.about(Scope::queue(label)).add(
+            ids::QUEUE_REBUILT,
+            Severity::Warning,
+            place,
+            facts,
+        );
     }
     let spans = Vec::from_iter(stalled.into_iter().map(|(_, span)| span));
     let stalled = stalled_dispatch_finding(original, outcome, &spans);

@@ -10,7 +10,7 @@ use crate::decode::num::u64_of;
 use crate::facts;
 use crate::model::finding_collector::FindingCollector;
 use crate::model::retention::Downtime;
-use crate::model::{Fact, Location, Severity};
+use crate::model::{Fact, Location, Scope, Severity};
 use crate::rocketmq::analysis::retention::LogFileAges;
 use crate::rocketmq::contents::running::RunningBroker;
 use crate::rocketmq::format::layout;
@@ -268,7 +268,7 @@ impl<'r> UnreadMessageRetention<'r> {
             last = worst.last_time.unwrap_or(UNKNOWN_TIME),
         });
         let is_avoidable = worst.was_keeping_up || is_overdue && self.knows_retention_time;
-        findings.add_with_origin(
+        findings.about(Scope::group(worst.group)).add_with_origin(
             ids::POSITIONS_UNREAD_GOES,
             Severity::Warning,
             location,

@@ -7,7 +7,7 @@ use crate::contents::consumer_offsets::{ConsumerOffsets, GroupProgress, QueueEnd
 use crate::decode::num::pos_of;
 use crate::facts;
 use crate::model::finding_collector::FindingCollector;
-use crate::model::{Fact, Location, Severity};
+use crate::model::{Fact, Location, Scope, Severity};
 use crate::rocketmq::contents::running::RunningBroker;
 use crate::rocketmq::format::layout;
 use crate::rocketmq::format::topics::{DEAD_LETTER_PREFIX, RETRY_PREFIX};
@@ -106,7 +106,7 @@ impl Topic<'_> {
             first = first_time.unwrap_or(UNKNOWN_TIME),
             last = last_time.unwrap_or(UNKNOWN_TIME),
         };
-        findings.add(
+        findings.about(Scope::group(group)).add(
             ids::POSITIONS_DEAD_LETTERS,
             Severity::Warning,
             self.location(),
@@ -158,7 +158,7 @@ impl Topic<'_> {
             before = hour_before,
             waiting = lag,
         };
-        findings.add(
+        findings.about(Scope::group(group)).add(
             ids::POSITIONS_RETRIES_GROW,
             Severity::Warning,
             self.location(),

@@ -9,7 +9,7 @@
 
 use crate::decode::Cursor;
 use crate::facts;
-use crate::model::{Fact, Finding, Location, Severity};
+use crate::model::{Fact, Finding, Location, Scope, Severity};
 use crate::rocketmq::format::auxiliary::AuxiliaryStore;
 use crate::rocketmq::format::layout;
 use crate::rocketmq::format::message;
@@ -210,7 +210,8 @@ fn folders_named_by_setting<'f>(
             matched.push(folder);
         } else {
             let facts = facts! { path = Fact::text(path) };
-            let finding = Finding::new(ids::LOG_ROOT_MISSING, Severity::Warning, None, facts);
+            let finding = Finding::new(ids::LOG_ROOT_MISSING, Severity::Warning, None, facts)
+                .about(Scope::file(&StorePath::new(path)));
             findings.push(finding.limiting());
         }
     }

@@ -4,7 +4,7 @@
 
 use super::broker_conf::{BROKER_NAME, CLUSTER_NAME};
 use crate::facts;
-use crate::model::{Fact, Finding, Severity};
+use crate::model::{Finding, Scope, Severity};
 use crate::rocketmq::format::layout;
 use crate::rocketmq::ids;
 use crate::store::{Store, StorePath};
@@ -38,6 +38,7 @@ pub(crate) fn missing_symlink_finding(store: &Store) -> Option<Finding> {
         |dir: &StorePath| !store.is_dir(dir) && store.unlisted().all(|(path, _)| path != dir);
     let finding = |severity, path: &StorePath| {
         Finding::new(ids::POSSIBLY_LINKED, severity, None, facts! { path = path })
+            .about(Scope::file(path))
     };
     store.get(&layout::lock_file())?;
     if is_absent(&log) && (has_files(store, &queues) || is_absent(&queues) && !is_unused(store)) {
@@ -98,10 +99,9 @@ pub(crate) fn is_queue_unknown(store: &Store, topic: &str, id: i32) -> bool {
 
 /// Returns true for a hazard that names such a queue.
 pub(crate) fn is_about_unknown_queue(store: &Store, finding: &Finding) -> bool {
-    let queue = finding.facts.get("queue").and_then(Fact::as_text);
-    store.has_loose_queues
-        && finding.hazard.is_some()
-        && queue.is_some_and(|queue| lacks_queue(store, queue))
+    let is_unknown =
+        |scope: &Scope| matches!(scope, Scope::Queue { name } if lacks_queue(store, name));
+    store.has_loose_queues && finding.hazard.is_some() && finding.scopes.iter().any(is_unknown)
 }
 
 fn lacks_queue(store: &Store, label: &str) -> bool {

@@ -15,7 +15,7 @@ use crate::broker::RecoveryOptions;
 use crate::decode::java;
 use crate::decode::properties::has_malformed_unicode_escape;
 use crate::facts;
-use crate::model::{Fact, Facts, Finding, Severity};
+use crate::model::{Fact, Facts, Finding, Scope, Severity};
 use crate::rocketmq::ids;
 use crate::rocketmq::release::Release;
 use std::borrow::Cow;
@@ -354,8 +354,12 @@ impl<'o> SettingsReader<'o> {
             if !is_true && !value.eq_ignore_ascii_case("false") {
                 let is_meant = value.trim().eq_ignore_ascii_case("false");
                 let is_spaced = value.trim_end().eq_ignore_ascii_case("true");
-                let finding =
-                    line_finding(ids::CONF_READ_AS_FALSE, !is_meant, facts! { key = setting });
+                let finding = line_finding(
+                    ids::CONF_READ_AS_FALSE,
+                    setting,
+                    !is_meant,
+                    facts! { key = setting },
+                );
                 self.resolved
                     .findings
                     .push(finding.caused_by_space(is_spaced.then_some(setting)));
@@ -402,7 +406,7 @@ impl<'o> SettingsReader<'o> {
             return self.report_bad_value(setting, &default, trimmed);
         }
         if setting == "deleteWhen" && !super::is_hour_list(value) {
-            self.report(ids::CONF_RETENTION_FAILS, true, facts! {});
+            self.report(ids::CONF_RETENTION_FAILS, setting, true, facts! {});
         }
         self.set(setting, &value);
     }
@@ -418,7 +422,7 @@ impl<'o> SettingsReader<'o> {
         let release = Fact::word(self.release.asked.clone());
         let Some(spelling) = key_in_release(setting, &self.release) else {
             let facts = facts! { key = setting, release = release };
-            return self.report(ids::CONF_KEY_TOO_NEW, false, facts);
+            return self.report(ids::CONF_KEY_TOO_NEW, setting, false, facts);
         };
         if let Some(default) = default.filter(|_| was_effective) {
             self.override_inferred_size(setting, default);
@@ -430,7 +434,7 @@ impl<'o> SettingsReader<'o> {
             true => ids::CONF_KEY_AFTER_BOM,
             false => ids::CONF_KEY_UNKNOWN,
         };
-        self.report(id, matters, facts);
+        self.report(id, key, matters, facts);
     }
 
     fn set(&mut self, setting: &str, value: &dyn ToString) {
@@ -457,27 +461,32 @@ impl<'o> SettingsReader<'o> {
         trimmed: Option<&V>,
     ) {
         let facts = facts! { key = setting, default = Fact::word(default.to_string()) };
-        let finding = line_finding(ids::CONF_VALUE_IGNORED, trimmed != Some(default), facts);
+        let finding = line_finding(
+            ids::CONF_VALUE_IGNORED,
+            setting,
+            trimmed != Some(default),
+            facts,
+        );
         self.resolved
             .findings
             .push(finding.caused_by_space(trimmed.and(Some(setting))));
     }
 
-    fn report(&mut self, id: &str, matters: bool, facts: Facts) {
+    fn report(&mut self, id: &str, key: &str, matters: bool, facts: Facts) {
         self.resolved
             .findings
-            .push(line_finding(id, matters, facts));
+            .push(line_finding(id, key, matters, facts));
     }
 }
 
 /// Creates a finding about a line of `broker.conf`. It is a warning only if the line `matters`.
-fn line_finding(id: &str, matters: bool, facts: Facts) -> Finding {
+fn line_finding(id: &str, key: &str, matters: bool, facts: Facts) -> Finding {
     let severity = if matters {
         Severity::Warning
     } else {
         Severity::Info
     };
-    Finding::new(id, severity, None, facts)
+    Finding::new(id, severity, None, facts).about(Scope::setting(key))
 }
 
 /// Returns true for a setting that gives a file size or a capacity. Its value must be positive, and

@@ -8,7 +8,7 @@ use super::truncation::{EarlierLogTruncation, for_each_intact_record};
 use crate::decode::Cursor;
 use crate::decode::num::{java_div, long_of, u64_of, usize_of};
 use crate::facts;
-use crate::model::{Fact, Finding, Location, Severity};
+use crate::model::{Fact, Finding, Location, Scope, Severity};
 use crate::rocketmq::analysis::losses::queue_files;
 use crate::rocketmq::format::consume_queue::{self, UNIT_U64, Unit};
 use crate::rocketmq::format::layout::QueueKey;
@@ -330,6 +330,7 @@ fn stale_entries_finding(first: &QueueEntry<'_>, count: u64) -> Finding {
         Some(Location::before(first.path, first.position, UNIT_U64)),
         facts,
     )
+    .about(Scope::queue(first.queue.label()))
 }
 
 #[cfg(test)]

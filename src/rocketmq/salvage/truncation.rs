@@ -16,7 +16,7 @@
 use super::is_intact;
 use crate::facts;
 use crate::model::history::MAX_LISTED;
-use crate::model::{Fact, Finding, Location, Severity};
+use crate::model::{Fact, Finding, Location, Scope, Severity};
 use crate::rocketmq::format::{message, topics};
 use crate::rocketmq::ids;
 use crate::rocketmq::records::{self, Record, RecordDetail, ScanItem};
@@ -201,12 +201,10 @@ impl EarlierLogTruncation {
             overwritten = overwritten,
         };
         let location = self.first_new_record.clone();
-        let mut findings = vec![Finding::new(
-            ids::TRUNCATED_EARLIER,
-            Severity::Warning,
-            location,
-            facts,
-        )];
+        let mut findings = vec![
+            Finding::new(ids::TRUNCATED_EARLIER, Severity::Warning, location, facts)
+                .affecting(intact),
+        ];
         self.report_reused_offsets(reused, &mut findings);
         findings
     }
@@ -221,7 +219,7 @@ impl EarlierLogTruncation {
         let queue_count = reused.len();
         for (index, (queue, offsets)) in reused.into_iter().take(MAX_LISTED).enumerate() {
             let facts = facts! {
-                queue = Fact::queue(queue),
+                queue = Fact::queue(&queue),
                 first = *offsets.start(),
                 last = *offsets.end(),
                 queues = queue_count,
@@ -233,7 +231,10 @@ impl EarlierLogTruncation {
                 Severity::Info
             };
             let location = self.first_new_record.clone();
-            findings.push(Finding::new(ids::OFFSETS_REUSED, severity, location, facts));
+            findings.push(
+                Finding::new(ids::OFFSETS_REUSED, severity, location, facts)
+                    .about(Scope::queue(queue)),
+            );
         }
     }
 }

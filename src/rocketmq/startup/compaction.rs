@@ -11,7 +11,7 @@ use super::{StartupContext, StartupError, StartupResult};
 use crate::decode::num::{java_int, long_of, pos_of, u64_of, usize_of};
 use crate::decode::{Cursor, java};
 use crate::facts;
-use crate::model::{Fact, Finding, Location, Severity};
+use crate::model::{Fact, Finding, Location, Scope, Severity};
 use crate::rocketmq::format::batch_queue::{self, UNIT};
 use crate::rocketmq::format::layout::{COMPACTION_LOG, COMPACTION_QUEUE, QueueKey};
 use crate::rocketmq::format::message::{self, FRAME_LEN, MessageVersion};
@@ -221,7 +221,8 @@ impl StartupContext<'_> {
         if first_loss.is_some() {
             let facts =
                 facts! { queue = Fact::queue(key.label()), end = end, files = removed.len() };
-            let finding = Finding::new(ids::COMPACTION_CUT, Severity::Warning, first_loss, facts);
+            let finding = Finding::new(ids::COMPACTION_CUT, Severity::Warning, first_loss, facts)
+                .about(Scope::queue(key.label()));
             self.observations.findings.push(finding);
         }
         Ok(())

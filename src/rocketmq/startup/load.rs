@@ -19,7 +19,7 @@ use crate::decode::{Cursor, java, num};
 use crate::facts;
 use crate::model::replay::map::LaneKind;
 use crate::model::replay::trace::Change;
-use crate::model::{Fact, Finding, Location, Rule, Severity};
+use crate::model::{Fact, Finding, Location, Rule, Scope, Severity};
 use crate::rocketmq::format::checkpoint::{self, Checkpoint};
 use crate::rocketmq::format::layout::{self, QueueKey};
 use crate::rocketmq::ids;
@@ -736,6 +736,8 @@ impl FileLoader<'_, '_> {
                 location.clone(),
                 facts.clone(),
             );
+            let scopes = location.iter().map(|place| Scope::file(&place.file));
+            let finding = scopes.fold(finding, Finding::about);
             self.broker.observations.findings.push(finding);
         }
         self.broker.record_decision(rule, location, facts);

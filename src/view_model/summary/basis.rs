@@ -12,7 +12,7 @@ use crate::model::result::premises::FILES_INCOMPLETE;
 /// Returns one short sentence for each premise.
 pub(super) fn basis_line(context: &SummaryContext<'_>) -> Sentence {
     let language = context.language;
-    let premises = context.verdict.basis.premises().into_iter();
+    let premises = context.diagnosis.basis().premises().into_iter();
     premises
         .map(|(_, premise)| {
             language.sentence(&format!("basis.{}.short", premise.id), &premise.facts)
@@ -48,8 +48,8 @@ pub(super) fn branches(context: &SummaryContext<'_>) -> Option<Sentence> {
         files,
         role,
         ..
-    } = &context.verdict.basis;
-    if context.verdict.action == AdvisedAction::Unknown {
+    } = context.diagnosis.basis();
+    if context.diagnosis.action() == AdvisedAction::Unknown {
         return None;
     }
     let of_premises = [files, role]
@@ -69,14 +69,14 @@ pub(super) fn branches(context: &SummaryContext<'_>) -> Option<Sentence> {
 
 /// Names another version whose result differs, although its action is the same.
 pub(super) fn version_caveat(context: &SummaryContext<'_>) -> Option<Sentence> {
-    let version = &context.verdict.basis.version;
+    let version = &context.diagnosis.basis().version;
     let differs = !version.is_decisive && version.facts.contains_key("other");
     differs.then(|| context.sentence(keys::BRANCHES_VERSION, &version.facts))
 }
 
 /// Says that the files cannot show messages that a crash kept from reaching the disk.
 pub(super) fn unflushed_caveat(context: &SummaryContext<'_>) -> Option<Sentence> {
-    let time = context.verdict.basis.unflushed_after?;
+    let time = context.diagnosis.basis().unflushed_after?;
     Some(context.sentence(keys::BASIS_UNFLUSHED, &facts! { time = time }))
 }
 
@@ -88,16 +88,16 @@ pub(super) fn replica_ahead_caveat(context: &SummaryContext<'_>) -> Option<Sente
         node_roles::SYNC_MASTER,
         node_roles::COPIES,
     ];
-    let basis = &context.verdict.basis;
+    let basis = context.diagnosis.basis();
     let may_lag =
         basis.unflushed_after.is_some() && POSSIBLE_MASTERS.contains(&basis.role.id.as_str());
-    (may_lag && context.verdict.action == AdvisedAction::Start)
+    (may_lag && context.diagnosis.action() == AdvisedAction::Start)
         .then(|| context.text(keys::BASIS_REPLICA_AHEAD))
 }
 
 /// Names the disk that was found to be full, which for a copy is not the broker's.
 pub(super) fn disk_caveat(context: &SummaryContext<'_>) -> Option<Sentence> {
-    let facts = &context.verdict.basis.space.facts;
+    let facts = &context.diagnosis.basis().space.facts;
     facts
         .contains_key("mount")
         .then(|| context.sentence(keys::BASIS_OTHER_DISK, facts))
@@ -107,5 +107,5 @@ pub(super) fn disk_caveat(context: &SummaryContext<'_>) -> Option<Sentence> {
 pub(super) fn doubts(context: &SummaryContext<'_>) -> Option<Sentence> {
     let history = context.past().iter().filter(|finding| finding.history);
     join_sentences(history.filter_map(|it| context.finding_text(FindingText::Doubt, it)))
-        .filter(|_| context.verdict.action == AdvisedAction::Start)
+        .filter(|_| context.diagnosis.action() == AdvisedAction::Start)
 }

@@ -3,9 +3,11 @@
 use super::{SummaryContext, join_sentences};
 use crate::facts;
 use crate::language::{FindingText, Sentence, TextStyle, keys};
+use crate::model::Scope;
 use crate::model::finding::FindingRole;
+use crate::model::replay::reserved_names::is_built_in_group;
 use crate::model::result::damage::DamageKind;
-use crate::model::result::problem::{Cause, CauseKind, Problem, Remedy, Scope};
+use crate::model::result::problem::{Cause, CauseKind, Problem, Remedy};
 use crate::model::{Fact, Finding};
 use crate::store::StorePath;
 use std::collections::BTreeSet;
@@ -54,7 +56,12 @@ pub(super) fn describe_cause(context: &SummaryContext<'_>, problem: &Problem) ->
 /// or queues that have one of that kind.
 pub(super) fn describe_consequences(context: &SummaryContext<'_>, problem: &Problem) -> Sentence {
     let own = own_finding(context, problem);
-    let follows = [FindingRole::FollowsLoss, FindingRole::UnknownToMetadata];
+    let follows = [
+        FindingRole::FollowsLoss,
+        FindingRole::FollowsLogDamage,
+        FindingRole::SkipsTimers,
+        FindingRole::UnknownToMetadata,
+    ];
     let repeats_cause = |finding: &Finding| match own {
         // A statement about a file says what is wrong with it, and what follows.
         Some(own) => {
@@ -65,7 +72,12 @@ pub(super) fn describe_consequences(context: &SummaryContext<'_>, problem: &Prob
         None => !follows.into_iter().any(|role| finding.is(role)),
     };
     let findings = problem.findings.iter();
-    let findings = findings.filter(|it| it.is_serious() && !it.is_item() && !repeats_cause(it));
+    let findings = findings.filter(|finding| {
+        finding.is_serious()
+            && !finding.is_item()
+            && !repeats_cause(finding)
+            && !is_of_brokers_own_group(finding)
+    });
     let mut seen = BTreeSet::new();
     let describe = |first: &Finding| {
         let kinds = [
@@ -82,6 +94,10 @@ pub(super) fn describe_consequences(context: &SummaryContext<'_>, problem: &Prob
     };
     let first_of_kind = findings.clone().filter(|it| seen.insert(&it.id));
     join_sentences(first_of_kind.map(describe)).unwrap_or_default()
+}
+
+fn is_of_brokers_own_group(finding: &Finding) -> bool {
+    matches!(finding.scopes.first(), Some(Scope::Group { name }) if is_built_in_group(name))
 }
 
 /// Returns the name of what a finding is about.

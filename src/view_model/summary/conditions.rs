@@ -16,12 +16,12 @@ pub(super) fn advice_conditions(context: &SummaryContext<'_>) -> Vec<Sentence> {
     let outcome = context.outcome;
     let language = context.language;
     let mut conditions = vec![advice_to_copy_older_files(outcome, language)];
-    if context.verdict.is_limited()
-        || outcome.is_limited() && context.verdict.action == AdvisedAction::Start
+    if context.diagnosis.is_limited()
+        || outcome.is_limited() && context.diagnosis.action() == AdvisedAction::Start
     {
         conditions.push(describe_unchecked_parts(outcome, language));
     }
-    if let Some(plan) = context.verdict.advised_plan() {
+    if let Some(plan) = context.advised_plan() {
         conditions.extend(plan_conditions(plan, language));
         conditions.extend(price_of_repair(context, plan));
         if plan.expect.unexamined_bytes > 0 {
@@ -48,13 +48,23 @@ fn price_of_repair(context: &SummaryContext<'_>, plan: &Plan) -> Vec<Sentence> {
     ];
     let describe = |(harm, key)| {
         let amount = plan.amount_of(harm);
-        (amount > context.verdict.unrepaired?.amount_of(harm)).then(|| {
+        (amount > context.unrepaired?.amount_of(harm)).then(|| {
             context
                 .text(keys::SUMMARY_AFTER_REPAIR)
                 .then(context.count_sentence(key, amount))
         })
     };
-    effects.into_iter().filter_map(describe).collect()
+    let fillers = |plan: &Plan| plan.expect.effects.map_or(0, |effects| effects.fillers);
+    let new_fillers = fillers(plan).saturating_sub(context.unrepaired.map_or(0, fillers));
+    let of_fillers = (new_fillers > 0).then(|| {
+        let sentence = context.count_sentence(keys::EFFECT_FILLERS_SHORT, new_fillers);
+        context.text(keys::SUMMARY_AFTER_REPAIR).then(sentence)
+    });
+    effects
+        .into_iter()
+        .filter_map(describe)
+        .chain(of_fillers)
+        .collect()
 }
 
 /// Returns the short forms of the conditions that come from the advised plan itself. The plan's own

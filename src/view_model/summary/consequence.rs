@@ -1,7 +1,7 @@
 //! Says what a startup would do, for a recovery that gets no advice: that of an edited copy, or of
 //! another version in a comparison.
 
-use super::{Invocation, SummaryContext, cause, warnings};
+use super::{Invocation, SummaryContext, cause, warnings, with_diagnosis};
 use crate::facts;
 use crate::language::{FindingText, Language, Sentence, keys};
 use crate::model::Outcome;
@@ -13,15 +13,31 @@ const MAX_SIDE_EFFECTS: usize = 2;
 /// Returns why startup would fail or how many messages it would lose, and then its worst side
 /// effects. The count is that of the summary.
 pub fn consequence(outcome: &Outcome, language: Language) -> Sentence {
-    let invocation = Invocation::default();
-    let context = SummaryContext::new(outcome, None, language, &invocation);
-    let failure = match outcome.end.kind {
+    without_plans(outcome, language, describe_consequence)
+}
+
+fn without_plans(
+    outcome: &Outcome,
+    language: Language,
+    describe: fn(&SummaryContext<'_>) -> Sentence,
+) -> Sentence {
+    with_diagnosis(outcome, None, |diagnosed| {
+        describe(&SummaryContext::new(
+            diagnosed,
+            language,
+            &Invocation::default(),
+        ))
+    })
+}
+
+fn describe_consequence(context: &SummaryContext<'_>) -> Sentence {
+    let failure = match context.outcome.end.kind {
         EndKind::Refused => keys::CONSEQUENCE_FAILS,
         EndKind::Hangs => keys::CONSEQUENCE_HANGS,
         EndKind::Unreadable => keys::SUMMARY_NO_RESULT,
-        EndKind::Started => return describe_costs(&context),
+        EndKind::Started => return describe_costs(context),
     };
-    context.text(failure).then(describe_first_cause(&context))
+    context.text(failure).then(describe_first_cause(context))
 }
 
 /// Says whether the broker starts, and then why not or at what cost.
@@ -31,23 +47,25 @@ pub(crate) fn startup_result(outcome: &Outcome, language: Language) -> Sentence 
     if let Some(own) = of_rule.and_then(|key| language.find_sentence(&key, &end.facts)) {
         return own;
     }
-    let invocation = Invocation::default();
-    let context = SummaryContext::new(outcome, None, language, &invocation);
-    let failure = match end.kind {
+    without_plans(outcome, language, describe_startup)
+}
+
+fn describe_startup(context: &SummaryContext<'_>) -> Sentence {
+    let failure = match context.outcome.end.kind {
         EndKind::Started => {
             return context
                 .text(keys::VERDICT_STARTS)
-                .then(describe_costs(&context));
+                .then(describe_costs(context));
         }
         EndKind::Unreadable => return context.text(keys::VERDICT_UNREADABLE),
         EndKind::Refused => keys::VERDICT_REFUSED,
         EndKind::Hangs => keys::VERDICT_HANGS,
     };
-    context.text(failure).then(describe_first_cause(&context))
+    context.text(failure).then(describe_first_cause(context))
 }
 
 fn describe_first_cause(context: &SummaryContext<'_>) -> Sentence {
-    let first = context.verdict.problems().first();
+    let first = context.diagnosis.problems().first();
     first
         .map(|it| cause::describe_cause(context, it))
         .unwrap_or_default()

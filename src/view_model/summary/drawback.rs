@@ -20,7 +20,7 @@ pub(super) fn drawback(context: &SummaryContext<'_>, plan: &Plan) -> Option<Sent
     if plan.has_failed_verification() {
         return Some(context.text(keys::DRAWBACK_UNVERIFIED));
     }
-    let best = context.plans.first()?;
+    let best = context.advised_plan().or(context.plans.first())?;
     let lost = plan.expect.user_lost()?;
     if std::ptr::eq(plan, best) || best.expect.user_lost() != Some(lost) {
         return None;

@@ -1,9 +1,10 @@
 //! Words the first line of a summary, and gives it a colour.
 
 use super::SummaryContext;
-use crate::advice::{AllClear, Headline, Objection, WaitReason};
+use crate::advice::{AdvisedStep, AllClear, Headline, Objection, RepairEffect, WaitReason};
 use crate::facts;
 use crate::language::{FindingText, Sentence, keys};
+use crate::model::Finding;
 use crate::model::effect::Cure;
 use crate::model::harm::Harm;
 use crate::model::result::advice::AdvisedAction;
@@ -14,11 +15,59 @@ use crate::view_model::Tone;
 
 /// Returns the colour and the first line of a summary.
 pub(super) fn headline(context: &SummaryContext<'_>) -> (Tone, Sentence) {
+    let (tone, mut headline) = action_and_reason(context);
+    if repairs_before_start(context) && !leads_with_repair(context) {
+        headline = headline.then(context.text(keys::SUMMARY_REPAIR_FIRST));
+    }
+    (tone, headline)
+}
+
+/// Returns the words with which `headline` gives the action, unless a finding words it differently.
+pub(super) fn lead(context: &SummaryContext<'_>, headline: &Sentence) -> &'static str {
+    let key = match context.diagnosis.headline() {
+        Headline::NoResult | Headline::NoAdvice => keys::SUMMARY_LEAD_UNKNOWN,
+        Headline::Precondition(_) | Headline::Wait { .. } => keys::SUMMARY_LEAD_WAIT,
+        Headline::CopyNow(_) => keys::SUMMARY_LEAD_COPY,
+        _ if leads_with_repair(context) => keys::SUMMARY_LEAD_REPAIR,
+        _ => keys::SUMMARY_LEAD_START,
+    };
+    let lead = context.language.text(key);
+    let has_lead = headline
+        .0
+        .first()
+        .is_some_and(|first| first.text.starts_with(lead));
+    if has_lead { lead } else { "" }
+}
+
+/// Returns true if the broker may be started, but a step corrects its offsets first.
+fn repairs_before_start(context: &SummaryContext<'_>) -> bool {
+    let diagnosis = context.diagnosis;
+    diagnosis.action() == AdvisedAction::Start
+        && diagnosis
+            .steps()
+            .iter()
+            .filter_map(AdvisedStep::repair)
+            .next()
+            .is_some()
+}
+
+fn leads_with_repair(context: &SummaryContext<'_>) -> bool {
+    let is_only_altered = context.altered_message_count() > 0
+        && context.altered_message_count() == context.lost_user_message_count();
+    let has_no_other_headline = match context.diagnosis.headline() {
+        Headline::Start(Objection::Precaution) => true,
+        Headline::Start(_) => context.lost_user_message_count() > 0,
+        _ => false,
+    };
+    repairs_before_start(context) && !is_only_altered && has_no_other_headline
+}
+
+fn action_and_reason(context: &SummaryContext<'_>) -> (Tone, Sentence) {
     let lost = context.lost_user_message_count();
-    let text_of = |kind, finding, otherwise| {
+    let text_of = |kind, finding: &Finding, otherwise| {
         (context.finding_text(kind, finding)).unwrap_or_else(|| context.text(otherwise))
     };
-    match context.verdict.headline() {
+    match context.diagnosis.headline() {
         Headline::NoResult => (Tone::Warn, context.text(keys::SUMMARY_NO_RESULT)),
         Headline::Precondition(finding) => (
             Tone::Lost,
@@ -36,7 +85,7 @@ pub(super) fn headline(context: &SummaryContext<'_>) -> (Tone, Sentence) {
             };
             // An absent file that decides has a headline of its own, which states the condition.
             let own = context
-                .verdict
+                .diagnosis
                 .limits()
                 .filter(|limit| limit.has_cure(Cure::ProvideFiles))
                 .find_map(|limit| context.finding_text(FindingText::WaitHeadline, limit));
@@ -45,19 +94,7 @@ pub(super) fn headline(context: &SummaryContext<'_>) -> (Tone, Sentence) {
                 own.unwrap_or_else(|| context.count_sentence(key, lost)),
             )
         }
-        // The messages that an earlier startup left after the end of a commit log are those that
-        // the next one truncates again, so they get one figure.
-        Headline::CopyNow(_)
-            if !context.outcome.broker.has_partitions()
-                && is_mostly_truncated(context.losses)
-                && lost > 0 =>
-        {
-            (
-                Tone::Lost,
-                context.count_sentence(keys::SUMMARY_COPY_NOW, lost),
-            )
-        }
-        Headline::CopyNow(intact) => {
+        &Headline::CopyNow(intact) => {
             // The other views count the losses of the next startup.
             let next = Some(context.losses.lost_user_messages()).filter(|n| *n > 0 && *n != intact);
             let next = next.map(|n| context.count_sentence(keys::SUMMARY_COPY_NOW_NEXT, n));
@@ -68,9 +105,12 @@ pub(super) fn headline(context: &SummaryContext<'_>) -> (Tone, Sentence) {
             Tone::Warn,
             context.text(keys::SUMMARY_START_TRUNCATED_EARLIER),
         ),
-        Headline::CheckOtherNodes(role) => (
+        Headline::CheckOtherNodes => (
             Tone::Warn,
-            context.sentence(keys::SUMMARY_START_BEHIND, &role.facts),
+            context.sentence(
+                keys::SUMMARY_START_BEHIND,
+                &context.diagnosis.basis().role.facts,
+            ),
         ),
         Headline::StartInOrder(finding) => {
             let order = text_of(
@@ -81,32 +121,65 @@ pub(super) fn headline(context: &SummaryContext<'_>) -> (Tone, Sentence) {
             let on_no_node = (lost > 0).then(|| context.text(keys::SUMMARY_ON_NO_NODE));
             (Tone::Warn, order.then(on_no_node.unwrap_or_default()))
         }
+        Headline::Start(_) if leads_with_repair(context) && lost > 0 => (
+            Tone::Warn,
+            with_losses(
+                context,
+                keys::SUMMARY_REPAIR_THEN_START_LOSES,
+                keys::SUMMARY_START_ALTERED,
+            ),
+        ),
+        Headline::Start(_) if leads_with_repair(context) => {
+            let headline = context.text(keys::SUMMARY_REPAIR_THEN_START);
+            (Tone::Trusted, headline.then(harm_without_steps(context)))
+        }
         // This count includes the messages that the user's edit of the store has destroyed.
-        Headline::AllClear(_) | Headline::Start(_) if lost > 0 => {
-            (Tone::Warn, with_losses(context, keys::SUMMARY_START_LOSES))
-        }
+        Headline::AllClear(_) | Headline::Start(_) if lost > 0 => (
+            Tone::Warn,
+            with_losses(
+                context,
+                keys::SUMMARY_START_LOSES,
+                keys::SUMMARY_START_ALTERED,
+            ),
+        ),
         Headline::AllClear(proof) => all_clear_headline(context, proof),
-        Headline::Start(objection @ Objection::Precaution) => {
-            (Tone::Trusted, start_headline(context, &objection))
-        }
-        Headline::Start(objection) => (Tone::Warn, start_headline(context, &objection)),
-        Headline::Wait { findings, reason } => {
-            let mut findings = findings.into_iter();
+        Headline::Start(objection @ Objection::Precaution) => (
+            Tone::Trusted,
+            start_headline(context, objection).then(harm_without_steps(context)),
+        ),
+        Headline::Start(objection) => (Tone::Warn, start_headline(context, objection)),
+        Headline::Wait {
+            findings,
+            reason,
+            repair,
+        } => {
+            let mut findings = findings.iter();
             let own = findings.find_map(|it| context.finding_text(FindingText::WaitHeadline, it));
-            let headline = own.unwrap_or_else(|| wait_headline(context, reason));
-            (Tone::Lost, headline.then(describe_saving(context)))
+            let headline = own.unwrap_or_else(|| wait_headline(context, *reason));
+            (
+                Tone::Lost,
+                headline.then(
+                    repair
+                        .map(|effect| describe_repair(context, effect))
+                        .unwrap_or_default(),
+                ),
+            )
         }
     }
 }
 
-fn all_clear_headline(context: &SummaryContext<'_>, _proof: AllClear) -> (Tone, Sentence) {
+fn all_clear_headline(context: &SummaryContext<'_>, _proof: &AllClear) -> (Tone, Sentence) {
     (Tone::Verified, context.text(keys::SUMMARY_START))
 }
 
-fn start_headline(context: &SummaryContext<'_>, objection: &Objection<'_>) -> Sentence {
+fn start_headline(context: &SummaryContext<'_>, objection: &Objection) -> Sentence {
     match *objection {
         Objection::Harm(harm, amount) => match harm {
-            Harm::LostMessages => with_losses(context, keys::SUMMARY_START_LOSES),
+            Harm::LostMessages | Harm::Altered => with_losses(
+                context,
+                keys::SUMMARY_START_LOSES,
+                keys::SUMMARY_START_ALTERED,
+            ),
             Harm::AbortedDelivered => context.count_sentence(keys::SUMMARY_START_ABORTED, amount),
             Harm::Refetch => context.count_sentence(keys::SUMMARY_START_REFETCHES, amount),
             Harm::LostInternal => internal_loss_headline(context),
@@ -115,23 +188,29 @@ fn start_headline(context: &SummaryContext<'_>, objection: &Objection<'_>) -> Se
         Objection::TornBytes(bytes) => {
             context.sentence(keys::SUMMARY_START_TORN, &facts! { bytes = bytes })
         }
-        Objection::AbsentFiles(premise) => {
+        Objection::AbsentFiles => {
+            let premise = &context.diagnosis.basis().files;
             context.sentence(&format!("summary.start.{}", premise.id), &premise.facts)
         }
         Objection::Precaution => context.text(keys::SUMMARY_START_PRECAUTION),
         Objection::Unsimulated => context.text(keys::SUMMARY_START_UNSIMULATED),
         Objection::Condition => context.text(keys::SUMMARY_START_CONDITION),
-        Objection::BrokenClaim(finding) => context
+        Objection::BrokenClaim(ref finding) => context
             .finding_text(FindingText::StartHeadline, finding)
             .unwrap_or_else(|| context.text(keys::SUMMARY_START_CONTRADICTION)),
-        Objection::Problem(problem) => attention_headline(context, problem),
+        Objection::Problem(index) => {
+            let problem = context.diagnosis.problems().get(index);
+            problem
+                .map(|problem| attention_headline(context, problem))
+                .unwrap_or_default()
+        }
     }
 }
 
 /// Says which of its own records the broker loses, if a finding knows their purpose.
 fn internal_loss_headline(context: &SummaryContext<'_>) -> Sentence {
     let findings = context
-        .verdict
+        .diagnosis
         .problems()
         .iter()
         .flat_map(|it| &it.findings);
@@ -164,15 +243,26 @@ fn wait_headline(context: &SummaryContext<'_>, reason: WaitReason) -> Sentence {
         WaitReason::Fails if intact > 0 && !context.outcome.end.beside => {
             (keys::SUMMARY_WAIT_FAILS_AFTER_TRUNCATING, intact)
         }
-        WaitReason::Fails => (keys::SUMMARY_WAIT_FAILS, 0),
+        WaitReason::Fails | WaitReason::Uncounted(Harm::FailedStartup) => {
+            (keys::SUMMARY_WAIT_FAILS, 0)
+        }
         WaitReason::Hangs => (keys::SUMMARY_WAIT_HANGS, 0),
+        WaitReason::Uncounted(harm) => {
+            return with_harm(context, keys::SUMMARY_WAIT_UNCOUNTED, harm);
+        }
         WaitReason::NeedsRestore => (keys::SUMMARY_WAIT_RESTORE, 0),
         WaitReason::NeedsSetting => (keys::SUMMARY_WAIT_CONFIGURE, 0),
         WaitReason::NeedsReplicaData => (keys::SUMMARY_WAIT_FROM_REPLICA, 0),
         WaitReason::SideEffects => (keys::SUMMARY_WAIT_SIDE_EFFECTS, 0),
         WaitReason::Harm(harm, amount) => {
             let key = match harm {
-                Harm::LostMessages => return with_losses(context, lost_messages_key(context)),
+                Harm::LostMessages | Harm::Altered => {
+                    return with_losses(
+                        context,
+                        lost_messages_key(context),
+                        keys::SUMMARY_WAIT_ALTERED,
+                    );
+                }
                 Harm::AbortedDelivered => keys::SUMMARY_WAIT_ABORTED,
                 Harm::BlockedConsumers | Harm::StuckTransactions => keys::SUMMARY_WAIT_STUCK,
                 Harm::LostMetadata => keys::SUMMARY_WAIT_METADATA,
@@ -191,37 +281,59 @@ fn wait_headline(context: &SummaryContext<'_>, reason: WaitReason) -> Sentence {
     context.count_sentence(key, n)
 }
 
-/// Says how many messages the advised repair saves, if any.
-fn describe_saving(context: &SummaryContext<'_>) -> Sentence {
-    let saved = context.verdict.avoided(Harm::LostMessages);
-    let key = match context.verdict.action {
-        _ if saved == 0 => return Sentence::default(),
-        AdvisedAction::Repair if saved == context.lost_user_message_count() => {
-            keys::SUMMARY_SAVES_ALL
+fn describe_repair(context: &SummaryContext<'_>, effect: RepairEffect) -> Sentence {
+    match effect {
+        RepairEffect::Saves(saved) if saved == context.lost_user_message_count() => {
+            context.count_sentence(keys::SUMMARY_SAVES_ALL, saved)
         }
-        AdvisedAction::Repair => keys::SUMMARY_SAVES,
-        _ => return Sentence::default(),
-    };
-    context.count_sentence(key, saved)
+        RepairEffect::Saves(saved) => context.count_sentence(keys::SUMMARY_SAVES, saved),
+        RepairEffect::PreventsAndSaves(saved) => {
+            context.count_sentence(keys::SUMMARY_REPAIR_PREVENTS_AND_SAVES, saved)
+        }
+        RepairEffect::Prevents => context.text(keys::SUMMARY_REPAIR_PREVENTS),
+        RepairEffect::LimitsHarm => context.text(keys::SUMMARY_REPAIR_LIMITS),
+    }
 }
 
-/// Returns the text `key` with the number of lost messages, which can be a lower bound.
-fn with_losses(context: &SummaryContext<'_>, key: &str) -> Sentence {
-    let is_lower_bound = context.verdict.cost_as_it_is().is_lower_bound;
-    context.sentence(
-        key,
-        &context.amount(context.lost_user_message_count(), is_lower_bound),
-    )
+/// Says what happens if the broker is started without the steps.
+fn harm_without_steps(context: &SummaryContext<'_>) -> Sentence {
+    let harm = context.diagnosis.harm_without_steps();
+    harm.map(|harm| with_harm(context, keys::SUMMARY_OTHERWISE, harm))
+        .unwrap_or_default()
+}
+
+/// Returns the text `key` with a clause about a harm that has no count.
+fn with_harm(context: &SummaryContext<'_>, key: &str, harm: Harm) -> Sentence {
+    let clause = match harm {
+        Harm::FailedStartup | Harm::Hang => keys::WOULD_HANG,
+        Harm::Unserved => keys::WOULD_NOT_SERVE,
+        Harm::FailedWrites => keys::WOULD_FAIL_WRITES,
+        Harm::BlockedConsumers | Harm::StuckTransactions => keys::WOULD_GET_STUCK,
+        Harm::Skipped => keys::WOULD_SKIP,
+        Harm::EarlyDelivery | Harm::ShiftedOffsets => keys::WOULD_MISTIME,
+        _ => keys::WOULD_MISS,
+    };
+    context.sentence(key, &facts! { harm = context.text(clause).to_string() })
+}
+
+/// Returns the text `key` with the number of lost messages, which can be a lower bound, and adds the
+/// altered ones. If there are no others, those get the text `only_altered`.
+fn with_losses(context: &SummaryContext<'_>, key: &str, only_altered: &str) -> Sentence {
+    let altered = context.altered_message_count();
+    let lost = context.lost_user_message_count().saturating_sub(altered);
+    let losses = context.sentence(key, &context.amount(lost, context.is_lower_bound()));
+    match (lost, altered) {
+        (_, 0) => losses,
+        (0, _) => context.count_sentence(only_altered, altered),
+        _ => losses.then(context.count_sentence(keys::SUMMARY_ALSO_ALTERED, altered)),
+    }
 }
 
 /// Returns the key of the headline that says whether the lost messages are already missing, mostly
 /// truncated by recovery, or lost in another way.
 fn lost_messages_key(context: &SummaryContext<'_>) -> &'static str {
     let losses = context.losses;
-    let effects = context
-        .verdict
-        .unrepaired
-        .and_then(|plan| plan.expect.effects);
+    let effects = context.unrepaired.and_then(|plan| plan.expect.effects);
     if losses.readable == 0 && effects.is_none_or(|effects| effects.committed_hidden == 0) {
         keys::SUMMARY_WAIT_MISSING
     } else if is_mostly_truncated(losses) {

@@ -1,5 +1,5 @@
 //! The summary of a result: the action, the causes, the steps, then the numbers. The page, the
-//! terminal and the report all show it. It only words what the [`Verdict`] has decided.
+//! terminal and the report all show it. It only words what the [`Diagnosis`] has decided.
 
 mod basis;
 mod cause;
@@ -7,6 +7,7 @@ mod conditions;
 mod consequence;
 mod cost_labels;
 mod drawback;
+mod further_costs;
 pub mod happened;
 mod headline;
 mod invocation;
@@ -29,7 +30,7 @@ pub use steps::DescribedStep;
 use super::Tone;
 use super::common::broker_terms::broker_specific_text_key;
 use super::diagram::pin::Pin;
-use crate::advice::{Problem, Verdict};
+use crate::advice::{Diagnosis, Ledger, Problem};
 use crate::facts;
 use crate::language::{FindingText, Language, Sentence, keys};
 use crate::model::result::advice::AdvisedAction;
@@ -48,6 +49,8 @@ pub struct Summary {
     pub tone: Tone,
     /// The advised action and its consequence, in one line.
     pub headline: Sentence,
+    /// The words with which the headline gives the action. [`Self::reason`] has the rest.
+    pub lead: &'static str,
     /// The rest of the headline, if an unsettled premise decides the action: what to do in each
     /// case, and how to settle it.
     pub branches: Option<Sentence>,
@@ -57,6 +60,8 @@ pub struct Summary {
     pub pins: Vec<Pin>,
     /// What the startup costs apart from the causes.
     pub other_costs: Option<CostLabels>,
+    /// The costs that neither the headline nor the causes state, such as redeliveries.
+    pub further_costs: Option<Sentence>,
     /// What to do, in order.
     pub steps: Vec<DescribedStep>,
     /// The causes as one paragraph.
@@ -71,8 +76,10 @@ pub struct Summary {
     /// One row for each plan, best first. It is empty if the only plan is to start the store as it
     /// is.
     pub options: Vec<PlanComparisonRow>,
-    /// The number of user messages that applications lose if the store is started unchanged.
+    /// The number of user messages that are lost or altered if the store is started unchanged.
     pub lost: u64,
+    /// True if further messages may be gone without a trace.
+    pub is_lower_bound: bool,
     /// Labelled counts, such as lost or redelivered messages, for starting the store unchanged.
     /// Counts of zero are left out.
     pub numbers: Vec<(Sentence, u64)>,
@@ -84,22 +91,26 @@ pub struct Summary {
 }
 
 impl Summary {
-    /// Returns the words with which the headline gives the action, and the rest of it.
-    pub fn split_headline(&self, language: Language) -> (&'static str, Sentence) {
-        let leads = [
-            keys::SUMMARY_LEAD_WAIT,
-            keys::SUMMARY_LEAD_START,
-            keys::SUMMARY_LEAD_COPY,
-            keys::SUMMARY_LEAD_UNKNOWN,
-        ];
-        let mut rest = self.headline.clone();
-        let lead = rest.0.first_mut().and_then(|first| {
-            let mut leads = leads.into_iter().map(|key| language.text(key));
-            let lead = leads.find(|lead| first.text.starts_with(lead))?;
-            first.text.drain(..lead.len());
-            Some(lead)
-        });
-        (lead.unwrap_or_default(), rest)
+    /// Returns the headline without its [`Self::lead`].
+    pub fn reason(&self) -> Sentence {
+        let mut reason = self.headline.clone();
+        if let Some(first) = reason.0.first_mut()
+            && let Some(rest) = first.text.strip_prefix(self.lead)
+        {
+            first.text = rest.to_owned();
+        }
+        reason
+    }
+
+    /// Returns the advice as one paragraph: the headline, the fix, and the conditions under which it
+    /// holds.
+    pub fn paragraph(&self) -> Sentence {
+        let rest = self
+            .branches
+            .iter()
+            .chain(&self.fix)
+            .chain(&self.conditions);
+        rest.cloned().fold(self.headline.clone(), Sentence::then)
     }
 
     /// Returns the numbers of the causes that a step is for.
@@ -164,11 +175,94 @@ pub struct Warning {
     pub short: Sentence,
     /// The finding itself. [`Language::finding`] renders its full text.
     pub finding: Finding,
+    /// True if a short summary leaves it out: the startup does not change what it describes, or
+    /// [`Summary::further_costs`] has its count.
+    pub is_detail: bool,
 }
 
-/// Builds the summary. `plans` are ordered best first, and are `None` if the store has not been
-/// assessed. `hazards` are additional findings, not in `outcome`, about what can go wrong in the
-/// first hour after startup.
+/// A diagnosis with the results that it was built from, which have the values for its texts.
+#[derive(Clone, Copy)]
+pub struct Diagnosed<'a> {
+    pub diagnosis: &'a Diagnosis,
+    pub outcome: &'a Outcome,
+    /// The plans, best first. There are none if the store has not been assessed.
+    pub plans: &'a [Plan],
+}
+
+impl Diagnosed<'_> {
+    /// Words the diagnosis. `hazards` are additional findings, not in the outcome, about what can go
+    /// wrong in the first hour after startup. The commands name the store as `invocation` does.
+    pub fn summary(
+        self,
+        hazards: &[Finding],
+        language: Language,
+        invocation: &Invocation,
+    ) -> Summary {
+        let context = SummaryContext::new(self, language, invocation);
+        let (tone, headline) = headline::headline(&context);
+        let branches = basis::branches(&context);
+        let causes = problems::listed_causes(&context);
+        let steps = steps::describe_steps(&context, &causes);
+        let options = options::plan_comparison_rows(&context);
+        Summary {
+            action: self.diagnosis.action(),
+            // Advice to start is shown as a warning if it depends on an unsettled premise.
+            tone: match tone {
+                Tone::Verified | Tone::Trusted if branches.is_some() => Tone::Warn,
+                tone => tone,
+            },
+            lead: headline::lead(&context, &headline),
+            headline,
+            branches,
+            cause: join_causes(&context, &causes),
+            pins: problems::pins(&context, &causes),
+            other_costs: cost_labels::other_costs(&context),
+            further_costs: further_costs::describe(&context),
+            causes,
+            fix: join_sentences(steps.iter().map(|step| step.in_prose.clone())),
+            steps,
+            is_fix_export: self.diagnosis.exportable_messages().is_some(),
+            conditions: conditions::advice_conditions(&context),
+            lost: context.lost_user_message_count(),
+            is_lower_bound: context.is_lower_bound(),
+            numbers: options::impact_counts(&context, &options),
+            options,
+            warnings: warnings::warnings(&context, hazards),
+            basis: basis::basis_line(&context),
+        }
+    }
+
+    /// Returns each problem with the indexes of its `findings`, and with its cause and cost in
+    /// English.
+    pub(super) fn describe_each_problem(
+        self,
+        findings: &[Finding],
+    ) -> Vec<(Problem, Vec<usize>, Sentence)> {
+        let invocation = Invocation::default();
+        let context = SummaryContext::new(self, Language::English, &invocation);
+        let causes = self
+            .diagnosis
+            .problems()
+            .iter()
+            .filter(|problem| problem.is_cause())
+            .count();
+        let describe = |(index, (problem, indexes)): (usize, (Problem, Vec<usize>))| {
+            let sentence = match problem.findings.first().filter(|_| index >= causes) {
+                Some(finding) => Language::English.finding(finding),
+                None => problems::describe_problems(&context, &[&problem]),
+            };
+            (problem, indexes, sentence)
+        };
+        let listed = self
+            .diagnosis
+            .problems_with(self.outcome, self.plans, findings)
+            .into_iter();
+        listed.enumerate().map(describe).collect()
+    }
+}
+
+/// Diagnoses and words a result that comes without an [`Analysis`](crate::Analysis). `plans` are
+/// `None` if the store has not been assessed. See [`Diagnosed::summary`].
 pub fn summary(
     outcome: &Outcome,
     plans: Option<&[Plan]>,
@@ -186,35 +280,22 @@ pub fn summary_with_commands(
     language: Language,
     invocation: &Invocation,
 ) -> Summary {
-    let context = SummaryContext::new(outcome, plans, language, invocation);
-    let (tone, headline) = headline::headline(&context);
-    let branches = basis::branches(&context);
-    let causes = problems::listed_causes(&context);
-    let steps = steps::describe_steps(&context, &causes);
-    let options = options::plan_comparison_rows(&context);
-    Summary {
-        action: context.verdict.action,
-        // Advice to start is shown as a warning if it depends on an unsettled premise.
-        tone: match tone {
-            Tone::Verified | Tone::Trusted if branches.is_some() => Tone::Warn,
-            tone => tone,
-        },
-        headline,
-        branches,
-        cause: join_causes(&context, &causes),
-        pins: problems::pins(&context, &causes),
-        other_costs: cost_labels::other_costs(&context),
-        causes,
-        fix: join_sentences(steps.iter().map(|step| step.in_prose.clone())),
-        steps,
-        is_fix_export: context.verdict.exportable_messages().is_some(),
-        conditions: conditions::advice_conditions(&context),
-        lost: context.lost_user_message_count(),
-        numbers: options::impact_counts(&context, &options),
-        options,
-        warnings: warnings::warnings(&context, hazards),
-        basis: basis::basis_line(&context),
-    }
+    with_diagnosis(outcome, plans, |diagnosed| {
+        diagnosed.summary(hazards, language, invocation)
+    })
+}
+
+/// Diagnoses a result that comes without an [`Analysis`](crate::Analysis), and passes it to `view`.
+pub(crate) fn with_diagnosis<T>(
+    outcome: &Outcome,
+    plans: Option<&[Plan]>,
+    view: impl FnOnce(Diagnosed<'_>) -> T,
+) -> T {
+    view(Diagnosed {
+        diagnosis: &Diagnosis::new(outcome, plans),
+        outcome,
+        plans: plans.unwrap_or_default(),
+    })
 }
 
 /// Joins the causes, with numbers if there are several.
@@ -227,31 +308,6 @@ fn join_causes(context: &SummaryContext<'_>, causes: &[ListedCause]) -> Option<S
                 .then(cause.sentence.clone()),
         }
     }))
-}
-
-/// Returns each problem with the indexes of its `findings`, and with its cause and cost in English.
-pub(super) fn describe_each_problem(
-    outcome: &Outcome,
-    plans: Option<&[Plan]>,
-    findings: &[Finding],
-) -> Vec<(Problem, Vec<usize>, Sentence)> {
-    let invocation = Invocation::default();
-    let context = SummaryContext::new(outcome, plans, Language::English, &invocation);
-    let causes = context
-        .verdict
-        .problems()
-        .iter()
-        .filter(|it| it.is_cause())
-        .count();
-    let describe = |(index, (problem, indexes)): (usize, (Problem, Vec<usize>))| {
-        let sentence = match problem.findings.first().filter(|_| index >= causes) {
-            Some(finding) => Language::English.finding(finding),
-            None => problems::describe_problems(&context, &[&problem]),
-        };
-        (problem, indexes, sentence)
-    };
-    let listed = context.verdict.problems_with(findings).into_iter();
-    listed.enumerate().map(describe).collect()
 }
 
 /// Returns the notice that heads every view and export of an edited store, or `None` if the files
@@ -280,7 +336,9 @@ fn reports_edited_store(finding: &Finding) -> bool {
 struct SummaryContext<'r> {
     outcome: &'r Outcome,
     plans: &'r [Plan],
-    verdict: Verdict<'r>,
+    diagnosis: &'r Diagnosis,
+    /// The plan to start the store as it is.
+    unrepaired: Option<&'r Plan>,
     /// The messages that are lost if the store is started unchanged. All counts are zero if they
     /// are not known.
     losses: LossCount,
@@ -289,21 +347,21 @@ struct SummaryContext<'r> {
 }
 
 impl<'r> SummaryContext<'r> {
-    fn new(
-        outcome: &'r Outcome,
-        plans: Option<&'r [Plan]>,
-        language: Language,
-        invocation: &'r Invocation,
-    ) -> Self {
-        let all = plans.unwrap_or_default();
-        let verdict = Verdict::new(outcome, plans);
-        let losses = verdict.unrepaired.and_then(|plan| plan.expect.losses);
+    fn new(diagnosed: Diagnosed<'r>, language: Language, invocation: &'r Invocation) -> Self {
+        let Diagnosed {
+            diagnosis,
+            outcome,
+            plans,
+        } = diagnosed;
+        let unrepaired = plans.iter().find(|plan| plan.is_unrepaired());
+        let losses = unrepaired.and_then(|plan| plan.expect.losses);
         // The outcome of an edited store also counts the messages that the edit has destroyed.
         let losses = outcome.losses.filter(|_| is_edited(outcome)).or(losses);
         Self {
             outcome,
-            plans: all,
-            verdict,
+            plans,
+            diagnosis,
+            unrepaired,
             losses: losses.or(outcome.losses).unwrap_or_default(),
             language,
             invocation,
@@ -333,7 +391,7 @@ impl<'r> SummaryContext<'r> {
 
     /// Returns the findings about earlier truncations and ordinary history.
     fn past(&self) -> &'r [Finding] {
-        self.verdict.unrepaired.map_or(&[], |plan| &plan.history)
+        self.unrepaired.map_or(&[], |plan| &plan.history)
     }
 
     fn amount(&self, n: u64, is_lower_bound: bool) -> Facts {
@@ -368,11 +426,27 @@ impl<'r> SummaryContext<'r> {
         self.sentence(keys::CAUSE_SAME, &facts! { names = names })
     }
 
-    /// Counts the user messages that are permanently lost if the store is started unchanged.
+    fn advised_plan(&self) -> Option<&'r Plan> {
+        self.plans.get(self.diagnosis.advised_plan()?)
+    }
+
+    /// Counts the user messages that are lost or altered if the store is started unchanged. The
+    /// ledger lacks those that the user's own edit has destroyed.
     fn lost_user_message_count(&self) -> u64 {
-        let effects = self.verdict.unrepaired.and_then(|plan| plan.expect.effects);
-        let lost = self.losses.permanently_lost_user_messages();
-        lost.saturating_add(effects.unwrap_or_default().unlisted_losses())
+        let ledger = self.diagnosis.as_it_is().map(|ledger| ledger.total.lost());
+        let counted = self.losses.permanently_lost_user_messages();
+        ledger.unwrap_or(0).max(counted)
+    }
+
+    /// Counts the altered messages among [`Self::lost_user_message_count`].
+    fn altered_message_count(&self) -> u64 {
+        self.diagnosis.as_it_is().map_or(0, Ledger::altered)
+    }
+
+    fn is_lower_bound(&self) -> bool {
+        self.diagnosis
+            .as_it_is()
+            .is_some_and(Ledger::is_lower_bound)
     }
 }
 

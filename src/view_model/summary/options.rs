@@ -6,7 +6,6 @@ use super::{PlanComparisonRow, SummaryContext};
 use crate::facts;
 use crate::language::{Sentence, keys};
 use crate::model::edit::Edit;
-use crate::model::harm::Harm;
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::plan::Plan;
 use crate::view_model::results::losses::permanently_lost_other_records;
@@ -19,15 +18,16 @@ pub(super) fn plan_comparison_rows(context: &SummaryContext<'_>) -> Vec<PlanComp
     }
     let labels = plan_labels(context);
     // Exporting the messages that an earlier startup truncated is more urgent than any plan.
-    let has_advised_plan =
-        context.verdict.advised_plan().is_some() && context.verdict.exportable_messages().is_none();
+    let advised = context
+        .diagnosis
+        .advised_plan()
+        .filter(|_| context.diagnosis.exportable_messages().is_none());
     let mut rows = Vec::new();
     for (index, (plan, label)) in context.plans.iter().zip(labels).enumerate() {
-        let is_best = index == 0;
         // Even if the best plan is to start the store unchanged, the advice may be to restore a
         // file or change a setting first.
         let matches_action =
-            !plan.is_unrepaired() || context.verdict.action == AdvisedAction::Start;
+            !plan.is_unrepaired() || context.diagnosis.action() == AdvisedAction::Start;
         let (lost, redelivered) = if plan.is_served() {
             (plan.expect.user_lost(), plan.expect.delivered_twice)
         } else {
@@ -38,7 +38,7 @@ pub(super) fn plan_comparison_rows(context: &SummaryContext<'_>) -> Vec<PlanComp
             label,
             lost,
             redelivered,
-            is_advised: is_best && has_advised_plan && matches_action,
+            is_advised: advised == Some(index) && matches_action,
             is_unrepaired: plan.is_unrepaired(),
             drawback: drawback(context, plan),
         });
@@ -74,6 +74,7 @@ fn label_key(context: &SummaryContext<'_>, plan: &Plan) -> &'static str {
         .any(|remedy| remedy.id.starts_with(REFETCH_ID_PREFIX));
     let is_only_faster = || {
         context.plans.first().is_some_and(Plan::is_unrepaired)
+            && !plan.is_optional
             && describe_faster_startup(plan, context.plans, context.language).is_some()
     };
     if plan.is_unrepaired() {
@@ -100,10 +101,7 @@ pub(super) fn impact_counts(
     options: &[PlanComparisonRow],
 ) -> Vec<(Sentence, u64)> {
     let losses = context.losses;
-    let effects = context
-        .verdict
-        .unrepaired
-        .and_then(|plan| plan.expect.effects);
+    let effects = context.unrepaired.and_then(|plan| plan.expect.effects);
     let effects = effects.unwrap_or_default();
     let mut counts = Vec::new();
     // The listed losses need a row only if the headline's total also includes unlisted ones.
@@ -120,7 +118,7 @@ pub(super) fn impact_counts(
             counts.push((keys::NUMBER_UNCONSUMED, unconsumed));
         }
         counts.push((keys::NUMBER_CONSUMED, losses.consumed));
-        if context.verdict.avoided(Harm::LostMessages) == 0 {
+        if context.diagnosis.saved_messages() == 0 {
             counts.push((keys::NUMBER_INTACT, losses.intact_lost_user_messages()));
         }
     }

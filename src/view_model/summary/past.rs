@@ -1,7 +1,7 @@
 //! Turns the summary of a startup in the past into a statement, because its advice does not hold
 //! today.
 
-use super::{Invocation, Summary, SummaryContext};
+use super::{Summary, amount};
 use crate::facts;
 use crate::language::{Language, keys};
 use crate::model::Outcome;
@@ -9,6 +9,7 @@ use crate::model::result::advice::AdvisedAction;
 use crate::model::result::outcome::EndKind;
 use crate::model::result::plan::Plan;
 use crate::view_model::Tone;
+use crate::view_model::common::broker_terms::broker_specific_text_key;
 
 impl Summary {
     /// Says what would have happened at the outcome's startup time, and drops the step that starts
@@ -16,7 +17,7 @@ impl Summary {
     pub fn in_the_past(
         mut self,
         outcome: &Outcome,
-        plans: Option<&[Plan]>,
+        _plans: Option<&[Plan]>,
         language: Language,
     ) -> Self {
         let Some(time) = outcome
@@ -26,8 +27,6 @@ impl Summary {
         else {
             return self;
         };
-        let invocation = Invocation::default();
-        let context = SummaryContext::new(outcome, plans, language, &invocation);
         let key = match outcome.end.kind {
             _ if self.action == AdvisedAction::Unknown => keys::PAST_UNKNOWN,
             EndKind::Refused => keys::PAST_FAILS,
@@ -36,10 +35,12 @@ impl Summary {
             _ if self.causes.is_empty() => keys::PAST_LOSES_NOTHING,
             _ => keys::PAST_PROBLEMS,
         };
-        let mut facts = context.amount(self.lost, context.verdict.cost_as_it_is().is_lower_bound);
+        let mut facts = amount(self.lost, self.is_lower_bound, language);
         facts
             .extend(facts! { time = language.time_in_seconds(time), problems = self.causes.len() });
-        self.headline = context.sentence(key, &facts);
+        self.headline =
+            language.sentence(&broker_specific_text_key(outcome, key, language), &facts);
+        self.lead = "";
         if matches!(self.tone, Tone::Verified | Tone::Trusted) {
             self.tone = Tone::Plain;
         }

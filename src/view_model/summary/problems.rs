@@ -9,6 +9,7 @@ use crate::decode::num::long_of;
 use crate::facts;
 use crate::language::{Sentence, keys, numbers};
 use crate::model::Facts;
+use crate::model::harm::Harm;
 use crate::model::result::problem::{CauseKind, Cost, Problem, total_costs};
 use crate::view_model::diagram::pin::Pin;
 use crate::view_model::results::losses::topic_label;
@@ -27,14 +28,14 @@ pub struct ListedCause {
     pub sentence: Sentence,
     /// Only what is wrong, and where.
     pub brief: Sentence,
-    /// The indexes of its problems among those of the [`crate::advice::Verdict`].
+    /// The indexes of its problems among those of the [`crate::Diagnosis`].
     pub problems: Vec<usize>,
     pub costs: CostLabels,
 }
 
 /// Returns the entries, the most serious first.
 pub(super) fn listed_causes(context: &SummaryContext<'_>) -> Vec<ListedCause> {
-    let causes = context.verdict.problems().iter().enumerate();
+    let causes = context.diagnosis.problems().iter().enumerate();
     let mut entries: Vec<Vec<(usize, &Problem)>> = Vec::new();
     for (index, problem) in causes.filter(|(_, problem)| problem.is_cause()) {
         let is_alike = |entry: &&mut Vec<(usize, &Problem)>| {
@@ -74,7 +75,7 @@ pub(super) fn pins(context: &SummaryContext<'_>, causes: &[ListedCause]) -> Vec<
     const MAX_SITES: usize = 24;
     let pin = |(number, cause): (usize, &ListedCause)| {
         let indexes = cause.problems.iter().take(MAX_SITES);
-        let problems = indexes.filter_map(|index| context.verdict.problems().get(*index));
+        let problems = indexes.filter_map(|index| context.diagnosis.problems().get(*index));
         Pin {
             number,
             tone: cause.costs.tone,
@@ -126,25 +127,55 @@ fn describe_causes(context: &SummaryContext<'_>, problems: &[&Problem]) -> Sente
 /// Appends how many messages `problems` lose as it is, and after the advised repair.
 fn with_cost(context: &SummaryContext<'_>, cause: Sentence, problems: &[&Problem]) -> Sentence {
     let [as_it_is, repaired] = total_costs(problems);
-    let as_it_is = as_it_is.filter(|it| it.lost() > 0);
-    let advised = context.verdict.advised_plan();
-    let is_repaired = advised.is_some_and(|plan| !plan.is_unrepaired());
+    let is_repaired = context
+        .advised_plan()
+        .is_some_and(|plan| !plan.is_unrepaired() && !plan.is_optional);
     let repaired = repaired.filter(|_| is_repaired);
-    let rest = repaired.as_ref().map(Cost::lost);
-    let (key, cost) = match (as_it_is, repaired) {
+    let cause = cause.then(describe_altered(
+        context,
+        as_it_is.as_ref(),
+        repaired.as_ref(),
+    ));
+    let lost = |cost: &Cost| cost.of(Harm::LostMessages);
+    let rest = repaired.as_ref().map(lost);
+    let (key, cost) = match (as_it_is.filter(|cost| lost(cost) > 0), repaired) {
         (Some(cost), None) => (keys::COST_LOST, cost),
-        (Some(cost), _) if rest == Some(cost.lost()) => (keys::COST_EITHER_WAY, cost),
+        (Some(cost), _) if rest == Some(lost(&cost)) => (keys::COST_EITHER_WAY, cost),
         (Some(cost), _) if rest == Some(0) => (keys::COST_ALL_SAVED, cost),
         (Some(cost), _) => (keys::COST_SOME_SAVED, cost),
-        (None, Some(cost)) if cost.lost() > 0 => (keys::COST_AFTER_REPAIR, cost),
+        (None, Some(cost)) if lost(&cost) > 0 => (keys::COST_AFTER_REPAIR, cost),
         (None, _) => return cause,
     };
-    let mut facts = context.amount(cost.lost(), cost.is_lower_bound);
+    let mut facts = context.amount(lost(&cost), cost.is_lower_bound);
     facts.extend(losing_names(context, &cost, &cause));
     facts.extend(facts! { rest = rest.unwrap_or(0) });
     let amount = context.sentence(keys::COST_AMOUNT, &facts).to_string();
     facts.extend(facts! { amount = amount });
     cause.then(context.sentence(key, &facts))
+}
+
+/// Says how many messages consumers receive altered, and what the repair does about them.
+fn describe_altered(
+    context: &SummaryContext<'_>,
+    as_it_is: Option<&Cost>,
+    repaired: Option<&Cost>,
+) -> Sentence {
+    let [now, after] =
+        [as_it_is, repaired].map(|cost| cost.map_or(0, |cost| cost.of(Harm::Altered)));
+    let sentence = |key| context.count_sentence(key, now.max(after));
+    match repaired {
+        _ if now == 0 && after == 0 => Sentence::default(),
+        _ if now == 0 => context
+            .text(keys::SUMMARY_AFTER_REPAIR)
+            .then(sentence(keys::COST_ALTERED)),
+        Some(cost) if cost.lost() == 0 => {
+            sentence(keys::COST_ALTERED).then(sentence(keys::COST_ALTERED_CORRECTED))
+        }
+        Some(_) if after == 0 => {
+            sentence(keys::COST_ALTERED).then(sentence(keys::COST_ALTERED_DROPPED))
+        }
+        _ => sentence(keys::COST_ALTERED),
+    }
 }
 
 /// Returns the value `names`: the topics, queues or partitions that lose the most. It is left out

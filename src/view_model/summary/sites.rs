@@ -3,10 +3,11 @@
 use super::SummaryContext;
 use crate::facts;
 use crate::language::keys;
+use crate::model::Scope;
 use crate::model::effect::FindingRole;
 use crate::model::harm::Harm;
 use crate::model::replay::map::LaneKind;
-use crate::model::result::problem::{Problem, Scope};
+use crate::model::result::problem::Problem;
 use crate::model::{Fact, Location, Outcome, history};
 use crate::view_model::diagram::pin::{Site, SiteKind};
 
@@ -21,7 +22,7 @@ pub(super) fn site_of(context: &SummaryContext<'_>, problem: &Problem) -> Site {
         Scope::Topic { name } | Scope::Queue { name } => Some(name.as_str()),
         Scope::Setting { key } => Some(key.as_str()),
         Scope::File { path } | Scope::Partition { log: path } => Some(path.as_str()),
-        Scope::Group { .. } | Scope::LogRange { .. } | Scope::Store => None,
+        Scope::Group { .. } | Scope::LogRange { .. } | Scope::Bytes { .. } | Scope::Store => None,
     };
     let file = place.map(|place| place.file.as_str());
     let names = match problem.scope {

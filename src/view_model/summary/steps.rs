@@ -9,7 +9,6 @@ use crate::facts;
 use crate::language::escape::shell_word;
 use crate::language::{FindingText, Language, Sentence, keys, sentence};
 use crate::model::edit::Edit;
-use crate::model::harm::Harm;
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::plan::{FROM_BACKUP, Plan};
 use crate::model::result::problem::Remedy;
@@ -17,6 +16,7 @@ use crate::model::{Facts, Finding};
 use crate::view_model::results::plans;
 use crate::view_model::results::verdict::advice_without_plans;
 use std::mem::{replace, take};
+use std::slice;
 
 /// A step has a sentence for this many findings, and only names the subjects of the others.
 const MAX_SENTENCES: usize = 3;
@@ -51,7 +51,7 @@ pub(super) fn describe_steps(
     context: &SummaryContext<'_>,
     causes: &[ListedCause],
 ) -> Vec<DescribedStep> {
-    let describe = |step: AdvisedStep<'_>| {
+    let describe = |step: &AdvisedStep| {
         let [listed, prose] = [StepForm::Listed(causes), StepForm::Prose].map(|form| {
             let mut words = StepWords {
                 context,
@@ -66,11 +66,11 @@ pub(super) fn describe_steps(
         });
         DescribedStep {
             in_prose: prose.sentence,
-            starts_broker: matches!(step.kind, StepKind::Start(_)),
+            starts_broker: step.starts_broker(),
             ..listed
         }
     };
-    let steps = context.verdict.steps().into_iter().map(describe);
+    let steps = context.diagnosis.steps().iter().map(describe);
     steps.filter(|step| !step.sentence.is_empty()).collect()
 }
 
@@ -79,7 +79,7 @@ pub(super) fn describe_steps(
 fn saved_by_unverified_repair(context: &SummaryContext<'_>) -> u64 {
     let lost = |plan: Option<&Plan>| plan?.expect.user_lost();
     let unverified = context.plans.iter().find(|it| it.has_failed_verification());
-    let losses = lost(context.verdict.advised_plan()).zip(lost(unverified));
+    let losses = lost(context.advised_plan()).zip(lost(unverified));
     losses.map_or(0, |(advised, least)| advised.saturating_sub(least))
 }
 
@@ -170,7 +170,7 @@ impl StepWords<'_> {
         facts! { count = numbers.len(), causes = self.context.join_names(numbers, 0) }
     }
 
-    fn add_step(&mut self, kind: &StepKind<'_>) {
+    fn add_step(&mut self, kind: &StepKind) {
         let context = self.context;
         match kind {
             StepKind::Apply(remedies) => match remedies.as_slice() {
@@ -190,6 +190,15 @@ impl StepWords<'_> {
                     &["-o messages.jsonl"],
                 );
             }
+            StepKind::ExportIntact(n) => {
+                let arguments = self.after_applied_plan(&["--lost", "-o lost.jsonl"]);
+                self.add_command(
+                    keys::FIX_EXPORT_INTACT,
+                    facts! { n = *n },
+                    "export",
+                    &arguments,
+                );
+            }
             StepKind::Start(later) if later.is_empty() && matches!(self.form, StepForm::Prose) => {}
             StepKind::Start(later) => {
                 self.add_text(keys::FIX_START);
@@ -202,7 +211,9 @@ impl StepWords<'_> {
         let context = self.context;
         let language = context.language;
         match remedy {
-            Remedy::First { .. } | Remedy::ByHand { .. } => self.add_findings(&[remedy]),
+            Remedy::First { .. } | Remedy::ByHand { .. } => {
+                self.add_findings(slice::from_ref(remedy))
+            }
             Remedy::OtherInput | Remedy::RemoveObstacle | Remedy::Unblock => {
                 self.add(advice_without_plans(context.outcome, language));
             }
@@ -237,7 +248,7 @@ impl StepWords<'_> {
             Remedy::ListLosses => {
                 if let saved @ 1.. = saved_by_unverified_repair(context) {
                     self.add(context.count_sentence(keys::FIX_UNVERIFIED_REPAIR, saved));
-                } else if context.verdict.action == AdvisedAction::Start {
+                } else if context.diagnosis.action() == AdvisedAction::Start {
                     self.add_lack_of_repair();
                 }
                 self.add_list_of_losses();
@@ -247,19 +258,28 @@ impl StepWords<'_> {
 
     /// Adds the list for producers. It omits what a later step saves, which would arrive twice.
     fn add_list_of_losses(&mut self) {
-        let mut plans = self.context.plans.iter();
-        let applied = plans.find(|plan| !plan.needs_a_backup());
-        let mut arguments = vec!["--user-messages", "--csv", "> lost.csv"];
-        let mut key = keys::FIX_LIST_LOSSES;
-        if applied.is_some_and(|plan| !plan.is_unrepaired()) {
-            arguments.insert(0, AFTER_REPAIR);
-            key = keys::FIX_LIST_REMAINING;
-        }
+        let arguments = self.after_applied_plan(&["--user-messages", "--csv", "> lost.csv"]);
+        let key = if arguments.contains(&AFTER_REPAIR) {
+            keys::FIX_LIST_REMAINING
+        } else {
+            keys::FIX_LIST_LOSSES
+        };
         self.add_command(key, facts! {}, "losses", &arguments);
     }
 
+    /// Returns the `arguments` of a command that selects what stays lost after the steps.
+    fn after_applied_plan(&self, arguments: &[&'static str]) -> Vec<&'static str> {
+        let is_repaired =
+            Plan::best_local(self.context.plans).is_some_and(|plan| !plan.is_unrepaired());
+        let option = is_repaired.then_some(AFTER_REPAIR);
+        option
+            .into_iter()
+            .chain(arguments.iter().copied())
+            .collect()
+    }
+
     /// Adds the remedies for findings of one kind.
-    fn add_findings(&mut self, remedies: &[&Remedy]) {
+    fn add_findings(&mut self, remedies: &[Remedy]) {
         let findings = remedies.iter().filter_map(|remedy| remedy.finding());
         let (mut own, items): (Vec<_>, Vec<_>) = findings.partition(|it| !it.is_item());
         let mut commands =
@@ -296,7 +316,7 @@ impl StepWords<'_> {
     fn add_limits(&mut self) {
         let context = self.context;
         let kinds = [FindingText::Fix, FindingText::Restore];
-        let limits = context.verdict.limits();
+        let limits = context.diagnosis.limits();
         let advice = limits.filter_map(|it| context.language.finding_text(&kinds, it));
         self.add(join_sentences(advice).unwrap_or_else(|| context.text(keys::FIX_LIMITED)));
     }
@@ -311,20 +331,29 @@ impl StepWords<'_> {
             (keys::FIX_BEYOND_REPAIR, !has_intact),
             (keys::FIX_NO_KNOWN_REPAIR, has_intact),
             (keys::FIX_OR_RESTORE, has_restore),
-            (keys::FIX_COPY_FIRST, has_intact),
         ];
         (parts.into_iter().filter(|(_, applies)| *applies)).for_each(|(key, _)| self.add_text(key));
     }
 
     fn add_repair(&mut self, plan: usize) {
-        let (context, verdict) = (self.context, &self.context.verdict);
-        let saved = verdict.avoided(Harm::LostMessages);
-        match verdict.exportable_messages().filter(|_| saved > 0) {
+        let (context, diagnosis) = (self.context, self.context.diagnosis);
+        let saved = diagnosis.saved_messages();
+        match diagnosis.exportable_messages().filter(|_| saved > 0) {
             Some(_) => self.add_repair_command(keys::FIX_OR_REPAIR, facts! { n = saved }, plan),
             None => self.add_repair_command(keys::FIX_REPAIR, facts! {}, plan),
         }
+        // The causes count the losses after a restore, and not those after this repair.
+        let lost = |plan: Option<&Plan>| plan?.expect.user_lost();
+        if let Some((before, after)) = lost(context.unrepaired).zip(lost(context.plans.get(plan)))
+            && diagnosis.advised().is_none()
+            && after < before
+        {
+            self.add(context.count_sentence(keys::FIX_REPAIR_SAVES, before.saturating_sub(after)));
+        }
         // A list of steps stands below the causes, which have these figures.
-        if let (StepForm::Prose, Some(cost)) = (self.form, verdict.cost_as_advised()) {
+        if let (StepForm::Prose, Some(cost)) =
+            (self.form, diagnosis.advised().map(|ledger| &ledger.total))
+        {
             // The plans of an edited store do not count the messages that the edit has destroyed.
             let lost = cost
                 .lost()
@@ -341,9 +370,9 @@ impl StepWords<'_> {
     }
 
     fn add_repair_command(&mut self, key: &str, facts: Facts, plan: usize) {
-        let (verdict, invocation) = (&self.context.verdict, self.context.invocation);
-        let command = match plan == 0 && verdict.action == AdvisedAction::Repair {
-            true => invocation.repair_command(None, &verdict.basis.depends_on()),
+        let (diagnosis, invocation) = (self.context.diagnosis, self.context.invocation);
+        let command = match plan == 0 && diagnosis.action() == AdvisedAction::Repair {
+            true => invocation.repair_command(None, &diagnosis.basis().depends_on()),
             false => invocation.repair_command(Some(plan.saturating_add(1)), &[]),
         };
         self.add_with_command(key, facts, command);

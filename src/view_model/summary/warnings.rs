@@ -3,19 +3,21 @@
 use super::{SummaryContext, Warning};
 use crate::language::{FindingText, keys};
 use crate::model::Finding;
+use crate::model::finding::FindingRole;
+use crate::model::harm::Harm;
 use crate::model::result::problem::{Problem, Remedy};
 use std::collections::BTreeSet;
 
 /// Returns the warnings without duplicate texts. The first warning of each kind comes before all
 /// repetitions, and each of the two parts is sorted by severity.
 pub(super) fn warnings(context: &SummaryContext<'_>, hazards: &[Finding]) -> Vec<Warning> {
-    let problems = context.verdict.problems().iter();
+    let problems = context.diagnosis.problems().iter();
     let (causes, others): (Vec<&Problem>, Vec<_>) = problems.partition(|it| it.is_cause());
     let of_causes = causes.iter().flat_map(|problem| &problem.findings);
     let of_causes = of_causes.filter(|it| !it.is_item());
     let explained = BTreeSet::from_iter(of_causes.clone().map(|it| &it.id));
     // The headline already names a file that is absent.
-    let files = &context.verdict.basis.files;
+    let files = &context.diagnosis.basis().files;
     let named_path = files.facts.get("path").filter(|_| files.is_decisive);
     let findings = (others.into_iter().flat_map(|problem| &problem.findings))
         .chain(hazards.iter().filter(|it| !explained.contains(&it.id)))
@@ -39,8 +41,8 @@ pub(super) fn warnings(context: &SummaryContext<'_>, hazards: &[Finding]) -> Vec
         .filter_map(Remedy::finding)
         .filter(|it| it.is_after_repair());
     let recounted = BTreeSet::from_iter(repaired.map(Finding::harm));
-    for Warning { short, finding } in &mut first_of_kind {
-        if finding.counts_messages()
+    for Warning { short, finding, .. } in &mut first_of_kind {
+        if finding.affected_messages().is_some()
             && !finding.is_after_repair()
             && recounted.contains(&finding.harm())
         {
@@ -58,8 +60,17 @@ pub(super) fn warning_for(context: &SummaryContext<'_>, finding: &Finding) -> Wa
         context.language,
         [FindingText::Warning, FindingText::Headline],
     );
+    let is_counted = context
+        .diagnosis
+        .as_it_is()
+        .is_some_and(|ledger| ledger.redelivered() > 0);
     Warning {
         short: language.noting_repair(finding, language.brief_finding(&kinds, finding)),
         finding: finding.clone(),
+        is_detail: finding.is(FindingRole::Workload)
+            || finding.harm() == Some(Harm::LostIndex)
+            || is_counted
+                && finding.harm() == Some(Harm::Redelivery)
+                && finding.affected_messages().is_some(),
     }
 }

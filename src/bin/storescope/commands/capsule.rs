@@ -12,7 +12,6 @@ use std::ffi::OsStr;
 use std::path::Path;
 use std::process::ExitCode;
 use storescope::Analysis;
-use storescope::advice::Verdict;
 use storescope::analysis::names_file_path;
 use storescope::capsule::pack::{PackedCapsule, pack};
 use storescope::model::result::outcome::EndKind;
@@ -78,7 +77,7 @@ pub fn pack_and_write(
     if evidence.outcome.end.kind == EndKind::Unreadable {
         return Err("cannot write a capsule, because the store could not be analysed".to_owned());
     }
-    let status = Verdict::new(&outcome, evidence.plans.as_deref()).status();
+    let status = analysis.with_diagnosis(&outcome, |diagnosed| diagnosed.diagnosis.status());
     let capsule = pack(analysis.store(), evidence, now, args.unredacted)
         .map_err(|error| error.to_string())?;
     write_capsule(&capsule, page, &capsule_file, &names_file)?;

@@ -1,5 +1,6 @@
 //! The `check` command finds damage and inconsistencies, including those that recovery ignores.
 
+use super::screen;
 use crate::args::Args;
 use crate::exit::usage_error;
 use crate::input::note_ignored_input;
@@ -8,7 +9,7 @@ use std::process::ExitCode;
 use storescope::Analysis;
 use storescope::advice::Status;
 use storescope::view_model::summary::edited_notice;
-use storescope::view_model::{advice, text};
+use storescope::view_model::text;
 
 /// Checks the store and prints the findings together with the advice.
 pub fn run(args: &Args, analysis: Analysis) -> ExitCode {
@@ -26,10 +27,10 @@ pub fn run(args: &Args, analysis: Analysis) -> ExitCode {
         return args.print_result_lines([report.to_json()], status);
     }
     if let Some(advice) = &mut report.advice {
-        // The report has the advice in English, so it is worded again in the user's language. If a
-        // read failed for the plans, one of the findings says so.
-        let plans = analysis.plans(&mut drop).ok();
-        advice.sentence = advice::sentence(&outcome, plans, args.language).to_string();
+        // The report has the advice in English, so it is worded again in the user's language.
+        advice.sentence = screen::summary_of(args, &analysis, &outcome)
+            .paragraph()
+            .to_string();
     }
     let notice = edited_notice(&outcome, args.language);
     let mut lines: Vec<String> = notice.iter().map(ToString::to_string).collect();

@@ -9,7 +9,6 @@ use crate::terminal::queue_note;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use storescope::Analysis;
-use storescope::advice::Verdict;
 use storescope::broker::repaired_copy::CopyLayout;
 use storescope::facts;
 use storescope::language::{Language, Sentence, keys};
@@ -23,9 +22,8 @@ use storescope::types::OpenedStore;
 
 use storescope::store::find::end_of_data;
 use storescope::store::{ReadError, Store};
-use storescope::view_model::advice;
 use storescope::view_model::results::{plans as plan_text, startup_time};
-use storescope::view_model::summary::{edited_notice, plan_conditions, summary};
+use storescope::view_model::summary::{Diagnosed, Summary, edited_notice, plan_conditions};
 
 /// Prints the repair plans as text or JSON, or one plan as a shell script.
 pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
@@ -40,10 +38,14 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
         Ok(unrepaired) => unrepaired,
         Err(error) => return fail(&error),
     };
-    let advice = advice::advice_with_commands(outcome, Some(plans), analysis.invocation());
-    let status = Verdict::new(outcome, Some(plans)).status_of_plans().code();
+    let (advice, status) = analysis.with_diagnosis(outcome, |diagnosed| {
+        let advice = diagnosed.stated_advice(analysis.invocation());
+        (advice, diagnosed.diagnosis.status_of_plans().code())
+    });
     if args.json {
-        let json = plans_json(outcome, plans, unrepaired, &advice);
+        let json = analysis.with_diagnosis(outcome, |diagnosed| {
+            plans_json(diagnosed, unrepaired, &advice)
+        });
         return args.print_result_lines([json.to_string()], status);
     }
     if args.as_script {
@@ -58,7 +60,8 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
     };
     let mut lines = plan_lines(args, plans, unrepaired);
     lines.extend(hint);
-    let lines = surround_with_summary(lines, outcome, plans, &advice, args.language);
+    let summary = super::screen::summary_of(args, analysis, outcome);
+    let lines = surround_with_summary(lines, outcome, plans, summary, args.language);
     args.print_wrapped_text(lines, status)
 }
 
@@ -105,17 +108,16 @@ fn surround_with_summary(
     plan_lines: Vec<String>,
     outcome: &Outcome,
     plans: &[Plan],
-    advice: &Advice,
+    summary: Summary,
     language: Language,
 ) -> Vec<String> {
-    let summary = summary(outcome, Some(plans), &[], language);
     let mut sentences: Vec<Sentence> = edited_notice(outcome, language).into_iter().collect();
     sentences.push(summary.headline);
     sentences.extend(summary.branches);
     sentences.extend(summary.causes.into_iter().map(|cause| cause.sentence));
     // If the advice is to repair, omit the summary's suggested fix, because the numbered plans
     // printed below describe the repair.
-    if advice.action != AdvisedAction::Repair {
+    if summary.action != AdvisedAction::Repair {
         sentences.extend(summary.fix);
     }
     // The conditions of the best plan are printed with that plan.
@@ -138,12 +140,12 @@ fn surround_with_summary(
 
 /// Returns the output of `plan --json`. It has a `findings` member only if there are severe risks.
 fn plans_json(
-    outcome: &Outcome,
-    plans: &[Plan],
+    diagnosed: Diagnosed<'_>,
     unrepaired: &ExpectedPlanResult,
     advice: &Advice,
 ) -> serde_json::Value {
-    let problems = advice::stated_problems(outcome, Some(plans), &[]);
+    let Diagnosed { outcome, plans, .. } = diagnosed;
+    let problems = diagnosed.stated_problems(&[]);
     let plans: Vec<_> = plans
         .iter()
         .map(|plan| plan_json(plan, unrepaired))

@@ -8,7 +8,6 @@ use crate::progress::with_read_progress;
 use crate::terminal::{self, EXIT_FAILED, print_error};
 use std::process::ExitCode;
 use storescope::Analysis;
-use storescope::advice::Verdict;
 use storescope::view_model::results::preview;
 use storescope::view_model::text;
 
@@ -28,20 +27,17 @@ pub fn run(args: &Args, analysis: Analysis) -> ExitCode {
         Err(error) => return usage_error(&error.to_string()),
     };
     // The summary is still printed if the plans cannot be computed, but the command fails.
-    let (plans, status) = match analysis.plans(&mut drop) {
-        Ok(plans) => (
-            Some(plans),
-            Verdict::new(&outcome, Some(plans)).status().code(),
-        ),
+    let status = match analysis.plans(&mut drop) {
+        Ok(_) => analysis.with_diagnosis(&outcome, |diagnosed| diagnosed.diagnosis.status().code()),
         Err(error) => {
             print_error(&error.to_string());
-            (None, EXIT_FAILED)
+            EXIT_FAILED
         }
     };
     if args.json {
         return args.print_result_lines([text::outcome_json(&outcome)], status);
     }
-    let mut lines = screen::summary_lines(args, &outcome, plans, analysis.invocation());
+    let mut lines = screen::summary_lines(args, &analysis, &outcome);
     if args.verbose {
         lines.push(String::new());
         lines.extend(text::detail_lines(&outcome, args.language));

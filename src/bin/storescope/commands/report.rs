@@ -10,7 +10,6 @@ use crate::terminal::{EXIT_FAILED, print_error};
 use std::path::Path;
 use std::process::ExitCode;
 use storescope::Analysis;
-use storescope::advice::Verdict;
 use storescope::evidence::Evidence;
 use storescope::model::Outcome;
 use storescope::report::{self, Format, ReportOptions};
@@ -57,9 +56,7 @@ fn analyse_and_write(
         print_error("the losses could not be counted; the report says why");
         EXIT_FAILED
     } else {
-        Verdict::new(&outcome, evidence.plans.as_deref())
-            .status()
-            .code()
+        analysis.with_diagnosis(&outcome, |diagnosed| diagnosed.diagnosis.status().code())
     };
     let options = ReportOptions {
         format,

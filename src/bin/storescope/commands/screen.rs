@@ -4,92 +4,60 @@
 use crate::args::Args;
 use crate::wrap;
 use std::iter;
+use storescope::Analysis;
 use storescope::decode::num::long_of;
 use storescope::facts;
 use storescope::language::{Language, keys, numbers};
 use storescope::model::Outcome;
 use storescope::model::result::advice::AdvisedAction;
 use storescope::model::result::outcome::EndKind;
-use storescope::model::result::plan::Plan;
 use storescope::view_model::summary::happened::what_happened;
-use storescope::view_model::summary::{
-    Invocation, ShellCommand, Summary, edited_notice, summary_with_commands,
-};
+use storescope::view_model::summary::{Invocation, ShellCommand, Summary, Warning, edited_notice};
 use textwrap::core::display_width;
 
-/// Warnings that do not fit into this many lines are only counted.
-const MAX_LINES: usize = 30;
+/// Further warnings are only counted.
+const MAX_WARNINGS: usize = 3;
 /// Longer lines are hard to read, even where the terminal has room for them.
 const MAX_COLUMNS: usize = 100;
 const LABEL_COLUMNS: usize = 10;
 /// Without `--verbose`, a step shows this many of its commands.
 const MAX_COMMANDS: usize = 4;
 
-/// Returns the lines of the summary.
-pub fn summary_lines(
-    args: &Args,
-    outcome: &Outcome,
-    plans: Option<&[Plan]>,
-    invocation: &Invocation,
-) -> Vec<String> {
+/// Words the diagnosis of a store in the user's language. `outcome` is that of `analysis`.
+pub fn summary_of(args: &Args, analysis: &Analysis, outcome: &Outcome) -> Summary {
+    analysis.with_diagnosis(outcome, |diagnosed| {
+        diagnosed.summary(&[], args.language, analysis.invocation())
+    })
+}
+
+/// Returns the lines of the summary. With `--verbose`, tables of the plans and of the counts replace
+/// the warnings, because every finding follows in full.
+pub fn summary_lines(args: &Args, analysis: &Analysis, outcome: &Outcome) -> Vec<String> {
     let screen = SummaryScreen {
         language: args.language,
         width: screen_width(args),
         is_verbose: args.verbose,
-        summary: summary_with_commands(outcome, plans, &[], args.language, invocation),
+        summary: summary_of(args, analysis, outcome),
     };
-    let headline = screen.headline_lines(outcome);
-    let cause = screen.cause_and_fix_lines(outcome);
-    let plan_table = screen.plan_comparison_table();
-    let mut counts = screen.summary_count_table();
-    let next_commands = screen.next_command_lines(outcome, invocation);
-    let footer = screen.footer_lines(args, outcome);
-    let mut warnings = Vec::new();
-    // `--verbose` prints every finding in full after this screen.
-    if !args.verbose {
-        let sections = [
-            &headline,
-            &cause,
-            &plan_table,
-            &counts,
-            &next_commands,
-            &footer,
-        ];
-        let text_lines: usize = sections.iter().map(|lines| lines.len()).sum();
-        // The warnings are one more section, so there is one blank line for each of these.
-        let blank_lines = sections.iter().filter(|lines| !lines.is_empty()).count();
-        warnings = screen.warning_lines(MAX_LINES.saturating_sub(text_lines + blank_lines));
-        // At least one warning is shown, so the screen may still be too long. `join_sections` then
-        // drops the blank lines, and the table of counts loses its last, least important rows.
-        let excess = (text_lines + warnings.len()).saturating_sub(MAX_LINES);
-        counts.truncate(counts.len().saturating_sub(excess));
+    let mut details = screen.cause_and_fix_lines(outcome);
+    let mut tables = Vec::new();
+    if args.verbose {
+        tables = vec![screen.plan_comparison_table(), screen.summary_count_table()];
+    } else {
+        details.extend(screen.warning_lines());
     }
-    join_sections(vec![
-        headline,
-        cause,
-        plan_table,
-        counts,
-        warnings,
-        next_commands,
-        footer,
-    ])
+    details.extend(screen.next_command_lines(outcome, analysis.invocation()));
+    let mut sections = vec![screen.headline_lines(outcome), details];
+    sections.extend(tables);
+    sections.push(screen.footer_lines(outcome));
+    sections.retain(|lines| !lines.is_empty());
+    sections.join(&String::new())
 }
 
 fn screen_width(args: &Args) -> usize {
     match crate::terminal::terminal_width() {
         Some(columns) if args.output.is_none() => columns.min(MAX_COLUMNS),
         _ => MAX_COLUMNS,
-    }
-}
-
-/// Joins the sections, with blank lines between them if the screen has room for those.
-fn join_sections(mut sections: Vec<Vec<String>>) -> Vec<String> {
-    sections.retain(|lines| !lines.is_empty());
-    let spaced = sections.join(&String::new());
-    if spaced.len() > MAX_LINES {
-        sections.concat()
-    } else {
-        spaced
     }
 }
 
@@ -143,6 +111,9 @@ impl SummaryScreen {
     fn cause_and_fix_lines(&self, outcome: &Outcome) -> Vec<String> {
         let mut lines = self.label_first_row(keys::SCREEN_CAUSE, self.cause_rows());
         lines.extend(self.label_first_row(keys::SCREEN_FIX, self.step_rows()));
+        if let Some(costs) = &self.summary.further_costs {
+            lines.extend(self.wrap_with_label(Some(keys::SCREEN_COST), &costs.to_string()));
+        }
         for condition in &self.summary.conditions {
             lines.extend(self.wrap_with_label(Some(keys::SCREEN_NOTE), &condition.to_string()));
         }
@@ -258,24 +229,18 @@ impl SummaryScreen {
             .collect()
     }
 
-    /// Lists as many warnings as fit into the given number of lines, and at least one.
-    fn warning_lines(&self, max_lines: usize) -> Vec<String> {
-        let warnings = &self.summary.warnings;
-        let mut lines = Vec::new();
-        for (index, warning) in warnings.iter().enumerate() {
-            let label = (index == 0).then_some(keys::SCREEN_WARNINGS);
-            let wrapped = self.wrap_with_label(label, &warning.short.to_string());
-            let left = warnings.len() - index;
-            if index > 0 && lines.len() + wrapped.len() + usize::from(left > 1) > max_lines {
-                let more = self
-                    .language
-                    .plain(keys::SCREEN_MORE_WARNINGS, &facts! { n = left });
-                lines.extend(self.wrap_with_label(None, &more));
-                break;
-            }
-            lines.extend(wrapped);
-        }
-        lines
+    fn shown_warnings(&self) -> impl Iterator<Item = &Warning> {
+        let warnings = self.summary.warnings.iter();
+        warnings
+            .filter(|warning| !warning.is_detail)
+            .take(MAX_WARNINGS)
+    }
+
+    fn warning_lines(&self) -> Vec<String> {
+        let rows = self
+            .shown_warnings()
+            .flat_map(|warning| wrap::wrap_line(&warning.short.to_string(), self.text_width()));
+        self.label_first_row(keys::SCREEN_WARNINGS, rows.collect())
     }
 
     /// Suggests where to look further, unless the steps already have a command of storescope.
@@ -286,6 +251,7 @@ impl SummaryScreen {
         }
         let (introduction, name) = match self.summary.action {
             AdvisedAction::Unknown => (keys::SCREEN_NEXT_CHECK, "check"),
+            AdvisedAction::Start if !self.is_verbose => return Vec::new(),
             AdvisedAction::Start => (keys::SCREEN_NEXT_OFFSETS, "offsets"),
             _ => (keys::SCREEN_NEXT_PLAN, "plan"),
         };
@@ -298,13 +264,19 @@ impl SummaryScreen {
         lines
     }
 
-    fn footer_lines(&self, args: &Args, outcome: &Outcome) -> Vec<String> {
+    fn footer_lines(&self, outcome: &Outcome) -> Vec<String> {
         if outcome.end.kind == EndKind::Unreadable {
             return Vec::new();
         }
         let mut text = self.summary.basis.clone();
-        if !args.verbose {
-            text = text.then(self.language.sentence(keys::SCREEN_VERBOSE, &facts! {}));
+        if !self.is_verbose {
+            let n = self.summary.warnings.len() - self.shown_warnings().count();
+            let key = if n == 0 {
+                keys::SCREEN_VERBOSE
+            } else {
+                keys::SCREEN_VERBOSE_WARNINGS
+            };
+            text = text.then(self.language.sentence(key, &facts! { n = n }));
         }
         self.wrap_with_label(Some(keys::SCREEN_BASIS), &text.to_string())
     }

@@ -20,7 +20,7 @@ use crate::model::finding::Hazard;
 use crate::model::replay::trace::StoreSnapshotPoint;
 use crate::model::result::outcome::{EndKind, StartupEnd};
 use crate::model::versions::release::ReleaseRuleSet as _;
-use crate::model::{Fact, Facts, Finding, Location, Rule, Severity, Step, StepReference};
+use crate::model::{Fact, Facts, Finding, Location, Rule, Scope, Severity, Step, StepReference};
 use crate::rocketmq::format::consume_queue::UNIT_U64;
 use crate::rocketmq::format::{dledger, layout};
 use crate::rocketmq::history::History;
@@ -199,9 +199,10 @@ impl HazardCollector<'_, '_> {
     fn report_unqueued(&mut self, reason: unqueued::UnqueuedReason, affected: UnqueuedMessages) {
         let queues = affected.queues.len();
         let first = affected.queues.into_iter().next().unwrap_or_default();
-        let facts = facts! { queues = queues, queue = Fact::queue(first) };
+        let facts = facts! { queues = queues, queue = Fact::queue(&first) };
         let (id, causes, releases) = (reason.id(), reason.rules(), reason.releases());
-        self.add_hazard(id, &causes, releases, Some(&affected.messages), facts);
+        let hazard = self.hazard(id, &causes, releases, Some(&affected.messages), facts);
+        self.findings.push(hazard.about(Scope::queue(first)));
     }
 
     /// Reports queues that are rebuilt from the middle of the log. Their earlier entries are
@@ -236,7 +237,11 @@ impl HazardCollector<'_, '_> {
         let mut facts = facts! { queues = padded_queues.len(), units = blank_entries, start = rebuild_start, min = log_start };
         facts.insert("queue".into(), first_queue.clone());
         let causes = [&rules::DISPATCH_PRE_BLANK];
-        self.add_hazard(ids::HAZARD_FRONT, &causes, all_releases(), None, facts);
+        let mut hazard = self.hazard(ids::HAZARD_FRONT, &causes, all_releases(), None, facts);
+        hazard
+            .scopes
+            .extend(first_queue.as_text().map(Scope::queue));
+        self.findings.push(hazard);
         Ok(())
     }
 
@@ -402,9 +407,10 @@ impl HazardCollector<'_, '_> {
                     .any(|rule| rule.is_in(release.version_number()))
             });
             let facts = facts! { messages = messages };
+            let hazard = self.hazard(ids::HAZARD_DELIVERED_AGAIN, &causes, releases, None, facts);
             self.findings.push(Finding {
                 place: Some(Location::whole(&layout::delay_offset_file(), 0)),
-                ..self.hazard(ids::HAZARD_DELIVERED_AGAIN, &causes, releases, None, facts)
+                ..hazard.affecting(messages)
             });
         }
     }
@@ -434,7 +440,9 @@ impl HazardCollector<'_, '_> {
         let causes = [&rules::LOGIC_FIRST_KEPT, &rules::QUEUE_CUT];
         self.findings.push(Finding {
             place: Some(place.in_snapshot(StoreSnapshotPoint::AfterReput)),
-            ..self.hazard(ids::HAZARD_PHANTOM, &causes, all_releases(), None, facts)
+            ..self
+                .hazard(ids::HAZARD_PHANTOM, &causes, all_releases(), None, facts)
+                .about(Scope::queue(queue.key.label()))
         });
         Ok(())
     }
@@ -468,13 +476,18 @@ impl HazardCollector<'_, '_> {
             return;
         };
         let mut facts = facts! { queues = stuck.len() };
-        if let Some(queue) = first.facts.get("queue") {
-            facts.insert("queue".into(), queue.clone());
-        }
+        let queue = first.facts.get("queue");
+        facts.extend(queue.map(|queue| ("queue".into(), queue.clone())));
+        let scopes = queue
+            .and_then(Fact::as_text)
+            .map(Scope::queue)
+            .into_iter()
+            .collect();
         let rule = &rules::MIN_OFFSET_NONE;
         let releases = releases_with_rule(rule);
         self.findings.push(Finding {
             severity: Severity::Info,
+            scopes,
             ..self.hazard(ids::HAZARD_MIN_OFFSET, &[rule], releases, None, facts)
         });
     }

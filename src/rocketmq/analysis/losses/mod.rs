@@ -591,6 +591,9 @@ impl<'s> LossFinder<'_, 's> {
         let loss = Loss {
             fate,
             readable: record.is_readable() && has_key_properties,
+            altered: fate == LossFate::Damaged
+                && has_key_properties
+                && self.recovered_log.serves_altered_body(record),
             ..loss_of_record(&queue.key, queue_offset, record)
         };
         self.classifier.add(loss, Some(record));

@@ -119,6 +119,19 @@ impl<'s> RecoveredLog<'s> {
         })
     }
 
+    /// Returns true if a client decodes the damaged body of an input record without an error.
+    /// `MessageDecoder#decodes` verifies no checksum, but fails to decompress a damaged body.
+    pub fn serves_altered_body(&self, record: &Record<'_>) -> bool {
+        let file = self
+            .file_at(record.offset)
+            .and_then(|index| self.files.get(index));
+        file.is_some_and(|file| file.is_unmodified_at(record))
+            && record.has_valid_lengths
+            && record.has_valid_ports
+            && !record.has_intact_body
+            && !message::is_compressed(record.stored.sys_flag)
+    }
+
     /// Returns true if a repair has restored the properties of an input record, in which zeros had
     /// overwritten them.
     pub fn has_restored_properties(&mut self, record: &Record<'_>) -> Result<bool, ReadError> {

@@ -13,7 +13,7 @@ use crate::decode::num::{java_div, long_len, long_of, pos_of, usize_of};
 use crate::decode::{Cursor, java};
 use crate::facts;
 use crate::model::finding_collector::FindingCollector;
-use crate::model::{Fact, Location, Severity};
+use crate::model::{Fact, Location, Scope, Severity};
 use crate::rocketmq::contents::extension::{self, ResolvedTagsCode};
 use crate::rocketmq::format::consume_queue::{self, UNIT_U64, Unit};
 use crate::rocketmq::format::layout::{self, FileRole, Layout, QueueKey};
@@ -310,7 +310,7 @@ impl<'s> QueueChecker<'s> {
         let queue_count = self.queues.len();
         for queue in &mut self.queues {
             if let Some(lag) = &queue.lag {
-                findings.add(
+                findings.about(Scope::queue(queue.key.label())).add(
                     ids::QUEUE_BEHIND,
                     Severity::Warning,
                     lag.location.clone(),
@@ -421,7 +421,7 @@ impl<'s> CheckedQueue<'s> {
         };
         let queue_offset = message.request.queue_offset;
         if queue_offset.saturating_mul(long_of(UNIT_U64)) < first_file.start {
-            findings.add(
+            findings.about(Scope::queue(self.key.label())).add(
                 ids::QUEUE_FRONT_MISSING,
                 Severity::Warning,
                 message.location(),
@@ -469,7 +469,7 @@ impl<'s> CheckedQueue<'s> {
             let end = file.start.saturating_add(expected_size);
             let next = self.files.get(index.saturating_add(1));
             if let Some(next) = next.filter(|next| next.start != end) {
-                findings.add(
+                findings.about(Scope::queue(self.key.label())).add(
                     ids::QUEUE_HOLE,
                     Severity::Warning,
                     Location::before(&next.path, 0, 0),

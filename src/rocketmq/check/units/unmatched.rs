@@ -5,7 +5,7 @@ use crate::decode::Cursor;
 use crate::decode::num::{java_div, long_of, pos_of};
 use crate::facts;
 use crate::model::finding_collector::FindingCollector;
-use crate::model::{Fact, Severity};
+use crate::model::{Fact, Scope, Severity};
 use crate::rocketmq::check::{CheckContext, log};
 use crate::rocketmq::format::consume_queue::{UNIT_U64, Unit};
 use crate::rocketmq::format::{layout, message};
@@ -198,7 +198,10 @@ impl CheckedQueue<'_> {
         if let Some(value) = defect.message_value {
             facts.insert("found".into(), value);
         }
-        findings.add(defect.finding_id, defect.severity, location, facts);
+        findings
+            .about(Scope::queue(self.key.label()))
+            .about(Scope::message_at(entry.offset))
+            .add(defect.finding_id, defect.severity, location, facts);
         Ok(())
     }
 

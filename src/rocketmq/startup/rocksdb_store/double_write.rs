@@ -11,7 +11,7 @@
 use super::queue_bounds::{QueueBounds, TruncationResult};
 use super::rocksdb_queues::{self, read_original_queue_entry, read_queue_bounds};
 use crate::facts;
-use crate::model::{Fact, Finding, Location, Severity};
+use crate::model::{Fact, Finding, Location, Scope, Severity};
 use crate::rocketmq::format::layout::QueueKey;
 use crate::rocketmq::format::message;
 use crate::rocketmq::format::rocksdb_queue::PhyAndCqOffset;
@@ -106,7 +106,7 @@ fn difference_finding(
         queues = counts.len(),
         queue = Fact::queue(first_queue.label()),
     };
-    Some(Finding::new(id, severity, None, facts))
+    Some(Finding::new(id, severity, None, facts).about(Scope::queue(first_queue.label())))
 }
 
 impl StartupContext<'_> {

@@ -8,13 +8,13 @@ use crate::{failed_reads, input, paths};
 use std::io::{self, Write};
 use std::path::PathBuf;
 use std::process;
-use storescope::Analysis;
 use storescope::advice::{GuardDecision, GuardVerdict};
 use storescope::facts;
 use storescope::language::keys;
 use storescope::model::Outcome;
 use storescope::model::result::outcome::EndKind;
 use storescope::view_model::summary::summary;
+use storescope::{Analysis, GuardAnalysis};
 
 /// Names the log of a broker whose settings lack its name.
 const UNNAMED_COMMIT_LOG: &str = "commitlog";
@@ -60,10 +60,10 @@ fn check(mut args: Args) -> Result<(), String> {
     if args.guard.save_folder.is_none() {
         analysis.expect_single_recovery();
     }
-    let quick = analysis.for_guard();
-    let outcome = &quick.startup(&mut drop).map_err(text_of)?.outcome;
+    let quick = analysis.guard();
+    let outcome = quick.startup(&mut drop).map_err(text_of)?;
     require_result(&args, &analysis, outcome)?;
-    let verdict = quick.guard_verdict(&mut drop).map_err(text_of)?;
+    let verdict = quick.verdict(&mut drop).map_err(text_of)?;
     let wording = Wording {
         args: &args,
         outcome,
@@ -171,7 +171,7 @@ fn report_start(
     wording: &Wording<'_>,
     decision: GuardDecision,
     has_other_doubts: bool,
-    quick: &Analysis,
+    quick: &GuardAnalysis,
     analysis: &Analysis,
 ) -> Result<(), String> {
     let doubts = wording.doubts();

@@ -14,9 +14,7 @@ use storescope::language::keys;
 use storescope::model::result::advice::AdvisedAction;
 use storescope::model::result::basis::Subject;
 use storescope::model::{Facts, Outcome};
-use storescope::view_model::summary::{
-    Invocation, ShellCommand, Summary, summary, summary_with_commands,
-};
+use storescope::view_model::summary::{Invocation, ShellCommand, Summary, summary};
 
 /// Stands for the store of another node in a command.
 const OTHER_STORE: &str = "OTHER_STORE";
@@ -187,10 +185,12 @@ impl Wording<'_> {
     /// Searches the plans, and returns the outcome with the summary that `recover` would print.
     fn assess(&self, analysis: &Analysis) -> Result<(Outcome, Summary), String> {
         let outcome = analysis.outcome(&mut drop).map_err(text_of)?;
-        let plans = analysis.plans(&mut drop).map_err(text_of)?;
+        analysis.plans(&mut drop).map_err(text_of)?;
         let invocation = self.invocation(&self.verdict.token());
         let language = self.args.language;
-        let summary = summary_with_commands(&outcome, Some(plans), &[], language, &invocation);
+        let summary = analysis.with_diagnosis(&outcome, |diagnosed| {
+            diagnosed.summary(&[], language, &invocation)
+        });
         Ok((outcome, summary))
     }
 

@@ -13,8 +13,9 @@ use crate::output_file::ensure_outside_stores;
 use sha2::{Digest, Sha256};
 use std::path::{Path, PathBuf};
 use std::{fs, io};
-use storescope::Analysis;
 use storescope::analysis::names_file_path;
+use storescope::store::Store;
+use storescope::{Analysis, GuardAnalysis};
 
 const MAX_CAPSULES: usize = 20;
 /// A startup after this long a quiet time begins a new incident. Supervisors retry within minutes.
@@ -70,14 +71,14 @@ impl CapsuleName {
 /// path. `quick` identifies that state, so `analysis` does no work for a capsule that exists.
 pub fn save_once(
     args: &Args,
-    quick: &Analysis,
+    quick: &GuardAnalysis,
     analysis: &mut Analysis,
     folder: &Path,
     is_held: bool,
 ) -> Result<PathBuf, String> {
     create_outside_stores(args, folder)?;
     let mut names = list_capsules(folder).map_err(text_of)?;
-    let state = state_of(quick)?;
+    let state = state_of(analysis.store(), quick)?;
     if let Some(known) = names.iter().find(|name| name.state == state) {
         return Ok(folder.join(known.file_name()));
     }
@@ -131,12 +132,12 @@ fn remove_capsule(capsule: &Path) -> io::Result<()> {
 
 /// Identifies the state of the store by its listing and by what the startup finds. A write through
 /// a memory mapping may leave the listing as it was.
-fn state_of(analysis: &Analysis) -> Result<String, String> {
+fn state_of(store: &Store, quick: &GuardAnalysis) -> Result<String, String> {
     let mut digest = Sha256::new();
-    for (path, file) in analysis.store().files() {
+    for (path, file) in store.files() {
         digest.update(format!("{path:?} {} {:?}\n", file.size(), file.modified()));
     }
-    let outcome = &analysis.startup(&mut drop).map_err(text_of)?.outcome;
+    let outcome = quick.startup(&mut drop).map_err(text_of)?;
     digest.update(serde_json::to_vec(&(&outcome.marks, outcome.ledger)).map_err(text_of)?);
     Ok(storescope::decode::hex(
         &digest.finalize()[..STATE_DIGITS / 2],

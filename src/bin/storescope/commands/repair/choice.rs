@@ -3,15 +3,14 @@
 use super::Result;
 use crate::args::Args;
 use crate::commands::plan::{plan_by_number, unrepaired_result};
+use crate::commands::screen;
 use crate::progress::with_read_progress;
 use crate::store_writer::Error;
-use storescope::advice::Verdict;
 use storescope::language::keys;
 use storescope::model::Outcome;
 use storescope::model::result::advice::AdvisedAction;
 use storescope::model::result::basis::{Basis, Subject};
 use storescope::model::result::plan::{ExpectedPlanResult, Plan};
-use storescope::view_model::advice;
 use storescope::{Analysis, facts};
 
 /// Plans are numbered from 1, best first.
@@ -43,8 +42,8 @@ impl<'a> Choice<'a> {
         let unrepaired = *unrepaired_result(plans).map_err(Error::other)?;
         let number = args.plan_number.unwrap_or(BEST_PLAN_NUMBER);
         let plan = plan_by_number(plans, number).map_err(Error::other)?;
-        let action = Verdict::new(&outcome, Some(plans)).action;
-        let advice = advice::sentence(&outcome, Some(plans), args.language).to_string();
+        let summary = screen::summary_of(args, analysis, &outcome);
+        let (action, advice) = (summary.action, summary.paragraph().to_string());
         if args.plan_number.is_none() && !is_advised(plan, action, &outcome) {
             let facts = facts! { advice = advice };
             return Err(Error::new(keys::REPAIR_ERROR_NOT_ADVISED, facts));

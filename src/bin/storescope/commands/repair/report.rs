@@ -20,7 +20,6 @@ use storescope::model::result::advice::{Advice, AdvisedAction};
 use storescope::model::result::outcome::SCHEMA;
 use storescope::model::{Fact, Facts};
 use storescope::report::script::properties_escapes;
-use storescope::view_model::advice;
 use storescope::view_model::results::plans as plan_text;
 use storescope::view_model::summary::summary;
 
@@ -243,7 +242,7 @@ impl<'a> Report<'a> {
             for finding in summary.causes.iter().map(|it| &it.sentence).chain(warnings) {
                 self.add_sentence(&format!("  - {finding}"));
             }
-            self.add_sentence(&advice::sentence(&outcome, Some(&plans), language).to_string());
+            self.add_sentence(&summary.paragraph().to_string());
         }
         self.add_uncopied(uncopied);
         self.advice = outcome.advice;

@@ -110,10 +110,12 @@ fn render_each_step(view: &ViewProps, summary: &Summary) -> Html {
             .pins
             .iter()
             .filter(|it| is_selective && numbers.contains(&it.number));
-        // The page itself lists, exports and analyses, but it cannot repair a capsule.
+        // The page itself lists, exports and analyses, but it cannot repair a capsule, or export
+        // after a repair.
         let commands = step.commands.iter().filter(|command| {
             command.subcommand.is_none_or(|name| name == "repair")
-                || command.is_after_repair() && !view.loaded.has_file_contents()
+                || command.is_after_repair()
+                    && (runs(step, "export") || !view.loaded.has_file_contents())
         });
         // Nobody should run a command that was worked out for the past.
         let commands = Vec::from_iter(commands.filter(|_| !view.loaded.starts_in_the_past()));
@@ -192,8 +194,8 @@ fn render_plan_button(view: &ViewProps, summary: &Summary) -> Option<Html> {
 /// Renders the button that does the work of `storescope losses` or `storescope export`.
 fn render_list_button(view: &ViewProps, step: &DescribedStep) -> Option<Html> {
     if step.commands.iter().any(ShellCommand::is_after_repair) {
-        let has_files = view.loaded.has_file_contents();
-        return has_files.then(|| html! { <RemainingLossesButton ..view.clone() /> });
+        let can_list = view.loaded.has_file_contents() && runs(step, "losses");
+        return can_list.then(|| html! { <RemainingLossesButton ..view.clone() /> });
     }
     let (id, label, onclick) = if runs(step, "losses") {
         let onclick = view.navigate_on_click(view.route.in_view(View::Losses));

@@ -78,7 +78,7 @@ pub(super) fn render_verdict(view: &ViewProps, summary: Option<&Summary>) -> Htm
             </header>
         };
     };
-    let (lead, rest) = summary.split_headline(view.language);
+    let (lead, rest) = (summary.lead, summary.reason());
     html! {
         <header id="advice" class={format!("headline verdict-{}", summary.tone.id())}
                 data-action={summary.action.as_str()}>

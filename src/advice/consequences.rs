@@ -1,0 +1,196 @@
+//! Says what some problems lead to as it is, and after the steps. That includes the harms that
+//! their findings state, but that no simulation counts.
+
+use super::{Diagnosis, Problem};
+use crate::model::effect::{Effect, When};
+use crate::model::harm::Harm;
+use crate::model::result::advice::AdvisedAction;
+use crate::model::result::outcome::EndKind;
+use crate::model::result::problem::{CauseKind, Cost, Origin, Remedy, total_costs};
+use crate::model::{Finding, history};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Each harm, with its amount if that is known.
+type Harms = BTreeMap<Harm, Option<u64>>;
+
+/// What some problems lead to.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Consequence {
+    Harms {
+        harms: Harms,
+        /// True if further messages may be gone without a trace.
+        is_lower_bound: bool,
+    },
+    /// This many bytes without an intact message are truncated.
+    TornBytes(u64),
+    NoLoss,
+    Unknown,
+    /// The messages that an earlier startup truncated are overwritten.
+    Overwritten,
+    Exported,
+    AlreadyLost,
+    DependsOnRestore,
+    Avoided,
+    /// It depends on a step that is done by hand, which is not simulated.
+    DependsOnStep,
+}
+
+impl Consequence {
+    fn of(harms: Harms, cost: Option<&Cost>) -> Option<Self> {
+        let is_lower_bound = cost.is_some_and(|cost| cost.is_lower_bound);
+        (!harms.is_empty()).then_some(Self::Harms {
+            harms,
+            is_lower_bound,
+        })
+    }
+
+    /// Returns true if messages are lost, altered or not served, or if the broker fails.
+    pub fn is_serious(&self) -> bool {
+        match self {
+            Self::Harms { harms, .. } => harms
+                .keys()
+                .any(|harm| *harm <= Harm::LostMetadata || *harm == Harm::Skipped),
+            Self::Overwritten | Self::AlreadyLost => true,
+            _ => false,
+        }
+    }
+}
+
+impl Diagnosis {
+    /// Returns what `problems` lead to as it is, and after the steps.
+    pub(crate) fn consequences(&self, problems: &[&Problem]) -> [Consequence; 2] {
+        let [now, after] = total_costs(problems);
+        let remedies = || problems.iter().flat_map(|problem| &problem.remedies);
+        if remedies().any(|remedy| *remedy == Remedy::Export) {
+            return [Consequence::Overwritten, Consequence::Exported];
+        }
+        if is_past_loss(problems, now.as_ref()) {
+            return [Consequence::AlreadyLost, Consequence::AlreadyLost];
+        }
+        let harms_now = self.harms_as_it_is(problems, now.as_ref());
+        let is_harmless = harms_now.is_empty();
+        let is_of_input = problems
+            .iter()
+            .any(|problem| problem.origin == Origin::Input);
+        let as_it_is = Consequence::of(harms_now, now.as_ref()).unwrap_or(match &now {
+            Some(cost) if cost.torn_bytes > 0 => Consequence::TornBytes(cost.torn_bytes),
+            Some(_) if !is_of_input => Consequence::NoLoss,
+            _ => Consequence::Unknown,
+        });
+
+        // The simulation leaves out the steps that are done by hand. None brings a record back.
+        let by_hand: BTreeSet<Harm> = remedies()
+            .filter_map(|remedy| remedy.finding()?.harm())
+            .collect();
+        let is_final = |harm: &Harm| Harm::OF_LOSSES.contains(harm) || *harm == Harm::Redelivery;
+        let mut harms_after = counted(after.as_ref());
+        harms_after.retain(|harm, _| is_final(harm) || !by_hand.contains(harm));
+        let is_repaired = remedies().any(|remedy| {
+            matches!(
+                remedy,
+                Remedy::Repair { .. } | Remedy::Offer { .. } | Remedy::Settings { .. }
+            )
+        });
+        let after_steps = match &after {
+            _ if self.action == AdvisedAction::Unknown => Consequence::Unknown,
+            None if self.action == AdvisedAction::Restore => Consequence::DependsOnRestore,
+            None => Consequence::Unknown,
+            Some(cost) if let Some(harms) = Consequence::of(harms_after, Some(cost)) => harms,
+            _ if is_harmless || remedies().next().is_none() => match now {
+                Some(_) => as_it_is.clone(),
+                None => Consequence::NoLoss,
+            },
+            _ if is_repaired => Consequence::Avoided,
+            _ => Consequence::DependsOnStep,
+        };
+        [as_it_is, after_steps]
+    }
+
+    /// Like [`Self::consequences`], for the problems that call for no step, such as the
+    /// redeliveries of any crash. Returns `None` if they cost nothing.
+    pub(crate) fn other_consequences(&self) -> Option<[Consequence; 2]> {
+        let others: Vec<_> = self
+            .problems
+            .iter()
+            .filter(|problem| !problem.is_cause())
+            .collect();
+        let consequences = total_costs(&others).map(|total| {
+            let otherwise = total
+                .as_ref()
+                .map_or(Consequence::Unknown, |_| Consequence::NoLoss);
+            Consequence::of(counted(total.as_ref()), total.as_ref()).unwrap_or(otherwise)
+        });
+        let has_harms =
+            |consequence: &Consequence| matches!(consequence, Consequence::Harms { .. });
+        consequences.iter().any(has_harms).then_some(consequences)
+    }
+
+    /// Returns true if a problem makes consumers receive messages again, and the files do not show
+    /// how many.
+    pub(crate) fn has_uncounted_redeliveries(&self) -> bool {
+        self.problems.iter().any(|problem| {
+            let is_repeated = |finding: &Finding| {
+                finding.is_serious() && finding.harm() == Some(Harm::Redelivery)
+            };
+            let counted = problem
+                .as_it_is
+                .as_ref()
+                .map_or(0, |cost| cost.of(Harm::Redelivery));
+            problem.is_cause() && counted == 0 && problem.findings.iter().any(is_repeated)
+        })
+    }
+
+    fn harms_as_it_is(&self, problems: &[&Problem], cost: Option<&Cost>) -> Harms {
+        if problems
+            .iter()
+            .any(|problem| problem.cause.kind == CauseKind::Failure)
+        {
+            return match self.end {
+                EndKind::Hangs => [(Harm::Hang, None)].into(),
+                EndKind::Unreadable => Harms::new(),
+                _ => [(Harm::FailedStartup, None)].into(),
+            };
+        }
+        let mut harms = counted(cost);
+        // The simulation has counted what the startup itself loses.
+        let is_counted = |effect: &Effect| {
+            cost.is_some() && (effect.when, effect.harm) == (When::NextStartup, Harm::LostMessages)
+        };
+        let worst = problems
+            .iter()
+            .flat_map(|problem| &problem.findings)
+            .filter(|finding| finding.is_serious() && !finding.is_after_repair())
+            .filter_map(Finding::effect)
+            .filter(|effect| !is_counted(effect) && effect.harm != Harm::Nothing)
+            .map(|effect| effect.harm)
+            .min();
+        let are_counts_minor = harms.keys().all(|harm| *harm >= Harm::LostInternal);
+        if let Some(harm) = worst.filter(|harm| are_counts_minor || *harm <= Harm::Hang) {
+            harms.entry(harm).or_insert(None);
+        }
+        harms
+    }
+}
+
+/// Returns true if all of the harm was done by an earlier startup, and no step undoes it.
+fn is_past_loss(problems: &[&Problem], cost: Option<&Cost>) -> bool {
+    let is_truncation = |problem: &&Problem| {
+        let mut remedies = problem.remedies.iter();
+        history::main_earlier_truncation_finding(problem.findings.iter()).is_some()
+            && !remedies.any(|remedy| matches!(remedy, Remedy::Repair { .. }))
+    };
+    counted(cost).is_empty() && problems.iter().all(is_truncation)
+}
+
+fn counted(cost: Option<&Cost>) -> Harms {
+    let harms = cost.iter().flat_map(|cost| &cost.harms);
+    let mut harms: Harms = harms.map(|(harm, amount)| (*harm, Some(*amount))).collect();
+    // The broker's own records are worth a line only if no message of the user is affected.
+    if [Harm::LostMessages, Harm::Altered, Harm::Refetch]
+        .iter()
+        .any(|harm| harms.contains_key(harm))
+    {
+        harms.retain(|harm, _| !matches!(harm, Harm::LostInternal | Harm::RefetchInternal));
+    }
+    harms
+}

@@ -1,0 +1,134 @@
+//! Everything that is decided about one store, without its words.
+
+use super::grounds::{Doubt, Grounds};
+use super::status::Question;
+use super::{AdvisedStep, Headline, Ledger, Problem, Status};
+use crate::model::harm::Harm;
+use crate::model::result::advice::AdvisedAction;
+use crate::model::result::basis::Basis;
+use crate::model::result::outcome::EndKind;
+use crate::model::result::plan::Plan;
+use crate::model::{Finding, Outcome};
+
+/// What is wrong with a store, what that costs, and what to do about it.
+///
+/// [`Analysis::diagnosis`](crate::Analysis::diagnosis) builds it. It refers to a plan by its index
+/// in [`Analysis::plans`](crate::Analysis::plans).
+pub struct Diagnosis {
+    pub(super) action: AdvisedAction,
+    pub(super) problems: Vec<Problem>,
+    pub(super) as_it_is: Option<Ledger>,
+    pub(super) advised: Option<Ledger>,
+    pub(super) end: EndKind,
+    steps: Vec<AdvisedStep>,
+    basis: Basis,
+    headline: Headline,
+    /// The worst harm that only the steps prevent, if the broker may be started.
+    harm_without_steps: Option<Harm>,
+    advised_plan: Option<usize>,
+    exportable_messages: Option<u64>,
+    is_limited: bool,
+    status: Status,
+    status_of_plans: Status,
+}
+
+impl Diagnosis {
+    /// Decides on a saved or transmitted analysis. `plans` are ordered best first, or `None` if
+    /// none were assessed.
+    pub fn new(outcome: &Outcome, plans: Option<&[Plan]>) -> Self {
+        let grounds = Grounds::new(outcome, plans);
+        Self {
+            action: grounds.action,
+            end: outcome.end.kind,
+            steps: grounds.steps(),
+            headline: grounds.headline(),
+            harm_without_steps: grounds.harm_without_steps(),
+            advised_plan: grounds.advised_plan_index(),
+            exportable_messages: grounds.exportable_messages(),
+            is_limited: grounds.doubt == Some(Doubt::Limited),
+            status: grounds.status_for(Question::Startup),
+            status_of_plans: grounds.status_for(Question::Plans),
+            advised: grounds.advised(),
+            as_it_is: grounds.as_it_is(),
+            basis: grounds.basis,
+            problems: grounds.problems,
+        }
+    }
+
+    /// Returns what must happen before the broker is started.
+    pub fn action(&self) -> AdvisedAction {
+        self.action
+    }
+
+    /// Returns every problem of the store, the most serious first.
+    pub fn problems(&self) -> &[Problem] {
+        &self.problems
+    }
+
+    /// Returns the costs of starting the store as it is. They are unknown if the broker does not
+    /// start.
+    pub fn as_it_is(&self) -> Option<&Ledger> {
+        self.as_it_is.as_ref()
+    }
+
+    /// Returns the costs after the steps. They are unknown if a step needs files from elsewhere, or
+    /// if there is no advice.
+    pub fn advised(&self) -> Option<&Ledger> {
+        self.advised.as_ref()
+    }
+
+    /// Returns what to do. Each step assumes that those before it were done.
+    pub fn steps(&self) -> &[AdvisedStep] {
+        &self.steps
+    }
+
+    /// Returns what the advice assumes, and which absent input would change the action.
+    pub fn basis(&self) -> &Basis {
+        &self.basis
+    }
+
+    /// Returns the index of the plan that the advice is to follow. That plan may have no repairs.
+    pub fn advised_plan(&self) -> Option<usize> {
+        self.advised_plan
+    }
+
+    /// Returns the status of starting the store as it is.
+    pub fn status(&self) -> Status {
+        self.status
+    }
+
+    /// Like [`Self::status`], without the costs that no plan is meant to avoid.
+    pub fn status_of_plans(&self) -> Status {
+        self.status_of_plans
+    }
+
+    pub(crate) fn headline(&self) -> &Headline {
+        &self.headline
+    }
+
+    pub(crate) fn harm_without_steps(&self) -> Option<Harm> {
+        self.harm_without_steps
+    }
+
+    /// Returns how many messages an earlier startup truncated that can still be exported.
+    pub(crate) fn exportable_messages(&self) -> Option<u64> {
+        self.exportable_messages
+    }
+
+    /// Returns true if a part of the store is missing or is not simulated, so that there is no
+    /// advice.
+    pub(crate) fn is_limited(&self) -> bool {
+        self.is_limited
+    }
+
+    /// Yields the warnings about what the input lacks or what is not simulated.
+    pub(crate) fn limits(&self) -> impl Iterator<Item = &Finding> {
+        let findings = self.problems.iter().flat_map(|problem| &problem.findings);
+        findings.filter(|finding| finding.limits)
+    }
+
+    /// Returns how many lost or altered messages the steps save.
+    pub(crate) fn saved_messages(&self) -> u64 {
+        Ledger::avoided(self.as_it_is(), self.advised(), Harm::LostMessages)
+    }
+}

@@ -1,0 +1,129 @@
+//! Joins each finding with the problem whose scope it overlaps.
+
+use super::damaged_bytes::DamagedBytes;
+use super::findings::{identity, partition_of, problem_of};
+use crate::model::effect::When;
+use crate::model::finding::FindingRole;
+use crate::model::harm::Harm;
+use crate::model::result::problem::{Cause, CauseKind, Origin, Problem};
+use crate::model::{Finding, Outcome, Scope, ids};
+use crate::store::StorePath;
+
+/// Returns the index of the problem that has a finding like `finding`.
+pub(super) fn position_of(
+    outcome: &Outcome,
+    problems: &[Problem],
+    finding: &Finding,
+) -> Option<usize> {
+    let wanted = identity(outcome, finding);
+    let is_alike = |known: &Finding| known.id == finding.id && identity(outcome, known) == wanted;
+    problems
+        .iter()
+        .position(|problem| problem.findings.iter().any(is_alike))
+}
+
+/// Adds `finding` to the problem that it follows from, or else as a new problem. Returns that
+/// problem's index.
+pub(super) fn attach(outcome: &Outcome, problems: &mut Vec<Problem>, finding: &Finding) -> usize {
+    let own = problem_of(outcome, finding);
+    let known = find_cause(outcome, problems, &own, finding);
+    let Some((index, problem)) = known.and_then(|at| Some((at, problems.get_mut(at)?))) else {
+        problems.push(own);
+        return problems.len().saturating_sub(1);
+    };
+    if finding.is(FindingRole::MissingLogFile) && problem.cause.kind.lacks_data() {
+        problem.cause = Cause::new(CauseKind::MissingFile, finding.facts.clone());
+        problem.places.clone_from(&own.places);
+    }
+    problem.absorb(own);
+    index
+}
+
+/// Returns the index of the problem that explains `finding`, whose problem would otherwise be
+/// `own`.
+fn find_cause(
+    outcome: &Outcome,
+    problems: &[Problem],
+    own: &Problem,
+    finding: &Finding,
+) -> Option<usize> {
+    let find = |matches: &dyn Fn(&Problem) -> bool| problems.iter().position(matches);
+    let log = partition_of(outcome, finding).unwrap_or_else(|| StorePath::new(""));
+    let fault = |matches: &dyn Fn(&Problem) -> bool| {
+        find(&|it| {
+            matches!(&it.scope, Scope::LogRange { log: own, .. } if *own == log) && matches(it)
+        })
+    };
+    let is_tail = |it: &Problem| it.as_it_is.as_ref().is_some_and(|cost| cost.is_lower_bound);
+    let by_role = match ids::role(&finding.id) {
+        Some(FindingRole::MissingLogFile) => {
+            let previous = finding
+                .place
+                .as_ref()
+                .and_then(|place| file_before(outcome, &place.file));
+            fault(&|it| {
+                it.cause.kind.lacks_data() && it.places.first().map(|it| &it.file) == previous
+            })
+        }
+        Some(FindingRole::LacksData) => {
+            fault(&|it| it.cause.kind.lacks_data()).or_else(|| fault(&is_tail))
+        }
+        Some(FindingRole::TruncatedMetadata) => fault(&|it| it.cause.kind.truncates()),
+        Some(FindingRole::FollowsLoss) => fault(&|it| it.cause.kind.truncates())
+            .or_else(|| fault(&is_tail))
+            .or_else(|| fault(&|it| it.cause.kind.lacks_data() || outcome.broker.has_partitions()))
+            .or_else(|| {
+                let is_of_queues =
+                    !outcome.broker.has_partitions() && ids::subject(&finding.id).is_none();
+                find(&|it| is_of_queues && it.findings.iter().any(leaves_messages_unserved))
+            }),
+        // The timer loses the messages that a truncation removes from the commit log.
+        Some(FindingRole::SkipsTimers) if ids::subject(&finding.id).is_none() => {
+            fault(&|it| it.cause.kind.truncates() && it.lost_as_it_is() > Some(0))
+        }
+        Some(FindingRole::UnknownToMetadata) => find(&|it| {
+            let roles = [
+                FindingRole::TornSnapshot,
+                FindingRole::TruncatedMetadata,
+                FindingRole::MissingMetadata,
+            ];
+            roles
+                .into_iter()
+                .any(|role| it.finding_with_role(role).is_some())
+        }),
+        _ if finding.is_about_log_damage() => DamagedBytes::of(outcome, problems).explain(finding),
+        _ => None,
+    };
+    let is_about_same_file = matches!(own.scope, Scope::File { .. }) && own.origin != Origin::Input;
+    by_role
+        .or_else(|| find(&|it| it.cause.kind == CauseKind::Failure && repeats_failure(it, finding)))
+        .or_else(|| {
+            find(&|it| {
+                it.scope == own.scope
+                    && (it.id() == finding.id || is_about_same_file && it.origin != Origin::Input)
+            })
+        })
+}
+
+/// Returns true if `finding` only says again what ends the startup.
+fn repeats_failure(failure: &Problem, finding: &Finding) -> bool {
+    let rule = failure.cause.rule.as_deref();
+    let step = finding.depends_on.as_ref();
+    rule == Some(&finding.id)
+        || finding.is(FindingRole::RepeatsFailure)
+        || step.is_some_and(|step| Some(&*step.rule) == rule)
+}
+
+pub(super) fn leaves_messages_unserved(finding: &Finding) -> bool {
+    let effect = finding.effect();
+    effect.is_some_and(|it| it.harm == Harm::Unserved && it.when == When::NextStartup)
+}
+
+/// Returns the input's log file that precedes the missing one at `path`.
+fn file_before<'o>(outcome: &'o Outcome, missing: &StorePath) -> Option<&'o StorePath> {
+    let logs = outcome.files.iter();
+    let logs = logs.filter(|file| file.is_log_file() && file.before.is_some());
+    logs.map(|file| &file.path)
+        .filter(|path| path.parent() == missing.parent() && *path < missing)
+        .max()
+}

@@ -1,0 +1,102 @@
+//! The parts of a store that findings, problems and repairs are about.
+
+use crate::store::StorePath;
+use serde::{Deserialize, Serialize};
+use std::ops::Range;
+
+/// The part of a store that something concerns. It explains nothing outside that part.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub enum Scope {
+    /// Offsets of the commit log, whose name is empty, or of the partition `log`.
+    LogRange {
+        log: StorePath,
+        from: i64,
+        to: i64,
+    },
+    /// The partition with this folder.
+    Partition {
+        log: StorePath,
+    },
+    Topic {
+        name: String,
+    },
+    /// A consume queue, such as `Orders/1`.
+    Queue {
+        name: String,
+    },
+    Group {
+        name: String,
+    },
+    /// A file or a folder.
+    File {
+        path: StorePath,
+    },
+    Setting {
+        key: String,
+    },
+    /// The entire store, or its host.
+    Store,
+    /// Bytes of the commit log, whose name is empty, or of the segment `file`.
+    Bytes {
+        file: StorePath,
+        from: i64,
+        to: i64,
+    },
+}
+
+impl Scope {
+    pub(crate) fn partition(folder: &StorePath) -> Self {
+        Self::Partition {
+            log: folder.clone(),
+        }
+    }
+
+    pub(crate) fn topic(name: impl Into<String>) -> Self {
+        Self::Topic { name: name.into() }
+    }
+
+    pub(crate) fn queue(label: impl Into<String>) -> Self {
+        Self::Queue { name: label.into() }
+    }
+
+    pub(crate) fn group(name: impl Into<String>) -> Self {
+        Self::Group { name: name.into() }
+    }
+
+    pub(crate) fn file(path: &StorePath) -> Self {
+        Self::File { path: path.clone() }
+    }
+
+    pub(crate) fn setting(key: impl Into<String>) -> Self {
+        Self::Setting { key: key.into() }
+    }
+
+    pub(crate) fn bytes(file: StorePath, range: Range<i64>) -> Self {
+        Self::Bytes {
+            file,
+            from: range.start,
+            to: range.end,
+        }
+    }
+
+    /// Returns the byte of the commit log at which a message begins.
+    pub(crate) fn message_at(offset: i64) -> Self {
+        Self::commit_log(offset..offset.saturating_add(1))
+    }
+
+    pub(crate) fn commit_log(offsets: Range<i64>) -> Self {
+        Self::bytes(StorePath::new(""), offsets)
+    }
+}
+
+/// Returns the first folder of `path` if its name is that of a partition, such as `orders-0`.
+pub(crate) fn partition_folder(path: &str) -> Option<StorePath> {
+    let folder = path.split('/').next()?;
+    let (_, number) = folder.rsplit_once('-')?;
+    number
+        .parse::<u32>()
+        .is_ok()
+        .then(|| StorePath::new(folder))
+}
