@@ -16,7 +16,8 @@
 //! | 5.1.0 | message version 2; an index that cannot be loaded fails startup; directories among log and queue files are skipped |
 //! | 5.1.1 | `confirmPhyOffset` in the checkpoint; with `duplicationEnable`, a message is confirmed by its end offset instead of its start |
 //! | 5.1.3 | an empty last file is deleted |
-//! | 5.2.0 | property CRC; queues are truncated before the log; in controller mode, unconfirmed messages count towards queue offsets |
+//! | 5.2.0 | property CRC; queues are truncated before the log; in controller mode, unconfirmed messages count towards queue offsets; after a crash, a DLedger log is dispatched again, and its messages must have `DUP_INFO` |
+//! | 5.3.0 | DLedger requires `DUP_INFO` only with `duplicationEnable` |
 //! | 5.3.2 | a property CRC of 0 is valid; a record's size is compared with the rest of the file; normal recovery scans from the end of the queues and dispatches later messages; the timer resumes within the bounds of its queue |
 //! | 5.3.4 | the start file is chosen by its first message, which must be valid; queue ends are recomputed before truncation; unreadable files in `config/` are deleted |
 //! | 5.4.0 | the start file is at most `commitLogRecoverMaxNum` files back; tags are indexed |
@@ -54,6 +55,7 @@ pub enum SupportedRelease {
     R5_1_0,
     R5_1_1,
     R5_1_4,
+    R5_2_0,
     R5_3_1,
     R5_3_3,
     R5_3_4,
@@ -358,6 +360,7 @@ impl release::ReleaseRuleSet for SupportedRelease {
         Self::R5_1_0,
         Self::R5_1_1,
         Self::R5_1_4,
+        Self::R5_2_0,
         Self::R5_3_1,
         Self::R5_3_3,
         Self::R5_3_4,
@@ -381,7 +384,8 @@ impl release::ReleaseRuleSet for SupportedRelease {
             Self::R5_1_0 => row("5.1.0", "5.1.0", &[]),
             Self::R5_1_1 => row("5.1.1", "5.1.1", &[]),
             Self::R5_1_4 => row("5.1.4", "5.1.3", &["5.1.3"]),
-            Self::R5_3_1 => row("5.3.1", "5.2.0", &["5.2.0", "5.3.0"]),
+            Self::R5_2_0 => row("5.2.0", "5.2.0", &[]),
+            Self::R5_3_1 => row("5.3.1", "5.3.0", &["5.3.0"]),
             Self::R5_3_3 => row("5.3.3", "5.3.2", &["5.3.2"]),
             Self::R5_3_4 => row("5.3.4", "5.3.4", &[]),
             Self::R5_4_0 => row("5.4.0", "5.4.0", &[]),
@@ -416,7 +420,7 @@ impl SupportedRelease {
             Self::R4_9_3 | Self::R4_9_8 => &R4_9,
             Self::R5_0_0 | Self::R5_1_0 => &R5_0,
             Self::R5_1_1 | Self::R5_1_4 => &R5_1,
-            Self::R5_3_1 => &R5_2,
+            Self::R5_2_0 | Self::R5_3_1 => &R5_2,
             Self::R5_3_3 => &R5_3,
             Self::R5_3_4 | Self::R5_4_0 => &R5_4,
             Self::R5_5_0 => &R5_5,
@@ -449,7 +453,7 @@ mod tests {
         let rules = |version: &str| Release::parse(version).unwrap().known.name();
         assert_eq!(rules("5.1.2"), "5.1.1");
         assert_eq!(rules("5.1.3"), "5.1.4");
-        assert_eq!(rules("5.2.0"), "5.3.1");
+        assert_eq!(rules("5.3.0"), "5.3.1");
         assert_eq!(rules("5.3.2"), "5.3.3");
         assert_eq!(rules("5.6.0"), "5.5.1");
     }

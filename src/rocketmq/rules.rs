@@ -184,6 +184,7 @@ rules! {
     DLEDGER_CHECKPOINT "dledger.checkpoint-unreadable" "DLedgerMmapFileStore#recover" Truncate Refuse "4.9.3";
     DLEDGER_COMMITTED "dledger.committed" "DLedgerMmapFileStore#updateCommittedIndex" Truncate Notice "4.9.3";
     DLEDGER_AGAIN "dledger.dispatched-again" "DLedgerCommitLog#dledgerRecoverAbnormally" Truncate Rebuild "5.2";
+    DLEDGER_DUP_INFO "dledger.dup-info-required" "DLedgerCommitLog#dledgerRecoverAbnormally" Truncate Choice "5.2" to "5.2", "apache/rocketmq#8032" mended "5.3.0";
     DLEDGER_QUEUES_SHORT "dledger.queues-cut-short" "DLedgerCommitLog#dledgerRecoverAbnormally" Truncate Choice "5.2";
     DLEDGER_QUEUES_LEFT "dledger.queues-left" "ConsumeQueueStore#getDispatchFromPhyOffset" Truncate Choice "5.5";
     DLEDGER_REPUT_FROM "dledger.reput-from-committed" "DLedgerCommitLog#getConfirmOffset" Reput Choice "5.0";

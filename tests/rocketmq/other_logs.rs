@@ -57,6 +57,36 @@ fn a_crash_alone_costs_the_last_messages_and_a_plan_keeps_them() {
     assert_eq!(best.expect.lost(), Some(0));
 }
 
+/// A complete 5.2.0 broker served 460 of its 600 messages after the crash, and all of them after
+/// the repair.
+#[cfg(unix)]
+#[test]
+fn a_crash_on_5_2_0_costs_the_queue_entries_of_the_last_file() {
+    use crate::support::incidents::{action, operation};
+    use crate::support::steps::{run_printed_repair, stated_losses};
+
+    let store = operation("rocketmq-dledger-520", "");
+    let settings = store.store.with_file_name("conf/broker.conf");
+    let text = std::fs::read_to_string(&settings).unwrap();
+    let root = store.store.to_str().unwrap();
+    std::fs::write(settings, text.replace("/srv/r1/store", root)).unwrap();
+    assert_eq!(stated_losses(&store), [140, 0]);
+    assert_eq!(action(&store), "repair");
+    assert!(run_printed_repair(&store));
+    assert_eq!(action(&store), "start");
+}
+
+#[test]
+fn a_capsule_from_before_the_5_2_0_rule_keeps_its_warning() {
+    let capsule = root().join("tests/cases/rocketmq/other_logs/capsule-before-5.2.0-rule.zip");
+    let output = std::process::Command::new(env!("CARGO_BIN_EXE_storescope"))
+        .arg("recover")
+        .arg(capsule)
+        .output();
+    let text = String::from_utf8(output.unwrap().stdout).unwrap();
+    assert!(text.contains("5.2.0 will truncate more"), "{text}");
+}
+
 #[test]
 fn headers_and_filler_are_no_damage_and_hide_no_message() {
     let case = killed();
@@ -93,7 +123,7 @@ fn what_is_not_simulated_is_reported() {
         recover(&store_of(store), &asked).outcome
     };
     assert!(!start("5.3.0", node.store()).is_limited());
-    assert!(start("5.2.0", node.store()).is_limited());
+    assert!(!start("5.2.0", node.store()).is_limited());
     assert_eq!(start("4.9.2", node.store()).end.kind, EndKind::Unreadable);
     let mut both = node.store();
     both.files.extend(case("clean-shutdown").store().files);
@@ -114,7 +144,7 @@ fn every_kind_of_finding_is_in_some_case() {
     let kinds = texts.filter_map(|(key, _)| key.strip_prefix("finding."));
     let kinds = kinds.filter(|id| id.starts_with("dledger-") || id.starts_with("compaction-"));
     let without: Vec<_> = kinds.filter(|id| !met.contains(*id)).collect();
-    assert_eq!(without, ["dledger-5-2"], "no case is of that release");
+    assert_eq!(without, ["dledger-5-2"], "only old capsules have it");
 }
 
 #[test]

@@ -77,7 +77,7 @@ pub fn simulate_startup(
     findings.append(&mut resolved.findings);
     findings.extend(auxiliary::findings(store, &layout, &resolved.options));
     findings.extend(preflight::findings(store, options, &release));
-    broker.add_startup_findings(&run, options, &release, &mut findings);
+    broker.add_startup_findings(&run, options, &mut findings);
 
     let mut result = broker.into_result(run, &layout, &release);
     let or_read_failure = |error| Some(Finding::failed_read(error));
@@ -277,11 +277,10 @@ impl StartupContext<'_> {
         &mut self,
         run: &StartupRun,
         options: &RecoveryOptions,
-        release: &Release,
         findings: &mut Vec<Finding>,
     ) {
         findings.extend(run.missing_peers.clone());
-        self.adjust_findings_for_dledger(release, findings);
+        self.adjust_findings_for_dledger(findings);
         findings.append(&mut self.observations.findings);
         let or_read_failure = |error| vec![Finding::failed_read(error)];
         if run.is_loaded && !options.omits_side_effects {
@@ -388,18 +387,9 @@ impl StartupContext<'_> {
     }
 
     /// If a DLedger log was simulated, removes the finding that says otherwise.
-    fn adjust_findings_for_dledger(&self, release: &Release, findings: &mut Vec<Finding>) {
-        if self.supported_dledger_dir().is_none() {
-            return;
-        }
-        findings.retain(|finding| finding.id != ids::BESIDE_DLEDGER);
-        // Warn about 5.2: it is simulated like 5.3.0, but the real 5.2 recovers a DLedger log
-        // differently after a crash.
-        let is_5_2 = release.is_since("5.2.0") && !release.is_since("5.3.0");
-        if is_5_2 && self.observations.last_exit_ok == Some(false) {
-            findings.push(
-                Finding::new(ids::DLEDGER_5_2, Severity::Warning, None, facts! {}).limiting(),
-            );
+    fn adjust_findings_for_dledger(&self, findings: &mut Vec<Finding>) {
+        if self.supported_dledger_dir().is_some() {
+            findings.retain(|finding| finding.id != ids::BESIDE_DLEDGER);
         }
     }
 

@@ -15,8 +15,9 @@ use crate::rocketmq::ids;
 use crate::rocketmq::release::{CrashRecoveryScanStart, ReputStart, TruncationOrder};
 use crate::rocketmq::rules;
 use crate::rocketmq::startup::common::mapped_file_queue::MappedFile;
-use crate::rocketmq::startup::record::check_message::RecordCheckResult;
+use crate::rocketmq::startup::record::check_message::{RecordCheckOptions, RecordCheckResult};
 use crate::rocketmq::startup::record::log_scanner::read_and_check;
+use crate::rocketmq::startup::record::reject::RejectReason;
 use crate::rocketmq::startup::recover::RecoveryMode;
 use crate::rocketmq::startup::reput::Dispatcher;
 use crate::rocketmq::startup::{
@@ -30,6 +31,8 @@ use std::ops::Range;
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum BodyCheck {
     Read,
+    /// Also requires the `DUP_INFO` property (`checkDupInfo`).
+    ReadAndRequireDupInfo,
     Skip,
 }
 
@@ -119,6 +122,9 @@ impl StartupContext<'_> {
 
     /// Dispatches the leading valid messages of one file. Returns their total size without the
     /// entry headers, and the result of checking the record after them.
+    ///
+    /// 5.2 requires `DUP_INFO` even without `duplicationEnable`. Ordinary messages lack it, so the
+    /// first one with any property ends the dispatch.
     fn redispatch_dledger_file(
         &mut self,
         file: &MappedFile,
@@ -128,9 +134,14 @@ impl StartupContext<'_> {
         let mut position = 0u64;
         let mut messages = 0u64;
         let mut message_bytes = 0i64;
+        let body_check = if self.is_rule_enabled(&rules::DLEDGER_DUP_INFO) {
+            BodyCheck::ReadAndRequireDupInfo
+        } else {
+            BodyCheck::Read
+        };
         let last_result = loop {
             let checked =
-                self.check_dledger_entry(&mut window, position..data.size(), BodyCheck::Read)?;
+                self.check_dledger_entry(&mut window, position..data.size(), body_check)?;
             let RecordCheckResult::Message(request) = &checked.result else {
                 break checked.result;
             };
@@ -143,6 +154,14 @@ impl StartupContext<'_> {
         let location = Location::before(&self.disk.path(file.file), 0, position);
         let facts = facts! { path = &location.file, messages = messages };
         self.record_step_with_dispatch(&rules::DLEDGER_AGAIN, Some(location), facts);
+        if let RecordCheckResult::Bad(bad) = &last_result
+            && matches!(bad.reject, RejectReason::DupInfo { .. })
+        {
+            let offset = file.from.wrapping_add(long_of(position));
+            let location = log_location(self, offset, 0);
+            let facts = facts! { offset = offset };
+            self.record_decision(&rules::DLEDGER_DUP_INFO, Some(location), facts);
+        }
         Ok((message_bytes, last_result))
     }
 
@@ -197,9 +216,12 @@ impl StartupContext<'_> {
                 bytes: &[],
             });
         };
-        let read_body = body_check == BodyCheck::Read;
+        let read_body = body_check != BodyCheck::Skip;
         let check_crc = read_body && self.settings.check_crc_on_recover;
-        let options = self.record_validation_options(check_crc, read_body);
+        let options = RecordCheckOptions {
+            dup_info: body_check == BodyCheck::ReadAndRequireDupInfo,
+            ..self.record_validation_options(check_crc, read_body)
+        };
         let bytes_left = within.end.saturating_sub(position);
         let (result, bytes) = read_and_check(window, position, bytes_left, &options)?;
         if let RecordCheckResult::Message(request) = &result {

@@ -234,10 +234,10 @@ lines! {
         Warn Store R5_0_0 "DupInfo in properties check failed. dupInfo={found}";
     }
     PROPERTY_CRC {
-        Warn Store R5_3_1 "CommitLog#checkAndDispatchMessage: failed to check message CRC, expected CRC={body}, actual CRC={computed}";
+        Warn Store R5_2_0 "CommitLog#checkAndDispatchMessage: failed to check message CRC, expected CRC={body}, actual CRC={computed}";
     }
     PROPERTY_CRC_MISSING {
-        Warn Store R5_3_1 to R5_4_0 "CommitLog#checkAndDispatchMessage: failed to check message CRC, not found CRC in properties";
+        Warn Store R5_2_0 to R5_4_0 "CommitLog#checkAndDispatchMessage: failed to check message CRC, not found CRC in properties";
         // The real line continues with the message in hex, which is not reproduced.
         Warn Store R5_5_0 "CommitLog#checkAndDispatchMessage: failed to check message CRC, not found CRC in properties. topic={topic}";
     }
@@ -281,7 +281,7 @@ lines! {
     }
     PLACE_TAKEN {
         Warn Store R4_4_0 to R5_1_4 "Build  consume queue repeatedly, expectLogicOffset: {expected} currentLogicOffset: {current} Topic: {topic} QID: {queue} Diff: {diff}";
-        Warn Store R5_3_1 "Build consume queue repeatedly, expectLogicOffset: {expected} currentLogicOffset: {current} Topic: {topic} QID: {queue} Diff: {diff}";
+        Warn Store R5_2_0 "Build consume queue repeatedly, expectLogicOffset: {expected} currentLogicOffset: {current} Topic: {topic} QID: {queue} Diff: {diff}";
     }
     OUT_OF_ORDER {
         Warn StoreError R4_4_0 "[BUG]logic queue order maybe wrong, expectLogicOffset: {expected} currentLogicOffset: {current} Topic: {topic} QID: {queue} Diff: {diff}";
@@ -323,10 +323,10 @@ lines! {
         Info Store R5_5_1 "ConsumeQueue[Topic={topic}, queue-id={queue}] contains no entry, reset minLogicOffset to 0, maxPhysicOffset to -1";
     }
     UNCONFIRMED_FROM {
-        Info Store R5_3_1 "Correct unsubmitted offset...StartReadOffset = {offset}";
+        Info Store R5_2_0 "Correct unsubmitted offset...StartReadOffset = {offset}";
     }
     UNCONFIRMED_COUNTED {
-        Info Store R5_3_1 "Correcting. Key:{queue}, start read Offset: {offset}";
+        Info Store R5_2_0 "Correcting. Key:{queue}, start read Offset: {offset}";
     }
 
     // Lines printed by `DefaultMessageStore#start`
@@ -346,7 +346,7 @@ lines! {
         Info Store R5_0_0 "start commitLog successfully. storeRoot: $STORE";
     }
     QUEUES_STARTED {
-        Info Store R5_3_1 "Default ConsumeQueueStore start!";
+        Info Store R5_2_0 "Default ConsumeQueueStore start!";
     }
     ABORT_MADE {
         Info Store R4_4_0 "$STORE/{file} create OK";
