@@ -3,6 +3,7 @@
 //! Deleting a topic removes its queues and leaves its messages, just as losing the queues does.
 //! Only `config/topics.json` tells the two apart.
 
+use crate::broker::advisor::SimulatedStartup;
 use crate::decode::Cursor;
 use crate::decode::num::usize_of;
 use crate::facts;
@@ -10,8 +11,9 @@ use crate::model::result::losses::{Loss, LossFate};
 use crate::model::{Fact, Finding, Severity};
 use crate::rocketmq::analysis::losses::queue_files;
 use crate::rocketmq::format::consume_queue::{self, UNIT_U64, Unit};
-use crate::rocketmq::format::topics;
+use crate::rocketmq::format::{layout, topics};
 use crate::rocketmq::ids;
+use crate::rocketmq::open::parts;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -31,6 +33,15 @@ struct Unqueued {
 }
 
 impl UnservedMessages {
+    /// Returns an empty tally if `startup` needs one: it is unrepaired, and `config/` was left out.
+    pub fn if_needed(startup: &SimulatedStartup<'_>) -> Option<Self> {
+        let store = startup.edited;
+        let is_needed = startup.remedies.is_empty()
+            && !store.is_dir(&layout::config_dir())
+            && !parts::is_brokers_own_directory(store);
+        is_needed.then(Self::default)
+    }
+
     pub fn add(&mut self, loss: &Loss) {
         if !loss.readable || !loss.fate.is_loss() {
             return;
@@ -39,7 +50,10 @@ impl UnservedMessages {
             self.has_others = true;
             return;
         }
-        let topic = self.by_topic.entry(loss.topic.clone()).or_default();
+        let topic = match self.by_topic.get_mut(&loss.topic) {
+            Some(topic) => topic,
+            None => self.by_topic.entry(loss.topic.clone()).or_default(),
+        };
         if loss.is_user_message() {
             topic.count = topic.count.saturating_add(loss.messages());
         }

@@ -51,7 +51,7 @@ struct LossTotals {
     damaged_timers: Vec<i64>,
     /// The damaged messages of the delay levels.
     damaged_delays: Vec<Slot>,
-    unserved: UnservedMessages,
+    unserved: Option<UnservedMessages>,
 }
 
 impl LossTotals {
@@ -60,7 +60,9 @@ impl LossTotals {
         if loss.refetched {
             return;
         }
-        self.unserved.add(loss);
+        if let Some(unserved) = &mut self.unserved {
+            unserved.add(loss);
+        }
         if matches!(
             loss.fate,
             LossFate::Cut | LossFate::Gone | LossFate::Damaged
@@ -98,7 +100,10 @@ fn total_losses(
     visit: &mut dyn FnMut(Loss),
     progress: &mut dyn FnMut(Progress),
 ) -> Result<(LossTotals, QueueDefects), ReadError> {
-    let mut totals = LossTotals::default();
+    let mut totals = LossTotals {
+        unserved: UnservedMessages::if_needed(startup),
+        ..LossTotals::default()
+    };
     let count_and_visit = &mut |loss: Loss| {
         totals.add(&loss);
         visit(loss);
@@ -249,19 +254,17 @@ impl<'s> ImpactAnalysis<'s> {
     /// Asks for `config/` if only that can show whether some messages are lost.
     fn possibly_deleted_topics(&self, others: &[Finding]) -> Result<Option<Finding>, ReadError> {
         let (store, recovery) = (self.startup.edited, self.startup.started);
-        let is_left_out =
-            !store.is_dir(&layout::config_dir()) && !parts::is_brokers_own_directory(store);
-        if !is_left_out || !self.startup.remedies.is_empty() || !self.losses.unserved.has_unqueued()
-        {
+        let unserved = self.losses.unserved.as_ref();
+        let Some(unserved) = unserved.filter(|unserved| unserved.has_unqueued()) else {
             return Ok(None);
-        }
+        };
         let queues = normalized_input(store, &[], recovery.memory.downcast_ref(), &self.settings)?;
         // An input with `lock` is the entire directory, so there may be no `config/` to ask for.
         let keeps_advice = store.get(&layout::lock_file()).is_some()
             || self.defects.blocking > 0
             || !recovery.outcome.end.gets_ready()
             || others.iter().any(Finding::predicts_hang);
-        self.losses.unserved.finding(&queues, keeps_advice)
+        unserved.finding(&queues, keeps_advice)
     }
 
     /// Returns the repair of the committed offsets that are past the end of their queue.
