@@ -126,6 +126,12 @@ impl<'r> Record<'r> {
         self.has_valid_lengths && self.has_intact_body
     }
 
+    /// Returns true if the record is still what the broker stored, as far as its lengths, checksum
+    /// and properties show.
+    pub(crate) fn is_intact(&self) -> bool {
+        self.is_readable() && self.topic.is_some() && !self.has_zeroed_key_properties()
+    }
+
     /// Returns true if the record's topic is readable and equals `topic`.
     pub(crate) fn is_in_topic(&self, topic: &str) -> bool {
         self.topic == Some(topic.as_bytes())

@@ -181,6 +181,25 @@ fn an_earlier_truncation_of_a_commit_log_is_found_with_and_without_survivors() {
     );
 }
 
+/// The restarted broker gave new messages the queue offsets of 985 truncated ones that are still
+/// intact. Another 79 overwritten messages survive in their delayed form.
+#[test]
+fn the_finding_the_losses_and_the_export_count_the_same_truncated_messages() {
+    let store = incident("rocketmq-restarted-after-zeroed-page");
+    let intact = 12_901;
+    let facts = &finding(&store, "truncated-earlier").unwrap()["facts"];
+    assert_eq!(facts["intact"], intact);
+
+    let losses = json_lines(&store.run("losses --user-messages --json"));
+    let readable = losses.iter().filter(|loss| loss["readable"] == true);
+    assert_eq!((losses.len(), readable.count()), (intact + 3, intact));
+
+    let output = store.run("export --lost");
+    assert_eq!(json_lines(&output).len(), intact + 79);
+    let notes = String::from_utf8(output.stderr).unwrap();
+    assert!(notes.contains(" 79 exported messages replace"), "{notes}");
+}
+
 /// A startup after a crash rebuilds the key index, which then no longer shows the overwritten
 /// copies.
 #[test]

@@ -17,5 +17,5 @@ fn a_search_without_an_optimal_plan_simulates_few_startups() {
     assert_eq!(1 + reports.len(), 15);
 
     let lost = plans.iter().map(|plan| plan.expect.user_lost());
-    assert_eq!(lost.flatten().collect::<Vec<_>>(), [1_154, 11_924, 11_924]);
+    assert_eq!(lost.flatten().collect::<Vec<_>>(), [1_154, 12_904, 12_904]);
 }

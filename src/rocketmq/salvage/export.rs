@@ -1,10 +1,10 @@
 //! Writes the intact messages of a commit log as JSON Lines, each once and under the topic that its
 //! producer sent it to.
 
+use super::group_identity;
 use super::progress::ProgressMeter;
 use super::staged::{StagedMessageStatus, StagedMessages};
 use super::truncation::EarlierLogTruncation;
-use super::{group_identity, is_intact};
 use crate::broker::salvage::{ExportSelection, ExportSummary};
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::contents::filter::Filter;
@@ -284,7 +284,7 @@ impl Exporter<'_> {
             };
             // A filler from a repair is neither a message nor damage.
             let is_filler = message::is_repair_filler(record.stored.sys_flag);
-            if is_intact(&record) {
+            if record.is_intact() {
                 damage.add_intact_record();
                 if !is_filler {
                     meter.add(&record);
@@ -453,6 +453,8 @@ impl Exporter<'_> {
             was_delivered,
         } = self.schedule_of(record, &state.stored_topic);
         let was_due = due_ms.is_some_and(|due_ms| due_ms <= self.staged.last_write_ms);
+        // The progress since an earlier truncation says nothing about the messages that it removed.
+        let was_delivered = was_delivered && !self.was_truncated_earlier(record);
         // Recovery rebuilds the key index. After a restart, only the broker's delivery progress
         // shows that a delivered copy once existed.
         state.has_destroyed_copy = self.is_before_damage(record)

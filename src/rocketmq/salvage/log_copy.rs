@@ -1,8 +1,8 @@
 //! Reads a commit log as one of several replicas. Every replica has the same bytes at the same
 //! physical offsets.
 
+use super::read_start;
 use super::truncation::EarlierLogTruncation;
-use super::{is_intact, read_start};
 use crate::broker::RecoveryOptions;
 use crate::broker::salvage::{
     LogEntry, LogEntryIterator, LogEntryOrDamage, LogGap, LogReplica, LogReplicationInfo,
@@ -65,7 +65,7 @@ impl ReplicaCommitLog {
     /// Returns a record as an entry to compare, or as damage. `term` is that of its DLedger header.
     #[inline]
     fn item_for(&self, record: &Record<'_>, term: Option<i64>) -> LogEntryOrDamage {
-        if !is_intact(record) {
+        if !record.is_intact() {
             return LogEntryOrDamage::Damage;
         }
         // DLedger has terms, controller mode has epochs, and other logs have neither.

@@ -1,6 +1,5 @@
 //! Reads the commit log from any offset, with the walker that finds the losses and the export.
 
-use super::is_intact;
 use crate::contents::log_records::{LogPoint, LogRecord, MessageIdentity};
 use crate::decode::java;
 use crate::decode::num::pos_of;
@@ -67,7 +66,7 @@ fn describe(record: &Record<'_>) -> LogRecord {
     if message::is_repair_filler(record.stored.sys_flag) {
         return LogRecord::intact(record.offset, record.end(), place);
     }
-    if !is_intact(record) {
+    if !record.is_intact() {
         return LogRecord::damaged(record.offset, record.end(), Some(place));
     }
     let text = |bytes| message::decode_text(bytes).into_owned();

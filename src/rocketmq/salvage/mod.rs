@@ -12,7 +12,6 @@ mod truncation;
 use super::contents::running::BrokerStateAfterStartup;
 use super::format::{broker_identity, layout};
 use super::open::broker_conf::{BROKER_NAME, CLUSTER_NAME};
-use super::records::Record;
 use crate::broker::salvage::{ExportSelection, ExportSummary, GroupIdentity, LogCopies, Salvager};
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::contents::log_records::{LogPoint, LogRecord};
@@ -55,7 +54,7 @@ impl Salvager for RocketMqSalvager {
         let Some(truncation) = EarlierLogTruncation::find(store)? else {
             return stale_entries::infer_truncation(store);
         };
-        let mut findings = truncation.findings();
+        let mut findings = truncation.findings(store)?;
         findings.extend(stale_entries::stale_entries_after_truncation(
             store,
             &truncation,
@@ -121,12 +120,6 @@ impl Salvager for RocketMqSalvager {
             .into_iter()
             .collect()
     }
-}
-
-/// Returns true if a record is still what the broker stored, as far as its lengths, checksum and
-/// properties show.
-fn is_intact(record: &Record<'_>) -> bool {
-    record.is_readable() && record.topic.is_some() && !record.has_zeroed_key_properties()
 }
 
 /// Returns the names of the broker group and its cluster, from the identity file of controller mode

@@ -4,7 +4,6 @@
 //! again for each retry. A staged record is exported only if no intact later form exists and the
 //! message was neither rolled back nor recalled.
 
-use super::is_intact;
 use super::progress::ProgressMeter;
 use super::truncation::EarlierLogTruncation;
 use crate::model::Progress;
@@ -98,7 +97,7 @@ impl StagedMessages {
 /// Returns true if a record is damaged, or is a filler that a repair wrote over damaged messages.
 #[inline]
 fn is_destroyed(record: &Record<'_>) -> bool {
-    !is_intact(record) || message::is_repair_filler(record.stored.sys_flag)
+    !record.is_intact() || message::is_repair_filler(record.stored.sys_flag)
 }
 
 impl StagedMessageScanner {

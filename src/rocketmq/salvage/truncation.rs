@@ -13,10 +13,10 @@
 //! corrected clock also steps back. But it leaves neither invalid bytes nor a break in the queue
 //! offsets there, and its times repeat those of the records before it.
 
-use super::is_intact;
 use crate::facts;
 use crate::model::history::MAX_LISTED;
 use crate::model::{Fact, Finding, Location, Severity};
+use crate::rocketmq::analysis::losses::count_intact_user_messages;
 use crate::rocketmq::format::{message, topics};
 use crate::rocketmq::ids;
 use crate::rocketmq::records::{self, Record, RecordDetail, ScanItem};
@@ -32,6 +32,8 @@ pub(super) struct EarlierLogTruncation {
     pub new_end: i64,
     /// The log offset of the first intact truncated record.
     pub survivors_from: i64,
+    /// The log offset of the file that holds the truncation.
+    file_start: i64,
     /// The location of the first record that was written after the restart.
     first_new_record: Option<Location>,
     /// The store times of the last record before the truncation and of the first one after it.
@@ -47,7 +49,6 @@ struct QueueOffsetsAroundTruncation {
     last_kept: Option<i64>,
     after_restart: Option<RangeInclusive<i64>>,
     truncated: Option<RangeInclusive<i64>>,
-    survivor_count: u64,
 }
 
 /// A value for each queue, by topic and queue ID.
@@ -117,6 +118,7 @@ impl EarlierLogTruncation {
             offset: regression.offset,
             new_end: regression.offset,
             survivors_from: regression.offset,
+            file_start: start,
             first_new_record: None,
             old_end_ms: regression.newest_survivor_ms,
             restart_ms: regression.before_jump_ms,
@@ -152,7 +154,6 @@ impl EarlierLogTruncation {
         let queue_offset = record.stored.queue_offset;
         if is_survivor {
             extend_to(&mut queue.truncated, queue_offset);
-            queue.survivor_count = queue.survivor_count.saturating_add(1);
         } else if is_new {
             extend_to(&mut queue.after_restart, queue_offset);
         } else {
@@ -172,11 +173,11 @@ impl EarlierLogTruncation {
             .is_some_and(|new| new.contains(&queue_offset))
     }
 
-    /// Reports the truncation, and the queue offsets that it caused to be assigned twice. Only the
-    /// topics that producers send to are counted. The count of overwritten messages is a lower
-    /// bound, because it needs both a kept and a surviving record of a queue.
-    pub fn findings(&self) -> Vec<Finding> {
-        let mut intact = 0u64;
+    /// Reports the truncation, and the queue offsets that it caused to be assigned twice. The count
+    /// of overwritten messages is a lower bound. It covers only the topics that producers send to,
+    /// and needs both a kept and a surviving record of a queue.
+    pub fn findings(&self, store: &Store) -> Result<Vec<Finding>, ReadError> {
+        let intact = count_intact_user_messages(store, self.file_start, self.survivors_from)?;
         let mut overwritten = 0i64;
         let mut reused = Vec::new();
         for (topic, queues) in &self.queues.0 {
@@ -185,7 +186,6 @@ impl EarlierLogTruncation {
                 continue;
             }
             for (id, queue) in queues {
-                intact = intact.saturating_add(queue.survivor_count);
                 overwritten = overwritten.saturating_add(queue.overwritten_count().unwrap_or(0));
                 if let Some(offsets) = queue.reused_offsets() {
                     reused.push((format!("{topic}/{id}"), offsets));
@@ -208,7 +208,7 @@ impl EarlierLogTruncation {
             facts,
         )];
         self.report_reused_offsets(reused, &mut findings);
-        findings
+        Ok(findings)
     }
 
     /// Adds a finding for each of the first queues in `reused`, which pairs the label of a queue
@@ -369,7 +369,7 @@ pub(super) fn for_each_intact_record(
 
 /// Returns the store time of an intact record that a broker wrote at this offset.
 fn trusted_store_time(record: &Record<'_>) -> Option<i64> {
-    let is_trusted = is_intact(record)
+    let is_trusted = record.is_intact()
         && !message::is_repair_filler(record.stored.sys_flag)
         && record.stored.physical_offset == record.offset;
     record

@@ -10,11 +10,48 @@ use super::identity::{
     MessageForm, StagedKey, WaitingMessages, may_follow_staged_message, possible_original_topics,
 };
 use crate::model::result::losses::{Loss, LossKind};
+use crate::rocketmq::format::layout::QueueKey;
 use crate::rocketmq::format::message::{self, property_value};
 use crate::rocketmq::format::topics;
-use crate::rocketmq::records::Record;
+use crate::rocketmq::records::{self, Record, RecordDetail, ScanItem};
+use crate::store::{ReadError, Store};
 use foldhash::fast::FixedState;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
+
+/// Counts the intact user messages from the log offset `from`, as a list of their losses would.
+/// `file_start` is the log offset of the file that holds `from`.
+pub(crate) fn count_intact_user_messages(
+    store: &Store,
+    file_start: i64,
+    from: i64,
+) -> Result<u64, ReadError> {
+    let mut count = 0u64;
+    let mut add = |loss: Loss| count = count.saturating_add(loss.is_user_message().into());
+    let mut classifier = LossClassifier::new(BTreeMap::new(), &mut add);
+    records::scan_log_from(store, file_start, RecordDetail::Fields, &mut |item| {
+        if let ScanItem::Record(record) = item
+            && record.offset >= from
+            && record.is_intact()
+            && record.belongs_in_queue()
+            && !message::is_repair_filler(record.stored.sys_flag)
+        {
+            if record.is_in_topic(topics::OP) {
+                let apply = |body: &[u8]| classifier.apply_transaction_op_record(body);
+                records::reread_body(store, &record, apply)?;
+            }
+            classifier.supersede_pending_by_record(&record);
+            let queue = QueueKey {
+                topic: message::decode_text(record.topic.unwrap_or_default()).into_owned(),
+                id: record.stored.queue_id,
+            };
+            let loss = super::loss_of_record(&queue, record.stored.queue_offset, &record);
+            classifier.add(loss, Some(&record));
+        }
+        Ok(())
+    })?;
+    classifier.report_remaining_pending_losses();
+    Ok(count)
+}
 
 /// A lost user message, unless it turns out to be a retry of one that is already listed.
 struct UserLoss {

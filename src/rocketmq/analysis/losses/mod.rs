@@ -29,6 +29,7 @@ mod misplaced_records;
 mod queues;
 mod recovered_log;
 
+pub(crate) use kinds::count_intact_user_messages;
 pub use misplaced_records::{MisplacedRecord, misplaced};
 
 use crate::broker::RecoveryResult;
@@ -516,7 +517,10 @@ impl<'s> LossFinder<'_, 's> {
         // The message that a filler replaces was lost before this startup, which therefore cannot
         // lose it.
         let is_filler = record.stored.sys_flag == message::FILLER_FLAG;
-        let is_duplicate = !queue.add_message(queue_offset, record);
+        // A queue offset can be assigned twice, as after a truncation. A record that the broker
+        // wrote at this log offset is then a message of its own.
+        let is_duplicate = !queue.add_message(queue_offset, record)
+            && record.stored.physical_offset != record.offset;
         if is_duplicate || is_filler {
             return Ok(());
         }
