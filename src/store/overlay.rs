@@ -368,6 +368,12 @@ impl Overlay {
         self.files.get(file.0)?.size_before
     }
 
+    /// Yields the input files without the writes of the simulation, including deleted files.
+    pub(crate) fn input_files(&self) -> impl Iterator<Item = (&StorePath, &Rc<dyn ReadAt>)> {
+        let inputs = self.files.iter().filter(|file| file.size_before.is_some());
+        inputs.filter_map(|file| Some((&file.path, file.base.as_ref()?)))
+    }
+
     /// Returns true if anything was written to the file.
     pub fn is_written(&self, file: FileNo) -> bool {
         self.files

@@ -190,6 +190,46 @@ fn a_recomputed_checksum_hides_damage_and_tracks_later_edits() {
     assert!(bytes(&after(&[right])) == bytes(&store));
 }
 
+/// The lab counts losses against the store before its faults, where every message is intact.
+#[test]
+fn a_message_that_a_fault_destroys_does_not_count_as_intact() {
+    let case = case("crash-intact");
+    let store = store_of(case.store());
+    let file = || StorePath::new("commitlog/00000000000000049152");
+    let flip = SimulatedWriteOrFault::Flip {
+        file: file(),
+        at: 90,
+        bit: 3,
+    };
+    let power_loss = SimulatedWriteOrFault::PowerLoss {
+        file: StorePath::new("commitlog/00000000000000065536"),
+        at: 0,
+        kept: SurvivingPages::Queues,
+    };
+    let count = |actions: Vec<SimulatedWriteOrFault>| {
+        let asked = RecoveryOptions {
+            actions,
+            ..recovery_options(&case)
+        };
+        let faulted = after(&store, &asked, &asked.actions).unwrap();
+        let started = operations::recover(&faulted, &asked, false, &mut |_| {}).unwrap();
+        let count = operations::losses(&store, &started, &asked, &mut drop, &mut |_| {});
+        count.unwrap().unwrap()
+    };
+    let flipped = count(vec![flip.clone()]);
+    assert!(flipped.lost() > 1);
+    assert_eq!(flipped.readable, flipped.lost() - 1);
+    let unflushed = count(vec![power_loss]);
+    assert!(unflushed.lost() > 0);
+    assert_eq!(unflushed.readable, 0);
+    let checksum = SimulatedWriteOrFault::Checksum {
+        file: file(),
+        at: 0,
+    };
+    let hidden = count(vec![flip, checksum]);
+    assert_eq!((hidden.lost(), hidden.readable), (1, 0));
+}
+
 /// The lab must offer a bit that recovery verifies, so that the user sees the effect.
 #[test]
 fn a_flipped_bit_ends_the_log_at_its_record() {

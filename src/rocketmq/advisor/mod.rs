@@ -7,6 +7,7 @@ mod impact;
 mod log_end;
 mod premises;
 mod served;
+mod simulated_faults;
 mod unaffected;
 mod witnesses;
 
@@ -32,6 +33,7 @@ use crate::model::result::effects::ReplicationRole;
 use crate::model::result::losses::{Loss, LossFate};
 use crate::model::result::plan::Repair;
 use crate::store::{ReadError, Store, StorePath};
+use simulated_faults::FaultedFiles;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The [`StartupImpactAnalyzer`] for RocketMQ stores.
@@ -160,11 +162,19 @@ pub(super) fn visit_annotated_losses(
         _ => None,
     };
     let is_slave = replication::is_fixed_slave(original, options, &settings);
+    let faulted = FaultedFiles::of(original, recovery, options);
+    let mut read_error = None;
     let mut annotate = |mut loss: Loss| {
         // A timer message that a slave's timer wheel never delivers is not lost, because the
         // master's wheel delivers it.
         if is_slave && loss.fate == LossFate::Undelivered {
             return;
+        }
+        if let Some(faulted) = faulted.as_ref().filter(|_| loss.readable) {
+            match faulted.is_intact(&loss) {
+                Ok(is_intact) => loss.readable = is_intact,
+                Err(error) => read_error = Some(error),
+            }
         }
         loss.refetched = running_follower.is_some_and(|follower| will_refetch(follower, &loss));
         let committed = lowest_committed.get(&loss.topic, loss.slot.queue_number());
@@ -186,7 +196,7 @@ pub(super) fn visit_annotated_losses(
         timer::remove_enqueued(&mut timed, &running, &settings)?;
     }
     timed.into_iter().for_each(annotate);
-    Ok(defects)
+    read_error.map_or(Ok(defects), Err)
 }
 
 /// Returns true if the lost message is after the end of the follower's data, which is where the
