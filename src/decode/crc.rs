@@ -34,6 +34,28 @@ pub fn flipped_bit(polynomial: u32, difference: u32, len: usize) -> Option<(usiz
     None
 }
 
+/// The longest RocketMQ body in which a flipped bit is corrected. Other damage matches one of the
+/// body's bits with a probability of 8 × length in 2³¹, which is below 1 in 10,000 up to here.
+const MAX_CORRECTED_BODY_BYTES: usize = 26 << 10;
+
+/// Returns the two differences of the full CRC-32 that a `difference` of RocketMQ's checksums can
+/// stand for, because their top bit is unknown.
+pub(crate) fn full_crc32_differences(difference: u32) -> [u32; 2] {
+    [difference, difference ^ (1 << 31)]
+}
+
+/// Locates the flipped bit in a RocketMQ `body` that should have the checksum `stored`. Returns the
+/// byte position and the bit mask, or `None` unless exactly one bit fits and the body is short
+/// enough to trust the match.
+pub(crate) fn flipped_bit_in_rocketmq_body(body: &[u8], stored: u32) -> Option<(usize, u8)> {
+    if body.len() > MAX_CORRECTED_BODY_BYTES {
+        return None;
+    }
+    let differences = full_crc32_differences(stored ^ rocketmq_crc32(body)).into_iter();
+    let mut candidates = differences.filter_map(|bits| flipped_bit(IEEE, bits, body.len()));
+    candidates.next().filter(|_| candidates.next().is_none())
+}
+
 /// Finds the one byte whose change explains `difference`, the XOR of the stored and the computed
 /// checksum of `len` bytes. Returns its position and the bits that changed, or `None` unless
 /// exactly one byte fits.
@@ -95,6 +117,31 @@ mod tests {
             }
             let found = super::flipped_bit(polynomial, 0x1234_5678, written.len());
             assert_eq!(found, None);
+        }
+    }
+
+    #[test]
+    fn locates_every_bit_of_a_rocketmq_body_although_the_top_bit_is_cleared() {
+        let written = b"pay 100 to 2";
+        let stored = super::rocketmq_crc32(written);
+        for (byte, bit) in (0..written.len()).flat_map(|byte| (0..8).map(move |bit| (byte, bit))) {
+            let mut damaged = *written;
+            damaged[byte] ^= 1 << bit;
+            let found = super::flipped_bit_in_rocketmq_body(&damaged, stored);
+            assert_eq!(found, Some((byte, 1 << bit)));
+        }
+    }
+
+    #[test]
+    fn trusts_a_bit_only_if_a_false_match_is_rarer_than_one_in_ten_thousand() {
+        let limit = super::MAX_CORRECTED_BODY_BYTES;
+        // The 32 bits of the stored checksum are candidates too.
+        assert!((8 * limit as u64 + 32) * 10_000 < 1 << 31);
+        for (len, expected) in [(limit, Some((9, 4))), (limit + 1, None)] {
+            let mut body = vec![b'a'; len];
+            let stored = super::rocketmq_crc32(&body);
+            body[9] ^= 4;
+            assert_eq!(super::flipped_bit_in_rocketmq_body(&body, stored), expected);
         }
     }
 

@@ -2,6 +2,7 @@
 //! checks their predictions against the real broker.
 
 use crate::support::case::Case;
+use crate::support::damage::with_uncorrectable_bodies;
 use crate::support::plans::{self, plans_of, remedies, steps};
 use crate::support::texts::shows;
 use crate::support::{case, case_of, recovery_options, store_of};
@@ -21,11 +22,12 @@ fn best_and_plain(case: &Case) -> (Plan, Plan) {
 /// A bit is flipped in the first file, where the scan begins, so recovery would truncate the rest
 /// of the log.
 #[test]
-fn one_corrupt_record_loses_only_one_message() {
+fn one_flipped_bit_is_corrected_and_nothing_is_lost() {
     let (best, plain) = best_and_plain(&case("crash-crc-first-file-rescan"));
     assert!(plain.expect.lost() > Some(100), "{plain:?}");
-    assert_eq!(remedies(&best), ["bridge"]);
-    assert_eq!(best.expect.lost(), Some(1));
+    assert_eq!(remedies(&best), ["commit-log-restored"]);
+    assert_eq!(best.expect.lost(), Some(0));
+    assert!(matches!(&steps(&best)[..], [Edit::Write { bytes, .. }] if bytes.0.len() == 1));
 }
 
 /// One byte of a length is wrong, and the other fields determine its value.
@@ -296,7 +298,9 @@ fn a_plan_counts_what_consumers_get_a_second_time() {
 /// truncates the log there.
 #[test]
 fn a_startup_that_postpones_the_loss_to_the_next_crash_is_not_the_best_plan() {
-    let (best, plain) = best_and_plain(&case_of("5.5.1", "clean-crc-middle-file"));
+    let case = case_of("5.5.1", "clean-crc-middle-file");
+    let store = store_of(with_uncorrectable_bodies(case.store()));
+    let (best, plain) = plans::best_and_plain(&store, &recovery_options(&case));
     assert_eq!(plain.expect.lost(), best.expect.lost());
     assert!(plain.expect.lost_by_crash > 10, "{plain:?}");
     assert_eq!(

@@ -1,9 +1,10 @@
 //! Restores a damaged record from its own bytes. Each length, the magic code and each checksum can
-//! be derived from the other fields. The body must be intact, because only its checksum confirms
-//! that the record was reconstructed correctly.
+//! be derived from the other fields. Only the body's checksum confirms that the record was
+//! reconstructed correctly, so the body must be intact, or have one flipped bit that the checksum
+//! locates.
 
 use crate::decode::Cursor;
-use crate::decode::crc::rocketmq_crc32;
+use crate::decode::crc::{flipped_bit_in_rocketmq_body, rocketmq_crc32};
 use crate::decode::num::{long_len, pos_of, usize_of};
 use crate::model::result::losses::Loss;
 use crate::rocketmq::format::message::{self, MESSAGE_MAGIC, MESSAGE_MAGIC_V2, is_port, is_topic};
@@ -49,6 +50,25 @@ pub(super) fn restore_record(
     offset: i64,
     with_property_crc: bool,
 ) -> Option<Vec<u8>> {
+    restore_around_body(bytes, offset, with_property_crc)
+        .or_else(|| restore_around_body(&with_corrected_body(bytes)?, offset, with_property_crc))
+}
+
+/// Returns the record with the flipped bit of its body corrected. Only the stored body length is
+/// tried, because each further length would add to the chance of a false match.
+fn with_corrected_body(bytes: &[u8]) -> Option<Vec<u8>> {
+    let header = HeaderOffsets::of(bytes)?;
+    let stored_crc = u32::from_be_bytes(read_field(bytes, BODY_CRC_AT)?);
+    let body = bytes.get(header.body_at..)?;
+    let body = body.get(..header.stored_body_len(bytes)?)?;
+    let (position, bit) = flipped_bit_in_rocketmq_body(body, stored_crc)?;
+    let mut record = bytes.to_vec();
+    *record.get_mut(header.body_at.saturating_add(position))? ^= bit;
+    Some(record)
+}
+
+/// Restores the other fields of a record whose body is intact.
+fn restore_around_body(bytes: &[u8], offset: i64, with_property_crc: bool) -> Option<Vec<u8>> {
     let header = HeaderOffsets::of(bytes)?;
     let stored_crc = u32::from_be_bytes(read_field(bytes, BODY_CRC_AT)?);
     let is_intact_body = |body: &[u8]| match body {
@@ -59,11 +79,9 @@ pub(super) fn restore_record(
         }
         _ => checksum_confirms_body(stored_crc, rocketmq_crc32(body)),
     };
-    let body_len_field = i32::from_be_bytes(read_field(bytes, header.body_len_at)?);
-    let stored_body_len = usize_of(pos_of(body_len_field.into()));
     let (body, topic) = find_body_and_topic(
         bytes.get(header.body_at..)?,
-        stored_body_len,
+        header.stored_body_len(bytes)?,
         is_intact_body,
     )?;
 
@@ -107,6 +125,12 @@ impl HeaderOffsets {
             body_len_at: both_hosts.saturating_add(68),
             body_at: both_hosts.saturating_add(72),
         })
+    }
+
+    /// Returns the body length that `record` states, or 0 if that is negative.
+    fn stored_body_len(&self, record: &[u8]) -> Option<usize> {
+        let len = i32::from_be_bytes(read_field(record, self.body_len_at)?);
+        Some(usize_of(pos_of(len.into())))
     }
 }
 
@@ -450,6 +474,36 @@ mod tests {
         assert_eq!(set(&delay("x3"), "DELAY\u{1}", 4, 18), delay("04"));
         assert_eq!(set(&delay("4"), "DELAY\u{1}", 5, 18), delay("4"));
         assert_eq!(set(&delay("40000"), "DELAY\u{1}", 1, 32767), delay("00001"));
+    }
+
+    #[test]
+    fn corrects_any_flipped_bit_of_the_body_or_its_checksum() {
+        let whole = record();
+        for (byte, bit) in (8..12)
+            .chain(88..101)
+            .flat_map(|byte| (0..8).map(move |bit| (byte, bit)))
+        {
+            let mut damaged = whole.clone();
+            damaged[byte] ^= 1 << bit;
+            let restored = restore_record(&damaged, OFFSET, false);
+            assert_eq!(restored.as_ref(), Some(&whole), "bit {bit} of {byte}");
+        }
+    }
+
+    #[test]
+    fn corrects_a_flipped_bit_together_with_a_corrupt_size() {
+        let mut damaged = record();
+        damaged[..8].fill(0);
+        damaged[90] ^= 16;
+        assert_eq!(restore_record(&damaged, OFFSET, false), Some(record()));
+    }
+
+    #[test]
+    fn does_not_restore_flipped_bits_in_both_the_body_and_its_checksum() {
+        let mut damaged = record();
+        damaged[10] ^= 1;
+        damaged[90] ^= 1;
+        assert_eq!(restore_record(&damaged, OFFSET, false), None);
     }
 
     #[test]

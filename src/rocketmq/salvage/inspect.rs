@@ -1,13 +1,11 @@
 //! Inspects one damaged commit log record.
 
 use crate::decode::Cursor;
-use crate::decode::crc::{IEEE, rocketmq_crc32};
+use crate::decode::crc::{IEEE, full_crc32_differences, rocketmq_crc32};
 use crate::decode::num::{u32_bits, usize_of};
 use crate::model::result::damage::{DamageKind, RecordInspection};
 use crate::rocketmq::format::message::{self, MessageVersion};
 
-/// RocketMQ clears this bit of every checksum.
-const TOP_BIT: u32 = 1 << 31;
 const AFTER_MAGIC: usize = 8;
 
 /// Inspects the record at the start of `bytes`.
@@ -38,8 +36,7 @@ fn body_damage(body: &[u8], stored_crc: u32) -> Option<DamageKind> {
     if body.is_empty() || difference == 0 {
         return None;
     }
-    // The top bit of the true difference is unknown, so both values are tried.
-    [difference, difference ^ TOP_BIT]
+    full_crc32_differences(difference)
         .into_iter()
         .filter_map(|bits| DamageKind::from_checksum_difference(IEEE, bits, body.len()))
         .min()

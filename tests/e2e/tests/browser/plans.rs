@@ -11,8 +11,8 @@ fn damaged() -> Case {
     Case::open(&case::cases_folder(&root).join("4.9.3/crash-crc-first-file-rescan"))
 }
 
-/// One bit is flipped. Without a repair, recovery truncates all later messages; the best plan loses
-/// only the corrupt one.
+/// One bit is flipped. Without a repair, recovery truncates all later messages; the best plan
+/// corrects the bit.
 #[test]
 fn the_best_plan_can_be_opened_exported_and_played_next_to_the_plain_recovery() -> Result<()> {
     let store = TempDir::new("plans", |folder| damaged().store().write_to(folder))?;
@@ -22,7 +22,7 @@ fn the_best_plan_can_be_opened_exported_and_played_next_to_the_plain_recovery() 
     browser.click("#to-plans")?;
     browser.wait_for_element("#plans .plan")?;
     let best = "#plans .plan.best";
-    assert_eq!(browser.data(best, "lost")?, "1");
+    assert_eq!(browser.data(best, "lost")?, "0");
     let unrepaired = browser.data("#plans .plan[data-remedies='']", "lost")?;
     let command = browser.text(&format!("{best} #repair-command code"))?;
     assert_eq!(command, "storescope repair STORE");
