@@ -15,6 +15,8 @@ pub mod program;
 pub mod scratch;
 #[cfg(unix)]
 pub mod steps;
+#[cfg(unix)]
+pub mod synthetic;
 pub mod texts;
 
 pub use fixtures::*;

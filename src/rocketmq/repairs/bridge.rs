@@ -1,17 +1,17 @@
 //! Bridges damage in the commit log, so that the next recovery scan reaches the intact messages
 //! after it.
 //!
-//! A record of which only a length, the magic code or a checksum is damaged is restored (see
-//! [`super::record`]). Every other message that is known to have been there is replaced by a filler
-//! record (see [`super::filler`]), because a consumer discards the rest of a pull at the first
-//! bytes that it cannot decode. If nothing intact follows in a file, a blank record is written so
-//! that the scan moves on to the next file. A file that is missing between others is created and
-//! filled in the same way, because 4.9 may wait forever in such a gap.
+//! A record of which only a length, the magic code, a checksum or one bit of the body is damaged is
+//! restored (see [`super::record`]). Every other message that is known to have been there is
+//! replaced by a filler record (see [`super::filler`]), because a consumer discards the rest of a
+//! pull at the first bytes that it cannot decode. If nothing intact follows in a file, a blank
+//! record is written so that the scan moves on to the next file. A file that is missing between
+//! others is created and filled in the same way, because 4.9 may wait forever in such a gap.
 
-use super::create_padded_file;
 use super::filler::{self, Filler};
 use super::neighbours::{CommittedTransactions, LostMessagesWithoutLogOffset};
 use super::record::{self, QueueFields};
+use super::{create_padded_file, missing_file_offsets};
 use crate::decode::num::{long_len, long_of, pos_of, usize_of};
 use crate::model::Location;
 use crate::model::edit::{self, Edit};
@@ -37,14 +37,18 @@ struct DamagedRange {
     store_timestamp: i64,
     /// True if the range is one record that is intact except for a checksum or a port.
     is_readable: bool,
+    /// True if the range is one restorable record whose lengths prove where it ends.
+    has_proven_end: bool,
 }
 
 impl DamagedRange {
-    /// Returns true if `next` continues this range, and one of them is too short for a record.
+    /// Returns true if `next` continues this range, and one of them is too short for a record. A
+    /// record with a proven end stays apart, or it would grow over the unwritten end of its file.
     fn must_merge_with(&self, next: &Self) -> bool {
         let is_short =
             |range: &Self| range.to.saturating_sub(range.from) < records::MIN_RECORD_SIZE;
-        self.to == next.from && self.file == next.file && (is_short(self) || is_short(next))
+        let is_adjacent = self.to == next.from && self.file == next.file;
+        is_adjacent && !self.has_proven_end && (is_short(self) || is_short(next))
     }
 }
 
@@ -205,30 +209,14 @@ fn correct_misplaced_records(
     Ok(edits)
 }
 
-/// Returns the edits that create the log files missing between others, filled with zeros. It
-/// returns none if more than eight are missing, because such a gap is not the accidental loss of a
-/// file.
+/// Returns the edits that create the log files missing between others, filled with zeros.
 fn create_missing_files(store: &Store) -> Vec<Edit> {
-    const MAX_FILES: usize = 8;
     let files = records::commit_log_files(store);
     let first_file = files.first().and_then(|(_, path)| store.get(path));
     let file_size = first_file.map_or(0, |file| file.size());
-    if file_size == 0 {
-        return Vec::new();
-    }
-    let mut missing = Vec::new();
-    for ((previous_start, _), (next_start, _)) in files.iter().zip(files.iter().skip(1)) {
-        let mut start = previous_start.saturating_add(long_of(file_size));
-        while start < *next_start {
-            if missing.len() == MAX_FILES {
-                return Vec::new();
-            }
-            missing.push(layout::commit_log_dir().join(&layout::file_name(start)));
-            start = start.saturating_add(long_of(file_size));
-        }
-    }
-    missing
+    missing_file_offsets(store, long_of(file_size))
         .into_iter()
+        .map(|start| layout::commit_log_dir().join(&layout::file_name(start)))
         .flat_map(|path| create_padded_file(path, Vec::new(), file_size))
         .collect()
 }
@@ -272,12 +260,14 @@ fn find_damaged_ranges(
 struct RecordCondition {
     is_readable: bool,
     is_restorable: bool,
+    has_valid_lengths: bool,
 }
 
 impl RecordCondition {
     const DESTROYED: Self = Self {
         is_readable: false,
         is_restorable: false,
+        has_valid_lengths: false,
     };
 }
 
@@ -326,6 +316,7 @@ impl DamageCollector {
         let condition = RecordCondition {
             is_readable: record.is_readable(),
             is_restorable: restored.is_some(),
+            has_valid_lengths: record.has_valid_lengths,
         };
         self.add_damage(record.offset..record.end(), condition);
         condition.is_restorable
@@ -350,6 +341,7 @@ impl DamageCollector {
             to: offsets.end,
             store_timestamp: self.store_timestamp,
             is_readable: condition.is_readable,
+            has_proven_end: condition.is_restorable && condition.has_valid_lengths,
         };
         match self.ranges.last_mut() {
             Some(last) if last.must_merge_with(&range) => {

@@ -156,16 +156,23 @@ fn toggle_abort_file(store: &Store) -> Repair {
     }
 }
 
-/// Returns the start offsets of the log files that are missing between others. It returns at most
-/// 1,000, because a damaged file name can imply a gap of any size.
+/// Returns the start offsets of the log files that are missing between others. A damaged file name
+/// can imply a gap of any size, so a gap counts only if whole files fill it, and none counts if the
+/// broker could not have mapped that many files.
 fn missing_file_offsets(store: &Store, size: i64) -> Vec<i64> {
-    const MAX_FILES: usize = 1000;
+    /// Linux allows a process this many memory maps by default (`vm.max_map_count`).
+    const MAX_MAPPED_FILES: usize = 65_530;
     let files = records::commit_log_files(store);
     let starts = files.iter().map(|(start, _)| *start);
     let pairs = starts.clone().zip(starts.skip(1));
+    let gaps = pairs.filter(|(one, next)| next.saturating_sub(*one).checked_rem(size) == Some(0));
     let step = usize::try_from(size).unwrap_or(0).max(1);
-    let missing = pairs.flat_map(|(one, next)| (one.saturating_add(size)..next).step_by(step));
-    missing.take(MAX_FILES).collect()
+    let mut missing = gaps.flat_map(|(one, next)| (one.saturating_add(size)..next).step_by(step));
+    let offsets = missing.by_ref().take(MAX_MAPPED_FILES).collect();
+    if missing.next().is_some() {
+        return Vec::new();
+    }
+    offsets
 }
 
 /// Returns the log files to copy from a slave, which has the same bytes at the same offsets. These
