@@ -11,15 +11,21 @@ mod basis;
 #[cfg(unix)]
 mod claims;
 #[cfg(unix)]
+mod flipped_bits;
+#[cfg(unix)]
 pub mod history;
 #[cfg(unix)]
 pub mod invariants;
 #[cfg(unix)]
 mod laws;
 #[cfg(unix)]
+mod many_faults;
+#[cfg(unix)]
 mod problems;
 #[cfg(unix)]
 mod resending;
+#[cfg(unix)]
+mod rocketmq_commands;
 #[cfg(unix)]
 mod roles;
 #[cfg(unix)]

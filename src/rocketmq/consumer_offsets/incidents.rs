@@ -4,6 +4,7 @@
 //! Harm that startup causes is found by [`crate::rocketmq::analysis::hazards`], and damage by
 //! [`crate::rocketmq::check`].
 
+use super::admin_commands::TopicOptions;
 use super::resume::{is_below_minimum, is_reset_to_zero, message_span};
 use super::tables::{self, CommittedOffsets, ConfigTables};
 use super::{BrokerConfig, UNKNOWN_TIME, delayed};
@@ -144,7 +145,8 @@ fn committed_offset_findings(
         for (queues, is_history) in [(live, false), (retired, true)] {
             let own = report_missing_topics(files, tables, &queues, is_history, &mut findings);
             items.extend(own.into_iter().filter(|_| !is_history));
-            report_hidden_queues(tables, &queues, is_history, &mut findings);
+            let own = report_hidden_queues(tables, files, &queues, is_history, &mut findings);
+            items.extend(own.into_iter().filter(|_| !is_history));
         }
     }
     report_unflushed_offsets(original, tables, &location, &mut findings);
@@ -495,21 +497,31 @@ fn report_missing_topics(
 }
 
 /// Reports unconsumed messages in queues that consumers do not read, because the topic's
-/// `readQueueNums` is too low.
+/// `readQueueNums` is too low. Returns an item for each topic.
 fn report_hidden_queues(
     tables: &ConfigTables,
+    config_files: &[LoadedConfig],
     queues: &[QueueEnds],
     is_history: bool,
     findings: &mut FindingCollector,
-) {
+) -> Vec<Finding> {
+    let mut items = Vec::new();
     for topic_queues in queues.chunk_by(|a, b| a.topic == b.topic) {
         if let Some(QueueEnds { topic, .. }) = topic_queues.first()
             && !is_built_in_topic(topic)
             && let Some(counts) = tables.topics.get(topic)
         {
-            report_hidden_queues_of_topic(tables, topic_queues, counts.read, is_history, findings);
+            items.extend(report_hidden_queues_of_topic(
+                tables,
+                topic_queues,
+                counts.read,
+                &TopicOptions::of(config_files, topic),
+                is_history,
+                findings,
+            ));
         }
     }
+    items
 }
 
 /// Reports the unconsumed messages in the queues of one topic whose id is `read_count` or higher.
@@ -518,9 +530,10 @@ fn report_hidden_queues_of_topic(
     tables: &ConfigTables,
     queues: &[QueueEnds],
     read_count: i32,
+    options: &TopicOptions,
     is_history: bool,
     findings: &mut FindingCollector,
-) {
+) -> Option<Finding> {
     let mut messages = 0u64;
     let mut last_hidden = None;
     for queue in queues.iter().filter(|queue| queue.queue_id >= read_count) {
@@ -530,24 +543,26 @@ fn report_hidden_queues_of_topic(
             last_hidden = Some(queue);
         }
     }
-    let Some(last_hidden) = last_hidden else {
-        return;
-    };
-    let needed_read_count = last_hidden.queue_id.saturating_add(1);
-    let facts = facts! {
+    let last_hidden = last_hidden?;
+    // Consumers must also read the queues that are still empty, if producers write to them.
+    let needed_read_count = (last_hidden.queue_id.saturating_add(1)).max(options.write_queues);
+    let mut facts = facts! {
         topic = Fact::topic(last_hidden.topic.as_str()),
         read = read_count,
         queues = needed_read_count,
         messages = messages,
     };
+    facts.extend(options.facts());
     let location = Location::whole(&layout::consume_queue_dir().join(&last_hidden.topic), 0);
+    let id = ids::POSITIONS_QUEUES_HIDDEN;
     findings.add_with_origin(
-        ids::POSITIONS_QUEUES_HIDDEN,
+        id,
         Severity::Warning,
-        location,
-        facts,
+        location.clone(),
+        facts.clone(),
         is_history,
     );
+    Some(Finding::new(id, Severity::Warning, Some(location), facts).into_item())
 }
 
 /// Counts the messages of a queue from the lowest offset that any group has committed.
@@ -696,8 +711,8 @@ fn report_offsets_above_maximum(
             queueId = row.queue_id,
             end = end,
         };
-        if !config.release.is_since("5.1.0") {
-            // This `mqadmin` takes no offset. Without force, it only lowers those past the end.
+        if !config.resets_on_server {
+            // The broker would ignore an offset. Without force, it only lowers those past the end.
             facts.extend(facts! { force = Fact::word("false") });
         } else if end > 0 {
             // It ignores the offset 0, so there is no command for an empty queue.

@@ -14,7 +14,9 @@
 //! | `controller` | reports messages that other replicas have not confirmed |
 //! | `delayed` | finds delayed messages that are delivered twice |
 //! | `incidents` | diagnoses offsets that do not fit their queues |
+//! | `admin_commands` | determines the form and the options of the printed `mqadmin` commands |
 
+mod admin_commands;
 mod broadcast;
 mod controller;
 mod delayed;
@@ -33,6 +35,7 @@ use super::contents::running::{BrokerStateAfterStartup, RunningBroker};
 use super::format::index_file::read_header;
 use super::format::{fastjson, layout};
 use super::history::History;
+use super::options::file::resolve_effective_settings;
 use super::records;
 use super::release::Release;
 use super::startup::MAX_PHY_OFFSET_OF_CONSUME_QUEUE;
@@ -69,6 +72,8 @@ struct BrokerConfig<'r> {
     tables: ConfigTables,
     history: History,
     options: &'r RecoveryOptions,
+    /// True if `resetOffsetByTime` can set one queue to a given offset.
+    resets_on_server: bool,
 }
 
 /// Returns the queue ranges, the consumer offsets and the findings about them. `recovery` ran on
@@ -100,7 +105,10 @@ pub(crate) fn analyse_offsets_with_items(
         return Ok((offsets, Vec::new()));
     };
     let outcome = &recovery.outcome;
+    let settings = settings_of(original, options);
+    let effective_settings = resolve_effective_settings(options, &settings);
     let config = BrokerConfig {
+        resets_on_server: admin_commands::resets_offsets_on_server(release, &effective_settings),
         tables: ConfigTables::of(&files, release),
         history: History::of(original, &files, release.known),
         options,
@@ -111,7 +119,6 @@ pub(crate) fn analyse_offsets_with_items(
 
     let mut collector = FindingCollector::default();
     add_broadcast_clients(&mut offsets, original, &running, release, &mut collector)?;
-    let settings = settings_of(original, options);
     let groups = &mut offsets.groups;
     deleted_times::estimate_skipped_message_times(original, &running, &settings, groups)?;
     let items = incidents::add_findings(&mut offsets, original, outcome, &running, &config)?;

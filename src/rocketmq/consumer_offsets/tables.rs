@@ -72,7 +72,7 @@ impl ConfigTables {
 }
 
 /// The default number of queues (`TopicConfig.defaultReadQueueNums`).
-const DEFAULT_QUEUES: i32 = 16;
+pub(super) const DEFAULT_QUEUES: i32 = 16;
 /// Limits the number of queues, in case the configured value is corrupt.
 const MAX_QUEUES: i32 = 1 << 16;
 

@@ -1,0 +1,64 @@
+//! What the printed `mqadmin` commands depend on, apart from the fault that they correct.
+
+use super::tables::DEFAULT_QUEUES;
+use crate::facts;
+use crate::model::{Fact, Facts};
+use crate::rocketmq::format::{fastjson, layout};
+use crate::rocketmq::options::file::EffectiveSettings;
+use crate::rocketmq::release::Release;
+use crate::rocketmq::startup::metadata::config::LoadedConfig;
+use serde_json::Value;
+
+/// Returns true if the broker applies the offset of `resetOffsetByTime -o` itself
+/// (`AdminBrokerProcessor#resetOffset`). Otherwise that command moves the connected consumers to
+/// the start of every queue. The setting exists since 5.1.0, and is on by default since 5.2.0.
+pub(super) fn resets_offsets_on_server(release: &Release, settings: &EffectiveSettings) -> bool {
+    const SETTING: &str = "useServerSideResetOffset";
+    if settings.get(SETTING).is_some() {
+        release.is_since("5.1.0") && settings.is_enabled(SETTING)
+    } else {
+        release.is_since("5.2.0")
+    }
+}
+
+/// The options that `updateTopic` must repeat. It sends a whole configuration, with defaults for
+/// the options that are not given (`UpdateTopicSubCommand#execute`). The broker keeps only the
+/// topic's attributes.
+pub(super) struct TopicOptions {
+    pub write_queues: i32,
+    permission: i32,
+    is_ordered: bool,
+    /// The bits of `TopicSysFlag`.
+    system_flags: i32,
+}
+
+impl TopicOptions {
+    const READ_AND_WRITE: i32 = 6;
+    const FLAG_UNIT: i32 = 1;
+    const FLAG_UNIT_SUBSCRIPTION: i32 = 2;
+
+    /// Reads the options of `topic` from the topic table, with the defaults of `TopicConfig`.
+    pub fn of(config_files: &[LoadedConfig], topic: &str) -> Self {
+        let file = config_files.iter().find(|file| file.name == layout::TOPICS);
+        let field = |name| file?.said.get("topicConfigTable")?.get(topic)?.get(name);
+        let number = |name| field(name).and_then(fastjson::int);
+        Self {
+            write_queues: number("writeQueueNums").unwrap_or(DEFAULT_QUEUES),
+            permission: number("perm").unwrap_or(Self::READ_AND_WRITE),
+            is_ordered: field("order").and_then(Value::as_bool).unwrap_or(false),
+            system_flags: number("topicSysFlag").unwrap_or(0),
+        }
+    }
+
+    /// Returns the values for the command's text.
+    pub fn facts(&self) -> Facts {
+        let switch = |is_on| Fact::word(if is_on { "true" } else { "false" });
+        facts! {
+            write = self.write_queues,
+            perm = self.permission,
+            order = switch(self.is_ordered),
+            unit = switch(self.system_flags & Self::FLAG_UNIT != 0),
+            unitSub = switch(self.system_flags & Self::FLAG_UNIT_SUBSCRIPTION != 0),
+        }
+    }
+}
