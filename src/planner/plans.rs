@@ -28,9 +28,9 @@ use std::iter::once;
 use std::mem::take;
 use std::rc::Rc;
 
-/// The maximum number of required repairs in one plan. Files that stop a startup are found and
-/// repaired one at a time.
-const MAX_REQUIRED_REPAIRS: usize = 64;
+/// Ends a search that keeps asking for new edits of files that it has already repaired. The number
+/// of files is not limited.
+const MAX_REPEATED_REPAIRS: usize = 64;
 
 /// Returns the single repairs that a user can combine by hand.
 pub fn available_repairs(
@@ -410,19 +410,30 @@ impl PlanSearch<'_> {
         })
     }
 
-    /// Adds repairs to `base` until the broker needs no more in order to serve clients.
+    /// Adds repairs to `base` until the broker needs no more in order to serve clients. Each covers
+    /// all the files of its kind that one startup shows, and the next startup may show more.
     pub(super) fn add_required_repairs(
         &mut self,
         mut base: SimulatedPlan,
         damaged: &mut Vec<Loss>,
     ) -> Result<SimulatedPlan, SimulationError> {
         let mut required = base.plan.remedies.clone();
+        let mut repeated = 0usize;
         while let Some(repair) = base.next_repair.take() {
-            // If the broker asks for the same repair a second time, that repair has not helped.
-            if required.len() >= MAX_REQUIRED_REPAIRS || required.contains(&repair) {
-                break;
+            let known = || required.iter().flat_map(|known| &known.edits);
+            let is_tried = |edit: &Edit| known().any(|known| known == edit);
+            let is_of_known_file = |edit: &Edit| known().any(|known| known.path() == edit.path());
+            if repair.edits.iter().all(is_of_known_file) {
+                repeated = repeated.saturating_add(1);
+                // If the broker asks for the same edits a second time, they have not helped.
+                if repeated > MAX_REPEATED_REPAIRS || repair.edits.iter().all(is_tried) {
+                    break;
+                }
             }
-            required.push(repair);
+            match required.last_mut() {
+                Some(last) if last.id == repair.id => last.append(repair),
+                _ => required.push(repair),
+            }
             damaged.clear();
             base = self.simulate_plan(&required, NO_UNAVOIDABLE_LOSSES, &mut |loss| {
                 collect_if_damaged(damaged, &loss)

@@ -17,6 +17,8 @@ pub mod invariants;
 #[cfg(unix)]
 mod laws;
 #[cfg(unix)]
+mod many_faults;
+#[cfg(unix)]
 mod problems;
 #[cfg(unix)]
 mod resending;

@@ -15,15 +15,26 @@ use std::collections::{BTreeMap, BTreeSet};
 /// to where the broker misses it. Returns `None` unless the files leave no doubt about both.
 pub(super) fn move_partition_back(
     store: &Store,
+    misplaced: &BTreeMap<StorePath, StorePath>,
     rejected: &StorePath,
-) -> Result<Option<Repair>, ReadError> {
+) -> Option<Repair> {
     // A folder with these files is a log directory of its own, which must stay complete.
     let has_own_checkpoints = (store.only_folder(rejected).files()).any(|(path, _)| {
         CHECKPOINTS.contains(&path.name()) || path.name() == layout::META_PROPERTIES
     });
     if has_own_checkpoints {
-        return Ok(None);
+        return None;
     }
+    misplaced
+        .iter()
+        .filter(|(_, folder)| *folder == rejected || folder.below(rejected).is_some())
+        .find_map(|(home, folder)| Repair::move_back(store, folder, home))
+}
+
+/// Returns the only folder that can be each missing partition, by the partition's name.
+pub(super) fn misplaced_partitions(
+    store: &Store,
+) -> Result<BTreeMap<StorePath, StorePath>, ReadError> {
     let missing = missing_partitions(store)?;
     let mut claims: BTreeMap<&str, Vec<StorePath>> = BTreeMap::new();
     for folder in unloadable_log_folders(store) {
@@ -42,14 +53,13 @@ pub(super) fn move_partition_back(
             claims.entry(name).or_default().push(folder);
         }
     }
-    Ok(claims
-        .iter()
-        .find_map(|(name, folders)| match folders.as_slice() {
-            [only] if only == rejected || only.below(rejected).is_some() => {
-                Repair::move_back(store, only, &StorePath::new(name))
-            }
+    let unique = claims
+        .into_iter()
+        .filter_map(|(name, folders)| match folders.as_slice() {
+            [only] => Some((StorePath::new(name), only.clone())),
             _ => None,
-        }))
+        });
+    Ok(unique.collect())
 }
 
 /// Returns the partitions that have no folder, each with its topic id if that is known. They come

@@ -74,18 +74,23 @@ pub(crate) fn inner_log_directory(
     options: &RecoveryOptions,
     repair: &Repair,
 ) -> Result<Option<Finding>, ReadError> {
-    let [Edit::Delete { path: deleted }] = repair.edits.as_slice() else {
-        return Ok(None);
-    };
     let is_user_segment = |path: &StorePath| {
         path.name().ends_with(layout::LOG) && path.parent().name() != layout::METADATA_DIR
     };
     let has_own_records = store
         .files()
         .any(|(path, file)| file.size() > 0 && is_user_segment(path) && is_own_file(path));
-    let folder = store.only_folder(deleted);
-    let is_inner = |dir: &&StorePath| !has_own_records && is_log_dir(&folder, dir);
-    let Some(inner) = folder.dirs().find(is_inner) else {
+    let deleted = repair.edits.iter().filter_map(|edit| match edit {
+        Edit::Delete { path } if !has_own_records && repair.id == ids::REPAIR_FOLDER_AWAY => {
+            Some(store.only_folder(path))
+        }
+        _ => None,
+    });
+    let mut with_inner = deleted.filter_map(|folder| {
+        let inner = folder.dirs().find(|dir| is_log_dir(&folder, dir))?.clone();
+        Some((folder, inner))
+    });
+    let Some((folder, inner)) = &with_inner.next() else {
         return Ok(None);
     };
     let mut count = MessageTally::default();

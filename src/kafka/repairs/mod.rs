@@ -14,6 +14,7 @@ mod metadata;
 mod padding;
 mod partition;
 mod refetch;
+mod rejected;
 mod removal;
 mod segments;
 pub(super) mod tiered_epochs;
@@ -21,6 +22,7 @@ pub(super) mod tiered_epochs;
 pub(super) use clients::{LastLostOffsets, padding_notes};
 pub(super) use metadata::count_records_in_lost_tail;
 pub(super) use refetch::partition_dir_of;
+pub(super) use rejected::repair_for_failed_startup;
 
 use super::analysis::coordinator_log::TransactionCoordinatorLog;
 use super::analysis::metadata::DISPENSABLE_SNAPSHOT_FINDINGS;
@@ -30,19 +32,18 @@ use super::format::layout::{self, DirSuffix};
 use super::open::cluster::is_kraft_meta_properties;
 use super::open::cluster_image::ClusterImage;
 use super::open::directories::{CHECKPOINTS, merged_checkpoint_lines};
-use super::open::replicas::{NodeReplicationState, is_broker_only};
+use super::open::replicas::NodeReplicationState;
 use super::release::ReleaseBehavior;
 use super::startup::batches::read_small_file;
 use crate::broker::RecoveryOptions;
 use crate::decode::num::u64_of;
 use crate::kafka::ids;
+use crate::model::Outcome;
 use crate::model::edit::{Edit, HexBytes};
 use crate::model::ids::file_roles;
-use crate::model::replay::rule::StepKind;
 use crate::model::result::effects::ReplicationRole;
 use crate::model::result::losses::{Loss, LossFate};
 use crate::model::result::plan::Repair;
-use crate::model::{Location, Outcome};
 use crate::store::{ReadError, Store, StorePath};
 use filler::TargetBroker;
 use message_limit::merge_raised_limits;
@@ -103,118 +104,9 @@ fn delete_dispensable_snapshots(
     Ok(edits.map(|edits| Repair::new(ids::REPAIR_SNAPSHOT_AWAY, edits)))
 }
 
-/// Returns a repair for the file or folder that stops startup. Only the first failure is addressed,
-/// because it may have caused the later ones. If no step fails at a file, this returns the result
-/// of [`repair_for_loaded_broker`].
-pub(super) fn repair_for_failed_startup(
-    store: &Store,
-    options: &RecoveryOptions,
-    outcome: &Outcome,
-    policy: &ReleaseBehavior,
-) -> Result<Option<Repair>, ReadError> {
-    let broker = TargetBroker { options, policy };
-    let steps = &outcome.trace.steps;
-    let failure = steps
-        .iter()
-        .find(|step| matches!(step.kind, StepKind::Refuse | StepKind::Hang));
-    let Some(location) = failure.and_then(|step| step.place.as_ref()) else {
-        return repair_for_loaded_broker(store, options, outcome);
-    };
-    let path = &location.file;
-    let is_in_metadata_log = path.as_str().split('/').next() == Some(layout::METADATA_DIR);
-    let is_derived =
-        layout::is_index_file_name(path.name()) || path.name() == layout::LEADER_EPOCHS;
-    // The broker rebuilds derived files, so those are repaired as in any other partition.
-    if is_in_metadata_log && !is_derived {
-        let snapshot_repair = delete_dispensable_snapshots(store, path)?;
-        return Ok(snapshot_repair.or_else(|| delete_metadata_log_for_refetch(options)));
-    }
-    if let Some(repair) = tiered_epochs::rebuild_epochs(store, options, [path].into_iter())? {
-        return Ok(Some(repair));
-    }
-    // An index that this startup has just rebuilt cannot be the cause of the failure, so in that
-    // case the segment is repaired instead.
-    let was_rebuilt = steps
-        .iter()
-        .filter(|step| step.kind == StepKind::Rebuild)
-        .filter_map(|step| step.place.as_ref())
-        .any(|rebuilt| rebuilt.file == *path);
-    if is_segment_named_by_offset(path) || was_rebuilt {
-        let replicas = NodeReplicationState::read(store, options);
-        if replicas.partition_replication(&path.parent()) == ReplicationRole::Follower {
-            return Ok(refetch::truncate_before_segment(store, path));
-        }
-        let repaired = repair_partitions(store, broker, &replicas, &[], TornTail::Truncate)?;
-        if repaired.repair.is_some() {
-            return Ok(repaired.repair);
-        }
-    }
-    repair_rejected_file(store, broker, location)
-}
-
 /// Returns true for a segment's log file whose name is an offset.
 fn is_segment_named_by_offset(path: &StorePath) -> bool {
     layout::file_role(path) == file_roles::SEGMENT && layout::offset_from_name(path.name()).is_ok()
-}
-
-/// Returns a repair that corrects the file or folder at which startup fails, or else deletes it.
-/// A segment that is named by its offset is never deleted. Returns `None` if its rejected batch
-/// cannot be replaced, or if the path does not exist.
-fn repair_rejected_file(
-    store: &Store,
-    broker: TargetBroker<'_>,
-    location: &Location,
-) -> Result<Option<Repair>, ReadError> {
-    let policy = broker.policy;
-    let path = location.file.clone();
-    let delete = |path| vec![Edit::delete(path)];
-    if store.is_dir(&path) {
-        let moved = folders::move_partition_back(store, &path)?;
-        return Ok(moved.or_else(|| Some(Repair::new(ids::REPAIR_FOLDER_AWAY, delete(path)))));
-    }
-    if store.get(&path).is_none() {
-        return Ok(None);
-    }
-    if is_segment_named_by_offset(&path) {
-        // The batch has a valid checksum, but the broker still cannot read it.
-        let edits = removal::remove_batches(store, broker, &path, &[location.offset])?;
-        return Ok((!edits.is_empty()).then(|| Repair::new(ids::REPAIR_BATCH_EMPTIED, edits)));
-    }
-    let (id, edits) = match layout::file_role(&path) {
-        file_roles::SEGMENT
-            if let Some(edit) = rename_to_canonical_segment_name(store, policy, &path)? =>
-        {
-            (ids::REPAIR_NAME_RIGHT, vec![edit])
-        }
-        file_roles::INDEX | file_roles::TIME_INDEX | file_roles::TXN_INDEX => {
-            let stem = segment_stem(&path);
-            let siblings = index_files(store).filter(|index| segment_stem(index) == stem);
-            let edits = siblings.cloned().map(Edit::delete);
-            (ids::REPAIR_REBUILD_INDEX, edits.collect())
-        }
-        file_roles::PARTITION_METADATA => {
-            match partition_metadata(store, &topic_ids(store)?, &path)? {
-                Some(bytes) => (
-                    ids::REPAIR_TOPIC_ID_BACK,
-                    vec![Edit::Create { path, bytes }],
-                ),
-                None => (ids::REPAIR_TOPIC_ID_AWAY, delete(path)),
-            }
-        }
-        _ if path.as_str() == layout::LOG_START_OFFSETS => {
-            (ids::REPAIR_LOG_STARTS_AWAY, delete(path))
-        }
-        _ => (ids::REPAIR_FILE_AWAY, delete(path)),
-    };
-    Ok(Some(Repair::new(id, edits)))
-}
-
-/// Returns a repair that deletes the metadata log of a broker-only node, which then fetches the log
-/// again. Returns `None` for a controller, whose log may be the only copy and determines how it
-/// votes.
-fn delete_metadata_log_for_refetch(options: &RecoveryOptions) -> Option<Repair> {
-    let edits = vec![Edit::delete(StorePath::new(layout::METADATA_DIR))];
-    is_broker_only(options).then(|| Repair::new(ids::REPAIR_REBUILD_METADATA, edits))
 }
 
 /// The ids of the repairs that overwrite lost records with filler batches. The repaired log then
@@ -565,12 +457,6 @@ fn drop_invalid_log_starts(
 fn index_files(store: &Store) -> impl Iterator<Item = &StorePath> {
     let paths = store.files().map(|(path, _)| path);
     paths.filter(|path| layout::is_index_file_name(path.name()))
-}
-
-/// Returns the folder and base name that all files of a segment share.
-fn segment_stem(path: &StorePath) -> (StorePath, &str) {
-    let name = path.name().split('.').next().unwrap_or_default();
-    (path.parent(), name)
 }
 
 /// Returns a valid `partition.metadata` from another partition of the same topic, which has the

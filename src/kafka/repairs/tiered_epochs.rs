@@ -22,7 +22,7 @@ use crate::model::edit::{Edit, HexBytes};
 use crate::model::result::plan::Repair;
 use crate::model::{Finding, Location, Severity};
 use crate::store::{ReadError, Store, StorePath};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Returns the repair that rebuilds the epoch files at `paths`. It leaves out those of partitions
 /// that are not tiered, or whose epochs the files do not determine.
@@ -31,14 +31,7 @@ pub(super) fn rebuild_epochs<'p>(
     options: &RecoveryOptions,
     paths: impl Iterator<Item = &'p StorePath>,
 ) -> Result<Option<Repair>, ReadError> {
-    let mut tiered = Vec::new();
-    for path in paths.filter(|path| path.name() == layout::LEADER_EPOCHS) {
-        if let Some(topic) = topic_of(&path.parent())
-            && may_be_tiered(store, options, &topic)?
-        {
-            tiered.push(path.clone());
-        }
-    }
+    let tiered = possibly_tiered(store, options, paths)?;
     if tiered.is_empty() {
         return Ok(None);
     }
@@ -48,7 +41,10 @@ pub(super) fn rebuild_epochs<'p>(
         let dir = path.parent();
         if let Some(epochs) = epochs_of(store, &dir, remote_logs.get(&dir))? {
             let bytes = HexBytes(checkpoint::write_epochs(&epochs));
-            edits.push(Edit::Create { path, bytes });
+            edits.push(Edit::Create {
+                path: path.clone(),
+                bytes,
+            });
         }
     }
     Ok((!edits.is_empty()).then(|| Repair::new(ids::REPAIR_EPOCHS_REBUILT, edits)))
@@ -120,21 +116,17 @@ pub(crate) fn discarded_epochs(
     options: &RecoveryOptions,
     repair: &Repair,
 ) -> Result<Option<Finding>, ReadError> {
-    for edit in &repair.edits {
-        let (Edit::Delete { path } | Edit::Truncate { path, .. }) = edit else {
-            continue;
-        };
-        if path.name() == layout::LEADER_EPOCHS
-            && let Some(topic) = topic_of(&path.parent())
-            && may_be_tiered(store, options, &topic)?
-        {
-            let place = Some(Location::whole(path, 0));
-            let facts = facts! { path = path };
-            let finding = Finding::new(ids::K_TIERED_EPOCHS, Severity::Error, place, facts);
-            return Ok(Some(finding));
-        }
-    }
-    Ok(None)
+    let discarded = repair.edits.iter().filter_map(|edit| match edit {
+        Edit::Delete { path } | Edit::Truncate { path, .. } => Some(path),
+        _ => None,
+    });
+    let Some(&path) = possibly_tiered(store, options, discarded)?.first() else {
+        return Ok(None);
+    };
+    let place = Some(Location::whole(path, 0));
+    let facts = facts! { path = path };
+    let finding = Finding::new(ids::K_TIERED_EPOCHS, Severity::Error, place, facts);
+    Ok(Some(finding))
 }
 
 /// Returns the topic of a partition's folder, or `None` for the metadata log.
@@ -143,19 +135,33 @@ fn topic_of(folder: &StorePath) -> Option<String> {
     (folder.name() != layout::METADATA_DIR).then_some(name.topic)
 }
 
-/// Returns false only if the topic's settings or the broker's files rule out remote segments.
-fn may_be_tiered(store: &Store, options: &RecoveryOptions, topic: &str) -> Result<bool, ReadError> {
-    let image = ClusterImage::read(store)?;
-    let stored = image.as_ref().and_then(|image| image.configs.get(topic));
-    let mut settings = stored.into_iter().chain(options.topics.get(topic));
-    if settings.any(enables_remote_storage) {
-        return Ok(true);
+/// Returns the epoch files among `paths`, except where the topic's settings or the broker's files
+/// rule out remote segments.
+fn possibly_tiered<'p>(
+    store: &Store,
+    options: &RecoveryOptions,
+    paths: impl Iterator<Item = &'p StorePath>,
+) -> Result<Vec<&'p StorePath>, ReadError> {
+    let mut files: Vec<&StorePath> = paths
+        .filter(|path| path.name() == layout::LEADER_EPOCHS)
+        .collect();
+    if files.is_empty() {
+        return Ok(files);
     }
-    let are_settings_known = image.is_some_and(|image| {
-        !image.may_be_outdated() && image.partitions().any(|(name, ..)| name == topic)
-    });
-    let is_local = are_settings_known || topics::is_internal(topic);
-    Ok(!is_local && uses_tiered_storage(store))
+    let image = ClusterImage::read(store)?;
+    let current = image.iter().filter(|image| !image.may_be_outdated());
+    let with_known_settings: BTreeSet<&str> = current
+        .flat_map(|image| image.partitions().map(|(topic, ..)| topic))
+        .collect();
+    let has_tiered_storage = uses_tiered_storage(store);
+    let may_be_tiered = |topic: String| {
+        let stored = image.as_ref().and_then(|image| image.configs.get(&topic));
+        let mut settings = stored.into_iter().chain(options.topics.get(&topic));
+        let is_local = with_known_settings.contains(topic.as_str()) || topics::is_internal(&topic);
+        settings.any(enables_remote_storage) || !is_local && has_tiered_storage
+    };
+    files.retain(|path| topic_of(&path.parent()).is_some_and(may_be_tiered));
+    Ok(files)
 }
 
 fn enables_remote_storage(settings: &BTreeMap<String, String>) -> bool {

@@ -102,8 +102,10 @@ pub(super) fn earlier_truncation_findings(
         findings.extend(deleted_segments_finding(store, dir, read_mode)?);
         epochs.insert(dir.as_str(), LeaderEpochs::read(store, dir)?);
     }
-    findings.extend(reused_offset_findings(store, options, &epochs)?);
+    // Each kind has its own limit, because the kinds that occur decide the advice.
     findings.truncate(MAX_LISTED);
+    let reused = reused_offset_findings(store, options, &epochs)?;
+    findings.extend(reused.into_iter().take(MAX_LISTED));
     Ok(findings)
 }
 

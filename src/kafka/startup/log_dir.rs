@@ -12,7 +12,7 @@ use crate::kafka::format::layout::{self, DirSuffix, PartitionDirName};
 use crate::kafka::release::{DeletedDirParsing, ReleaseBehavior};
 use crate::kafka::rules;
 use crate::model::{Fact, Location, Rule};
-use crate::store::StorePath;
+use crate::store::{Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A partition folder with its parsed name, or with the exception that loading it will throw.
@@ -355,7 +355,7 @@ impl StartupContext<'_> {
         let entries = self.store.list(&root).unwrap_or_default();
         let mut dirs = Vec::new();
         for entry in entries.into_iter().filter(|entry| entry.is_dir) {
-            if self.policy.knows_remote_cache && entry.name == layout::REMOTE_INDEX_CACHE {
+            if is_remote_cache(&entry.name, &self.policy) {
                 continue;
             }
             let dir = root.join(&entry.name);
@@ -544,6 +544,23 @@ fn has_every_offset_index(file_names: &[String]) -> bool {
         .iter()
         .filter_map(|name| name.strip_suffix(layout::LOG))
         .all(|stem| file_names.contains(&format!("{stem}{}", layout::INDEX)))
+}
+
+fn is_remote_cache(name: &str, policy: &ReleaseBehavior) -> bool {
+    policy.knows_remote_cache && name == layout::REMOTE_INDEX_CACHE
+}
+
+/// Yields the folders whose name fails a startup.
+pub(crate) fn misnamed_folders(
+    store: &Store,
+    policy: &ReleaseBehavior,
+) -> impl Iterator<Item = StorePath> {
+    let entries = store.list(&StorePath::new("")).unwrap_or_default();
+    entries
+        .into_iter()
+        .filter(|entry| entry.is_dir && !is_remote_cache(&entry.name, policy))
+        .filter(|entry| parse_partition_dir_name(&entry.name, policy).is_none())
+        .map(|entry| StorePath::new(&entry.name))
 }
 
 /// Parses the name of a partition folder with the suffixes that the release knows.

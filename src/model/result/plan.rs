@@ -16,6 +16,7 @@ use crate::model::ids;
 use crate::model::replay::trace::LogLine;
 use crate::store::{Store, StorePath};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 /// One repair of a copy of a store, which can be applied on its own or together with others.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -37,6 +38,37 @@ impl Repair {
         }
     }
 
+    /// Joins the first of `repairs` with the others of its kind. One that changes the same file in
+    /// another way is left out, because it was worked out for the unchanged file.
+    pub(crate) fn join_first_kind(repairs: impl IntoIterator<Item = Self>) -> Option<Self> {
+        let mut repairs = repairs.into_iter().peekable();
+        let mut joined = Self::new(&repairs.peek()?.id, Vec::new());
+        let mut changed: BTreeMap<StorePath, Edit> = BTreeMap::new();
+        for mut repair in repairs {
+            if repair.id != joined.id {
+                continue;
+            }
+            repair
+                .edits
+                .retain(|edit| edit.path().and_then(|path| changed.get(path)) != Some(edit));
+            let is_changed = |path: &StorePath| changed.contains_key(path);
+            if repair.edits.iter().flat_map(changed_paths).any(is_changed) {
+                continue;
+            }
+            for edit in &repair.edits {
+                changed.extend(changed_paths(edit).map(|path| (path.clone(), edit.clone())));
+            }
+            joined.append(repair);
+        }
+        Some(joined)
+    }
+
+    /// Adds the edits of `later`, a repair of the same kind.
+    pub(crate) fn append(&mut self, later: Self) {
+        self.edits.extend(later.edits);
+        self.restores = self.restores.saturating_add(later.restores);
+    }
+
     /// Returns the repair that moves the files of `folder` into `home`, and deletes the emptied
     /// folder. Returns `None` if it has no files, or if that would replace something.
     pub(crate) fn move_back(store: &Store, folder: &StorePath, home: &StorePath) -> Option<Self> {
@@ -52,6 +84,14 @@ impl Repair {
         edits.push(Edit::delete(folder.clone()));
         Some(Self::new(ids::REPAIR_FOLDER_BACK, edits))
     }
+}
+
+fn changed_paths(edit: &Edit) -> impl Iterator<Item = &StorePath> {
+    let target = match edit {
+        Edit::Rename { to, .. } => Some(to),
+        _ => None,
+    };
+    edit.path().into_iter().chain(target)
 }
 
 /// A list of repairs, and the simulated result of starting the broker after them.

@@ -21,6 +21,7 @@ use crate::rocketmq::rules;
 use crate::rocketmq::startup::FILES_IGNORED;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 use std::collections::BTreeMap;
+use std::iter::once;
 use std::mem::discriminant;
 use std::rc::Rc;
 
@@ -143,22 +144,22 @@ fn fixed_repair_for_rule(rule: &str) -> Option<Repair> {
     Some(Repair::new(id, vec![edit]))
 }
 
-/// Returns the smallest repair for a file or folder that the broker cannot load.
+/// Returns the smallest repair for a file or folder that the broker cannot load, and for all others
+/// with the same fault.
 fn repair_for_file(
     store: &Store,
     path: StorePath,
     settings: &Settings,
 ) -> Result<Option<Repair>, ReadError> {
-    if let Some(file) = store.get(&path) {
-        return Ok(Some(repair_for_existing_file(
-            store,
-            path,
-            file.size(),
-            settings,
-        )));
+    if store.get(&path).is_some() {
+        let layout = Layout::of(store);
+        return Ok(repair_for_file_kind(store, &layout, &path, settings)
+            .or_else(|| repair_for_files_like(store, &layout, &path, settings)));
     }
     if store.is_dir(&path) {
-        return Ok(Some(repair_for_folder(store, path)));
+        let folders = once(path.clone()).chain(entries_like(store, &path, settings));
+        let repairs = folders.map(|folder| repair_for_folder(store, folder));
+        return Ok(Repair::join_first_kind(repairs));
     }
     // The file that stopped startup is not in the input. Recovery must have created it while
     // dispatching a message with an invalid queue offset.
@@ -188,27 +189,94 @@ fn repair_for_folder(store: &Store, folder: StorePath) -> Repair {
         .unwrap_or_else(|| Repair::new(ids::REPAIR_FOLDER_AWAY, vec![Edit::delete(folder)]))
 }
 
-/// Returns the smallest repair for a file of `size` bytes that the broker cannot load.
-fn repair_for_existing_file(
+/// Returns the other entries of the commit log, or of all queues, that have the same fault as
+/// `rejected`. The broker stops at the first, so no startup shows them.
+fn entries_like(store: &Store, rejected: &StorePath, settings: &Settings) -> Vec<StorePath> {
+    let is_queue = |dir: &StorePath| {
+        dir.parent().parent() == layout::consume_queue_dir() && dir.name().parse::<i32>().is_ok()
+    };
+    let dir = rejected.parent();
+    let (dirs, expected): (Vec<&StorePath>, _) = if dir == layout::commit_log_dir() {
+        (vec![&dir], settings.mapped_file_size_commit_log)
+    } else if is_queue(&dir) {
+        let queues = store.dirs().filter(|dir| is_queue(dir));
+        (queues.collect(), settings.mapped_file_size_consume_queue)
+    } else {
+        return Vec::new();
+    };
+    let fault_of = |path: &StorePath| match store.get(path).map(|file| file.size()) {
+        None => Some(EntryFault::Folder),
+        Some(_) if java::parse_long(path.name()).is_none() => Some(EntryFault::Name),
+        Some(0) => Some(EntryFault::Empty),
+        Some(size) => (size != pos_of(expected.into())).then_some(EntryFault::Size),
+    };
+    let Some(fault) = fault_of(rejected) else {
+        return Vec::new();
+    };
+    let entries = dirs.into_iter().flat_map(|dir| {
+        let entries = store.list(dir).unwrap_or_default().into_iter();
+        entries.map(|entry| dir.join(&entry.name))
+    });
+    entries
+        .filter(|path| path != rejected && fault_of(path) == Some(fault))
+        .collect()
+}
+
+/// Why the broker cannot load an entry of the commit log's or a queue's directory.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum EntryFault {
+    Folder,
+    Name,
+    Empty,
+    Size,
+}
+
+/// Returns the repair that concerns all files with the role of `rejected`, if it needs one.
+fn repair_for_file_kind(
     store: &Store,
-    path: StorePath,
-    size: u64,
+    layout: &Layout,
+    rejected: &StorePath,
     settings: &Settings,
-) -> Repair {
-    let layout = Layout::of(store);
-    let role = layout.role(&path);
+) -> Option<Repair> {
+    let role = layout.role(rejected);
     if role == FileRole::Beside(AuxiliaryStore::QueueExtension) {
-        return extension_file_repair(store, &layout, settings);
+        return Some(extension_file_repair(store, layout, settings));
     }
-    if let Some(edit) = file_size_setting_edit(store, &layout, &role, settings) {
-        return Repair::new(ids::REPAIR_AS_FILES_ARE, vec![edit]);
+    let edit = file_size_setting_edit(store, layout, &role, settings)?;
+    Some(Repair::new(ids::REPAIR_AS_FILES_ARE, vec![edit]))
+}
+
+/// Returns one repair for the file `rejected`, and for the others with the same fault.
+fn repair_for_files_like(
+    store: &Store,
+    layout: &Layout,
+    rejected: &StorePath,
+    settings: &Settings,
+) -> Option<Repair> {
+    let size = store.get(rejected)?.size();
+    let first = repair_for_one_file(layout, rejected.clone(), size, settings);
+    // Once a log file that overlaps another is deleted, the next one may no longer overlap.
+    let is_overlapping = size > 0 && java::parse_long(rejected.name()).is_some();
+    if is_overlapping && first.id == ids::REPAIR_FILE_AWAY {
+        return Some(first);
     }
+    let others = entries_like(store, rejected, settings).into_iter();
+    let others = others.filter_map(|path| {
+        let size = store.get(&path)?.size();
+        Some(repair_for_one_file(layout, path, size, settings))
+    });
+    Repair::join_first_kind(once(first).chain(others))
+}
+
+/// Returns the smallest repair for a file of `size` bytes that the broker cannot load.
+fn repair_for_one_file(layout: &Layout, path: StorePath, size: u64, settings: &Settings) -> Repair {
+    let role = layout.role(&path);
     let log_file_size = settings.mapped_file_size_commit_log;
     let (id, edit) = match role {
         // Only the file's size is wrong, so resize it. The recovery scan will find where its data
         // ends.
         FileRole::CommitLog { start: Some(start) }
-            if size > 0 && !is_inside_log_file(&layout, start, log_file_size) =>
+            if size > 0 && !is_inside_log_file(layout, start, log_file_size) =>
         {
             let length = pos_of(log_file_size.into());
             (ids::REPAIR_FILE_LENGTH, Edit::Truncate { path, length })

@@ -38,7 +38,11 @@ pub fn repair_instruction(remedy: &Repair, language: Language) -> Sentence {
 /// shown with both names, and a moved one by both folders.
 fn list_changed_files(edits: &[Edit], language: Language) -> String {
     const MAX_NAMED_FILES: usize = 3;
-    let is_emptied = |folder: &StorePath| matches!(edits.first(), Some(Edit::Rename { path, .. }) if path.below(folder).is_some());
+    let is_emptied = |folder: &StorePath| {
+        let moves_out =
+            |edit: &Edit| matches!(edit, Edit::Rename { path, .. } if path.below(folder).is_some());
+        edits.iter().any(moves_out)
+    };
     let name = |edit: &Edit| match edit {
         Edit::Rename { path, to } if path.parent() != to.parent() => {
             Some(format!("{} → {}", path.parent(), to.parent()))
