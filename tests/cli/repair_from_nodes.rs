@@ -28,3 +28,21 @@ fn a_repair_that_leaves_a_tail_uncopied_says_so_each_time() {
         720
     );
 }
+
+#[test]
+fn a_node_can_come_from_a_pipe_and_an_incomplete_repair_is_not_verified() {
+    let store = operation("kafka-big-tail", "n2");
+    let script = r#"tar -cf - -C store/n1 data | "$0" repair "$@" /dev/stdin store/n3/data \
+        --in-place --undo undo.zip --json"#;
+    let output = std::process::Command::new("sh")
+        .args(["-c", script, env!("CARGO_BIN_EXE_storescope")])
+        .args(&store.options)
+        .arg(&store.store)
+        .current_dir(store.folder.path())
+        .output()
+        .unwrap();
+    assert_eq!(output.status.code(), Some(1), "{output:?}");
+    let answer: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
+    assert_ne!(answer["uncopied"], serde_json::json!([]), "{output:?}");
+    assert_eq!(answer["verified"], false);
+}

@@ -38,7 +38,19 @@ pub fn list_files(paths: &[PathBuf]) -> Result<Store, String> {
 /// Opens the store that the arguments name, for the analysis that their command needs. The settings
 /// of its configuration file are added to the arguments.
 pub fn open_for_command(args: &mut Args) -> Result<Analysis, String> {
-    let analysis = open_with_replicas(args, &args.paths, &args.options)?;
+    open_with_other_nodes(args).map(|(analysis, _)| analysis)
+}
+
+/// Like [`open_for_command`]. If the command can repair from other nodes, it attaches those that
+/// the arguments name, and also returns them.
+pub fn open_with_other_nodes(args: &mut Args) -> Result<(Analysis, OtherNodes), String> {
+    let analysis = open(&args.paths, &args.options)?.with_scope(args.assessment_scope());
+    let others = if args.chooses_plan() {
+        OtherNodes::open(args)?
+    } else {
+        OtherNodes::default()
+    };
+    let analysis = others.attach_to(analysis, args.language)?;
     args.options.clone_from(analysis.options());
     let analysis = analysis.with_options(&args.startup_options());
     let analysis = analysis.with_state(args.command == Command::Recover && args.includes_state);
@@ -50,13 +62,11 @@ pub fn open_for_command(args: &mut Args) -> Result<Analysis, String> {
         Command::Repair,
     ]
     .contains(&args.command);
-    Ok(match is_for_operator {
-        true => {
-            let invocation = invocation(args, analysis.opened());
-            analysis.with_invocation(invocation)
-        }
-        false => analysis,
-    })
+    if !is_for_operator {
+        return Ok((analysis, others));
+    }
+    let invocation = invocation(args, analysis.opened());
+    Ok((analysis.with_invocation(invocation), others))
 }
 
 /// Returns how a suggested command names the store of `args`.
@@ -77,34 +87,44 @@ fn invocation(args: &Args, opened: &OpenedStore) -> Invocation {
     }
 }
 
-/// Like [`open`], in the command's scope. If the command can repair from other nodes, it attaches
-/// those that the arguments name.
-pub fn open_with_replicas(
-    args: &Args,
-    paths: &[PathBuf],
-    options: &RecoveryOptions,
-) -> Result<Analysis, String> {
-    let analysis = open(paths, options)?.with_scope(args.assessment_scope());
-    if !args.chooses_plan() {
-        return Ok(analysis);
+/// The stores of the other nodes, each with its name. They are opened once, because a pipe cannot
+/// be read again, and an archive would be extracted again.
+#[derive(Default)]
+pub struct OtherNodes(pub Vec<(String, Analysis)>);
+
+impl OtherNodes {
+    /// Opens the other nodes that the arguments name.
+    pub fn open(args: &Args) -> Result<Self, String> {
+        let mut nodes = Vec::new();
+        for paths in &args.other_stores {
+            let name = paths[0].display().to_string();
+            nodes.push((name, open(paths, &RecoveryOptions::default())?));
+        }
+        Ok(Self(nodes))
     }
-    let mut replicas = Vec::new();
-    for replica_paths in &args.other_stores {
-        let replica = open(replica_paths, &RecoveryOptions::default())?;
-        let name = replica_paths[0].display().to_string();
-        match analysis.check_replica(&name, &replica) {
-            Ok(()) => replicas.push(replica),
-            Err(ReplicaError::OtherGroup(why)) => {
-                return Err(explain_why_not_comparable(&why, args.language));
-            }
-            Err(ReplicaError::NotAStore { broker }) => {
-                return Err(format!(
-                    "{name} is not a {broker} store, so it cannot serve as a replica"
-                ));
+
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// Returns `analysis` with these nodes as its replicas, unless one cannot be its replica.
+    pub fn attach_to(&self, analysis: Analysis, language: Language) -> Result<Analysis, String> {
+        let mut replicas = Vec::new();
+        for (name, replica) in &self.0 {
+            match analysis.check_replica(name, replica) {
+                Ok(()) => replicas.push(replica.with_options(replica.options())),
+                Err(ReplicaError::OtherGroup(why)) => {
+                    return Err(explain_why_not_comparable(&why, language));
+                }
+                Err(ReplicaError::NotAStore { broker }) => {
+                    return Err(format!(
+                        "{name} is not a {broker} store, so it cannot serve as a replica"
+                    ));
+                }
             }
         }
+        Ok(analysis.with_replicas(&replicas))
     }
-    Ok(analysis.with_replicas(&replicas))
 }
 
 /// Opens the store at `paths`, and queues the notes about that input.

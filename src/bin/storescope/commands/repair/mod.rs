@@ -16,7 +16,7 @@ mod uncopied;
 use super::recovery::run_after_startup;
 use crate::args::Args;
 use crate::exit::usage_error;
-use crate::input::open_for_command;
+use crate::input::{OtherNodes, open_with_other_nodes};
 use crate::output_file::ensure_outside_stores;
 use crate::progress::{with_copy_progress, with_read_progress};
 use crate::repair_mode::Mode;
@@ -203,21 +203,22 @@ fn written(args: &Args, place: WrittenTo, promise: Promise) -> Ending {
         place,
         promise,
         options: args.startup_options(),
+        other_nodes: None,
     }))
 }
 
 /// Analyses the store, and runs `action` on the chosen plan if that changes any file.
 fn with_plan(typed: &Args, action: impl FnOnce(Chosen<'_>) -> Result<Ending>) -> Result<Ending> {
     let mut args = typed.clone();
-    let analysis = match open_for_command(&mut args) {
-        Ok(analysis) => analysis,
+    let (analysis, other_nodes) = match open_with_other_nodes(&mut args) {
+        Ok(opened) => opened,
         Err(error) => return Ok(Ending::Printed(usage_error(&error))),
     };
     let run = || {
         let choice = Choice::select(&args, &analysis)?;
         let promise = Promise::of(&analysis, &choice)?;
         if choice.plan.steps().all(|step| step.path().is_none()) {
-            let uncopied = uncopied::find(&args, &analysis);
+            let uncopied = uncopied::find(&args, &analysis, &other_nodes);
             let status = Report::new(&args, &promise).print_unchanged(&choice, uncopied);
             return Ok(Ending::Printed(status));
         }
@@ -225,6 +226,7 @@ fn with_plan(typed: &Args, action: impl FnOnce(Chosen<'_>) -> Result<Ending>) ->
         action(Chosen {
             args: &args,
             analysis: &analysis,
+            other_nodes: &other_nodes,
             target: Target::locate(&args, &analysis, choice.plan, release)?,
             choice,
             promise,
@@ -235,6 +237,9 @@ fn with_plan(typed: &Args, action: impl FnOnce(Chosen<'_>) -> Result<Ending>) ->
         ending = Some(run());
         ExitCode::SUCCESS
     });
+    if let Some(Ok(Ending::Written(written))) = &mut ending {
+        written.other_nodes = Some(other_nodes);
+    }
     ending.unwrap_or(Ok(Ending::Printed(status)))
 }
 
@@ -242,6 +247,7 @@ fn with_plan(typed: &Args, action: impl FnOnce(Chosen<'_>) -> Result<Ending>) ->
 struct Chosen<'a> {
     args: &'a Args,
     analysis: &'a Analysis,
+    other_nodes: &'a OtherNodes,
     choice: Choice<'a>,
     promise: Promise,
     target: Target<'a>,
@@ -251,11 +257,16 @@ impl Chosen<'_> {
     fn print(&self) -> Result<Ending> {
         let links = self.target.links()?;
         let report = Report::new(self.args, &self.promise);
-        let repaired = self
-            .analysis
-            .with_plan(self.choice.plan)
-            .map_err(Error::other)?;
-        let uncopied = uncopied::find(self.args, &repaired);
+        let uncopied = if self.other_nodes.is_empty() {
+            Ok(Vec::new())
+        } else {
+            let repaired = self.analysis.with_plan(self.choice.plan);
+            uncopied::find(
+                self.args,
+                &repaired.map_err(Error::other)?,
+                self.other_nodes,
+            )
+        };
         let status = report.print_changes(&self.choice, &self.target, &links, uncopied);
         Ok(Ending::Printed(status))
     }

@@ -158,7 +158,8 @@ impl<'a> Report<'a> {
         }
         let action = self.advice.as_ref().map(|advice| advice.action);
         let is_ready = action == Some(AdvisedAction::Start);
-        let status = attention_status(!(self.is_verified && is_ready && is_complete));
+        self.is_verified &= is_complete;
+        let status = attention_status(!(self.is_verified && is_ready));
         self.finish(status)
     }
 

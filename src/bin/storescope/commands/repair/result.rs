@@ -6,7 +6,7 @@ use super::promise::Promise;
 use super::settings::PathSettings;
 use super::uncopied::{self, UncopiedLog};
 use crate::args::{Args, Command};
-use crate::input::{note_ignored_input, open_for_command, open_with_replicas};
+use crate::input::{OtherNodes, note_ignored_input, open_for_command};
 use crate::progress::with_read_progress;
 use crate::store_writer::links::Link;
 use crate::store_writer::{Error, UndoFile};
@@ -23,6 +23,8 @@ pub struct Written {
     pub promise: Promise,
     /// The options of the plan, including the settings of the original's configuration file.
     pub options: RecoveryOptions,
+    /// It is `None` if this run has completed an interrupted repair without opening them.
+    pub other_nodes: Option<OtherNodes>,
 }
 
 pub enum WrittenTo {
@@ -50,13 +52,23 @@ impl Written {
         if let WrittenTo::Copy { folder, .. } = &self.place {
             args.paths = vec![folder.clone()];
         }
+        let opened;
+        let others = match &self.other_nodes {
+            Some(others) => Ok(others),
+            None => {
+                opened = OtherNodes::open(typed);
+                opened.as_ref()
+            }
+        };
         let mut recover = || {
             let analysis = open_for_command(&mut args).map_err(unread)?;
             let outcome = with_read_progress(|progress| analysis.outcome(progress));
             let outcome = outcome.map_err(unread)?;
             let plans = analysis.plans(&mut drop).map_err(unread)?.to_vec();
             note_ignored_input(&args, &outcome);
-            let uncopied = uncopied::find(&args, &analysis);
+            let uncopied = others
+                .map_err(uncopied::not_compared)
+                .and_then(|others| uncopied::find(&args, &analysis, others));
             Ok((
                 analysis,
                 Recovered {
@@ -69,7 +81,8 @@ impl Written {
         match recover() {
             Ok((analysis, recovered)) => {
                 let messages = self.ensure_messages_remain(&analysis);
-                let losses = || self.ensure_losses_as_promised(typed, &args.paths, analysis);
+                let losses =
+                    || self.ensure_losses_as_promised(typed, analysis, others.map_err(unread)?);
                 (Some(recovered), messages.and_then(|()| losses()))
             }
             Err(error) => (None, Err(error)),
@@ -93,8 +106,8 @@ impl Written {
     fn ensure_losses_as_promised(
         &self,
         typed: &Args,
-        paths: &[PathBuf],
         result: Analysis,
+        others: &OtherNodes,
     ) -> Result<()> {
         let Some(promised) = self.promise.user_lost else {
             return Ok(());
@@ -104,13 +117,12 @@ impl Written {
             ..self.options.clone()
         };
         let steps = &self.promise.steps;
-        let as_planned = if typed.other_stores.is_empty() {
-            result.with_options(&options)
-        } else {
-            open_with_replicas(typed, paths, &options).map_err(unread)?
-        };
+        let as_planned = result.with_options(&options);
+        let as_planned = others
+            .attach_to(as_planned, typed.language)
+            .map_err(unread)?;
         let as_planned = as_planned.with_settings_of(steps);
-        let is_known = typed.other_stores.is_empty() && as_planned.options() == result.options();
+        let is_known = others.is_empty() && as_planned.options() == result.options();
         let analysis = if is_known { &result } else { &as_planned };
         let plans = with_read_progress(|progress| analysis.plans(progress)).map_err(unread)?;
         // These files are already repaired, so the plan without repairs describes their startup.

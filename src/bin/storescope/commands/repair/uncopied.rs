@@ -3,7 +3,7 @@
 use super::Result;
 use crate::args::Args;
 use crate::commands::replicas::compare_replica_logs;
-use crate::input;
+use crate::input::OtherNodes;
 use crate::store_writer::Error;
 use serde::Serialize;
 use storescope::broker::RecoveryOptions;
@@ -18,12 +18,11 @@ pub struct UncopiedLog {
     missing: u64,
 }
 
-/// Compares `node` with the other nodes that the arguments name.
-pub fn find(args: &Args, node: &Analysis) -> Result<Vec<UncopiedLog>> {
-    if args.other_stores.is_empty() {
+/// Compares `node` with the `others`.
+pub fn find(args: &Args, node: &Analysis, others: &OtherNodes) -> Result<Vec<UncopiedLog>> {
+    if others.is_empty() {
         return Ok(Vec::new());
     }
-    let failed = |why: String| Error::new(keys::REPAIR_UNCOMPARED, facts! { why = why });
     // Each node has its own settings.
     let options = RecoveryOptions {
         release: node.options().release.clone(),
@@ -33,11 +32,10 @@ pub fn find(args: &Args, node: &Analysis) -> Result<Vec<UncopiedLog>> {
         args.path.display().to_string(),
         node.with_options(node.options()),
     )];
-    for paths in &args.other_stores {
-        let other = input::open(paths, &options).map_err(failed)?;
-        nodes.push((paths[0].display().to_string(), other));
+    for (name, other) in &others.0 {
+        nodes.push((name.clone(), other.with_options(&options)));
     }
-    let comparison = compare_replica_logs(args, &nodes).map_err(failed)?;
+    let comparison = compare_replica_logs(args, &nodes).map_err(not_compared)?;
     let logs = comparison
         .shortfalls_of(0)
         .map(|(log, missing)| UncopiedLog {
@@ -45,6 +43,11 @@ pub fn find(args: &Args, node: &Analysis) -> Result<Vec<UncopiedLog>> {
             missing,
         });
     Ok(logs.collect())
+}
+
+/// Says why the nodes could not be compared.
+pub fn not_compared(why: impl ToString) -> Error {
+    Error::new(keys::REPAIR_UNCOMPARED, facts! { why = why.to_string() })
 }
 
 /// Says what the node lacks, and what to do about it.
