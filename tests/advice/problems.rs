@@ -153,3 +153,13 @@ fn check_names_what_it_has_not_checked() {
         "{text}"
     );
 }
+
+#[test]
+fn a_startup_that_fails_also_counts_the_records_that_are_already_missing() {
+    let store = crate::support::incidents::incident("kafka-powercut-jbod");
+    assert_says(
+        &store,
+        &["truncate 323 intact records", "A repair saves 323."],
+    );
+    assert_eq!(crate::support::steps::stated_losses(&store), [493, 170]);
+}

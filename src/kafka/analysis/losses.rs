@@ -195,16 +195,12 @@ pub(crate) fn scan_losses_as_consumer(
 ) -> Result<ConsumerVisibleProblems, ReadError> {
     let outcome = &recovery.outcome;
     let serves = outcome.end.gets_ready();
+    // A startup that fails serves nothing, so an intact record counts only if it is truncated. One
+    // that is already missing counts as under any other plan.
     let visit = &mut |loss: Loss| {
-        if serves || loss.fate == LossFate::Cut {
+        if serves || loss.fate == LossFate::Cut || !loss.readable {
             visit(loss);
         }
-    };
-    let is_truncated = |dir: &StorePath| {
-        outcome
-            .partitions
-            .iter()
-            .any(|log| log.name == dir.as_str() && log.cut_bytes() > 0)
     };
     let loaded = recovery.memory.downcast_ref::<LoadedBroker>();
     let (Some(loaded), Some(stage)) = (loaded, recovery.stages.first()) else {
@@ -221,11 +217,7 @@ pub(crate) fn scan_losses_as_consumer(
     // The progress total doubles because the log is read twice: once to find the offsets that
     // existed, and once as a consumer.
     scan.broker.read.of = scan.broker.read.of.saturating_mul(2);
-    for partition in loaded
-        .partitions
-        .iter()
-        .filter(|log| serves || is_truncated(&log.dir))
-    {
+    for partition in &loaded.partitions {
         // Consumers never read `-future`, `-delete` or `-stray` folders, or a deleted topic.
         if partition.name.mark == DirSuffix::None
             && !loaded.history.retired.contains(&partition.dir)
