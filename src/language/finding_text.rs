@@ -55,6 +55,11 @@ kinds! {
     Command = "command",
     /// The command for older versions of the broker, whose findings have its values instead.
     OlderCommand = "command.older",
+    /// One command for several findings whose values in it are the same. Its word `{parts}` stands
+    /// for the `CommandPart` of each.
+    JointCommand = "command.joint",
+    /// What one finding adds to its `JointCommand`.
+    CommandPart = "command.part",
     /// How to obtain a complete result.
     Fix = "fix",
     /// The short form of a plan's condition.

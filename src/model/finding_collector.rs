@@ -15,9 +15,18 @@ pub struct FindingCollector {
     findings: Vec<Finding>,
     /// History is counted apart, so that it cannot crowd out a fault with the same id.
     counts: BTreeMap<(&'static str, bool), u64>,
+    keeps_all: bool,
 }
 
 impl FindingCollector {
+    /// Creates a collector without the limit, for findings from which a decision follows.
+    pub(crate) fn unlimited() -> Self {
+        Self {
+            keeps_all: true,
+            ..Self::default()
+        }
+    }
+
     /// Counts a finding, and keeps it unless its kind has reached the limit.
     pub fn add(&mut self, id: &'static str, severity: Severity, place: Location, facts: Facts) {
         self.add_with_origin(id, severity, place, facts, false);
@@ -33,7 +42,9 @@ impl FindingCollector {
         history: bool,
     ) {
         let count = self.counts.entry((id, history)).or_default();
-        *count = count.saturating_add(1);
+        if !self.keeps_all {
+            *count = count.saturating_add(1);
+        }
         if *count <= MAX_LISTED {
             let finding = Finding::new(id, severity, Some(place), facts);
             self.findings.push(Finding { history, ..finding });

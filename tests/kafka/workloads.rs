@@ -1,6 +1,6 @@
 //! The advice for Kafka Streams, share groups and tiered storage, on stores of real brokers.
 
-use crate::support::incidents::{json, overwrite, site};
+use crate::support::incidents::{json, operation, overwrite, site};
 use crate::support::scratch::{Scratch, stdout};
 use crate::support::steps::{assert_says, commands, run_printed_repair, screen};
 use serde_json::{Value, json};
@@ -174,7 +174,7 @@ fn truncated_share_state_is_named_by_its_group() {
 }
 
 #[test]
-fn share_state_that_is_truncated_entirely_leaves_the_reset_policy() {
+fn share_state_that_is_truncated_entirely_stops_its_group() {
     let store = site("kafka-share-page");
     let folder = store.store.join("__share_group_state-0");
     for file in fs::read_dir(&folder).unwrap() {
@@ -185,7 +185,45 @@ fn share_state_that_is_truncated_entirely_leaves_the_reset_policy() {
         }
     }
     let findings = json(&store, "offsets")["findings"].to_string();
+    assert!(findings.contains("k-share-uninitialized"), "{findings}");
+
+    // Without the group coordinator's record, the state will be initialized again.
+    for number in 0..50 {
+        let offsets = store.store.join(format!("__consumer_offsets-{number}"));
+        if offsets.exists() {
+            fs::remove_dir_all(offsets).unwrap();
+        }
+    }
+    let findings = json(&store, "offsets")["findings"].to_string();
     assert!(findings.contains("k-share-state-gone"), "{findings}");
+}
+
+/// The real broker logged "Read on uninitialized share partition". On 4.2, a reset cured it.
+#[test]
+fn a_share_group_without_state_receives_nothing_until_it_is_reset() {
+    let store = operation("kafka-share-state-empty", "");
+    let stops = "share group workers will receive nothing from jobs-0";
+    assert_says(&store, &[stops, "only from version 4.2"]);
+    assert!(!screen(&store).contains("may arrive again"));
+    assert_eq!(commands(&json(&store, "recover")), [""; 0]);
+
+    let answer = json(&store.with("--broker kafka-4.2.0"), "recover");
+    let reset = "kafka-share-groups.sh --bootstrap-server HOST:PORT --group workers --topic jobs:0 \
+                 --reset-offsets --to-earliest --execute";
+    assert_eq!(commands(&answer), [reset]);
+}
+
+/// On Kafka 4.1.1, a reader with `earliest` looped, and never got the records after the gap.
+#[test]
+fn a_gap_in_the_remote_metadata_stops_consumers_before_the_later_records() {
+    let store = operation("kafka-remote-metadata-gap", "");
+    let parts = [
+        "will not get past offset 432",
+        "the 172 records after that gap",
+        "set its committed offset to 632",
+    ];
+    assert_says(&store, &parts);
+    assert!(json(&store, "recover").to_string().contains("k-remote-gap"));
 }
 
 /// Without metadata, a partition belongs to the topic that its folder names.

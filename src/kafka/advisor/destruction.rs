@@ -4,9 +4,9 @@ use crate::decode::num::pos_of;
 use crate::kafka::analysis::consumer::{LoadedBroker, ServedPartition};
 use crate::kafka::analysis::{metadata, tiered};
 use crate::kafka::format::layout;
+use crate::model::Outcome;
 use crate::model::result::destruction::{Deletion, Destruction, DestructionRules};
 use crate::model::result::effects::ReplicationRole;
-use crate::model::{Fact, Outcome};
 use crate::store::StorePath;
 
 pub(super) fn rules(outcome: &Outcome, loaded: &LoadedBroker) -> DestructionRules {
@@ -27,19 +27,23 @@ pub(super) fn rules(outcome: &Outcome, loaded: &LoadedBroker) -> DestructionRule
             .chain([(StorePath::new(layout::METADATA_DIR), of_metadata)])
             .collect(),
         deleted_logs: logs.filter(is_deleted).map(|log| log.dir.clone()).collect(),
+        renames_deleted_logs: loaded.policy.knows_stray,
         remains_from: None,
         offsets_topic: Some(layout::GROUPS_TOPIC),
         deletions: (truncated_metadata(outcome).into_iter())
             .filter(|_| !loaded.has_other_controllers)
-            .chain(tiered::remote_deletions(outcome))
+            .chain(tiered::remote_deletions(loaded))
             .collect(),
     }
 }
 
 fn truncated_metadata(outcome: &Outcome) -> Option<Deletion> {
     let cause = metadata::truncation_finding(&outcome.partitions)?;
-    let number = |name| cause.facts.get(name).and_then(Fact::as_number);
-    let [end, offsets] = ["end", "offsets"].map(|name| number(name).unwrap_or(0));
+    let truncated = metadata::truncated_offsets(&outcome.partitions)?;
+    let (end, offsets) = (
+        truncated.start,
+        truncated.end.saturating_sub(truncated.start),
+    );
     Some(Deletion {
         cause,
         log: StorePath::new(layout::METADATA_DIR),

@@ -11,12 +11,13 @@ use crate::advice::problems::partition_of;
 use crate::broker::RecoveryOptions;
 use crate::broker::advisor::{SimulatedStartup, StartupImpact};
 use crate::contents::consumer_offsets::ConsumerOffsets;
-use crate::decode::num::{pos_of, u64_of};
+use crate::decode::num::u64_of;
 use crate::facts;
 use crate::kafka::analysis::consumer::{LoadedBroker, ServedPartition};
 use crate::kafka::analysis::{hanging, metadata, retention};
 use crate::kafka::{consumer_offsets, ids, repairs};
 use crate::model::Outcome;
+use crate::model::finding_collector::FindingCollector;
 use crate::model::result::destruction::{Deletion, Destruction};
 use crate::model::result::effects::{ReplicationRole, StartupSideEffects};
 use crate::model::result::losses::{Loss, LossEvidence, LossFate, LossKind};
@@ -49,7 +50,8 @@ pub(super) fn assess_impact(
     let scan = scan_losses(trial.examined, recovery, options, track_and_visit, progress)?;
     partitions.add_truncated_followers();
 
-    let offsets = consumer_offsets::consumer_offsets(trial.edited, recovery, options)?;
+    let all = FindingCollector::unlimited();
+    let offsets = consumer_offsets::collect_consumer_offsets(trial.edited, recovery, options, all)?;
     let forecast = match trial.time_ms {
         Some(time_ms) => retention::predict_retention_deletions(trial.edited, recovery, time_ms),
         None => RetentionForecast::default(),
@@ -333,10 +335,8 @@ impl<'t> AffectedPartitions<'t> {
         if self.loaded.has_other_controllers {
             return Ok(replaced);
         }
-        let truncated = self
-            .metadata_truncation()
-            .and_then(|finding| finding.facts.get("offsets")?.as_number());
-        let mut lost = pos_of(truncated.unwrap_or(0));
+        let truncated = metadata::truncated_offsets(&self.trial.started.outcome.partitions);
+        let mut lost = truncated.map_or(0, |offsets| offsets.end.abs_diff(offsets.start));
         if self.logs.values().any(|log| log.is_stray_only_copy()) {
             let (store, read_mode) = (self.trial.edited, self.loaded.policy.read_mode);
             lost = lost.max(repairs::count_records_in_lost_tail(store, read_mode)?);

@@ -1,6 +1,7 @@
 //! Says what it means when a topic with a known purpose loses records.
 
 use crate::facts;
+use crate::kafka::format::layout;
 use crate::kafka::repairs::partition_dir_of;
 use crate::kafka::topics::{self, Reader};
 use crate::model::finding::FindingRole;
@@ -45,8 +46,16 @@ impl KnownTopicLosses {
     pub fn into_findings<'f>(self, precise: impl Iterator<Item = &'f Finding>) -> Vec<Finding> {
         let mut findings = self.0;
         for finding in precise.filter(|it| it.is_serious() && it.is(FindingRole::FollowsLoss)) {
-            if let Some(path) = finding.facts.get("path").and_then(Fact::as_text) {
-                findings.remove(&StorePath::new(path));
+            let path = finding
+                .place
+                .as_ref()
+                .map_or("", |place| place.file.as_str());
+            let folder = path.split('/').next().unwrap_or_default();
+            // A finding in an application's topic is about a group that reads it, not its purpose.
+            if layout::parse_dir_name(folder, &[])
+                .is_some_and(|name| topics::is_internal(&name.topic))
+            {
+                findings.remove(&StorePath::new(folder));
             }
         }
         findings.into_values().collect()

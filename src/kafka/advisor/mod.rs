@@ -16,7 +16,7 @@ use super::analysis::consumer::{LoadedBroker, ServedPartition};
 use super::analysis::losses::{self, ConsumerVisibleProblems};
 use super::analysis::offset_evidence::InputSegment;
 use super::analysis::stray;
-use super::analysis::tiered::{self, DamagedRemoteMetadata};
+use super::analysis::tiered::{self, DamagedRemoteMetadata, HiddenRemoteRecords};
 use super::format::layout;
 use super::{consumer_offsets, repairs};
 use crate::broker::advisor::{
@@ -166,7 +166,8 @@ pub(super) struct LossScanResult {
 }
 
 /// Reads every partition as a consumer would after startup, and passes every lost record to
-/// `visit`. If the broker does not start, those are the records that it has truncated.
+/// `visit`. If the broker does not start, those are the records that it has truncated, and
+/// those that are already missing.
 pub(super) fn scan_losses(
     original: &Store,
     recovery: &RecoveryResult,
@@ -201,7 +202,7 @@ pub(super) fn scan_losses(
         progress,
     )?;
     (problems.unlisted.iter()).for_each(|loss| known_topics.add(loss));
-    let mut hidden_remote = Vec::new();
+    let mut hidden_remote = HiddenRemoteRecords::default();
     if let Some(stage) = recovery.stages.first()
         && recovery.outcome.end.gets_ready()
         && (loaded.partitions.iter()).any(|log| log.remote_start.is_some())
@@ -218,7 +219,6 @@ pub(super) fn scan_losses(
         hidden_remote = tiered::scan_unreachable_records(
             original,
             &stage.after,
-            &recovery.outcome,
             loaded,
             &Vec::from_iter(metadata),
             visit,
@@ -226,10 +226,12 @@ pub(super) fn scan_losses(
     }
     let blocking = count_blocking_locations(recovery, loaded, damaged, &problems)?;
     Ok(LossScanResult {
-        blocking: blocking.saturating_add(u64_of(problems.outdated_fillers.len())),
+        blocking: blocking
+            .saturating_add(u64_of(problems.outdated_fillers.len()))
+            .saturating_add(hidden_remote.blocked_partitions),
         problems,
         known_topics,
-        hidden_remote,
+        hidden_remote: hidden_remote.findings,
     })
 }
 

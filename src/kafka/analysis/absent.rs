@@ -1,7 +1,7 @@
 //! Finds the partitions, segments and metadata that other files show to have existed. The broker
 //! notices none of this, and starts with an empty log in their place.
 
-use crate::broker::RecoveryOptions;
+use super::metadata::MetadataLoss;
 use crate::facts;
 use crate::kafka::format::checkpoint::{self, epoch_entry};
 use crate::kafka::format::index::OFFSET_ENTRY;
@@ -9,7 +9,6 @@ use crate::kafka::format::layout::{self, DirSuffix, SnapshotState};
 use crate::kafka::history::{History, checkpointed_partitions};
 use crate::kafka::ids;
 use crate::kafka::open::cluster::{is_kraft_meta_properties, is_zookeeper_directory};
-use crate::kafka::open::missing_directories::lists_directories;
 use crate::kafka::open::replicas::NodeReplicationState;
 use crate::kafka::startup::batches::read_small_file;
 use crate::kafka::topics;
@@ -22,12 +21,10 @@ use std::collections::BTreeSet;
 /// What a startup has found, from which the absent parts follow.
 pub(crate) struct AbsenceCheck<'a> {
     pub store: &'a Store,
-    pub options: &'a RecoveryOptions,
     pub partitions: &'a [PartitionFate],
     pub replicas: &'a NodeReplicationState,
     pub history: &'a History,
-    /// True if the node has no metadata at all after recovery.
-    pub lacks_metadata: bool,
+    pub metadata_loss: Option<MetadataLoss>,
 }
 
 impl AbsenceCheck<'_> {
@@ -131,11 +128,7 @@ impl AbsenceCheck<'_> {
     fn absent_metadata_log(&self) -> Option<Absence> {
         let meta = StorePath::new(layout::META_PROPERTIES);
         let dir = StorePath::new(layout::METADATA_DIR);
-        // Without `log.dirs`, the log may be in a directory that was not provided.
-        let is_known_absent = self.store.is_dir(&dir) || lists_directories(self.options);
-        if !self.lacks_metadata
-            || self.replicas.has_other_controllers
-            || !is_known_absent
+        if self.metadata_loss != Some(MetadataLoss::Absent)
             || !is_kraft_meta_properties(self.store, &meta)
         {
             return None;
@@ -178,14 +171,14 @@ struct Absence {
     witness: StorePath,
 }
 
-/// Yields the first hundred `items`, those of users' topics before the others.
+/// Yields `items`, those of users' topics before the others. None is left out, because the advice
+/// depends on this node's role for each partition.
 pub(super) fn users_first<T>(
     mut items: Vec<T>,
     path: impl Fn(&T) -> &StorePath,
 ) -> impl Iterator<Item = T> {
-    const MAX_LISTED: usize = 100;
     items.sort_by_key(|item| is_internal(path(item)));
-    items.into_iter().take(MAX_LISTED)
+    items.into_iter()
 }
 
 /// Reports each of `absences`, with the number of all.

@@ -6,6 +6,7 @@
 //! `read_committed` filtering is not applied here.
 
 use super::offset_set::OffsetSet;
+use super::tiered::LostEpochs;
 use crate::kafka::format::batch::{CODEC_MASK, HEADER};
 use crate::kafka::format::compression::Codec;
 use crate::kafka::format::layout::{DirSuffix, PartitionDirName, TRANSACTIONS_TOPIC};
@@ -21,7 +22,7 @@ use crate::kafka::startup::load_log::PartitionLog;
 use crate::kafka::startup::parallel_crc::{BatchScanner, VerifiedBatches, is_compressed};
 use crate::kafka::startup::segment::Segments;
 use crate::kafka::startup::{BrokerException, StartupContext, StartupResult, none_if_thrown};
-use crate::kafka::topics::REMOTE_METADATA_TOPIC;
+use crate::kafka::topics::{REMOTE_METADATA_TOPIC, SHARE_STATE_TOPIC};
 use crate::model::Progress;
 use crate::model::result::claim::{Checked, ClaimSubject};
 use crate::model::result::effects::ReplicationRole;
@@ -164,6 +165,10 @@ pub(crate) struct LoadedBroker {
     pub is_only_transaction_coordinator: bool,
     /// True if no other node has metadata of remote storage.
     pub has_all_remote_metadata: bool,
+    /// True if no other node has the state of a share group.
+    pub has_all_share_state: bool,
+    /// The tiered partitions that lack the leader epochs of remote records.
+    pub lost_epochs: Vec<LostEpochs>,
     /// True if the metadata log shows the settings of each topic.
     pub knows_topic_settings: bool,
     /// The name of each topic that the partitions or the metadata show, by its id.
@@ -218,6 +223,8 @@ impl LoadedBroker {
                 .collect(),
             is_only_transaction_coordinator: has_only_copy(TRANSACTIONS_TOPIC),
             has_all_remote_metadata: has_only_copy(REMOTE_METADATA_TOPIC),
+            has_all_share_state: has_only_copy(SHARE_STATE_TOPIC),
+            lost_epochs: Vec::new(),
             knows_topic_settings: replicas.assigned_partitions().is_some(),
             topic_names,
             last_metadata_ms: image.and_then(|image| image.time_ms),

@@ -8,15 +8,16 @@ use crate::kafka::ids;
 use crate::kafka::open::cluster::read_property;
 use crate::kafka::open::cluster_image::ClusterImage;
 use crate::kafka::open::detect_version::release_line_for_metadata_version;
-use crate::kafka::open::missing_directories::missing_directories_finding;
+use crate::kafka::open::missing_directories::{lists_directories, missing_directories_finding};
 use crate::kafka::open::preflight;
-use crate::kafka::open::replicas::{is_broker_only, is_sole_voter};
+use crate::kafka::open::replicas::{NodeReplicationState, is_broker_only};
 use crate::kafka::release::Release;
 use crate::kafka::startup::StartupContext;
 use crate::model::result::outcome::{EndKind, StartupEnd};
 use crate::model::result::partition::PartitionFate;
 use crate::model::{Fact, Finding, Hazard, Location, Outcome, Severity};
 use crate::store::{ReadError, Store, StorePath};
+use std::ops::Range;
 
 /// The ids of the findings about a torn snapshot that can be deleted: one that stops the node, and
 /// one that it runs with.
@@ -82,19 +83,52 @@ pub(crate) fn is_metadata_log_truncated(broker: &StartupContext<'_>) -> bool {
         })
 }
 
-/// Returns true if the metadata log of the only controller is absent, empty or newly formatted, and
-/// cannot be in a directory that was not provided. `image` is what the node replays.
-pub(crate) fn has_lost_only_log(
-    store: &Store,
-    options: &RecoveryOptions,
-    image: Option<&ClusterImage>,
-) -> bool {
-    let is_blank = |image: &ClusterImage| {
-        image.first_hole.is_none() && image.registered.is_empty() && image.topic_ids().is_empty()
-    };
-    image.is_none_or(is_blank)
-        && is_sole_voter(store, options, image)
-        && missing_directories_finding(store, options, image).is_none()
+/// Why a node starts without any metadata, although no other controller is known to have it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum MetadataLoss {
+    /// Recovery truncates the entire log.
+    Truncated,
+    /// The log is missing or has no record.
+    Absent,
+    /// The log is that of a new cluster, without a broker or a topic.
+    Reformatted,
+}
+
+impl MetadataLoss {
+    /// Decides whether the metadata is lost, after `broker` has opened its log. `image` is what it
+    /// replays.
+    pub fn find(
+        broker: &StartupContext<'_>,
+        options: &RecoveryOptions,
+        image: Option<&ClusterImage>,
+        replicas: &NodeReplicationState,
+        is_truncated: bool,
+    ) -> Option<Self> {
+        let store = broker.store;
+        let is_blank = |image: &ClusterImage| {
+            image.first_hole.is_none()
+                && image.registered.is_empty()
+                && image.topic_ids().is_empty()
+        };
+        if replicas.has_other_controllers {
+            return None;
+        }
+        if is_truncated {
+            return (image.is_none() && is_first_segment_empty(broker)).then_some(Self::Truncated);
+        }
+        // Without any settings, the log may be in a directory that was not provided.
+        let is_expected_here = store.is_dir(&StorePath::new(layout::METADATA_DIR))
+            || lists_directories(options)
+            || replicas.is_only_controller;
+        let loss = match image {
+            None if is_expected_here => Self::Absent,
+            Some(image) if is_blank(image) => Self::Reformatted,
+            _ => return None,
+        };
+        missing_directories_finding(store, options, image)
+            .is_none()
+            .then_some(loss)
+    }
 }
 
 /// Removes the metadata snapshots from `store` if `release` does not load one. Before 3.6, a node
@@ -114,7 +148,7 @@ pub(crate) fn without_unread_snapshots(mut store: Store, release: &Release) -> S
 }
 
 /// Returns true if recovery leaves the metadata log's segment for offset 0 without any record.
-pub(crate) fn is_first_segment_empty(broker: &StartupContext<'_>) -> bool {
+fn is_first_segment_empty(broker: &StartupContext<'_>) -> bool {
     let path = layout::segment_file_path(&StorePath::new(layout::METADATA_DIR), 0, layout::LOG, "");
     broker
         .disk
@@ -122,19 +156,26 @@ pub(crate) fn is_first_segment_empty(broker: &StartupContext<'_>) -> bool {
         .is_some_and(|file| broker.disk.size(file) == 0)
 }
 
-/// Reports intact metadata records that are truncated and are in no snapshot. The cluster loses
-/// them unless another node has a copy.
-pub(crate) fn truncation_finding(partitions: &[PartitionFate]) -> Option<Finding> {
+/// Returns the offsets of the intact metadata records that are truncated and are in no snapshot.
+pub(crate) fn truncated_offsets(partitions: &[PartitionFate]) -> Option<Range<i64>> {
     let log = partitions
         .iter()
         .find(|log| log.name == layout::METADATA_DIR)?;
-    let (was, end) = (log.log_end.before?, log.log_end.after?);
+    Some(log.log_end.after?..log.log_end.before?).filter(|offsets| !offsets.is_empty())
+}
+
+/// Reports the [`truncated_offsets`]. The cluster loses them unless another node has a copy.
+pub(crate) fn truncation_finding(partitions: &[PartitionFate]) -> Option<Finding> {
+    let Range {
+        start: end,
+        end: was,
+    } = truncated_offsets(partitions)?;
     let dir = StorePath::new(layout::METADATA_DIR);
     let facts = facts! { path = &dir, end = end, offsets = was.saturating_sub(end) };
     let place = Some(Location::whole(&dir, 0));
     let mut finding = Finding::new(ids::K_METADATA_CUT, Severity::Error, place, facts);
     finding.hazard = Some(Hazard::default());
-    (end < was).then_some(finding)
+    Some(finding)
 }
 
 /// Reports a `metadata.version` that this release does not support: one introduced by a later

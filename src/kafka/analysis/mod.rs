@@ -82,6 +82,8 @@ use crate::model::versions::release::ActiveRules;
 use crate::model::{Fact, Finding, Location, Progress, Severity, Trace};
 use crate::store::find::end_of_data;
 use crate::store::{ReadError, Store, StorePath};
+use metadata::MetadataLoss;
+use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
@@ -183,12 +185,14 @@ impl LoadAnalysis {
             false => value_or_end_unreadable(find_newer_format(store, release), &mut end),
         };
         let image = metadata.image_for_strays(torn_snapshot.as_ref());
-        let mut strays = stray::find_stray_partitions(broker, options, image);
+        let mut strays = stray::find_stray_partitions(broker, options, image.as_deref());
         let history = History::read(store, store, metadata.image.as_ref());
         let history = value_or_end_unreadable(history, &mut end);
         let partitions = broker.partition_fates(&totals);
         let marks = broker.partition_offset_summary();
-        let files = broker.file_fates(&end);
+        let failure = ending_failure(load_result, broker.offline.as_ref());
+        let refused = failure.filter(|_| end.kind == EndKind::Refused);
+        let files = broker.file_fates(refused.and_then(|failure| failure.place.as_ref()));
         let is_stray = |dir: &StorePath| strays.contains_key(dir);
         let mut loaded = consumer::LoadedBroker::new(
             broker,
@@ -197,7 +201,7 @@ impl LoadAnalysis {
             metadata.image.as_ref(),
             history,
         );
-        loaded.has_lost_metadata = metadata.blank_image.is_some();
+        loaded.has_lost_metadata = metadata.is_lost_before_startup();
         strays.retain(|dir, _| !loaded.history.retired.contains(dir));
         let mut analysis = Self {
             end,
@@ -252,8 +256,10 @@ impl LoadAnalysis {
         self.loaded.checks = checks;
         if has_started {
             findings.extend(serving_findings(broker, &self.loaded, &self.partitions));
-            let lost_epochs = tiered::lost_epochs_findings(broker.store, &self.loaded);
-            findings.extend(value_or_end_unreadable(lost_epochs, &mut self.end));
+            let lost_epochs = tiered::find_lost_epochs(broker.store, &self.loaded);
+            let lost_epochs = value_or_end_unreadable(lost_epochs, &mut self.end);
+            findings.extend(lost_epochs.iter().map(|lost| lost.finding.clone()));
+            self.loaded.lost_epochs = lost_epochs;
         }
         findings.sort_by_key(|finding| finding.severity);
         findings
@@ -272,15 +278,12 @@ impl LoadAnalysis {
             return Vec::new();
         }
         let metadata = inputs.metadata;
-        let has_metadata_log = store.is_dir(&StorePath::new(layout::METADATA_DIR));
-        let is_replayed = metadata.is_simulated && self.end.kind == EndKind::Started;
         let check = absent::AbsenceCheck {
             store,
-            options: inputs.options,
             partitions: &self.partitions,
             replicas: &metadata.replicas,
             history: &self.loaded.history,
-            lacks_metadata: !has_metadata_log || is_replayed && metadata.image.is_none(),
+            metadata_loss: metadata.loss,
         };
         check.run(findings)
     }
@@ -345,8 +348,7 @@ struct ClusterMetadata {
     /// partitions.
     is_refetched: bool,
     is_truncated: bool,
-    /// The empty metadata with which the only controller starts if its log is gone.
-    blank_image: Option<ClusterImage>,
+    loss: Option<MetadataLoss>,
 }
 
 impl ClusterMetadata {
@@ -360,11 +362,12 @@ impl ClusterMetadata {
         open_result: &StartupResult,
     ) -> Self {
         let store = broker.store;
+        let is_kraft_release = broker.policy.metadata_topic == Some(layout::METADATA_TOPIC);
         let can_replay = open_result.is_ok()
-            && broker.policy.metadata_topic == Some(layout::METADATA_TOPIC)
+            && is_kraft_release
             && store.is_dir(&StorePath::new(layout::METADATA_DIR));
         // An unreadable log is treated as absent. The store records and reports the failed read.
-        let mut image = if can_replay {
+        let image = if can_replay {
             let files = metadata::without_unread_snapshots(broker.disk.to_store(), release);
             ClusterImage::read(&files).ok().flatten()
         } else {
@@ -375,31 +378,35 @@ impl ClusterMetadata {
             .as_ref()
             .is_some_and(|image| image.first_hole.is_some());
         // An incomplete image may be out of date, so the input is then replayed past the damage.
-        let mut replicas = if is_truncated || has_hole {
+        let replicas = if is_truncated || has_hole {
             NodeReplicationState::read(store, options)
         } else {
             NodeReplicationState::from_image(store, options, image.as_ref())
         };
-        // The only controller starts without any topic if it truncates its entire log.
-        let is_emptied = can_replay && is_truncated && metadata::is_first_segment_empty(broker);
-        if is_emptied && !replicas.has_other_controllers {
-            image.get_or_insert_default();
-        }
-        let is_lost = open_result.is_ok()
-            && !is_truncated
-            && broker.policy.metadata_topic == Some(layout::METADATA_TOPIC)
-            && metadata::has_lost_only_log(store, options, image.as_ref());
-        if is_lost {
-            replicas.rule_out_leaders();
-        }
-        Self {
-            blank_image: is_lost.then(ClusterImage::default),
+        let is_opened = open_result.is_ok() && is_kraft_release;
+        let loss = is_opened
+            .then(|| MetadataLoss::find(broker, options, image.as_ref(), &replicas, is_truncated))
+            .flatten();
+        let mut metadata = Self {
+            loss,
             is_simulated,
             image,
             is_refetched: is_truncated && replicas.has_other_controllers,
             is_truncated,
             replicas,
+        };
+        if metadata.is_lost_before_startup() {
+            metadata.replicas.rule_out_leaders();
         }
+        metadata
+    }
+
+    /// Returns true if the cluster's only metadata is gone, whatever this startup does.
+    fn is_lost_before_startup(&self) -> bool {
+        matches!(
+            self.loss,
+            Some(MetadataLoss::Absent | MetadataLoss::Reformatted)
+        ) && self.replicas.is_only_controller
     }
 
     /// Adds the settings that the cluster stores to `settings`. Without metadata, the files show
@@ -447,11 +454,15 @@ impl ClusterMetadata {
 
     /// Returns the metadata by which the node sets stray partitions aside. A node that exits while
     /// it loads its metadata sets none aside.
-    fn image_for_strays(&self, torn_snapshot: Option<&Finding>) -> Option<&ClusterImage> {
+    fn image_for_strays(&self, torn_snapshot: Option<&Finding>) -> Option<Cow<'_, ClusterImage>> {
         if self.is_refetched || torn_snapshot.is_some_and(Finding::blocks_startup) {
             return None;
         }
-        self.image.as_ref().or(self.blank_image.as_ref())
+        let is_blank = self.loss == Some(MetadataLoss::Truncated) || self.is_lost_before_startup();
+        match &self.image {
+            Some(image) => Some(Cow::Borrowed(image)),
+            None => is_blank.then(Cow::default),
+        }
     }
 
     /// Reports a metadata log that is not simulated, or that has a gap.
@@ -570,15 +581,12 @@ fn classify_startup_result(
     loaded: &StartupResult,
     offline: Option<&ExceptionDetails>,
 ) -> StartupEnd {
-    let (kind, failure, unread) = match (loaded, offline) {
-        (Err(BrokerException::Read(error)), _) => (EndKind::Unreadable, None, Some(error.clone())),
-        (Err(BrokerException::Fatal(failure)), _) if failure.rule.kind == StepKind::Hang => {
-            (EndKind::Hangs, Some(failure), None)
-        }
-        (Err(BrokerException::Fatal(failure)), _) => (EndKind::Refused, Some(failure), None),
-        (Err(_), _) => (EndKind::Refused, None, None),
-        (Ok(()), Some(failure)) => (EndKind::Refused, Some(failure), None),
-        (Ok(()), None) => (EndKind::Started, None, None),
+    let failure = ending_failure(loaded, offline);
+    let (kind, unread) = match (loaded, failure) {
+        (Err(BrokerException::Read(error)), _) => (EndKind::Unreadable, Some(error.clone())),
+        (Err(_), Some(failure)) if failure.rule.kind == StepKind::Hang => (EndKind::Hangs, None),
+        (Ok(()), None) => (EndKind::Started, None),
+        _ => (EndKind::Refused, None),
     };
     StartupEnd {
         kind,
@@ -588,6 +596,18 @@ fn classify_startup_result(
             .unwrap_or_default(),
         unread,
         ..StartupEnd::started()
+    }
+}
+
+/// Returns the exception that ends a startup, or else the one that took its directory `offline`.
+fn ending_failure<'f>(
+    loaded: &'f StartupResult,
+    offline: Option<&'f ExceptionDetails>,
+) -> Option<&'f ExceptionDetails> {
+    match loaded {
+        Err(BrokerException::Fatal(failure)) => Some(failure),
+        Err(_) => None,
+        Ok(()) => offline,
     }
 }
 
@@ -637,17 +657,15 @@ impl StartupContext<'_> {
         marks
     }
 
-    /// Returns what startup does to each file, including the files that it creates.
-    fn file_fates(&self, end: &StartupEnd) -> Vec<FileFate> {
+    /// Returns what startup does to each file, including the files that it creates. It fails at
+    /// `refused`.
+    fn file_fates(&self, refused: Option<&Location>) -> Vec<FileFate> {
         let input_paths = self.store.files().map(|(path, _)| path);
         let paths: BTreeSet<&StorePath> = input_paths.chain(self.disk.paths()).collect();
-        let refused_path = match (&end.kind, end.facts.get("path")) {
-            (EndKind::Refused, Some(path)) => path.as_text(),
-            _ => None,
-        };
+        let refused_path = refused.map(|place| &place.file);
         paths
             .into_iter()
-            .map(|path| self.file_fate(path, refused_path == Some(path.as_str())))
+            .map(|path| self.file_fate(path, refused_path == Some(path)))
             .collect()
     }
 

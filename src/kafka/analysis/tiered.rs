@@ -9,7 +9,7 @@
 use super::consumer::{LoadedBroker, ServedPartition};
 use super::offset_set::OffsetSet;
 use super::remote_segments::{RemoteLog, offsets_of, read_remote_logs};
-use crate::decode::num::pos_of;
+use crate::decode::num::{long_of, u64_of};
 use crate::facts;
 use crate::kafka::format::checkpoint::{self, epoch_entry};
 use crate::kafka::format::layout::{self, DirSuffix};
@@ -21,7 +21,7 @@ use crate::kafka::startup::batches::read_small_file;
 use crate::model::result::destruction::{Deletion, Destruction};
 use crate::model::result::effects::ReplicationRole;
 use crate::model::result::losses::{Loss, LossEvidence, LossFate, LossKind, Slot};
-use crate::model::{Fact, Finding, Hazard, Location, Outcome, Severity};
+use crate::model::{Fact, Finding, Hazard, Location, Severity};
 use crate::store::overlay::Overlay;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
@@ -70,13 +70,22 @@ fn partly_remote(loaded: &LoadedBroker) -> impl Iterator<Item = (&ServedPartitio
     served.filter_map(|log| Some((log, log.remote_start?)))
 }
 
-/// Reports each tiered partition whose `leader-epoch-checkpoint` lacks the epochs of remote
+/// The remote records of a partition whose leader epochs are lost.
+pub(crate) struct LostEpochs {
+    dir: StorePath,
+    offsets: Range<i64>,
+    /// How many of them the broker deletes from remote storage.
+    deleted: u64,
+    pub finding: Finding,
+}
+
+/// Finds each tiered partition whose `leader-epoch-checkpoint` lacks the epochs of remote
 /// records. The file may be empty, or an earlier startup may have refilled it from the local
 /// segments.
-pub(crate) fn lost_epochs_findings(
+pub(crate) fn find_lost_epochs(
     store: &Store,
     loaded: &LoadedBroker,
-) -> Result<Vec<Finding>, ReadError> {
+) -> Result<Vec<LostEpochs>, ReadError> {
     let mut affected = Vec::new();
     for (log, start) in partly_remote(loaded) {
         let path = log.dir.join(layout::LEADER_EPOCHS);
@@ -123,9 +132,15 @@ pub(crate) fn lost_epochs_findings(
                 deleted = deleted,
             };
             let place = Some(Location::whole(&path, 0));
-            Some(Finding {
+            let finding = Finding {
                 hazard: Some(Hazard::default()),
                 ..Finding::new(ids::K_TIERED_EPOCHS_LOST, Severity::Error, place, facts)
+            };
+            Some(LostEpochs {
+                dir: log.dir.clone(),
+                offsets: start..end,
+                deleted,
+                finding,
             })
         });
     Ok(findings.collect())
@@ -155,36 +170,26 @@ fn offsets_without_epoch(
     Some(start..covered_from.min(offsets.end)).filter(|lost| !lost.is_empty())
 }
 
-/// Yields the findings about lost epochs, each with the folder of its partition.
-fn without_epochs(outcome: &Outcome) -> impl Iterator<Item = (StorePath, &Finding)> {
-    let findings = outcome.findings.iter();
-    let findings = findings.filter(|finding| finding.id == ids::K_TIERED_EPOCHS_LOST);
-    findings.filter_map(|finding| Some((finding.place.as_ref()?.file.parent(), finding)))
-}
-
-fn number(finding: &Finding, name: &str) -> i64 {
-    finding
-        .facts
-        .get(name)
-        .and_then(Fact::as_number)
-        .unwrap_or(0)
-}
-
 /// Yields what the broker deletes from remote storage because it has lost the epochs. A follower is
 /// no exception, because it does so once it leads.
-pub(crate) fn remote_deletions(outcome: &Outcome) -> impl Iterator<Item = Deletion> {
-    without_epochs(outcome).map(|(log, finding)| {
-        let [start, deleted] = ["start", "deleted"].map(|name| number(finding, name));
-        Deletion {
-            cause: finding.clone(),
-            log,
-            offsets: [start, deleted],
-            destroyed: Destruction {
-                user_messages: pos_of(deleted),
-                ..Destruction::default()
-            },
-        }
+pub(crate) fn remote_deletions(loaded: &LoadedBroker) -> impl Iterator<Item = Deletion> {
+    loaded.lost_epochs.iter().map(|lost| Deletion {
+        cause: lost.finding.clone(),
+        log: lost.dir.clone(),
+        offsets: [lost.offsets.start, long_of(lost.deleted)],
+        destroyed: Destruction {
+            user_messages: lost.deleted,
+            ..Destruction::default()
+        },
     })
+}
+
+/// What the damaged metadata of remote storage does to consumers.
+#[derive(Default)]
+pub(crate) struct HiddenRemoteRecords {
+    pub findings: Vec<Finding>,
+    /// The number of partitions in which consumers cannot get past the hidden records.
+    pub blocked_partitions: u64,
 }
 
 /// A partition of `__remote_log_metadata` that may lack records.
@@ -194,31 +199,31 @@ pub(crate) struct DamagedRemoteMetadata<'l> {
     pub is_blocked: bool,
 }
 
-/// Passes the remote records that the broker cannot find to `visit`. Returns a finding for each
-/// partition of the `damaged` metadata that hides some.
+/// Passes the remote records that the broker cannot find to `visit`. There is a finding for each
+/// partition of the `damaged` metadata that hides some, and for each gap that this leaves.
 pub(crate) fn scan_unreachable_records(
     input: &Store,
     recovered: &Overlay,
-    outcome: &Outcome,
     loaded: &LoadedBroker,
     damaged: &[DamagedRemoteMetadata<'_>],
     visit: &mut dyn FnMut(Loss),
-) -> Result<Vec<Finding>, ReadError> {
-    let lacks_epochs: BTreeMap<_, _> = without_epochs(outcome).collect();
+) -> Result<HiddenRemoteRecords, ReadError> {
+    let lost_epochs = loaded.lost_epochs.iter();
+    let lacks_epochs: BTreeMap<_, _> = lost_epochs.map(|lost| (&lost.dir, &lost.offsets)).collect();
     let mut others = Vec::new();
     for (log, start) in partly_remote(loaded) {
         match lacks_epochs.get(&log.dir) {
-            Some(finding) => {
-                let [first, records] = ["start", "records"].map(|name| number(finding, name));
-                let last = first.saturating_add(records).saturating_sub(1);
-                visit(unreachable_records(log, (first, last)));
-            }
+            Some(lost) => visit(unreachable_records(
+                log,
+                (lost.start, lost.end.saturating_sub(1)),
+            )),
             None => others.push((log, start)),
         }
     }
     if damaged.is_empty() || others.is_empty() {
-        return Ok(Vec::new());
+        return Ok(HiddenRemoteRecords::default());
     }
+    let mut gaps = Vec::new();
     let before = read_remote_logs(input)?;
     let after = read_remote_logs(&recovered.to_store())?;
     let mut findings: BTreeMap<&StorePath, Vec<&StorePath>> = BTreeMap::new();
@@ -239,12 +244,14 @@ pub(crate) fn scan_unreachable_records(
         if unknown.is_empty() {
             continue;
         }
+        gaps.extend(gap_findings(&metadata.log.dir, log, &unknown));
         (unknown.into_iter()).for_each(|range| visit(unreachable_records(log, range)));
         findings
             .entry(&metadata.log.dir)
             .or_default()
             .push(&log.dir);
     }
+    let blocked_partitions = u64_of(findings.values().map(Vec::len).sum::<usize>());
     let findings = findings.into_iter().filter_map(|(dir, logs)| {
         let tiered = Fact::queue(logs.first()?.as_str());
         let facts = facts! { path = dir, tiered = tiered, partitions = logs.len() };
@@ -252,7 +259,40 @@ pub(crate) fn scan_unreachable_records(
         let id = ids::K_REMOTE_SEGMENTS_UNKNOWN;
         Some(Finding::new(id, Severity::Error, place, facts))
     });
-    Ok(findings.collect())
+    Ok(HiddenRemoteRecords {
+        findings: findings.chain(gaps).collect(),
+        blocked_partitions,
+    })
+}
+
+/// Reports each of the `gaps` in `log` that has records after it. A fetch in a gap fails as out of
+/// range, so the consumer applies `auto.offset.reset` and never continues after the gap.
+fn gap_findings(metadata: &StorePath, log: &ServedPartition, gaps: &[(i64, i64)]) -> Vec<Finding> {
+    let mut findings = Vec::new();
+    let (mut later, mut end) = (0i64, log.end);
+    for &(first, last) in gaps.iter().rev() {
+        let resume = last.saturating_add(1);
+        later = later.saturating_add(end.saturating_sub(resume));
+        end = first;
+        if later > 0 {
+            let facts = facts! {
+                path = metadata,
+                tiered = Fact::queue(log.dir.as_str()),
+                first = Fact::word(first.to_string()),
+                resume = Fact::word(resume.to_string()),
+                later = later,
+            };
+            let place = Some(Location::whole(metadata, 0));
+            findings.push(Finding::new(
+                ids::K_REMOTE_GAP,
+                Severity::Warning,
+                place,
+                facts,
+            ));
+        }
+    }
+    findings.reverse();
+    findings
 }
 
 /// Returns one loss for a range of offsets. Each offset counts as a record.

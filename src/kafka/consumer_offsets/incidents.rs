@@ -5,8 +5,9 @@
 use super::coordinator::{CommitKey, OffsetCommit};
 use super::load::CoordinatorFailure;
 use super::reasons;
+use super::resume::ExpiryCost;
 use crate::contents::consumer_offsets::GroupProgress;
-use crate::decode::num::{long_len, pos_of};
+use crate::decode::num::long_len;
 use crate::facts;
 use crate::kafka::analysis::consumer::{LoadedBroker, ServedPartition};
 use crate::kafka::analysis::coordinator_log::TransactionCoordinatorLog;
@@ -87,11 +88,12 @@ pub(super) fn report_lost_or_expiring_commits(
     findings: &mut FindingCollector,
     dir: &StorePath,
     rows: &[GroupProgress],
+    expiring: &[(String, ExpiryCost)],
     active_groups: &BTreeSet<String>,
 ) {
     report_rewound_commits(findings, dir, rows);
     report_lost_commits(findings, dir, rows);
-    report_expiring_commits(findings, dir, rows, active_groups);
+    report_expiring_commits(findings, dir, expiring, active_groups);
 }
 
 /// Reports the groups that fall back to an older commit, and so receive messages again.
@@ -126,27 +128,34 @@ fn report_lost_commits(findings: &mut FindingCollector, dir: &StorePath, rows: &
     }
 }
 
-/// Reports the groups whose committed offsets expire. A group that then resets to the log start
-/// receives `again` messages twice, and one that resets to the log end misses `skipped` messages.
+/// Reports the groups whose committed offsets expire.
 fn report_expiring_commits(
     findings: &mut FindingCollector,
     dir: &StorePath,
-    rows: &[GroupProgress],
+    expiring: &[(String, ExpiryCost)],
     active_groups: &BTreeSet<String>,
 ) {
-    let skipped_by_group = totals_by_group(rows, |row| count_if_expiring(row, "skipped"));
-    for (group, redelivered) in totals_by_group(rows, |row| count_if_expiring(row, "again")) {
-        let skipped = skipped_by_group
-            .get(group)
-            .map_or(0, |totals| totals.messages);
-        if redelivered.messages == 0 && skipped == 0 {
+    let mut by_group: BTreeMap<&str, Vec<ExpiryCost>> = BTreeMap::new();
+    for (group, cost) in expiring {
+        by_group.entry(group).or_default().push(*cost);
+    }
+    for (group, costs) in by_group {
+        let again = costs
+            .iter()
+            .map(|cost| cost.again)
+            .fold(0, u64::saturating_add);
+        let skipped = costs
+            .iter()
+            .map(|cost| cost.skipped)
+            .fold(0, u64::saturating_add);
+        if again == 0 && skipped == 0 {
             continue; // Skip the group, because `earliest` and `latest` resume at the same offset.
         }
         let facts = facts! {
             group = Fact::group(group),
             path = dir,
-            partitions = redelivered.partitions,
-            again = redelivered.messages,
+            partitions = costs.len(),
+            again = again,
             skipped = skipped,
         };
         let location = Location::whole(dir, 0);
@@ -159,16 +168,6 @@ fn report_expiring_commits(
             is_abandoned,
         );
     }
-}
-
-/// Returns the message count in the fact `name`, or `None` unless the row's commit expires.
-fn count_if_expiring(row: &GroupProgress, name: &str) -> Option<u64> {
-    let explanation = &row.next.why;
-    if ![reasons::K_EXPIRES, reasons::K_EXPIRES_ELSEWHERE].contains(&explanation.id.as_str()) {
-        return None;
-    }
-    let count = explanation.facts.get(name).and_then(Fact::as_number);
-    Some(pos_of(count.unwrap_or(0)))
 }
 
 /// Reports that some partitions of `__consumer_offsets` are on other brokers, so groups may be

@@ -52,6 +52,16 @@ pub fn consumer_offsets(
     recovery: &RecoveryResult,
     options: &RecoveryOptions,
 ) -> Result<ConsumerOffsets, ReadError> {
+    collect_consumer_offsets(original, recovery, options, FindingCollector::default())
+}
+
+/// Like [`consumer_offsets`], with as many findings as `collector` keeps.
+pub(crate) fn collect_consumer_offsets(
+    original: &Store,
+    recovery: &RecoveryResult,
+    options: &RecoveryOptions,
+    collector: FindingCollector,
+) -> Result<ConsumerOffsets, ReadError> {
     let empty = ConsumerOffsets {
         at: options.at,
         ..ConsumerOffsets::default()
@@ -66,8 +76,13 @@ pub fn consumer_offsets(
     };
     let ignore_progress = &mut |_| {};
     let context = loaded_broker.context_for_reading(original, &startup.after, ignore_progress);
-    let mut analysis =
-        ConsumerOffsetAnalysis::new(context, loaded_broker, &outcome.partitions, options.at);
+    let mut analysis = ConsumerOffsetAnalysis::new(
+        context,
+        loaded_broker,
+        &outcome.partitions,
+        options.at,
+        collector,
+    );
 
     let offset_ranges = analysis.partition_offset_ranges(&outcome.partitions)?;
     let mut input_segments = list_segment_files(original, options);
@@ -78,6 +93,7 @@ pub fn consumer_offsets(
             original,
             &startup.after.to_store(),
             loaded_broker,
+            &outcome.broker.release,
             &analysis.logs,
             &mut analysis.findings,
         )?);
@@ -178,6 +194,8 @@ struct ConsumerOffsetAnalysis<'s> {
     retention_ms: i64,
     /// The partitions that startup truncates.
     truncated_partitions: BTreeSet<&'s str>,
+    /// The commits that expire and have not been reported yet, each with its group.
+    expiring: Vec<(String, resume::ExpiryCost)>,
     findings: FindingCollector,
 }
 
@@ -207,6 +225,7 @@ impl<'s> ConsumerOffsetAnalysis<'s> {
         loaded_broker: &LoadedBroker,
         fates: &'s [PartitionFate],
         startup_time: Option<i64>,
+        findings: FindingCollector,
     ) -> Self {
         let logs = loaded_broker
             .partitions
@@ -223,7 +242,8 @@ impl<'s> ConsumerOffsetAnalysis<'s> {
                 .settings
                 .offsets_retention_ms(&loaded_broker.policy),
             truncated_partitions: truncated.map(|fate| fate.name.as_str()).collect(),
-            findings: FindingCollector::default(),
+            expiring: Vec::new(),
+            findings,
         }
     }
 
@@ -281,6 +301,7 @@ impl<'s> ConsumerOffsetAnalysis<'s> {
                 &mut self.findings,
                 &log.dir,
                 &partition_rows,
+                &std::mem::take(&mut self.expiring),
                 &self.active_groups,
             );
             incidents::report_out_of_range_commits(&mut self.findings, &partition_rows, &deleted);
@@ -347,7 +368,7 @@ impl<'s> ConsumerOffsetAnalysis<'s> {
     /// Returns `next`, unless the group cannot resume there: its partition is stray, its commit
     /// expires, or its `coordinator` is `None` because it answers no requests.
     fn effective_next_delivery(
-        &self,
+        &mut self,
         next: NextDelivery,
         key: &CommitKey,
         coordinator: Option<&CoordinatorState>,
@@ -364,7 +385,10 @@ impl<'s> ConsumerOffsetAnalysis<'s> {
             && let Some(downtime) = self.downtime
             && coordinator.is_expired(key, commit, downtime.startup, self.retention_ms)
         {
-            return resume::next_delivery_after_commit_expiry(next, commit.offset, log);
+            let (next, cost) = resume::next_delivery_after_commit_expiry(next, commit.offset, log);
+            self.expiring
+                .extend(cost.map(|cost| (key.group.clone(), cost)));
+            return next;
         }
         next
     }

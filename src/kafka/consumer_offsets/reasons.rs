@@ -13,6 +13,7 @@ pub(super) const K_NO_POSITION: &str = crate::contents::consumer_offsets::COMMIT
 pub(super) const K_NOT_SERVED: &str = "k-not-served";
 pub(super) const K_SET_ASIDE: &str = "k-set-aside";
 pub(super) const K_SHARE_NEW: &str = "k-share-new";
+pub(super) const K_SHARE_NO_STATE: &str = "k-share-receives-nothing";
 pub(super) const K_SHARE_PAST_END: &str = "k-share-waits";
 pub(super) const K_SHARE_RESUMES: &str = "k-share-resumes";
 pub(super) const K_SHARE_STATE_GONE: &str = "k-share-resets";

@@ -139,28 +139,38 @@ pub(super) fn next_delivery_on_other_broker() -> NextDelivery {
 
 /// Returns the next delivery for a committed offset that expires unless the group's members
 /// reconnect first. After expiry, the group resets to one end of the log. If `next` already has no
-/// resume offset, it is returned unchanged.
+/// resume offset, it is returned unchanged. The cost is zero for a partition on another node.
 pub(super) fn next_delivery_after_commit_expiry(
     next: NextDelivery,
     offset: i64,
     log: Option<&ServedPartition>,
-) -> NextDelivery {
+) -> (NextDelivery, Option<ExpiryCost>) {
     let Some(log) = log else {
-        return next_delivery_with_unknown_offset(
-            reasons::K_EXPIRES_ELSEWHERE,
-            facts! { offset = offset },
-        );
+        let facts = facts! { offset = offset };
+        let next = next_delivery_with_unknown_offset(reasons::K_EXPIRES_ELSEWHERE, facts);
+        return (next, Some(ExpiryCost::default()));
     };
     let Some(offset) = next.offset else {
-        return next;
+        return (next, None);
     };
     let at = offset.clamp(log.first_offset(), log.end);
-    let facts = facts! {
-        offset = offset,
-        again = at.saturating_sub(log.first_offset()),
-        skipped = log.end.saturating_sub(at),
+    let cost = ExpiryCost {
+        again: pos_of(at.saturating_sub(log.first_offset())),
+        skipped: pos_of(log.end.saturating_sub(at)),
     };
-    next_delivery_with_unknown_offset(reasons::K_EXPIRES, facts)
+    let facts = facts! { offset = offset, again = cost.again, skipped = cost.skipped };
+    (
+        next_delivery_with_unknown_offset(reasons::K_EXPIRES, facts),
+        Some(cost),
+    )
+}
+
+/// What an expired commit costs. A group that resets to the log start receives `again` messages
+/// twice, and one that resets to the log end misses `skipped` messages.
+#[derive(Clone, Copy, Default)]
+pub(super) struct ExpiryCost {
+    pub again: u64,
+    pub skipped: u64,
 }
 
 /// Returns the "not served" resume point for a group whose coordinator failed to load and answers

@@ -1,24 +1,31 @@
 //! Determines where share groups resume. Their progress is in `__share_group_state`: a start
 //! offset, and the later records that the group has finished.
 //!
+//! The group coordinator initializes that state once, and notes this in `__consumer_offsets`. If
+//! the state is lost afterwards, every read of it fails, and the group receives nothing.
+//!
 //! Source: `ShareCoordinatorShard#replay`, `SharePartition#maybeInitialize`.
 
 use super::{incidents, reasons, resume};
 use crate::contents::consumer_offsets::{GroupProgress, MessageSpan, NextDelivery};
 use crate::contents::rows::Explanation;
+use crate::decode::java;
 use crate::facts;
 use crate::kafka::analysis::consumer::{LoadedBroker, ServedPartition};
 use crate::kafka::analysis::intact_batches::for_each_intact_record;
 use crate::kafka::analysis::offset_set::OffsetSet;
 use crate::kafka::format::layout::{self, PartitionDirName};
-use crate::kafka::format::share_record::{ShareKey, decode_share_record};
+use crate::kafka::format::share_record::{
+    ShareKey, decode_initialized_partitions, decode_share_record,
+};
 use crate::kafka::history::read_topic_id;
 use crate::kafka::ids;
+use crate::kafka::release::Release;
 use crate::kafka::topics::SHARE_STATE_TOPIC;
 use crate::model::finding_collector::FindingCollector;
 use crate::model::{Fact, Location, Severity};
 use crate::store::{ReadError, Store, StorePath};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The progress of a share group in one partition.
 struct ShareState {
@@ -68,6 +75,32 @@ fn read_share_states(store: &Store) -> Result<BTreeMap<ShareKey, ShareState>, Re
     Ok(states)
 }
 
+/// Returns the partitions whose state the group coordinator takes to exist.
+fn read_initialized(store: &Store) -> Result<BTreeSet<ShareKey>, ReadError> {
+    let mut by_group = BTreeMap::new();
+    for_each_intact_record(store, layout::GROUPS_TOPIC, &mut |_, record| {
+        let key = record.key.as_deref().unwrap_or_default();
+        by_group.extend(decode_initialized_partitions(key, record.value.as_deref()));
+    })?;
+    Ok(by_group.into_values().flatten().collect())
+}
+
+/// Returns the folder of the partition of `__share_group_state` that `key` belongs to, if this node
+/// has all of them (`ShareCoordinatorService#partitionFor`).
+fn state_dir_of(
+    key: &ShareKey,
+    loaded: &LoadedBroker,
+    logs: &BTreeMap<(String, i32), ServedPartition>,
+) -> Option<StorePath> {
+    let count = logs
+        .keys()
+        .filter(|(topic, _)| topic == SHARE_STATE_TOPIC)
+        .count();
+    let hash = java::hash(&format!("{}:{}:{}", key.group, key.topic_id, key.partition));
+    let number = (hash.checked_abs().unwrap_or(0)).checked_rem(i32::try_from(count).ok()?)?;
+    (loaded.has_all_share_state).then(|| StorePath::new(&format!("{SHARE_STATE_TOPIC}-{number}")))
+}
+
 /// Returns the start offset of each share group in each partition on this node.
 pub(super) fn local_start_offsets(
     store: &Store,
@@ -94,13 +127,25 @@ pub(super) fn share_group_rows(
     input: &Store,
     recovered: &Store,
     loaded: &LoadedBroker,
+    release: &str,
     logs: &BTreeMap<(String, i32), ServedPartition>,
     findings: &mut FindingCollector,
 ) -> Result<Vec<GroupProgress>, ReadError> {
     let (before, after) = (read_share_states(input)?, read_share_states(recovered)?);
     let mut rows = Vec::new();
-    let only_before = before.iter().filter(|(key, _)| !after.contains_key(key));
-    for (key, stored) in after.iter().chain(only_before) {
+    let initialized = read_initialized(recovered)?;
+    let can_reset = Release::parse(release).is_ok_and(|release| release.is_since("4.2"));
+    let keys: BTreeSet<&ShareKey> = after
+        .keys()
+        .chain(before.keys())
+        .chain(&initialized)
+        .collect();
+    for key in keys {
+        let stored = after.get(key).or_else(|| before.get(key));
+        let stored_dir = stored.map(|state| state.dir.clone());
+        let Some(state_dir) = stored_dir.or_else(|| state_dir_of(key, loaded, logs)) else {
+            continue;
+        };
         // The coordinator removes the state of a deleted topic only later.
         let Some(topic) = loaded.topic_names.get(&key.topic_id) else {
             continue;
@@ -110,6 +155,9 @@ pub(super) fn share_group_rows(
         let start_offset = state.and_then(|state| state.start_offset);
         let next = match log {
             Some(log) if log.is_stray => resume::next_delivery_for_stray_partition(),
+            _ if state.is_none() && initialized.contains(key) => {
+                resume::next_delivery_with_unknown_offset(reasons::K_SHARE_NO_STATE, facts! {})
+            }
             Some(log) => next_delivery(log, state, before.get(key)),
             None => resume::next_delivery_on_other_broker(),
         };
@@ -127,7 +175,7 @@ pub(super) fn share_group_rows(
             kept: None,
             next,
         };
-        report(findings, &row, &stored.dir);
+        report(findings, &row, &state_dir, can_reset);
         rows.push(row);
     }
     Ok(rows)
@@ -176,15 +224,27 @@ fn next_delivery(
     }
 }
 
-/// Reports a group that skips new records, or whose progress startup truncates in `state_dir`.
-fn report(findings: &mut FindingCollector, row: &GroupProgress, state_dir: &StorePath) {
+/// Reports a group that skips new records, or that loses its progress in `state_dir`. A finding has
+/// the values of its command only if the broker `can_reset` a share group.
+fn report(
+    findings: &mut FindingCollector,
+    row: &GroupProgress,
+    state_dir: &StorePath,
+    can_reset: bool,
+) {
     let why = &row.next.why;
     let mut facts = why.facts.clone();
     facts.extend(facts! { group = Fact::group(row.group.as_str()) });
+    if [reasons::K_SHARE_PAST_END, reasons::K_SHARE_NO_STATE].contains(&why.id.as_str()) {
+        let topic = Fact::topic(row.topic.as_str());
+        facts.extend(facts! { topic = topic, partition = row.queue_id });
+        if can_reset {
+            facts.extend(facts! { tool = Fact::word("kafka-share-groups.sh") });
+        }
+    }
     if why.id == reasons::K_SHARE_PAST_END {
         let queue = incidents::partition_name_argument(&row.topic, row.queue_id);
-        let topic = Fact::topic(row.topic.as_str());
-        facts.extend(facts! { queue = queue, topic = topic, partition = row.queue_id });
+        facts.extend(facts! { queue = queue });
         let dir = StorePath::new(&format!("{}-{}", row.topic, row.queue_id));
         let place = Location::whole(&dir, 0);
         return findings.add(ids::K_SHARE_PAST_END, Severity::Warning, place, facts);
@@ -195,6 +255,7 @@ fn report(findings: &mut FindingCollector, row: &GroupProgress, state_dir: &Stor
             ids::K_SHARE_STATE_CUT
         }
         None if why.id == reasons::K_SHARE_STATE_GONE => ids::K_SHARE_STATE_GONE,
+        None if why.id == reasons::K_SHARE_NO_STATE => ids::K_SHARE_UNINITIALIZED,
         None => return,
     };
     let source = incidents::partition_name_argument(&row.topic, row.queue_id);

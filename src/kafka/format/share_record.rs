@@ -42,6 +42,31 @@ const UPDATE: &[Field] = &[
     Field::new("batches", FieldType::List(&FieldType::Struct(BATCH))),
 ];
 
+/// The record of `__consumer_offsets` that lists the partitions for which a share group has state
+/// (`ShareGroupStatePartitionMetadataValue.json`).
+const PARTITIONS_TYPE: i16 = 15;
+const PARTITIONS_KEY: &[Field] = &[Field::new("group", FieldType::Text)];
+const TOPIC: &[Field] = &[
+    Field::new("topicId", FieldType::Uuid),
+    Field::new("topicName", FieldType::Text),
+];
+const TOPIC_PARTITIONS: &[Field] = &[
+    Field::new("topicId", FieldType::Uuid),
+    Field::new("topicName", FieldType::Text),
+    Field::new("partitions", FieldType::List(&FieldType::Int)),
+];
+const PARTITIONS: &[Field] = &[
+    Field::new(
+        "initializing",
+        FieldType::List(&FieldType::Struct(TOPIC_PARTITIONS)),
+    ),
+    Field::new(
+        "initialized",
+        FieldType::List(&FieldType::Struct(TOPIC_PARTITIONS)),
+    ),
+    Field::new("deleting", FieldType::List(&FieldType::Struct(TOPIC))),
+];
+
 /// A share group in one partition.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct ShareKey {
@@ -102,6 +127,36 @@ fn decode_value(value: &[u8], is_snapshot: bool) -> Option<ShareValue> {
         start_offset: schema::number(&members, "startOffset").filter(|offset| *offset >= 0),
         finished,
     })
+}
+
+/// Decodes a record of `__consumer_offsets` into a share group and the partitions whose state it
+/// has initialized. Returns `None` for any other record.
+pub(crate) fn decode_initialized_partitions(
+    key: &[u8],
+    value: Option<&[u8]>,
+) -> Option<(String, Vec<ShareKey>)> {
+    let mut cursor = Cursor::whole(key);
+    cursor.i16().ok().filter(|id| *id == PARTITIONS_TYPE)?;
+    let key = schema::read_struct(&mut cursor, PARTITIONS_KEY, Version::plain(0)).ok()?;
+    let group = schema::text(&key, "group")?.to_owned();
+    let Some(value) = value else {
+        return Some((group, Vec::new()));
+    };
+    let mut cursor = Cursor::whole(value);
+    let version = Version::flexible(cursor.i16().ok().filter(|version| *version == 0)?);
+    let members = schema::read_struct(&mut cursor, PARTITIONS, version).ok()?;
+    let mut keys = Vec::new();
+    for topic in schema::get_list_field(&members, "initialized")? {
+        let topic = topic.members()?;
+        for partition in schema::get_integer_list_field(topic, "partitions")? {
+            keys.push(ShareKey {
+                group: group.clone(),
+                topic_id: schema::uuid(topic, "topicId")?.to_owned(),
+                partition: i32::try_from(partition).ok()?,
+            });
+        }
+    }
+    Some((group, keys))
 }
 
 /// The records were written by `ShareCoordinatorRecordSerde` of Kafka 4.2.0.

@@ -38,6 +38,8 @@ pub(crate) struct NodeReplicationState {
     is_single_node: bool,
     /// True if another controller can resend any metadata that this node truncates.
     pub has_other_controllers: bool,
+    /// True if this node is known to be the only controller.
+    pub is_only_controller: bool,
 }
 
 impl NodeReplicationState {
@@ -62,14 +64,14 @@ impl NodeReplicationState {
     ) -> Self {
         let node_id = read_node_id(store);
         let is_other_node = |id: &i64| node_id.is_some_and(|node_id| node_id != *id);
-        let voters = read_voters(store, image);
+        let voters = read_voters(store, options, image);
         let has_other_controllers = is_broker_only(options) || voters.iter().any(is_other_node);
 
         // The metadata is of use only if this node's id is known.
         let usable_image = if node_id.is_some() { image } else { None };
         let is_only_broker =
             usable_image.is_some_and(|image| !image.registered.keys().any(is_other_node));
-        let is_only_controller = !voters.is_empty() && !has_other_controllers;
+        let is_only_controller = node_id.is_some() && !voters.is_empty() && !has_other_controllers;
         let is_single_node = is_only_broker && is_only_controller;
 
         let mut partitions = BTreeMap::new();
@@ -92,6 +94,7 @@ impl NodeReplicationState {
             assigned: usable_image.map(|_| assigned),
             is_single_node,
             has_other_controllers,
+            is_only_controller,
         }
     }
 
@@ -174,30 +177,21 @@ pub(crate) fn is_broker_only(options: &RecoveryOptions) -> bool {
     roles.is_some_and(|roles| roles.trim() == "broker")
 }
 
-/// Returns true if the files, or else the settings, show that this node is the only controller.
-pub(crate) fn is_sole_voter(
-    store: &Store,
-    options: &RecoveryOptions,
-    image: Option<&ClusterImage>,
-) -> bool {
-    let mut voters = read_voters(store, image);
-    if voters.is_empty() {
-        voters.extend(configured_voters(options));
-    }
-    !is_broker_only(options) && read_node_id(store).is_some_and(|node| voters == [node])
-}
-
-/// Returns the ids of the controllers from `quorum-state`, or else from the metadata log.
-fn read_voters(store: &Store, image: Option<&ClusterImage>) -> Vec<i64> {
+/// Returns the ids of the controllers from `quorum-state`, the metadata log or the settings,
+/// whichever is the first to have any.
+fn read_voters(store: &Store, options: &RecoveryOptions, image: Option<&ClusterImage>) -> Vec<i64> {
     let path = StorePath::new(layout::METADATA_DIR).join(layout::QUORUM_STATE);
     let state = store
         .get(&path)
         .and_then(|file| QuorumState::read(&read_small_file(&**file).ok()?));
-    let voters = state.map(|state| state.voters()).unwrap_or_default();
-    match image {
-        Some(image) if voters.is_empty() => image.voters.clone(),
-        _ => voters,
+    let mut voters = state.map(|state| state.voters()).unwrap_or_default();
+    if voters.is_empty() {
+        voters.extend(image.iter().flat_map(|image| &image.voters));
     }
+    if voters.is_empty() {
+        voters.extend(configured_voters(options));
+    }
+    voters
 }
 
 /// Returns the role of node `node_id` for a partition that the metadata lists.

@@ -297,6 +297,7 @@ findings! {
     }
     // A topic with a known purpose loses records. See `kafka::topics`.
     [AsMaster, LostInternal, Measured, AfterStartup] {
+        pub(crate) K_SHARE_UNINITIALIZED = "k-share-uninitialized" as FollowsLoss,
         pub(crate) K_LOST_REMOTE_METADATA = "k-lost-remote-metadata" as FollowsLoss,
         pub(crate) K_LOST_SCHEMAS = "k-lost-schemas" as FollowsLoss,
         pub(crate) K_LOST_CHANGELOG = "k-lost-changelog" as FollowsLoss,
@@ -384,6 +385,9 @@ findings! {
         pub(crate) UNIT_SIZE = "unit-size",
         pub(crate) UNIT_TAGS = "unit-tags",
         pub(crate) DLEDGER_AHEAD = "dledger-ahead",
+    }
+    [NextStartup, BlockedConsumers, Measured, AfterStartup] {
+        pub(crate) K_REMOTE_GAP = "k-remote-gap" as FollowsLoss,
     }
     [NextStartup, StuckTransactions, Measured, AfterStartup] {
         pub(crate) K_MARKER_LOST = "k-marker-lost",

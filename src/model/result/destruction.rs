@@ -23,6 +23,8 @@ pub struct Destruction {
     pub internal_records: BTreeMap<String, u64>,
     /// The records that an earlier startup has truncated already. They are not destroyed again.
     pub(crate) remains: u64,
+    /// True if some of the records stay on disk, in partitions that the broker renames.
+    pub(crate) is_set_aside: bool,
     pub(crate) token: Option<String>,
 }
 
@@ -35,6 +37,12 @@ impl Destruction {
             && self.internal_records.is_empty()
     }
 
+    /// Returns true if the broker renames partitions instead of deleting them. Their records are
+    /// still counted, because new ones will take their offsets.
+    pub fn sets_partitions_aside(&self) -> bool {
+        self.is_set_aside
+    }
+
     /// Returns a short name for exactly this loss. It does not depend on the startup time.
     pub fn token(&self) -> String {
         (self.token.clone()).unwrap_or_else(|| Fingerprint::default().token())
@@ -45,6 +53,7 @@ impl Destruction {
         add_to(&mut self.committed_offsets, other.committed_offsets);
         add_to(&mut self.metadata_records, other.metadata_records);
         add_to(&mut self.remains, other.remains);
+        self.is_set_aside |= other.is_set_aside;
         for (topic, records) in &other.internal_records {
             self.add_internal(topic, *records);
         }
@@ -70,6 +79,8 @@ pub struct DestructionRules {
     pub(crate) roles: BTreeMap<StorePath, ReplicationRole>,
     /// The logs that the broker deletes entirely.
     pub(crate) deleted_logs: BTreeSet<StorePath>,
+    /// True if the broker only renames the `deleted_logs`.
+    pub(crate) renames_deleted_logs: bool,
     /// The offset in the commit log from which the records are the remains of an earlier
     /// truncation. A broker that had kept running would overwrite them too.
     pub(crate) remains_from: Option<i64>,
@@ -109,6 +120,8 @@ impl DestructionRules {
     /// Counts what `loss` destroys. No application expects the records of an aborted transaction.
     pub(crate) fn count(&self, loss: &Loss, destroyed: &mut Destruction) {
         let records = loss.messages();
+        destroyed.is_set_aside |=
+            self.renames_deleted_logs && loss.fate != LossFate::Cut && self.erases(loss);
         match loss.kind {
             _ if self.is_remains(loss) => add_to(&mut destroyed.remains, records),
             _ if !self.erases(loss) => {}

@@ -52,6 +52,9 @@ fn a_sole_controller_without_its_metadata_log_is_held() {
             }
             let (status, log) = guard(&store, "");
             assert!(status == HELD && log.contains(" 120 "), "{options}: {log}");
+            let renames = options.contains("3.9.1");
+            assert_eq!(log.contains("rename partitions"), renames, "{log}");
+            assert_eq!(log.contains("would destroy"), !renames, "{log}");
             assert_eq!(stated_losses(&store)[0], 120, "{options}");
         }
     }

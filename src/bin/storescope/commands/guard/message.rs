@@ -74,6 +74,9 @@ impl Wording<'_> {
         let (outcome, verdict) = (self.outcome, self.verdict);
         let key = match decision {
             GuardDecision::Accepted if verdict.destruction.is_empty() => keys::GUARD_ACCEPTED_TAIL,
+            GuardDecision::Accepted if verdict.destruction.sets_partitions_aside() => {
+                keys::GUARD_ACCEPTED_STRAYS
+            }
             GuardDecision::Accepted => keys::GUARD_ACCEPTED,
             _ if has_doubts => keys::GUARD_DOUBTFUL,
             _ if !verdict.awaited_logs.is_empty() => keys::GUARD_REFETCHES,
@@ -110,6 +113,7 @@ impl Wording<'_> {
     pub fn hold(&self) -> Hold {
         let lost = self.verdict.lost_on_master.map_or(0, |it| it.messages);
         let key = match (self.verdict.destruction.is_empty(), lost) {
+            _ if self.verdict.destruction.sets_partitions_aside() => keys::GUARD_HELD_STRAYS,
             (false, _) => keys::GUARD_HELD,
             (true, 0) => keys::GUARD_HELD_MASTER_UNCOUNTED,
             (true, _) => keys::GUARD_HELD_MASTER,
