@@ -42,15 +42,36 @@ fn escape_control_except(text: &str, stays: fn(char) -> bool) -> Cow<'_, str> {
     Cow::Owned(escaped)
 }
 
-/// Quotes a word for a POSIX shell, unless it needs no quotes.
+/// Quotes a word for a POSIX shell, unless it needs no quotes. The result has no character that
+/// output would escape or replace: the shell gets those from `printf`.
 #[doc(hidden)]
 pub fn shell_word(word: &str) -> String {
     let is_plain = |c: char| c.is_alphanumeric() || "/._-+:=,@%".contains(c);
     if !word.is_empty() && word.chars().all(is_plain) {
         word.to_owned()
+    } else if word.contains(|c: char| is_control_or_bidi(c) || c.is_whitespace() && c != ' ') {
+        printed_by_shell(word)
     } else {
         format!("'{}'", word.replace('\'', "'\\''"))
     }
+}
+
+/// Returns a command substitution that yields `word`. Not every `sh` knows `$'…'`.
+fn printed_by_shell(word: &str) -> String {
+    // A substitution drops its final line feeds, so they come from the end of the default `IFS`.
+    const LINE_FEED: &str = "${IFS#??}";
+    let body = word.trim_end_matches('\n');
+    let mut format = String::new();
+    for (index, byte) in body.bytes().enumerate() {
+        // A leading hyphen would be an option of `printf`.
+        if byte.is_ascii_alphanumeric() || b"/._".contains(&byte) || byte == b'-' && index > 0 {
+            format.push(char::from(byte));
+        } else {
+            format.push_str(&format!("\\{byte:03o}"));
+        }
+    }
+    let line_feeds = LINE_FEED.repeat(word.len().saturating_sub(body.len()));
+    format!("\"$(printf '{format}'){line_feeds}\"")
 }
 
 #[doc(hidden)]

@@ -11,6 +11,8 @@ mod basis;
 #[cfg(unix)]
 mod claims;
 #[cfg(unix)]
+mod commands;
+#[cfg(unix)]
 pub mod history;
 #[cfg(unix)]
 pub mod invariants;

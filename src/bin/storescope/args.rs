@@ -64,6 +64,8 @@ pub struct Args {
     pub disk_speed: u64,
     /// With `recover --json`: include the broker's in-memory state.
     pub includes_state: bool,
+    /// With `recover`: print only the commands for the broker's own tools.
+    pub only_commands: bool,
     /// The file that `-o` names.
     pub output: Option<PathBuf>,
     /// The file that receives the result instead of standard output.
@@ -409,6 +411,7 @@ fn build_args(spec: &CommandSpec, matches: &ArgMatches) -> Result<Args, String> 
             .parse(flags::SPEED, parse_speed)?
             .unwrap_or(startup_time::DEFAULT_DISK_SPEED),
         includes_state: given.has(flags::STATE),
+        only_commands: given.has(flags::COMMANDS),
         output,
         output_file,
         language: given
@@ -518,6 +521,9 @@ fn note_ignored_options(spec: &CommandSpec, options: &GivenOptions<'_>) {
         if has(name) && !spec.uses_option(name) {
             queue_note(&format!("{} ignores --{name}", spec.name));
         }
+    }
+    if has(flags::COMMANDS) && spec.uses_option(flags::COMMANDS) && has(flags::JSON) {
+        queue_note("--commands has no effect with --json, whose steps have every command");
     }
     for (name, needs) in [(flags::STATE, flags::JSON), (flags::PLAN, flags::SH)] {
         if has(name) && spec.uses_option(name) && spec.uses_option(needs) && !has(needs) {

@@ -5,6 +5,7 @@ pub const AFTER_REPAIR: &str = "after-repair";
 pub const AT: &str = "at";
 pub const BROKER: &str = "broker";
 pub const CHECK_REPLICAS: &str = "check-replicas";
+pub const COMMANDS: &str = "commands";
 pub const CONF: &str = "conf";
 pub const COPY: &str = "copy";
 pub const CREATE: &str = "create";

@@ -71,6 +71,7 @@ pub const COMMANDS: [CommandSpec; 15] = [
             flags::VERBOSE,
             flags::JSON,
             flags::STATE,
+            flags::COMMANDS,
             flags::FULL,
             flags::LANGUAGE,
             flags::OUTPUT,
@@ -346,13 +347,18 @@ Examples:
 ];
 
 /// Each option's name, the name of its value if it takes one, and its help.
-pub const OPTIONS: [(&str, Option<&str>, &str); 41] = [
+pub const OPTIONS: [(&str, Option<&str>, &str); 42] = [
     (
         flags::VERBOSE,
         None,
         "Also print every finding; recover adds every recovery step",
     ),
     (flags::JSON, None, "Print JSON"),
+    (
+        flags::COMMANDS,
+        None,
+        "Print only the steps' commands for the broker's own tools",
+    ),
     (
         flags::STATE,
         None,

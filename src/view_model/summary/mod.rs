@@ -3,6 +3,7 @@
 
 mod basis;
 mod cause;
+mod commands;
 mod conditions;
 mod consequence;
 mod cost_labels;

@@ -1,13 +1,13 @@
 //! Words the steps of the advice, each with its commands.
 
 use super::cause::subject_of;
+use super::commands::{broker_commands, has_command};
 use super::invocation::{AFTER_REPAIR, ShellCommand};
 use super::problems::ListedCause;
 use super::{SummaryContext, join_sentences};
 use crate::advice::{AdvisedStep, StepKind};
 use crate::facts;
-use crate::language::escape::shell_word;
-use crate::language::{FindingText, Language, Sentence, keys, sentence};
+use crate::language::{FindingText, Language, Sentence, keys};
 use crate::model::edit::Edit;
 use crate::model::harm::Harm;
 use crate::model::result::advice::AdvisedAction;
@@ -52,7 +52,7 @@ pub(super) fn describe_steps(
     causes: &[ListedCause],
 ) -> Vec<DescribedStep> {
     let describe = |step: AdvisedStep<'_>| {
-        let [listed, prose] = [StepForm::Listed(causes), StepForm::Prose].map(|form| {
+        let [mut listed, prose] = [StepForm::Listed(causes), StepForm::Prose].map(|form| {
             let mut words = StepWords {
                 context,
                 form,
@@ -64,6 +64,13 @@ pub(super) fn describe_steps(
             words.add_step(&step.kind);
             words.step
         });
+        let remedies = match &step.kind {
+            StepKind::Apply(remedies) => remedies.clone(),
+            StepKind::Start(later) => later.concat(),
+            _ => Vec::new(),
+        };
+        let findings = remedies.into_iter().filter_map(Remedy::finding);
+        listed.commands.extend(broker_commands(findings));
         DescribedStep {
             in_prose: prose.sentence,
             starts_broker: matches!(step.kind, StepKind::Start(_)),
@@ -94,25 +101,6 @@ fn advise_on_finding(finding: &Finding, language: Language) -> Sentence {
         }
         None => Sentence::default(),
     }
-}
-
-/// Returns the broker's own command for a finding, if it has one and all of its values.
-fn command_for(finding: &Finding) -> Option<ShellCommand> {
-    let mut kinds = [FindingText::Command, FindingText::OlderCommand].into_iter();
-    kinds.find_map(|kind| fill_command(Language::English.find(&kind.key(&finding.id))?, finding))
-}
-
-fn fill_command(template: &str, finding: &Finding) -> Option<ShellCommand> {
-    let mut values = Facts::new();
-    for slot in sentence::slots(template) {
-        let value = shell_word(&finding.facts.get(slot)?.to_string());
-        values.insert(slot.to_owned().into(), value.into());
-    }
-    let fill = |word| sentence::fill(word, &values, Language::English).to_string();
-    Some(ShellCommand {
-        subcommand: None,
-        words: template.split(' ').map(fill).collect(),
-    })
 }
 
 /// One step while it is being worded.
@@ -262,9 +250,7 @@ impl StepWords<'_> {
     fn add_findings(&mut self, remedies: &[&Remedy]) {
         let findings = remedies.iter().filter_map(|remedy| remedy.finding());
         let (mut own, items): (Vec<_>, Vec<_>) = findings.partition(|it| !it.is_item());
-        let mut commands =
-            Vec::from_iter(own.iter().chain(&items).filter_map(|it| command_for(it)));
-        commands.dedup();
+        let has_commands = own.iter().chain(&items).any(|finding| has_command(finding));
         if own.is_empty() {
             own = items;
         }
@@ -272,11 +258,7 @@ impl StepWords<'_> {
         let mut sentences = Vec::from_iter(own.iter().map(|it| advise_on_finding(it, language)));
         sentences.dedup();
         // The commands have the values of the other findings.
-        let worded = if commands.is_empty() {
-            MAX_SENTENCES
-        } else {
-            1
-        };
+        let worded = if has_commands { 1 } else { MAX_SENTENCES };
         let are_all_worded = sentences.len() <= worded;
         let sentence = join_sentences(sentences.into_iter().take(worded)).unwrap_or_default();
         let others = own
@@ -285,11 +267,6 @@ impl StepWords<'_> {
             .filter_map(subject_of);
         let others = self.context.same_applies_to(&sentence, others);
         self.add(sentence.then(others));
-        for command in commands {
-            if !self.step.commands.contains(&command) {
-                self.step.commands.push(command);
-            }
-        }
     }
 
     /// Says how to obtain a complete result when parts of the store were not simulated.
@@ -370,26 +347,5 @@ impl StepWords<'_> {
                 self.add(context.sentence(keys::FIX_REMOVE_SPACE, &facts! { key = setting }));
             }
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::model::Severity;
-
-    #[test]
-    fn a_finding_gets_the_command_whose_values_it_has() {
-        let command = |own: Facts| {
-            let mut facts = facts! { group = "g", topic = "t", queueId = 1 };
-            facts.extend(own);
-            let finding = Finding::new("positions-beyond", Severity::Warning, None, facts);
-            command_for(&finding).map(|command| command.words.join(" "))
-        };
-        let newer = command(facts! { resetTo = 7 }).unwrap();
-        assert!(newer.ends_with("-g g -t t -q 1 -s now -o 7"), "{newer}");
-        let older = command(facts! { force = "false" }).unwrap();
-        assert!(older.ends_with("-g g -t t -s now -f false"), "{older}");
-        assert_eq!(command(facts! {}), None);
     }
 }

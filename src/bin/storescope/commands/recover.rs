@@ -10,6 +10,7 @@ use std::process::ExitCode;
 use storescope::Analysis;
 use storescope::advice::Verdict;
 use storescope::view_model::results::preview;
+use storescope::view_model::summary::summary;
 use storescope::view_model::text;
 
 /// Simulates the next startup and prints its summary, or the full outcome with `--verbose` or
@@ -40,6 +41,10 @@ pub fn run(args: &Args, analysis: Analysis) -> ExitCode {
     };
     if args.json {
         return args.print_result_lines([text::outcome_json(&outcome)], status);
+    }
+    if args.only_commands {
+        let summary = summary(&outcome, plans, &[], args.language);
+        return args.print_result_lines(summary.broker_commands(), status);
     }
     let mut lines = screen::summary_lines(args, &outcome, plans, analysis.invocation());
     if args.verbose {

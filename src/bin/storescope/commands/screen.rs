@@ -22,8 +22,8 @@ const MAX_LINES: usize = 30;
 /// Longer lines are hard to read, even where the terminal has room for them.
 const MAX_COLUMNS: usize = 100;
 const LABEL_COLUMNS: usize = 10;
-/// Without `--verbose`, a step shows this many of its commands.
-const MAX_COMMANDS: usize = 4;
+/// The commands of a step that has more than this many are written to a file instead.
+const MAX_COMMANDS: usize = 20;
 
 /// Returns the lines of the summary.
 pub fn summary_lines(
@@ -36,6 +36,7 @@ pub fn summary_lines(
         language: args.language,
         width: screen_width(args),
         is_verbose: args.verbose,
+        invocation: invocation.clone(),
         summary: summary_with_commands(outcome, plans, &[], args.language, invocation),
     };
     let headline = screen.headline_lines(outcome);
@@ -118,6 +119,7 @@ struct SummaryScreen {
     language: Language,
     width: usize,
     is_verbose: bool,
+    invocation: Invocation,
     summary: Summary,
 }
 
@@ -173,33 +175,35 @@ impl SummaryScreen {
 
     /// Lists the steps with their commands, unless the broker can simply be started.
     fn step_rows(&self) -> Vec<String> {
-        let shown = if self.is_verbose {
-            usize::MAX
-        } else {
-            MAX_COMMANDS
-        };
+        const FILE: &str = "commands.sh";
+        let width = self.text_width();
+        let steps = self.summary.steps.iter();
         let mut rows = Vec::new();
-        for step in self
-            .summary
-            .steps
-            .iter()
-            .filter(|_| self.summary.fix.is_some())
-        {
-            rows.extend(wrap::wrap_line(
-                &step.sentence.to_string(),
-                self.text_width(),
-            ));
-            let commands = step.commands.iter().take(shown);
-            rows.extend(
-                commands.flat_map(|command| wrap_shell_command(command, self.text_width())),
-            );
-            if let n @ 1.. = step.commands.len().saturating_sub(shown) {
-                rows.push(format!(
-                    "  {}",
-                    self.language
-                        .plain(keys::SCREEN_MORE_COMMANDS, &facts! { n = n })
-                ));
+        let mut needs_file = false;
+        for step in steps.filter(|_| self.summary.fix.is_some()) {
+            rows.extend(wrap::wrap_line(&step.sentence.to_string(), width));
+            let commands = step.commands.iter();
+            let n = commands
+                .clone()
+                .filter(|command| command.subcommand.is_none())
+                .count();
+            let is_in_file = n > MAX_COMMANDS && !self.is_verbose;
+            for command in commands.filter(|command| !is_in_file || command.subcommand.is_some()) {
+                rows.extend(wrap_shell_command(command, width));
             }
+            if is_in_file {
+                let facts = facts! { n = n, file = FILE };
+                let text = self.language.plain(keys::SCREEN_MORE_COMMANDS, &facts);
+                rows.extend(wrap::wrap_line(&format!("  {text}"), width));
+                needs_file = true;
+            }
+        }
+        if needs_file {
+            // This comes first, because a repair or a startup changes what `recover` finds.
+            let text = self.language.text(keys::SCREEN_SAVE_COMMANDS);
+            let arguments = ["--commands", &format!("> {FILE}")];
+            let save = wrap_shell_command(&self.invocation.command("recover", &arguments), width);
+            rows.splice(..0, [wrap::wrap_line(text, width), save].concat());
         }
         rows
     }
