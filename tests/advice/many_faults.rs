@@ -1,50 +1,99 @@
-//! Many faults of one kind in a RocketMQ store get the same action and repair as a few.
+//! The number of faults of a kind changes neither the action nor the number of repairs.
 
-use crate::support::incidents::{json, overwrite};
+use crate::support::incidents::{action, operation};
 use crate::support::scratch::Scratch;
-use crate::support::synthetic::{LOG_FILE_BYTES, synthetic_store};
 use std::fs;
 use std::path::Path;
 
-/// Returns a crashed store with two messages in each log file, after `damage` was done to `count`
-/// files. One intact file precedes them, and three follow.
-fn damaged(count: u64, damage: fn(&Path)) -> Scratch {
-    let store = synthetic_store(2 * (count + 4), |number| ("orders".to_owned(), 0, number));
-    fs::write(store.store.join("abort"), "").unwrap();
-    fs::remove_file(store.store.join("checkpoint")).unwrap();
-    for start in (1..=count).map(|number| number * LOG_FILE_BYTES) {
-        damage(&store.store.join(format!("commitlog/{start:020}")));
+const EPOCHS: &str = "leader-epoch-checkpoint";
+const MANY: usize = 200;
+
+/// Returns the id of each repair of the best plan, with its number of edits.
+fn advised_repairs(store: &Scratch) -> Vec<(String, usize)> {
+    let analysis = store.open();
+    let plans = analysis.plans(&mut drop).unwrap();
+    assert!(plans[0].is_served(), "{:?}", plans[0].lacks);
+    let repairs = plans[0].remedies.iter();
+    repairs
+        .map(|repair| (repair.id.clone(), repair.edits.len()))
+        .collect()
+}
+
+fn assert_one_repair_of_all(store: &Scratch, kind: &str) {
+    let repairs = advised_repairs(store);
+    let (id, edits) = &repairs[0];
+    let of_kind = repairs.iter().filter(|(other, _)| other == id).count();
+    assert!(of_kind == 1 && *edits >= MANY, "{kind}: {repairs:?}");
+}
+
+/// Returns a log directory with `count` healthy partitions.
+fn kafka_store(count: usize) -> Scratch {
+    let mut store = operation("kafka-over-64-files", "");
+    let many = store.store.with_file_name("many");
+    for number in 0..count {
+        let partition = many.join(format!("topic0-{number}"));
+        fs::create_dir_all(&partition).unwrap();
+        for name in ["00000000000000000000.log", "partition.metadata"] {
+            fs::copy(
+                store.store.join("topic0-0").join(name),
+                partition.join(name),
+            )
+            .unwrap();
+        }
     }
+    store.store = many;
     store
 }
 
-fn assert_repaired(store: &Scratch, lost: u64) {
-    let answer = json(store, "plan");
-    assert_eq!(answer["advice"]["action"], "repair", "{lost}");
-    assert_eq!(answer["plans"][0]["expect"]["userLost"], lost);
+#[test]
+fn sixty_five_corrupt_files_get_one_repair() {
+    let store = operation("kafka-over-64-files", "").with("--replicas 1");
+    assert_eq!(action(&store), "repair");
+    assert_eq!(advised_repairs(&store), [("file-away".to_owned(), 65)]);
 }
 
-/// The queues are lost too, and 4.9 would wait in the gap forever while it rebuilds them.
 #[test]
-fn any_number_of_missing_log_files_is_bridged() {
-    for count in [3, 10, 1000] {
-        let store = damaged(count, |file| fs::remove_file(file).unwrap());
-        fs::remove_dir_all(store.store.join("consumequeue")).unwrap();
-        assert_repaired(&store, 2 * count);
+fn a_corrupt_file_in_every_partition_gets_one_repair() {
+    for name in [EPOCHS, "partition.metadata", "copy.log"] {
+        let store = kafka_store(MANY + 1);
+        for number in 1..=MANY {
+            let path = store.store.join(format!("topic0-{number}/{name}"));
+            fs::write(path, if name == "copy.log" { "" } else { "x:y\nx:y\n" }).unwrap();
+        }
+        assert_one_repair_of_all(&store, name);
+    }
+}
+
+/// The broker stops at the first of these, so no single startup shows them all.
+#[test]
+fn names_that_kafka_cannot_parse_get_one_repair() {
+    type Fault = fn(&Path, usize) -> std::io::Result<()>;
+    let faults: [(&str, Fault); 2] = [
+        ("folders", |top, n| {
+            fs::create_dir(top.join(format!("old{n}")))
+        }),
+        ("files", |top, n| {
+            fs::write(top.join(format!("topic0-0/old{n}.log")), "")
+        }),
+    ];
+    for (kind, add) in faults {
+        let store = kafka_store(1);
+        (0..MANY).for_each(|number| add(&store.store, number).unwrap());
+        assert_one_repair_of_all(&store, kind);
     }
 }
 
 #[test]
-fn any_number_of_flipped_bits_is_corrected() {
-    for count in [10, 1000] {
-        // The body begins with "pay".
-        assert_repaired(&damaged(count, |file| overwrite(file, 88, b"q")), 0);
-    }
-}
-
-#[test]
-fn any_number_of_destroyed_bodies_gets_fillers() {
-    for count in [10, 1000] {
-        assert_repaired(&damaged(count, |file| overwrite(file, 88, b"???")), count);
+fn a_file_that_rocketmq_cannot_load_in_every_queue_gets_one_repair() {
+    for name in ["00000000000000000000", ".DS_Store"] {
+        let store = operation("rocketmq-nine-topics-lost", "");
+        for number in 0..MANY {
+            let queue = store.store.join(format!("consumequeue/Unused/{number}"));
+            fs::create_dir_all(&queue).unwrap();
+            fs::write(queue.join(name), "").unwrap();
+            // The broker itself deletes an empty file that is the last of its queue.
+            fs::write(queue.join("00000000000006000000"), "").unwrap();
+        }
+        assert_one_repair_of_all(&store, name);
     }
 }

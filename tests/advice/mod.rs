@@ -11,6 +11,8 @@ mod basis;
 #[cfg(unix)]
 mod claims;
 #[cfg(unix)]
+mod commands;
+#[cfg(unix)]
 mod flipped_bits;
 #[cfg(unix)]
 pub mod history;
@@ -18,6 +20,8 @@ pub mod history;
 pub mod invariants;
 #[cfg(unix)]
 mod laws;
+#[cfg(unix)]
+mod many_damaged_files;
 #[cfg(unix)]
 mod many_faults;
 #[cfg(unix)]

@@ -37,6 +37,10 @@ pub fn run(args: &Args, analysis: Analysis) -> ExitCode {
     if args.json {
         return args.print_result_lines([text::outcome_json(&outcome)], status);
     }
+    if args.only_commands {
+        let summary = screen::summary_of(args, &analysis, &outcome);
+        return args.print_result_lines(summary.broker_commands(), status);
+    }
     let mut lines = screen::summary_lines(args, &analysis, &outcome);
     if args.verbose {
         lines.push(String::new());
