@@ -546,9 +546,7 @@ impl StoreSession {
             // The file is for the producers. Like `losses --user-messages`, it omits the broker's
             // own records and aborted ones.
             if written.is_ok() && run.is_user_message() {
-                written = run
-                    .each()
-                    .try_for_each(|loss| writeln!(text, "{}", lines.row(&loss)));
+                written = write_rows(text, lines, run);
             }
         };
         self.query_losses(progress, |lost, again| lost.each(filter, again, write))?;
@@ -567,9 +565,7 @@ impl StoreSession {
             .map_or(Ok(()), |head| writeln!(text, "{head}"));
         let write = &mut |run: Loss| {
             if written.is_ok() && run.is_lost_user_message() {
-                written = run
-                    .each()
-                    .try_for_each(|loss| writeln!(text, "{}", format.row(&loss)));
+                written = write_rows(text, format, run);
             }
         };
         self.analysis
@@ -708,4 +704,10 @@ fn write_download<F: Default, T>(
 /// Replaces an error by its message, which is how an [`Answer`] holds it.
 fn for_page<T>(result: Result<T, WorkerError>) -> Result<T, String> {
     result.map_err(|error| error.to_string())
+}
+
+/// Writes one row for each message of a run of losses.
+fn write_rows(text: &mut impl Write, format: ExportFormat, run: Loss) -> std::io::Result<()> {
+    run.each()
+        .try_for_each(|loss| writeln!(text, "{}", format.row(&loss)))
 }

@@ -74,7 +74,9 @@ fn run_command(args: Args) -> ExitCode {
         Command::Losses => with_store(args, |args, analysis| {
             run_on_losses(args, &analysis, commands::losses::run)
         }),
-        Command::Plan => with_outcome(args, commands::plan::run),
+        Command::Plan => with_store(args, |args, analysis| {
+            run_after_startup(args, &analysis, commands::plan::run)
+        }),
         Command::Offsets => match &args.right.path {
             Some(other_node) => commands::offsets::compare_nodes(&args, other_node),
             None => with_store(args, run_offsets_command),
@@ -95,13 +97,6 @@ fn with_store(mut args: Args, command: impl FnOnce(&Args, Analysis) -> ExitCode)
         Ok(analysis) => command(&args, analysis),
         Err(error) => usage_error(&error),
     }
-}
-
-/// Opens the store, simulates its recovery, and runs `command` on the outcome.
-fn with_outcome(args: Args, command: fn(&Args, &Analysis, &Outcome) -> ExitCode) -> ExitCode {
-    with_store(args, |args, analysis| {
-        run_after_startup(args, &analysis, command)
-    })
 }
 
 fn run_export_command(args: &Args, analysis: Analysis) -> ExitCode {

@@ -41,11 +41,12 @@ pub fn render_inventory_notice(view: &ViewProps, actions: &FileActions) -> Html 
     }
     // After files were added, the kinds are shown even if the input is now complete.
     let shows_kinds = can_be_completed || actions.latest_drop == Some(DropAction::Add);
+    let inventory = Inventory::of(outcome);
     let open_dialog = view.open_dialog.reform(|_: MouseEvent| Dialog::Files);
     html! {
         <div class="notice" id="inventory" role="note">
-            if shows_kinds { { render_file_kinds(&Inventory::of(outcome), view) } }
-            if is_selection && Inventory::of(outcome).lacks_abort() { { render_abort_switch(view) } }
+            if shows_kinds { { render_file_kinds(&inventory, view) } }
+            if is_selection && inventory.lacks_abort() { { render_abort_switch(view) } }
             { render_latest_drop(actions, language) }
             if shows_kinds {
                 <button id="inventory-add" class="small" aria-haspopup="dialog"
