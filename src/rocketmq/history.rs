@@ -47,7 +47,8 @@ impl History {
         let unlisted = with_queues.iter().filter(|topic| {
             !table.contains_key(**topic) && !topics::is_retry_or_dead_letter(topic)
         });
-        let is_outdated = file.is_some_and(|file| !file.unreadable.is_empty());
+        let taken = file.and_then(|file| file.taken.as_ref());
+        let is_outdated = taken.is_some_and(|path| path.as_str().ends_with(".bak"));
         // Recovery gives a deleted topic queues again, but most queues belong to live topics. The
         // backup lacks the newest of them.
         if !is_outdated && unlisted.count() > with_queues.len() / 2 || table.is_empty() {

@@ -37,7 +37,6 @@ use commands::recovery::{run_after_startup, run_on_losses};
 use exit::usage_error;
 use std::process::ExitCode;
 use storescope::Analysis;
-use storescope::model::Outcome;
 use terminal::EXIT_FAILED;
 
 #[global_allocator]
