@@ -2,7 +2,7 @@
 
 use crate::support::incidents::{self, incident, json, overwrite, read};
 use crate::support::scratch::{Scratch, stdout};
-use crate::support::steps::{assert_says, commands, run_printed_repair, screen};
+use crate::support::steps::{assert_says, commands, run_printed_repair, screen, stated_losses};
 use std::fs;
 
 fn site(name: &str) -> Scratch {
@@ -28,12 +28,13 @@ fn two_damaged_pages_are_two_problems_with_their_own_costs() {
     assert_eq!(steps.last().unwrap()["sentence"], "Start the broker.");
 }
 
-/// On the real broker, that repair left 8 messages unavailable instead of 834.
+/// On the real broker, a repair left 8 messages unavailable instead of 834. The last message of
+/// `Again/0`, whose topic was created again, has no entry yet. It must stay in its queue.
 #[test]
-fn the_steps_mention_a_repair_that_could_not_be_verified() {
+fn a_repair_moves_no_message_of_a_recreated_topic_to_another_queue() {
     let store = site("rocketmq-unverified-repair");
-    assert_says(&store, &["A repair may save 829 messages"]);
-    assert!(!screen(&store).contains("has no repair"));
+    assert_says(&store, &["A repair saves 830"]);
+    assert_eq!(stated_losses(&store), [838, 8]);
 }
 
 #[test]
@@ -49,7 +50,7 @@ fn the_printed_repair_lowers_every_offset_that_is_past_the_end() {
 #[test]
 fn a_step_after_startup_has_the_command_of_the_broker_with_its_values() {
     let answer = json(&site("rocketmq-older-topics-file"), "recover");
-    let command = "mqadmin updateTopic -n NAMESRV -b HOST:PORT -t Orders -r 6 -w 6";
+    let command = "mqadmin updateTopic -n NAMESRV -b HOST:PORT -t Orders -r 6 -w 4 -p 6 -o false -u false -s false";
     assert!(commands(&answer).contains(&command), "{}", answer["advice"]);
     // The broker itself has removed the queues of the deleted topic.
     assert!(!answer["problems"].to_string().contains("Gone/0"));

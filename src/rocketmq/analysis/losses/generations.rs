@@ -103,7 +103,8 @@ pub(crate) fn find_restarts(store: &Store) -> Result<Restarts, ReadError> {
     Ok(restarts)
 }
 
-/// Follows the generations during a scan, for the queues that have no files to show them.
+/// Follows the generations during a scan, for the queues that have no files, or whose files begin
+/// with a later generation.
 pub(super) struct Generations<'s> {
     store: &'s Store,
     /// The log is searched only once a record suggests a restart.
@@ -130,7 +131,8 @@ impl<'s> Generations<'s> {
             && let Some(index) = queues.find_queue_index(topic, record.stored.queue_id)
             && let Some(queue) = queues.get(index)
             && !queue.runs.is_empty()
-            && queue.original.numbers().is_empty()
+            && (queue.original.numbers().is_empty()
+                || queue.original.number_of(record.offset)? == Some(0))
         {
             let restarts = match &mut self.restarts {
                 Some(known) => known,
