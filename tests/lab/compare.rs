@@ -78,7 +78,8 @@ fn an_upgrade_may_start_with_every_later_version() {
     let case = case("clean-lag");
     let store = store_of(case.store());
     let names = [
-        "5.0.0", "5.1.0", "5.1.1", "5.1.4", "5.3.1", "5.3.3", "5.3.4", "5.4.0", "5.5.0", "5.5.1",
+        "5.0.0", "5.1.0", "5.1.1", "5.1.4", "5.2.0", "5.3.1", "5.3.3", "5.3.4", "5.4.0", "5.5.0",
+        "5.5.1",
     ];
     let mut all = of_4_9();
     all.extend(names.map(|name| vec![name]));

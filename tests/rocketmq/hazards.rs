@@ -250,7 +250,9 @@ fn a_lag_is_permanent_in_5_1() {
     assert_eq!(lag.messages("hazard-lag-stays"), 14);
     assert_eq!(
         lag.releases("hazard-lag-stays"),
-        ["4.4.0", "5.0.0", "5.1.0", "5.1.1", "5.1.4", "5.3.1"]
+        [
+            "4.4.0", "5.0.0", "5.1.0", "5.1.1", "5.1.4", "5.2.0", "5.3.1"
+        ]
     );
     assert!(
         recover_labelled("4.9.3/clean-lag")

@@ -270,7 +270,7 @@ fn an_earlier_truncation_is_drawn_and_its_messages_have_one_figure() {
     assert!(has_class(&picture, "earlier-truncation"));
     let headline = summary.headline.to_string().replace('\u{202f}', "");
     assert!(
-        headline.contains("11924") && !headline.contains("12301"),
+        headline.contains("12904") && !headline.contains("12901"),
         "{headline}"
     );
 }
