@@ -4,6 +4,7 @@ use super::tables::DEFAULT_QUEUES;
 use crate::facts;
 use crate::model::{Fact, Facts};
 use crate::rocketmq::format::{fastjson, layout};
+use crate::rocketmq::options::SERVER_SIDE_RESET;
 use crate::rocketmq::options::file::EffectiveSettings;
 use crate::rocketmq::release::Release;
 use crate::rocketmq::startup::metadata::config::LoadedConfig;
@@ -13,9 +14,8 @@ use serde_json::Value;
 /// (`AdminBrokerProcessor#resetOffset`). Otherwise that command moves the connected consumers to
 /// the start of every queue. The setting exists since 5.1.0, and is on by default since 5.2.0.
 pub(super) fn resets_offsets_on_server(release: &Release, settings: &EffectiveSettings) -> bool {
-    const SETTING: &str = "useServerSideResetOffset";
-    if settings.get(SETTING).is_some() {
-        release.is_since("5.1.0") && settings.is_enabled(SETTING)
+    if settings.get(SERVER_SIDE_RESET).is_some() {
+        release.is_since("5.1.0") && settings.is_enabled(SERVER_SIDE_RESET)
     } else {
         release.is_since("5.2.0")
     }

@@ -8,8 +8,8 @@
 
 use super::{
     COMPACTION, EXTENSION_SIZE, FLUSH_TYPE, LOG_FOLDERS, NAME_SERVERS, PORTS, PREFERRED_QUEUES,
-    QUEUE_SETTINGS, RETENTION_SETTINGS, ROLE, SETTINGS, STORAGE_MODE_SETTINGS, Settings, TIMER,
-    TIMER_SKIPS_ERRORS, UNSIMULATED_SETTINGS,
+    QUEUE_SETTINGS, RETENTION_SETTINGS, ROLE, SERVER_SIDE_RESET, SETTINGS, STORAGE_MODE_SETTINGS,
+    Settings, TIMER, TIMER_SKIPS_ERRORS, UNSIMULATED_SETTINGS,
 };
 use crate::broker::RecoveryOptions;
 use crate::decode::java;
@@ -40,6 +40,7 @@ const SETTINGS_BY_FIRST_VERSION: &[(&str, &[&str])] = &[
     ("5.0.0", &TIMER),
     ("5.0.0", &["storePathEpochFile"]),
     ("5.1.0", &COMPACTION),
+    ("5.1.0", &[SERVER_SIDE_RESET]),
     ("5.1.1", &["storePathBrokerIdentity"]),
     ("5.1.4", &["storeType"]),
     (
@@ -114,7 +115,12 @@ pub(crate) fn intended_setting(key: &str) -> Option<&'static str> {
         &TIMER,
         &COMPACTION,
         &UNSIMULATED_SETTINGS,
-        &[NAME_SERVERS, FLUSH_TYPE, TIMER_SKIPS_ERRORS],
+        &[
+            NAME_SERVERS,
+            FLUSH_TYPE,
+            TIMER_SKIPS_ERRORS,
+            SERVER_SIDE_RESET,
+        ],
     ];
     let current = lists.into_iter().flatten().map(|name| (*name, *name));
     let key = key.strip_prefix(BYTE_ORDER_MARK).unwrap_or(key);

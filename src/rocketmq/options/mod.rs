@@ -102,6 +102,9 @@ pub(crate) const SYNC_FLUSH: &str = "SYNC_FLUSH";
 /// The setting with which the timer drops a message that it cannot process, instead of retrying it
 /// forever. It too affects only the advice.
 pub(crate) const TIMER_SKIPS_ERRORS: &str = "timerSkipUnknownError";
+/// The setting with which the broker itself resets committed offsets. It affects only the commands
+/// in the advice.
+pub(crate) const SERVER_SIDE_RESET: &str = "useServerSideResetOffset";
 
 /// Settings for compacted topics (since 5.1).
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -455,7 +458,7 @@ impl Settings {
             "timerRollWindowSlot" => self.timer.roll_window_slot = i64::from(value.positive()?),
             "mappedFileSizeTimerLog" => self.timer.mapped_file_size_timer_log = value.positive()?,
             // These settings are known, but other code reads them.
-            NAME_SERVERS | FLUSH_TYPE | TIMER_SKIPS_ERRORS => {}
+            NAME_SERVERS | FLUSH_TYPE | TIMER_SKIPS_ERRORS | SERVER_SIDE_RESET => {}
             _ if PORTS.contains(&key) || ROLE.contains(&key) => {}
             _ => return self.set_double_write(&value),
         }
