@@ -195,13 +195,12 @@ pub(crate) fn scan_losses_as_consumer(
 ) -> Result<ConsumerVisibleProblems, ReadError> {
     let outcome = &recovery.outcome;
     let serves = outcome.end.gets_ready();
-    // A startup that fails serves nothing, so an intact record counts only if it is truncated. One
-    // that is already missing counts as under any other plan.
-    let visit = &mut |loss: Loss| {
-        if serves || loss.fate == LossFate::Cut || !loss.readable {
-            visit(loss);
-        }
-    };
+    let truncated: BTreeSet<&str> = outcome
+        .partitions
+        .iter()
+        .filter(|log| log.cut_bytes() > 0)
+        .map(|log| log.name.as_str())
+        .collect();
     let loaded = recovery.memory.downcast_ref::<LoadedBroker>();
     let (Some(loaded), Some(stage)) = (loaded, recovery.stages.first()) else {
         return Ok(ConsumerVisibleProblems::default());
@@ -222,7 +221,14 @@ pub(crate) fn scan_losses_as_consumer(
         if partition.name.mark == DirSuffix::None
             && !loaded.history.retired.contains(&partition.dir)
         {
-            scan.scan_partition(partition.clone(), visit)?;
+            // A startup that fails serves nothing, so an intact record counts only if recovery
+            // truncates it. One that is already missing counts as under any other plan.
+            let is_truncated = truncated.contains(partition.dir.as_str());
+            scan.scan_partition(partition.clone(), &mut |loss| {
+                if serves || !loss.readable || is_truncated && loss.fate == LossFate::Cut {
+                    visit(loss);
+                }
+            })?;
         }
     }
     Ok(scan.problems)
