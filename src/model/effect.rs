@@ -126,6 +126,8 @@ pub enum FindingRole {
     GaveUp,
     /// It describes how consumers behave, which the startup does not change.
     Workload,
+    /// The log lacks a message of the finding's topic, which later damage would explain.
+    MissesDeliveredCopy,
 }
 
 /// What a claim is about. `docs/advice.md` says which files make each one.

@@ -9,11 +9,13 @@ use crate::model::edit::Edit;
 use crate::model::effect::{ClaimSubject, Cure, When};
 use crate::model::finding::FindingRole;
 use crate::model::harm::Harm;
+use crate::model::result::advice::AdvisedAction;
 use crate::model::result::plan::Plan;
 use crate::model::result::problem::{Cause, CauseKind, Cost, Origin, Problem, Remedy};
-use crate::model::{Facts, Finding, Outcome, history, ids};
+use crate::model::{Facts, Finding, Location, Outcome, history, ids};
 use crate::store::StorePath;
 use std::collections::BTreeSet;
+use std::mem::discriminant;
 
 /// Returns the problems of the store, and takes those of the single startups out of `plans`.
 /// `outcome` is the startup without repairs. `revealed` are the problems of the startups on the way
@@ -208,6 +210,30 @@ impl Combination<'_> {
         for effect in side_effects {
             self.add_side_effect(plan, &helped, effect);
         }
+        self.add_files_like_rejected(plan);
+    }
+
+    /// Adds to each failure the other files that `plan` repairs like the rejected one. The broker
+    /// names only the first.
+    fn add_files_like_rejected(&mut self, plan: &Plan) {
+        let places = self.problems.iter().flat_map(|problem| &problem.places);
+        let mut named = BTreeSet::from_iter(places.map(|place| place.file.clone()));
+        let failures = self.problems.iter_mut();
+        for failure in failures.filter(|it| it.cause.kind == CauseKind::Failure) {
+            let rejected = failure.places.first().map(|place| place.file.clone());
+            let alike = plan.remedies.iter().find_map(|repair| {
+                let edits = repair.edits.iter();
+                let own = edits
+                    .clone()
+                    .find(|edit| edit.path() == rejected.as_ref())?;
+                Some(edits.filter(move |edit| discriminant(*edit) == discriminant(own)))
+            });
+            let files = alike.into_iter().flatten().filter_map(Edit::path);
+            let files = files.filter(|file| named.insert((*file).clone()));
+            failure
+                .places
+                .extend(files.map(|file| Location::whole(file, 0)));
+        }
     }
 
     /// Adds the costs and the remedies that are `remaining` after a repair. Returns those that the
@@ -290,7 +316,8 @@ impl Combination<'_> {
                 let is_unchanged = |known: &Finding| {
                     known.id == finding.id
                         && !known.is_after_repair()
-                        && known.affected_messages() == finding.affected_messages()
+                        && (known.affected_messages() == finding.affected_messages()
+                            || AdvisedAction::for_finding(known) == Some(AdvisedAction::Restore))
                 };
                 if !problem.findings.iter().any(is_unchanged) {
                     finding.mark_as_after_repair();
@@ -410,7 +437,11 @@ fn fails_at(problem: &Problem, fault: &Problem) -> bool {
     let places = problem.places.first().zip(fault.places.first());
     problem.cause.kind == CauseKind::Failure
         && places.is_some_and(|(at, bytes)| {
-            let end = bytes.offset.saturating_add(bytes.length.max(1));
+            // What a segment lacks at its end has no length.
+            let end = match fault.cause.kind.lacks_data() {
+                true => u64::MAX,
+                false => bytes.offset.saturating_add(bytes.length.max(1)),
+            };
             at.file == bytes.file && (bytes.offset..end).contains(&at.offset)
         })
 }

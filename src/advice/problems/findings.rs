@@ -50,9 +50,12 @@ fn scope_of(outcome: &Outcome, finding: &Finding) -> Scope {
         return Scope::Store;
     }
     let scopes = stated_scopes(finding);
-    let stated = scopes
-        .iter()
-        .find(|scope| !matches!(scope, Scope::Bytes { .. }));
+    let stated = scopes.iter().find(|scope| match scope {
+        Scope::Bytes { .. } => false,
+        // In an old capsule, any folder with a name like `orders-0` is taken for a partition.
+        Scope::Partition { .. } => outcome.broker.has_partitions(),
+        _ => true,
+    });
     // The first message that a finding points to can differ from plan to plan.
     let is_in_commit_log = |path: &StorePath| {
         !outcome.broker.has_partitions() && outcome.map.log_files().any(|file| file.path == *path)

@@ -1,7 +1,7 @@
 //! Joins each finding with the problem whose scope it overlaps.
 
 use super::damaged_bytes::DamagedBytes;
-use super::findings::{identity, partition_of, problem_of};
+use super::findings::{identity, partition_of, problem_of, stated_scopes};
 use crate::model::effect::When;
 use crate::model::finding::FindingRole;
 use crate::model::harm::Harm;
@@ -81,6 +81,11 @@ fn find_cause(
         Some(FindingRole::SkipsTimers) if ids::subject(&finding.id).is_none() => {
             fault(&|it| it.cause.kind.truncates() && it.lost_as_it_is() > Some(0))
         }
+        Some(FindingRole::MissesDeliveredCopy) => fault(&|it| {
+            let mut topics = it.as_it_is.iter().flat_map(|cost| cost.topics.keys());
+            it.cause.kind.is_damage()
+                && topics.any(|topic| stated_scopes(finding).contains(&Scope::topic(topic)))
+        }),
         Some(FindingRole::UnknownToMetadata) => find(&|it| {
             let roles = [
                 FindingRole::TornSnapshot,

@@ -140,10 +140,10 @@ findings! {
         pub(crate) HAZARD_TIMER_CIRCLE = "hazard-timer-circle" in Timer,
         pub(crate) HAZARD_TIMER_DANGLING = "hazard-timer-dangling" in Timer,
         pub(crate) DELAY_STALLS = "delay-stalls" as FollowsLogDamage in Topics,
-        pub(crate) TIMER_CANNOT_SKIP = "timer-cannot-skip" in Timer,
+        pub(crate) TIMER_CANNOT_SKIP = "timer-cannot-skip" as FollowsLogDamage in Timer,
     }
     [AsMaster, Hang, Measured, Configure] {
-        pub(crate) TIMER_STALLS = "timer-stalls" in Timer,
+        pub(crate) TIMER_STALLS = "timer-stalls" as FollowsLogDamage in Timer,
     }
 
     // Messages are intact, but not served. The most specific cause comes first.
@@ -215,7 +215,7 @@ findings! {
     }
     [Past, Unserved, Measured, Nothing] {
         pub(crate) QUEUE_RESTARTED = "queue-restarted" in Topics,
-        pub(crate) TIMER_SKIPPED = "timer-skipped" in Timer,
+        pub(crate) TIMER_SKIPPED = "timer-skipped" as MissesDeliveredCopy in Timer,
         pub(crate) DELAY_OFFSET_SKIPPED = "delay-offset-skipped" in CommittedOffsets,
         pub(crate) K_STRAY = "k-stray",
         pub(crate) POSITIONS_STORE_TYPE_CHANGED = "positions-store-type-changed",

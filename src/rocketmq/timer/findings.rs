@@ -8,7 +8,7 @@ use crate::decode::num::{pos_of, u64_of};
 use crate::facts;
 use crate::model::finding::Hazard;
 use crate::model::versions::release::ReleaseRuleSet as _;
-use crate::model::{Fact, Facts, Finding, Location, Severity};
+use crate::model::{Fact, Facts, Finding, Location, Scope, Severity};
 use crate::rocketmq::format::timer::SLOT;
 use crate::rocketmq::format::topics;
 use crate::rocketmq::ids;
@@ -17,6 +17,7 @@ use crate::rocketmq::release::SupportedRelease;
 use crate::rocketmq::startup::TIMER_TOPIC;
 use crate::store::overlay::Overlay;
 use crate::store::{ReadError, StorePath};
+use std::collections::BTreeSet;
 
 /// The maximum number of locations that a finding lists.
 const MAX_LISTED_LOCATIONS: usize = 20;
@@ -142,8 +143,11 @@ pub fn delivery_warnings(
     ));
     // An earlier startup has done this harm, so it is no hazard of this one.
     let earlier = affected_messages_finding(ids::TIMER_SKIPPED, &prediction.skipped);
+    let topics = prediction.skipped.iter().map(|it| &*it.properties.topic);
+    let topics = BTreeSet::from_iter(topics.filter(|topic| !topics::is_internal(topic)));
     findings.extend(earlier.map(|finding| Finding {
         hazard: None,
+        scopes: topics.into_iter().map(Scope::topic).collect(),
         ..finding
     }));
     if let Some(time) = activity.dequeued.cycle_at {

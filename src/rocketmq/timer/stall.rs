@@ -6,7 +6,7 @@
 use super::log::timer_log_dir;
 use super::messages::{TIMER_QUEUE, read_scheduled};
 use crate::facts;
-use crate::model::{Finding, Location, Severity};
+use crate::model::{Finding, Location, Scope, Severity};
 use crate::rocketmq::contents::running::RunningBroker;
 use crate::rocketmq::ids;
 use crate::rocketmq::options::TIMER_SKIPS_ERRORS;
@@ -43,7 +43,7 @@ pub(crate) fn stall_finding(
     Ok(stalls.max_by_key(|(_, time)| *time).map(|(offset, time)| {
         let place = Some(Location::whole(&timer_log_dir(), 0));
         let facts = facts! { offset = *offset, time = *time };
-        Finding::new(id, Severity::Warning, place, facts)
+        Finding::new(id, Severity::Warning, place, facts).about(Scope::message_at(*offset))
     }))
 }
 

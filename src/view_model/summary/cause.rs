@@ -49,7 +49,17 @@ pub(super) fn describe_cause(context: &SummaryContext<'_>, problem: &Problem) ->
         CauseKind::WrongFile => text(keys::CAUSE_REPAIRED_FILE),
         CauseKind::SideEffect => text(keys::CAUSE_SIDE_EFFECT),
     };
-    with_file(context, sentence, problem)
+    with_file(context, sentence, problem).then(files_like_rejected(context, problem))
+}
+
+/// Names the files that are repaired like the one at which the startup fails.
+fn files_like_rejected(context: &SummaryContext<'_>, problem: &Problem) -> Sentence {
+    let others = problem.places.get(1..).unwrap_or_default();
+    if problem.cause.kind != CauseKind::Failure || others.is_empty() {
+        return Sentence::default();
+    }
+    let names = context.list_names(others.iter().map(|place| place.file.as_str()));
+    context.sentence(keys::CAUSE_REPAIRED_ALIKE, &facts! { names = names })
 }
 
 /// Describes the first finding of each kind that follows from the cause, and names the other groups
@@ -59,6 +69,7 @@ pub(super) fn describe_consequences(context: &SummaryContext<'_>, problem: &Prob
     let follows = [
         FindingRole::FollowsLoss,
         FindingRole::FollowsLogDamage,
+        FindingRole::MissesDeliveredCopy,
         FindingRole::SkipsTimers,
         FindingRole::UnknownToMetadata,
     ];

@@ -16,8 +16,9 @@ pub(super) fn describe(context: &SummaryContext<'_>) -> Option<Sentence> {
         .map(|n| context.count_sentence(keys::COST_NEXT_CRASH, n));
     let unconsumed = context.losses.unconsumed();
     let unconsumed = unconsumed
-        .filter(|_| {
-            context.losses.consumed > 0
+        .filter(|n| {
+            *n > 0
+                && context.losses.consumed > 0
                 && context.lost_user_message_count() > 0
                 && diagnosis.saved_messages() == 0
         })
