@@ -81,6 +81,19 @@ impl Scope {
         }
     }
 
+    /// Returns true if both are offsets of the same log, and have one in common.
+    pub(crate) fn overlaps(&self, other: &Self) -> bool {
+        let range = |scope: &Self| match scope {
+            Self::LogRange { log, from, to } => Some((log.clone(), *from..*to)),
+            _ => None,
+        };
+        range(self)
+            .zip(range(other))
+            .is_some_and(|((log, one), (other_log, other))| {
+                log == other_log && one.start < other.end && other.start < one.end
+            })
+    }
+
     /// Returns the byte of the commit log at which a message begins.
     pub(crate) fn message_at(offset: i64) -> Self {
         Self::commit_log(offset..offset.saturating_add(1))

@@ -9,8 +9,8 @@ use crate::model::result::plan::{ONLY_WITHOUT_REPLICAS, Plan};
 use crate::model::{Finding, Severity};
 
 impl PlanSearch<'_> {
-    /// Puts the best plan of the only copy after the advised restore, if it saves more messages than
-    /// the best one for the node's own role.
+    /// Puts the best plan of the only copy after the advised restore, if it saves more messages
+    /// than the best one for the node's own role.
     pub(super) fn add_plan_of_only_copy(
         &mut self,
         plans: &mut Vec<Plan>,

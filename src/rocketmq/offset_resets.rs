@@ -98,8 +98,9 @@ fn summarize_resets(restarted: &BTreeMap<QueueKey, i64>) -> OffsetResets {
     let note = restarted.keys().next().map(|first| {
         let queue = Fact::queue(first.label());
         let facts = facts! { queues = restarted.len(), queue = queue, messages = offsets };
-        Finding::new(ids::PLAN_QUEUES_RESTART, Severity::Warning, None, facts)
-            .about(Scope::queue(first.label()))
+        let finding = Finding::new(ids::PLAN_QUEUES_RESTART, Severity::Warning, None, facts);
+        let scopes = restarted.keys().map(|queue| Scope::queue(queue.label()));
+        scopes.fold(finding, Finding::about)
     });
     OffsetResets {
         offsets,

@@ -85,7 +85,9 @@ pub(crate) fn add_duplicate_delivery_findings(
         };
         let pending = reader.undecided_half_messages(&committed, trusted_end)?;
         let duplicates = reader.find_duplicates(&pending)?;
-        findings.extend(duplicates_finding(COMMITTED_TWICE, &duplicates));
+        // The broker keeps the progress of its transaction checks with the committed offsets.
+        let file = Scope::file(&layout::config_dir().join(layout::CONSUMER_OFFSETS));
+        findings.extend(duplicates_finding(COMMITTED_TWICE, &duplicates).map(|it| it.about(file)));
     }
     recovery.outcome.findings.extend(findings);
     Ok(())

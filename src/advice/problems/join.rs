@@ -54,6 +54,15 @@ fn find_cause(
             matches!(&it.scope, Scope::LogRange { log: own, .. } if *own == log) && matches(it)
         })
     };
+    let scopes = stated_scopes(finding);
+    let shares_queue = |it: &Problem| {
+        let own = it
+            .findings
+            .first()
+            .filter(|own| !own.is(FindingRole::FollowsLoss));
+        let mut queues = own.iter().flat_map(|own| &own.scopes);
+        queues.any(|scope| matches!(scope, Scope::Queue { .. }) && scopes.contains(scope))
+    };
     let is_tail = |it: &Problem| it.as_it_is.as_ref().is_some_and(|cost| cost.is_lower_bound);
     let by_role = match ids::role(&finding.id) {
         Some(FindingRole::MissingLogFile) => {
@@ -66,7 +75,9 @@ fn find_cause(
             })
         }
         Some(FindingRole::LacksData) => {
-            fault(&|it| it.cause.kind.lacks_data()).or_else(|| fault(&is_tail))
+            fault(&|it| scopes.iter().any(|scope| scope.overlaps(&it.scope)))
+                .or_else(|| fault(&|it| it.cause.kind.lacks_data()))
+                .or_else(|| fault(&is_tail))
         }
         Some(FindingRole::TruncatedMetadata) => fault(&|it| it.cause.kind.truncates()),
         Some(FindingRole::FollowsLoss) => fault(&|it| it.cause.kind.truncates())
@@ -76,15 +87,15 @@ fn find_cause(
                 let is_of_queues =
                     !outcome.broker.has_partitions() && ids::subject(&finding.id).is_none();
                 find(&|it| is_of_queues && it.findings.iter().any(leaves_messages_unserved))
-            }),
+            })
+            .or_else(|| find(&|it| it.origin == Origin::Fault && shares_queue(it))),
         // The timer loses the messages that a truncation removes from the commit log.
         Some(FindingRole::SkipsTimers) if ids::subject(&finding.id).is_none() => {
             fault(&|it| it.cause.kind.truncates() && it.lost_as_it_is() > Some(0))
         }
         Some(FindingRole::MissesDeliveredCopy) => fault(&|it| {
             let mut topics = it.as_it_is.iter().flat_map(|cost| cost.topics.keys());
-            it.cause.kind.is_damage()
-                && topics.any(|topic| stated_scopes(finding).contains(&Scope::topic(topic)))
+            it.cause.kind.is_damage() && topics.any(|topic| scopes.contains(&Scope::topic(topic)))
         }),
         Some(FindingRole::UnknownToMetadata) => find(&|it| {
             let roles = [
@@ -97,6 +108,12 @@ fn find_cause(
                 .any(|role| it.finding_with_role(role).is_some())
         }),
         _ if finding.is_about_log_damage() => DamagedBytes::of(outcome, problems).explain(finding),
+        // Any crash has this cost, but a damaged file makes it larger.
+        _ if own.origin == Origin::Crash => find(&|it| {
+            it.origin == Origin::Fault
+                && matches!(it.scope, Scope::File { .. })
+                && scopes.contains(&it.scope)
+        }),
         _ => None,
     };
     let is_about_same_file = matches!(own.scope, Scope::File { .. }) && own.origin != Origin::Input;

@@ -81,9 +81,9 @@ impl<'s> StartupProblems<'s> {
         }
     }
 
-    /// Gives the `problems` of `plan` the side effects that it counts. A problem gets as many as its
-    /// findings have counted. The rest goes to a problem with a finding about that harm, or else to
-    /// the first fault.
+    /// Gives the `problems` of `plan` the side effects that it counts. A problem gets as many as
+    /// its findings have counted. The rest goes to a problem with a finding about that harm, or
+    /// else to the first fault.
     pub(super) fn add_side_effects(problems: &mut Vec<Problem>, plan: &Plan) {
         for harm in SIDE_EFFECTS {
             let is_of_harm = |finding: &&Finding| {

@@ -21,7 +21,7 @@ use crate::model::edit::Edit;
 use crate::model::result::destruction::{Deletion, Destruction};
 use crate::model::result::plan::Repair;
 use crate::model::retention::{DeletionReason, RetentionForecast};
-use crate::model::{Finding, Location, Severity};
+use crate::model::{Finding, Location, Scope, Severity};
 use crate::store::overlay::Overlay;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeMap;
@@ -264,6 +264,12 @@ pub(super) fn gap_finding(dir: &StorePath, offsets: Range<i64>) -> Finding {
         Some(Location::whole(dir, 0)),
         facts,
     )
+    .about(Scope::partition(dir))
+    .about(Scope::LogRange {
+        log: dir.clone(),
+        from: offsets.start,
+        to: offsets.end,
+    })
 }
 
 /// Returns `None` for an index that is new or empty, or that ends in unused space.

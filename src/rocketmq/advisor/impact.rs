@@ -209,7 +209,10 @@ impl<'s> ImpactAnalysis<'s> {
             let label = queue.as_ref()?.label();
             let facts = facts! { queue = Fact::queue(&label) };
             let finding = Finding::new(id, severity, None, facts);
-            Some(finding.about(Scope::queue(label)).into_history())
+            Some(Finding {
+                history: true,
+                ..finding.about(Scope::queue(label))
+            })
         };
         let defects = &self.defects;
         let of_queues = [

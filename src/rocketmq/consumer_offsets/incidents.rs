@@ -706,13 +706,11 @@ fn report_offsets_above_maximum(
     } else {
         ids::POSITIONS_BEYOND
     };
-    findings.about(Scope::group(&worst.group)).add_with_origin(
-        id,
-        Severity::Warning,
-        location.clone(),
-        facts,
-        is_history,
-    );
+    let queue = Scope::queue(format!("{}/{}", worst.topic, worst.queue_id));
+    findings
+        .about(Scope::group(&worst.group))
+        .about(queue)
+        .add_with_origin(id, Severity::Warning, location.clone(), facts, is_history);
     let item = |row: &&GroupProgress| {
         let end = row.broker_offset?;
         let mut facts = facts! {

@@ -268,13 +268,16 @@ impl<'r> UnreadMessageRetention<'r> {
             last = worst.last_time.unwrap_or(UNKNOWN_TIME),
         });
         let is_avoidable = worst.was_keeping_up || is_overdue && self.knows_retention_time;
-        findings.about(Scope::group(worst.group)).add_with_origin(
-            ids::POSITIONS_UNREAD_GOES,
-            Severity::Warning,
-            location,
-            facts,
-            !is_avoidable,
-        );
+        findings
+            .about(Scope::group(worst.group))
+            .affecting(worst.messages)
+            .add_with_origin(
+                ids::POSITIONS_UNREAD_GOES,
+                Severity::Warning,
+                location,
+                facts,
+                !is_avoidable,
+            );
         Ok(())
     }
 }

@@ -316,8 +316,8 @@ fn with_harm(context: &SummaryContext<'_>, key: &str, harm: Harm) -> Sentence {
     context.sentence(key, &facts! { harm = context.text(clause).to_string() })
 }
 
-/// Returns the text `key` with the number of lost messages, which can be a lower bound, and adds the
-/// altered ones. If there are no others, those get the text `only_altered`.
+/// Returns the text `key` with the number of lost messages, which can be a lower bound, and adds
+/// the altered ones. If there are no others, those get the text `only_altered`.
 fn with_losses(context: &SummaryContext<'_>, key: &str, only_altered: &str) -> Sentence {
     let altered = context.altered_message_count();
     let lost = context.lost_user_message_count().saturating_sub(altered);

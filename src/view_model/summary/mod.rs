@@ -103,8 +103,8 @@ impl Summary {
         reason
     }
 
-    /// Returns the advice as one paragraph: the headline, the fix, and the conditions under which it
-    /// holds.
+    /// Returns the advice as one paragraph: the headline, the fix, and the conditions under which
+    /// it holds.
     pub fn paragraph(&self) -> Sentence {
         let rest = self
             .branches
@@ -191,8 +191,8 @@ pub struct Diagnosed<'a> {
 }
 
 impl Diagnosed<'_> {
-    /// Words the diagnosis. `hazards` are additional findings, not in the outcome, about what can go
-    /// wrong in the first hour after startup. The commands name the store as `invocation` does.
+    /// Words the diagnosis. `hazards` are additional findings, not in the outcome, about what can
+    /// go wrong in the first hour after startup. The commands name the store as `invocation` does.
     pub fn summary(
         self,
         hazards: &[Finding],

@@ -3,6 +3,7 @@
 
 use crate::args::Args;
 use crate::wrap;
+use std::collections::BTreeSet;
 use std::iter;
 use storescope::Analysis;
 use storescope::decode::num::long_of;
@@ -30,8 +31,8 @@ pub fn summary_of(args: &Args, analysis: &Analysis, outcome: &Outcome) -> Summar
     })
 }
 
-/// Returns the lines of the summary. With `--verbose`, tables of the plans and of the counts replace
-/// the warnings, because every finding follows in full.
+/// Returns the lines of the summary. With `--verbose`, tables of the plans and of the counts
+/// replace the warnings, because every finding follows in full.
 pub fn summary_lines(args: &Args, analysis: &Analysis, outcome: &Outcome) -> Vec<String> {
     let screen = SummaryScreen {
         language: args.language,
@@ -234,9 +235,10 @@ impl SummaryScreen {
     }
 
     fn shown_warnings(&self) -> impl Iterator<Item = &Warning> {
+        let mut kinds = BTreeSet::new();
         let warnings = self.summary.warnings.iter();
         warnings
-            .filter(|warning| !warning.is_detail)
+            .filter(move |warning| !warning.is_detail && kinds.insert(&warning.finding.id))
             .take(MAX_WARNINGS)
     }
 
