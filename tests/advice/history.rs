@@ -1,38 +1,12 @@
 //! A broker's ordinary history must not affect the advice, and must not hide a fault.
 
+use crate::support::aged::{aged, index};
 use crate::support::incidents::{LOG, incident, json, overwrite, problems};
 use crate::support::scratch::{Scratch, stdout};
 use rayon::prelude::*;
 use serde_json::Value;
 use std::fs;
 use walkdir::WalkDir;
-
-const DAY_MS: i64 = 86_400_000;
-
-/// Yields the name, version, time and state of each aged store.
-pub fn index() -> impl Iterator<Item = [&'static str; 4]> {
-    let lines = include_str!("../cases/advice/history/index.tsv")
-        .lines()
-        .skip(1);
-    lines.map(|line| Vec::from_iter(line.split('\t')).try_into().unwrap())
-}
-
-/// Unpacks an aged store for a startup `days` after its copy. The first two options are that time.
-pub fn aged(name: &str, days: i64) -> Scratch {
-    let [_, broker, time, _] = index().find(|row| row[0] == name).unwrap();
-    let time = time.parse::<i64>().unwrap() + days * DAY_MS;
-    let mut store =
-        Scratch::unpack(&format!("advice/history/{name}")).with(&format!("--at {time}"));
-    if name.starts_with("rocketmq") {
-        let conf = store.store.join("opt/conf/broker.conf");
-        store.options.push(format!("--conf={}", conf.display()));
-        store.store.push("store");
-    }
-    match broker {
-        "" => store,
-        _ => store.with(&format!("--broker {broker}")),
-    }
-}
 
 /// Unpacks a store that reproduces a public report.
 fn reported(name: &str, folder: &str, broker: &str) -> Scratch {
@@ -155,7 +129,7 @@ fn an_intact_delay_offset_file_that_lags_needs_only_a_precaution() {
         fs::write(path, r#"{"offsetTable":{1:1}}"#).unwrap();
         let advice = advice(&store);
         assert_eq!(advice["action"], "start", "{advice}");
-        assert!(says(&advice, "after the precaution"), "{advice}");
+        assert!(says(&advice, "Repair the store, then start"), "{advice}");
         assert!(says(&advice, "Correct config/delayOffset.json"), "{advice}");
     }
 }

@@ -157,7 +157,9 @@ fn screen_status_repair_export_and_figures_hold_for_the_recorded_stores() {
         let store = incident(name).with("--at 2026-12-26T13:45Z");
         let analysis = analyse(&store);
         let screen = checked_screen(name, &store, "en");
-        checked_screen(name, &store, "zh");
+        let commands = |text: &str| text.matches("  storescope ").count().min(1);
+        let chinese = checked_screen(name, &store, "zh");
+        assert_eq!(commands(&chinese), commands(&screen), "{name}: {chinese}");
         let verdicts = [
             status_agrees_with_advice(&store, &analysis),
             no_text_has_a_missing_value(&analysis),

@@ -2,16 +2,15 @@
 //!
 //! `LAW_SEEDS=FIRST..END` tries other seeds.
 
-use super::history::aged;
-use crate::support::incidents::{json, overwrite};
+use crate::support::aged::aged;
+use crate::support::faults::{PAGE, STORES, damaged, draw, paths_in, possible_faults, seeds};
+use crate::support::incidents::json;
 use crate::support::scratch::Scratch;
 use crate::support::steps::{run_printed_repair, screen};
 use fastrand::Rng;
 use rayon::prelude::*;
 use std::fs;
-use std::mem::discriminant;
 use std::ops::Range;
-use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
 use storescope::kafka::format::record::Record;
@@ -20,133 +19,9 @@ use storescope::model::result::advice::AdvisedAction;
 use storescope::planner::assessment::AssessmentScope;
 use storescope::store::{Store, StorePath};
 use storescope::{Analysis, input};
-use walkdir::WalkDir;
 
-const STORES: [&str; 6] = [
-    "kafka-deleted-topic",
-    "rocketmq-deleted-topic",
-    "kafka-lazy-index",
-    "rocketmq-abandoned-group",
-    "kafka-strays",
-    "rocketmq-stale-offset-no-queue",
-];
-const PAGE: usize = 4096;
 /// Segment lengths in batches. The last exceeds the advisor's `MAX_TAIL_BATCHES` of 20,000.
 const SEGMENT_LENGTHS: [i64; 3] = [60, 6000, 30_000];
-
-#[derive(Clone, Debug)]
-enum Change {
-    ZeroPage(u64),
-    Remove,
-    /// A file in `config/` is emptied, and so is its backup.
-    Empty,
-}
-
-#[derive(Clone, Debug)]
-struct Fault {
-    change: Change,
-    /// The path below the store.
-    path: PathBuf,
-    /// The word with which a text names the faulty part.
-    subject: String,
-}
-
-impl Fault {
-    fn apply(&self, store: &Path) {
-        let path = store.join(&self.path);
-        match self.change {
-            Change::ZeroPage(at) => {
-                let before = path.metadata().unwrap();
-                overwrite(
-                    &path,
-                    at,
-                    &[0; PAGE][..PAGE.min((before.len() - at) as usize)],
-                );
-                let file = fs::File::options().write(true).open(path).unwrap();
-                file.set_modified(before.modified().unwrap()).unwrap();
-            }
-            Change::Remove if path.is_dir() => fs::remove_dir_all(path).unwrap(),
-            Change::Remove => fs::remove_file(path).unwrap(),
-            Change::Empty => {
-                fs::write(path.with_extension("json.bak"), "").unwrap();
-                fs::write(path, "").unwrap();
-            }
-        }
-    }
-}
-
-fn paths_in(store: &Path) -> Vec<PathBuf> {
-    let entries = WalkDir::new(store)
-        .min_depth(1)
-        .sort_by_file_name()
-        .into_iter();
-    Vec::from_iter(entries.map(|it| it.unwrap().path().strip_prefix(store).unwrap().to_owned()))
-}
-
-fn possible_faults(store: &Path, random: &mut Rng) -> Vec<Fault> {
-    let mut faults = Vec::new();
-    for path in paths_in(store) {
-        let parts = Vec::from_iter(path.iter().map(|part| part.to_str().unwrap()));
-        let is_users = |name: &str| {
-            name.starts_with(|c: char| c.is_ascii_alphabetic())
-                && !name.contains('_')
-                && !name.contains('.')
-        };
-        let is_partition = |name: &str| {
-            is_users(name) && name.contains('-') && name.ends_with(|c: char| c.is_ascii_digit())
-        };
-        let mut page = || {
-            let bytes = fs::read(store.join(&path)).unwrap();
-            let written = bytes.iter().rposition(|byte| *byte != 0)?;
-            Some(Change::ZeroPage(
-                (random.usize(..=written / PAGE) * PAGE) as u64,
-            ))
-        };
-        let (change, subject) = match parts[..] {
-            ["commitlog", name] => (page(), name.to_owned()),
-            [
-                "config",
-                name @ ("consumerOffset.json" | "topics.json" | "delayOffset.json"),
-            ] => (Some(Change::Empty), name.to_owned()),
-            ["consumequeue", topic, queue] if is_users(topic) => {
-                (Some(Change::Remove), format!("{topic}/{queue}"))
-            }
-            [.., name @ "recovery-point-offset-checkpoint"] => (page(), name.to_owned()),
-            [.., folder, name] if is_partition(folder) && name.ends_with(".log") => {
-                (page(), folder.to_owned())
-            }
-            [.., folder] if is_partition(folder) && store.join(&path).is_dir() => {
-                (Some(Change::Remove), folder.to_owned())
-            }
-            _ => continue,
-        };
-        faults.extend(change.map(|change| Fault {
-            change,
-            path: path.clone(),
-            subject,
-        }));
-    }
-    faults
-}
-
-/// Draws a kind of change first, so that the many queues and partitions do not crowd out the rest.
-fn draw(faults: &[Fault], random: &mut Rng) -> Fault {
-    let mut kinds = [Change::ZeroPage(0), Change::Remove, Change::Empty];
-    random.shuffle(&mut kinds);
-    let of_kind = |kind| {
-        let alike = faults
-            .iter()
-            .filter(|it| discriminant(&it.change) == discriminant(kind));
-        random.choice(Vec::from_iter(alike))
-    };
-    kinds.iter().find_map(of_kind).unwrap().clone()
-}
-
-fn damaged(name: &str, faults: &[&Fault]) -> Scratch {
-    let store = aged(name, 0).with("--replicas 1");
-    faults.iter().for_each(|fault| fault.apply(&store.store));
-    store
-}
 
 fn is_held(store: &Scratch) -> bool {
     let output = std::process::Command::new(env!("CARGO_BIN_EXE_storescope"))
@@ -252,17 +127,9 @@ fn judge(seed: u64) -> [bool; 3] {
     [named == 2, was_held, is_repaired]
 }
 
-fn seeds() -> Range<u64> {
-    let Ok(range) = std::env::var("LAW_SEEDS") else {
-        return 0..24;
-    };
-    let (first, end) = range.split_once("..").unwrap();
-    first.parse().unwrap()..end.parse().unwrap()
-}
-
 #[test]
 fn two_faults_are_both_named_costed_and_answered() {
-    let applied = Vec::from_par_iter(seeds().into_par_iter().map(judge));
+    let applied = Vec::from_par_iter(seeds(24).into_par_iter().map(judge));
     for law in 0..3 {
         assert!(
             applied.iter().any(|laws| laws[law]),

@@ -1,6 +1,6 @@
 //! The number of faults of a kind changes neither the action nor the number of repairs.
 
-use crate::support::incidents::{action, operation};
+use crate::support::incidents::{action, json, operation};
 use crate::support::scratch::Scratch;
 use std::fs;
 use std::path::Path;
@@ -49,6 +49,8 @@ fn kafka_store(count: usize) -> Scratch {
 fn sixty_five_corrupt_files_get_one_repair() {
     let store = operation("kafka-over-64-files", "").with("--replicas 1");
     assert_eq!(action(&store), "repair");
+    let places = json(&store, "recover")["problems"][0]["places"].take();
+    assert_eq!(places.as_array().unwrap().len(), 65);
     assert_eq!(advised_repairs(&store), [("file-away".to_owned(), 65)]);
 }
 

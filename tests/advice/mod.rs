@@ -15,7 +15,9 @@ mod commands;
 #[cfg(unix)]
 mod flipped_bits;
 #[cfg(unix)]
-pub mod history;
+mod following;
+#[cfg(unix)]
+mod history;
 #[cfg(unix)]
 pub mod invariants;
 #[cfg(unix)]
@@ -24,6 +26,8 @@ mod laws;
 mod many_damaged_files;
 #[cfg(unix)]
 mod many_faults;
+#[cfg(unix)]
+mod one_answer;
 #[cfg(unix)]
 mod problems;
 #[cfg(unix)]
@@ -36,3 +40,4 @@ mod roles;
 mod selected_files;
 #[cfg(unix)]
 mod startup_obstacles;
+mod without_facts;

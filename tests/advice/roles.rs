@@ -9,6 +9,7 @@ use crate::support::incidents::{
     LOG, action, json, local_plans, overwrite, read, steps, zero_middle_page,
 };
 use crate::support::scratch::{Scratch, json_lines};
+use crate::support::steps::screen;
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::fs;
@@ -91,15 +92,25 @@ fn a_master_diverges_from_a_slave_that_has_more_of_the_log() {
 }
 
 #[test]
-fn a_synchronous_master_restores_from_its_slave_and_gets_no_filler() {
+fn a_synchronous_master_restores_from_its_slave_and_gets_a_filler_only_without_one() {
     let store =
         recording("rocketmq-5.5.0-master", "rocketmq-5.5.0").with("--set brokerRole=SYNC_MASTER");
     assert_eq!(action(&store), "restore");
+    let text = screen(&store);
+    let (with_slave, without) = text
+        .split_once("If you have nothing to restore from")
+        .unwrap();
     assert!(
-        local_plans(&store)
-            .iter()
-            .flat_map(steps)
-            .all(|step| step["do"] != "write")
+        !with_slave.contains("storescope repair") && without.contains("storescope repair"),
+        "{text}"
+    );
+    let mut fillers = local_plans(&store);
+    fillers.retain(|plan| steps(plan).any(|step| step["do"] == "write"));
+    assert_eq!(fillers.len(), 1);
+    assert!(
+        fillers[0].to_string().contains("without replicas"),
+        "{}",
+        fillers[0]
     );
 }
 

@@ -1,6 +1,6 @@
 //! A selection of a healthy store's files raises no unconditional alarm.
 
-use super::history::{aged, index};
+use crate::support::aged::{aged, index};
 use crate::support::incidents::{action, json, operation, zero_middle_page};
 use crate::support::scratch::list;
 use crate::support::steps::{commands, screen};

@@ -101,7 +101,6 @@ const EXCEPTIONS: &[(&str, &[(&str, &str)])] = &[
     (
         "The error has already become a finding, or the caller of this function reports the same error.",
         &[
-            ("bin/storescope/commands/check", "plans"),
             ("input/archives", "open_archive"),
             ("analysis/recording", "count_losses"),
             ("store/disk/mod", "open"),

@@ -18,8 +18,9 @@ fn add_fields(value: &Value, path: &str, fields: &mut BTreeSet<String>) {
     let kind = match value {
         Value::Nil => return,
         Value::Map(entries) => {
-            // The premise about the settings has fixed fields.
-            let is_dictionary = !path.ends_with("basis.settings")
+            // The premise about the settings has fixed fields, and so have the marks of a finding.
+            let fixed = ["basis.settings", "finding.marks", "findings[].marks"];
+            let is_dictionary = !fixed.iter().any(|name| path.ends_with(name))
                 && DICTIONARIES.contains(&path.rsplit('.').next().unwrap())
                 || path.ends_with("topics.*");
             for (key, entry) in entries {

@@ -8,8 +8,8 @@ use storescope::broker::RecoveryOptions;
 use storescope::store::disk;
 use textwrap::core::display_width;
 
-/// Returns what `recover` prints, after asserting that it says what to type next, and fits one
-/// screen apart from any further causes. `invariants` applies this to the recorded stores.
+/// Returns what `recover` prints, after asserting that it says to start or what to type next, and
+/// fits one screen apart from any further causes. `invariants` applies this to the recorded stores.
 pub fn checked_screen(name: &str, store: &Scratch, language: &str) -> String {
     let output = Command::new(env!("CARGO_BIN_EXE_storescope"))
         .current_dir(store.folder.path())
@@ -28,7 +28,12 @@ pub fn checked_screen(name: &str, store: &Scratch, language: &str) -> String {
     let max_lines = 30 + 6 * text.lines().filter(is_numbered).count();
     let fits =
         text.lines().count() <= max_lines && text.lines().all(|line| display_width(line) <= 100);
-    assert!(fits && text.contains("  storescope "), "{name}:\n{text}");
+    // `invariants` compares the commands of the other language with the English ones.
+    let may_start = language != "en" || text.starts_with("Start the broker");
+    assert!(
+        fits && (may_start || text.contains("  storescope ")),
+        "{name}:\n{text}"
+    );
     assert!(
         !String::from_utf8_lossy(&output.stderr).contains("storescope:"),
         "{name}: {output:?}"

@@ -6,33 +6,17 @@
 //! rewrites that file. It never adds a finding to the untested ones.
 
 use crate::architecture::direction::sources;
-use crate::support::case::Case;
-use crate::support::kafka::{self, KafkaCase};
-use crate::support::scratch::cases;
-use crate::support::{cases_of_all_layouts, parallel_map, recovery_options, root, store_of};
+use crate::support::recorded::{all_cases, open};
+use crate::support::{parallel_map, root};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
-use std::{env, fs, path::Path};
-use storescope::Analysis;
-use storescope::broker::RecoveryOptions;
+use std::{env, fs};
 use storescope::language::Language;
 
 const TABLE: &str = "tests/model/findings.tsv";
 const UNTESTED: &str = "untested";
 /// The number of untested findings. Never raise it: a new finding needs a case or a test.
-const UNTESTED_COUNT: usize = 62;
-/// The folders of `tests/cases` that hold stores of complete brokers.
-const STORE_FOLDERS: [&str; 7] = [
-    "incidents",
-    "advice/all_clear",
-    "advice/claims",
-    "advice/history",
-    "advice/problems",
-    "advice/replicas",
-    "what_if/repairs",
-];
-/// The startup time for those stores, in Unix milliseconds: 26 December 2026, 13:45 UTC.
-const STARTUP_TIME: i64 = 1_798_292_700_000;
+const UNTESTED_COUNT: usize = 60;
 
 /// Returns the ids of all findings. The build makes sure that each has a text.
 fn all_ids() -> BTreeSet<&'static str> {
@@ -41,28 +25,6 @@ fn all_ids() -> BTreeSet<&'static str> {
     // Another test loads the texts of the example broker.
     ids.filter(|id| !id.contains('.') && !id.starts_with("toy-"))
         .collect()
-}
-
-/// Opens a case by its path below `tests/cases`. A Kafka case is `kafka/VERSION/NAME`.
-fn open(path: &str) -> Analysis {
-    let in_memory = |store, options| Analysis::from_files(store, &options, &mut drop).unwrap();
-    if let Some((release, name)) = path
-        .strip_prefix("kafka/")
-        .and_then(|it| it.split_once('/'))
-    {
-        let case = kafka::case(release, name);
-        return in_memory(case.store(), case.recovery_options());
-    }
-    if path.starts_with("rocketmq/") {
-        let case = Case::open(&cases().join(path));
-        return in_memory(store_of(case.store()), recovery_options(&case));
-    }
-    let options = RecoveryOptions {
-        at: Some(STARTUP_TIME),
-        disk_usage: Some(fixtures::disk::USAGE_PERCENT),
-        ..RecoveryOptions::default()
-    };
-    Analysis::open(cases().join(path), &options).unwrap()
 }
 
 /// Returns the ids that `recover`, `check`, `offsets` and `plan` report for a case.
@@ -94,22 +56,6 @@ fn ids_of_case(path: &str) -> BTreeSet<String> {
 /// Returns true if a test's source has the id, or the key of one of its texts.
 fn names(source: &str, id: &str) -> bool {
     source.contains(&format!("\"{id}\"")) || source.contains(&format!(".{id}\""))
-}
-
-fn all_cases() -> Vec<String> {
-    let relative = |path: &Path| {
-        let path = path.strip_prefix(cases()).unwrap();
-        path.to_str().unwrap().replace('\\', "/")
-    };
-    let mut paths = Vec::from_iter(cases_of_all_layouts().iter().map(|it| relative(&it.folder)));
-    let kafka_cases = kafka::representative_cases().into_iter();
-    paths.extend(kafka_cases.map(|case| format!("kafka/{}/{}", case.release, case.name)));
-    for folder in STORE_FOLDERS {
-        let files = fs::read_dir(cases().join(folder)).unwrap();
-        let files = BTreeSet::from_iter(files.map(|file| relative(&file.unwrap().path())));
-        paths.extend(files.into_iter().filter(|file| file.contains(".tar.")));
-    }
-    paths
 }
 
 fn untested_ids(table: &str) -> BTreeSet<&str> {

@@ -1,10 +1,14 @@
 //! Shared test helpers: the recorded cases, stores in memory, and recovery under a case's settings.
 
 pub mod advice;
+#[cfg(unix)]
+pub mod aged;
 pub mod archives;
 pub mod auxiliary;
 pub mod cache;
 pub mod checks;
+#[cfg(unix)]
+pub mod faults;
 pub mod host;
 #[cfg(unix)]
 pub mod incidents;
@@ -12,6 +16,7 @@ pub mod kafka;
 pub mod losses;
 pub mod plans;
 pub mod program;
+pub mod recorded;
 pub mod scratch;
 #[cfg(unix)]
 pub mod steps;

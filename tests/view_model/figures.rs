@@ -159,7 +159,11 @@ impl Figures<'_> {
                     &facts! { lost = lost, saved = saved },
                 );
             }
-            if row.plan > 0 && row.lost == options[0].lost && row.drawback.is_none() {
+            let best = options
+                .iter()
+                .find(|row| row.is_advised)
+                .unwrap_or(&options[0]);
+            if row.plan != best.plan && row.lost == best.lost && row.drawback.is_none() {
                 self.disagreements
                     .push(format!("Options, no reason for row {}", row.plan));
             }

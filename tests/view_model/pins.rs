@@ -1,8 +1,8 @@
 //! Every problem has a pin in every picture, and its numbers do not depend on redaction.
 //! `invariants` applies the rule to the stores in `incidents/`.
 
-use crate::advice::history::{aged, index};
 use crate::advice::invariants::analyse;
+use crate::support::aged::{aged, index};
 use crate::support::incidents::{incident, site};
 use crate::support::scratch::{Scratch, list, stdout};
 use crate::view_model::figures::figures_agree;
@@ -261,7 +261,7 @@ fn the_snapshot_that_stops_the_startup_is_red() {
 }
 
 #[test]
-fn an_earlier_truncation_is_drawn_and_its_messages_have_one_figure() {
+fn an_earlier_truncation_is_drawn_and_its_figures_say_what_they_count() {
     let store = incident("rocketmq-restarted-after-zeroed-page");
     let analysis = analyse(&store);
     let page = Page::open(&analysis);
@@ -270,7 +270,7 @@ fn an_earlier_truncation_is_drawn_and_its_messages_have_one_figure() {
     assert!(has_class(&picture, "earlier-truncation"));
     let headline = summary.headline.to_string().replace('\u{202f}', "");
     assert!(
-        headline.contains("12904") && !headline.contains("12901"),
+        headline.contains("12901") && headline.contains("In all, the next startup loses 12904"),
         "{headline}"
     );
 }

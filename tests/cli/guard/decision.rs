@@ -1,7 +1,7 @@
 //! Which startups are held, and what accepts their loss.
 
 use super::*;
-use crate::advice::history::{aged, index};
+use crate::support::aged::{aged, index};
 use crate::support::incidents::{LOG, json, overwrite, site};
 use crate::support::scratch::{run, stdout};
 use rayon::prelude::*;

@@ -4,7 +4,7 @@
 //! `GUARD_SEEDS=FIRST..END` tries other seeds.
 
 use super::*;
-use crate::advice::history::aged;
+use crate::support::aged::aged;
 use crate::support::incidents::overwrite;
 use crate::support::scratch::list;
 use fastrand::Rng;

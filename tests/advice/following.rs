@@ -1,0 +1,229 @@
+//! Puts one to three faults into an aged store, runs the printed steps, and counts the messages.
+//!
+//! `LAW_SEEDS=FIRST..END` tries other seeds.
+
+use crate::support::aged::{aged, index};
+use crate::support::assert_none;
+use crate::support::faults::{Fault, STORES, damaged, draw, possible_faults, seeds};
+use crate::support::incidents::{json, read};
+use crate::support::scratch::{Scratch, json_lines};
+use crate::support::steps::{run_printed, screen, stated_losses};
+use fastrand::Rng;
+use rayon::prelude::*;
+use serde_json::Value;
+use std::collections::BTreeMap;
+use std::fs::{self, File};
+use std::os::unix::fs::FileExt;
+use std::path::PathBuf;
+use storescope::Analysis;
+use storescope::broker::RecoveryOptions;
+
+const SEEDS: u64 = 24;
+
+/// The position of a message in the commit log, or else its topic, queue and offset.
+type Message = String;
+
+fn message_of(row: &Value) -> Message {
+    match &row["physicalOffset"] {
+        Value::Null => {
+            let member = |names: &[&str]| names.iter().find_map(|name| row.get(name)).unwrap();
+            let queue = member(&["partition", "queueId", "queue"]);
+            let offset = member(&["offset", "queueOffset"]);
+            format!("{}-{queue} {offset}", row["topic"]).replace('"', "")
+        }
+        offset => offset.to_string().replace('"', ""),
+    }
+}
+
+/// Returns the user messages that the next startup loses.
+fn losses(store: &Scratch) -> Vec<Message> {
+    let rows = json_lines(&store.run("losses --user-messages --json"));
+    rows.iter().map(message_of).collect()
+}
+
+/// Returns the record at `offset` of the commit log, if one begins there.
+fn record_at(store: &Scratch, offset: u64) -> Option<Vec<u8>> {
+    let files = fs::read_dir(store.store.join("commitlog")).unwrap();
+    let start_of = |path: &PathBuf| path.file_name()?.to_str()?.parse::<u64>().ok();
+    let paths = files.map(|file| file.unwrap().path());
+    let earlier = paths.filter(|path| start_of(path) <= Some(offset));
+    let path = earlier.max()?;
+    let position = offset - start_of(&path)?;
+    let mut record = vec![0; u32::from_be_bytes(read(&path, position)) as usize];
+    let file = File::open(path).unwrap();
+    file.read_exact_at(&mut record, position).ok()?;
+    Some(record)
+}
+
+/// Reads the messages of a store. Kafka's markers and aborted records are none.
+fn contents(store: &Scratch) -> Box<dyn Fn(&Message) -> Option<Vec<u8>> + '_> {
+    if !is_kafka(store) {
+        return Box::new(|message| record_at(store, message.parse().ok()?));
+    }
+    let rows = json_lines(&store.run("export"));
+    let value = |row: &Value| (message_of(row), row["value"].to_string().into_bytes());
+    let values = BTreeMap::from_iter(rows.iter().map(value));
+    Box::new(move |message| values.get(message).cloned())
+}
+
+fn is_kafka(store: &Scratch) -> bool {
+    !store.store.join("commitlog").exists()
+}
+
+/// Returns the messages that the steps have listed for sending again.
+fn listed(store: &Scratch) -> Vec<Message> {
+    let list = fs::read_to_string(store.folder.path().join("lost.csv")).unwrap_or_default();
+    let mut lines = list.lines();
+    let names = Vec::from_iter(lines.next().unwrap_or_default().split(','));
+    let row = |line: &str| {
+        let cells = names.iter().copied().zip(line.split(','));
+        message_of(&Value::from_iter(cells.filter(|(_, it)| !it.is_empty())))
+    };
+    lines.map(row).collect()
+}
+
+/// Runs the storescope commands of the steps, as an operator without a backup would.
+fn follow_steps(store: &mut Scratch) {
+    let plans = json(store, "plan")["plans"].take();
+    for name in ["losses", "export", "repair"] {
+        run_printed(store, name);
+    }
+    let edits = plans[0]["steps"].as_array().into_iter().flatten();
+    for edit in edits.filter(|edit| edit["do"] == "set") {
+        let [key, value] = ["key", "value"].map(|name| edit[name].as_str().unwrap());
+        store.options.push(format!("--set={key}={value}"));
+    }
+}
+
+/// Counts the Kafka records that stay lost and cannot be listed, because their offsets are unknown.
+fn losses_without_row(name: &str, store: &Scratch) -> u64 {
+    let [_, release, time, _] = index().find(|row| row[0] == name).unwrap();
+    let options = RecoveryOptions {
+        release: Some(release.to_owned()),
+        at: time.parse().ok(),
+        replicas: Some(1),
+        disk_usage: Some(fixtures::disk::USAGE_PERCENT),
+        ..RecoveryOptions::default()
+    };
+    let analysis = Analysis::open(&store.store, &options).unwrap();
+    let plans = analysis.plans(&mut drop).unwrap();
+    let effects = plans.iter().find_map(|plan| plan.expect.effects).unwrap();
+    effects.uncounted_losses + effects.committed_hidden
+}
+
+/// Returns the problems that `store` has and `healthy` has not.
+fn new_problems(store: &Scratch, healthy: &Scratch) -> Vec<Value> {
+    let ids = |store| {
+        let problems = json(store, "recover")["problems"].take();
+        Vec::from_iter(
+            problems
+                .as_array()
+                .unwrap()
+                .iter()
+                .map(|it| it["id"].clone()),
+        )
+    };
+    let known = ids(healthy);
+    Vec::from_iter(ids(store).into_iter().filter(|id| !known.contains(id)))
+}
+
+fn require(holds: bool, complaint: impl FnOnce() -> String) -> Result<(), String> {
+    holds.then_some(()).ok_or_else(complaint)
+}
+
+/// Returns the faults that remain once the files that the steps ask for are restored.
+fn after_restoring<'f>(name: &str, mut faults: Vec<&'f Fault>) -> Vec<&'f Fault> {
+    loop {
+        let advice = json(&damaged(name, &faults), "recover")["advice"].take();
+        let steps = advice["steps"].as_array().unwrap().iter();
+        let steps = String::from_iter(steps.map(|step| step["sentence"].to_string()));
+        let (asked, _) = steps
+            .split_once("analyse the store again")
+            .unwrap_or_default();
+        let count = faults.len();
+        faults.retain(|fault| !asked.contains(&fault.subject));
+        if faults.len() == count {
+            return faults;
+        }
+    }
+}
+
+/// Returns whether the steps saved a message, and whether they listed one.
+fn judge(name: &str, faults: &[Fault], has_backup: bool) -> Result<[bool; 2], String> {
+    let healthy = damaged(name, &[]);
+    let mut faults = Vec::from_iter(faults);
+    // Without the topic table, whatever a deleted topic has left looks like a fault of its own.
+    if matches!(faults[..], [fault] if fault.subject != "topics.json") {
+        let problems = new_problems(&damaged(name, &faults), &healthy);
+        require(problems.len() <= 1, || format!("one fault is {problems:?}"))?;
+    }
+    if has_backup {
+        faults = after_restoring(name, faults);
+    }
+    let mut store = damaged(name, &faults);
+    let asks_for_backup = screen(&store).contains("If you have nothing to restore from");
+    let [_, stated] = stated_losses(&store);
+    let without_row = is_kafka(&store).then(|| losses_without_row(name, &store));
+    let at_risk = losses(&store);
+    follow_steps(&mut store);
+
+    let (listed, still_lost) = (listed(&store), losses(&store));
+    let count = listed.len() as u64 + without_row.unwrap_or(0);
+    require(count == stated, || {
+        format!("{stated} are said to stay lost, not {count}")
+    })?;
+    let (before, after) = (contents(&healthy), contents(&store));
+    let was_sent = |message: &&Message| before(message).is_some();
+    let is_served = |message: &&Message| {
+        was_sent(message) && before(message) == after(message) && !still_lost.contains(message)
+    };
+    let twice = listed.iter().find(is_served);
+    require(twice.is_none(), || format!("{twice:?} is saved and listed"))?;
+    let mut known = at_risk.iter().chain(&still_lost).filter(was_sent);
+    let forgotten = known.find(|it| !is_served(it) && !listed.contains(it));
+    require(forgotten.is_none(), || {
+        format!("{forgotten:?} is lost, but not listed")
+    })?;
+
+    // A store that still lacks a file is still told to restore it.
+    let advice = json(&store, "recover")["advice"].take();
+    let lacks_backup = asks_for_backup && !has_backup && advice["action"] == "restore";
+    require(advice["action"] == "start" || lacks_backup, || {
+        format!("after the steps: {}", advice["sentence"])
+    })?;
+    Ok([at_risk.iter().any(|it| is_served(&it)), !listed.is_empty()])
+}
+
+fn trial(seed: u64) -> Result<[bool; 2], String> {
+    let mut random = Rng::with_seed(seed);
+    let name = STORES[seed as usize % STORES.len()];
+    let mut possible = possible_faults(&aged(name, 0).store, &mut random);
+    let mut faults = Vec::new();
+    for _ in 0..random.usize(1..=3) {
+        let fault = draw(&possible, &mut random);
+        possible.retain(|other| other.subject != fault.subject);
+        faults.push(fault);
+    }
+    let has_backup = random.bool();
+    judge(name, &faults, has_backup)
+        .map_err(|complaint| format!("{complaint}, backup: {has_backup}; {name}, {faults:?}"))
+}
+
+/// These seeds have a single fault whose effects were once listed as further problems.
+#[test]
+fn what_follows_from_a_fault_is_part_of_its_problem() {
+    for seed in [1009, 1040, 1093] {
+        trial(seed).unwrap();
+    }
+}
+
+#[test]
+fn the_steps_lose_what_they_state_and_end_in_a_start() {
+    let results = Vec::from_par_iter(seeds(SEEDS).into_par_iter().map(trial));
+    let labels = seeds(SEEDS).map(|seed| format!("seed {seed}"));
+    assert_none(labels, results.iter().map(|it| it.clone().err()).collect());
+    for (law, name) in ["saves", "lists"].into_iter().enumerate() {
+        let applies = results.iter().flatten().any(|laws| laws[law]);
+        assert!(applies, "no trial {name} a message");
+    }
+}

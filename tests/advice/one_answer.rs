@@ -1,0 +1,145 @@
+//! The headline, the causes, the costs and the steps of one screen agree with each other.
+
+use crate::support::aged::{aged, index};
+use crate::support::incidents::{incident, json, operation, site};
+use crate::support::scratch::{Scratch, json_lines, stdout};
+use crate::support::steps::{assert_says, run_printed, screen, stated_losses};
+use std::fs;
+
+fn only_copy(name: &str) -> Scratch {
+    operation(name, "").with("--replicas 1")
+}
+
+fn several_damages() -> Scratch {
+    let mut store = Scratch::unpack("advice/all_clear/rocketmq-several-damages");
+    store.store.push("store");
+    store.with("--replicas 1")
+}
+
+/// Counts the lines that `recover` prints, without its commands.
+fn line_count(store: &Scratch) -> usize {
+    let is_command = |line: &str| {
+        ["storescope ", "--", "> "]
+            .iter()
+            .any(|it| line.starts_with(it))
+    };
+    let output = store.run("recover");
+    let lines = stdout(&output).lines();
+    lines.filter(|line| !is_command(line.trim_start())).count()
+}
+
+#[test]
+fn a_master_with_nothing_to_restore_from_saves_what_a_filler_can() {
+    let store = operation("rocketmq-both-damaged", "m");
+    assert_says(
+        &store,
+        &["discard 734 ", "nothing to restore from", "That saves 719 "],
+    );
+    run_printed(&store, "losses").unwrap();
+    let list = fs::read_to_string(store.folder.path().join("lost.csv")).unwrap();
+    assert_eq!(list.lines().skip(1).count(), 15);
+    run_printed(&store, "repair").unwrap();
+    assert!(json_lines(&store.run("losses --user-messages --json")).len() <= 15);
+}
+
+#[test]
+fn intact_records_that_no_repair_saves_are_exported_before_the_start() {
+    let store = operation("kafka-metadata-log-gone", "");
+    let text = screen(&store);
+    assert!(text.find("Export the 120 ").unwrap() < text.find("Start the broker.").unwrap());
+    run_printed(&store, "export").unwrap();
+    let exported = fs::read_to_string(store.folder.path().join("lost.jsonl")).unwrap();
+    assert_eq!(exported.lines().count(), 120);
+}
+
+/// The repair itself removes the queue entries, and topic Gone was deleted on purpose.
+#[test]
+fn the_effect_of_a_repair_is_no_fault() {
+    let store = only_copy("rocketmq-queue-entry-damaged");
+    assert!(!screen(&store).contains("Find out what removed"));
+    let output = run_printed(&store, "repair").unwrap();
+    assert!(!stdout(&output).contains("Do not start"), "{output:?}");
+}
+
+/// Started as it is, the real broker skipped 6 new messages.
+#[test]
+fn the_plan_that_the_steps_apply_is_the_advised_one() {
+    let store = operation("rocketmq-offset-past-end", "");
+    assert!(screen(&store).starts_with("Repair the store, then start the broker"));
+    let output = store.run("recover --verbose");
+    let advised = stdout(&output).lines().find(|it| it.contains("(advised)"));
+    assert!(!advised.unwrap().contains("as it is"), "{advised:?}");
+}
+
+#[test]
+fn the_headline_names_a_repair_that_precedes_the_start() {
+    let text = screen(&site("rocketmq-groups-past-the-end"));
+    assert!(
+        text.starts_with("Repair the store, then start the broker, but"),
+        "{text}"
+    );
+}
+
+#[test]
+fn a_broker_that_fails_comes_before_duplicates() {
+    let text = screen(&operation("rocketmq-timer-loop-and-repeats", ""));
+    let (headline, rest) = text.split_once(" Cause ").unwrap();
+    assert!(
+        headline.contains("timer") && !headline.contains("twice"),
+        "{text}"
+    );
+    assert!(
+        rest.contains("116 messages will be delivered twice"),
+        "{text}"
+    );
+}
+
+#[test]
+fn one_torn_message_is_one_problem() {
+    let answer = json(&only_copy("rocketmq-delayed-message-torn"), "recover");
+    let problems = answer["problems"].as_array().unwrap().iter();
+    let at_tear = problems.filter(|it| it["sentence"].as_str().unwrap().contains("760216"));
+    assert_eq!(at_tear.count(), 1);
+}
+
+#[test]
+fn an_altered_message_is_a_cost_of_its_own_and_json_counts_it_as_lost() {
+    let store = only_copy("rocketmq-altered-body-delivered");
+    let text = screen(&store);
+    assert!(
+        text.split(" Cause ").next().unwrap().contains("altered"),
+        "{text}"
+    );
+    assert_eq!(stated_losses(&store), [1, 0]);
+}
+
+#[test]
+fn a_repair_saves_all_that_a_failing_startup_would_truncate() {
+    let parts = ["truncate 323 intact records", "A repair saves 323."];
+    assert_says(&incident("kafka-powercut-jbod"), &parts);
+}
+
+#[test]
+fn fillers_are_mentioned_and_every_command_charges_duplicates_alike() {
+    let store = several_damages();
+    assert_says(&store, &["16 filler messages"]);
+    let [recover, check] = ["recover", "check"].map(|command| {
+        let problems = json(&store, command)["problems"].take();
+        let sentences = problems
+            .as_array()
+            .unwrap()
+            .iter()
+            .map(|it| it["sentence"].to_string());
+        Vec::from_iter(sentences.filter(|it| it.contains("Offset.json")))
+    });
+    assert_eq!((recover.len(), &recover), (3, &check));
+}
+
+#[test]
+fn screens_are_short() {
+    for [name, ..] in index().filter(|[.., state]| *state == "healthy") {
+        let lines = line_count(&aged(name, 0));
+        assert!(lines <= 14, "{name}: {lines}");
+    }
+    assert!(line_count(&several_damages()) <= 30);
+}
