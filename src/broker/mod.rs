@@ -9,6 +9,7 @@
 pub mod advisor;
 mod config;
 mod errors;
+pub(crate) mod faulted_files;
 mod file_use;
 pub mod identity;
 mod jobs;

@@ -315,6 +315,35 @@ fn after_a_power_loss_a_partition_ends_at_its_last_flush() {
     assert_eq!(outcome.ledger.cut_readable.bytes, 0, "nothing left to cut");
 }
 
+#[test]
+fn a_record_that_a_fault_destroys_does_not_count_as_intact() {
+    let case = kafka::case("3.9.2", "crash-undamaged");
+    let store = case.store();
+    let file = last_segment(&store);
+    let count = |action: SimulatedWriteOrFault| {
+        let asked = RecoveryOptions {
+            actions: vec![action],
+            ..case.recovery_options()
+        };
+        let faulted = after(&store, &asked, &asked.actions).unwrap();
+        let started = operations::recover(&faulted, &asked, false, &mut |_| {}).unwrap();
+        let count = operations::losses(&store, &started, &asked, &mut drop, &mut |_| {});
+        count.unwrap().unwrap()
+    };
+    let unflushed = count(all_lost(&file));
+    assert!(unflushed.lost() > 0);
+    assert_eq!(unflushed.readable, 0);
+    let flipped = count(SimulatedWriteOrFault::Flip {
+        file,
+        at: 70,
+        bit: 3,
+    });
+    assert!(
+        (1..flipped.lost()).contains(&flipped.readable),
+        "{flipped:?}"
+    );
+}
+
 /// A clean shutdown flushes everything.
 #[test]
 fn after_a_clean_shutdown_a_power_loss_takes_nothing() {

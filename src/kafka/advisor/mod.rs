@@ -22,6 +22,7 @@ use super::{consumer_offsets, repairs};
 use crate::broker::advisor::{
     BrokerPremises, SimulatedStartup, StartupImpact, StartupImpactAnalyzer,
 };
+use crate::broker::faulted_files::FaultedFiles;
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::decode::num::u64_of;
 use crate::kafka::ids;
@@ -184,10 +185,15 @@ pub(super) fn scan_losses(
     // Keep one loss per file location, because a damaged batch may claim millions of records.
     let mut damaged: Vec<Loss> = Vec::new();
     let other_nodes = other_nodes::ReplicaLogEnds::read(original, loaded)?;
-    let collect_and_visit = &mut |loss: Loss| {
+    let faulted = FaultedFiles::of(original, recovery, options);
+    let mut read_error = None;
+    let collect_and_visit = &mut |mut loss: Loss| {
         let is_new_location = damaged.last().is_none_or(|last| last.place != loss.place);
         if is_new_location && loss.fate.is_loss() && !loss.readable {
             damaged.push(loss.clone());
+        }
+        if let Some(Err(error)) = faulted.as_ref().map(|it| it.mark_if_destroyed(&mut loss)) {
+            read_error = Some(error);
         }
         other_nodes.limit_refetch(loss, &mut |loss| {
             known_topics.add(&loss);
@@ -201,6 +207,7 @@ pub(super) fn scan_losses(
         collect_and_visit,
         progress,
     )?;
+    read_error.map_or(Ok(()), Err)?;
     (problems.unlisted.iter()).for_each(|loss| known_topics.add(loss));
     let mut hidden_remote = HiddenRemoteRecords::default();
     if let Some(stage) = recovery.stages.first()

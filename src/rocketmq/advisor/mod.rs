@@ -7,7 +7,6 @@ mod impact;
 mod log_end;
 mod premises;
 mod served;
-mod simulated_faults;
 mod unaffected;
 mod witnesses;
 
@@ -26,6 +25,7 @@ use super::{repairs, timer};
 use crate::broker::advisor::{
     BrokerPremises, SimulatedStartup, StartupImpact, StartupImpactAnalyzer,
 };
+use crate::broker::faulted_files::FaultedFiles;
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::model::Progress;
 use crate::model::result::destruction::DestructionRules;
@@ -33,7 +33,6 @@ use crate::model::result::effects::ReplicationRole;
 use crate::model::result::losses::{Loss, LossFate};
 use crate::model::result::plan::Repair;
 use crate::store::{ReadError, Store, StorePath};
-use simulated_faults::FaultedFiles;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The [`StartupImpactAnalyzer`] for RocketMQ stores.
@@ -170,11 +169,8 @@ pub(super) fn visit_annotated_losses(
         if is_slave && loss.fate == LossFate::Undelivered {
             return;
         }
-        if let Some(faulted) = faulted.as_ref().filter(|_| loss.readable) {
-            match faulted.is_intact(&loss) {
-                Ok(is_intact) => loss.readable = is_intact,
-                Err(error) => read_error = Some(error),
-            }
+        if let Some(Err(error)) = faulted.as_ref().map(|it| it.mark_if_destroyed(&mut loss)) {
+            read_error = Some(error);
         }
         loss.refetched = running_follower.is_some_and(|follower| will_refetch(follower, &loss));
         let committed = lowest_committed.get(&loss.topic, loss.slot.queue_number());
