@@ -43,6 +43,7 @@ pub(crate) use grounds::action_for;
 pub use guard::{AcceptedLosses, GuardDecision, GuardVerdict, LostOnMaster, OtherCopy};
 pub(crate) use headline::{Headline, RepairEffect, WaitReason};
 pub use ledger::Ledger;
+pub use problems::omit_intended_effects;
 pub use status::Status;
 pub use steps::AdvisedStep;
 pub(crate) use steps::StepKind;

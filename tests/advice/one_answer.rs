@@ -58,7 +58,9 @@ fn the_effect_of_a_repair_is_no_fault() {
     let store = only_copy("rocketmq-queue-entry-damaged");
     assert!(!screen(&store).contains("Find out what removed"));
     let output = run_printed(&store, "repair").unwrap();
-    assert!(!stdout(&output).contains("Do not start"), "{output:?}");
+    for blame in ["Do not start", "Find out what removed"] {
+        assert!(!stdout(&output).contains(blame), "{output:?}");
+    }
 }
 
 /// Started as it is, the real broker skipped 6 new messages.
@@ -133,6 +135,18 @@ fn fillers_are_mentioned_and_every_command_charges_duplicates_alike() {
         Vec::from_iter(sentences.filter(|it| it.contains("Offset.json")))
     });
     assert_eq!((recover.len(), &recover), (3, &check));
+}
+
+#[test]
+fn a_loss_that_the_repair_only_reduces_is_not_called_avoided() {
+    let store = site("kafka-txn-page").with("--replicas 1");
+    let report = store.folder.path().join("report.md");
+    store.run(&format!("report -o {}", report.display()));
+    let text = fs::read_to_string(report).unwrap().replace('\u{a0}', " ");
+    assert!(
+        text.contains("| 22 internal records lost | 1 internal record lost |"),
+        "{text}"
+    );
 }
 
 #[test]

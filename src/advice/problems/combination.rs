@@ -2,6 +2,7 @@
 
 use super::faults::is_same_fault;
 use super::findings::identity;
+use super::intended::is_intended;
 use super::join::{attach, position_of};
 use super::startup::{StartupProblems, remedy_for};
 use crate::model::Scope;
@@ -287,14 +288,7 @@ impl Combination<'_> {
         let Some(&index) = mended.iter().find(is_in_same_log).or(mended.first()) else {
             return;
         };
-        // The operator need not look into a file that the repair itself has changed.
-        let is_intended = |finding: &Finding| {
-            finding.has_cure(Cure::Precaution)
-                && finding
-                    .place
-                    .as_ref()
-                    .is_some_and(|place| plan.edits(&place.file))
-        };
+        let is_intended = |finding: &Finding| is_intended(finding, plan.steps());
         effect.findings.retain(|finding| !is_intended(finding));
         effect
             .remedies

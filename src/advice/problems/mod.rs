@@ -12,12 +12,14 @@
 //! | `join` | Puts each finding under its cause. |
 //! | `startup` | Lists the problems of one startup, with their costs. |
 //! | `combination` | Joins the startups' problems, and gives each its remedies. |
+//! | `intended` | Recognises what a repair has done on purpose. |
 //! | `unrecorded` | Derives the problems of an analysis that has not recorded any. |
 
 mod combination;
 pub(super) mod damaged_bytes;
 mod faults;
 pub(super) mod findings;
+mod intended;
 mod join;
 mod startup;
 mod tally;
@@ -25,6 +27,7 @@ mod unrecorded;
 
 pub(crate) use combination::{add_finding, combine};
 pub(crate) use findings::partition_of;
+pub use intended::omit_intended_effects;
 pub(crate) use startup::StartupProblems;
 pub(crate) use tally::LossTally;
 

@@ -237,12 +237,6 @@ impl Plan {
         plans.iter().position(|plan| !plan.needs_a_backup())
     }
 
-    /// Returns true if a repair writes, moves or deletes the file at `path`, or a folder above it.
-    pub(crate) fn edits(&self, path: &StorePath) -> bool {
-        let mut edited = self.steps().filter_map(Edit::path);
-        edited.any(|edited| path == edited || path.below(edited).is_some())
-    }
-
     /// Yields the edits of all repairs in order.
     pub fn steps(&self) -> impl Iterator<Item = &Edit> {
         self.remedies.iter().flat_map(|remedy| &remedy.edits)

@@ -14,6 +14,7 @@ use crate::store_writer::{Error, Step, UndoFile, shown};
 use crate::terminal::{queue_note, terminal_width};
 use crate::wrap::wrap_line;
 use std::process::ExitCode;
+use storescope::advice::omit_intended_effects;
 use storescope::facts;
 use storescope::language::keys;
 use storescope::model::result::advice::{Advice, AdvisedAction};
@@ -229,10 +230,11 @@ impl<'a> Report<'a> {
     /// Ends the report with the advice of `recover`, after its cause and its warnings.
     fn add_advice(&mut self, recovered: Recovered) {
         let Recovered {
-            outcome,
-            plans,
+            mut outcome,
+            mut plans,
             uncopied,
         } = recovered;
+        omit_intended_effects(&self.promise.steps, &mut outcome, &mut plans);
         let language = self.args.language;
         let summary = summary(&outcome, Some(&plans), &[], language);
         // `recover` knows neither the original nor the other nodes, so it cannot overrule them.

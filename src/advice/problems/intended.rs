@@ -1,0 +1,28 @@
+//! Recognises the findings that only describe what a repair has done on purpose.
+
+use crate::model::edit::Edit;
+use crate::model::effect::Cure;
+use crate::model::result::plan::Plan;
+use crate::model::result::problem::CauseKind;
+use crate::model::{Finding, Outcome};
+
+/// Returns true if `finding` only asks the operator to look into a file that `edits` have changed.
+pub(super) fn is_intended<'e>(finding: &Finding, edits: impl Iterator<Item = &'e Edit>) -> bool {
+    let Some(place) = finding.place.as_ref() else {
+        return false;
+    };
+    let mut edited = edits.filter_map(Edit::path);
+    finding.has_cure(Cure::Precaution)
+        && edited.any(|path| place.file == *path || place.file.below(path).is_some())
+}
+
+/// Removes from the analysis of a repaired store the problems that only describe its `edits`.
+#[doc(hidden)]
+pub fn omit_intended_effects(edits: &[Edit], outcome: &mut Outcome, plans: &mut [Plan]) {
+    let is_fault = |finding: &Finding| !is_intended(finding, edits.iter());
+    outcome.findings.retain(is_fault);
+    for problems in plans.iter_mut().filter_map(|plan| plan.problems.as_mut()) {
+        problems
+            .retain(|it| it.cause.kind != CauseKind::Finding || it.findings.iter().any(is_fault));
+    }
+}
