@@ -1,6 +1,6 @@
 //! Many faults of one kind in a RocketMQ store get the same action and repair as a few.
 
-use crate::support::incidents::{json, overwrite};
+use crate::support::incidents::{json, overwrite, steps};
 use crate::support::scratch::Scratch;
 use crate::support::synthetic::{LOG_FILE_BYTES, synthetic_store};
 use std::fs;
@@ -32,6 +32,26 @@ fn any_number_of_missing_log_files_is_bridged() {
         fs::remove_dir_all(store.store.join("consumequeue")).unwrap();
         assert_repaired(&store, 2 * count);
     }
+}
+
+#[test]
+fn a_gap_that_only_a_file_name_implies_is_not_bridged() {
+    let store = damaged(0, |_| {});
+    let file = |number: u64| {
+        store
+            .store
+            .join(format!("commitlog/{:020}", number * LOG_FILE_BYTES))
+    };
+    fs::rename(file(3), file(5000)).unwrap();
+    let answer = json(&store, "plan");
+    let plans = answer["plans"].as_array().unwrap().iter();
+    let edits = plans.flat_map(steps).filter(|step| step["do"] == "create");
+    assert_eq!(
+        edits
+            .filter(|step| step.to_string().contains("commitlog"))
+            .count(),
+        0
+    );
 }
 
 #[test]

@@ -18,11 +18,11 @@ use crate::model::edit::{self, Edit};
 use crate::model::result::losses::{Loss, LossEvidence};
 use crate::model::result::plan::Repair;
 use crate::rocketmq::analysis::losses;
-use crate::rocketmq::format::message::BLANK_MAGIC;
+use crate::rocketmq::format::message::{self, BLANK_MAGIC, MessageVersion};
 use crate::rocketmq::format::{layout, topics};
 use crate::rocketmq::ids;
 use crate::rocketmq::records::{self, Record, RecordDetail, ScanItem};
-use crate::store::{ReadError, ReadWindow, Store, StorePath, read_range};
+use crate::store::{ReadError, ReadWindow, Store, StorePath, read_at_most, read_range};
 use std::collections::BTreeMap;
 use std::ops::Range;
 
@@ -78,7 +78,7 @@ pub(super) fn restore_or_fill_damaged_ranges(
     with_property_crc: bool,
     offsets_per_op: usize,
 ) -> Result<Repair, ReadError> {
-    let creations = create_missing_files(store);
+    let creations = create_missing_files(store)?;
     let gapless_store = edit::apply(store, &creations)?;
     // The id also changes to `BRIDGE` as soon as a filler or a blank record is written.
     let id = if creations.is_empty() {
@@ -210,15 +210,39 @@ fn correct_misplaced_records(
 }
 
 /// Returns the edits that create the log files missing between others, filled with zeros.
-fn create_missing_files(store: &Store) -> Vec<Edit> {
+fn create_missing_files(store: &Store) -> Result<Vec<Edit>, ReadError> {
     let files = records::commit_log_files(store);
     let first_file = files.first().and_then(|(_, path)| store.get(path));
     let file_size = first_file.map_or(0, |file| file.size());
-    missing_file_offsets(store, long_of(file_size))
+    let mut missing = missing_file_offsets(store, long_of(file_size));
+    for ((previous, _), (start, path)) in files.iter().zip(files.iter().skip(1)) {
+        let follows_gap = start.abs_diff(*previous) > file_size;
+        if follows_gap && is_misnamed(store, path, *start)? {
+            missing.retain(|offset| !(*previous..*start).contains(offset));
+        }
+    }
+    let paths = missing
         .into_iter()
-        .map(|start| layout::commit_log_dir().join(&layout::file_name(start)))
+        .map(|start| layout::commit_log_dir().join(&layout::file_name(start)));
+    Ok(paths
         .flat_map(|path| create_padded_file(path, Vec::new(), file_size))
-        .collect()
+        .collect())
+}
+
+/// Returns true if the first message of a log file was written at another offset than `start`. The
+/// gap before that file then comes from its name.
+fn is_misnamed(store: &Store, path: &StorePath, start: i64) -> Result<bool, ReadError> {
+    let Some(file) = store.get(path) else {
+        return Ok(false);
+    };
+    let read = |at, len| {
+        read_at_most(file.as_ref(), at, len).map_err(|error| error.in_file(path.as_str()))
+    };
+    let magic = read(message::MAGIC_AT, 4)?;
+    let is_message = magic
+        .first_chunk()
+        .is_some_and(|magic| MessageVersion::is_message(i32::from_be_bytes(*magic)));
+    Ok(is_message && read(message::PHYSICAL_OFFSET_AT, 8)? != start.to_be_bytes())
 }
 
 /// Returns the damaged ranges up to the last intact or restorable record. Later damage needs no
