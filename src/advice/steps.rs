@@ -160,6 +160,7 @@ impl Grounds<'_> {
         losses.map_or(0, |losses| {
             losses
                 .intact_lost_user_messages()
+                .saturating_sub(losses.remote)
                 .min(losses.permanently_lost_user_messages())
         })
     }

@@ -3,6 +3,7 @@
 
 use crate::cli::screen::checked_screen;
 use crate::support::incidents::incident;
+use crate::support::scratch::stdout;
 use crate::support::scratch::{Scratch, cases, list};
 use crate::view_model::figures::figures_agree;
 use crate::view_model::missing_values::no_text_has_a_missing_value;
@@ -166,7 +167,7 @@ fn screen_status_repair_export_and_figures_hold_for_the_recorded_stores() {
             diagrams_agree(&analysis),
             repair_keeps_its_promise(&analysis),
             export_accounts_for_losses(&analysis),
-            figures_agree(&screen, &analysis),
+            figures_agree(stdout(&store.run("recover --verbose")), &analysis),
             problems_agree(&analysis),
             #[cfg(target_os = "linux")]
             every_way_to_repair_agrees(&store, &analysis),

@@ -35,6 +35,7 @@ fn a_master_with_nothing_to_restore_from_saves_what_a_filler_can() {
         &store,
         &["discard 734 ", "nothing to restore from", "That saves 719 "],
     );
+    assert_says(&store, &["or 34 after the steps", "15 filler messages"]);
     run_printed(&store, "losses").unwrap();
     let list = fs::read_to_string(store.folder.path().join("lost.csv")).unwrap();
     assert_eq!(list.lines().skip(1).count(), 15);
@@ -50,6 +51,27 @@ fn intact_records_that_no_repair_saves_are_exported_before_the_start() {
     run_printed(&store, "export").unwrap();
     let exported = fs::read_to_string(store.folder.path().join("lost.jsonl")).unwrap();
     assert_eq!(exported.lines().count(), 120);
+}
+
+#[test]
+fn records_in_remote_storage_are_not_promised_for_export() {
+    let text = screen(&operation("kafka-remote-metadata-gap", ""));
+    assert!(
+        text.contains(" 322 ") && !text.contains("Export the"),
+        "{text}"
+    );
+}
+
+#[test]
+fn a_repair_is_not_given_for_a_file_that_it_leaves_damaged() {
+    let store = only_copy("rocketmq-page-and-empty-files");
+    assert_says(
+        &store,
+        &[
+            "2. config/consumerOffset.json",
+            "Repair the store (causes 1, 3)",
+        ],
+    );
 }
 
 /// The repair itself removes the queue entries, and topic Gone was deleted on purpose.

@@ -66,7 +66,8 @@ fn pinned(diagram: &Diagram) -> BTreeSet<usize> {
 /// Returns the sum of the cells that count lost messages.
 fn lost_in<'c>(cells: impl Iterator<Item = &'c String>) -> u64 {
     let counts = cells.filter_map(|cell| {
-        let count = cell.trim_start_matches("at least ").strip_suffix(" lost")?;
+        let cell = cell.trim_start_matches("at least ");
+        let count = (cell.strip_suffix(" lost")).or(cell.strip_suffix(" delivered altered"))?;
         count.replace('\u{202f}', "").parse::<u64>().ok()
     });
     counts.sum()

@@ -184,7 +184,16 @@ impl Combination<'_> {
                 CauseKind::Failure => true,
                 _ => problem.advised.is_none(),
             };
+            // A repair elsewhere can lower the cost of a damaged file, but leaves it damaged.
+            let is_untouched = matches!(problem.scope, Scope::File { .. })
+                && problem.cause.kind == CauseKind::Finding
+                && !is_in(problem, &edited)
+                && problem
+                    .findings
+                    .first()
+                    .is_some_and(|it| left.contains(&identity(outcome, it)));
             problem.origin <= Origin::Suspected
+                && !is_untouched
                 && !failures.contains(&at)
                 && (vanishes
                     || problem
@@ -230,6 +239,9 @@ impl Combination<'_> {
                 Some(edits.filter(move |edit| discriminant(*edit) == discriminant(own)))
             });
             let files = alike.into_iter().flatten().filter_map(Edit::path);
+            let extension = |path: &StorePath| Some(path.name().rsplit_once('.')?.1.to_owned());
+            let rejected_extension = rejected.as_ref().and_then(extension);
+            let files = files.filter(|file| extension(file) == rejected_extension);
             let files = files.filter(|file| named.insert((*file).clone()));
             failure
                 .places

@@ -374,6 +374,9 @@ pub struct LossCount {
     /// The part of `readable` that is not a user message.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub readable_other: u64,
+    /// The part of `readable` that is only in remote storage, and so cannot be exported.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub remote: u64,
     /// Lost user messages that every known group has already consumed.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub consumed: u64,
@@ -417,6 +420,10 @@ impl LossCount {
         add_if(loss.kind == Some(LossKind::Aborted), &mut self.aborted);
         if loss.is_user_message() {
             add_if(loss.consumed == Some(true), &mut self.consumed);
+            add_if(
+                loss.readable && loss.evidence == LossEvidence::Offset,
+                &mut self.remote,
+            );
         } else {
             add_if(loss.readable, &mut self.readable_other);
             add_if(loss.refetched, &mut self.refetched_other);

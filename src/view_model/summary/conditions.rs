@@ -23,7 +23,10 @@ pub(super) fn advice_conditions(context: &SummaryContext<'_>) -> Vec<Sentence> {
     }
     if let Some(plan) = context.advised_plan() {
         conditions.extend(plan_conditions(plan, language));
-        conditions.extend(price_of_repair(context, plan));
+        conditions.extend(price_of_repair(
+            context,
+            context.applied_plan().unwrap_or(plan),
+        ));
         if plan.expect.unexamined_bytes > 0 {
             let facts = facts! { bytes = plan.expect.unexamined_bytes };
             conditions.push(context.sentence(keys::ADVICE_UNEXAMINED, &facts));

@@ -30,7 +30,8 @@ pub(super) fn describe(context: &SummaryContext<'_>) -> Option<Sentence> {
 fn redeliveries(context: &SummaryContext<'_>, is_in_headline: bool) -> Option<Sentence> {
     let diagnosis = context.diagnosis;
     let now = diagnosis.as_it_is().map_or(0, Ledger::redelivered);
-    let after = diagnosis.advised().map(Ledger::redelivered);
+    let after = (diagnosis.advised().map(Ledger::redelivered))
+        .or_else(|| Some(context.applied_plan()?.amount_of(Harm::Redelivery)));
     if now == 0 || is_in_headline {
         let after = after.filter(|n| *n > 0 && *n != now)?;
         return Some(context.count_sentence(keys::COST_REDELIVERED_AFTER_STEPS, after));

@@ -31,7 +31,7 @@ pub use steps::DescribedStep;
 use super::Tone;
 use super::common::broker_terms::broker_specific_text_key;
 use super::diagram::pin::Pin;
-use crate::advice::{Diagnosis, Ledger, Problem};
+use crate::advice::{AdvisedStep, Diagnosis, Ledger, Problem};
 use crate::facts;
 use crate::language::{FindingText, Language, Sentence, keys};
 use crate::model::result::advice::AdvisedAction;
@@ -429,6 +429,13 @@ impl<'r> SummaryContext<'r> {
 
     fn advised_plan(&self) -> Option<&'r Plan> {
         self.plans.get(self.diagnosis.advised_plan()?)
+    }
+
+    /// Returns the plan that a step applies. If a restore is advised, that is the plan for an
+    /// operator who has nothing to restore from.
+    fn applied_plan(&self) -> Option<&'r Plan> {
+        let mut steps = self.diagnosis.steps().iter();
+        self.plans.get(steps.find_map(AdvisedStep::repair)?)
     }
 
     /// Counts the user messages that are lost or altered if the store is started unchanged. The
