@@ -57,7 +57,7 @@ fn intact_records_that_no_repair_saves_are_exported_before_the_start() {
 fn records_in_remote_storage_are_not_promised_for_export() {
     let text = screen(&operation("kafka-remote-metadata-gap", ""));
     assert!(
-        text.contains(" 322 ") && !text.contains("Export the"),
+        text.contains("Save the list of lost records") && !text.contains("Export the"),
         "{text}"
     );
 }
@@ -68,8 +68,8 @@ fn a_repair_is_not_given_for_a_file_that_it_leaves_damaged() {
     assert_says(
         &store,
         &[
-            "2. config/consumerOffset.json",
-            "Repair the store (causes 1, 3)",
+            "4. config/consumerOffset.json",
+            "Repair the store (causes 1, 2)",
         ],
     );
 }
