@@ -6,7 +6,11 @@ use std::fs;
 use std::path::Path;
 
 const EPOCHS: &str = "leader-epoch-checkpoint";
-const MANY: usize = 200;
+
+/// Pairs each kind of fault with a small and a large number.
+fn few_and_many<K: Copy>(kinds: &[K]) -> impl Iterator<Item = (K, usize)> {
+    kinds.iter().flat_map(|kind| [(*kind, 10), (*kind, 1000)])
+}
 
 /// Returns the id of each repair of the best plan, with its number of edits.
 fn advised_repairs(store: &Scratch) -> Vec<(String, usize)> {
@@ -19,11 +23,11 @@ fn advised_repairs(store: &Scratch) -> Vec<(String, usize)> {
         .collect()
 }
 
-fn assert_one_repair_of_all(store: &Scratch, kind: &str) {
+fn assert_one_repair_of_all(store: &Scratch, kind: &str, count: usize) {
     let repairs = advised_repairs(store);
     let (id, edits) = &repairs[0];
     let of_kind = repairs.iter().filter(|(other, _)| other == id).count();
-    assert!(of_kind == 1 && *edits >= MANY, "{kind}: {repairs:?}");
+    assert!(of_kind == 1 && *edits >= count, "{kind}: {repairs:?}");
 }
 
 /// Returns a log directory with `count` healthy partitions.
@@ -56,13 +60,13 @@ fn sixty_five_corrupt_files_get_one_repair() {
 
 #[test]
 fn a_corrupt_file_in_every_partition_gets_one_repair() {
-    for name in [EPOCHS, "partition.metadata", "copy.log"] {
-        let store = kafka_store(MANY + 1);
-        for number in 1..=MANY {
+    for (name, count) in few_and_many(&[EPOCHS, "partition.metadata", "copy.log"]) {
+        let store = kafka_store(count + 1);
+        for number in 1..=count {
             let path = store.store.join(format!("topic0-{number}/{name}"));
             fs::write(path, if name == "copy.log" { "" } else { "x:y\nx:y\n" }).unwrap();
         }
-        assert_one_repair_of_all(&store, name);
+        assert_one_repair_of_all(&store, name, count);
     }
 }
 
@@ -78,24 +82,24 @@ fn names_that_kafka_cannot_parse_get_one_repair() {
             fs::write(top.join(format!("topic0-0/old{n}.log")), "")
         }),
     ];
-    for (kind, add) in faults {
+    for ((kind, add), count) in few_and_many(&faults) {
         let store = kafka_store(1);
-        (0..MANY).for_each(|number| add(&store.store, number).unwrap());
-        assert_one_repair_of_all(&store, kind);
+        (0..count).for_each(|number| add(&store.store, number).unwrap());
+        assert_one_repair_of_all(&store, kind, count);
     }
 }
 
 #[test]
 fn a_file_that_rocketmq_cannot_load_in_every_queue_gets_one_repair() {
-    for name in ["00000000000000000000", ".DS_Store"] {
+    for (name, count) in few_and_many(&["00000000000000000000", ".DS_Store"]) {
         let store = operation("rocketmq-nine-topics-lost", "");
-        for number in 0..MANY {
+        for number in 0..count {
             let queue = store.store.join(format!("consumequeue/Unused/{number}"));
             fs::create_dir_all(&queue).unwrap();
             fs::write(queue.join(name), "").unwrap();
             // The broker itself deletes an empty file that is the last of its queue.
             fs::write(queue.join("00000000000006000000"), "").unwrap();
         }
-        assert_one_repair_of_all(&store, name);
+        assert_one_repair_of_all(&store, name, count);
     }
 }
