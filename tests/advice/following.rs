@@ -22,6 +22,7 @@ const SEEDS: u64 = 24;
 
 /// The position of a message in the commit log, or else its topic, queue and offset.
 type Message = String;
+type MessageReader<'s> = Box<dyn Fn(&Message) -> Option<Vec<u8>> + 's>;
 
 fn message_of(row: &Value) -> Message {
     match &row["physicalOffset"] {
@@ -56,7 +57,7 @@ fn record_at(store: &Scratch, offset: u64) -> Option<Vec<u8>> {
 }
 
 /// Reads the messages of a store. Kafka's markers and aborted records are none.
-fn contents(store: &Scratch) -> Box<dyn Fn(&Message) -> Option<Vec<u8>> + '_> {
+fn contents(store: &Scratch) -> MessageReader<'_> {
     if !is_kafka(store) {
         return Box::new(|message| record_at(store, message.parse().ok()?));
     }
