@@ -155,11 +155,14 @@ fn released_capsules_open_with_the_same_result() {
 
 #[test]
 fn the_findings_of_released_capsules_get_their_scopes() {
-    let capsule = cases().join("released/7fba2fa/rocketmq-offsets-unredacted.zip");
+    let capsule = cases().join("released/7fba2fa/rocketmq-offsets.zip");
     let answer = &json_lines(&run("recover --json", &capsule, &[]))[0];
     let mut findings = answer["findings"].as_array().unwrap().iter();
-    let finding = findings.find(|it| it["id"] == "positions-beyond").unwrap();
-    assert_eq!(finding["scopes"], json!([{"group": {"name": "group-1"}}]));
+    let finding = findings.find(|it| it["id"] == "hazard-index-lost").unwrap();
+    assert_eq!(
+        finding["scopes"],
+        json!([{"file": {"path": "index/20231114221320001"}}])
+    );
 }
 
 /// A capsule stores ids and facts. A text that has lost its key prints the key, and one that needs

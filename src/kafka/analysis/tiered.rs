@@ -21,7 +21,7 @@ use crate::kafka::startup::batches::read_small_file;
 use crate::model::result::destruction::{Deletion, Destruction};
 use crate::model::result::effects::ReplicationRole;
 use crate::model::result::losses::{Loss, LossEvidence, LossFate, LossKind, Slot};
-use crate::model::{Fact, Finding, Hazard, Location, Severity};
+use crate::model::{Fact, Finding, Hazard, Location, Scope, Severity};
 use crate::store::overlay::Overlay;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
@@ -283,12 +283,13 @@ fn gap_findings(metadata: &StorePath, log: &ServedPartition, gaps: &[(i64, i64)]
                 later = later,
             };
             let place = Some(Location::whole(metadata, 0));
-            findings.push(Finding::new(
-                ids::K_REMOTE_GAP,
-                Severity::Warning,
-                place,
-                facts,
-            ));
+            let gap = Scope::LogRange {
+                log: log.dir.clone(),
+                from: first,
+                to: resume,
+            };
+            let finding = Finding::new(ids::K_REMOTE_GAP, Severity::Warning, place, facts);
+            findings.push(finding.about(Scope::partition(metadata)).about(gap));
         }
     }
     findings.reverse();
