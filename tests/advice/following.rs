@@ -218,6 +218,14 @@ fn what_follows_from_a_fault_is_part_of_its_problem() {
     }
 }
 
+/// In these seeds, the repair writes transaction markers at the offsets of destroyed records.
+#[test]
+fn a_record_that_a_marker_replaces_is_listed() {
+    for seed in [5064, 5086] {
+        trial(seed).unwrap();
+    }
+}
+
 #[test]
 fn the_steps_lose_what_they_state_and_end_in_a_start() {
     let results = Vec::from_par_iter(seeds(SEEDS).into_par_iter().map(trial));

@@ -432,6 +432,7 @@ impl LossCollector<'_, '_> {
         };
         for run in runs {
             let first = run.first_range.first.max(log_start);
+            self.report_replaced_by_markers(&run.first_range, first);
             if self
                 .accounted_for
                 .missing_ranges(first, run.last)
@@ -445,6 +446,22 @@ impl LossCollector<'_, '_> {
             }
         }
         Ok(())
+    }
+
+    /// Reports the destroyed records whose offsets a repair has given to the markers that precede
+    /// its filler. Nothing shows that those offsets held markers before.
+    fn report_replaced_by_markers(&mut self, range: &KnownOffsetRange, from: i64) {
+        let (location, fate, evidence) = match &range.evidence {
+            OffsetEvidence::Header(at) => (at, self.unreadable_fate(at), LossEvidence::Record),
+            OffsetEvidence::Gap(Some(at)) => (at, LossFate::Gone, LossEvidence::Gap),
+            _ => return,
+        };
+        let after = self.markers.first_missing_from(from);
+        let precedes_filler = after < self.served.end && !self.accounted_for.contains(after);
+        if from < after && from <= range.last && precedes_filler && !self.may_be_marker(location) {
+            let last = range.last.min(after.saturating_sub(1));
+            self.report_unreadable(from..=last, location, fate, evidence);
+        }
     }
 
     /// Reports destroyed bytes of a compacted log, unless a repair has restored them or no
