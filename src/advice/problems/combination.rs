@@ -289,15 +289,16 @@ impl Combination<'_> {
         side_effects
     }
 
-    /// Charges what `plan` causes to one of the problems that it mends, preferably in the same log.
-    fn add_side_effect(&mut self, plan: &Plan, mended: &[usize], mut effect: Problem) {
+    /// Charges what `plan` causes to one of the problems that it helps with, preferably in the
+    /// same log.
+    fn add_side_effect(&mut self, plan: &Plan, helped: &[usize], mut effect: Problem) {
         let log = effect.log(self.outcome);
         let is_in_same_log = |index: &&usize| {
             self.problems
                 .get(**index)
                 .is_some_and(|problem| problem.log(self.outcome) == log)
         };
-        let Some(&index) = mended.iter().find(is_in_same_log).or(mended.first()) else {
+        let Some(&index) = helped.iter().find(is_in_same_log).or(helped.first()) else {
             return;
         };
         let is_intended = |finding: &Finding| is_intended(finding, plan.steps());
@@ -353,7 +354,7 @@ impl Combination<'_> {
             file.is_some_and(|file| edited.contains(file))
                 && position_of(outcome, remaining, finding).is_none()
         };
-        let mut mended = Vec::new();
+        let mut helped = Vec::new();
         for (at, problem) in self.problems.iter_mut().enumerate() {
             let is_replaced = |remedy: &mut Remedy| remedy.finding().is_some_and(is_cured);
             let replaced = Vec::from_iter(problem.remedies.extract_if(.., is_replaced));
@@ -363,10 +364,10 @@ impl Combination<'_> {
                     plan: index,
                     is_precaution,
                 });
-                mended.push(at);
+                helped.push(at);
             }
         }
-        if mended.is_empty() {
+        if helped.is_empty() {
             return;
         }
         self.problems
@@ -377,7 +378,7 @@ impl Combination<'_> {
             ..problem.clone()
         });
         for effect in self.add_remaining(costs.collect()) {
-            self.add_side_effect(plan, &mended, effect);
+            self.add_side_effect(plan, &helped, effect);
         }
     }
 

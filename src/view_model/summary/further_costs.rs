@@ -17,10 +17,7 @@ pub(super) fn describe(context: &SummaryContext<'_>) -> Option<Sentence> {
     let unconsumed = context.losses.unconsumed();
     let unconsumed = unconsumed
         .filter(|n| {
-            *n > 0
-                && context.losses.consumed > 0
-                && context.lost_user_message_count() > 0
-                && diagnosis.saved_messages() == 0
+            *n > 0 && context.lost_user_message_count() > 0 && diagnosis.saved_messages() == 0
         })
         .map(|n| context.count_sentence(keys::RECONCILE_UNCONSUMED, n));
     let redelivered = redeliveries(context, is_in_headline(Harm::Redelivery));

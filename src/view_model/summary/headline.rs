@@ -1,7 +1,7 @@
 //! Words the first line of a summary, and gives it a colour.
 
 use super::SummaryContext;
-use crate::advice::{AdvisedStep, AllClear, Headline, Objection, RepairEffect, WaitReason};
+use crate::advice::{AllClear, Headline, Objection, RepairEffect, WaitReason};
 use crate::facts;
 use crate::language::{FindingText, Sentence, keys};
 use crate::model::Finding;
@@ -41,14 +41,7 @@ pub(super) fn lead(context: &SummaryContext<'_>, headline: &Sentence) -> &'stati
 
 /// Returns true if the broker may be started, but a step corrects its offsets first.
 fn repairs_before_start(context: &SummaryContext<'_>) -> bool {
-    let diagnosis = context.diagnosis;
-    diagnosis.action() == AdvisedAction::Start
-        && diagnosis
-            .steps()
-            .iter()
-            .filter_map(AdvisedStep::repair)
-            .next()
-            .is_some()
+    context.diagnosis.action() == AdvisedAction::Start && context.applied_plan().is_some()
 }
 
 fn leads_with_repair(context: &SummaryContext<'_>) -> bool {
