@@ -195,6 +195,11 @@ fn proves_loss(outcome: &Outcome, problem: &Problem, destruction: &Destruction) 
         || (problem.findings.iter()).any(|it| shows_short_log(it) || is_missing_file(it))
 }
 
+/// Returns true if the problem is that entries of a log are damaged or missing.
+pub(crate) fn concerns_log_entries(problem: &Problem) -> bool {
+    problem.is_log_fault() || problem.findings.iter().any(shows_short_log)
+}
+
 /// Returns true if a file shows that a log was longer than it is.
 fn shows_short_log(finding: &Finding) -> bool {
     let is_about_end = matches!(

@@ -19,7 +19,7 @@
 //! | `diagnosis` | Holds all of these decisions. |
 //! | `consequences` | Says what each problem leads to, including harms without a count. |
 //! | `check` | Joins the findings of a check with the problems. |
-//! | `replicas` | Decides the action for a group of nodes. |
+//! | `replicas` | Makes the same decisions for a cluster. |
 //! | `guard` | Decides whether an unattended startup is held back. |
 
 mod all_clear;
@@ -40,10 +40,12 @@ pub(crate) use all_clear::{AllClear, Objection};
 pub(crate) use consequences::Consequence;
 pub use diagnosis::Diagnosis;
 pub(crate) use grounds::action_for;
+pub(crate) use guard::concerns_log_entries;
 pub use guard::{AcceptedLosses, GuardDecision, GuardVerdict, LostOnMaster, OtherCopy};
 pub(crate) use headline::{Headline, RepairEffect, WaitReason};
 pub use ledger::Ledger;
 pub use problems::omit_intended_effects;
+pub use replicas::ClusterDiagnosis;
 pub use status::Status;
 pub use steps::AdvisedStep;
 pub(crate) use steps::StepKind;

@@ -1,37 +1,340 @@
-//! Decides the action for a group of nodes.
+//! Everything that is decided about a cluster, without its words. As for one store, the action, the
+//! costs and the steps follow from a list of problems.
 
-use crate::contents::replicas::{ComparedLog, ReplicaComparison, ReplicaFix};
-use crate::model::result::advice::AdvisedAction;
+use crate::contents::node_report::NodeProblem;
+use crate::contents::replicas::{
+    ComparedLog, ComparedNode, LogRepair, Refusal, ReplicaComparison, ReplicaFix,
+};
+use crate::model::result::advice::{AdvisedAction, StatedLoss};
+use std::collections::{BTreeMap, BTreeSet};
+use std::mem::discriminant;
 
-/// Returns the action that the worst copy of any log calls for.
-pub(crate) fn action_for_replicas(comparison: &ReplicaComparison) -> AdvisedAction {
-    let copies = comparison.differing_logs().flat_map(|log| &log.nodes);
-    match copies.map(|copy| copy.fix).max() {
-        _ if comparison.metadata_forks_at.is_some() || are_unrelated(comparison) => {
-            AdvisedAction::Unknown
+/// What is wrong with a cluster, what that costs, and what to do about it.
+#[doc(hidden)]
+pub struct ClusterDiagnosis<'c> {
+    pub comparison: &'c ReplicaComparison,
+    /// The most serious comes first.
+    pub(crate) problems: Vec<ClusterProblem<'c>>,
+}
+
+pub(crate) struct ClusterProblem<'c> {
+    pub cause: ClusterCause<'c>,
+    pub logs: Vec<&'c ComparedLog>,
+    pub nodes: BTreeSet<usize>,
+    pub lost: StatedLoss,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum ClusterCause<'c> {
+    MetadataFork(i64),
+    /// Nothing shows that the nodes are replicas of each other.
+    Unconfirmed,
+    Refused(Refusal),
+    Interrupted,
+    Fork,
+    /// A copy that can come to lead lacks entries, or its startup truncates some.
+    Incomplete,
+    /// Only copies that cannot come to lead differ.
+    Lagging,
+    /// The repair leaves copies different, because a replica is running or was not given.
+    Unequal,
+    Holes,
+    LostTail,
+    Altered,
+    Recreated,
+    Absent,
+    FailedStartup,
+    Own(&'c NodeProblem),
+}
+
+/// What a problem needs, in the order of the steps.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Need {
+    /// No repair can begin until the operator has removed the cause.
+    Obstacle,
+    /// The operator must supply a node, or settle what the files do not show.
+    Decision,
+    Repair,
+    /// The node needs more than a repair.
+    OwnSteps,
+    Nothing,
+}
+
+impl ClusterProblem<'_> {
+    pub fn need(&self) -> Need {
+        use ClusterCause as Cause;
+        let mut copies = self.logs.iter().flat_map(|log| &log.nodes);
+        match self.cause {
+            Cause::MetadataFork(_) | Cause::Unconfirmed | Cause::Refused(_) => Need::Obstacle,
+            Cause::Unequal | Cause::Altered | Cause::Recreated | Cause::Absent => Need::Decision,
+            Cause::Interrupted | Cause::Fork | Cause::Incomplete => Need::Repair,
+            Cause::Lagging if copies.any(|copy| copy.fix > ReplicaFix::Fetch) => Need::Repair,
+            Cause::Lagging if self.logs.iter().any(|log| log.altered > 0) => Need::Repair,
+            Cause::Lagging | Cause::Holes | Cause::LostTail => Need::Nothing,
+            Cause::FailedStartup => Need::OwnSteps,
+            Cause::Own(problem) => match problem.action {
+                AdvisedAction::Start => Need::Nothing,
+                AdvisedAction::Repair => Need::Repair,
+                _ => Need::OwnSteps,
+            },
         }
-        Some(ReplicaFix::Repair) => AdvisedAction::Repair,
-        Some(ReplicaFix::Replace) => AdvisedAction::Restore,
-        _ if comparison.nodes.iter().any(|node| !node.starts) => AdvisedAction::Unknown,
-        _ if comparison.has_unexplained_difference() => AdvisedAction::Unknown,
-        _ if comparison.differing_logs().any(needs_appointed_leader) => AdvisedAction::Configure,
-        _ => AdvisedAction::Start,
     }
 }
 
-/// Returns true if logs diverge, and nothing shows that the nodes are replicas of each other.
-pub(crate) fn are_unrelated(comparison: &ReplicaComparison) -> bool {
-    comparison.is_unconfirmed
-        && comparison
-            .differing_logs()
-            .any(|log| log.diverges_at.is_some())
+impl<'c> ClusterDiagnosis<'c> {
+    pub fn new(comparison: &'c ReplicaComparison) -> Self {
+        let mut diagnosis = Self {
+            comparison,
+            problems: Vec::new(),
+        };
+        diagnosis.add_obstacles();
+        if !comparison.is_unconfirmed {
+            diagnosis.add_problems_of_logs();
+        }
+        diagnosis.add_if(ClusterCause::Recreated, !comparison.recreated.is_empty());
+        let lacks_nodes =
+            !comparison.absent_nodes.is_empty() || comparison.unnamed_absent_nodes > 0;
+        diagnosis.add_if(ClusterCause::Absent, lacks_nodes);
+        diagnosis.add_problems_of_nodes();
+        diagnosis
+    }
+
+    fn add(&mut self, cause: ClusterCause<'c>, logs: Vec<&'c ComparedLog>, nodes: BTreeSet<usize>) {
+        let lost = lost_by(cause, &logs, self.comparison.has_partitions);
+        self.problems.push(ClusterProblem {
+            cause,
+            logs,
+            nodes,
+            lost,
+        });
+    }
+
+    fn add_if(&mut self, cause: ClusterCause<'c>, applies: bool) {
+        if applies {
+            self.add(cause, Vec::new(), BTreeSet::new());
+        }
+    }
+
+    /// Adds one problem for all logs for which `affected` returns nodes, even if it returns none.
+    fn add_for_logs(
+        &mut self,
+        cause: ClusterCause<'c>,
+        affected: impl Fn(&LogRepair) -> Option<BTreeSet<usize>>,
+    ) {
+        let logs = self.comparison.logs.iter();
+        let (mut logs, nodes): (Vec<_>, Vec<_>) = logs
+            .filter_map(|log| Some((log, affected(&log.repair)?)))
+            .unzip();
+        logs.sort_by_key(|log| log.repair.is_internal);
+        if !logs.is_empty() {
+            self.add(cause, logs, nodes.into_iter().flatten().collect());
+        }
+    }
+
+    fn add_for_nodes(
+        &mut self,
+        cause: ClusterCause<'c>,
+        is_affected: impl Fn(&ComparedNode) -> bool,
+    ) {
+        let nodes = self.comparison.nodes.iter().enumerate();
+        let nodes: BTreeSet<_> = nodes
+            .filter_map(|(index, node)| is_affected(node).then_some(index))
+            .collect();
+        if !nodes.is_empty() {
+            self.add(cause, Vec::new(), nodes);
+        }
+    }
+
+    fn add_obstacles(&mut self) {
+        let comparison = self.comparison;
+        if let Some(offset) = comparison.metadata_forks_at {
+            self.add_if(ClusterCause::MetadataFork(offset), true);
+        }
+        self.add_if(ClusterCause::Unconfirmed, comparison.is_unconfirmed);
+        let mut kinds = Vec::new();
+        for refusal in comparison.logs.iter().filter_map(|log| log.repair.refusal) {
+            let kind = discriminant(&refusal);
+            let is_explained =
+                comparison.is_unconfirmed && matches!(refusal, Refusal::Unrelated { .. });
+            if !kinds.contains(&kind) && !is_explained {
+                kinds.push(kind);
+                self.add_for_logs(ClusterCause::Refused(refusal), |repair| {
+                    Some(
+                        [repair
+                            .refusal
+                            .filter(|other| discriminant(other) == kind)?
+                            .node()]
+                        .into(),
+                    )
+                });
+            }
+        }
+        self.add_for_nodes(ClusterCause::Interrupted, |node| node.interrupted);
+    }
+
+    fn add_problems_of_logs(&mut self) {
+        use ClusterCause as Cause;
+        let any = |nodes: BTreeSet<usize>| Some(nodes).filter(|nodes| !nodes.is_empty());
+        let all_if = |applies: bool| applies.then(BTreeSet::new);
+        let mut add = |cause, affected: &dyn Fn(&LogRepair) -> _| {
+            self.add_for_logs(cause, |repair| {
+                Some(repair)
+                    .filter(|repair| repair.refusal.is_none())
+                    .and_then(affected)
+            });
+        };
+        add(Cause::Fork, &|repair| any(repair.loses_fork.clone()));
+        add(Cause::Incomplete, &|repair| {
+            repair.at_risk.map(|_| repair.receives.clone())
+        });
+        add(Cause::Unequal, &|repair| any(repair.unequal.clone()));
+        add(Cause::Holes, &|repair| all_if(!repair.holes.is_empty()));
+        add(Cause::LostTail, &|repair| all_if(repair.lost_tail > 0));
+        add(Cause::Altered, &|repair| all_if(repair.is_ambiguous));
+        add(Cause::Lagging, &|repair| {
+            let nodes = repair
+                .receives
+                .difference(&repair.loses_fork)
+                .chain(&repair.fetching);
+            any(nodes.copied().collect()).filter(|_| repair.at_risk.is_none())
+        });
+    }
+
+    /// Adds each node's own problems, except those that a problem of the same logs explains.
+    /// Replicas often have the same one, which is listed once.
+    fn add_problems_of_nodes(&mut self) {
+        self.add_for_nodes(ClusterCause::FailedStartup, |node| {
+            let mut problems = node.report.problems.iter();
+            !node.starts
+                && !node.running
+                && problems.all(|problem| problem.action == AdvisedAction::Start)
+        });
+        let logs = self.problems.iter().flat_map(|problem| &problem.logs);
+        let explained: BTreeSet<_> = logs.map(|log| &log.name).collect();
+        let is_repaired = self.needs(Need::Repair);
+        let mut own: BTreeMap<_, (&NodeProblem, BTreeSet<usize>)> = BTreeMap::new();
+        for (index, node) in self.comparison.nodes.iter().enumerate() {
+            for problem in &node.report.problems {
+                let is_harmless = problem.action == AdvisedAction::Start;
+                let is_explained = !problem.logs.is_empty()
+                    && problem.logs.iter().all(|log| explained.contains(log))
+                    && (is_harmless || is_repaired);
+                // What else follows from unequal logs shows only once they are equal.
+                let is_premature = is_harmless && is_repaired && problem.lost_as_it_is == Some(0);
+                if !is_explained && !is_premature {
+                    let key = (is_harmless, &problem.sentence);
+                    own.entry(key)
+                        .or_insert((problem, BTreeSet::new()))
+                        .1
+                        .insert(index);
+                }
+            }
+        }
+        for (problem, nodes) in own.into_values() {
+            self.add(ClusterCause::Own(problem), Vec::new(), nodes);
+        }
+    }
+
+    pub(crate) fn needs(&self, need: Need) -> bool {
+        self.problems.iter().any(|problem| problem.need() == need)
+    }
+
+    pub(crate) fn has(&self, cause: ClusterCause<'_>) -> bool {
+        self.problems.iter().any(|problem| problem.cause == cause)
+    }
+
+    /// Returns what must happen before the nodes are started.
+    pub fn action(&self) -> AdvisedAction {
+        let copies = self.comparison.differing_logs().flat_map(|log| &log.nodes);
+        let worst = copies.map(|copy| copy.fix).max();
+        let is_unexplained = self.has(ClusterCause::Altered) || self.has(ClusterCause::Recreated);
+        match worst {
+            _ if self.comparison.metadata_forks_at.is_some() => AdvisedAction::Unknown,
+            Some(ReplicaFix::Replace) => AdvisedAction::Restore,
+            _ if self.is_refused() => AdvisedAction::Unknown,
+            _ if self.needs(Need::Repair) => AdvisedAction::Repair,
+            _ if is_unexplained || self.needs(Need::OwnSteps) => AdvisedAction::Unknown,
+            _ => AdvisedAction::Start,
+        }
+    }
+
+    /// Returns true if no repair can begin.
+    pub fn is_refused(&self) -> bool {
+        self.needs(Need::Obstacle)
+    }
+
+    /// Returns true if a repair would copy no entry, and every replica has been compared.
+    pub fn has_equal_logs(&self) -> bool {
+        let is_of_node =
+            |cause| matches!(cause, ClusterCause::Own(_) | ClusterCause::FailedStartup);
+        let mut problems = self.problems.iter();
+        let mut logs = self.comparison.logs.iter();
+        logs.all(|log| log.repair.receives.is_empty())
+            && problems.all(|problem| problem.need() == Need::Nothing || is_of_node(problem.cause))
+    }
+
+    /// Returns true if the logs are equal, and every node may be started.
+    pub fn is_ready(&self) -> bool {
+        self.has_equal_logs()
+            && self
+                .problems
+                .iter()
+                .all(|problem| problem.need() == Need::Nothing)
+    }
+
+    /// Returns true if the nodes differ, or if one of them does not start.
+    pub(super) fn needs_attention(&self) -> bool {
+        let comparison = self.comparison;
+        comparison.differing_logs().next().is_some()
+            || comparison.has_unexplained_difference()
+            || comparison
+                .nodes
+                .iter()
+                .any(|node| !node.starts || node.interrupted)
+            || self.is_refused()
+    }
+
+    /// Returns the user messages that are lost as it is, and after the steps.
+    pub(crate) fn lost(&self) -> (u64, u64) {
+        let sum = |share: fn(StatedLoss) -> Option<u64>| {
+            self.problems
+                .iter()
+                .filter_map(|problem| share(problem.lost))
+                .fold(0, u64::saturating_add)
+        };
+        (
+            sum(|lost| lost.as_it_is),
+            sum(|lost| lost.advised.or(lost.as_it_is)),
+        )
+    }
 }
 
-/// Returns true if the best leader of a log is not the master, and no election will change that.
-pub(crate) fn needs_appointed_leader(log: &ComparedLog) -> bool {
-    !log.elected
-        && log
-            .nodes
-            .get(log.leader)
-            .is_some_and(|leader| !leader.master)
+fn lost_by(cause: ClusterCause<'_>, logs: &[&ComparedLog], has_partitions: bool) -> StatedLoss {
+    let sum = |count: fn(&LogRepair) -> u64| {
+        let repairs = logs.iter().map(|log| &log.repair);
+        Some(
+            repairs
+                .filter(|repair| !repair.is_internal)
+                .map(count)
+                .fold(0, u64::saturating_add),
+        )
+    };
+    let both = |lost| (lost, lost);
+    let (as_it_is, advised) = match cause {
+        ClusterCause::Fork => (sum(|repair| repair.forked), Some(0)),
+        ClusterCause::Incomplete => (sum(|repair| repair.at_risk.unwrap_or(0)), Some(0)),
+        ClusterCause::LostTail => both(sum(|repair| repair.lost_tail)),
+        // The offsets of a commit log count bytes.
+        ClusterCause::Holes if has_partitions => both(sum(|repair| {
+            repair
+                .holes
+                .iter()
+                .map(|hole| hole.end.abs_diff(hole.start))
+                .fold(0, u64::saturating_add)
+        })),
+        ClusterCause::Lagging => both(Some(0)),
+        ClusterCause::Own(problem) => (problem.lost_as_it_is, problem.lost_as_advised),
+        _ => (None, None),
+    };
+    StatedLoss { as_it_is, advised }
 }

@@ -1,7 +1,7 @@
 //! The exit status of each answer. It follows from the problem that is of most concern.
 
 use super::grounds::Grounds;
-use super::replicas::action_for_replicas;
+use super::replicas::ClusterDiagnosis;
 use crate::contents::replicas::ReplicaComparison;
 use crate::model::finding::FindingRole;
 use crate::model::result::advice::AdvisedAction;
@@ -58,10 +58,7 @@ impl Status {
 
     /// Returns the status of a comparison of nodes.
     pub fn of_replicas(comparison: &ReplicaComparison) -> Self {
-        Self::attention_if(
-            comparison.differing_logs().next().is_some()
-                || action_for_replicas(comparison) != AdvisedAction::Start,
-        )
+        Self::attention_if(ClusterDiagnosis::new(comparison).needs_attention())
     }
 }
 

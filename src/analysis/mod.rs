@@ -12,6 +12,7 @@
 //! | `intact_messages` | Compares the intact messages before and after a plan. |
 //! | `log_map` | Finds the extent and the kind of the damage in each log. |
 //! | `log_window` | Reads and counts the records in a part of a log. |
+//! | `node` | Answers for the store as one node of a cluster. |
 //! | `open` | Opens a store on disk. |
 //! | `recording` | Writes the results of an assessment into an outcome. |
 //! | `repaired` | Analyses the store that a plan produces. |
@@ -25,6 +26,7 @@ mod guard;
 mod intact_messages;
 mod log_map;
 mod log_window;
+mod node;
 #[cfg(not(target_arch = "wasm32"))]
 mod open;
 mod recording;
@@ -34,6 +36,7 @@ pub use compare::ReplicaError;
 pub use evidence::{collect_evidence, collect_evidence_in_scope};
 pub use guard::GuardAnalysis;
 pub use intact_messages::IntactMessages;
+pub use node::{ClusterNode, NodeRepair};
 #[cfg(not(target_arch = "wasm32"))]
 pub use open::{OpenError, names_file_path};
 pub use recording::{assess_and_record_advice, try_other_releases};

@@ -16,7 +16,11 @@ mod jobs;
 mod options;
 mod recovered;
 pub mod repaired_copy;
+#[doc(hidden)]
+pub mod replication;
 pub mod salvage;
+#[doc(hidden)]
+pub mod staging;
 mod user;
 
 pub use config::{BrokerConf, InstalledVersion};

@@ -2,6 +2,7 @@
 //! are compared.
 
 use super::repaired_copy::CopyLayout;
+use super::replication::{LogFiles, Membership};
 use super::{RecoveryOptions, RecoveryResult};
 use crate::contents::filter::Filter;
 use crate::contents::log_records::{LogPoint, LogRecord};
@@ -77,6 +78,16 @@ pub trait Salvager {
     /// it.
     fn group_identity(&self, _store: &Store) -> Result<GroupIdentity, ReadError> {
         Ok(GroupIdentity::new())
+    }
+
+    /// Returns what the node knows about the others.
+    #[doc(hidden)]
+    fn membership(
+        &self,
+        _store: &Store,
+        _options: &RecoveryOptions,
+    ) -> Result<Membership, ReadError> {
+        Ok(Membership::default())
     }
 
     /// Returns the offset at which each log ends after a successful startup.
@@ -175,6 +186,12 @@ pub trait LogReplica {
     /// Reads the copy from its start, past any damage.
     fn read_entries(&self) -> Result<LogEntryIterator<'_>, ReadError>;
 
+    /// Returns the files of the copy. Without them it can be compared, but not repaired.
+    #[doc(hidden)]
+    fn log_files(&self) -> Option<&dyn LogFiles> {
+        None
+    }
+
     /// Returns the edits that write the missing entries of `gap` into this copy of the log, or
     /// `None` if they do not fit. `source` is the other node's store, from which the entries are
     /// read.
@@ -186,7 +203,8 @@ pub trait LogReplica {
 }
 
 /// The start offset and the replication properties of one node's copy of a log.
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
 pub struct LogReplicationInfo {
     /// The offset at which the first file starts.
     pub start: i64,
@@ -238,6 +256,8 @@ pub struct LogEntry {
     pub time_ms: i64,
     /// True if this is a placeholder that a repair wrote over destroyed entries.
     pub is_filler: bool,
+    /// True if the bytes that no checksum protects look damaged.
+    pub is_suspect: bool,
     pub place: Location,
 }
 

@@ -1,5 +1,6 @@
 //! Decides whether stores belong to one RocketMQ broker group or one Kafka cluster.
 
+use super::summary::NodeSummary;
 use crate::broker::RecoveryOptions;
 use crate::broker::salvage::GroupIdentity;
 use crate::contents::rows::Explanation;
@@ -7,6 +8,7 @@ use crate::facts;
 use crate::input;
 use crate::model::Fact;
 use crate::store::{ReadError, Store};
+use std::collections::BTreeMap;
 
 /// Returns the names of the group whose logs a store replicates, if its files or its settings file
 /// show it.
@@ -22,11 +24,36 @@ pub(super) fn group_of(store: &Store) -> Result<GroupIdentity, ReadError> {
 pub fn ensure_same_group(stores: [(&str, &Store); 2]) -> Result<(), Explanation> {
     let [(left, left_store), (right, right_store)] = stores;
     let [ours, theirs] = [left_store, right_store].map(|store| group_of(store).map_err(unread));
-    match first_conflict(&ours?, &theirs?) {
+    ensure_same_names((left, &ours?), (right, &theirs?))
+}
+
+/// Returns an error unless all nodes are of one kind of broker, and of one group.
+pub(super) fn ensure_same_cluster(
+    names: &[String],
+    nodes: &[NodeSummary],
+) -> Result<(), Explanation> {
+    let named = names.iter().zip(nodes);
+    for (index, (name, node)) in named.clone().enumerate() {
+        for (earlier_name, earlier) in named.clone().take(index) {
+            if earlier.broker != node.broker {
+                let facts = facts! { left = Fact::word(earlier.broker.clone()), right = Fact::word(node.broker.clone()), node = Fact::path(name) };
+                return Err(Explanation::new("other-broker", facts));
+            }
+            ensure_same_names((earlier_name, &earlier.group), (name, &node.group))?;
+        }
+    }
+    Ok(())
+}
+
+fn ensure_same_names<K: Ord + ToString>(
+    (left, ours): (&str, &BTreeMap<K, String>),
+    (right, theirs): (&str, &BTreeMap<K, String>),
+) -> Result<(), Explanation> {
+    match first_conflict(ours, theirs) {
         Some((setting, ours, theirs)) => Err(Explanation::new(
             "other-group",
             facts! {
-                left = Fact::path(left), right = Fact::path(right), setting = Fact::word(setting),
+                left = Fact::path(left), right = Fact::path(right), setting = Fact::word(setting.to_string()),
                 ours = Fact::path(ours), theirs = Fact::path(theirs),
             },
         )),
@@ -35,17 +62,17 @@ pub fn ensure_same_group(stores: [(&str, &Store); 2]) -> Result<(), Explanation>
 }
 
 /// Returns the first name that both groups have and that differs, with both values.
-pub(super) fn first_conflict<'g>(
-    ours: &'g GroupIdentity,
-    theirs: &'g GroupIdentity,
-) -> Option<(&'static str, &'g str, &'g str)> {
+pub(super) fn first_conflict<'g, K: Ord>(
+    ours: &'g BTreeMap<K, String>,
+    theirs: &'g BTreeMap<K, String>,
+) -> Option<(&'g K, &'g str, &'g str)> {
     ours.iter().find_map(|(setting, name)| {
         let other = theirs.get(setting).filter(|other| *other != name)?;
-        Some((*setting, name.as_str(), other.as_str()))
+        Some((setting, name.as_str(), other.as_str()))
     })
 }
 
-pub(super) fn unread(error: ReadError) -> Explanation {
+pub(crate) fn unread(error: ReadError) -> Explanation {
     let facts = facts! { path = Fact::path(error.file.as_str()), why = error.why };
     Explanation::new("unread", facts)
 }

@@ -1,13 +1,46 @@
-//! Compares the stores of several nodes, and repairs one node from the others.
+//! Compares the logs of several nodes, and makes their copies equal.
+//!
+//! A node's files are read only where they are. The code that decides sees nothing but digests, and
+//! asks for finer ones where they differ. It is the same for stores on this host, nodes on others,
+//! and summary files.
+//!
+//! | module | responsibility |
+//! |---|---|
+//! | `summary` | The digests of a node, and the file that holds them. |
+//! | `index` | Reads one copy of a log into digests. |
+//! | `peer` | The requests that a node answers. |
+//! | `local` | Answers them from a store, and stages its changes. |
+//! | `identity` | Decides whether nodes belong together. |
+//! | `survey` | Collects the copies of each log from all nodes. |
+//! | `alignment` | Divides the copies at the same offsets, until their digests can be compared. |
+//! | `estimate` | Does the same approximately, for summary files. |
+//! | `merge`, `differences`, `compare` | Work out what each copy lacks, and what becomes of it if the nodes start as they are. |
+//! | `history` | Chooses the entries that every copy should have. |
+//! | `patches` | Derives the changes of each copy from them. |
+//! | `equalize` | Moves the entries between the nodes, until all copies are equal. |
+//! | `repair` | Does that for one node only, as a repair of its plan. |
+//! | `logs`, `nodes` | Compare the logs, or the committed offsets, of any two stores. |
 
+mod alignment;
 mod compare;
+mod differences;
+pub mod equalize;
+mod estimate;
+mod history;
 mod identity;
+mod index;
+pub(crate) mod local;
 pub mod logs;
 mod merge;
 pub mod nodes;
+mod patches;
+pub mod peer;
 mod repair;
+pub mod summary;
+mod survey;
 
 pub(crate) use compare::compare_nodes_in_input;
-pub use compare::{Node, compare};
+pub use compare::{Node, compare, compare_peers};
 pub use identity::ensure_same_group;
+pub(crate) use identity::unread;
 pub(crate) use repair::plan_repair_from_replicas;

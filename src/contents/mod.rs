@@ -9,6 +9,7 @@ pub mod log_records;
 pub mod loss_map;
 pub mod loss_table;
 pub mod node_pair;
+pub mod node_report;
 pub mod replicas;
 pub mod rows;
 

@@ -1,6 +1,9 @@
 //! The result of comparing the nodes of one RocketMQ broker group or one Kafka cluster by content.
 
+use super::node_report::NodeReport;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+use std::ops::Range;
 
 /// The result of comparing several nodes' copies of the same logs by content.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -23,6 +26,12 @@ pub struct ReplicaComparison {
     /// cannot reconcile.
     #[serde(default)]
     pub metadata_forks_at: Option<i64>,
+    /// The ids of the replicas that the metadata lists, and that were not given.
+    #[serde(default)]
+    pub absent_nodes: Vec<String>,
+    /// The number of further nodes that the settings imply.
+    #[serde(default)]
+    pub unnamed_absent_nodes: usize,
 }
 
 /// One node of a comparison.
@@ -31,6 +40,15 @@ pub struct ComparedNode {
     pub name: String,
     /// Whether the broker starts on this node's files as they are.
     pub starts: bool,
+    /// True if a broker holds the node's lock.
+    #[serde(default)]
+    pub running: bool,
+    /// True if a repair of all nodes has begun here, and has not finished.
+    #[serde(default)]
+    pub interrupted: bool,
+    /// The node's own problems, if it was asked for them.
+    #[serde(skip)]
+    pub report: NodeReport,
 }
 
 /// One log across all nodes.
@@ -57,6 +75,78 @@ pub struct ComparedLog {
     /// The offset of the first of those entries.
     #[serde(default)]
     pub altered_at: Option<i64>,
+    /// The offset before which a large log was not compared.
+    #[serde(default)]
+    pub compared_from: Option<i64>,
+    /// True if the counts are estimates, because a copy comes from a summary file.
+    #[serde(default)]
+    pub estimated: bool,
+    #[serde(default)]
+    pub repair: LogRepair,
+}
+
+/// What a repair of all nodes does with one log.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct LogRepair {
+    /// True if the log holds the broker's own records.
+    #[serde(rename = "internal")]
+    pub is_internal: bool,
+    /// The most messages that the repair saves, if a copy that lacks entries can come to lead.
+    pub at_risk: Option<u64>,
+    /// The nodes that receive entries, and the size of those.
+    pub receives: BTreeSet<usize>,
+    pub bytes: u64,
+    /// The nodes that give up an older history, and the number of messages that only they have.
+    pub loses_fork: BTreeSet<usize>,
+    pub forked: u64,
+    /// The offsets inside the log whose entries no node has.
+    pub holes: Vec<Range<i64>>,
+    /// The number of acknowledged offsets after the end of every copy.
+    pub lost_tail: u64,
+    /// The nodes that cannot lead, and are left to fetch what they lack.
+    pub fetching: Vec<usize>,
+    /// The nodes that stay different, because a replica is running or was not given.
+    pub unequal: BTreeSet<usize>,
+    /// True if copies differ in bytes without a checksum, and nothing shows which are right.
+    #[serde(rename = "ambiguous")]
+    pub is_ambiguous: bool,
+    pub refusal: Option<Refusal>,
+}
+
+/// Why the copies of a log cannot be made equal.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub enum Refusal {
+    /// The copy conflicts with the others, and has no entry in common with them.
+    Unrelated { node: usize },
+    /// The copy forks from one with the same epoch or the same role.
+    NoWinner { node: usize, offset: i64 },
+    /// The copy ends before that of `other` starts.
+    Detached {
+        node: usize,
+        end: i64,
+        other: usize,
+        start: i64,
+    },
+    /// The node's folder belongs to a deleted topic of the same name.
+    StaleFolder { node: usize },
+    /// The epoch file of RocketMQ's controller mode is older than that of `other`.
+    OtherEpochs { node: usize, other: usize },
+}
+
+impl Refusal {
+    pub(crate) fn node(self) -> usize {
+        match self {
+            Self::Unrelated { node }
+            | Self::NoWinner { node, .. }
+            | Self::Detached { node, .. }
+            | Self::StaleFolder { node }
+            | Self::OtherEpochs { node, .. } => node,
+        }
+    }
 }
 
 /// One node's copy of a log.

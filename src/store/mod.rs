@@ -20,6 +20,8 @@ pub mod partial_file;
 mod read_at;
 pub(crate) mod same_bytes;
 mod scratch;
+pub mod spliced;
+pub(crate) mod spool;
 pub mod stripes;
 pub(crate) mod surroundings;
 mod window;

@@ -4,6 +4,7 @@ use super::clock::now_ms;
 use super::exit::exit_with_parent;
 use super::grammar::{COMMANDS, COMPLETIONS, CommandSpec, OPTIONS, STORE_OPTIONS, build_cli};
 use super::guard_options::GuardOptions;
+use super::nodes::address::NodeOptions;
 use super::output_file::{NULL_DEVICE, OutputFile};
 use super::paths::group_into_stores;
 use super::repair_mode::Mode;
@@ -58,6 +59,8 @@ pub struct Args {
     pub plan_number: Option<usize>,
     /// What `repair` writes.
     pub repair_mode: Mode,
+    pub repairs_all_nodes: bool,
+    pub nodes: NodeOptions,
     /// With `--full`: search the entire log for lost messages, even if the log is very large.
     pub scans_entire_log: bool,
     /// With `plan`: the speed of the broker's disk in MB/s.
@@ -135,7 +138,7 @@ impl Args {
             || self.as_script
             || matches!(
                 self.command,
-                Command::Dump | Command::Export | Command::Report
+                Command::Dump | Command::Export | Command::Report | Command::Summary
             );
         ResultWriter::new(self.output_file.as_ref(), status).for_text(!is_data)
     }
@@ -196,9 +199,9 @@ pub enum ParseResult {
     UnusableForGuard(String),
 }
 
-/// Parses the arguments of this process. The error is a message about an invalid value.
-pub fn parse_args() -> Result<ParseResult, String> {
-    let mut arguments = move_command_to_front(std::env::args_os().collect());
+/// Parses a command line. The error is a message about an invalid value.
+pub fn parse(arguments: Vec<OsString>) -> Result<ParseResult, String> {
+    let mut arguments = move_command_to_front(arguments);
     let broker_command = split_off_broker_command(&mut arguments);
     let matches = match build_cli().try_get_matches_from(&arguments) {
         Ok(matches) => matches,
@@ -368,9 +371,12 @@ fn build_args(spec: &CommandSpec, matches: &ArgMatches) -> Result<Args, String> 
     note_ignored_options(spec, &given);
     let repair_mode = Mode::parse(|name| given.value_for(spec, name))?;
     let is_after_repair = parse_after_repair(spec, &given)?;
+    let repairs_all_nodes = given.value_for(spec, flags::ALL_NODES).is_some();
     // The plan depends on the replicas, so they are named as for `repair`.
     let paths_as_for = if is_after_repair {
         Command::Repair
+    } else if repairs_all_nodes {
+        Command::Replicas
     } else {
         spec.command
     };
@@ -389,6 +395,7 @@ fn build_args(spec: &CommandSpec, matches: &ArgMatches) -> Result<Args, String> 
     let other_stores: Vec<_> = stores.collect();
     let finish = |builder: RecoveryOptionsBuilder| builder.finish(is_one_node.then_some(&paths));
     let right = comparison_target(spec.command, &other_stores, right.map(finish));
+    let nodes = parse_nodes(paths_as_for, &given, &mut all_paths)?;
     let (output, output_file) = parse_output(spec, &given, &all_paths)?;
     Ok(Args {
         command: spec.command,
@@ -406,6 +413,8 @@ fn build_args(spec: &CommandSpec, matches: &ArgMatches) -> Result<Args, String> 
         as_script: given.has(flags::SH),
         plan_number: given.parse(flags::PLAN, parse_plan_number)?,
         repair_mode,
+        repairs_all_nodes,
+        nodes,
         scans_entire_log: given.has(flags::FULL),
         disk_speed: given
             .parse(flags::SPEED, parse_speed)?
@@ -428,6 +437,21 @@ fn build_args(spec: &CommandSpec, matches: &ArgMatches) -> Result<Args, String> 
         paths,
         other_stores,
     })
+}
+
+/// Reads `paths` as nodes if the command compares them, and keeps only those on this host.
+fn parse_nodes(
+    command: Command,
+    given: &GivenOptions<'_>,
+    paths: &mut Vec<PathBuf>,
+) -> Result<NodeOptions, String> {
+    if command != Command::Replicas {
+        return Ok(NodeOptions::default());
+    }
+    let nodes = NodeOptions::parse(paths, |name| given.value(name))?;
+    let local = nodes.addresses.iter().filter(|node| node.host.is_none());
+    *paths = local.map(|node| node.path.clone()).collect();
+    Ok(nodes)
 }
 
 /// Returns the right side of a comparison: the first further path, and the options after `--with`.
@@ -525,7 +549,14 @@ fn note_ignored_options(spec: &CommandSpec, options: &GivenOptions<'_>) {
     if has(flags::COMMANDS) && spec.uses_option(flags::COMMANDS) && has(flags::JSON) {
         queue_note("--commands has no effect with --json, whose steps have every command");
     }
-    for (name, needs) in [(flags::STATE, flags::JSON), (flags::PLAN, flags::SH)] {
+    for (name, needs) in [
+        (flags::STATE, flags::JSON),
+        (flags::PLAN, flags::SH),
+        (flags::RSH, flags::ALL_NODES),
+        (flags::REMOTE_PROGRAM, flags::ALL_NODES),
+        (flags::TIMEOUT, flags::ALL_NODES),
+        (flags::VERBOSE, flags::ALL_NODES),
+    ] {
         if has(name) && spec.uses_option(name) && spec.uses_option(needs) && !has(needs) {
             queue_note(&format!("--{name} has no effect without --{needs}"));
         }

@@ -2,6 +2,7 @@
 
 pub const ACCEPT: &str = "accept";
 pub const AFTER_REPAIR: &str = "after-repair";
+pub const ALL_NODES: &str = "all-nodes";
 pub const AT: &str = "at";
 pub const BROKER: &str = "broker";
 pub const CHECK_REPLICAS: &str = "check-replicas";
@@ -26,8 +27,10 @@ pub const OUTPUT: &str = "output";
 pub const PLAN: &str = "plan";
 pub const PORT: &str = "port";
 pub const READER: &str = "reader";
+pub const REMOTE_PROGRAM: &str = "remote-program";
 pub const REPLICAS: &str = "replicas";
 pub const REVERT: &str = "revert";
+pub const RSH: &str = "rsh";
 pub const SAVE: &str = "save";
 pub const SET: &str = "set";
 pub const SETTINGS: &str = "settings";

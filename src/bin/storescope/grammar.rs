@@ -23,6 +23,7 @@ pub enum Command {
     Compare,
     Export,
     Replicas,
+    Summary,
     Explain,
     Guard,
 }
@@ -61,7 +62,7 @@ pub const STORE_OPTIONS: [&str; 9] = [
     flags::AT,
 ];
 
-pub const COMMANDS: [CommandSpec; 15] = [
+pub const COMMANDS: [CommandSpec; 16] = [
     CommandSpec {
         command: Command::Recover,
         name: "recover",
@@ -135,6 +136,11 @@ does not start; 3 the store could not be read, or the arguments are wrong.",
             flags::UNDO,
             flags::REVERT,
             flags::FORCE,
+            flags::ALL_NODES,
+            flags::RSH,
+            flags::REMOTE_PROGRAM,
+            flags::TIMEOUT,
+            flags::VERBOSE,
             flags::PLAN,
             flags::JSON,
             flags::FULL,
@@ -146,6 +152,7 @@ Examples:
   storescope repair /data/store --in-place --undo /other-disk/undo.zip
   storescope repair /data/store --revert /other-disk/undo.zip
   storescope repair /data/store --copy /other-disk/store
+  storescope repair --all-nodes k1:/data k2:/data k3:/data --in-place --undo undo
 
 Only --in-place and --revert change the store. After an interruption, run the same command again.
 
@@ -231,16 +238,40 @@ start; 3 the store could not be read, or the arguments are wrong.",
     CommandSpec {
         command: Command::Replicas,
         name: "replicas",
-        about: "Compare the nodes of a broker group or cluster, and say which should lead",
-        paths: "PATH [PATH]...",
-        options: &[flags::JSON, flags::LANGUAGE, flags::OUTPUT],
+        about: "Compare the nodes of a broker group or cluster, and say how to make them equal",
+        paths: "NODE...",
+        options: &[
+            flags::RSH,
+            flags::REMOTE_PROGRAM,
+            flags::TIMEOUT,
+            flags::FULL,
+            flags::VERBOSE,
+            flags::JSON,
+            flags::LANGUAGE,
+            flags::OUTPUT,
+        ],
         details: "\
 Examples:
-  storescope replicas /node1/store /node2/store /node3/store
+  storescope replicas k1:/data k2:/data k3:/data
+  storescope replicas kafka-0:/data kafka-1:/data --rsh 'kubectl exec -i {} --'
   storescope replicas folder-with-all-nodes
+
+A NODE is a store or its settings file, here or at HOST:PATH, or the file of `storescope summary`.
 
 Exit status: 0 the nodes have the same messages; 1 they differ; 3 a store could not be read, or the
 arguments are wrong.",
+    },
+    CommandSpec {
+        command: Command::Summary,
+        name: "summary",
+        about: "Write a small file that stands for this node in `replicas`",
+        paths: "PATH... -o FILE",
+        options: &[flags::FULL, flags::LANGUAGE, flags::OUTPUT],
+        details: "\
+Example:
+  storescope summary /data/store -o node1.summary
+
+The file has the names of topics and groups, but no keys or bodies.",
     },
     CommandSpec {
         command: Command::Offsets,
@@ -347,7 +378,7 @@ Examples:
 ];
 
 /// Each option's name, the name of its value if it takes one, and its help.
-pub const OPTIONS: [(&str, Option<&str>, &str); 42] = [
+pub const OPTIONS: [(&str, Option<&str>, &str); 45] = [
     (
         flags::VERBOSE,
         None,
@@ -421,6 +452,21 @@ pub const OPTIONS: [(&str, Option<&str>, &str); 42] = [
         "With --revert: restore the repaired files although other files have changed",
     ),
     (
+        flags::ALL_NODES,
+        None,
+        "Make the logs of these nodes equal; --undo and --revert then take a folder",
+    ),
+    (
+        flags::RSH,
+        Some("COMMAND"),
+        "The command that reaches a host, with {} for HOST [default: ssh {}]",
+    ),
+    (
+        flags::REMOTE_PROGRAM,
+        Some("PATH"),
+        "Where storescope is on the hosts [default: storescope]",
+    ),
+    (
         flags::PLAN,
         Some("N"),
         "Apply plan N, as `storescope plan` numbers them [default: the best]",
@@ -473,7 +519,7 @@ pub const OPTIONS: [(&str, Option<&str>, &str); 42] = [
     (
         flags::TIMEOUT,
         Some("SECONDS"),
-        "The time limit for the analysis and for --check-replicas [default: 60]",
+        "The time limit for guard's checks [default: 60], or for a silent host [default: 30]",
     ),
     (
         flags::MAX_LOSS,

@@ -18,6 +18,7 @@ mod flags;
 mod grammar;
 mod guard_options;
 mod input;
+mod nodes;
 mod open;
 mod output_file;
 mod paths;
@@ -44,7 +45,14 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
     storescope::tool::set_commit(storescope::commit_of_program!());
-    let status = match args::parse_args() {
+    let arguments: Vec<_> = std::env::args_os().collect();
+    if arguments
+        .get(1..)
+        .is_some_and(|words| words == [nodes::messages::SERVE_COMMAND])
+    {
+        return commands::repair::all_nodes::serve();
+    }
+    let status = match args::parse(arguments) {
         Ok(ParseResult::Call(args)) => {
             let language = args.language;
             failed_reads::report(run_command(*args), language)
@@ -85,6 +93,8 @@ fn run_command(args: Args) -> ExitCode {
         Command::Open => run_open_command(&args),
         Command::Explain => commands::explain::run(&args),
         Command::Guard => commands::guard::run(&args),
+        Command::Repair if args.repairs_all_nodes => commands::repair::all_nodes::run(&args),
+        Command::Summary => commands::summary::run(&args),
         Command::Repair => commands::repair::run(args),
         Command::Replicas => commands::replicas::run(&args),
     }

@@ -4,6 +4,8 @@
 use super::args::Args;
 use std::io::{IsTerminal, Write, stderr};
 use std::time::{Duration, Instant};
+use storescope::decode::num::long_of;
+use storescope::language::escape::escape_control;
 use storescope::language::numbers;
 use storescope::model::Progress;
 
@@ -35,12 +37,28 @@ pub fn with_copy_progress<T>(work: impl FnOnce(&mut dyn FnMut(Progress)) -> T) -
     with_progress_line(|progress| format_progress(progress, "copied"), work)
 }
 
+/// Runs `work`, which waits for `node`, and shows how many bytes that has read.
+pub fn with_node_progress<T>(node: &str, work: impl FnOnce(&mut dyn FnMut(u64)) -> T) -> T {
+    let node = escape_control(node);
+    let line = |bytes| match bytes {
+        0 => format!("storescope: waiting for {node:.30}"),
+        _ => format!(
+            "storescope: {} read on {node:.30}",
+            numbers::bytes(long_of(bytes))
+        ),
+    };
+    with_progress_line(line, work)
+}
+
 /// Runs `work` and shows how many files it has listed.
 pub fn with_listing_progress<T>(work: impl FnOnce(&mut dyn FnMut(usize)) -> T) -> T {
     with_progress_line(|files| format!("storescope: {files} files listed"), work)
 }
 
-fn with_progress_line<P, T>(line: fn(P) -> String, work: impl FnOnce(&mut dyn FnMut(P)) -> T) -> T {
+fn with_progress_line<P, T>(
+    line: impl Fn(P) -> String,
+    work: impl FnOnce(&mut dyn FnMut(P)) -> T,
+) -> T {
     let mut last_update = Instant::now();
     let mut is_shown = false;
     let is_terminal = stderr().is_terminal();

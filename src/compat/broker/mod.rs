@@ -42,6 +42,7 @@ pub(crate) mod root {
 }
 
 pub(crate) mod salvage {
+    use crate::broker::replication::LogFiles;
     use crate::broker::salvage::{LogEntryIterator, LogGap, LogReplica, LogReplicationInfo};
     use crate::model::edit::Edit;
     use crate::store::{ReadError, Store};
@@ -51,6 +52,9 @@ pub(crate) mod salvage {
     pub trait LogCopy {
         fn info(&self) -> LogReplicationInfo;
         fn id(&self) -> Option<&str> {
+            None
+        }
+        fn as_files(&self) -> Option<&dyn LogFiles> {
             None
         }
         fn items(&self) -> Result<LogEntryIterator<'_>, ReadError>;
@@ -63,6 +67,9 @@ pub(crate) mod salvage {
         }
         fn id(&self) -> Option<&str> {
             self.unique_log_id()
+        }
+        fn as_files(&self) -> Option<&dyn LogFiles> {
+            self.log_files()
         }
         fn items(&self) -> Result<LogEntryIterator<'_>, ReadError> {
             self.read_entries()
@@ -78,6 +85,9 @@ pub(crate) mod salvage {
         }
         fn unique_log_id(&self) -> Option<&str> {
             self.id()
+        }
+        fn log_files(&self) -> Option<&dyn LogFiles> {
+            self.as_files()
         }
         fn read_entries(&self) -> Result<LogEntryIterator<'_>, ReadError> {
             self.items()

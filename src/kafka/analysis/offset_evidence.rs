@@ -230,7 +230,7 @@ pub(crate) struct IntactBatch {
 }
 
 impl IntactBatch {
-    fn into_offset_range(self, path: &StorePath) -> KnownOffsetRange {
+    pub fn into_offset_range(self, path: &StorePath) -> KnownOffsetRange {
         KnownOffsetRange {
             first: self.base,
             last: self.last,

@@ -2,18 +2,21 @@
 //! compacts its own segments.
 
 use super::read_if_present;
+use super::splice::Partition;
 use crate::broker::RecoveryOptions;
+use crate::broker::replication::{self, EpochStarts, LogFiles, Splice, end_of, epoch_at};
 use crate::broker::salvage::{
     LogCopies, LogEntry, LogEntryIterator, LogEntryOrDamage, LogGap, LogReplica, LogReplicationInfo,
 };
-use crate::decode::num::{pos_of, u64_of};
+use crate::broker::staging::Staging;
+use crate::contents::filter::{Filter, TextPattern};
+use crate::decode::num::pos_of;
 use crate::kafka::analysis::losses;
 use crate::kafka::analysis::offset_evidence::{
-    InputSegment, KnownOffsetRange, OffsetEvidence, scan_known_offsets,
+    InputSegment, KnownOffsetRange, OffsetEvidence, intact_batch_at, scan_offsets,
 };
 use crate::kafka::analysis::repair_traces::{codec_of, original_of_padded};
 use crate::kafka::contents::walk::requested_release;
-use crate::kafka::format::batch::HEADER_U64;
 use crate::kafka::format::checkpoint;
 use crate::kafka::format::compression::Codec;
 use crate::kafka::format::layout;
@@ -22,13 +25,20 @@ use crate::kafka::open::cluster::read_node_id;
 use crate::kafka::open::cluster_image::ClusterImage;
 use crate::kafka::open::replicas::NodeReplicationState;
 use crate::kafka::release::SegmentReadMode;
+use crate::kafka::startup::batches::BatchReader;
+use crate::kafka::topics;
 use crate::model::Location;
 use crate::model::edit::Edit;
 use crate::model::result::effects::ReplicationRole;
-use crate::store::{ReadError, Store, StorePath, read_range};
+use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 
 struct PartitionReplica {
+    dir: StorePath,
+    /// The files in `dir`.
+    files: Store,
+    epochs: EpochStarts,
     segments: Vec<InputSegment>,
     read_mode: SegmentReadMode,
     info: LogReplicationInfo,
@@ -44,13 +54,8 @@ pub(super) fn read_partition_replicas(
     let read_mode = requested_release(options).recovery_behavior().read_mode;
     let image = ClusterImage::read_past_damage(store)?;
     let replicas = NodeReplicationState::from_image(store, options, image.as_ref());
-    let newer = newer_image_of_other_nodes(store, image.as_ref())?;
-    let (source, newest) = match &newer {
-        Some((node, image)) => (*node, Some(image)),
-        None => (store, image.as_ref()),
-    };
-    let retired = History::read(store, source, newest)?.retired;
-    let dirs = assigned_and_present_partitions(store, newest, &retired);
+    let retired = History::read(store, store, image.as_ref())?.retired;
+    let dirs = assigned_and_present_partitions(store, image.as_ref(), &retired);
     let cleaner_offsets = read_checkpoint_offsets(store, layout::CLEANER_OFFSETS)?;
     let log_starts = read_checkpoint_offsets(store, layout::LOG_START_OFFSETS)?;
     let high_watermarks = read_checkpoint_offsets(store, layout::REPLICATION_OFFSETS)?;
@@ -77,6 +82,13 @@ pub(super) fn read_partition_replicas(
             ..LogReplicationInfo::default()
         };
         let replica = PartitionReplica {
+            dir: dir.clone(),
+            files: store.only_folder(&dir),
+            epochs: if retired.contains(&dir) {
+                Vec::new()
+            } else {
+                read_epochs(store, &dir)?
+            },
             segments,
             read_mode,
             info,
@@ -87,22 +99,16 @@ pub(super) fn read_partition_replicas(
     Ok(copies)
 }
 
-/// Returns the other node with the newest metadata, if that is newer than this node's `own`.
-fn newer_image_of_other_nodes<'s>(
-    store: &'s Store,
-    own: Option<&ClusterImage>,
-) -> Result<Option<(&'s Store, ClusterImage)>, ReadError> {
-    let mut newest = None;
-    let mut known_end = own.map(|image| image.end);
-    for replica in store.replicas.iter() {
-        if let Some(image) = ClusterImage::read_past_damage(replica)?
-            && Some(image.end) > known_end
-        {
-            known_end = Some(image.end);
-            newest = Some((replica, image));
-        }
-    }
-    Ok(newest)
+/// Reads a partition's `leader-epoch-checkpoint`. A corrupt file shows no epochs, and recovery
+/// reports it.
+fn read_epochs(store: &Store, dir: &StorePath) -> Result<EpochStarts, ReadError> {
+    let bytes = read_if_present(store, &dir.join(layout::LEADER_EPOCHS))?;
+    let Some(Ok(entries)) = bytes.map(|bytes| checkpoint::entries(&bytes, checkpoint::epoch_entry))
+    else {
+        return Ok(Vec::new());
+    };
+    let entries = entries.into_iter();
+    Ok(entries.map(|(epoch, at)| (epoch.into(), at)).collect())
 }
 
 /// Returns the `-future` folders under the names of their partitions. A move between the disks of
@@ -167,135 +173,105 @@ impl LogReplica for PartitionReplica {
     }
 
     fn read_entries(&self) -> Result<LogEntryIterator<'_>, ReadError> {
-        let runs = scan_known_offsets(&self.segments, self.read_mode, &mut drop)?.into_iter();
-        Ok(Box::new(
-            runs.flat_map(|run| run.ranges(&self.segments, self.read_mode))
-                .map(|range| to_entry_or_damage(range?, &self.segments)),
-        ))
+        self.read_from_file(0)
     }
 
-    /// Returns the edits that copy the batches missing in `gap` from the replica `source`. The
-    /// offset and time indexes of each changed segment are deleted, which makes startup rebuild all
-    /// three indexes. Returns `None` if the batches do not fit into this node's segments, or if
-    /// `source` lacks one of their files.
+    fn log_files(&self) -> Option<&dyn LogFiles> {
+        Some(self)
+    }
+
     fn edits_to_fill_gap(
         &self,
         gap: &LogGap,
         source: &Store,
     ) -> Result<Option<Vec<Edit>>, ReadError> {
-        let Some(writes) = self.read_missing_batches(gap, source)? else {
-            return Ok(None);
+        let entries = gap.entries.iter();
+        let pieces = entries.map(|entry| (entry.offset, entry.place.clone()));
+        replication::edits_to_fill_gap((self, &self.files), gap, pieces, source)
+    }
+}
+
+impl LogFiles for PartitionReplica {
+    fn folder(&self) -> StorePath {
+        self.dir.clone()
+    }
+
+    fn files(&self) -> Vec<(i64, StorePath)> {
+        let segments = self.segments.iter();
+        segments
+            .map(|segment| (segment.base, segment.path.clone()))
+            .collect()
+    }
+
+    fn read_from_file(&self, first: usize) -> Result<LogEntryIterator<'_>, ReadError> {
+        let segments = self.segments.get(first..).unwrap_or_default();
+        let scanned = scan_offsets(segments, self.read_mode, &mut drop)?;
+        // The scan lists the damage of a compacted log separately.
+        let mut destroyed = scanned.uncounted.into_iter().peekable();
+        let items = scanned.runs.into_iter().flat_map(move |run| {
+            let mut damage = None;
+            while destroyed
+                .next_if(|range| range.first < run.first_range.first)
+                .is_some()
+            {
+                damage = Some(Ok(LogEntryOrDamage::Damage));
+            }
+            let ranges = run.ranges(segments, self.read_mode);
+            damage
+                .into_iter()
+                .chain(ranges.map(|range| to_entry_or_damage(range?, self)))
+        });
+        Ok(Box::new(items))
+    }
+
+    fn entries_at(&self, place: &Location) -> Result<Vec<LogEntry>, ReadError> {
+        let InputSegment { path, file, .. } = InputSegment::at_path(&self.segments, &place.file)?;
+        let mut position = place.offset;
+        let mut batches =
+            BatchReader::new(&**file, path, position, end_of(place)).with_read_mode(self.read_mode);
+        let mut entries = Vec::new();
+        while let Some(intact) = intact_batch_at(&mut batches, path, position)? {
+            position = intact.batch.end();
+            if let LogEntryOrDamage::Entry(entry) =
+                to_entry_or_damage(intact.into_offset_range(path), self)?
+            {
+                entries.push(entry);
+            }
+        }
+        Ok(entries)
+    }
+
+    fn recorded_epochs(&self) -> EpochStarts {
+        self.epochs.clone()
+    }
+
+    fn user_messages(&self, offsets: Range<i64>) -> Option<Filter> {
+        let name = layout::parse_dir_name(self.dir.as_str(), &[])?;
+        let partition = i64::from(name.partition);
+        (!topics::is_internal(&name.topic)).then(|| Filter {
+            topic: Some(TextPattern::new(&name.topic)),
+            queue: Some(partition..=partition),
+            queue_offset: Some(offsets.start..=offsets.end.saturating_sub(1)),
+            ..Filter::default()
+        })
+    }
+
+    fn splice(&self, splice: &Splice<'_>, staging: &mut Staging) -> Result<(), ReadError> {
+        let partition = Partition {
+            dir: &self.dir,
+            files: &self.files,
+            segments: &self.segments,
+            epochs: &self.epochs,
         };
-        let mut edits = Vec::new();
-        for write in writes {
-            let segment = write.segment;
-            let end = write.position.saturating_add(u64_of(write.bytes.len()));
-            let next_in_segment = gap
-                .next
-                .as_ref()
-                .filter(|next| next.place.file == segment.path);
-            if next_in_segment.is_some_and(|next| !fits_before(gap, end, next)) {
-                return Ok(None);
-            }
-            // If no intact batch follows in this segment, the bytes after the copy are damage.
-            if next_in_segment.is_none() && segment.file.size() > end {
-                edits.push(Edit::Truncate {
-                    path: segment.path.clone(),
-                    length: end,
-                });
-            }
-            edits.push(Edit::write(
-                segment.path.clone(),
-                write.position,
-                write.bytes,
-            ));
-            edits.extend(index_paths(segment).map(Edit::delete));
-        }
-        Ok(Some(edits))
+        partition.splice(splice, staging)
     }
-}
-
-/// Returns the paths of a segment's offset index and time index.
-fn index_paths(segment: &InputSegment) -> [StorePath; 2] {
-    let dir = segment.path.parent();
-    [layout::INDEX, layout::TIME_INDEX].map(|extension| {
-        layout::segment_file_path(&dir, segment.base, extension, layout::NO_SUFFIX)
-    })
-}
-
-/// Batches from another replica, and the position in a segment where they belong.
-struct SegmentWrite<'s> {
-    segment: &'s InputSegment,
-    position: u64,
-    bytes: Vec<u8>,
-}
-
-impl PartitionReplica {
-    /// Reads the batches of `gap` from the replica `source`, and groups them by this node's
-    /// segments. Returns `None` if a batch belongs before the first segment, or if `source` lacks
-    /// its file.
-    fn read_missing_batches(
-        &self,
-        gap: &LogGap,
-        source: &Store,
-    ) -> Result<Option<Vec<SegmentWrite<'_>>>, ReadError> {
-        let mut writes: Vec<SegmentWrite<'_>> = Vec::new();
-        for entry in &gap.entries {
-            let location = &entry.place;
-            let segment = self
-                .segments
-                .iter()
-                .rfind(|segment| segment.base <= entry.offset);
-            let Some((segment, source_file)) = segment.zip(source.get(&location.file)) else {
-                return Ok(None);
-            };
-            let batch = read_range(&**source_file, location.offset..location_end(location))
-                .map_err(|error| error.in_file(location.file.as_str()))?;
-            match writes.last_mut() {
-                Some(write) if write.segment.path == segment.path => write.bytes.extend(batch),
-                _ => writes.push(SegmentWrite {
-                    segment,
-                    position: gap_start_in_file(gap, &segment.path),
-                    bytes: batch,
-                }),
-            }
-        }
-        Ok(Some(writes))
-    }
-}
-
-fn gap_start_in_file(gap: &LogGap, path: &StorePath) -> u64 {
-    match &gap.previous {
-        Some(previous) if previous.place.file == *path => location_end(&previous.place),
-        _ => 0,
-    }
-}
-
-/// Returns true if the copied batches, which end at byte `end`, fit before the intact batch `next`.
-///
-/// The log of a lagging replica can end inside the gap. Its batches are still copied, and a filler
-/// can then cover the rest, which that replica will fetch. Otherwise it would keep batches where
-/// this node has a filler.
-fn fits_before(gap: &LogGap, end: u64, next: &LogEntry) -> bool {
-    let copied_until = gap.entries.last().map(|last| last.end);
-    let leaves_offsets = copied_until.is_some_and(|offset| offset < next.offset);
-    let leaves_room = end.saturating_add(HEADER_U64) <= next.place.offset;
-    let entries = || gap.previous.iter().chain(&gap.entries);
-    let is_contiguous = entries()
-        .zip(entries().skip(1))
-        .all(|(entry, following)| entry.end == following.offset);
-    end == next.place.offset || leaves_offsets && leaves_room && is_contiguous
-}
-
-fn location_end(place: &Location) -> u64 {
-    place.offset.saturating_add(place.length)
 }
 
 /// Converts a range of offsets to the form in which replicas are compared. A range counts as
 /// damage unless an intact batch states its offsets. A field that the header lacks counts as 0.
 fn to_entry_or_damage(
     range: KnownOffsetRange,
-    segments: &[InputSegment],
+    log: &PartitionReplica,
 ) -> Result<LogEntryOrDamage, ReadError> {
     let OffsetEvidence::Batch(path, batch) = &range.evidence else {
         return Ok(LogEntryOrDamage::Damage);
@@ -313,7 +289,7 @@ fn to_entry_or_damage(
     let (mut crc, mut size) = (crc.unwrap_or(0), batch.size);
     // A batch that a repair has padded still equals the one on the other replicas.
     if codec_of(batch) == Some(Codec::Gzip) {
-        let file = &InputSegment::at_path(segments, path)?.file;
+        let file = &InputSegment::at_path(&log.segments, path)?.file;
         if let Some(original) = original_of_padded(&**file, path, batch)? {
             (crc, size) = (original.crc, original.size.into());
         }
@@ -330,6 +306,8 @@ fn to_entry_or_damage(
         time_ms: header.max_timestamp().unwrap_or(0),
         // A marker from a repair is a filler only if it lacks the epoch that every real batch has.
         is_filler: batch.is_written_by_repair() && (epoch < 0 || !batch.is_control()),
+        is_suspect: epoch_at(&log.epochs, range.first)
+            .is_some_and(|known| known != i64::from(epoch)),
         place: Location::before(path, batch.position, batch.size),
     }))
 }

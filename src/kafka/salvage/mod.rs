@@ -5,8 +5,10 @@ mod export;
 mod inspect;
 mod log_copy;
 mod log_reader;
+mod membership;
 mod repaired_copy;
 mod skipped;
+mod splice;
 mod truncation;
 
 use super::analysis::consumer::LoadedBroker;
@@ -14,6 +16,7 @@ use super::analysis::history_patterns;
 use super::format::layout::{LOCK, META_PROPERTIES};
 use super::startup::batches::read_small_file;
 use crate::broker::repaired_copy::CopyLayout;
+use crate::broker::replication::Membership;
 use crate::broker::salvage::{ExportSelection, ExportSummary, GroupIdentity, LogCopies, Salvager};
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::contents::log_records::{LogPoint, LogRecord};
@@ -112,6 +115,14 @@ impl Salvager for KafkaSalvager {
         Ok(GroupIdentity::from_iter(
             name.map(|name| (SETTING, name.trim().to_owned())),
         ))
+    }
+
+    fn membership(
+        &self,
+        store: &Store,
+        options: &RecoveryOptions,
+    ) -> Result<Membership, ReadError> {
+        membership::read(store, options)
     }
 
     fn lock_file(&self) -> Option<StorePath> {

@@ -1,33 +1,37 @@
 //! Reads a commit log as one of several replicas. Every replica has the same bytes at the same
 //! physical offsets.
 
+use super::log_entries::{EntryReader, Framing};
 use super::read_start;
 use super::truncation::EarlierLogTruncation;
 use crate::broker::RecoveryOptions;
+use crate::broker::replication::{EpochStarts, LogFiles, Splice, edits_to_fill_gap, end_of};
 use crate::broker::salvage::{
     LogEntry, LogEntryIterator, LogEntryOrDamage, LogGap, LogReplica, LogReplicationInfo,
 };
-use crate::contents::epochs::Epochs;
-use crate::decode::Cursor;
-use crate::decode::num::{long_of, pos_of, u64_of};
-use crate::model::edit::{Edit, HexBytes};
+use crate::broker::staging::Staging;
+use crate::contents::filter::Filter;
+use crate::decode::num::{distance, pos_of};
+use crate::model::Location;
+use crate::model::edit::Edit;
 use crate::model::result::effects::ReplicationRole;
 use crate::rocketmq::contents::inspect::settings_of;
-use crate::rocketmq::format::{dledger, epoch_file, layout, message};
+use crate::rocketmq::format::{epoch_file, layout};
 use crate::rocketmq::open::replication;
 use crate::rocketmq::options::{ROLE, file};
-use crate::rocketmq::records::{self, Record, RecordProbeResult};
+use crate::rocketmq::records;
 use crate::rocketmq::startup::record::log_walker::LogWalker;
-use crate::store::{ReadError, ReadWindow, Store, StorePath, read_range};
-use foldhash::quality::FixedState;
-use std::hash::BuildHasher;
+use crate::store::spliced::FileSlice;
+use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
+use std::ops::Range;
 
 pub(super) struct ReplicaCommitLog {
     store: Store,
     files: Vec<(i64, StorePath)>,
     info: LogReplicationInfo,
     /// The epochs from this node's epoch file, which exists only in controller mode.
-    epochs: Epochs,
+    epochs: EpochStarts,
+    framing: Framing,
     /// Records from this offset on were truncated earlier, and are no longer part of the log.
     survivors_from: Option<i64>,
 }
@@ -56,64 +60,66 @@ impl ReplicaCommitLog {
                 ..LogReplicationInfo::default()
             },
             epochs,
+            framing: match layout::dledger_dir(store) {
+                Some(_) => Framing::DLedger,
+                None => Framing::Plain,
+            },
             survivors_from: truncation.map(|truncation| truncation.survivors_from),
             store: store.clone(),
             files,
         })
     }
 
-    /// Returns a record as an entry to compare, or as damage. `term` is that of its DLedger header.
-    #[inline]
-    fn item_for(&self, record: &Record<'_>, term: Option<i64>) -> LogEntryOrDamage {
-        if !record.is_intact() {
-            return LogEntryOrDamage::Damage;
-        }
-        // DLedger has terms, controller mode has epochs, and other logs have neither.
-        let epoch = term.or_else(|| self.epoch_at(record.offset)).unwrap_or(0);
-        LogEntryOrDamage::Entry(comparable_log_entry(record, epoch))
+    fn reader<'l>(
+        &'l self,
+        (start, path): &'l (i64, StorePath),
+        part: Range<u64>,
+        framing: Framing,
+    ) -> Option<EntryReader<'l>> {
+        let file = self.store.get(path)?;
+        let part = part.start..part.end.min(file.size());
+        Some(EntryReader {
+            path,
+            walker: LogWalker::new(ReadWindow::scan(&**file), *start, part),
+            framing,
+            epochs: &self.epochs,
+            end: self.survivors_from.unwrap_or(i64::MAX),
+        })
     }
 
-    /// Returns the epoch in which the message at `offset` was written, if the node has epochs.
-    fn epoch_at(&self, offset: i64) -> Option<i64> {
-        let earlier_epochs = self.epochs.iter().take_while(|(_, start)| *start <= offset);
-        earlier_epochs.last().map(|(epoch, _)| epoch.into())
+    /// Yields the entries of the files from the `first` on. A missing file counts as damage.
+    fn read(&self, first: usize, framing: Framing) -> LogEntryIterator<'_> {
+        let mut previous_end = None;
+        let items_by_file = self.files.iter().skip(first).filter_map(move |file| {
+            let reader = self.reader(file, 0..u64::MAX, framing)?;
+            let follows_hole = previous_end.is_some_and(|end| end < file.0);
+            previous_end = Some(file.0.saturating_add_unsigned(reader.walker.bytes_left()));
+            let hole = follows_hole.then_some(Ok(LogEntryOrDamage::Damage));
+            Some(hole.into_iter().chain(reader))
+        });
+        Box::new(items_by_file.flatten())
     }
 
-    /// Appends the edits that give this log a file of `size` bytes at `path`.
-    fn ensure_file(&self, path: &StorePath, size: u64, edits: &mut Vec<Edit>) {
-        let current_size = self.store.get(path).map(|file| file.size());
-        if current_size.is_none() {
-            edits.push(Edit::Create {
-                path: path.clone(),
-                bytes: HexBytes::default(),
-            });
-        }
-        if current_size != Some(size) {
-            edits.push(Edit::Truncate {
-                path: path.clone(),
-                length: size,
-            });
+    /// Zeroes a range of the log, and deletes the files after a new end.
+    fn erase(&self, offsets: &Range<i64>, staging: &mut Staging) {
+        for (start, path) in &self.files {
+            if *start >= offsets.start && offsets.end == i64::MAX {
+                staging.delete(path);
+            } else if let Some(mut file) = staging.get(path)
+                && let Some((position, length)) = part_in_file(offsets, *start, file.size())
+            {
+                file.write(position, FileSlice::zeros(length));
+                staging.put(path, file);
+            }
         }
     }
+}
 
-    /// Returns where damage begins that follows `entry`. Zeros can begin inside its properties,
-    /// which no checksum covers.
-    fn end_of_unharmed_bytes(&self, entry: &LogEntry) -> Result<i64, ReadError> {
-        /// A message without properties ends in their length, which is 0.
-        const EMPTY_PROPERTIES_BYTES: usize = 2;
-        let place = &entry.place;
-        let Some(file) = self.store.get(&place.file) else {
-            return Ok(entry.end);
-        };
-        let range = place.offset..place.offset.saturating_add(place.length);
-        let bytes =
-            read_range(&**file, range).map_err(|error| error.in_file(place.file.as_str()))?;
-        let zeros = bytes.iter().rev().take_while(|byte| **byte == 0).count();
-        if zeros <= EMPTY_PROPERTIES_BYTES {
-            return Ok(entry.end);
-        }
-        Ok(entry.end.saturating_sub(long_of(u64_of(zeros))))
-    }
+/// Returns the position and the length of the part of `offsets` that is in a file.
+fn part_in_file(offsets: &Range<i64>, file_start: i64, size: u64) -> Option<(u64, u64)> {
+    let position = |offset: i64| pos_of(offset.saturating_sub(file_start)).min(size);
+    let (from, to) = (position(offsets.start), position(offsets.end));
+    (from < to).then(|| (from, distance(from, to)))
 }
 
 impl LogReplica for ReplicaCommitLog {
@@ -121,146 +127,105 @@ impl LogReplica for ReplicaCommitLog {
         self.info
     }
 
-    /// Yields the entries of all files in order. A missing file counts as damage.
     fn read_entries(&self) -> Result<LogEntryIterator<'_>, ReadError> {
-        let mut previous_end = None;
-        let items_by_file = self.files.iter().filter_map(move |(start, path)| {
-            let file = self.store.get(path)?;
-            let follows_hole = previous_end.is_some_and(|end| end < *start);
-            previous_end = Some(start.saturating_add(long_of(file.size())));
-            let hole = follows_hole.then_some(Ok(LogEntryOrDamage::Damage));
-            let reader = FileReader {
-                log: self,
-                path,
-                walker: LogWalker::new(ReadWindow::scan(&**file), *start, 0..file.size()),
-                term: None,
-            };
-            Some(hole.into_iter().chain(reader))
-        });
-        Ok(Box::new(items_by_file.flatten()))
+        Ok(self.read(0, Framing::Skipped))
     }
 
-    /// Returns the edits that fill a gap in this log from the replica `source`. All bytes between
-    /// the intact messages on either side are copied, so that blank records and DLedger's headers
-    /// are restored too.
+    fn log_files(&self) -> Option<&dyn LogFiles> {
+        Some(self)
+    }
+
+    /// Copies all bytes between the intact messages on either side of the gap, so that blank
+    /// records and DLedger's headers are restored too.
     fn edits_to_fill_gap(
         &self,
         gap: &LogGap,
         source: &Store,
     ) -> Result<Option<Vec<Edit>>, ReadError> {
-        let Some((first, last)) = gap.entries.first().zip(gap.entries.last()) else {
-            return Ok(None);
-        };
-        let from = match &gap.previous {
-            Some(previous) => self.end_of_unharmed_bytes(previous)?,
-            None => self.info.start.min(first.offset),
-        };
-        let to = gap.next.as_ref().map_or(last.end, |next| next.offset);
-        let mut edits = Vec::new();
-        for (start, source_path) in records::commit_log_files(source) {
-            let Some(file) = source.get(&source_path) else {
-                continue;
+        let from = gap
+            .previous
+            .as_ref()
+            .map_or(self.info.start, |entry| entry.end);
+        let end = gap.entries.last().map_or(from, |entry| entry.end);
+        let offsets = from..gap.next.as_ref().map_or(end, |next| next.offset);
+        let files = records::commit_log_files(source).into_iter();
+        let pieces = files.filter_map(|(start, path)| {
+            let (position, length) = part_in_file(&offsets, start, source.get(&path)?.size())?;
+            Some((start.max(from), Location::before(&path, position, length)))
+        });
+        edits_to_fill_gap((self, &self.store), gap, pieces, source)
+    }
+}
+
+impl LogFiles for ReplicaCommitLog {
+    fn folder(&self) -> StorePath {
+        layout::log_dir(&self.store)
+    }
+
+    fn files(&self) -> Vec<(i64, StorePath)> {
+        self.files.clone()
+    }
+
+    fn read_from_file(&self, first: usize) -> Result<LogEntryIterator<'_>, ReadError> {
+        Ok(self.read(first, self.framing))
+    }
+
+    fn entries_at(&self, place: &Location) -> Result<Vec<LogEntry>, ReadError> {
+        let file = self.files.iter().find(|(_, path)| *path == place.file);
+        let reader = file.and_then(|file| self.reader(file, place.offset..u64::MAX, self.framing));
+        let mut entries = Vec::new();
+        for item in reader.into_iter().flatten() {
+            let LogEntryOrDamage::Entry(entry) = item? else {
+                break;
             };
-            let range = pos_of(from.saturating_sub(start))
-                ..pos_of(to.saturating_sub(start)).min(file.size());
-            if range.is_empty() {
-                continue;
-            }
-            let path = layout::log_dir(&self.store).join(&layout::file_name(start));
-            self.ensure_file(&path, file.size(), &mut edits);
-            let bytes = read_range(&**file, range.clone())
-                .map_err(|error| error.in_file(source_path.as_str()))?;
-            edits.push(Edit::Write {
-                path,
-                offset: range.start,
-                bytes: HexBytes(bytes),
-            });
-        }
-        Ok(Some(edits))
-    }
-}
-
-/// Reads the entries of one commit log file.
-struct FileReader<'l> {
-    log: &'l ReplicaCommitLog,
-    path: &'l StorePath,
-    walker: LogWalker<'l>,
-    /// The term in the last DLedger header.
-    term: Option<i64>,
-}
-
-impl Iterator for FileReader<'_> {
-    type Item = Result<LogEntryOrDamage, ReadError>;
-
-    fn next(&mut self) -> Option<Self::Item> {
-        let item = self.next_item();
-        if !matches!(item, Ok(Some(_))) {
-            // A read error ends the iteration instead of repeating forever.
-            self.walker.advance(self.walker.bytes_left());
-        }
-        item.map_err(|error| error.in_file(self.path.as_str()))
-            .transpose()
-    }
-}
-
-impl FileReader<'_> {
-    /// Returns the next entry or damaged range, or `None` where the file's part of the log ends.
-    fn next_item(&mut self) -> Result<Option<LogEntryOrDamage>, ReadError> {
-        let walker = &mut self.walker;
-        loop {
-            let offset = walker.log_offset();
-            let was_truncated = self.log.survivors_from.is_some_and(|from| offset >= from);
-            if walker.bytes_left() < message::FRAME_LEN || was_truncated {
-                return Ok(None);
-            }
-            if let RecordProbeResult::Record(record) =
-                records::probe_current(walker, self.path, true)?
-            {
-                let (item, len) = (self.log.item_for(&record, self.term), record.place.length);
-                walker.advance(len);
-                return Ok(Some(item));
-            }
-            let header = dledger::parse_valid_entry_header(walker.header()?);
-            if !walker.skip_framing()? {
+            let is_last = end_of(&entry.place) >= end_of(place);
+            entries.push(entry);
+            if is_last {
                 break;
             }
-            self.term = header.map(|header| header.term);
         }
-        let frame = message::parse_size_and_magic(&mut Cursor::whole(walker.header()?), &mut ());
-        if frame.is_ok_and(|frame| frame.magic == message::BLANK_MAGIC) {
-            return Ok(None);
+        Ok(entries)
+    }
+
+    fn recorded_epochs(&self) -> EpochStarts {
+        self.epochs.clone()
+    }
+
+    fn user_messages(&self, offsets: Range<i64>) -> Option<Filter> {
+        Some(Filter {
+            stands_at: Some(offsets.start..=offsets.end.saturating_sub(1)),
+            ..Filter::default()
+        })
+    }
+
+    fn splice(&self, splice: &Splice<'_>, staging: &mut Staging) -> Result<(), ReadError> {
+        if splice.patch.erases {
+            self.erase(&splice.patch.offsets, staging);
         }
-        walker.skip_damage()?;
-        let is_zeros = frame.is_ok_and(|frame| frame.magic == 0 && frame.total_size == 0);
-        let is_unwritten = is_zeros && walker.is_done();
-        let is_end = is_unwritten || self.log.survivors_from == Some(walker.log_offset());
-        Ok((!is_end).then_some(LogEntryOrDamage::Damage))
+        let folder = self.folder();
+        for (origin, bytes) in &splice.pieces {
+            let start = origin.offset.saturating_sub_unsigned(origin.position);
+            let path = folder.join(&layout::file_name(start));
+            let mut file = staging.get(&path).unwrap_or_default();
+            file.set_len(file.size().max(origin.file_size));
+            file.write(origin.position, bytes.clone());
+            staging.put(&path, file);
+        }
+        Ok(())
     }
 }
 
 /// Reads the epoch file. The broker falls back on the second file if the first is missing or
 /// corrupt.
-fn read_epochs(store: &Store) -> Result<Epochs, ReadError> {
+fn read_epochs(store: &Store) -> Result<EpochStarts, ReadError> {
     for name in layout::EPOCHS {
         let parsed = read_start(store, name)?.map(|bytes| epoch_file::parse_epochs(&bytes));
         if let Some(Ok(epochs)) = parsed {
-            return Ok(epochs);
+            return Ok(epochs
+                .iter()
+                .map(|(epoch, at)| (epoch.into(), at))
+                .collect());
         }
     }
-    Ok(Epochs::default())
-}
-
-fn comparable_log_entry(record: &Record<'_>, epoch: i64) -> LogEntry {
-    let time_ms = record.store_timestamp.unwrap_or(0);
-    LogEntry {
-        offset: record.offset,
-        end: record.end(),
-        messages: 1,
-        hash: FixedState::default().hash_one((record.size, record.body_crc, record.topic, time_ms)),
-        unprotected_hash: FixedState::default().hash_one(record.bytes),
-        epoch,
-        time_ms,
-        is_filler: message::is_repair_filler(record.stored.sys_flag),
-        place: record.place.clone(),
-    }
+    Ok(Vec::new())
 }

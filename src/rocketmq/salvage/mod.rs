@@ -3,6 +3,7 @@
 mod export;
 mod inspect;
 mod log_copy;
+mod log_entries;
 mod log_reader;
 mod progress;
 mod staged;
@@ -12,6 +13,7 @@ mod truncation;
 use super::contents::running::BrokerStateAfterStartup;
 use super::format::{broker_identity, layout};
 use super::open::broker_conf::{BROKER_NAME, CLUSTER_NAME};
+use crate::broker::replication::Membership;
 use crate::broker::salvage::{ExportSelection, ExportSummary, GroupIdentity, LogCopies, Salvager};
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::contents::log_records::{LogPoint, LogRecord};
@@ -103,6 +105,18 @@ impl Salvager for RocketMqSalvager {
 
     fn group_identity(&self, store: &Store) -> Result<GroupIdentity, ReadError> {
         group_identity(store)
+    }
+
+    fn membership(
+        &self,
+        store: &Store,
+        options: &RecoveryOptions,
+    ) -> Result<Membership, ReadError> {
+        let peers = layout::dledger_dir(store).and(options.any_setting("dLegerPeers"));
+        Ok(Membership {
+            node_count: peers.map_or(0, |peers| peers.trim().split_terminator(';').count()),
+            ..Membership::default()
+        })
     }
 
     fn lock_file(&self) -> Option<StorePath> {

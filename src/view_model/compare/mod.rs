@@ -11,7 +11,9 @@
 //! | [`release_chips`] | Labels that say whether other releases recover differently. |
 //! | [`versions`] | The distinct results of all versions. |
 
+pub mod cluster;
 pub mod designs;
+pub(crate) mod node_report;
 pub mod nodes;
 pub mod release_chips;
 pub mod replicas;

@@ -2,6 +2,7 @@
 
 pub mod capsule;
 pub mod check;
+mod cluster_screen;
 pub mod compare;
 pub mod dump;
 pub mod explain;
@@ -16,3 +17,4 @@ pub mod repair;
 pub mod replicas;
 pub mod report;
 pub mod screen;
+pub mod summary;

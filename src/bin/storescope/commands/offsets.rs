@@ -1,6 +1,7 @@
 //! The `offsets` command shows where each consumer group resumes. For two nodes it shows what is
 //! lost if either one is kept.
 
+use super::cluster_screen::ClusterScreen;
 use super::replicas;
 use crate::args::Args;
 use crate::clock::now_ms;
@@ -67,7 +68,7 @@ pub fn compare_nodes(args: &Args, other_path: &Path) -> ExitCode {
     });
     let differing_logs = logs.as_ref().filter(|logs| logs.differs_in_content());
     let lines = if args.json {
-        vec![comparison_json(&comparison, logs.as_ref()).to_string()]
+        vec![comparison_json(args, &comparison, logs.as_ref()).to_string()]
     } else {
         let [left, right] = paths.map(|path| path.display().to_string());
         comparison_lines(args, [&left, &right], &comparison, differing_logs)
@@ -78,12 +79,13 @@ pub fn compare_nodes(args: &Args, other_path: &Path) -> ExitCode {
 
 /// Returns the comparison of two nodes as JSON, with a `replicas` member if logs were compared.
 fn comparison_json(
+    args: &Args,
     offsets: &NodePairComparison,
     logs: Option<&ReplicaComparison>,
 ) -> serde_json::Value {
     let mut json = serde_json::json!(offsets);
     if let Some(logs) = logs {
-        json["replicas"] = storescope::view_model::compare::replicas::json(logs);
+        json["replicas"] = ClusterScreen::new(args, logs).json();
     }
     json
 }
@@ -99,7 +101,7 @@ fn comparison_lines(
     let mut lines = nodes::lines(offsets, names, args.language);
     if let Some(logs) = differing_logs {
         let conclusion_count = nodes::sentences(offsets, names, args.language).len();
-        lines.splice(..conclusion_count, replicas::lines(args, logs));
+        lines.splice(..conclusion_count, ClusterScreen::new(args, logs).lines());
     }
     lines
 }
@@ -133,11 +135,11 @@ fn compare_offsets(
 fn compare_logs(args: &Args, listed: [ListedNode; 2]) -> Result<Option<ReplicaComparison>, String> {
     let mut nodes = Vec::new();
     for (name, files) in listed {
-        let node = input::open_listed(files, &args.options)?;
+        let node = input::open_listed(files, &args.startup_options())?;
         if node.opened().stores.is_empty() || !node.opened().has_all_bytes() {
             return Ok(None);
         }
-        nodes.push((name, node));
+        nodes.push(replicas::in_process(args, &name, node)?);
     }
-    replicas::compare_replica_logs(args, &nodes).map(Some)
+    replicas::compare(args, nodes).map(Some)
 }

@@ -20,7 +20,7 @@ use textwrap::core::display_width;
 const MAX_WARNINGS: usize = 3;
 /// Longer lines are hard to read, even where the terminal has room for them.
 const MAX_COLUMNS: usize = 100;
-const LABEL_COLUMNS: usize = 10;
+pub(super) const LABEL_COLUMNS: usize = 10;
 /// The commands of a step that has more than this many are written to a file instead.
 const MAX_COMMANDS: usize = 20;
 
@@ -56,7 +56,7 @@ pub fn summary_lines(args: &Args, analysis: &Analysis, outcome: &Outcome) -> Vec
     sections.join(&String::new())
 }
 
-fn screen_width(args: &Args) -> usize {
+pub(super) fn screen_width(args: &Args) -> usize {
     match crate::terminal::terminal_width() {
         Some(columns) if args.output.is_none() => columns.min(MAX_COLUMNS),
         _ => MAX_COLUMNS,
@@ -227,11 +227,7 @@ impl SummaryScreen {
 
     /// Indents the rows of a table, with the translated label in the left column of the first one.
     fn label_first_row(&self, label_key: &'static str, rows: Vec<String>) -> Vec<String> {
-        let labels = iter::once(self.language.text(label_key)).chain(iter::repeat(""));
-        labels
-            .zip(rows)
-            .map(|(label, row)| wrap::pad_to_width(label, LABEL_COLUMNS) + &row)
-            .collect()
+        label_first_row(self.language.text(label_key), rows)
     }
 
     fn shown_warnings(&self) -> impl Iterator<Item = &Warning> {
@@ -288,13 +284,21 @@ impl SummaryScreen {
     }
 }
 
+pub(super) fn label_first_row(label: &str, rows: Vec<String>) -> Vec<String> {
+    let labels = iter::once(label).chain(iter::repeat(""));
+    labels
+        .zip(rows)
+        .map(|(label, row)| wrap::pad_to_width(label, LABEL_COLUMNS) + &row)
+        .collect()
+}
+
 fn format_count(count: u64) -> String {
     numbers::grouped(long_of(count))
 }
 
 /// Joins the words of a command into indented lines that fit `width`. Continued lines end in a
 /// backslash, so the command can be pasted.
-fn wrap_shell_command(command: &ShellCommand, width: usize) -> Vec<String> {
+pub(super) fn wrap_shell_command(command: &ShellCommand, width: usize) -> Vec<String> {
     let mut lines = Vec::new();
     let mut line = " ".to_owned();
     for word in &command.words {

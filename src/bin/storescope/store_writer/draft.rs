@@ -5,7 +5,7 @@ use super::changes::{
     Changes, DeletedLinks, Extent, FileChange, FileState, FolderChange, SavedBytes, Side, States,
 };
 use super::content::{
-    Input, PAGE, chunks, complete_pages, is_zeros, merged, overlap, pages, relative_to,
+    Input, PAGE, chunks, complete_pages, is_zeros, merged, overlap, pages, relative_to, zeros,
 };
 use super::error::{Error, IoResultExt, Result, if_present, shown};
 use super::file_use::FileUse;
@@ -16,6 +16,8 @@ use std::ops::Range;
 use std::path::Path;
 use storescope::facts;
 use storescope::language::keys;
+use storescope::store::ReadAt;
+use storescope::store::spliced::{FileSlice, SplicedFile};
 
 /// One step of a plan, with a path on this host. It has the meaning of the
 /// [`storescope::model::edit::Edit`] of the same name.
@@ -24,20 +26,26 @@ pub enum Step {
     Delete(RelativePath),
     Create(RelativePath, Vec<u8>),
     Truncate(RelativePath, u64),
-    Write(RelativePath, u64, Vec<u8>),
+    Write(RelativePath, u64, FileSlice),
     Rename(RelativePath, RelativePath),
 }
 
 /// The changes of a repair, with the bytes that it writes.
 pub struct Draft {
     pub changes: Changes,
-    pub repaired_bytes: Vec<u8>,
+    pub repaired_bytes: SplicedFile,
 }
 
 impl SavedBytes for Draft {
     fn read(&self, side: Side, range: Range<u64>) -> Result<Vec<u8>> {
         match side {
-            Side::Repaired => Ok(self.repaired_bytes[relative_to(0, &range)].to_vec()),
+            Side::Repaired => {
+                let mut bytes = zeros(&range);
+                self.repaired_bytes
+                    .read_exact_at(range.start, &mut bytes)
+                    .map_err(Error::other)?;
+                Ok(bytes)
+            }
             Side::Original => Err(Error::other("only an undo file has the original bytes")),
         }
     }
@@ -64,7 +72,7 @@ impl Draft {
             root,
             file_use,
             original_length: 0,
-            repaired_bytes: Vec::new(),
+            repaired_bytes: SplicedFile::default(),
             new_file_attributes: BTreeMap::new(),
         };
         let mut files = Vec::new();
@@ -90,7 +98,7 @@ struct EditedFile {
     kept_length: u64,
     length: u64,
     /// The writes in order. None ends after `length`.
-    writes: Vec<(u64, Vec<u8>)>,
+    writes: Vec<(u64, FileSlice)>,
 }
 
 impl EditedFile {
@@ -98,18 +106,18 @@ impl EditedFile {
         self.length = length;
         self.kept_length = self.kept_length.min(length);
         for (offset, bytes) in &mut self.writes {
-            bytes.truncate(length.saturating_sub(*offset) as usize);
+            *bytes = bytes.slice(0..length.saturating_sub(*offset));
         }
     }
 
-    fn write(&mut self, offset: u64, bytes: &[u8]) {
-        self.length = self.length.max(offset + bytes.len() as u64);
-        self.writes.push((offset, bytes.to_vec()));
+    fn write(&mut self, offset: u64, bytes: FileSlice) {
+        self.length = self.length.max(offset + bytes.len());
+        self.writes.push((offset, bytes));
     }
 
     fn written_ranges(&self) -> impl Iterator<Item = Range<u64>> {
         let writes = self.writes.iter().filter(|(_, bytes)| !bytes.is_empty());
-        writes.map(|(offset, bytes)| *offset..offset + bytes.len() as u64)
+        writes.map(|(offset, bytes)| *offset..offset + bytes.len())
     }
 
     fn read(&self, source: Option<&Input>, range: Range<u64>) -> Result<Vec<u8>> {
@@ -118,13 +126,22 @@ impl EditedFile {
             None => Vec::new(),
         };
         bytes.resize((range.end - range.start) as usize, 0);
-        for (offset, written) in &self.writes {
-            if let Some(part) = overlap(&range, &(*offset..offset + written.len() as u64)) {
-                bytes[relative_to(range.start, &part)]
-                    .copy_from_slice(&written[relative_to(*offset, &part)]);
-            }
+        for (part, written) in self.writes_in(range.clone()) {
+            bytes[relative_to(range.start, &part)]
+                .copy_from_slice(&written.read().map_err(Error::other)?);
         }
         Ok(bytes)
+    }
+
+    /// Yields the part of each write that is in `range`, in order.
+    fn writes_in(&self, range: Range<u64>) -> impl Iterator<Item = (Range<u64>, FileSlice)> {
+        self.writes.iter().filter_map(move |(offset, bytes)| {
+            let part = overlap(&range, &(*offset..offset + bytes.len()))?;
+            Some((
+                part.clone(),
+                bytes.slice(part.start - offset..part.end - offset),
+            ))
+        })
     }
 }
 
@@ -165,7 +182,7 @@ impl EditedTree<'_> {
             }
             Step::Create(path, bytes) => {
                 let file = self.content_mut(path)?.insert(EditedFile::default());
-                file.write(0, bytes);
+                file.write(0, bytes.clone().into());
             }
             Step::Truncate(path, length) => {
                 if let Some(file) = self.content_mut(path)? {
@@ -174,7 +191,7 @@ impl EditedTree<'_> {
             }
             Step::Write(path, offset, bytes) => {
                 if let Some(file) = self.content_mut(path)? {
-                    file.write(*offset, bytes);
+                    file.write(*offset, bytes.clone());
                 }
             }
             Step::Rename(path, to) => {
@@ -386,7 +403,7 @@ struct Recorder<'r> {
     root: &'r Path,
     file_use: &'r FileUse,
     original_length: u64,
-    repaired_bytes: Vec<u8>,
+    repaired_bytes: SplicedFile,
     /// The attributes of new files by folder, because a folder may get thousands of them.
     new_file_attributes: BTreeMap<RelativePath, Attributes>,
 }
@@ -478,14 +495,26 @@ impl Recorder<'_> {
         }
     }
 
-    /// Adds the pages at `offset` to `extents`, and saves those that are not all zeros.
-    fn add_repaired_pages(&mut self, extents: &mut Vec<Extent>, offset: u64, bytes: &[u8]) {
+    /// Adds the pages at `offset` to `extents`, and saves those that are not all zeros. A page that
+    /// one write covers is not copied, because the writes need not fit into memory.
+    fn add_repaired_pages(
+        &mut self,
+        extents: &mut Vec<Extent>,
+        file: &EditedFile,
+        offset: u64,
+        bytes: &[u8],
+    ) {
         for (range, page) in pages(offset, bytes) {
             if is_zeros(page) {
                 append_extent(extents, range, None);
             } else {
-                append_extent(extents, range, Some(self.repaired_bytes.len() as u64));
-                self.repaired_bytes.extend_from_slice(page);
+                let last_write = file
+                    .writes_in(range.clone())
+                    .last()
+                    .filter(|(part, _)| *part == range);
+                append_extent(extents, range, Some(self.repaired_bytes.size()));
+                self.repaired_bytes
+                    .push(last_write.map_or_else(|| page.to_vec().into(), |(_, written)| written));
             }
         }
     }
@@ -504,7 +533,7 @@ impl Recorder<'_> {
         let mut extents = Vec::new();
         for chunk in unshared_ranges.into_iter().flat_map(chunks) {
             let bytes = file.read(source.as_ref(), chunk.clone())?;
-            self.add_repaired_pages(&mut extents, chunk.start, &bytes);
+            self.add_repaired_pages(&mut extents, file, chunk.start, &bytes);
         }
         // A changed file keeps its time, because the brokers' retention goes by it.
         let attributes = match &change.states.original {

@@ -22,6 +22,25 @@ use std::path::Path;
 use storescope::facts;
 use storescope::language::keys;
 
+/// A moment at which the locks are held, and the store is still unchanged.
+#[derive(Clone, Copy)]
+pub enum Stage {
+    /// Nothing stands in the way of the change.
+    Checked,
+    /// The undo file is complete.
+    Saved,
+}
+
+/// Is called at each stage, and can wait there for other nodes. Its error ends the run.
+pub type Pause<'p> = &'p mut dyn FnMut(&mut dyn Disk, Stage) -> Result<()>;
+
+/// What to do with the repair of an undo file.
+#[derive(Clone, Copy)]
+pub enum Direction {
+    Complete,
+    Revert { is_forced: bool },
+}
+
 /// A repair that has not begun.
 pub struct Repair<'a> {
     pub location: &'a StoreLocation,
@@ -38,6 +57,15 @@ impl Repair<'_> {
     /// Takes the broker's locks, writes a new undo file, and then changes the store. It fails first
     /// if the store is not writable, has changed since the analysis, or lacks the space.
     pub fn run(&self, disk: &mut dyn Disk, undo_path: &Path) -> Result<UndoFile> {
+        self.run_in_stages(disk, undo_path, &mut |_, _| Ok(()))
+    }
+
+    pub fn run_in_stages(
+        &self,
+        disk: &mut dyn Disk,
+        undo_path: &Path,
+        pause: Pause<'_>,
+    ) -> Result<UndoFile> {
         let location = self.location;
         let root = &location.root;
         Locks::exclusively(disk, location, |disk, locks| {
@@ -67,12 +95,16 @@ impl Repair<'_> {
             budget.add(undo_path, contents.approximate_size().into())?;
             budget.ensure_available()?;
             Transition::new(root, &draft.changes, &draft).ensure_space(Side::Repaired, budget)?;
+            pause(disk, Stage::Checked)?;
             contents.write(disk, undo_path)?;
             // The store is changed only from what has been read back, as in a revert.
             let undo = UndoFile::open(undo_path)?;
             if undo.manifest != manifest {
                 return Err(Error::at(keys::REPAIR_ERROR_UNDO_REPLACED, undo_path));
             }
+            // Other nodes rely on this file as soon as they are told that it is saved.
+            disk.run(folder_of(undo_path), Operation::Sync)?;
+            pause(disk, Stage::Saved)?;
             Move::new(location, &undo, Side::Repaired).perform(disk, locks)?;
             Ok(undo)
         })
@@ -91,12 +123,12 @@ pub fn links(location: &StoreLocation, undo: &UndoFile) -> Result<Vec<Link>> {
 
 /// Completes the repair of `undo`, however far that came.
 pub fn complete(disk: &mut dyn Disk, location: &StoreLocation, undo: &UndoFile) -> Result<()> {
-    Move::new(location, undo, Side::Repaired).lock_and_perform(disk)
+    Move::new(location, undo, Side::Repaired).lock_and_perform(disk, &mut |_, _| Ok(()))
 }
 
 /// Restores the store as it was before the repair of `undo`, however far that came.
 pub fn revert(disk: &mut dyn Disk, location: &StoreLocation, undo: &UndoFile) -> Result<()> {
-    Move::new(location, undo, Side::Original).lock_and_perform(disk)
+    Move::new(location, undo, Side::Original).lock_and_perform(disk, &mut |_, _| Ok(()))
 }
 
 /// Restores the files that the repair of `undo` changed, whatever has happened to the others.
@@ -110,8 +142,27 @@ pub fn force_revert(
         is_forced: true,
         ..Move::new(location, undo, Side::Original)
     };
-    forced.lock_and_perform(disk)?;
+    forced.lock_and_perform(disk, &mut |_, _| Ok(()))?;
     Ok(forced.change_since_repair(&forced.list_other_files(&[])?))
+}
+
+/// Like [`complete`], [`revert`] or [`force_revert`], in step with other nodes.
+pub fn move_in_stages(
+    disk: &mut dyn Disk,
+    location: &StoreLocation,
+    undo: &UndoFile,
+    direction: Direction,
+    pause: Pause<'_>,
+) -> Result<()> {
+    let (side, is_forced) = match direction {
+        Direction::Complete => (Side::Repaired, false),
+        Direction::Revert { is_forced } => (Side::Original, is_forced),
+    };
+    Move {
+        is_forced,
+        ..Move::new(location, undo, side)
+    }
+    .lock_and_perform(disk, pause)
 }
 
 /// Moves a store to the original or the repaired state of an undo file.
@@ -135,7 +186,7 @@ impl<'a> Move<'a> {
         }
     }
 
-    fn lock_and_perform(&self, disk: &mut dyn Disk) -> Result<()> {
+    fn lock_and_perform(&self, disk: &mut dyn Disk, pause: Pause<'_>) -> Result<()> {
         let (location, changes) = (self.location, &self.undo.manifest.changes);
         links::confine(disk, location, changes)?;
         // A running broker is reported as such, and no lock file is created in a folder that is not
@@ -146,6 +197,8 @@ impl<'a> Move<'a> {
             ensure_writable(&location.root, changes)?;
             self.transition
                 .ensure_space(self.side, SpaceBudget::default())?;
+            pause(disk, Stage::Checked)?;
+            pause(disk, Stage::Saved)?;
             self.perform(disk, locks)
         });
         match result {

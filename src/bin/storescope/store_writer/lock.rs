@@ -129,19 +129,19 @@ impl Locks {
 }
 
 /// The modification time of a folder, in which a temporary lock file should leave no trace.
-struct FolderTime<'p> {
+pub(super) struct FolderTime<'p> {
     folder: &'p Path,
     time: Attributes,
 }
 
 impl<'p> FolderTime<'p> {
-    fn of_parent(path: &'p Path) -> Result<Self> {
+    pub fn of_parent(path: &'p Path) -> Result<Self> {
         let folder = path.parent().unwrap_or(path);
         let time = Attributes::of(&fs::metadata(folder).with_path(folder)?).only_time();
         Ok(Self { folder, time })
     }
 
-    fn restore(self, disk: &mut dyn Disk) -> Result<()> {
+    pub fn restore(self, disk: &mut dyn Disk) -> Result<()> {
         disk.run(self.folder, Operation::SetAttributes(self.time))
     }
 }

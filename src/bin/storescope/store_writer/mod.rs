@@ -19,6 +19,7 @@
 //! | `preflight` | Checks permissions and free space before the first change. |
 //! | `undo_file` | The format of undo files. |
 //! | `in_place` | Repairs a store, completes an interrupted repair, or reverts one. |
+//! | `side_files` | Writes the marks and the exports of a repair of all nodes. |
 //! | `copy` | Makes a repaired copy. |
 
 mod attributes;
@@ -36,12 +37,13 @@ mod lock;
 mod path;
 mod place;
 mod preflight;
+pub mod side_files;
 #[cfg(all(test, target_os = "linux"))]
 mod tests;
 mod transition;
 mod undo_file;
 
-pub use disk::HostDisk;
+pub use disk::{Disk, HostDisk};
 pub use draft::Step;
 pub use error::{Error, IoResultExt, Result, shown};
 pub use file_use::FileUse;

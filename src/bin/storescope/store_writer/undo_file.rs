@@ -27,7 +27,8 @@ use std::rc::Rc;
 use storescope::analysis::PathUse;
 use storescope::facts;
 use storescope::language::keys;
-use storescope::store::StorePath;
+use storescope::store::spliced::SplicedFile;
+use storescope::store::{ReadAt, StorePath};
 
 const FORMAT: &str = "storescope-undo";
 /// The version changes only if an older release would misread the file.
@@ -82,7 +83,7 @@ pub(super) struct Contents<'a> {
     pub root: &'a Path,
     pub manifest: &'a Manifest,
     pub plan: &'a [u8],
-    pub repaired_bytes: &'a [u8],
+    pub repaired_bytes: &'a SplicedFile,
     /// Ranges of the original files.
     pub discarded: &'a [(RelativePath, Range<u64>)],
 }
@@ -94,7 +95,7 @@ impl Contents<'_> {
         let ranges = originals.flat_map(|file| file.saved_ranges());
         let ranges = ranges.chain(self.discarded.iter().map(|(_, range)| range.clone()));
         let copied: u64 = ranges.map(|range| range.end - range.start).sum();
-        copied + (self.plan.len() + self.repaired_bytes.len()) as u64
+        copied + self.plan.len() as u64 + self.repaired_bytes.size()
     }
 
     /// Writes the file under a temporary name, and gives it the name `path` when it is complete and
@@ -129,13 +130,17 @@ impl Contents<'_> {
     fn write_entries(&self, sink: DiskWriter<'_>) -> io::Result<()> {
         let mut zip = ZipArchiveWriter::new(BufWriter::with_capacity(1 << 20, sink));
         let manifest = serde_json::to_vec(self.manifest)?;
-        for (name, bytes) in [
-            (MANIFEST, manifest.as_slice()),
-            (PLAN, self.plan),
-            (entry_of(Side::Repaired), self.repaired_bytes),
-        ] {
+        for (name, bytes) in [(MANIFEST, manifest.as_slice()), (PLAN, self.plan)] {
             add_entry(&mut zip, name, |out| out.write_all(bytes))?;
         }
+        add_entry(&mut zip, entry_of(Side::Repaired), |out| {
+            for (_, slice) in self.repaired_bytes.slices_in(0..u64::MAX) {
+                for chunk in slice.chunks() {
+                    out.write_all(&chunk.read().map_err(io::Error::other)?)?;
+                }
+            }
+            Ok(())
+        })?;
         add_entry(&mut zip, entry_of(Side::Original), |out| {
             let files = self.manifest.changes.files_of(Side::Original);
             let mut files = files.filter(|file| file.link.is_none());

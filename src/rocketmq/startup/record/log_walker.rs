@@ -99,6 +99,10 @@ impl<'f> LogWalker<'f> {
         Ok(len.inspect(|len| self.advance(*len)).is_some())
     }
 
+    pub fn move_to(&mut self, position: u64) {
+        self.position = position;
+    }
+
     /// Moves to the next record that stores its real offset, or to the end. Returns the distance.
     pub fn skip_damage(&mut self) -> Result<u64, ReadError> {
         let from = self.position;

@@ -1,8 +1,9 @@
 //! The child process of `guard`. It reports its decision before it does any slower work.
 
 use super::message::{Wording, paths_of};
-use super::{Report, saved, target};
+use super::{Hold, Report, saved, target};
 use crate::args::Args;
+use crate::nodes::marks;
 use crate::terminal::EXIT_FAILED;
 use crate::{failed_reads, input, paths};
 use std::io::{self, Write};
@@ -47,6 +48,10 @@ fn check(mut args: Args) -> Result<(), String> {
     let has_doubts = !doubts.is_empty();
     doubts.into_iter().for_each(|it| send(&Report::Doubt(it)));
     let paths = paths_of(&args).join(", ");
+    // This comes first, because a half-repaired store may fail its analysis.
+    if holds_interrupted_repair(&args, &args.paths) {
+        return Ok(());
+    }
     let Some(mut analysis) = open_unless_new(&mut args)? else {
         let key = match has_doubts {
             true => keys::GUARD_NOTHING_READ,
@@ -57,13 +62,23 @@ fn check(mut args: Args) -> Result<(), String> {
         ));
         return Ok(());
     };
+    if holds_interrupted_repair(
+        &args,
+        marks::interrupted_folder(analysis.store()).as_slice(),
+    ) {
+        return Ok(());
+    }
     if args.guard.save_folder.is_none() {
         analysis.expect_single_recovery();
     }
     let quick = analysis.guard();
     let outcome = quick.startup(&mut drop).map_err(text_of)?;
     require_result(&args, &analysis, outcome)?;
-    let verdict = quick.verdict(&mut drop).map_err(text_of)?;
+    let mut verdict = quick.verdict(&mut drop).map_err(text_of)?;
+    if marks::is_equal_to_other_nodes(analysis.store()) {
+        verdict.lost_on_master = None;
+        verdict.awaited_logs.clear();
+    }
     let wording = Wording {
         args: &args,
         outcome,
@@ -101,6 +116,23 @@ fn check(mut args: Args) -> Result<(), String> {
         }
         _ => Ok(()),
     }
+}
+
+/// Holds the startup if a repair of all nodes has begun in one of `directories` and has not finished.
+fn holds_interrupted_repair(args: &Args, directories: &[PathBuf]) -> bool {
+    let Some(mark) = marks::interrupted_repair(directories) else {
+        return false;
+    };
+    let is_held = !args.guard.accepted.tokens.contains(&mark.token);
+    if is_held {
+        let facts = facts! { path = mark.undo_file, token = mark.token };
+        let text = |key| args.language.plain(key, &facts);
+        send(&Report::Hold(Hold {
+            lines: vec![text(keys::ALL_NODES_HELD), text(keys::ALL_NODES_UNFINISHED)],
+            accept: text(keys::ALL_NODES_ACCEPT),
+        }));
+    }
+    is_held
 }
 
 /// Opens the store, or returns `None` if it has no files. A directory that does not exist yet is

@@ -64,9 +64,37 @@ impl<'a> Choice<'a> {
         })
     }
 
+    /// Takes the plan with the `index` that a repair of all nodes has chosen, or else `no_repair`.
+    /// The role needs no option, because the other nodes are given.
+    pub fn among_nodes(
+        analysis: &'a Analysis,
+        index: Option<usize>,
+        no_repair: &'a Plan,
+    ) -> Result<Self> {
+        let diagnosis = analysis.diagnosis(&mut drop).map_err(Error::other)?;
+        let plans = analysis.plans(&mut drop).map_err(Error::other)?;
+        let mut unsettled_premises = diagnosis.basis().depends_on();
+        unsettled_premises.retain(|subject| *subject != Subject::Role);
+        Ok(Self {
+            plan: index.map_or(no_repair, |index| &plans[index]),
+            number: BEST_PLAN_NUMBER + index.unwrap_or(0),
+            unrepaired: *unrepaired_result(plans).map_err(Error::other)?,
+            basis: diagnosis.basis().clone(),
+            action: diagnosis.action(),
+            advice: String::new(),
+            unsettled_premises,
+        })
+    }
+
     /// Fails if the advice depends on something that the user has not settled. The error says
     /// which options settle it.
     pub fn ensure_settled(&self) -> Result<()> {
+        self.ensure_premises()
+            .map_err(|reasons| reasons.then_text(keys::REPAIR_UNSETTLED_CHOOSE))
+    }
+
+    /// Like [`Self::ensure_settled`], where the user cannot choose a plan instead.
+    pub fn ensure_premises(&self) -> Result<()> {
         let reasons = self.unsettled_premises.iter().filter_map(|subject| {
             let key = match subject {
                 Subject::Role => keys::REPAIR_UNSETTLED_ROLE,
@@ -80,10 +108,7 @@ impl<'a> Choice<'a> {
             };
             Some(Error::new(key, facts! {}))
         });
-        match reasons.reduce(Error::then) {
-            Some(reasons) => Err(reasons.then_text(keys::REPAIR_UNSETTLED_CHOOSE)),
-            None => Ok(()),
-        }
+        reasons.reduce(Error::then).map_or(Ok(()), Err)
     }
 }
 

@@ -3,6 +3,7 @@
 //!
 //! This module chooses the plan and reports the result. [`crate::store_writer`] changes the files.
 
+pub mod all_nodes;
 mod choice;
 mod failure;
 mod interruption;

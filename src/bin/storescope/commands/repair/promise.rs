@@ -5,6 +5,7 @@
 
 use super::Result;
 use super::choice::Choice;
+use crate::nodes::messages::RepairRecord;
 use crate::store_writer::{Error, UndoFile};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -32,6 +33,9 @@ pub struct Promise {
     /// have been counted, and in the undo files of earlier releases.
     #[serde(default)]
     pub intact_messages: Option<u64>,
+    /// It is present if the node was repaired together with the others. `steps` then lacks the copies.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub all_nodes: Option<RepairRecord>,
     /// What to know before the startup, by language tag.
     notes: BTreeMap<String, Vec<String>>,
 }
@@ -49,6 +53,7 @@ impl Promise {
             release: options.map_err(Error::other)?.release,
             user_lost: Self::user_lost_by(plan),
             intact_messages: None,
+            all_nodes: None,
             notes: notes.into(),
         })
     }

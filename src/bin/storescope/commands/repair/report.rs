@@ -409,7 +409,8 @@ fn are_writes_to_same_file(first: &Step, second: &Step) -> bool {
 
 fn bytes_written(step: &Step) -> usize {
     match step {
-        Step::Create(_, bytes) | Step::Write(_, _, bytes) => bytes.len(),
+        Step::Create(_, bytes) => bytes.len(),
+        Step::Write(_, _, bytes) => bytes.len() as usize,
         Step::Delete(_) | Step::Truncate(..) | Step::Rename(..) => 0,
     }
 }

@@ -16,6 +16,7 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use storescope::analysis::path_use;
 use storescope::broker::repaired_copy::{CopyLayout, PlannedDirectory};
+use storescope::broker::staging::StagedBytes;
 use storescope::language::keys;
 use storescope::model::edit::Edit;
 use storescope::model::result::plan::Plan;
@@ -50,6 +51,17 @@ impl<'a> Target<'a> {
         plan: &Plan,
         release: Option<&str>,
     ) -> Result<Self> {
+        Self::locate_staged(args, analysis, plan, release, &StagedBytes::new())
+    }
+
+    /// Like [`Self::locate`], for a plan whose empty writes have their bytes in `staged`.
+    pub fn locate_staged(
+        args: &Args,
+        analysis: &'a Analysis,
+        plan: &Plan,
+        release: Option<&str>,
+        staged: &StagedBytes,
+    ) -> Result<Self> {
         let layout = analysis.copy_layout(plan, None).map_err(Error::other)?;
         let input = is_on_disk(args, analysis, &layout).then(|| named_folders(args));
         let input = input.transpose()?;
@@ -61,7 +73,7 @@ impl<'a> Target<'a> {
         for planned in &layout.directories {
             let folder = only_folder.as_ref().unwrap_or(&planned.folder);
             let directory = Directory::new(root, folder, planned.files)?;
-            steps.extend(directory.steps(root, planned)?);
+            steps.extend(directory.steps(root, planned, staged)?);
             directories.push(directory);
         }
         let file_use = FileUse {
@@ -264,7 +276,12 @@ impl<'a> Directory<'a> {
 
     /// Converts the edits of this directory to steps with the real paths of its files. `root` is
     /// `None` if the store is not on disk.
-    fn steps(&self, root: Option<&Path>, planned: &PlannedDirectory<'_>) -> Result<Vec<Step>> {
+    fn steps(
+        &self,
+        root: Option<&Path>,
+        planned: &PlannedDirectory<'_>,
+        staged: &StagedBytes,
+    ) -> Result<Vec<Step>> {
         // Later edits refer to a renamed file by its new name, which is not on disk yet.
         let mut renamed: BTreeMap<&StorePath, RelativePath> = BTreeMap::new();
         let mut steps = Vec::new();
@@ -282,7 +299,11 @@ impl<'a> Directory<'a> {
                 Edit::Create { bytes, .. } => steps.push(Step::Create(real_path, bytes.0.clone())),
                 Edit::Truncate { length, .. } => steps.push(Step::Truncate(real_path, *length)),
                 Edit::Write { offset, bytes, .. } => {
-                    steps.push(Step::Write(real_path, *offset, bytes.0.clone()))
+                    let staged = staged
+                        .get(&(path.clone(), *offset))
+                        .filter(|_| bytes.0.is_empty());
+                    let bytes = staged.cloned().unwrap_or_else(|| bytes.0.clone().into());
+                    steps.push(Step::Write(real_path, *offset, bytes))
                 }
                 Edit::Rename { to, .. } => {
                     // A file that gets an unused name in the same folder stays on its disk.

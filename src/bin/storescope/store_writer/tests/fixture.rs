@@ -159,11 +159,11 @@ fn steps() -> Vec<Step> {
     let not_utf_8 = RelativePath::new(OsStr::from_bytes(NOT_UTF_8)).unwrap();
     vec![
         // The first write begins in data and ends in a hole.
-        Step::Write(path("a/log"), 4090, vec![20; 12]),
-        Step::Write(path("a/log"), 16_400, vec![21; 4]),
+        Step::Write(path("a/log"), 4090, vec![20; 12].into()),
+        Step::Write(path("a/log"), 16_400, vec![21; 4].into()),
         Step::Truncate(path("a/tail"), 4100),
         Step::Truncate(path("a/tail"), 20_480),
-        Step::Write(path("a/short"), 8, vec![22; 4]),
+        Step::Write(path("a/short"), 8, vec![22; 4].into()),
         Step::Delete(path("a/queues")),
         Step::Create(path("a/queues/u/0"), vec![23; 5]),
         Step::Create(path("a/queues/v/0"), vec![24; 5]),
@@ -172,7 +172,7 @@ fn steps() -> Vec<Step> {
         Step::Create(path("a/checkpoint"), vec![25; 2]),
         Step::Truncate(not_utf_8, 2),
         Step::Rename(path("b/misnamed"), path("b/named")),
-        Step::Write(path("b/named"), 0, vec![26; 1]),
+        Step::Write(path("b/named"), 0, vec![26; 1].into()),
         Step::Rename(path("b/first"), path("b/spare")),
         Step::Rename(path("b/second"), path("b/first")),
         Step::Rename(path("b/spare"), path("b/second")),

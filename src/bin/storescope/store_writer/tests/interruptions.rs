@@ -290,7 +290,7 @@ fn repairing_one_page_of_a_huge_file_writes_one_page() {
     store.steps = vec![Step::Write(
         path("a/huge"),
         (10 << 30) + 8192,
-        vec![2; 4096],
+        vec![2; 4096].into(),
     )];
     store.repair(&mut disk).unwrap();
     disk.written_bytes

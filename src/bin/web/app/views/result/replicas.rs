@@ -34,6 +34,7 @@ pub fn ClusterResult(view: &ViewProps) -> Html {
                 <header class="headline">
                     <h1 id="verdict">{ view.language.text(keys::REPLICAS_WORKING) }</h1>
                     <progress aria-labelledby="verdict" />
+                    { for advice.causes.iter().map(|cause| html! { <p>{ sentence::render_sentence(cause) }</p> }) }
                 </header>
             </div>
         },

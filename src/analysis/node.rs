@@ -1,0 +1,263 @@
+//! One store as a node of a cluster. It answers the requests of a comparison, and works out its
+//! part of a repair of all nodes.
+
+use super::Analysis;
+use crate::broker::RecoveryOptions;
+use crate::broker::salvage::ExportSelection;
+use crate::broker::staging::StagedEdits;
+use crate::cluster::local::LocalLogs;
+use crate::cluster::peer::{Detail, Reply, Request, Result};
+use crate::cluster::summary::NodeSummary;
+use crate::cluster::unread;
+use crate::contents::filter::Filter;
+use crate::contents::rows::Explanation;
+use crate::facts;
+use crate::model::edit::Edit;
+use crate::model::result::advice::AdvisedAction;
+use crate::model::result::plan::Plan;
+use crate::model::{Fact, Progress};
+use crate::store::spliced::FileSlice;
+use crate::store::spool::Spool;
+use crate::view_model::compare::node_report;
+use crate::view_model::summary::Diagnosed;
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+
+#[doc(hidden)]
+pub struct ClusterNode {
+    name: String,
+    original: Rc<Analysis>,
+    logs: LocalLogs,
+    /// The latest analysis of the staged store, with the revision of that store.
+    staged: (u64, Rc<Analysis>),
+    /// The index of the node's own repair among the plans of `staged`.
+    own_plan: Option<usize>,
+    /// The settings that the fillers of a mended log need.
+    settings: Vec<Edit>,
+    exports: Spool,
+    exported: u64,
+}
+
+/// What a repair of all nodes does on one of them.
+#[doc(hidden)]
+pub struct NodeRepair<'n> {
+    /// The changes that make the logs equal to those of the other nodes.
+    pub copies: StagedEdits,
+    /// The store after those changes, and its own repair.
+    pub staged: &'n Analysis,
+    pub own_plan: Option<usize>,
+    /// The user messages that only this node had, as JSON Lines, and their number.
+    pub exports: FileSlice,
+    pub exported: u64,
+}
+
+type OnProgress<'p> = &'p mut dyn FnMut(Progress);
+
+impl ClusterNode {
+    /// Simulates the startup of the node that the user calls `name`, and reads its logs.
+    pub fn new(name: &str, analysis: Analysis, progress: OnProgress<'_>) -> Result<Self> {
+        let started = analysis
+            .startup(progress)
+            .map_err(|why| failed(name, why))?;
+        let node = (name, analysis.store(), analysis.options());
+        let logs = LocalLogs::after_startup(node, started, analysis.scope.whole_log, progress)?;
+        let original = Rc::new(analysis);
+        Ok(Self {
+            name: name.to_owned(),
+            staged: (logs.revision, original.clone()),
+            original,
+            logs,
+            own_plan: None,
+            settings: Vec::new(),
+            exports: Spool::default(),
+            exported: 0,
+        })
+    }
+
+    /// Returns the analysis of the files on disk.
+    pub fn analysis(&self) -> &Analysis {
+        &self.original
+    }
+
+    pub fn answer(&mut self, request: Request, progress: OnProgress<'_>) -> Result<Reply> {
+        match &request {
+            Request::Summary(detail) => {
+                return Ok(Reply::Summary(Box::new(self.summary(*detail, progress)?)));
+            }
+            Request::Propose(logs) => return self.propose(logs, progress).map(Reply::Proposal),
+            Request::Mend(logs) => self.mend(logs, progress)?,
+            Request::Plan(logs, detail) => self.choose_own_plan(logs, *detail, progress)?,
+            Request::Patch(logs) => {
+                for filter in self.logs.exports(logs).map_err(unread)? {
+                    self.export(filter, progress)?;
+                }
+                return self.logs.answer(request);
+            }
+            _ => return self.logs.answer(request),
+        }
+        Ok(Reply::Done)
+    }
+
+    /// Returns the summary for a file.
+    pub fn saved_summary(&mut self, progress: OnProgress<'_>) -> Result<NodeSummary> {
+        let mut summary = self.summary(Detail::Problems, progress)?;
+        summary.logs = self.logs.detailed_logs().map_err(unread)?;
+        Ok(summary)
+    }
+
+    /// Returns what the requests so far have staged.
+    pub fn repair(&self) -> Result<NodeRepair<'_>> {
+        let mut copies = self.logs.edits().map_err(unread)?;
+        copies.edits.extend(self.settings.iter().cloned());
+        Ok(NodeRepair {
+            copies,
+            staged: &self.staged.1,
+            own_plan: self.own_plan,
+            exports: self.exports.since(0),
+            exported: self.exported,
+        })
+    }
+
+    /// Returns the analysis of the staged store, for a node with this many copies of its data.
+    fn staged(&mut self, replicas: Option<u32>) -> Rc<Analysis> {
+        let (revision, known) = &self.staged;
+        if *revision != self.logs.revision || known.options.replicas != replicas {
+            let options = RecoveryOptions {
+                replicas,
+                ..self.original.options.clone()
+            };
+            let mut analysis = self.original.with_options(&options);
+            Rc::make_mut(&mut analysis.opened).store = self.logs.store.clone();
+            self.staged = (self.logs.revision, Rc::new(analysis));
+        }
+        self.staged.1.clone()
+    }
+
+    /// A Kafka replica that can fetch nothing is judged like an only copy. RocketMQ's roles decide
+    /// much else about a startup, so those nodes keep theirs.
+    fn staged_for(&mut self, detail: Detail) -> Rc<Analysis> {
+        let given = self.original.options.replicas;
+        self.staged(match detail {
+            Detail::Entries | Detail::Startup => self.staged.1.options.replicas,
+            Detail::ProblemsOfEqualCopy if self.logs.identity().has_partitions => Some(1),
+            Detail::Problems | Detail::ProblemsOfEqualCopy => given,
+        })
+    }
+
+    fn summary(&mut self, detail: Detail, progress: OnProgress<'_>) -> Result<NodeSummary> {
+        if detail == Detail::Entries || self.logs.identity().is_running {
+            return Ok(self.logs.summary());
+        }
+        let analysis = self.staged_for(detail);
+        let failed = |why| failed(&self.name, why);
+        self.logs
+            .record_startup(analysis.startup(progress).map_err(failed)?);
+        let mut summary = self.logs.summary();
+        if detail != Detail::Startup {
+            let outcome = analysis.outcome(progress).map_err(failed)?;
+            let only_log = summary.logs.keys().next().map_or("", String::as_str);
+            let describe = |diagnosed: Diagnosed<'_>| node_report::describe(&diagnosed, only_log);
+            summary.report = Some(analysis.with_diagnosis(&outcome, describe));
+        }
+        Ok(summary)
+    }
+
+    fn export(&mut self, filter: Filter, progress: OnProgress<'_>) -> Result<()> {
+        let analysis = self.staged_for(Detail::Startup);
+        let selection = ExportSelection {
+            only_lost: false,
+            filter,
+        };
+        let mut written = Ok(());
+        let mut write = |line: &str| {
+            if written.is_ok() {
+                written = self
+                    .exports
+                    .append(format!("{line}\n").as_bytes())
+                    .map(drop);
+            }
+        };
+        let summary = analysis.export(&selection, &mut write, progress);
+        let summary = summary.map_err(|why| failed(&self.name, why))?;
+        if summary.undecoded > 0 {
+            let facts = facts! { node = Fact::path(&self.name), n = summary.undecoded };
+            return Err(Explanation::new("unexported", facts));
+        }
+        self.exported = self.exported.saturating_add(summary.exported);
+        written.map_err(unread)
+    }
+
+    /// Returns the edits of the best repair for a node that has the only copy.
+    fn repair_of_only_copy(&mut self, progress: OnProgress<'_>) -> Result<Vec<Edit>> {
+        let analysis = self.staged(Some(1));
+        let plans = analysis
+            .plans(progress)
+            .map_err(|why| failed(&self.name, why))?;
+        Ok(Plan::best_local(plans)
+            .into_iter()
+            .flat_map(Plan::steps)
+            .cloned()
+            .collect())
+    }
+
+    fn propose(
+        &mut self,
+        logs: &BTreeSet<String>,
+        progress: OnProgress<'_>,
+    ) -> Result<BTreeMap<String, u64>> {
+        let edits = self.repair_of_only_copy(progress)?;
+        let mut changed = self.logs.changed_by(&edits).map_err(unread)?;
+        changed.retain(|log, _| logs.contains(log));
+        Ok(changed)
+    }
+
+    fn mend(&mut self, logs: &BTreeSet<String>, progress: OnProgress<'_>) -> Result<()> {
+        let edits = self.repair_of_only_copy(progress)?;
+        // The settings of a RocketMQ plan are for the node's own startup, which is planned later.
+        if self.logs.identity().has_partitions {
+            self.settings
+                .extend(edits.iter().filter(|edit| edit.path().is_none()).cloned());
+        }
+        self.logs.stage(logs, edits.iter()).map_err(unread)
+    }
+
+    /// Chooses the best plan that leaves the entries of the `shared` logs as they are.
+    fn choose_own_plan(
+        &mut self,
+        shared: &BTreeSet<String>,
+        detail: Detail,
+        progress: OnProgress<'_>,
+    ) -> Result<()> {
+        if self.logs.identity().is_running {
+            return Ok(());
+        }
+        let analysis = self.staged_for(detail);
+        let diagnosis = analysis
+            .diagnosis(progress)
+            .map_err(|why| failed(&self.name, why))?;
+        if diagnosis.action() == AdvisedAction::Unknown || diagnosis.advised_plan().is_none() {
+            return Ok(());
+        }
+        let plans = analysis
+            .plans(progress)
+            .map_err(|why| failed(&self.name, why))?;
+        for (index, plan) in plans.iter().enumerate() {
+            if plan.is_served() && !plan.needs_a_backup() && !plan.has_failed_verification() {
+                let edits: Vec<_> = plan.steps().cloned().collect();
+                let changed = self.logs.changed_by(&edits).map_err(unread)?;
+                if !changed.keys().any(|log| shared.contains(log)) {
+                    self.own_plan = Some(index);
+                    break;
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+fn failed(name: &str, why: impl ToString) -> Explanation {
+    Explanation::new(
+        "unread",
+        facts! { path = Fact::path(name), why = why.to_string() },
+    )
+}

@@ -1,0 +1,153 @@
+//! The program on a node. It carries out orders until its standard input ends.
+
+use super::change::{self, NodeUndo};
+use crate::args::Args;
+use crate::commands::repair::{Result, list_before_analysis};
+use crate::exit::fail;
+use crate::nodes::messages::{Answer, Change, GREETING, Order, PROTOCOL};
+use crate::nodes::open::{self, OpenNode};
+use crate::nodes::wire::{Wire, WireError};
+use crate::store_writer::in_place::Direction;
+use crate::store_writer::{Error, Listing};
+use std::io::{self, Write};
+use std::process::ExitCode;
+use std::time::Duration;
+use storescope::cluster::peer::Request;
+use storescope::model::Progress;
+
+/// How long to wait for the first order, which brings the user's own timeout.
+const FIRST_TIMEOUT: Duration = Duration::from_secs(60);
+
+pub fn serve() -> ExitCode {
+    match converse() {
+        Ok(()) => ExitCode::SUCCESS,
+        Err(error) => fail(&error.to_string()),
+    }
+}
+
+fn converse() -> Result<()> {
+    writeln!(io::stdout(), "{GREETING}{PROTOCOL}").map_err(Error::other)?;
+    let mut wire =
+        Wire::new(io::stdin(), io::stdout(), None, FIRST_TIMEOUT).map_err(Error::other)?;
+    let mut agent = None;
+    while let Some(order) = next_order(&wire)? {
+        let answer = match (order, &mut agent) {
+            (
+                Order::Select {
+                    name,
+                    path,
+                    options,
+                    timeout,
+                },
+                _,
+            ) => {
+                wire.timeout = timeout;
+                open::arguments(&path, &options).map(|args| {
+                    agent = Some(Agent {
+                        name,
+                        args,
+                        undo: None,
+                        opened: None,
+                    });
+                    Answer::Done
+                })
+            }
+            (order, Some(agent)) => agent
+                .obey(order, &wire)
+                .map_err(|error| error.text(agent.args.language)),
+            (_, None) => return Err(out_of_turn()),
+        };
+        wire.report_progress(0);
+        wire.send(answer.unwrap_or_else(Answer::Failed))
+            .map_err(Error::other)?;
+    }
+    Ok(())
+}
+
+/// Returns `None` when the other side has closed the connection.
+fn next_order(wire: &Wire) -> Result<Option<Order>> {
+    match wire.receive(&mut drop) {
+        Ok(order) => Ok(Some(order)),
+        Err(WireError::Closed) => Ok(None),
+        Err(WireError::Silent) => Err(Error::other("no request has arrived in time")),
+        Err(_) => Err(Error::other("a request has arrived garbled")),
+    }
+}
+
+fn out_of_turn() -> Error {
+    Error::other("a request has arrived out of turn")
+}
+
+struct Agent {
+    name: String,
+    args: Args,
+    undo: Option<NodeUndo>,
+    /// The store, and its files as they were before it was read.
+    opened: Option<(OpenNode, Listing)>,
+}
+
+impl Agent {
+    fn obey(&mut self, order: Order, wire: &Wire) -> Result<Answer> {
+        match order {
+            Order::Ask(request) => return self.answer(request, wire),
+            Order::UseUndoFile(path) => {
+                let undo = self.undo.insert(NodeUndo::open(&self.args, path)?);
+                return Ok(Answer::Undo(undo.state()?));
+            }
+            Order::Begin(change) => return self.change(change, wire),
+            Order::Finish { are_logs_equal } => {
+                let verified = self.opened.as_ref().filter(|_| are_logs_equal);
+                let undo = self.undo.as_ref().ok_or_else(out_of_turn)?;
+                undo.finish(verified.map(|(opened, _)| opened.node.analysis().store()))?;
+            }
+            Order::Select { .. } | Order::Continue => return Err(out_of_turn()),
+        }
+        Ok(Answer::Done)
+    }
+
+    fn answer(&mut self, request: Request, wire: &Wire) -> Result<Answer> {
+        let progress = &mut |progress: Progress| wire.report_progress(progress.bytes);
+        // The other side adds the node's name.
+        let prefix = format!("{}: ", self.name);
+        let explain =
+            |why| Error::other(open::explain(&self.args, &why).trim_start_matches(&prefix));
+        let (node, _) = match &mut self.opened {
+            Some(opened) => opened,
+            none => {
+                let listing = self.undo.as_ref().map(|_| list_before_analysis(&self.args));
+                let mut node =
+                    OpenNode::open(&self.name, self.args.clone(), progress).map_err(explain)?;
+                // This run is the one that finishes the repair.
+                node.is_interrupted &= self.undo.is_none();
+                none.insert((node, listing.transpose()?.unwrap_or_default()))
+            }
+        };
+        node.answer(request, progress)
+            .map(Answer::Reply)
+            .map_err(explain)
+    }
+
+    /// Changes the store, in step with the other nodes. It is opened again for the next request.
+    fn change(&mut self, change: Change, wire: &Wire) -> Result<Answer> {
+        let wait = || {
+            wire.send(Answer::Done).map_err(Error::other)?;
+            match next_order(wire)? {
+                Some(Order::Continue) => Ok(()),
+                _ => Err(out_of_turn()),
+            }
+        };
+        let undo = self.undo.as_mut().ok_or_else(out_of_turn)?;
+        let opened = self.opened.take();
+        match change {
+            Change::Repair(members) => {
+                let (node, listing) = opened.as_ref().ok_or_else(out_of_turn)?;
+                change::repair(undo, node, listing, members, &wait)?;
+            }
+            Change::Complete => undo.move_to(Direction::Complete, &wait)?,
+            Change::Revert { is_forced } => undo.move_to(Direction::Revert { is_forced }, &wait)?,
+        }
+        Ok(Answer::Undo(
+            undo.record().map(|record| (record.clone(), true)),
+        ))
+    }
+}

@@ -1,0 +1,221 @@
+//! `repair --all-nodes` makes the logs of a cluster equal, and applies each node's own repair.
+//!
+//! Every node, also a local one, has a process of its own (`agent`), which stages its changes and
+//! writes them (`change`). This module keeps those in step, and `report` prints the result.
+//!
+//! No store is changed until every node has saved its undo file. A later run therefore either finds
+//! no change and begins again, or can finish from those files alone.
+
+mod agent;
+mod change;
+mod report;
+
+pub use agent::serve;
+
+use super::interruption::{self, print_failure};
+use crate::args::Args;
+use crate::commands::replicas;
+use crate::exit::{EXIT_NEEDS_ATTENTION, fail, usage_error};
+use crate::nodes::link::Link;
+use crate::nodes::messages::{Answer, Change, Members, Order, RepairRecord};
+use crate::nodes::open::{explain, failure};
+use crate::progress::with_copy_progress;
+use crate::repair_mode::Mode;
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::process::ExitCode;
+use storescope::advice::ClusterDiagnosis;
+use storescope::cluster::equalize::Equalizer;
+use storescope::cluster::peer::{Detail, Peer, Result, as_peers, garbled};
+use storescope::contents::rows::Explanation;
+use storescope::facts;
+use storescope::language::keys;
+use storescope::model::Fact;
+
+pub fn run(args: &Args) -> ExitCode {
+    let folder = match &args.repair_mode {
+        _ if args.plan_number.is_some() => {
+            return usage_error(
+                "--all-nodes applies each node's advised repair; --plan is for one node",
+            );
+        }
+        Mode::Copy(_) => {
+            return usage_error("--all-nodes repairs in place; use --in-place --undo DIR");
+        }
+        Mode::Print => {
+            return replicas::with_comparison(args, |compared| report::preview(args, compared));
+        }
+        Mode::InPlace(folder) | Mode::Revert { undo: folder, .. } => folder,
+    };
+    if args.nodes.addresses.len() < 2 {
+        return usage_error("--all-nodes needs at least two nodes");
+    }
+    let mut cluster = Cluster {
+        args,
+        folder,
+        links: Vec::new(),
+        records: BTreeMap::new(),
+        was_changed: false,
+        is_writing: false,
+    };
+    let result = cluster.connect().and_then(|()| match args.repair_mode {
+        Mode::Revert { is_forced, .. } => cluster.revert(is_forced),
+        _ => cluster.repair(),
+    });
+    result.unwrap_or_else(|why| {
+        let why = explain(args, &why);
+        if !cluster.is_writing {
+            return fail(&format!(
+                "{why} {}",
+                args.language.text(keys::ALL_NODES_UNCHANGED)
+            ));
+        }
+        print_failure(&report::partly_changed(args, folder, &why));
+        ExitCode::from(EXIT_NEEDS_ATTENTION)
+    })
+}
+
+struct Cluster<'a> {
+    args: &'a Args,
+    folder: &'a Path,
+    links: Vec<Link>,
+    /// What the undo file of each node says, by the node's index.
+    records: BTreeMap<usize, RepairRecord>,
+    /// True if an earlier run has changed a store.
+    was_changed: bool,
+    /// True once this run may have.
+    is_writing: bool,
+}
+
+impl Cluster<'_> {
+    fn connect(&mut self) -> Result<()> {
+        for (node, address) in self.args.nodes.addresses.iter().enumerate() {
+            let stem = address.file_stem();
+            if self
+                .links
+                .iter()
+                .any(|link| link.address.file_stem() == stem)
+            {
+                return Err(Explanation::new(
+                    "given-twice",
+                    facts! { node = Fact::path(&address.name) },
+                ));
+            }
+            let mut link = Link::connect(self.args, address)?;
+            // The node's host may not know this one's separator.
+            link.order(Order::UseUndoFile(
+                format!("{}/{stem}.zip", self.folder.display()).into(),
+            ))?;
+            let Answer::Undo(earlier) = link.answer()? else {
+                return Err(garbled(link.name()));
+            };
+            if let Some((record, is_changed)) = earlier {
+                self.records.insert(node, record);
+                self.was_changed |= is_changed;
+            }
+            self.links.push(link);
+        }
+        Ok(())
+    }
+
+    fn repair(&mut self) -> Result<ExitCode> {
+        if self.was_changed {
+            self.change(&self.members_of_earlier_run()?, &Change::Complete)?;
+        }
+        let (equalizer, before) =
+            Equalizer::compare(&mut as_peers(&mut self.links), Detail::Startup)?;
+        if !self.was_changed {
+            if ClusterDiagnosis::new(&before).is_refused() {
+                return Ok(report::refused(self.args, &before));
+            }
+            with_copy_progress(|progress| {
+                equalizer.stage(&mut as_peers(&mut self.links), progress)
+            })?;
+            let stopped: Vec<_> = (0..self.links.len())
+                .filter(|node| !before.nodes[*node].running)
+                .collect();
+            self.change(&stopped, &Change::Repair(self.names_of(&stopped)))?;
+        }
+        let after = equalizer.verify(&mut as_peers(&mut self.links))?;
+        self.finish(ClusterDiagnosis::new(&after).has_equal_logs())?;
+        Ok(report::repaired(
+            self.args,
+            self.folder,
+            [&before, &after],
+            &self.records,
+        ))
+    }
+
+    fn revert(&mut self, is_forced: bool) -> Result<ExitCode> {
+        let members = self.members_of_earlier_run()?;
+        self.change(&members, &Change::Revert { is_forced })?;
+        self.finish(false)?;
+        Ok(report::reverted(self.args, members.len()))
+    }
+
+    fn names_of(&self, nodes: &[usize]) -> Members {
+        let addresses = nodes.iter().map(|node| &self.links[*node].address);
+        addresses
+            .map(|address| (address.file_stem(), address.name.clone()))
+            .collect()
+    }
+
+    /// Returns the nodes that have an undo file. Once a store is changed, none may be missing.
+    fn members_of_earlier_run(&self) -> Result<Vec<usize>> {
+        let nodes: Vec<_> = self.records.keys().copied().collect();
+        let (given, path) = (
+            self.names_of(&nodes),
+            Fact::path(self.folder.display().to_string()),
+        );
+        let mut members = self.records.values().flat_map(|record| &record.members);
+        match members.find(|(stem, _)| self.was_changed && !given.contains_key(*stem)) {
+            Some((_, name)) => Err(Explanation::new(
+                "lacks-node",
+                facts! { path = path, node = name },
+            )),
+            None if nodes.is_empty() => Err(Explanation::new("no-undo", facts! { path = path })),
+            None => Ok(nodes),
+        }
+    }
+
+    /// Takes `nodes` through a change. None begins a stage before all have finished the one before.
+    fn change(&mut self, nodes: &[usize], change: &Change) -> Result<()> {
+        // They take their locks and make their checks, and then they save their undo files.
+        self.order_all(nodes, || Order::Begin(change.clone()))?;
+        self.order_all(nodes, || Order::Continue)?;
+        let cause = self.args.language.text(keys::REPAIR_STOPPED_SIGNAL);
+        let message = report::partly_changed(self.args, self.folder, cause);
+        interruption::report_with(EXIT_NEEDS_ATTENTION, || message)
+            .map_err(|error| failure("storescope", error.to_string()))?;
+        self.is_writing = true;
+        // They mark their stores, and then they change them.
+        self.order_all(nodes, || Order::Continue)?;
+        let answers = self.order_all(nodes, || Order::Continue)?;
+        self.records.clear();
+        for (node, answer) in nodes.iter().zip(answers) {
+            let Answer::Undo(Some((record, _))) = answer else {
+                return Err(garbled(self.links[*node].name()));
+            };
+            self.records.insert(*node, record);
+        }
+        Ok(())
+    }
+
+    fn finish(&mut self, are_logs_equal: bool) -> Result<()> {
+        let nodes: Vec<_> = self.records.keys().copied().collect();
+        self.order_all(&nodes, || Order::Finish { are_logs_equal })
+            .map(drop)
+    }
+
+    /// Waits for every node even if one fails, so that none is still writing afterwards.
+    fn order_all(&mut self, nodes: &[usize], order: impl Fn() -> Order) -> Result<Vec<Answer>> {
+        for node in nodes {
+            self.links[*node].order(order())?;
+        }
+        let answers: Vec<_> = nodes
+            .iter()
+            .map(|node| self.links[*node].answer())
+            .collect();
+        answers.into_iter().collect()
+    }
+}

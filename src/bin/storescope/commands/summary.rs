@@ -1,0 +1,50 @@
+//! The `summary` command writes a small file that stands for one node in a comparison.
+
+use crate::args::Args;
+use crate::exit::{EXIT_OK, fail};
+use crate::failed_reads;
+use crate::nodes::open::{self, OpenNode, explain};
+use crate::output_file::ensure_outside_stores;
+use crate::progress::with_read_progress;
+use crate::terminal::queue_note;
+use std::process::ExitCode;
+use storescope::cluster::summary::NodeSummary;
+use storescope::facts;
+use storescope::language::keys;
+
+pub fn run(args: &Args) -> ExitCode {
+    match summarize(args) {
+        Ok(summary) => {
+            if summary.is_partial() {
+                queue_note(
+                    &args
+                        .language
+                        .plain(keys::ALL_NODES_PARTIAL_SUMMARY, &facts! {}),
+                );
+            }
+            args.print_result_lines([summary.to_json()], EXIT_OK)
+        }
+        Err(error) => fail(&error),
+    }
+}
+
+fn summarize(args: &Args) -> Result<NodeSummary, String> {
+    let own = match &args.paths[..] {
+        [path] => open::arguments(path, &open::shared_options(args))?,
+        _ => args.clone(),
+    };
+    if let Some(output) = &args.output {
+        ensure_outside_stores(&own.paths, output, args.language)?;
+    }
+    let name = args.path.display().to_string();
+    with_read_progress(|progress| {
+        let mut opened = OpenNode::open(&name, own, progress).map_err(|why| explain(args, &why))?;
+        let mut summary = opened
+            .node
+            .saved_summary(progress)
+            .map_err(|why| explain(args, &why))?;
+        summary.is_interrupted = opened.is_interrupted;
+        failed_reads::require_none(opened.node.analysis().store(), args.language)?;
+        Ok(summary)
+    })
+}

@@ -1,0 +1,169 @@
+//! Where a node is, and the options that say how to reach it.
+
+use super::messages::SERVE_COMMAND;
+use crate::flags;
+use crate::guard_options::parse_timeout;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::time::Duration;
+
+const HOST_PLACEHOLDER: &str = "{}";
+const DEFAULT_TIMEOUT: Duration = Duration::from_secs(30);
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct Address {
+    /// The node as the user has typed it.
+    pub name: String,
+    pub host: Option<String>,
+    pub path: PathBuf,
+}
+
+impl Address {
+    /// Reads `HOST:PATH`, unless that is an existing path or begins with a Windows drive.
+    pub fn parse(typed: &Path) -> Result<Self, String> {
+        let name = typed.display().to_string();
+        let remote = typed
+            .to_str()
+            .and_then(split_host)
+            .filter(|_| typed.symlink_metadata().is_err());
+        match remote {
+            None => Ok(Self {
+                name,
+                host: None,
+                path: typed.to_owned(),
+            }),
+            Some((host, _)) if host.starts_with('-') => {
+                Err(format!("{name}: a host must not begin with -"))
+            }
+            Some((_, "")) => Err(format!(
+                "{name}: give the store or its settings file after the colon"
+            )),
+            Some((host, path)) => Ok(Self {
+                name,
+                host: Some(host.to_owned()),
+                path: path.into(),
+            }),
+        }
+    }
+
+    /// Returns the name of the node's files in an undo folder, which several nodes may share.
+    pub fn file_stem(&self) -> String {
+        const MAX_CHARACTERS: usize = 100;
+        let path = self.path.to_string_lossy();
+        let parts = self
+            .host
+            .as_deref()
+            .into_iter()
+            .chain(path.split(['/', '\\']));
+        let name = parts
+            .filter(|part| !matches!(*part, "" | "."))
+            .collect::<Vec<_>>()
+            .join("/");
+        let mut stem = name.replace(|character: char| !character.is_ascii_alphanumeric(), "-");
+        stem.truncate(MAX_CHARACTERS);
+        let stem = format!("{stem}-{:08x}", crc32fast::hash(name.as_bytes()));
+        stem.trim_start_matches('-').to_owned()
+    }
+}
+
+fn split_host(text: &str) -> Option<(&str, &str)> {
+    let bracketed = text
+        .strip_prefix('[')
+        .and_then(|rest| rest.split_once("]:"));
+    let (host, path) = bracketed.or_else(|| text.split_once(':'))?;
+    let is_drive = host.len() == 1 && (cfg!(windows) || path.starts_with('\\'));
+    let is_path = host.is_empty() || host.starts_with(['/', '.', '\\']);
+    (!is_drive && !is_path).then_some((host, path))
+}
+
+/// The nodes of `replicas` or `repair --all-nodes`, and how to reach them.
+#[derive(Clone, Default)]
+pub struct NodeOptions {
+    pub addresses: Vec<Address>,
+    /// How long a connection may be silent.
+    pub timeout: Duration,
+    /// The options as they were typed, for a suggested command.
+    pub typed: Vec<(String, String)>,
+    remote_shell: Vec<String>,
+    remote_program: String,
+}
+
+impl NodeOptions {
+    /// `value_of` returns the value of an option that was given.
+    pub fn parse<'a>(
+        paths: &[PathBuf],
+        value_of: impl Fn(&'static str) -> Option<&'a str>,
+    ) -> Result<Self, String> {
+        let shell = value_of(flags::RSH).unwrap_or("ssh");
+        let words = shlex::split(shell).filter(|words| !words.is_empty());
+        let mut remote_shell = words
+            .ok_or_else(|| format!("--rsh takes a command such as 'ssh {{}}', and got {shell}"))?;
+        if !shell.contains(HOST_PLACEHOLDER) {
+            remote_shell.push(HOST_PLACEHOLDER.to_owned());
+        }
+        let names = [flags::RSH, flags::REMOTE_PROGRAM, flags::TIMEOUT].into_iter();
+        Ok(Self {
+            addresses: paths
+                .iter()
+                .map(|path| Address::parse(path))
+                .collect::<Result<_, _>>()?,
+            timeout: value_of(flags::TIMEOUT).map_or(Ok(DEFAULT_TIMEOUT), parse_timeout)?,
+            typed: names
+                .filter_map(|name| Some((format!("--{name}"), value_of(name)?.to_owned())))
+                .collect(),
+            remote_shell,
+            remote_program: value_of(flags::REMOTE_PROGRAM)
+                .unwrap_or("storescope")
+                .to_owned(),
+        })
+    }
+
+    /// Returns the command that runs this program for a node. It has no path and no option, because
+    /// ssh would pass them to a shell.
+    pub fn command_for(&self, address: &Address) -> std::io::Result<Command> {
+        let mut command = match &address.host {
+            None => Command::new(std::env::current_exe()?),
+            Some(host) => {
+                let mut words = self
+                    .remote_shell
+                    .iter()
+                    .map(|word| word.replace(HOST_PLACEHOLDER, host));
+                let mut command = Command::new(words.next().unwrap_or_default());
+                command.args(words).arg(&self.remote_program);
+                command
+            }
+        };
+        command.arg(SERVE_COMMAND);
+        Ok(command)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn hosts_are_told_from_paths() {
+        for (typed, host) in [
+            ("kafka@k1:/data:1", Some("kafka@k1")),
+            ("pod/kafka-0:/data", Some("pod/kafka-0")),
+            ("[::1]:data", Some("::1")),
+            (r"C:\data", None),
+            ("./k1:data", None),
+            ("/copies/12:30", None),
+        ] {
+            assert_eq!(
+                Address::parse(typed.as_ref()).unwrap().host.as_deref(),
+                host
+            );
+        }
+        assert!(Address::parse("-oProxyCommand=x:data".as_ref()).is_err());
+    }
+
+    #[test]
+    fn an_undo_file_has_one_name_for_each_node() {
+        let stem = |typed: &str| Address::parse(typed.as_ref()).unwrap().file_stem();
+        assert_eq!(stem("k1:./data/"), stem("k1:data"));
+        assert_ne!(stem("k1:a/b"), stem("k1:a-b"));
+    }
+}

@@ -1,0 +1,75 @@
+//! The two files that a repair of all nodes leaves for `guard`. The brokers ignore them.
+
+use crate::clock::now_ms;
+use sha2::{Digest, Sha256};
+use std::fs;
+use std::path::{Path, PathBuf};
+use storescope::decode::hex;
+use storescope::store::{Store, StorePath};
+
+/// It exists from before the first change until all nodes are verified, and names the undo file.
+pub const INTERRUPTED: &str = ".storescope-repair";
+/// It says that no other node has what this one lacks, and holds the [`fingerprint`] of the files
+/// for which that is true.
+pub const EQUAL: &str = ".storescope-equal";
+
+pub fn is_interrupted(store: &Store) -> bool {
+    store.get(&StorePath::new(INTERRUPTED)).is_some()
+}
+
+/// Returns the folder of a store that has the mark of an interrupted repair.
+pub fn interrupted_folder(store: &Store) -> Option<PathBuf> {
+    let mark = store.get(&StorePath::new(INTERRUPTED))?.host_path()?;
+    Some(Path::new(mark).parent()?.to_owned())
+}
+
+pub struct InterruptedRepair {
+    /// The path of its undo file, or why the mark could not be read.
+    pub undo_file: String,
+    /// It lets `guard` start the node after this interruption, and after no later one.
+    pub token: String,
+}
+
+/// Reads the mark of an interrupted repair in one of these directories.
+pub fn interrupted_repair(directories: &[PathBuf]) -> Option<InterruptedRepair> {
+    let mut marks = directories.iter().map(|folder| folder.join(INTERRUPTED));
+    let mark = marks.find(|mark| mark.exists())?;
+    let content =
+        fs::read_to_string(&mark).unwrap_or_else(|error| format!("{}: {error}", mark.display()));
+    Some(InterruptedRepair {
+        undo_file: content.lines().next().unwrap_or_default().to_owned(),
+        token: hex(&Sha256::digest(&content)[..6]),
+    })
+}
+
+/// Returns the content of that mark: the undo file and the time, each on a line.
+pub fn describe_repair(undo_file: &Path) -> String {
+    format!("{}\n{}\n", undo_file.display(), now_ms().unwrap_or(0))
+}
+
+/// Returns true if the files are as a repair of all nodes has left them.
+pub fn is_equal_to_other_nodes(store: &Store) -> bool {
+    store.get(&StorePath::new(EQUAL)).is_some_and(|mark| {
+        let expected = fingerprint(store).into_bytes();
+        let mut found = vec![0; expected.len()];
+        // The store records a failed read, which `guard` reports.
+        mark.size() == found.len() as u64
+            && mark.read_exact_at(0, &mut found).is_ok()
+            && found == expected
+    })
+}
+
+/// Identifies the sizes and times of a store's files. Every startup changes some.
+pub fn fingerprint(store: &Store) -> String {
+    let mut hash = Sha256::new();
+    for (path, file) in store.files() {
+        if file.size() > 0 && ![INTERRUPTED, EQUAL].contains(&path.name()) {
+            hash.update(format!(
+                "{path} {} {}\n",
+                file.size(),
+                file.modified().unwrap_or(0)
+            ));
+        }
+    }
+    hex(&hash.finalize())
+}

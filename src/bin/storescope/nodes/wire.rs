@@ -1,0 +1,236 @@
+//! Sends messages over a pair of pipes, and notices if the other side is gone, silent or garbled.
+//!
+//! | bytes | content of a frame, little-endian |
+//! |---|---|
+//! | 4 | the length of the message, or 0 in a heartbeat |
+//! | 4 | the length of the attachment |
+//! | 4 | the CRC-32 of both |
+//! | 4 | the MiB that the sender has read for its current work |
+//! | 4 | the CRC-32 of the above |
+//! | | the message as deflated JSON, and the attachment |
+
+use miniz_oxide::{deflate, inflate};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use std::io::{self, Read, Write};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
+use std::sync::mpsc::{self, Receiver, RecvTimeoutError, Sender};
+use std::thread;
+use std::time::Duration;
+
+const HEARTBEAT_INTERVAL: Duration = Duration::from_millis(500);
+const MAX_BYTES: usize = 512 << 20;
+/// A long frame counts as a sign of life after each part of this size.
+const PART_BYTES: usize = 64 << 10;
+
+pub trait Message: Serialize + DeserializeOwned {
+    /// Returns the bytes that are sent as they are, and not as JSON.
+    fn attachment(&mut self) -> Option<&mut Vec<u8>>;
+}
+
+#[derive(Debug)]
+pub enum WireError {
+    Closed,
+    Silent,
+    Garbled,
+    /// The other side began with this line instead of its greeting.
+    Greeting(String),
+}
+
+impl From<io::Error> for WireError {
+    fn from(_: io::Error) -> Self {
+        Self::Closed
+    }
+}
+
+#[derive(Default)]
+struct Frame {
+    message: Vec<u8>,
+    attachment: Vec<u8>,
+}
+
+enum Event {
+    /// The other side is alive, and has read this many MiB.
+    Alive(u32),
+    Frame(Frame),
+    Failed(WireError),
+}
+
+/// Each direction has a thread, so that neither a full pipe nor long work stops the heartbeats.
+pub struct Wire {
+    outgoing: Sender<Frame>,
+    incoming: Receiver<Event>,
+    mib_read: Arc<AtomicU32>,
+    pub timeout: Duration,
+}
+
+impl Wire {
+    /// Begins to use the pipes. The other side must first send the line `greeting`, if there is one.
+    pub fn new(
+        mut input: impl Read + Send + 'static,
+        mut output: impl Write + Send + 'static,
+        greeting: Option<String>,
+        timeout: Duration,
+    ) -> io::Result<Self> {
+        let (events, incoming) = mpsc::channel();
+        thread::Builder::new().spawn(move || {
+            let Err(error) = read_frames(&mut input, greeting, &events);
+            events.send(Event::Failed(error))
+        })?;
+        let (outgoing, frames) = mpsc::channel();
+        let mib_read = Arc::new(AtomicU32::new(0));
+        let progress = mib_read.clone();
+        // A write fails only if the other side has gone, which the reader reports.
+        thread::Builder::new().spawn(move || -> io::Result<()> {
+            loop {
+                let frame = match frames.recv_timeout(HEARTBEAT_INTERVAL) {
+                    Err(RecvTimeoutError::Disconnected) => return Ok(()),
+                    frame => frame.unwrap_or_default(),
+                };
+                write_frame(&mut output, &frame, progress.load(Relaxed))?;
+            }
+        })?;
+        Ok(Self {
+            outgoing,
+            incoming,
+            mib_read,
+            timeout,
+        })
+    }
+
+    pub fn report_progress(&self, bytes: u64) {
+        self.mib_read.store((bytes >> 20) as u32, Relaxed);
+    }
+
+    /// Queues a message. If the pipe is closed, [`Self::receive`] says why.
+    pub fn send(&self, mut message: impl Message) -> serde_json::Result<()> {
+        const FAST: u8 = 3;
+        let attachment = message.attachment().map(std::mem::take).unwrap_or_default();
+        let message = deflate::compress_to_vec(&serde_json::to_vec(&message)?, FAST);
+        drop(self.outgoing.send(Frame {
+            message,
+            attachment,
+        }));
+        Ok(())
+    }
+
+    /// Waits for the next message. `progress` gets the bytes that the other side has read.
+    pub fn receive<M: Message>(&self, progress: &mut dyn FnMut(u64)) -> Result<M, WireError> {
+        loop {
+            match self.incoming.recv_timeout(self.timeout) {
+                Ok(Event::Alive(mib)) => progress(u64::from(mib) << 20),
+                Ok(Event::Frame(frame)) => return decode(frame),
+                Ok(Event::Failed(error)) => return Err(error),
+                Err(RecvTimeoutError::Timeout) => return Err(WireError::Silent),
+                Err(RecvTimeoutError::Disconnected) => return Err(WireError::Closed),
+            }
+        }
+    }
+
+    /// Closes the outgoing pipe, at which the other side ends.
+    pub fn close(&mut self) {
+        self.outgoing = mpsc::channel().0;
+    }
+}
+
+impl Frame {
+    fn checksum(&self) -> u32 {
+        let mut crc = crc32fast::Hasher::new();
+        crc.update(&self.message);
+        crc.update(&self.attachment);
+        crc.finalize()
+    }
+}
+
+fn decode<M: Message>(frame: Frame) -> Result<M, WireError> {
+    let json = inflate::decompress_to_vec_with_limit(&frame.message, MAX_BYTES)
+        .map_err(|_| WireError::Garbled)?;
+    let mut message: M = serde_json::from_slice(&json).map_err(|_| WireError::Garbled)?;
+    if let Some(attachment) = message.attachment() {
+        *attachment = frame.attachment;
+    }
+    Ok(message)
+}
+
+fn write_frame(output: &mut impl Write, frame: &Frame, mib_read: u32) -> io::Result<()> {
+    let Frame {
+        message,
+        attachment,
+    } = frame;
+    let fields = [
+        message.len() as u32,
+        attachment.len() as u32,
+        frame.checksum(),
+        mib_read,
+    ];
+    let header = fields.map(u32::to_le_bytes).concat();
+    output.write_all(
+        &[
+            &header,
+            &crc32fast::hash(&header).to_le_bytes()[..],
+            message,
+        ]
+        .concat(),
+    )?;
+    output.write_all(attachment)?;
+    output.flush()
+}
+
+fn read_frames(
+    input: &mut impl Read,
+    greeting: Option<String>,
+    events: &Sender<Event>,
+) -> Result<std::convert::Infallible, WireError> {
+    if let Some(expected) = greeting {
+        let line = read_line(input)?;
+        if line != expected {
+            return Err(WireError::Greeting(line));
+        }
+    }
+    let report = |event| events.send(event).map_err(|_| WireError::Closed);
+    loop {
+        let mut header = [[0; 4]; 5];
+        input.read_exact(header.as_flattened_mut())?;
+        let [message, attachment, checksum, mib_read, header_checksum] =
+            header.map(u32::from_le_bytes);
+        if crc32fast::hash(header[..4].as_flattened()) != header_checksum
+            || message.max(attachment) as usize > MAX_BYTES
+        {
+            return Err(WireError::Garbled);
+        }
+        let mut frame = Frame {
+            message: vec![0; message as usize],
+            attachment: vec![0; attachment as usize],
+        };
+        for part in frame
+            .message
+            .chunks_mut(PART_BYTES)
+            .chain(frame.attachment.chunks_mut(PART_BYTES))
+        {
+            input.read_exact(part)?;
+            report(Event::Alive(mib_read))?;
+        }
+        report(match message {
+            _ if frame.checksum() != checksum => return Err(WireError::Garbled),
+            0 => Event::Alive(mib_read),
+            _ => Event::Frame(frame),
+        })?;
+    }
+}
+
+/// Reads the first line that is not empty, or the start of a long one.
+fn read_line(input: &mut impl Read) -> io::Result<String> {
+    const MAX_LINE_BYTES: usize = 100;
+    let mut line = Vec::new();
+    for _ in 0..MAX_LINE_BYTES {
+        let mut byte = [0];
+        input.read_exact(&mut byte)?;
+        match byte {
+            [b'\n'] if line.is_empty() => {}
+            [b'\n'] => break,
+            _ => line.extend(byte),
+        }
+    }
+    Ok(String::from_utf8_lossy(&line).into_owned())
+}

@@ -1,0 +1,417 @@
+//! Puts the diagnosis of a cluster into words: a headline, the problems, the steps and some notes.
+
+use crate::advice::ClusterDiagnosis;
+use crate::advice::replicas::{ClusterCause, ClusterProblem, Need};
+use crate::contents::node_report::Translations;
+use crate::contents::replicas::{ComparedLog, Refusal, ReplicaComparison};
+use crate::facts;
+use crate::language::escape::shell_word;
+use crate::language::{Language, Sentence, keys};
+use crate::model::result::advice::{AdvisedAction, StatedProblem};
+use crate::model::{Fact, Facts, Location};
+use crate::store::StorePath;
+use crate::view_model::summary::{DescribedStep, Invocation, ShellCommand};
+use std::collections::BTreeSet;
+
+/// A sentence names this many logs or nodes, and counts the rest.
+const MAX_NAMES: usize = 4;
+
+pub struct ClusterWords<'w> {
+    pub diagnosis: &'w ClusterDiagnosis<'w>,
+    pub language: Language,
+    /// How a command names the nodes. Its undo file is a folder.
+    pub invocation: &'w Invocation,
+    /// True if the nodes have just been repaired.
+    pub is_repaired: bool,
+}
+
+/// Returns the invocation that names the nodes as the comparison does.
+pub fn invocation_for(comparison: &ReplicaComparison) -> Invocation {
+    Invocation {
+        paths: comparison
+            .nodes
+            .iter()
+            .map(|node| node.name.clone())
+            .collect(),
+        undo_file: "undo".to_owned(),
+        ..Invocation::default()
+    }
+}
+
+/// Returns `storescope repair --all-nodes` with `option`, whose value is the undo folder.
+pub fn repair_command(invocation: &Invocation, option: &str) -> ShellCommand {
+    let folder = shell_word(&invocation.undo_file);
+    let mut command = invocation.command("repair", &[&format!("{option} {folder}")]);
+    command.words.insert(1, "--all-nodes".to_owned());
+    command
+}
+
+impl ClusterWords<'_> {
+    pub fn headline(&self) -> Sentence {
+        let (diagnosis, comparison) = (self.diagnosis, self.diagnosis.comparison);
+        let (lost, remaining) = diagnosis.lost();
+        let saved = lost.saturating_sub(remaining);
+        let key = match diagnosis.action() {
+            _ if diagnosis.is_refused() => keys::CLUSTER_HEAD_REFUSED,
+            _ if self.advises_repair() && saved > 0 => keys::CLUSTER_HEAD_SAVES,
+            _ if self.advises_repair() => keys::CLUSTER_HEAD_REPAIR,
+            _ if diagnosis.has(ClusterCause::Altered) || diagnosis.has(ClusterCause::Recreated) => {
+                keys::REPLICAS_NOT_EQUAL
+            }
+            _ if diagnosis.has(ClusterCause::Unequal) => keys::CLUSTER_HEAD_UNEQUAL,
+            action if action != AdvisedAction::Start => keys::CLUSTER_HEAD_NOT_READY,
+            _ if diagnosis.has(ClusterCause::Absent) => keys::CLUSTER_HEAD_ABSENT,
+            _ if lost > 0 => keys::CLUSTER_HEAD_LOSES,
+            _ if diagnosis.has(ClusterCause::Lagging) => keys::CLUSTER_HEAD_LAGGING,
+            _ if comparison.uncompared_logs().next().is_some() => keys::REPLICAS_SAME_WHERE_SHARED,
+            _ => keys::REPLICAS_SAME,
+        };
+        self.sentence(
+            key,
+            facts! { lost = self.messages(lost), saved = saved, nodes = comparison.nodes.len() },
+        )
+    }
+
+    /// A node's own problem that has outlasted one repair would outlast another.
+    fn need_of(&self, problem: &ClusterProblem<'_>) -> Need {
+        match (problem.need(), problem.cause) {
+            (Need::Repair, ClusterCause::Own(_)) if self.is_repaired => Need::OwnSteps,
+            (need, _) => need,
+        }
+    }
+
+    fn with_need(&self, need: Need) -> impl Iterator<Item = (usize, &ClusterProblem<'_>)> {
+        let problems = self.diagnosis.problems.iter().enumerate();
+        problems.filter(move |(_, problem)| self.need_of(problem) == need)
+    }
+
+    fn advises_repair(&self) -> bool {
+        self.with_need(Need::Repair).next().is_some()
+    }
+
+    pub fn causes(&self) -> Vec<Sentence> {
+        let problems = self.diagnosis.problems.iter();
+        problems
+            .map(|problem| self.sentence(texts_of(problem.cause).1, self.facts_of(problem)))
+            .collect()
+    }
+
+    /// Returns the problems as the JSON output has them. Their places are the logs.
+    pub(super) fn stated_problems(&self) -> Vec<StatedProblem> {
+        let problems = self.diagnosis.problems.iter().zip(self.causes());
+        let stated = problems.map(|(problem, sentence)| StatedProblem {
+            id: texts_of(problem.cause).0.to_owned(),
+            sentence: sentence.to_string(),
+            findings: Vec::new(),
+            places: problem
+                .logs
+                .iter()
+                .map(|log| Location::whole(&StorePath::new(&log.name), 0))
+                .collect(),
+            lost: problem.lost,
+        });
+        stated.collect()
+    }
+
+    fn facts_of(&self, problem: &ClusterProblem<'_>) -> Facts {
+        let comparison = self.diagnosis.comparison;
+        let mut facts = facts! {
+            logs = self.list(problem.logs.iter().map(|log| &*log.name)),
+            nodes = self.list(problem.nodes.iter().map(|node| self.name(*node))),
+            count = problem.nodes.len(),
+        };
+        if let Some(lost @ 1..) = problem.lost.as_it_is {
+            facts.extend(facts! { lost = self.messages(lost) });
+        }
+        let first = problem.logs.first();
+        facts.extend(match (problem.cause, first) {
+            (ClusterCause::MetadataFork(offset), _) => facts! { offset = offset },
+            (ClusterCause::Altered, Some(log)) => facts! { log = Fact::path(&log.name), n = log.altered, offset = log.altered_at.unwrap_or(0) },
+            (ClusterCause::Holes, Some(log)) => facts! { offset = log.repair.holes.first().map_or(0, |hole| hole.start) },
+            (ClusterCause::Recreated, _) => facts! { logs = self.list(comparison.recreated.iter().map(String::as_str)) },
+            (ClusterCause::Absent, _) => facts! {
+                ids = self.list(comparison.absent_nodes.iter().map(String::as_str)),
+                n = comparison.absent_nodes.len().max(comparison.unnamed_absent_nodes),
+            },
+            (ClusterCause::Own(own), _) => facts! { problem = self.translated(&own.sentence).to_owned() },
+            _ => facts! {},
+        });
+        facts
+    }
+
+    /// Returns what to do. Each step assumes that those before it were done.
+    pub fn steps(&self) -> Vec<DescribedStep> {
+        let mut steps = Vec::new();
+        for (index, problem) in self
+            .with_need(Need::Obstacle)
+            .chain(self.with_need(Need::Decision))
+        {
+            let sentences = match texts_of(problem.cause).2 {
+                Some(key) => vec![self.sentence(key, self.facts_of(problem))],
+                None => problem
+                    .logs
+                    .iter()
+                    .filter_map(|log| self.way_past_refusal(log))
+                    .collect(),
+            };
+            steps.extend(
+                sentences
+                    .into_iter()
+                    .map(|sentence| step(sentence, vec![index], None)),
+            );
+        }
+        let indexes = |need| self.with_need(need).map(|(index, _)| index).collect();
+        if self.diagnosis.is_refused() {
+            let command = self.invocation.command("replicas", &[]);
+            steps.push(step(
+                self.sentence(keys::CLUSTER_STEP_AGAIN, facts! {}),
+                indexes(Need::Obstacle),
+                Some(command),
+            ));
+            return steps;
+        }
+        if self.advises_repair() {
+            steps.push(self.repair_step());
+        }
+        let nodes = self
+            .with_need(Need::OwnSteps)
+            .flat_map(|(_, problem)| &problem.nodes);
+        let names: BTreeSet<_> = nodes.map(|node| self.name(*node)).collect();
+        if !names.is_empty() {
+            let facts = facts! { nodes = names.into_iter().collect::<Vec<_>>().join(", ") };
+            steps.push(step(
+                self.sentence(keys::CLUSTER_STEP_OWN, facts),
+                indexes(Need::OwnSteps),
+                None,
+            ));
+        }
+        steps.extend(self.startup_steps());
+        steps
+    }
+
+    /// Returns the step that repairs all nodes.
+    pub fn repair_step(&self) -> DescribedStep {
+        let logs = self.diagnosis.comparison.logs.iter();
+        let mut facts = facts! {};
+        if let bytes @ 1.. = logs
+            .map(|log| log.repair.bytes)
+            .fold(0, u64::saturating_add)
+        {
+            facts = facts! { bytes = bytes };
+        }
+        let mut sentence = self.sentence(keys::CLUSTER_STEP_REPAIR, facts);
+        if self.invocation.is_archived {
+            sentence = sentence.then(self.sentence(keys::CLUSTER_STEP_NAME_NODES, facts! {}));
+        }
+        let problems = self
+            .with_need(Need::Repair)
+            .map(|(index, _)| index)
+            .collect();
+        step(
+            sentence,
+            problems,
+            Some(repair_command(self.invocation, "--in-place --undo")),
+        )
+    }
+
+    fn startup_steps(&self) -> Vec<DescribedStep> {
+        let key = if self.advises_repair() {
+            keys::CLUSTER_STEP_START_REPAIRED
+        } else {
+            keys::CLUSTER_STEP_START
+        };
+        let mut steps = vec![DescribedStep {
+            starts_broker: true,
+            ..step(self.sentence(key, facts! {}), Vec::new(), None)
+        }];
+        // The offsets in a node's own steps are those of its copy as it is.
+        let nodes = self
+            .diagnosis
+            .comparison
+            .nodes
+            .iter()
+            .filter(|_| !self.advises_repair());
+        for own in nodes.filter_map(|node| node.report.after_startup.as_ref()) {
+            let known = || steps.iter().flat_map(|step| &step.commands);
+            let new = own
+                .commands
+                .iter()
+                .filter(|words| known().all(|command| command.words != **words));
+            let commands: Vec<_> = new
+                .map(|words| ShellCommand {
+                    subcommand: None,
+                    words: words.clone(),
+                })
+                .collect();
+            let sentence = Sentence::plain(self.translated(&own.sentence));
+            let is_new =
+                own.commands.is_empty() && steps.iter().all(|step| step.sentence != sentence);
+            if is_new || !commands.is_empty() {
+                steps.push(DescribedStep {
+                    commands,
+                    ..step(sentence, Vec::new(), None)
+                });
+            }
+        }
+        steps
+    }
+
+    /// Says how to get past the refusal of a log, if it has one.
+    pub fn way_past_refusal(&self, log: &ComparedLog) -> Option<Sentence> {
+        let name = |node| Fact::path(self.name(node));
+        let refusal = log.repair.refusal?;
+        let (key, mut facts) = match refusal {
+            Refusal::Unrelated { .. } => (keys::CLUSTER_STEP_CHOOSE, facts! {}),
+            Refusal::NoWinner { offset, .. } => {
+                (keys::CLUSTER_STEP_CHOOSE, facts! { offset = offset })
+            }
+            Refusal::Detached {
+                end, other, start, ..
+            } => (
+                keys::CLUSTER_STEP_JOIN,
+                facts! { offset = end.saturating_sub(1), other = name(other), file = format!("{start:020}") },
+            ),
+            Refusal::StaleFolder { .. } => (keys::CLUSTER_STEP_STALE, facts! {}),
+            Refusal::OtherEpochs { other, .. } => {
+                (keys::CLUSTER_STEP_EPOCHS, facts! { other = name(other) })
+            }
+        };
+        facts.extend(facts! { log = Fact::path(&log.name), node = name(refusal.node()) });
+        Some(self.sentence(key, facts))
+    }
+
+    /// Says what the comparison has left out.
+    pub fn notes(&self) -> Vec<Sentence> {
+        let comparison = self.diagnosis.comparison;
+        let logs = |test: fn(&&ComparedLog) -> bool| {
+            self.list(comparison.logs.iter().filter(test).map(|log| &*log.name))
+        };
+        let running = comparison.nodes.iter().filter(|node| node.running);
+        let notes = [
+            (
+                keys::CLUSTER_NOTE_RUNNING,
+                self.list(running.map(|node| &*node.name)),
+            ),
+            (
+                keys::REPLICAS_UNCOMPARED,
+                self.list(comparison.uncompared_logs()),
+            ),
+            (
+                keys::CLUSTER_NOTE_PARTIAL,
+                logs(|log| log.compared_from.is_some()),
+            ),
+            (
+                keys::CLUSTER_NOTE_ESTIMATED,
+                logs(|log| log.estimated && !log.metadata),
+            ),
+            (
+                keys::CLUSTER_NOTE_FETCHING,
+                logs(|log| !log.repair.fetching.is_empty()),
+            ),
+        ];
+        let notes = notes.into_iter().filter(|(_, names)| !names.is_empty());
+        notes
+            .map(|(key, names)| self.sentence(key, facts! { logs = names.clone(), nodes = names }))
+            .collect()
+    }
+
+    fn name(&self, node: usize) -> &str {
+        self.diagnosis
+            .comparison
+            .nodes
+            .get(node)
+            .map_or("", |node| &node.name)
+    }
+
+    fn list<'n>(&self, mut names: impl Iterator<Item = &'n str>) -> String {
+        let first = names
+            .by_ref()
+            .take(MAX_NAMES)
+            .collect::<Vec<_>>()
+            .join(", ");
+        match names.count() {
+            0 => first,
+            more => self.language.plain(
+                keys::REPLICAS_MORE_LOGS,
+                &facts! { names = first, n = more },
+            ),
+        }
+    }
+
+    fn messages(&self, count: u64) -> String {
+        self.sentence(keys::CLUSTER_MESSAGES, facts! { n = count })
+            .to_string()
+    }
+
+    fn translated<'t>(&self, text: &'t Translations) -> &'t str {
+        text.get(self.language.tag())
+            .or(text.values().next())
+            .map_or("", String::as_str)
+    }
+
+    /// For Kafka, the text `<key>.partitions` is used if it exists.
+    fn sentence(&self, key: &str, facts: Facts) -> Sentence {
+        let variant = self
+            .language
+            .find_sentence(&format!("{key}.partitions"), &facts);
+        let variant = variant.filter(|_| self.diagnosis.comparison.has_partitions);
+        variant.unwrap_or_else(|| self.language.sentence(key, &facts))
+    }
+}
+
+fn step(sentence: Sentence, problems: Vec<usize>, command: Option<ShellCommand>) -> DescribedStep {
+    DescribedStep {
+        sentence,
+        problems,
+        commands: command.into_iter().collect(),
+        ..DescribedStep::default()
+    }
+}
+
+/// Returns the id of a cause, its text, and the text of its own step.
+fn texts_of(cause: ClusterCause<'_>) -> (&str, &'static str, Option<&'static str>) {
+    use ClusterCause as Cause;
+    match cause {
+        Cause::MetadataFork(_) => (
+            "metadata-fork",
+            keys::REPLICAS_FORKED,
+            Some(keys::NEXT_NODES_FORKED),
+        ),
+        Cause::Unconfirmed => (
+            "unconfirmed",
+            keys::REPLICAS_UNRELATED,
+            Some(keys::REPLICAS_CONFIRM),
+        ),
+        Cause::Refused(Refusal::Unrelated { .. }) => {
+            ("no-common-entry", keys::CLUSTER_UNRELATED, None)
+        }
+        Cause::Refused(Refusal::NoWinner { .. }) => ("no-winner", keys::CLUSTER_NO_WINNER, None),
+        Cause::Refused(Refusal::Detached { .. }) => ("detached", keys::CLUSTER_DETACHED, None),
+        Cause::Refused(Refusal::StaleFolder { .. }) => ("stale-folder", keys::CLUSTER_STALE, None),
+        Cause::Refused(Refusal::OtherEpochs { .. }) => ("other-epochs", keys::CLUSTER_EPOCHS, None),
+        Cause::Interrupted => ("interrupted-repair", keys::CLUSTER_INTERRUPTED, None),
+        Cause::Fork => ("fork", keys::CLUSTER_FORK, None),
+        Cause::Incomplete => ("incomplete-copies", keys::CLUSTER_INCOMPLETE, None),
+        Cause::Lagging => ("lagging-copies", keys::CLUSTER_LAGGING, None),
+        Cause::Unequal => (
+            "unequal-copies",
+            keys::CLUSTER_UNEQUAL,
+            Some(keys::CLUSTER_STEP_STOP),
+        ),
+        Cause::Holes => ("damaged-everywhere", keys::CLUSTER_HOLES, None),
+        Cause::LostTail => ("missing-tail", keys::CLUSTER_LOST_TAIL, None),
+        Cause::Altered => (
+            "altered",
+            keys::CLUSTER_ALTERED,
+            Some(keys::REPLICAS_ALTERED),
+        ),
+        Cause::Recreated => ("recreated", keys::REPLICAS_RECREATED, None),
+        Cause::Absent => (
+            "absent-nodes",
+            keys::CLUSTER_ABSENT,
+            Some(keys::CLUSTER_STEP_ADD),
+        ),
+        Cause::FailedStartup => ("failed-startup", keys::CLUSTER_FAILS, None),
+        Cause::Own(problem) => (&problem.id, keys::CLUSTER_OWN, None),
+    }
+}
