@@ -4,6 +4,7 @@ use super::grounds::{Doubt, Grounds};
 use crate::model::effect::ClaimSubject;
 use crate::model::harm::Harm;
 use crate::model::result::advice::AdvisedAction;
+use crate::model::result::claim::ClaimState;
 use crate::model::result::plan::Plan;
 use crate::model::result::problem::{Problem, Remedy};
 use crate::model::{Finding, ids};
@@ -46,6 +47,8 @@ pub(crate) enum StepKind {
     CheckLimits,
     /// The earlier steps change the store or the settings, so the analysis must be repeated.
     AnalyseAgain,
+    /// The node has crashed, and its replicas may have gone down with it.
+    CompareNodes,
     /// There is no copy to restore, and the later steps do without one.
     WithoutCopy,
     /// There is no copy to restore, and the broker cannot serve without one.
@@ -124,6 +127,11 @@ impl Grounds<'_> {
 
     fn steps_to_startup(&self) -> Vec<AdvisedStep> {
         let mut steps = self.steps_in(Phase::Export);
+        // This precedes the repairs, because a filler would replace what another node still has.
+        steps.extend(self.needs_comparison().then(|| AdvisedStep {
+            kind: StepKind::CompareNodes,
+            problems: self.indexes_where(Problem::is_log_fault),
+        }));
         let restores = self.steps_in(Phase::Restore);
         if !restores.is_empty() {
             let stops = |it: &Finding| it.harm() == Some(Harm::FailedStartup);
@@ -153,6 +161,16 @@ impl Grounds<'_> {
         let later = StepKind::Start(self.remedies_by_kind(Phase::AfterStartup));
         steps.push(follow_up(&self.steps_in(Phase::AfterStartup), later));
         steps
+    }
+
+    /// Returns true if replicas that were not given may have lost another tail than this node. Its
+    /// own files need not show that.
+    fn needs_comparison(&self) -> bool {
+        let mut claims = self.unrepaired.iter().flat_map(|plan| &plan.claims);
+        let is_compared = claims.any(|claim| {
+            claim.subject == ClaimSubject::OtherNodes && claim.state != ClaimState::Unchecked
+        });
+        self.outcome.follows_crash() && self.basis.has_replicas() && !is_compared
     }
 
     fn intact_messages_that_stay_lost(&self) -> u64 {

@@ -8,7 +8,6 @@ use crate::input;
 use crate::lab::SimulationError;
 use crate::model::{Outcome, Progress};
 use crate::planner::unrepaired::assess_unrepaired;
-use crate::view_model::summary::happened::is_crash;
 
 /// One store before an unattended startup. It is faster than an [`Analysis`], because it leaves out
 /// the side effects of the startup.
@@ -62,7 +61,7 @@ impl GuardAnalysis {
 
     /// Returns true if the broker treats its last shutdown as a crash.
     pub fn has_crashed(&self) -> Result<bool, BadRequest> {
-        Ok(is_crash(self.startup(&mut drop)?))
+        Ok(self.startup(&mut drop)?.follows_crash())
     }
 
     /// Returns true if retention will delete log files within an hour of the startup.

@@ -15,7 +15,7 @@ use crate::model::result::outcome::EndKind;
 use crate::model::versions::release::VersionSource;
 use crate::view_model::Tone;
 use crate::view_model::results::{consumer_offsets, losses, reconcile, startup_time};
-use crate::view_model::summary::happened::{is_crash, what_happened};
+use crate::view_model::summary::happened::what_happened;
 use crate::view_model::summary::{Summary, amount, edited_notice};
 
 /// The first page shows at most this many warnings and topics. The appendix has the rest.
@@ -67,7 +67,7 @@ pub(super) fn write_first_page(
     write_warnings(report, summary, document);
     let notes = [method]
         .into_iter()
-        .chain(is_crash(outcome).then_some(keys::REPORT_COPIED));
+        .chain(outcome.follows_crash().then_some(keys::REPORT_COPIED));
     let notes = notes.map(|key| report.sentence(key, &facts! {}));
     document.push(Block::SmallPrint(join_sentences(notes)));
 }
@@ -80,7 +80,7 @@ fn incident(report: &ReportContext<'_>, summary: &Summary) -> [Sentence; 3] {
     let amount = |ledger: Option<&Ledger>, n| {
         amount(n, ledger.is_some_and(Ledger::is_lower_bound), language)
     };
-    let stop = match (is_crash(outcome), summary.causes.len()) {
+    let stop = match (outcome.follows_crash(), summary.causes.len()) {
         (true, 0) => keys::INCIDENT_CRASH,
         (true, _) => keys::INCIDENT_CRASH_PROBLEMS,
         (false, 0) => keys::INCIDENT_STOP,
@@ -175,7 +175,7 @@ fn title(report: &ReportContext<'_>, summary: &Summary) -> String {
     };
     let cost = report.sentence(cost, &facts! { destroyed = destroyed, intact = intact });
     let day = last_write(report).map(|time| report.language.day(time, true));
-    let key = match is_crash(outcome) {
+    let key = match outcome.follows_crash() {
         true => keys::REPORT_TITLE_CRASH,
         false => keys::REPORT_TITLE_STORE,
     };

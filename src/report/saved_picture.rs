@@ -13,7 +13,6 @@ use crate::view_model::diagram::pin::Pins;
 use crate::view_model::diagram::tracks::{self, TrackOptions};
 use crate::view_model::layout::lane_filter::QueueRowFilter;
 use crate::view_model::layout::timeline::TimelineLayout;
-use crate::view_model::summary::happened::is_crash;
 use crate::view_model::summary::{Summary, consequence, edited_notice, summary};
 
 /// What a saved picture shows besides the tracks.
@@ -121,7 +120,7 @@ pub(super) fn heading_lines(
     picture: &PictureOptions<'_>,
     language: Language,
 ) -> Vec<(&'static str, String)> {
-    let title = match is_crash(outcome) {
+    let title = match outcome.follows_crash() {
         true => keys::PICTURE_TITLE_CRASH,
         false => keys::PICTURE_TITLE,
     };

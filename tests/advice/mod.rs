@@ -13,6 +13,8 @@ mod claims;
 #[cfg(unix)]
 mod commands;
 #[cfg(unix)]
+mod crashed_replicas;
+#[cfg(unix)]
 mod flipped_bits;
 #[cfg(unix)]
 mod following;

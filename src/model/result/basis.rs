@@ -1,6 +1,7 @@
 //! The premises on which advice rests, and how each of them is known.
 
 use crate::facts;
+use crate::model::ids::node_roles;
 use crate::model::replay::fact::Facts;
 use serde::{Deserialize, Serialize};
 
@@ -106,6 +107,11 @@ impl Basis {
             (Subject::Space, &self.space),
             (Subject::Owners, &self.owners),
         ]
+    }
+
+    /// Returns true if the files, the settings or an option show that the node has replicas.
+    pub(crate) fn has_replicas(&self) -> bool {
+        ![node_roles::ONLY_COPY, node_roles::UNKNOWN].contains(&self.role.id.as_str())
     }
 
     /// Returns the subjects whose possible values lead to different actions.

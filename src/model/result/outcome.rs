@@ -6,6 +6,7 @@ use super::losses::LossCount;
 use super::partition::PartitionFate;
 use crate::model::effect::Cure;
 use crate::model::finding::{Finding, Severity};
+use crate::model::ids::RuleRole;
 use crate::model::ids::file_roles;
 use crate::model::replay::fact::{Fact, Facts};
 use crate::model::replay::map::StoreMap;
@@ -81,6 +82,12 @@ pub struct Outcome {
 }
 
 impl Outcome {
+    /// Returns true if the broker treats its last shutdown as a crash.
+    pub(crate) fn follows_crash(&self) -> bool {
+        let mut steps = self.trace.steps.iter();
+        steps.any(|step| RuleRole::of(&step.rule) == RuleRole::FindsCrash)
+    }
+
     /// Creates the outcome of a successful startup that changes nothing. A broker then fills in the
     /// other fields.
     pub fn of(broker: BrokerUsed) -> Self {

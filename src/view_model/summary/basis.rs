@@ -80,17 +80,11 @@ pub(super) fn unflushed_caveat(context: &SummaryContext<'_>) -> Option<Sentence>
     Some(context.sentence(keys::BASIS_UNFLUSHED, &facts! { time = time }))
 }
 
-/// Says that a replica can have the messages that never reached this node's disk. The files look
-/// healthy without them, so no other part of the advice to start mentions a replica.
+/// Says that a replica can have the messages that never reached this node's disk. A node that is
+/// known to have replicas gets a step instead.
 pub(super) fn replica_ahead_caveat(context: &SummaryContext<'_>) -> Option<Sentence> {
-    const POSSIBLE_MASTERS: [&str; 3] = [
-        node_roles::UNKNOWN,
-        node_roles::SYNC_MASTER,
-        node_roles::COPIES,
-    ];
     let basis = context.diagnosis.basis();
-    let may_lag =
-        basis.unflushed_after.is_some() && POSSIBLE_MASTERS.contains(&basis.role.id.as_str());
+    let may_lag = basis.unflushed_after.is_some() && basis.role.id == node_roles::UNKNOWN;
     (may_lag && context.diagnosis.action() == AdvisedAction::Start)
         .then(|| context.text(keys::BASIS_REPLICA_AHEAD))
 }

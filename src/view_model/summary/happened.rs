@@ -19,11 +19,6 @@ pub fn what_happened(outcome: &Outcome, language: Language) -> Option<Sentence> 
     Some(shutdown.then(recovery_work(outcome, language)))
 }
 
-/// Returns true if the broker treats its last shutdown as a crash.
-pub(crate) fn is_crash(outcome: &Outcome) -> bool {
-    shutdown_key(outcome) == Some(keys::HAPPENED_CRASH)
-}
-
 fn shutdown_key(outcome: &Outcome) -> Option<&'static str> {
     (outcome.trace.steps.iter()).find_map(|step| match RuleRole::of(&step.rule) {
         RuleRole::FindsCrash => Some(keys::HAPPENED_CRASH),

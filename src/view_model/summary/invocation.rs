@@ -6,6 +6,10 @@ use std::fmt;
 
 /// The option with which a command answers for the store after its repair.
 pub(super) const AFTER_REPAIR: &str = "--after-repair";
+/// Stands for the other nodes in a command.
+const OTHER_NODES: &str = "HOST:PATH...";
+/// The options of one node that also hold for the others.
+const OPTIONS_OF_ALL_NODES: [&str; 3] = ["--broker", "--at", "--disk-usage"];
 
 /// How a command names the store. By default it has the placeholder `STORE`, and no options.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -55,6 +59,35 @@ impl Invocation {
             subcommand: Some(name),
             words,
         }
+    }
+
+    /// Returns the command that compares this node with the others.
+    pub(super) fn comparison_command(&self) -> ShellCommand {
+        self.for_all_nodes("replicas")
+    }
+
+    /// Returns the command that makes the copies on all nodes equal.
+    pub fn repair_command_for_all_nodes(&self) -> ShellCommand {
+        let mut command = self.for_all_nodes("repair");
+        command.words.insert(1, "--all-nodes".to_owned());
+        command.words.push("--in-place --undo undo".to_owned());
+        command
+    }
+
+    /// Each node finds its own settings, so this node's are left out. A node with several
+    /// directories is named by its settings file.
+    fn for_all_nodes(&self, name: &'static str) -> ShellCommand {
+        let mut shared = self.clone();
+        let settings = self.options.iter().rfind(|(option, _)| option == "--conf");
+        if let Some((_, file)) = settings.filter(|_| self.paths.len() > 1) {
+            shared.paths = vec![file.clone()];
+        }
+        shared.paths.push(OTHER_NODES.to_owned());
+        shared.other_stores.clear();
+        shared
+            .options
+            .retain(|(option, _)| OPTIONS_OF_ALL_NODES.contains(&option.as_str()));
+        shared.command(name, &[])
     }
 
     /// Returns the `repair` command for the plan with this number, or else for the advised one. It

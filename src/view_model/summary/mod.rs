@@ -114,6 +114,13 @@ impl Summary {
         rest.cloned().fold(self.headline.clone(), Sentence::then)
     }
 
+    /// Returns the conditions for a view that also shows the steps.
+    pub fn conditions_beside_steps(&self) -> Vec<Sentence> {
+        let mut conditions = self.conditions.clone();
+        conditions.retain(|condition| self.steps.iter().all(|step| step.in_prose != *condition));
+        conditions
+    }
+
     /// Returns the numbers of the causes that a step is for.
     pub fn numbers_of(&self, step: &DescribedStep) -> Vec<usize> {
         let is_own = |it: &ListedCause| it.problems.iter().any(|it| step.problems.contains(it));
@@ -205,6 +212,12 @@ impl Diagnosed<'_> {
         let causes = problems::listed_causes(&context);
         let steps = steps::describe_steps(&context, &causes);
         let options = options::plan_comparison_rows(&context);
+        // Where nothing is wrong with this node, the comparison is a condition and no fix.
+        let (notes, fixes): (Vec<_>, Vec<_>) = steps
+            .iter()
+            .partition(|step| step.compares_nodes() && causes.is_empty());
+        let mut conditions = conditions::advice_conditions(&context);
+        conditions.extend(notes.iter().map(|step| step.in_prose.clone()));
         Summary {
             action: self.diagnosis.action(),
             // Advice to start is shown as a warning if it depends on an unsettled premise.
@@ -220,10 +233,10 @@ impl Diagnosed<'_> {
             other_costs: cost_labels::other_costs(&context),
             further_costs: further_costs::describe(&context),
             causes,
-            fix: join_sentences(steps.iter().map(|step| step.in_prose.clone())),
+            fix: join_sentences(fixes.iter().map(|step| step.in_prose.clone())),
             steps,
             is_fix_export: self.diagnosis.exportable_messages().is_some(),
-            conditions: conditions::advice_conditions(&context),
+            conditions,
             lost: context.lost_user_message_count(),
             is_lower_bound: context.is_lower_bound(),
             numbers: options::impact_counts(&context, &options),

@@ -100,7 +100,19 @@ fn with_effects(context: &SummaryContext<'_>, cause: Sentence, problems: &[&Prob
     let consequences = problems
         .first()
         .map(|first| describe_consequences(context, first));
-    with_cost(context, cause, problems).then(consequences.unwrap_or_default())
+    with_cost(context, cause, problems)
+        .then(cost_without_leader(context, problems))
+        .then(consequences.unwrap_or_default())
+}
+
+/// Counts the messages that are safe only if this node fetches them again. A repair that truncates
+/// the log adds to them.
+fn cost_without_leader(context: &SummaryContext<'_>, problems: &[&Problem]) -> Sentence {
+    let costs = total_costs(problems).into_iter().flatten();
+    match costs.map(|cost| cost.of(Harm::Refetch)).max() {
+        Some(n @ 1..) => context.count_sentence(keys::COST_WITHOUT_LEADER, n),
+        _ => Sentence::default(),
+    }
 }
 
 /// Describes the cause of the first of `problems`, and names the others.

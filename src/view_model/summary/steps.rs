@@ -38,6 +38,14 @@ pub struct DescribedStep {
     pub problems: Vec<usize>,
 }
 
+impl DescribedStep {
+    /// Returns true if the step compares this node with its replicas.
+    pub fn compares_nodes(&self) -> bool {
+        let mut commands = self.commands.iter();
+        commands.any(|command| command.subcommand == Some("replicas"))
+    }
+}
+
 /// Where the steps are shown.
 #[derive(Clone, Copy)]
 enum StepForm<'c> {
@@ -169,6 +177,10 @@ impl StepWords<'_> {
             StepKind::Assess => self.add(advice_without_plans(context.outcome, context.language)),
             StepKind::CheckLimits => self.add_limits(),
             StepKind::AnalyseAgain => self.add_command(keys::FIX_AGAIN, facts! {}, "recover", &[]),
+            StepKind::CompareNodes => {
+                let command = context.invocation.comparison_command();
+                self.add_with_command(keys::FIX_COMPARE_NODES, facts! {}, command);
+            }
             StepKind::WithoutCopy => self.add_text(keys::FIX_WITHOUT_COPY),
             StepKind::Salvage => {
                 self.add_command(

@@ -111,13 +111,13 @@ fn saved_capsules(store: &Scratch) -> Vec<PathBuf> {
         .collect()
 }
 
-/// Runs the first command in a hold, with `other` in place of another node's store.
+/// Runs the first command in a hold, with `other` in place of the other nodes.
 fn run_printed_command(store: &Scratch, log: &str, other: &[&Path]) {
     let line = log.lines().find_map(|it| it.strip_prefix("  storescope "));
     let mut command = Command::new(PROGRAM);
     for word in line.unwrap().split(' ') {
         match word {
-            "OTHER_STORE" => command.args(other),
+            "HOST:PATH..." => command.args(other),
             word => command.arg(word),
         };
     }

@@ -117,9 +117,10 @@ impl SummaryScreen {
         if let Some(costs) = &self.summary.further_costs {
             lines.extend(self.wrap_with_label(Some(keys::SCREEN_COST), &costs.to_string()));
         }
-        for condition in &self.summary.conditions {
+        for condition in self.summary.conditions_beside_steps() {
             lines.extend(self.wrap_with_label(Some(keys::SCREEN_NOTE), &condition.to_string()));
         }
+        lines.extend(self.label_first_row(keys::SCREEN_NOTE, self.comparison_rows()));
         if let Some(happened) = what_happened(outcome, self.language) {
             lines.extend(self.wrap_with_label(Some(keys::SCREEN_HAPPENED), &happened.to_string()));
         }
@@ -143,6 +144,20 @@ impl SummaryScreen {
             wrap::wrap_after_label(&number, &cause.sentence.to_string(), self.text_width())
         });
         rows.collect()
+    }
+
+    /// Returns the step that compares the nodes, if there is no fix that includes it.
+    fn comparison_rows(&self) -> Vec<String> {
+        let width = self.text_width();
+        let mut rows = Vec::new();
+        let steps = self.summary.steps.iter();
+        for step in steps.filter(|step| step.compares_nodes() && self.summary.fix.is_none()) {
+            rows.extend(wrap::wrap_line(&step.sentence.to_string(), width));
+            for command in &step.commands {
+                rows.extend(wrap_shell_command(command, width));
+            }
+        }
+        rows
     }
 
     /// Lists the steps with their commands, unless the broker can simply be started.

@@ -12,12 +12,9 @@ use storescope::advice::{GuardDecision, GuardVerdict, OtherCopy};
 use storescope::facts;
 use storescope::language::keys;
 use storescope::model::result::advice::AdvisedAction;
-use storescope::model::result::basis::Subject;
 use storescope::model::{Facts, Outcome};
 use storescope::view_model::summary::{Invocation, ShellCommand, Summary, summary};
 
-/// Stands for the store of another node in a command.
-const OTHER_STORE: &str = "OTHER_STORE";
 /// A line names this many logs.
 const MAX_NAMED_LOGS: usize = 5;
 
@@ -89,7 +86,7 @@ impl Wording<'_> {
     /// Returns the line for a startup after which retention deletes files. It quotes the advice of
     /// `recover`, unless that is to start.
     pub fn start_with_retention(&self, analysis: &Analysis) -> Result<String, String> {
-        let (_, summary) = self.assess(analysis)?;
+        let summary = self.assess(analysis)?;
         let facts =
             facts! { action = summary.action.as_str(), advice = summary.headline.to_string() };
         Ok(match summary.action {
@@ -138,7 +135,7 @@ impl Wording<'_> {
         let mut lines =
             vec![self.first_line(keys::GUARD_HELD_LEADER, facts! { seconds = seconds })];
         lines.extend(self.causes(&summary(self.outcome, Some(plans), &[], language)));
-        let repair = self.with_other_nodes(token).repair_command(None, &[]);
+        let repair = self.invocation(token).repair_command_for_all_nodes();
         lines.extend(self.step(keys::GUARD_REPAIR_WITHOUT_LEADER, &repair));
         AwaitedLeader {
             node,
@@ -186,16 +183,15 @@ impl Wording<'_> {
         }
     }
 
-    /// Searches the plans, and returns the outcome with the summary that `recover` would print.
-    fn assess(&self, analysis: &Analysis) -> Result<(Outcome, Summary), String> {
+    /// Searches the plans, and returns the summary that `recover` would print.
+    fn assess(&self, analysis: &Analysis) -> Result<Summary, String> {
         let outcome = analysis.outcome(&mut drop).map_err(text_of)?;
         analysis.plans(&mut drop).map_err(text_of)?;
         let invocation = self.invocation(&self.verdict.token());
         let language = self.args.language;
-        let summary = analysis.with_diagnosis(&outcome, |diagnosed| {
+        Ok(analysis.with_diagnosis(&outcome, |diagnosed| {
             diagnosed.summary(&[], language, &invocation)
-        });
-        Ok((outcome, summary))
+        }))
     }
 
     fn causes(&self, summary: &Summary) -> Vec<String> {
@@ -206,16 +202,12 @@ impl Wording<'_> {
 
     /// Returns the causes of a held startup, and the commands for this node's role.
     pub fn causes_and_commands(&self, analysis: &Analysis) -> Result<Vec<String>, String> {
-        let (outcome, summary) = self.assess(analysis)?;
+        let summary = self.assess(analysis)?;
         let mut commands = summary.steps.iter().flat_map(|step| &step.commands);
         let alone = commands.find(|it| it.subcommand == Some("repair"));
         let alone = alone.filter(|_| summary.action == AdvisedAction::Repair);
-        let mut unsettled = outcome.advice.map(|it| it.depends_on).unwrap_or_default();
-        unsettled.retain(|subject| *subject != Subject::Role);
         let token = self.verdict.token();
-        let from_others = &self
-            .with_other_nodes(&token)
-            .repair_command(None, &unsettled);
+        let from_others = &self.invocation(&token).repair_command_for_all_nodes();
         let from_others = Some(from_others);
         let steps = match self.verdict.other_copy {
             OtherCopy::Exists => vec![
@@ -241,13 +233,6 @@ impl Wording<'_> {
 
     fn step(&self, key: &str, command: &ShellCommand) -> [String; 2] {
         [self.plain(key, &facts! {}), format!("  {command}")]
-    }
-
-    fn with_other_nodes(&self, token: &str) -> Invocation {
-        Invocation {
-            other_stores: vec![OTHER_STORE.to_owned()],
-            ..self.invocation(token)
-        }
     }
 
     /// Names the same store and options. The paths are absolute, because the operator does not work

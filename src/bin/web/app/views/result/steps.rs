@@ -27,14 +27,15 @@ pub fn render_steps(view: &ViewProps, summary: Option<&Summary>) -> Html {
     };
     let content = summary.map(|summary| {
         // The conditions then have to be read before the only step.
-        let starts_at_once = summary.steps.len() == 1 && summary.action == AdvisedAction::Start;
+        let own_steps = summary.steps.iter().filter(|step| !step.compares_nodes());
+        let starts_at_once = own_steps.count() == 1 && summary.action == AdvisedAction::Start;
         html! {
             <>
                 if is_past { { render_way_back(view) } }
                 if let Some(branches) = &summary.branches {
                     <p id="branches">{ sentence::render_sentence(branches) }</p>
                 }
-                if starts_at_once { { render_conditions(&summary.conditions) } }
+                if starts_at_once { { render_conditions(&summary.conditions_beside_steps()) } }
                 <ol id="fix">
                     if !is_past && ![AdvisedAction::Start, AdvisedAction::Unknown].contains(&summary.action)
                         && !summary.is_fix_export {
@@ -45,7 +46,7 @@ pub fn render_steps(view: &ViewProps, summary: Option<&Summary>) -> Html {
                     }
                     { render_each_step(view, summary) }
                 </ol>
-                if !starts_at_once { { render_conditions(&summary.conditions) } }
+                if !starts_at_once { { render_conditions(&summary.conditions_beside_steps()) } }
                 { render_warnings(view, &summary.warnings) }
                 { render_way_to_report(view) }
             </>
@@ -102,6 +103,7 @@ fn render_each_step(view: &ViewProps, summary: &Summary) -> Html {
     let of_plan = steps
         .iter()
         .position(|step| runs(step, "repair"))
+        .or_else(|| steps.iter().position(|step| !step.compares_nodes()))
         .unwrap_or(0);
     let render = |(index, step): (usize, &DescribedStep)| {
         let numbers = summary.numbers_of(step);
@@ -114,6 +116,7 @@ fn render_each_step(view: &ViewProps, summary: &Summary) -> Html {
         // after a repair.
         let commands = step.commands.iter().filter(|command| {
             command.subcommand.is_none_or(|name| name == "repair")
+                || step.compares_nodes()
                 || command.is_after_repair()
                     && (runs(step, "export") || !view.loaded.has_file_contents())
         });
