@@ -4,6 +4,7 @@
 use crate::support::plans::{best_and_plain, remedies, steps};
 use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
+use storescope::kafka::analysis::losses::losses;
 use storescope::kafka::format::batch::computed_crc;
 use storescope::kafka::format::compression::ZstdTrailingBytesHandling::ToTheEnd;
 use storescope::kafka::format::legacy::{self, LegacyMessage, WrapperDecodingMode};
@@ -11,6 +12,7 @@ use storescope::kafka::format::record::{self, Record};
 use storescope::kafka::writing::batch::{BatchHeaderFields, encode_batch};
 use storescope::model::edit;
 use storescope::model::result::plan::Plan;
+use storescope::operations;
 use storescope::store::{Store, StorePath};
 
 const SEGMENT: &str = "t-0/00000000000000000000.log";
@@ -212,6 +214,58 @@ fn markers_move_up_unchanged_and_holes_join() {
         let parts = [data(0, 9), marker(2, 0), data(4, 9)];
         repaired(&parts.join(&hole[..]), &parts.concat(), "3.9.2");
     }
+}
+
+/// Returns the first record of a transaction of the producer that [`marker`] names.
+fn transactional(offset: i64) -> Vec<u8> {
+    let mut batch = data(offset, 50);
+    batch[22] = 0x10;
+    batch[43..57].fill(0);
+    batch[50] = 7;
+    sealed(batch)
+}
+
+/// Returns the offsets of the user records that stay lost after the repair, which must write a
+/// marker at offset 1. The transaction index shows that the first transaction was aborted.
+fn lost_beside_marker(hole_bytes: usize, next: i64) -> Vec<i64> {
+    let log = [
+        transactional(0),
+        vec![0; hole_bytes],
+        transactional(next),
+        marker(next + 1, 0),
+    ];
+    let mut store = store_of(log.concat());
+    let aborted = [7, 0, next - 1, next].map(i64::to_be_bytes).concat();
+    let index = StorePath::new("t-0/00000000000000000000.txnindex");
+    store.insert(index, Rc::new([vec![0; 2], aborted].concat()));
+    let options = RecoveryOptions {
+        release: Some("kafka-3.9.2".to_owned()),
+        ..RecoveryOptions::default()
+    };
+    let repaired = edit::apply(&store, &steps(&best_and_plain(&store, &options).0)).unwrap();
+    let mut written = [0; 78];
+    let segment = repaired.get(&StorePath::new(SEGMENT)).unwrap();
+    segment
+        .read_exact_at(log[0].len() as u64, &mut written)
+        .unwrap();
+    let record = &records_of(&written)[0];
+    assert_eq!(
+        (written[22], record.offset, record.timestamp),
+        (0x30, 1, 1000)
+    );
+
+    let startup = operations::recover(&repaired, &options, false, &mut drop).unwrap();
+    let mut lost = Vec::new();
+    losses(&store, &startup, &mut |loss| lost.push(loss), &mut drop).unwrap();
+    lost.retain(|loss| loss.is_user_message());
+    lost.iter().map(|loss| loss.slot.offset()).collect()
+}
+
+#[test]
+fn an_offset_that_a_marker_takes_is_lost_unless_it_held_a_marker() {
+    assert_eq!(lost_beside_marker(300, 4), [1, 2, 3]);
+    assert_eq!(lost_beside_marker(300, 2), [1]);
+    assert!(lost_beside_marker(78, 2).is_empty());
 }
 
 #[test]

@@ -41,9 +41,9 @@ const ONE_BATCH_FETCH_BYTES: u64 = 1;
 /// The offsets that a consumer receives from a partition, and those at which it gets stuck.
 #[derive(Default)]
 pub(crate) struct DeliveredOffsets {
+    /// The offsets that still hold what the broker wrote, so not those of a repair's markers.
     pub offsets: OffsetSet,
-    /// The received offsets that are transaction markers, which the client does not pass to the
-    /// application.
+    /// The offsets of all transaction markers, which the client does not pass to the application.
     pub markers: OffsetSet,
     /// The offsets that the consumer cannot get past unless an operator skips them.
     pub blocked: OffsetSet,
@@ -699,6 +699,12 @@ impl SimulatedConsumer {
         }
         if !batch.is_v2() {
             return self.consume_legacy_messages(batches, batch);
+        }
+        if batch.is_substitute_marker() {
+            batches.ensure_valid(batch)?;
+            self.delivered.markers.add(batch.offset, batch.offset);
+            self.next_offset = self.next_offset.max(batch.offset.saturating_add(1));
+            return Ok(());
         }
         if batches.is_known_to_have_every_offset(batch) {
             return self.consume_without_decoding(batches.path(), batch);

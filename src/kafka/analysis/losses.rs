@@ -405,7 +405,7 @@ struct LossCollector<'a, 's> {
     /// The offsets that are delivered or already reported as lost. Tracking them avoids reporting a
     /// duplicated batch twice.
     accounted_for: OffsetSet,
-    /// The delivered offsets that are transaction markers.
+    /// The offsets at which a consumer receives a transaction marker.
     markers: OffsetSet,
     blocked: OffsetSet,
     uncounted: &'a mut Vec<Location>,
@@ -432,11 +432,11 @@ impl LossCollector<'_, '_> {
         };
         for run in runs {
             let first = run.first_range.first.max(log_start);
-            self.report_replaced_by_markers(&run.first_range, first);
-            if self
-                .accounted_for
-                .missing_ranges(first, run.last)
-                .is_empty()
+            if self.has_its_markers_again(&run.first_range)
+                || self
+                    .accounted_for
+                    .missing_ranges(first, run.last)
+                    .is_empty()
             {
                 continue;
             }
@@ -448,20 +448,16 @@ impl LossCollector<'_, '_> {
         Ok(())
     }
 
-    /// Reports the destroyed records whose offsets a repair has given to the markers that precede
-    /// its filler. Nothing shows that those offsets held markers before.
-    fn report_replaced_by_markers(&mut self, range: &KnownOffsetRange, from: i64) {
-        let (location, fate, evidence) = match &range.evidence {
-            OffsetEvidence::Header(at) => (at, self.unreadable_fate(at), LossEvidence::Record),
-            OffsetEvidence::Gap(Some(at)) => (at, LossFate::Gone, LossEvidence::Gap),
-            _ => return,
+    /// Returns true if a destroyed range had the size of one marker for each of its offsets, and a
+    /// repair has written them all.
+    fn has_its_markers_again(&self, range: &KnownOffsetRange) -> bool {
+        let (OffsetEvidence::Header(place) | OffsetEvidence::Gap(Some(place))) = &range.evidence
+        else {
+            return false;
         };
-        let after = self.markers.first_missing_from(from);
-        let precedes_filler = after < self.served.end && !self.accounted_for.contains(after);
-        if from < after && from <= range.last && precedes_filler && !self.may_be_marker(location) {
-            let last = range.last.min(after.saturating_sub(1));
-            self.report_unreadable(from..=last, location, fate, evidence);
-        }
+        let offsets = OffsetSet::count(&[(range.first, range.last)]);
+        place.length == offsets.saturating_mul(MARKER_BYTES)
+            && self.markers.first_missing_from(range.first) > range.last
     }
 
     /// Reports destroyed bytes of a compacted log, unless a repair has restored them or no

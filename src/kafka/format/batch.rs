@@ -40,6 +40,9 @@ pub const HEADER: usize = 61;
 pub const HEADER_U64: u64 = 61;
 /// The size of a batch that holds a COMMIT or ABORT marker.
 pub(crate) const MARKER_BYTES: u64 = 78;
+/// The timestamp delta by which a repair identifies its markers. A broker writes 0, and the log
+/// cleaner makes it negative when it sets a delete horizon.
+pub(crate) const SUBSTITUTE_MARKER_DELTA_MS: i64 = 1;
 
 /// The header of a record batch: the first 61 bytes at the batch's position, or fewer at the end of
 /// the file. The bytes may extend past a short batch, because a corrupt length makes the broker

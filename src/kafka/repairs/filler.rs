@@ -27,7 +27,7 @@ use crate::kafka::format::layout;
 use crate::kafka::format::record::Record;
 use crate::kafka::release::{ReleaseBehavior, SegmentReadMode};
 use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
-use crate::kafka::writing::batch::{BatchHeaderFields, encode_batch};
+use crate::kafka::writing::batch::{BatchHeaderFields, encode_with_base_timestamp};
 use crate::model::edit::Edit;
 use crate::store::{ReadAt, ReadError, Store, StorePath, read_range};
 use std::ops::Range;
@@ -353,7 +353,7 @@ fn padded_size(size: u64, unused: u64, limit: u64) -> u64 {
     size.saturating_add(padding)
 }
 
-/// Encodes a COMMIT or ABORT marker.
+/// Encodes a COMMIT or ABORT marker that [`LocatedBatchHeader::is_substitute_marker`] recognises.
 fn encode_marker(
     marker: &MissingTransactionMarker,
     offset: i64,
@@ -377,7 +377,10 @@ fn encode_marker(
         value: Some([version.as_slice(), &coordinator_epoch].concat()),
         ..Record::default()
     };
-    encode_batch(&header, &[record])
+    let base_timestamp = marker
+        .time_ms
+        .checked_sub(batch::SUBSTITUTE_MARKER_DELTA_MS)?;
+    encode_with_base_timestamp(&header, &[record], base_timestamp)
 }
 
 /// Encodes a v2 batch that is only a header, as the log cleaner does.

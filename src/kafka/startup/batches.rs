@@ -634,6 +634,18 @@ impl LocatedBatchHeader {
         is_filler || self.is_control() && (is_padded || self.lacks_leader_epoch())
     }
 
+    /// Returns true for a marker that a repair wrote at a free offset. Unlike one that was
+    /// corrected or copied from a replica, it may have taken the offset of a record.
+    pub(crate) fn is_substitute_marker(&self) -> bool {
+        let (Ok(base), Ok(time)) = (self.header.base_timestamp(), self.header.max_timestamp())
+        else {
+            return false;
+        };
+        self.is_control()
+            && self.is_transactional()
+            && time.checked_sub(base) == Some(batch::SUBSTITUTE_MARKER_DELTA_MS)
+    }
+
     fn lacks_leader_epoch(&self) -> bool {
         self.header.leader_epoch() == Ok(batch::NO_LEADER_EPOCH)
     }

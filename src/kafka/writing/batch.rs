@@ -30,6 +30,15 @@ impl BatchHeaderFields {
 /// Encodes an uncompressed batch (`DefaultRecordBatch.writeHeader`, `DefaultRecord.writeTo`).
 /// Returns `None` if there are no records or a field overflows.
 pub fn encode_batch(fields: &BatchHeaderFields, records: &[Record]) -> Option<Vec<u8>> {
+    encode_with_base_timestamp(fields, records, records.first()?.timestamp)
+}
+
+/// Like [`encode_batch`], with the timestamps of the records stored relative to `base_timestamp`.
+pub(crate) fn encode_with_base_timestamp(
+    fields: &BatchHeaderFields,
+    records: &[Record],
+    base_timestamp: i64,
+) -> Option<Vec<u8>> {
     const MAGIC: u8 = 2;
     const CRC_PLACEHOLDER: [u8; 4] = [0; 4];
     let first = records.first()?;
@@ -38,7 +47,7 @@ pub fn encode_batch(fields: &BatchHeaderFields, records: &[Record]) -> Option<Ve
     let record_count = i32::try_from(records.len()).ok()?;
     let mut bytes = vec![0; HEADER];
     for record in records {
-        put_record(&mut bytes, record, first)?;
+        put_record(&mut bytes, record, first, base_timestamp)?;
     }
     let length = i32::try_from(u64_of(bytes.len()).checked_sub(LOG_OVERHEAD)?).ok()?;
     let header: &[&[u8]] = &[
@@ -49,7 +58,7 @@ pub fn encode_batch(fields: &BatchHeaderFields, records: &[Record]) -> Option<Ve
         &CRC_PLACEHOLDER,
         &fields.attributes.to_be_bytes(),
         &last_offset_delta.to_be_bytes(),
-        &first.timestamp.to_be_bytes(),
+        &base_timestamp.to_be_bytes(),
         &max_timestamp.to_be_bytes(),
         &fields.producer_id.to_be_bytes(),
         &fields.producer_epoch.to_be_bytes(),
@@ -66,11 +75,16 @@ fn offset_delta(record: &Record, first: &Record) -> Option<i32> {
     i32::try_from(record.offset.checked_sub(first.offset)?).ok()
 }
 
-/// Appends a record, with its offset and timestamp relative to the batch's `first` record.
-fn put_record(into: &mut Vec<u8>, record: &Record, first: &Record) -> Option<()> {
+/// Appends a record, with its offset relative to the batch's `first` record.
+fn put_record(
+    into: &mut Vec<u8>,
+    record: &Record,
+    first: &Record,
+    base_timestamp: i64,
+) -> Option<()> {
     const NO_ATTRIBUTES: u8 = 0;
     let mut body = vec![NO_ATTRIBUTES];
-    put_varlong(&mut body, record.timestamp.checked_sub(first.timestamp)?);
+    put_varlong(&mut body, record.timestamp.checked_sub(base_timestamp)?);
     put_varint(&mut body, offset_delta(record, first)?);
     put_length_prefixed_bytes(&mut body, record.key.as_deref())?;
     put_length_prefixed_bytes(&mut body, record.value.as_deref())?;
