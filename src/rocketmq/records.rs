@@ -55,6 +55,22 @@ pub enum ScanItem<'r> {
     },
 }
 
+impl ScanItem<'_> {
+    /// Returns the log offsets of damage, or of a filler that a repair wrote over damage.
+    #[inline]
+    pub fn destroyed_range(&self) -> Option<Range<i64>> {
+        match self {
+            Self::Corrupt(range) => Some(range.clone()),
+            Self::Record(record)
+                if !record.is_intact() || message::is_repair_filler(record.stored.sys_flag) =>
+            {
+                Some(record.offset..record.end())
+            }
+            Self::Record(_) | Self::Run { .. } => None,
+        }
+    }
+}
+
 /// A record whose size and magic code are intact. Its other fields may be damaged.
 pub struct Record<'r> {
     pub place: Location,

@@ -1,8 +1,9 @@
 //! Producers are told to send again only what stays lost after the steps.
 
+use crate::support::faults::{self, Change, Fault};
 use crate::support::incidents::{incident, json, operation};
 use crate::support::scratch::{Scratch, json_lines};
-use crate::support::steps::{run_printed, stated_losses};
+use crate::support::steps::{run_printed, screen, stated_losses};
 use std::fs;
 
 fn damaged() -> Scratch {
@@ -62,4 +63,25 @@ fn the_report_names_the_same_list() {
             .unwrap()
             .contains("--after-repair")
     );
+}
+
+/// The page held the delivered copies of two timed messages, whose originals are intact.
+#[test]
+fn a_timed_message_with_a_destroyed_copy_is_sent_again_once() {
+    let fault = Fault {
+        change: Change::ZeroPage(98_304),
+        path: "commitlog/00000000000001310720".into(),
+        subject: String::new(),
+    };
+    let store = faults::damaged("rocketmq-abandoned-group", &[&fault]);
+    let text = screen(&store);
+    assert!(!text.contains("storescope export"), "{text}");
+    run_printed(&store, "losses").unwrap();
+    let list = fs::read_to_string(store.folder.path().join("lost.csv")).unwrap();
+    for key in ["timer1908", "timer2024"] {
+        assert_eq!(list.matches(key).count(), 1, "{list}");
+    }
+    // Without the index, nothing proves that they were delivered.
+    fs::remove_dir_all(store.store.join("index")).unwrap();
+    assert!(screen(&store).contains("storescope export"));
 }

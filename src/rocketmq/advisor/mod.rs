@@ -162,6 +162,8 @@ pub(super) fn visit_annotated_losses(
     };
     let is_slave = replication::is_fixed_slave(original, options, &settings);
     let faulted = FaultedFiles::of(original, recovery, options);
+    let running = RunningBroker::new(recovery, &release);
+    let keys_of_original = |offset| running?.memory.destroyed_deliveries.get(&offset);
     let mut read_error = None;
     let mut annotate = |mut loss: Loss| {
         // A timer message that a slave's timer wheel never delivers is not lost, because the
@@ -171,6 +173,11 @@ pub(super) fn visit_annotated_losses(
         }
         if let Some(Err(error)) = faulted.as_ref().map(|it| it.mark_if_destroyed(&mut loss)) {
             read_error = Some(error);
+        }
+        // A producer never learns the queue offset of a timed message, so it needs the keys.
+        if let Some(original) = loss.physical_offset.and_then(keys_of_original) {
+            loss.keys.clone_from(&original.keys);
+            loss.uniq_key.clone_from(&original.uniq_key);
         }
         loss.refetched = running_follower.is_some_and(|follower| will_refetch(follower, &loss));
         let committed = lowest_committed.get(&loss.topic, loss.slot.queue_number());
@@ -188,7 +195,7 @@ pub(super) fn visit_annotated_losses(
     };
     let defects = losses::scan_losses(original, recovery, &settings, &mut sort_out, progress)?;
     // If other queues lack entries too, all need rebuilding, and every record without one counts.
-    if !lacks_other_entries && let Some(running) = RunningBroker::new(recovery, &release) {
+    if !lacks_other_entries && let Some(running) = running {
         timer::remove_enqueued(&mut timed, &running, &settings)?;
     }
     timed.into_iter().for_each(annotate);

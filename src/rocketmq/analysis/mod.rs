@@ -329,6 +329,7 @@ impl StartupContext<'_> {
             undelivered: BTreeSet::new(),
             timer_follows_queue: false,
             timer_deliveries: Vec::new(),
+            destroyed_deliveries: Default::default(),
             waited_from: self.reput.waited_from,
             log: self.log,
             queues: self.queues,

@@ -18,7 +18,7 @@ use crate::rocketmq::startup::common::mapped_file_queue::{MappedFile, MappedFile
 use crate::rocketmq::startup::queues::consume_queues::{ConsumeQueue, ConsumeQueues};
 use crate::store::overlay::Overlay;
 use crate::store::{ReadAt, ReadError, ReadWindow, StorePath};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::rc::Rc;
 
@@ -47,8 +47,17 @@ pub(crate) struct BrokerStateAfterStartup {
     pub timer_follows_queue: bool,
     /// The log offset and the time of each message that the timer will try to deliver.
     pub timer_deliveries: Vec<(i64, i64)>,
+    /// The keys of the destroyed messages that the timer had delivered, by their log offsets.
+    pub destroyed_deliveries: BTreeMap<i64, MessageKeys>,
     /// In controller mode, the log range that was not dispatched until the broker became master.
     pub waited_from: Option<(i64, i64)>,
+}
+
+/// The properties by which a producer knows its message.
+#[derive(Clone, Debug)]
+pub(crate) struct MessageKeys {
+    pub keys: Option<String>,
+    pub uniq_key: Option<String>,
 }
 
 impl BrokerStateAfterStartup {

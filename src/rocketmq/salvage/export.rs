@@ -8,17 +8,15 @@ use super::truncation::EarlierLogTruncation;
 use crate::broker::salvage::{ExportSelection, ExportSummary};
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::contents::filter::Filter;
-use crate::contents::rows::{KeyQuery, Message, MessageRow, RecoveredLogState, RowContent};
+use crate::contents::rows::{Message, MessageRow, RecoveredLogState, RowContent};
 use crate::decode::Cursor;
 use crate::decode::num::u64_of;
 use crate::model::Progress;
-use crate::model::replay::trace::StoreSnapshotPoint;
 use crate::model::result::losses::Loss;
 use crate::rocketmq::advisor::{LowestCommittedOffsets, simulated_release, visit_annotated_losses};
 use crate::rocketmq::analysis::losses::identity::MessageForm;
 use crate::rocketmq::consumer_offsets::tables::ConfigTables;
 use crate::rocketmq::contents::inspect::settings_of;
-use crate::rocketmq::contents::look_up::look_up;
 use crate::rocketmq::format::message::{self, RecordHeaderAndBody, Transaction, property_value};
 use crate::rocketmq::format::{body, topics};
 use crate::rocketmq::open::broker_conf::BROKER_NAME;
@@ -504,30 +502,15 @@ impl Exporter<'_> {
         real_topic: &str,
     ) -> Result<bool, ReadError> {
         let destroyed = &self.staged.destroyed_ranges;
-        let is_destroyed = |offset: i64| {
-            offset > record.offset && destroyed.iter().any(|range| range.contains(&offset))
-        };
         let Some(key) = property(record, "UNIQ_KEY") else {
             return Ok(false);
         };
-        let query = KeyQuery {
-            topic: real_topic.to_owned(),
-            key: key.into_owned(),
-            from_ms: 0,
-            to_ms: i64::MAX,
-            most: u32::MAX,
+        let index = timer::KeyIndex {
+            store: self.store,
+            settings: &self.settings,
         };
-        let result = look_up(
-            self.store,
-            &self.recovered,
-            &self.settings,
-            &query,
-            StoreSnapshotPoint::Before,
-        )?;
-        Ok(result
-            .found
-            .iter()
-            .any(|entry| is_destroyed(entry.log_offset)))
+        let copy = index.find_destroyed(real_topic, &key, record.offset, destroyed)?;
+        Ok(copy.is_some())
     }
 
     /// Returns the topic that the producer sent the message to. For a POP retry, that topic is

@@ -72,32 +72,21 @@ impl StagedMessages {
         }
         let mut meter = ProgressMeter::new(store, progress);
         records::scan_log(store, RecordDetail::Fields, &mut |item| {
-            match item {
-                ScanItem::Corrupt(range) => scanner.add_destroyed(range),
-                ScanItem::Record(record) if is_destroyed(&record) => {
-                    scanner.add_destroyed(record.offset..record.end());
+            if let Some(range) = item.destroyed_range() {
+                scanner.add_destroyed(range);
+            } else if let ScanItem::Record(record) = item {
+                meter.add(&record);
+                if let Some(truncation) = truncation
+                    && truncation.survivors_from == record.offset
+                {
+                    scanner.forget_halves_after_restart(truncation);
                 }
-                ScanItem::Record(record) => {
-                    meter.add(&record);
-                    if let Some(truncation) = truncation
-                        && truncation.survivors_from == record.offset
-                    {
-                        scanner.forget_halves_after_restart(truncation);
-                    }
-                    scanner.add_record(store, &record)?;
-                }
-                ScanItem::Run { .. } => {}
+                scanner.add_record(store, &record)?;
             }
             Ok(())
         })?;
         Ok(scanner.result)
     }
-}
-
-/// Returns true if a record is damaged, or is a filler that a repair wrote over damaged messages.
-#[inline]
-fn is_destroyed(record: &Record<'_>) -> bool {
-    !record.is_intact() || message::is_repair_filler(record.stored.sys_flag)
 }
 
 impl StagedMessageScanner {

@@ -11,6 +11,7 @@ use super::deliver::{
     DequeuedMessages, MAGIC_DEFAULT, MAX_MESSAGES_READ, ReenqueuedMessages, TimerActivity,
     TimerEntry,
 };
+use super::destroyed_copies::KeyIndex;
 use super::log::{ScanMode, scan_file};
 use super::messages::{TIMER_QUEUE, TimerProperties, message_location, read_scheduled};
 use super::recover::TimerStore;
@@ -46,6 +47,8 @@ pub struct TimerDeliveryPrediction {
     pub lost: Vec<AffectedMessage>,
     /// Messages that the timer passed long before the last write, and that have no delivered copy.
     pub skipped: Vec<AffectedMessage>,
+    /// The originals of the delivered copies that are destroyed, by the log offset of each copy.
+    pub originals_of_destroyed: BTreeMap<i64, TimerProperties>,
     /// Messages that will be delivered again, or more than once.
     pub delivered_twice: Vec<AffectedMessage>,
     /// Messages that were due before startup and will be delivered right after it.
@@ -131,7 +134,7 @@ pub struct DeliveryTimes {
 /// Predicts the delivery of every scheduled message. The messages that the timer dequeues after
 /// startup are classified first, and then those that it never dequeues.
 pub fn predict_message_deliveries(
-    original: &Store,
+    input: KeyIndex<'_>,
     timer: &TimerStore,
     running: &RunningBroker<'_>,
     timer_log: &TimerLogContents,
@@ -165,7 +168,7 @@ pub fn predict_message_deliveries(
     for entry in never_dequeued.values() {
         predictor.add_never_dequeued(entry)?;
     }
-    predictor.finish(original, running.memory.log.max_offset())
+    predictor.finish(input, running.memory.log.max_offset())
 }
 
 /// Iterates over the entries of all scheduled messages except cancellations. If a message has
@@ -271,7 +274,7 @@ impl DeliveryPredictor<'_> {
     /// dequeued again after a surviving copy, or dequeued repeatedly, is delivered twice.
     fn finish(
         mut self,
-        original: &Store,
+        input: KeyIndex<'_>,
         log_end: i64,
     ) -> Result<TimerDeliveryPrediction, ReadError> {
         let DeliveryTimes {
@@ -279,15 +282,32 @@ impl DeliveryPredictor<'_> {
             startup,
             ..
         } = self.times;
-        let copies_by_key = find_delivered_copies(original, &self.possibly_delivered, last_write)?;
+        let copies = find_delivered_copies(input.store, &self.possibly_delivered, last_write)?;
+        let mut destroyed = copies.destroyed.clone();
+        destroyed.retain(|range| range.start < log_end);
         for PossiblyDeliveredMessage {
             message,
             dequeue_count,
         } in self.possibly_delivered
         {
-            let first_copy = first_copy_offset(&message, &copies_by_key);
+            let first_copy = first_copy_offset(&message, &copies.offsets_by_key);
             if dequeue_count == 0 {
                 if first_copy.is_some() {
+                    continue;
+                }
+                // A destroyed copy is a loss of its own, so the original must not be sent too.
+                let original = &message.properties;
+                if message.due <= last_write
+                    && let Some(copy) = input.find_destroyed_copy(
+                        original,
+                        message.offset,
+                        &destroyed,
+                        self.running,
+                    )?
+                {
+                    self.prediction
+                        .originals_of_destroyed
+                        .insert(copy, message.properties);
                     continue;
                 }
                 if message.due >= self.times.delivered_before
@@ -433,13 +453,12 @@ fn uncovered_queue_ranges(
 }
 
 /// Searches the commit log for the copies that the timer wrote when it delivered those of the
-/// `candidates` that were due by `last_write`. Returns the copies' offsets by unique key. A message
-/// without a copy has no entry in the result.
+/// `candidates` that were due by `last_write`.
 fn find_delivered_copies(
     original: &Store,
     candidates: &[PossiblyDeliveredMessage],
     last_write: i64,
-) -> Result<Rc<OffsetsByKey>, ReadError> {
+) -> Result<Rc<FoundCopies>, ReadError> {
     let due_messages: Vec<&AffectedMessage> = candidates
         .iter()
         .map(|candidate| &candidate.message)
@@ -457,6 +476,14 @@ fn find_delivered_copies(
 
 type OffsetsByKey = HashMap<String, Vec<i64>>;
 
+#[derive(Default)]
+struct FoundCopies {
+    /// A message without a copy has no entry.
+    offsets_by_key: OffsetsByKey,
+    /// The ranges of the log in which a copy can no longer be recognised.
+    destroyed: Vec<Range<i64>>,
+}
+
 /// Searches for the delivered copies of the messages with the unique `keys`.
 #[derive(PartialEq)]
 struct DeliveredCopies {
@@ -465,21 +492,26 @@ struct DeliveredCopies {
 }
 
 impl LogSearch for DeliveredCopies {
-    type Found = OffsetsByKey;
+    type Found = FoundCopies;
 
-    fn scan(&self, store: &Store) -> Result<OffsetsByKey, ReadError> {
-        let mut offsets_by_key = OffsetsByKey::default();
+    fn scan(&self, store: &Store) -> Result<FoundCopies, ReadError> {
+        let mut found = FoundCopies::default();
         records::scan_log_from(store, self.scan_start, RecordDetail::Fields, &mut |item| {
+            found.destroyed.extend(item.destroyed_range());
             if let ScanItem::Record(record) = item
                 && let Some(key) =
                     key_of_delivered_copy(record.topic.unwrap_or(&[]), record.properties)
                 && self.keys.contains(&key)
             {
-                offsets_by_key.entry(key).or_default().push(record.offset);
+                found
+                    .offsets_by_key
+                    .entry(key)
+                    .or_default()
+                    .push(record.offset);
             }
             Ok(())
         })?;
-        Ok(offsets_by_key)
+        Ok(found)
     }
 }
 

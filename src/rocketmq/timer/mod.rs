@@ -10,6 +10,7 @@
 
 mod dangling;
 mod deliver;
+mod destroyed_copies;
 mod enqueued;
 mod fates;
 mod findings;
@@ -21,6 +22,7 @@ mod stall;
 mod wheel;
 
 pub(crate) use dangling::dangling_slot_repair;
+pub(crate) use destroyed_copies::KeyIndex;
 pub(crate) use enqueued::{lacks_only_queue_entry, remove_enqueued};
 pub(crate) use log::timer_log_dir;
 pub(crate) use loops::loop_repair;
@@ -28,7 +30,7 @@ pub(crate) use recover::read_checkpoint;
 pub(crate) use stall::{offset_without_target, stall_finding};
 
 use super::contents::inspect::settings_of;
-use super::contents::running::{BrokerStateAfterStartup, RunningBroker};
+use super::contents::running::{BrokerStateAfterStartup, MessageKeys, RunningBroker};
 use super::format::auxiliary::AuxiliaryStore;
 use super::format::layout;
 use super::format::timer::WHEEL_LENGTH;
@@ -63,6 +65,8 @@ struct TimerOutcome {
     follows_queue: bool,
     /// See [`BrokerStateAfterStartup::timer_deliveries`].
     deliveries: Vec<(i64, i64)>,
+    /// See [`BrokerStateAfterStartup::destroyed_deliveries`].
+    destroyed_deliveries: BTreeMap<i64, MessageKeys>,
 }
 
 /// Simulates the timer's startup after the store has recovered, and adds the results to the
@@ -108,6 +112,7 @@ fn add_to_recovery(recovery: &mut RecoveryResult, timer: TimerOutcome) {
         memory.undelivered = timer.undelivered;
         memory.timer_follows_queue = timer.follows_queue;
         memory.timer_deliveries = timer.deliveries;
+        memory.destroyed_deliveries = timer.destroyed_deliveries;
     }
     let outcome = &mut recovery.outcome;
     outcome.findings.extend(timer.findings);
@@ -168,8 +173,12 @@ fn recover_and_predict_deliveries(
         .extend(findings::dangling_slots_finding(&timer));
     let timer_log = fates::scan_timer_log(&timer, times.checked_from)?;
     let activity = deliver::run(&mut timer, running, &settings.timer, now)?;
+    let input = KeyIndex {
+        store: original,
+        settings,
+    };
     let prediction =
-        fates::predict_message_deliveries(original, &timer, running, &timer_log, &activity, times)?;
+        fates::predict_message_deliveries(input, &timer, running, &timer_log, &activity, times)?;
     let warnings = findings::delivery_warnings(&timer, &prediction, &activity);
     let notes = findings::delivery_notes(&timer, &prediction, &activity, startup_time);
     outcome.findings.extend(warnings);
@@ -177,6 +186,13 @@ fn recover_and_predict_deliveries(
     outcome.undelivered = prediction.lost.iter().map(|lost| lost.offset).collect();
     outcome.follows_queue = activity.reenqueued.skipped_new_messages == 0;
     outcome.deliveries = activity.deliveries(now);
+    for (offset, original) in prediction.originals_of_destroyed {
+        let keys = MessageKeys {
+            keys: original.keys,
+            uniq_key: original.uniq_key,
+        };
+        outcome.destroyed_deliveries.insert(offset, keys);
+    }
     Ok(outcome)
 }
 
