@@ -128,6 +128,8 @@ pub enum FindingRole {
     Workload,
     /// The log lacks a message of the finding's topic, which later damage would explain.
     MissesDeliveredCopy,
+    /// Whatever is wrong with the finding's queue may be history, which only its file would show.
+    HidesHistory,
 }
 
 /// What a claim is about. `docs/advice.md` says which files make each one.

@@ -75,6 +75,11 @@ impl History {
         }
     }
 
+    /// Returns true if there is no topic table that can be trusted.
+    pub fn is_unknown(&self) -> bool {
+        self.topics.is_none()
+    }
+
     /// Returns true if `topic` was deleted after its message of the time `stored_ms`. The broker
     /// still delivers the pending retries of a deleted group.
     pub fn is_deleted(&self, topic: &str, stored_ms: Option<i64>) -> bool {

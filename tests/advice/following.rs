@@ -4,7 +4,7 @@
 
 use crate::support::aged::{aged, index};
 use crate::support::assert_none;
-use crate::support::faults::{Fault, STORES, damaged, draw, possible_faults, seeds};
+use crate::support::faults::{Change, Fault, STORES, damaged, draw, possible_faults, seeds};
 use crate::support::incidents::{json, read};
 use crate::support::scratch::{Scratch, json_lines};
 use crate::support::steps::{run_printed, screen, stated_losses};
@@ -153,8 +153,7 @@ fn after_restoring<'f>(name: &str, mut faults: Vec<&'f Fault>) -> Vec<&'f Fault>
 fn judge(name: &str, faults: &[Fault], has_backup: bool) -> Result<[bool; 2], String> {
     let healthy = damaged(name, &[]);
     let mut faults = Vec::from_iter(faults);
-    // Without the topic table, whatever a deleted topic has left looks like a fault of its own.
-    if matches!(faults[..], [fault] if fault.subject != "topics.json") {
+    if faults.len() == 1 {
         let problems = new_problems(&damaged(name, &faults), &healthy);
         require(problems.len() <= 1, || format!("one fault is {problems:?}"))?;
     }
@@ -215,6 +214,22 @@ fn trial(seed: u64) -> Result<[bool; 2], String> {
 fn what_follows_from_a_fault_is_part_of_its_problem() {
     for seed in [1009, 1040, 1093] {
         trial(seed).unwrap();
+    }
+}
+
+/// Both stores have the committed offsets of a deleted topic, and the first also its messages.
+#[test]
+fn an_emptied_topic_table_is_one_problem() {
+    for name in ["rocketmq-deleted-topic", "rocketmq-stale-offset-no-queue"] {
+        let fault = Fault {
+            change: Change::Empty,
+            path: "config/topics.json".into(),
+            subject: "topics.json".to_owned(),
+        };
+        let text = screen(&damaged(name, &[&fault]));
+        assert!(text.contains("Gone/1"), "no queue-possibly-deleted: {text}");
+        assert!(text.contains("Cause config/topics.json is empty"), "{text}");
+        judge(name, &[fault], false).unwrap();
     }
 }
 

@@ -185,8 +185,7 @@ impl Combination<'_> {
                 _ => problem.advised.is_none(),
             };
             // A repair elsewhere can lower the cost of a damaged file, but leaves it damaged.
-            let is_untouched = matches!(problem.scope, Scope::File { .. })
-                && problem.cause.kind == CauseKind::Finding
+            let is_untouched = is_only_about_file(problem)
                 && !is_in(problem, &edited)
                 && problem
                     .findings
@@ -451,6 +450,15 @@ fn fails_at(problem: &Problem, fault: &Problem) -> bool {
             };
             at.file == bytes.file && (bytes.offset..end).contains(&at.offset)
         })
+}
+
+/// Returns true if `problem` is a damaged file, and stands for no queue that a repair could mend.
+fn is_only_about_file(problem: &Problem) -> bool {
+    matches!(problem.scope, Scope::File { .. })
+        && problem.cause.kind == CauseKind::Finding
+        && problem
+            .finding_with_role(FindingRole::HidesHistory)
+            .is_none()
 }
 
 fn is_in(problem: &Problem, files: &BTreeSet<&StorePath>) -> bool {

@@ -88,7 +88,8 @@ fn find_cause(
                     !outcome.broker.has_partitions() && ids::subject(&finding.id).is_none();
                 find(&|it| is_of_queues && it.findings.iter().any(leaves_messages_unserved))
             })
-            .or_else(|| find(&|it| it.origin == Origin::Fault && shares_queue(it))),
+            .or_else(|| find(&|it| it.origin == Origin::Fault && shares_queue(it)))
+            .or_else(|| find(&|it| scopes.iter().any(|scope| hides_history_of(it, scope)))),
         // The timer loses the messages that a truncation removes from the commit log.
         Some(FindingRole::SkipsTimers) if ids::subject(&finding.id).is_none() => {
             fault(&|it| it.cause.kind.truncates() && it.lost_as_it_is() > Some(0))
@@ -134,6 +135,12 @@ fn repeats_failure(failure: &Problem, finding: &Finding) -> bool {
     rule == Some(&finding.id)
         || finding.is(FindingRole::RepeatsFailure)
         || step.is_some_and(|step| Some(&*step.rule) == rule)
+}
+
+/// Returns true if `problem` is the loss of the file that could show that `queue` was deleted.
+pub(super) fn hides_history_of(problem: &Problem, queue: &Scope) -> bool {
+    let mut findings = problem.findings.iter();
+    findings.any(|finding| finding.scopes.contains(queue) && finding.is(FindingRole::HidesHistory))
 }
 
 pub(super) fn leaves_messages_unserved(finding: &Finding) -> bool {

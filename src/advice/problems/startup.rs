@@ -2,7 +2,7 @@
 
 use super::faults::{location_facts, log_faults, offset_for_text, place_of_loss};
 use super::findings::{identity, origin_of, partition_of, scope_of_file, stated_scopes};
-use super::join::{attach, leaves_messages_unserved, position_of};
+use super::join::{attach, hides_history_of, leaves_messages_unserved, position_of};
 use super::tally::{LossTally, Share};
 use crate::facts;
 use crate::model::Scope;
@@ -244,7 +244,9 @@ impl<'s> StartupProblems<'s> {
                 .min();
             nearest.map(|(_, index)| index)
         };
+        let queue = Scope::queue(name);
         by_finding(&names_queue)
+            .or_else(|| problems().position(|(_, problem)| hides_history_of(problem, &queue)))
             .or_else(damage)
             .or_else(|| by_finding(&|_| true))
     }

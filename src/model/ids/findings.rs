@@ -212,6 +212,7 @@ findings! {
     }
     [AsMaster, Unserved, Guessed, Nothing] {
         pub(crate) CONFIG_ABSENT = "config-absent" in Topics,
+        pub(crate) QUEUE_POSSIBLY_DELETED = "queue-possibly-deleted" as HidesHistory,
     }
     [Past, Unserved, Measured, Nothing] {
         pub(crate) QUEUE_RESTARTED = "queue-restarted" in Topics,

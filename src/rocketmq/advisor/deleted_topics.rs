@@ -1,4 +1,4 @@
-//! Finds the unreachable messages that may belong to deleted topics, in an input without `config/`.
+//! Finds the messages and queues that may belong to deleted topics, if the topic table is absent.
 //!
 //! Deleting a topic removes its queues and leaves its messages, just as losing the queues does.
 //! Only `config/topics.json` tells the two apart.
@@ -11,6 +11,7 @@ use crate::model::result::losses::{Loss, LossFate};
 use crate::model::{Fact, Finding, Scope, Severity};
 use crate::rocketmq::analysis::losses::queue_files;
 use crate::rocketmq::format::consume_queue::{self, UNIT_U64, Unit};
+use crate::rocketmq::format::layout::QueueKey;
 use crate::rocketmq::format::{layout, topics};
 use crate::rocketmq::ids;
 use crate::rocketmq::open::parts;
@@ -108,6 +109,34 @@ impl UnservedMessages {
                 .about(Scope::topic(name.as_str()))
         }))
     }
+}
+
+/// Reports those of the `faulty` queues that an operator may have deleted, in a store that has lost
+/// its topic table. Neither they nor the later queues of their topics have files.
+pub(super) fn possibly_deleted_queues(
+    store: &Store,
+    mut faulty: BTreeSet<QueueKey>,
+) -> Vec<Finding> {
+    let present: BTreeSet<_> = queue_files(store)
+        .into_iter()
+        .map(|(_, queue, _)| queue)
+        .collect();
+    // If no topic has kept its queues, they were lost.
+    if present.is_empty() {
+        return Vec::new();
+    }
+    faulty.retain(|queue| {
+        let next = present.range(queue..).next();
+        !topics::is_internal(&queue.topic) && next.is_none_or(|next| next.topic != queue.topic)
+    });
+    let path = layout::config_dir().join(layout::TOPICS);
+    let report = |queue: &QueueKey| {
+        let facts = facts! { queue = Fact::queue(queue.label()), path = &path };
+        Finding::new(ids::QUEUE_POSSIBLY_DELETED, Severity::Warning, None, facts)
+            .about(Scope::file(&path))
+            .about(Scope::queue(queue.label()))
+    };
+    faulty.iter().map(report).collect()
 }
 
 /// Returns the log offset in the first entry of a queue file, after any padding.

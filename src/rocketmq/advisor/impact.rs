@@ -1,6 +1,6 @@
 //! Derives the side effects of a RocketMQ startup, and what the operator must do before it.
 
-use super::deleted_topics::UnservedMessages;
+use super::deleted_topics::{UnservedMessages, possibly_deleted_queues};
 use super::witnesses::Witnesses;
 use super::{claims, log_end, premises, visit_annotated_losses};
 use crate::broker::RecoveryOptions;
@@ -21,6 +21,7 @@ use crate::rocketmq::contents::inspect::settings_of;
 use crate::rocketmq::contents::running::{BrokerStateAfterStartup, RunningBroker};
 use crate::rocketmq::format::layout::{self, QueueKey};
 use crate::rocketmq::format::topics;
+use crate::rocketmq::history::History;
 use crate::rocketmq::offset_resets::{self, OffsetResets};
 use crate::rocketmq::open::detect_version::detect_version;
 use crate::rocketmq::open::{parts, replication};
@@ -35,6 +36,7 @@ use crate::rocketmq::{
     consumer_offsets, delay_offsets, early_delivery, ids, redelivery, repairs, timer,
 };
 use crate::store::ReadError;
+use std::collections::BTreeSet;
 
 /// Totals over the messages that a startup loses.
 #[derive(Default)]
@@ -52,6 +54,8 @@ struct LossTotals {
     /// The damaged messages of the delay levels.
     damaged_delays: Vec<Slot>,
     unserved: Option<UnservedMessages>,
+    /// The queues that lack the entry of an intact message.
+    incomplete_queues: BTreeSet<QueueKey>,
 }
 
 impl LossTotals {
@@ -75,6 +79,12 @@ impl LossTotals {
         match (loss.fate, loss.topic.as_str()) {
             (LossFate::Damaged, topics::TIMER) => self.damaged_timers.push(loss.slot.offset()),
             (LossFate::Damaged, topics::SCHEDULE) => self.damaged_delays.push(loss.slot),
+            (LossFate::Unreachable, topic) => {
+                self.incomplete_queues.insert(QueueKey {
+                    topic: topic.to_owned(),
+                    id: loss.slot.queue_number(),
+                });
+            }
             _ => {}
         }
         let is_timed = [topics::SCHEDULE, topics::TIMER].contains(&loss.topic.as_str());
@@ -188,6 +198,7 @@ impl<'s> ImpactAnalysis<'s> {
         findings.extend(unset.into_iter().chain(absent_config));
         findings.extend(self.contradictions()?);
         findings.extend(self.possibly_deleted_topics(&findings)?);
+        findings.extend(self.queues_without_history(&findings)?);
         let lacks_log_data = (findings.iter())
             .any(|finding| finding.is_serious() && finding.has_cure(Cure::RestoreLog));
         let replication_note = self
@@ -267,6 +278,25 @@ impl<'s> ImpactAnalysis<'s> {
             || !recovery.outcome.end.gets_ready()
             || others.iter().any(Finding::predicts_hang);
         unserved.finding(&queues, keeps_advice)
+    }
+
+    /// Reports the queues that may look faulty only because the topic table is lost.
+    fn queues_without_history(&self, others: &[Finding]) -> Result<Vec<Finding>, ReadError> {
+        let store = self.startup.found;
+        let lacks_topics = [ids::POSITIONS_TOPICS_GONE, ids::POSITIONS_TOPIC_GONE];
+        if contradiction(others, &lacks_topics).is_none()
+            || !History::read(store, self.release.known)?.is_unknown()
+        {
+            return Ok(Vec::new());
+        }
+        let mut faulty = self.losses.incomplete_queues.clone();
+        let rows = self.offsets.groups.iter();
+        let past_end = rows.filter(|row| row.diff.is_some_and(|lag| lag < 0));
+        faulty.extend(past_end.map(|row| QueueKey {
+            topic: row.topic.clone(),
+            id: row.queue_id,
+        }));
+        Ok(possibly_deleted_queues(store, faulty))
     }
 
     /// Returns the repair of the committed offsets that are past the end of their queue.

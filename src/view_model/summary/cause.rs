@@ -121,12 +121,13 @@ pub(super) fn subject_of(finding: &Finding) -> Option<&str> {
 }
 
 /// Returns the finding whose text words the cause. The findings about one file can say the same in
-/// more or less detail, and a statement says it best.
+/// more or less detail, and a statement says it best. A consequence is never the cause.
 fn own_finding<'p>(context: &SummaryContext<'_>, problem: &'p Problem) -> Option<&'p Finding> {
     let mut findings = problem
         .findings
         .iter()
-        .filter(|_| problem.cause.kind == CauseKind::Finding);
+        .filter(|_| problem.cause.kind == CauseKind::Finding)
+        .filter(|finding| finding.id == problem.id() || !finding.is(FindingRole::FollowsLoss));
     let first = findings.clone().next();
     let has_statement =
         |it: &&Finding| !it.is_item() && context.finding_text(FindingText::Statement, it).is_some();
