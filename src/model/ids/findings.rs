@@ -296,9 +296,11 @@ findings! {
         pub(crate) K_POSITION_CUT_BACK = "k-position-cut-back" as FollowsLoss in CommittedOffsets,
         pub(crate) K_SHARE_PAST_END = "k-share-past-end" as FollowsLoss in CommittedOffsets,
     }
+    [AsMaster, BlockedConsumers, Measured, AfterStartup] {
+        pub(crate) K_SHARE_UNINITIALIZED = "k-share-uninitialized" as FollowsLoss,
+    }
     // A topic with a known purpose loses records. See `kafka::topics`.
     [AsMaster, LostInternal, Measured, AfterStartup] {
-        pub(crate) K_SHARE_UNINITIALIZED = "k-share-uninitialized" as FollowsLoss,
         pub(crate) K_LOST_REMOTE_METADATA = "k-lost-remote-metadata" as FollowsLoss,
         pub(crate) K_LOST_SCHEMAS = "k-lost-schemas" as FollowsLoss,
         pub(crate) K_LOST_CHANGELOG = "k-lost-changelog" as FollowsLoss,

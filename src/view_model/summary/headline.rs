@@ -208,7 +208,12 @@ fn internal_loss_headline(context: &SummaryContext<'_>) -> Sentence {
         .iter()
         .flat_map(|it| &it.findings);
     findings
-        .filter(|finding| finding.harm() == Some(Harm::LostInternal))
+        .filter(|finding| {
+            matches!(
+                finding.harm(),
+                Some(Harm::LostInternal | Harm::BlockedConsumers)
+            )
+        })
         .find_map(|finding| context.finding_text(FindingText::StartHeadline, finding))
         .unwrap_or_else(|| context.text(keys::SUMMARY_START_INTERNAL))
 }
