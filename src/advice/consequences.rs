@@ -60,7 +60,10 @@ impl Diagnosis {
     /// Returns what `problems` lead to as it is, and after the steps.
     pub(crate) fn consequences(&self, problems: &[&Problem]) -> [Consequence; 2] {
         let [now, after] = total_costs(problems);
-        let remedies = || problems.iter().flat_map(|problem| &problem.remedies);
+        let remedies = || {
+            let all = problems.iter().flat_map(|problem| &problem.remedies);
+            all.filter(|remedy| **remedy != Remedy::DoWithout)
+        };
         if remedies().any(|remedy| *remedy == Remedy::Export) {
             return [Consequence::Overwritten, Consequence::Exported];
         }

@@ -9,7 +9,7 @@ use crate::model::result::check_report::CheckReport;
 use crate::model::result::losses::LossCount;
 use crate::model::result::outcome::EndKind;
 use crate::model::result::plan::Plan;
-use crate::model::result::problem::{CauseKind, Origin, Problem};
+use crate::model::result::problem::{CauseKind, Origin, Problem, Remedy};
 use crate::model::{Finding, Outcome, Severity};
 
 /// What an answer means to a script.
@@ -82,10 +82,11 @@ impl Problem {
     fn matters_to(&self) -> Option<Question> {
         let loses = self.as_it_is.as_ref().is_some_and(|it| it.loses_data());
         let mut remedies = self.remedies.iter();
-        let holds_back = remedies.any(|it| it.action() != AdvisedAction::Start);
+        let is_open =
+            remedies.any(|it| it.action() != AdvisedAction::Start || *it == Remedy::DoWithout);
         let own = if loses {
             Some(Question::Losses)
-        } else if self.breaks_claim || holds_back {
+        } else if self.breaks_claim || is_open {
             Some(Question::Plans)
         } else {
             (self.cause.kind != CauseKind::Finding).then_some(Question::Startup)

@@ -1,8 +1,8 @@
 //! Puts the remedies of all problems in the order in which to apply them.
 
 use super::grounds::{Doubt, Grounds};
+use super::problems::serves_without_copy;
 use crate::model::effect::ClaimSubject;
-use crate::model::harm::Harm;
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::claim::ClaimState;
 use crate::model::result::plan::Plan;
@@ -115,7 +115,7 @@ impl Grounds<'_> {
                 let mut steps = self.steps_in(Phase::First);
                 let needs_copy = self
                     .remedies()
-                    .any(|it| Phase::of(it) == Phase::First && needs_copy(it));
+                    .any(|it| Phase::of(it) == Phase::First && it.needs_copy());
                 steps.extend(needs_copy.then(|| follow_up(&steps, StepKind::Salvage)));
                 if self.action != AdvisedAction::Unknown {
                     steps.push(for_all(StepKind::AnalyseAgain));
@@ -134,15 +134,8 @@ impl Grounds<'_> {
         }));
         let restores = self.steps_in(Phase::Restore);
         if !restores.is_empty() {
-            let stops = |it: &Finding| it.harm() == Some(Harm::FailedStartup);
-            let can_serve = Plan::best_local(self.plans).is_some_and(Plan::is_served)
-                && !self
-                    .remedies()
-                    .filter(|it| needs_copy(it))
-                    .filter_map(Remedy::finding)
-                    .any(stops);
             let again = follow_up(&restores, StepKind::AnalyseAgain);
-            if !can_serve {
+            if !serves_without_copy(self.plans, &self.problems) {
                 let salvage = follow_up(&restores, StepKind::Salvage);
                 steps.extend(restores.into_iter().chain([salvage, again]));
                 return steps;
@@ -186,6 +179,7 @@ impl Grounds<'_> {
     /// Returns the remedies in `phase`, the most urgent kind first.
     fn remedies_by_kind(&self, phase: Phase) -> Vec<Vec<Remedy>> {
         let mut remedies = Vec::from_iter(self.remedies().filter(|it| Phase::of(it) == phase));
+        remedies.retain(|remedy| **remedy != Remedy::DoWithout);
         // No plan was simulated without the obstacle that comes first, so one may still exist.
         if remedies.iter().any(|it| it.precedes_plans()) {
             remedies.retain(|it| **it != Remedy::Unblock);
@@ -239,11 +233,6 @@ fn is_alike(one: &Remedy, other: &Remedy) -> bool {
         Some((one, other)) => one.id == other.id,
         None => one == other,
     }
-}
-
-/// Returns true if the remedy needs files from a backup or a replica.
-fn needs_copy(remedy: &Remedy) -> bool {
-    remedy.action() == AdvisedAction::Restore
 }
 
 /// Returns a step for the same problems as the `earlier` ones.

@@ -59,6 +59,10 @@ pub struct RecoveryOptions {
     /// selection of files does not show whether that file was only left out.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_no_marker: bool,
+    /// True if the user has nothing to restore from. The advice then asks for files only if the
+    /// broker cannot serve without them.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_no_backup: bool,
     /// The installation that `release` was read from, if the input does not contain it.
     #[doc(hidden)]
     #[serde(skip)]

@@ -224,6 +224,7 @@ redactions! {
         ::Restore {}
         ::Export {}
         ::ListLosses {}
+        ::DoWithout {}
     NamedDamage { place; kind }
     Basis { version, settings, files, role, space, owners; unflushed_after }
     Premise { facts, id: keep; state, is_decisive }

@@ -188,7 +188,13 @@ pub(crate) fn assess(
     if let Some(plan) = unrepaired.filter(|_| outcome.truncates_before_failing()) {
         list_truncation(store, recovery, options, plan, visit, progress)?;
     }
+    if options.has_no_backup && Plan::best_local(&plans).is_some_and(Plan::is_served) {
+        plans.retain(|plan| !plan.needs_a_backup());
+    }
     let mut all = problems::combine(outcome, &mut plans, revealed);
+    if options.has_no_backup {
+        problems::do_without_copy(&plans, &mut all);
+    }
     name_damage(store, options, outcome, &mut all)?;
     if let Some(unrepaired) = plans.iter_mut().find(|plan| plan.is_unrepaired()) {
         unrepaired.problems = Some(all);

@@ -16,7 +16,10 @@ use std::fs::{self, File};
 use std::os::unix::fs::FileExt;
 use std::path::PathBuf;
 use storescope::Analysis;
+use storescope::advice::Status;
 use storescope::broker::RecoveryOptions;
+use storescope::input::read_conf;
+use storescope::store::StorePath;
 
 const SEEDS: u64 = 24;
 
@@ -96,17 +99,35 @@ fn follow_steps(store: &mut Scratch) {
     }
 }
 
-/// Counts the Kafka records that stay lost and cannot be listed, because their offsets are unknown.
-fn losses_without_row(name: &str, store: &Scratch) -> u64 {
+/// Opens the store in the library, with the options of its commands.
+fn analyse(name: &str, store: &Scratch, has_no_backup: bool) -> Analysis {
     let [_, release, time, _] = index().find(|row| row[0] == name).unwrap();
+    let values = |prefix: &'static str| {
+        store
+            .options
+            .iter()
+            .filter_map(move |option| option.strip_prefix(prefix))
+    };
+    let settings = values("--set=").filter_map(|setting| setting.split_once('='));
+    let conf = values("--conf=")
+        .find_map(|path| read_conf(&StorePath::new(path), &fs::read(path).unwrap()));
     let options = RecoveryOptions {
         release: Some(release.to_owned()),
         at: time.parse().ok(),
+        settings: settings
+            .map(|(key, value)| (key.into(), value.into()))
+            .collect(),
         replicas: Some(1),
         disk_usage: Some(fixtures::disk::USAGE_PERCENT),
+        has_no_backup,
         ..RecoveryOptions::default()
     };
-    let analysis = Analysis::open(&store.store, &options).unwrap();
+    Analysis::open(&store.store, &options.with_config(conf.as_ref())).unwrap()
+}
+
+/// Counts the Kafka records that stay lost and cannot be listed, because their offsets are unknown.
+fn losses_without_row(name: &str, store: &Scratch) -> u64 {
+    let analysis = analyse(name, store, false);
     let plans = analysis.plans(&mut drop).unwrap();
     let effects = plans.iter().find_map(|plan| plan.expect.effects).unwrap();
     effects.uncounted_losses + effects.committed_hidden
@@ -185,10 +206,13 @@ fn judge(name: &str, faults: &[Fault], has_backup: bool) -> Result<[bool; 2], St
         format!("{forgotten:?} is lost, but not listed")
     })?;
 
-    // A store that still lacks a file is still told to restore it.
-    let advice = json(&store, "recover")["advice"].take();
-    let lacks_backup = asks_for_backup && !has_backup && advice["action"] == "restore";
-    require(advice["action"] == "start" || lacks_backup, || {
+    let advice = if asks_for_backup && !has_backup {
+        let outcome = analyse(name, &store, true).outcome(&mut drop).unwrap();
+        serde_json::to_value(outcome.advice).unwrap()
+    } else {
+        json(&store, "recover")["advice"].take()
+    };
+    require(advice["action"] == "start", || {
         format!("after the steps: {}", advice["sentence"])
     })?;
     Ok([at_risk.iter().any(|it| is_served(&it)), !listed.is_empty()])
@@ -217,19 +241,43 @@ fn what_follows_from_a_fault_is_part_of_its_problem() {
     }
 }
 
+fn emptied(file: &str) -> Fault {
+    Fault {
+        change: Change::Empty,
+        path: format!("config/{file}").into(),
+        subject: file.to_owned(),
+    }
+}
+
 /// Both stores have the committed offsets of a deleted topic, and the first also its messages.
 #[test]
 fn an_emptied_topic_table_is_one_problem() {
     for name in ["rocketmq-deleted-topic", "rocketmq-stale-offset-no-queue"] {
-        let fault = Fault {
-            change: Change::Empty,
-            path: "config/topics.json".into(),
-            subject: "topics.json".to_owned(),
-        };
+        let fault = emptied("topics.json");
         let text = screen(&damaged(name, &[&fault]));
         assert!(text.contains("Gone/1"), "no queue-possibly-deleted: {text}");
         assert!(text.contains("Cause config/topics.json is empty"), "{text}");
         judge(name, &[fault], false).unwrap();
+    }
+}
+
+#[test]
+fn without_a_backup_a_lost_file_is_still_a_problem() {
+    let name = "rocketmq-abandoned-group";
+    for file in ["consumerOffset.json", "topics.json"] {
+        let store = damaged(name, &[&emptied(file)]);
+        let analysis = analyse(name, &store, true);
+        let advice = analysis.outcome(&mut drop).unwrap().advice.unwrap();
+        let text = &advice.sentence;
+        assert_eq!(advice.action.as_str(), "start");
+        assert!(
+            !text.contains("Restore") && !text.contains("no message will be lost"),
+            "{text}"
+        );
+        assert_eq!(
+            analysis.diagnosis(&mut drop).unwrap().status(),
+            Status::NeedsAttention
+        );
     }
 }
 

@@ -92,6 +92,27 @@ pub(crate) fn findings_beyond(outcome: &Outcome, unrepaired: &Plan) -> Vec<Findi
     )
 }
 
+/// Returns true if the broker can serve although no file is restored.
+pub(super) fn serves_without_copy(plans: &[Plan], problems: &[Problem]) -> bool {
+    let remedies = problems.iter().flat_map(|problem| &problem.remedies);
+    let restores = remedies.filter(|remedy| remedy.needs_copy());
+    let mut findings = restores.filter_map(Remedy::finding);
+    Plan::best_local(plans).is_some_and(Plan::is_served)
+        && !findings.any(|finding| finding.harm() == Some(Harm::FailedStartup))
+}
+
+/// Withdraws the advice to restore files, unless the broker cannot serve without them.
+pub(crate) fn do_without_copy(plans: &[Plan], problems: &mut [Problem]) {
+    if serves_without_copy(plans, problems) {
+        let remedies = problems
+            .iter_mut()
+            .flat_map(|problem| &mut problem.remedies);
+        for remedy in remedies.filter(|remedy| remedy.needs_copy()) {
+            *remedy = Remedy::DoWithout;
+        }
+    }
+}
+
 /// Makes each cost of a problem known exactly if the losses of its plan are.
 pub(super) fn settle_costs(problem: &mut Problem, plans: &[Plan]) {
     let unrepaired = plans.iter().find(|plan| plan.is_unrepaired());

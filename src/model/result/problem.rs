@@ -169,6 +169,8 @@ pub(crate) enum Remedy {
     /// Export the messages that an earlier startup truncated.
     Export,
     ListLosses,
+    /// Bear the harm, because there is nothing to restore from.
+    DoWithout,
 }
 
 impl Problem {
@@ -428,7 +430,9 @@ impl Remedy {
             Self::ByHand { finding } => {
                 AdvisedAction::for_finding(finding).unwrap_or(AdvisedAction::Start)
             }
-            Self::Offer { .. } | Self::Export | Self::ListLosses => AdvisedAction::Start,
+            Self::Offer { .. } | Self::Export | Self::ListLosses | Self::DoWithout => {
+                AdvisedAction::Start
+            }
         }
     }
 
@@ -446,6 +450,11 @@ impl Remedy {
             _ => 8,
         };
         (rank, self.finding().and_then(Finding::rank))
+    }
+
+    /// Returns true if the remedy needs files from a backup or a replica.
+    pub fn needs_copy(&self) -> bool {
+        self.action() == AdvisedAction::Restore
     }
 
     /// Returns true if the plans mean little until this is done.

@@ -217,6 +217,7 @@ impl StepWords<'_> {
             Remedy::OtherInput | Remedy::RemoveObstacle | Remedy::Unblock => {
                 self.add(advice_without_plans(context.outcome, language));
             }
+            Remedy::DoWithout => {}
             Remedy::CompleteInput => self.add_limits(),
             Remedy::Restore => {
                 let best = context.plans.first().into_iter();
