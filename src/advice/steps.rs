@@ -1,9 +1,10 @@
 //! Puts the remedies of all problems in the order in which to apply them.
 
 use super::grounds::{Doubt, Grounds};
+use super::problems::serves_without_copy;
 use crate::model::effect::ClaimSubject;
-use crate::model::harm::Harm;
 use crate::model::result::advice::AdvisedAction;
+use crate::model::result::claim::ClaimState;
 use crate::model::result::plan::Plan;
 use crate::model::result::problem::{Problem, Remedy};
 use crate::model::{Finding, ids};
@@ -46,6 +47,8 @@ pub(crate) enum StepKind {
     CheckLimits,
     /// The earlier steps change the store or the settings, so the analysis must be repeated.
     AnalyseAgain,
+    /// The node has crashed, and its replicas may have gone down with it.
+    CompareNodes,
     /// There is no copy to restore, and the later steps do without one.
     WithoutCopy,
     /// There is no copy to restore, and the broker cannot serve without one.
@@ -112,7 +115,7 @@ impl Grounds<'_> {
                 let mut steps = self.steps_in(Phase::First);
                 let needs_copy = self
                     .remedies()
-                    .any(|it| Phase::of(it) == Phase::First && needs_copy(it));
+                    .any(|it| Phase::of(it) == Phase::First && it.needs_copy());
                 steps.extend(needs_copy.then(|| follow_up(&steps, StepKind::Salvage)));
                 if self.action != AdvisedAction::Unknown {
                     steps.push(for_all(StepKind::AnalyseAgain));
@@ -124,17 +127,15 @@ impl Grounds<'_> {
 
     fn steps_to_startup(&self) -> Vec<AdvisedStep> {
         let mut steps = self.steps_in(Phase::Export);
+        // This precedes the repairs, because a filler would replace what another node still has.
+        steps.extend(self.needs_comparison().then(|| AdvisedStep {
+            kind: StepKind::CompareNodes,
+            problems: self.indexes_where(Problem::is_log_fault),
+        }));
         let restores = self.steps_in(Phase::Restore);
         if !restores.is_empty() {
-            let stops = |it: &Finding| it.harm() == Some(Harm::FailedStartup);
-            let can_serve = Plan::best_local(self.plans).is_some_and(Plan::is_served)
-                && !self
-                    .remedies()
-                    .filter(|it| needs_copy(it))
-                    .filter_map(Remedy::finding)
-                    .any(stops);
             let again = follow_up(&restores, StepKind::AnalyseAgain);
-            if !can_serve {
+            if !serves_without_copy(self.plans, &self.problems) {
                 let salvage = follow_up(&restores, StepKind::Salvage);
                 steps.extend(restores.into_iter().chain([salvage, again]));
                 return steps;
@@ -155,6 +156,16 @@ impl Grounds<'_> {
         steps
     }
 
+    /// Returns true if replicas that were not given may have lost another tail than this node. Its
+    /// own files need not show that.
+    fn needs_comparison(&self) -> bool {
+        let mut claims = self.unrepaired.iter().flat_map(|plan| &plan.claims);
+        let is_compared = claims.any(|claim| {
+            claim.subject == ClaimSubject::OtherNodes && claim.state != ClaimState::Unchecked
+        });
+        self.outcome.follows_crash() && self.basis.has_replicas() && !is_compared
+    }
+
     fn intact_messages_that_stay_lost(&self) -> u64 {
         let losses = Plan::best_local(self.plans).and_then(|plan| plan.expect.losses);
         losses.map_or(0, |losses| {
@@ -168,6 +179,7 @@ impl Grounds<'_> {
     /// Returns the remedies in `phase`, the most urgent kind first.
     fn remedies_by_kind(&self, phase: Phase) -> Vec<Vec<Remedy>> {
         let mut remedies = Vec::from_iter(self.remedies().filter(|it| Phase::of(it) == phase));
+        remedies.retain(|remedy| **remedy != Remedy::DoWithout);
         // No plan was simulated without the obstacle that comes first, so one may still exist.
         if remedies.iter().any(|it| it.precedes_plans()) {
             remedies.retain(|it| **it != Remedy::Unblock);
@@ -221,11 +233,6 @@ fn is_alike(one: &Remedy, other: &Remedy) -> bool {
         Some((one, other)) => one.id == other.id,
         None => one == other,
     }
-}
-
-/// Returns true if the remedy needs files from a backup or a replica.
-fn needs_copy(remedy: &Remedy) -> bool {
-    remedy.action() == AdvisedAction::Restore
 }
 
 /// Returns a step for the same problems as the `earlier` ones.
