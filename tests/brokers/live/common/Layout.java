@@ -9,6 +9,8 @@ final class Layout {
     static final boolean PEERS_FIRST = Boolean.getBoolean("live.peersFirst");
     /** A drawn layout has a history and less traffic, because a run needs many recordings. */
     static final boolean IS_DRAWN = System.getProperty("live.history") != null;
+    /** The traffic never ends, and xtask copies the nodes' disks several times while it runs. */
+    static final boolean HAS_POWER_CUTS = has("cuts");
 
     private Layout() {
     }

@@ -20,7 +20,7 @@ final class Coordinator {
                 Class.forName("org.apache.zookeeper.server.ZooKeeperServerMain")
                     .getMethod("main", String[].class).invoke(null, (Object) arguments));
             Harness.require("ZooKeeper", () -> sessions().contains("Sessions with Ephemerals"));
-        } else if (Files.exists(Path.of(CONF))) {
+        } else if (Files.exists(Path.of(CONF)) && !Layout.is("dedicated")) {
             Harness.inBackground(() -> kafka.Kafka.main(arguments));
         }
     }

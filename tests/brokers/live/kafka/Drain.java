@@ -42,6 +42,9 @@ final class Drain {
         Harness.runAndHalt(() -> {
             Events events = new Events(arguments[0]);
             Coordinator.start();
+            if (Layout.HAS_POWER_CUTS && Layout.is("zookeeper")) {
+                Coordinator.awaitExpiredSessions();
+            }
             Harness.pause("ready");
             new Drain(events).run();
             Harness.pause("done");

@@ -14,7 +14,8 @@ import org.apache.kafka.common.TopicPartition;
  */
 final class History {
     static final String RECREATED_TOPIC = "again";
-    private static final String COMPACTED_TOPIC = "profiles";
+    static final String COMPACTED_TOPIC = "profiles";
+    static final String REPLACED_KEY = "replaced";
     private static final Duration EXPIRED = Duration.ofDays(10);
     private static final int BATCH = 10;
 
@@ -62,12 +63,14 @@ final class History {
 
     /** Every other record has the same key, so the cleaner leaves a gap after each logged one. */
     private void compact() throws Exception {
-        createTopic(COMPACTED_TOPIC, Map.of("cleanup.policy", "compact", "segment.ms", "86400000",
+        // The cleaner keeps working between power cuts.
+        String rollMillis = Layout.HAS_POWER_CUTS ? "6000" : "86400000";
+        createTopic(COMPACTED_TOPIC, Map.of("cleanup.policy", "compact", "segment.ms", rollMillis,
             "min.cleanable.dirty.ratio", "0.01", "file.delete.delay.ms", "100"));
         Duration age = Duration.ofDays(2);
         for (int index = 0; index < 300; index++) {
             String id = COMPACTED_TOPIC + index;
-            producer.send(record(COMPACTED_TOPIC, "replaced", age));
+            producer.send(record(COMPACTED_TOPIC, REPLACED_KEY, age));
             events.write("send", id, COMPACTED_TOPIC, "plain", 0);
             producer.send(record(COMPACTED_TOPIC, id, age), (result, error) -> {
                 if (error == null) {

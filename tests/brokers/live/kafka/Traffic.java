@@ -16,6 +16,10 @@ final class Traffic {
     private static final int EVENT_BYTES = 200_000 / ROUNDS;
     private static final int ROUNDS_BEFORE_KILL = 10;
     private static final int ROUNDS_AFTER_FAILOVER = 5;
+    private static final int ROUNDS_PER_ABANDONED_TRANSACTION = 50;
+    private static final boolean IS_TIERED = Layout.has("workloads") || Layout.has("tiered");
+    /** The offsets of a group can be reset only after its members from before a crash expire. */
+    private static final int SESSION_MILLIS = Layout.HAS_POWER_CUTS ? 10_000 : 45_000;
 
     private final Events events;
     private final KafkaProducer<String, byte[]> plain = Clients.producer(Map.of());
@@ -60,8 +64,8 @@ final class Traffic {
     }
 
     private static void consume(Events events, Clients.Group group) throws InterruptedException {
-        var consumer = Clients.consumer(
-            Map.of("group.id", group.name(), "auto.offset.reset", "earliest"));
+        var consumer = Clients.consumer(Map.of("group.id", group.name(),
+            "auto.offset.reset", "earliest", "session.timeout.ms", SESSION_MILLIS));
         consumer.subscribe(group.topics());
         while (true) {
             try {
@@ -88,6 +92,9 @@ final class Traffic {
         }
         plain.flush();
         Harness.pause("midway");
+        if (Layout.HAS_POWER_CUTS) {
+            sendForever();
+        }
         if (Layout.is("shrunken")) {
             Harness.require("the ISR to shrink", () -> admin
                 .describeTopics(admin.listTopics().names().get()).allTopicNames().get().values()
@@ -98,11 +105,7 @@ final class Traffic {
         for (Workload workload : workloads) {
             workload.settle();
         }
-        // The timeout has passed when a trial starts, so the coordinator aborts this transaction.
-        var abandoned = Clients.producer(
-            Map.of("transactional.id", "abandoned", "transaction.timeout.ms", 10_000));
-        abandoned.initTransactions();
-        sendInTransaction(abandoned);
+        abandonTransaction("abandoned");
         sendTransaction(0);
         // No transaction ends near the kill. A restarted coordinator can drop the markers that it
         // still owes, which would leave a hanging transaction in every trial of this recording.
@@ -129,9 +132,33 @@ final class Traffic {
         }
     }
 
+    /** A power cut can interrupt any step of a transaction, of compaction or of an upload. */
+    private void sendForever() throws Exception {
+        Harness.announce("loaded");
+        for (int round = 0; ; round++) {
+            if (round % ROUNDS_PER_ABANDONED_TRANSACTION == 0) {
+                abandonTransaction("abandoned" + round);
+            }
+            plain.send(Clients.record(History.COMPACTED_TOPIC, History.REPLACED_KEY, 200));
+            send(plain, History.COMPACTED_TOPIC, 2, 200, "plain");
+            sendToWorkloads();
+            sendRound(round);
+            sendTransaction(round);
+            Thread.sleep(100);
+        }
+    }
+
+    /** The timeout has passed when a trial starts, so the coordinator aborts this transaction. */
+    private void abandonTransaction(String id) {
+        var producer =
+            Clients.producer(Map.of("transactional.id", id, "transaction.timeout.ms", 10_000));
+        producer.initTransactions();
+        sendInTransaction(producer);
+    }
+
     /** The tiered topic gets several segments in remote storage before the other traffic. */
     private void startWorkloads(Admin admin) throws Exception {
-        if (workloads.isEmpty()) {
+        if (!IS_TIERED) {
             return;
         }
         for (Workload workload : workloads) {
@@ -149,7 +176,7 @@ final class Traffic {
     }
 
     private void sendToWorkloads() throws Exception {
-        if (Layout.has("workloads")) {
+        if (IS_TIERED) {
             send(plain, Clients.TIERED_TOPIC, 6, 200, "plain");
         }
         for (Workload workload : workloads) {

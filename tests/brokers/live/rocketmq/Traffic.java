@@ -98,9 +98,9 @@ final class Traffic {
                 // is longer than a trial. POP traffic therefore ends shortly before the crash.
                 sendOne(Clients.HAS_TIMERS_AND_POP && count < SENDS - SENDS_PER_SECOND);
             } catch (Exception error) {
-                if (count < SENDS) {
+                if (count < SENDS || Layout.HAS_POWER_CUTS) {
                     // On a busy host a few sends time out. They count as unacknowledged.
-                    if (++failures > MOST_FAILURES) {
+                    if (++failures > MOST_FAILURES && count < SENDS) {
                         throw error;
                     }
                     continue;
@@ -149,7 +149,8 @@ final class Traffic {
     }
 
     private void sendDelayed() throws Exception {
-        int level = random.nextInt(DELAY_LEVELS.length);
+        // Power cuts are kept for a day, so the longest delay could end during a trial.
+        int level = random.nextInt(DELAY_LEVELS.length - (Layout.HAS_POWER_CUTS ? 1 : 0));
         Message message = next("Delay", "delay", 200);
         message.setDelayTimeLevel(DELAY_LEVELS[level]);
         send(message, System.currentTimeMillis() + DELAY_SECONDS[level] * 1000L);

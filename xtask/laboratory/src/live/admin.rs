@@ -42,6 +42,10 @@ pub fn bootstrap_servers(setup: &Setup) -> String {
     Vec::from_iter((1..=setup.nodes()).map(address)).join(",")
 }
 
+pub fn is_tool_command(line: &str) -> bool {
+    line.starts_with("mqadmin ") || line.starts_with("kafka-")
+}
+
 /// Quotes a word for the shell.
 pub fn quote(word: &str) -> String {
     format!("'{}'", word.replace('\'', r"'\''"))

@@ -19,7 +19,7 @@ use std::{
 
 pub const EVENTS_FILE: &str = "events.tsv";
 pub const NEW_TRAFFIC_FILE: &str = "new-traffic.tsv";
-const COORDINATOR_CONF: &str = "coordinator.conf";
+pub const COORDINATOR_CONF: &str = "coordinator.conf";
 const STARTUP_TIMEOUT: Duration = Duration::from_secs(240);
 const KAFKA_CLUSTER_ID: &str = "q1Sh-9_ISia_zwGINzRvyQ";
 
@@ -222,6 +222,17 @@ impl<'a> Cluster<'a> {
         let script = format!("PATH=$0:$PATH; {line}");
         let arguments = ["-c".into(), script, bin.display().to_string()];
         self.sandbox.start("sh", &arguments, &self.log(name))
+    }
+
+    /// Starts a program as root, whichever user the brokers have. The log is `name`.log.
+    pub fn start_as_root(
+        &self,
+        program: &str,
+        arguments: &[String],
+        name: &str,
+    ) -> Result<Process> {
+        self.sandbox
+            .start_as(Some(0), program, arguments, &self.log(name))
     }
 
     /// Waits for a node and returns false if it exits or hangs during startup.

@@ -66,12 +66,17 @@ impl Disks {
 
     /// Copies the image of a folder whose broker has just been killed. [`Self::unpack`] opens it.
     pub fn cut_power(folder: &Path) -> Result<()> {
+        Self::copy_image(folder, &after_power_failure(folder))
+    }
+
+    /// Copies the image of a folder to which nothing writes. [`Self::extract`] makes `to` of it.
+    pub fn copy_image(folder: &Path, to: &Path) -> Result<()> {
         let image = image_of(folder);
         for _ in 0..20 {
             let before = image.metadata()?.modified()?;
             let mut copy = Command::new("cp");
             copy.arg("--sparse=always").arg(&image);
-            files::output_of(copy.arg(image_of(&failed(folder))))?;
+            files::output_of(copy.arg(image_of(to)))?;
             // A copy that overlaps a journal commit is not the state of any one moment.
             if image.metadata()?.modified()? == before {
                 return Ok(());
@@ -83,23 +88,29 @@ impl Disks {
     /// Replaces the image of a folder with plain files: those that the killed broker left, and in
     /// [`after_power_failure`] those that the copy of the image has after its journal is replayed.
     pub fn unpack(&self, folder: &Path) -> Result<()> {
-        let failed = failed(folder);
-        let copy = Self::mount(std::slice::from_ref(&failed))?;
-        files::copy_store(&copy.reach(&failed), &after_power_failure(folder))?;
-        drop(copy);
-        files::copy_contents(&self.reach(folder), folder)?;
-        fs::remove_file(image_of(&failed))?;
+        Self::extract(&after_power_failure(folder))?;
+        self.replace_image(folder)
+    }
+
+    /// Replays the journal of a copied image, and replaces the image with its files.
+    pub fn extract(folder: &Path) -> Result<()> {
+        Self::mount(&[folder.to_owned()])?.replace_image(folder)
+    }
+
+    /// Deletes the image of a folder. Its space is freed when it is unmounted.
+    pub fn discard(folder: &Path) -> Result<()> {
         Ok(fs::remove_file(image_of(folder))?)
+    }
+
+    fn replace_image(&self, folder: &Path) -> Result<()> {
+        files::copy_contents(&self.reach(folder), folder)?;
+        Self::discard(folder)
     }
 }
 
 /// Returns the folder that has the files of `folder` as a power failure left them.
 pub fn after_power_failure(folder: &Path) -> PathBuf {
     with_suffix(folder, "-power-failure")
-}
-
-fn failed(folder: &Path) -> PathBuf {
-    with_suffix(folder, "-mount")
 }
 
 fn image_of(folder: &Path) -> PathBuf {

@@ -24,6 +24,8 @@ pub enum Topology {
     Disks,
     /// Two Kafka brokers and a separate controller. The first is the only replica in sync.
     Shrunken,
+    /// Three Kafka brokers and a controller that is a process of its own.
+    Dedicated,
     /// Three RocketMQ nodes.
     DLedger,
     /// Two RocketMQ nodes and a controller.
@@ -31,13 +33,14 @@ pub enum Topology {
 }
 
 impl Topology {
-    const NAMES: [(Self, &str); 8] = [
+    const NAMES: [(Self, &str); 9] = [
         (Self::Single, "single"),
         (Self::Replicated, "replicated"),
         (Self::ZooKeeper, "zookeeper"),
         (Self::Separate, "separate"),
         (Self::Disks, "disks"),
         (Self::Shrunken, "shrunken"),
+        (Self::Dedicated, "dedicated"),
         (Self::DLedger, "dledger"),
         (Self::Controller, "controller"),
     ];
@@ -62,7 +65,7 @@ impl Topology {
         }
     }
 
-    fn runs_on(self, release: &str) -> bool {
+    pub fn runs_on(self, release: &str) -> bool {
         match self {
             Self::ZooKeeper => release.starts_with("3."),
             // A slave of 5.5.0 cannot parse its master's consumer offsets, so it cannot take over.
@@ -87,6 +90,10 @@ pub enum Past {
     Aged,
     /// Kafka also serves Streams, a share group and a tiered topic.
     Workloads,
+    /// Kafka has the tiered topic without the other workloads.
+    Tiered,
+    /// The traffic never ends, and the disks of all nodes are copied several times.
+    PowerCuts,
 }
 
 impl Past {
@@ -108,6 +115,8 @@ impl Past {
             Self::Repair => "repair",
             Self::Aged => "aged",
             Self::Workloads => "workloads",
+            Self::Tiered => "tiered",
+            Self::PowerCuts => "cuts",
         }
     }
 
@@ -262,7 +271,7 @@ impl Setup {
         use Topology::*;
         match (self.topology, self.broker) {
             (Single | Separate | Disks, _) => 1,
-            (DLedger, _) | (Replicated, Broker::Kafka) => 3,
+            (DLedger | Dedicated, _) | (Replicated, Broker::Kafka) => 3,
             (Replicated | ZooKeeper | Shrunken | Controller, _) => 2,
         }
     }
@@ -285,7 +294,10 @@ impl Setup {
     }
 
     pub fn has_separate_controller(&self) -> bool {
-        matches!(self.topology, Topology::Separate | Topology::Shrunken)
+        matches!(
+            self.topology,
+            Topology::Separate | Topology::Shrunken | Topology::Dedicated
+        )
     }
 
     /// Returns the directories in the folder of a node. The first one holds messages.

@@ -1,8 +1,8 @@
 //! `cargo xtask live`: tests storescope's advice against whole brokers with real clients.
 //!
 //! docs/development/live-trials.md describes the trials. The plan trials are in [`trial`] and
-//! [`judge`], and the other kinds are in [`startup`], [`salvage`], [`fillers`], [`mutations`] and
-//! [`ageing`].
+//! [`judge`], and the other kinds are in [`startup`], [`salvage`], [`power_cut`], [`fillers`],
+//! [`mutations`] and [`ageing`].
 
 mod admin;
 mod ageing;
@@ -15,6 +15,7 @@ mod explanation;
 mod faults;
 mod files;
 mod fillers;
+mod guard;
 mod in_place;
 mod java;
 mod judge;
@@ -24,6 +25,7 @@ mod mutations;
 mod operator;
 mod options;
 mod outcome;
+mod power_cut;
 mod prediction;
 mod readers;
 mod recorder;
@@ -106,7 +108,7 @@ pub fn run(options: &Options) -> Result<ExitCode> {
     if has_kafka && matches!(options.kind, Kind::Plans | Kind::Replicas | Kind::Fillers) {
         Readers::in_folder(&work).install()?;
     }
-    if matches!(options.kind, Kind::Plans | Kind::Guard) {
+    if matches!(options.kind, Kind::Plans | Kind::Guard | Kind::PowerCut) {
         for setup in &setups {
             installed(setup).fetch_tools(&setup.release)?;
         }
@@ -117,6 +119,10 @@ pub fn run(options: &Options) -> Result<ExitCode> {
         });
         let rows = Vec::from_iter(rows.into_iter().flatten());
         return Ok(exit_code(table::report(fillers::HEADER, &rows)));
+    }
+    if options.kind == Kind::PowerCut {
+        let rows = power_cut::run(&storescope, &work, &installations, &trials, options.jobs)?;
+        return Ok(exit_code(table::report(power_cut::HEADER, &rows)));
     }
     let tools = Tools {
         storescope: &storescope,

@@ -4,6 +4,7 @@ use super::{
     ageing::Biography,
     layout::{Past, SEEDS_PER_DRAW, Setup, Topology},
     mutations::{Design, SEEDS_PER_DESIGN},
+    power_cut,
 };
 use crate::{Result, oracle::Broker};
 use std::path::PathBuf;
@@ -20,6 +21,7 @@ pub enum Kind {
     Resend,
     Replicas,
     Guard,
+    PowerCut,
     Fillers,
     Mutations,
     Ageing,
@@ -33,11 +35,13 @@ impl Kind {
             "resend" => Self::Resend,
             "replicas" => Self::Replicas,
             "guard" => Self::Guard,
+            "power-cut" => Self::PowerCut,
             "fillers" => Self::Fillers,
             "mutations" => Self::Mutations,
             "ageing" => Self::Ageing,
             _ => {
-                let kinds = "plans, startup, resend, replicas, guard, fillers, mutations or ageing";
+                let kinds = "plans, startup, resend, replicas, guard, power-cut, fillers, \
+                             mutations or ageing";
                 return Err(format!("--kind needs {kinds}").into());
             }
         })
@@ -48,6 +52,7 @@ impl Kind {
         match self {
             Self::Mutations => SEEDS_PER_DESIGN,
             Self::Ageing => 1,
+            Self::PowerCut => power_cut::SEEDS_PER_BLOCK,
             _ => SEEDS_PER_DRAW,
         }
     }
@@ -60,6 +65,7 @@ impl Kind {
             (Self::Fillers, _) => 20,
             (Self::Mutations, _) => 100,
             (Self::Ageing, _) => 5,
+            (Self::PowerCut, _) => power_cut::SEEDS_PER_BLOCK,
             (Self::Replicas, Broker::RocketMq) => 5,
             (Self::Replicas, Broker::Kafka) => 6,
             (Self::Guard, Broker::RocketMq) => 4,
@@ -191,8 +197,8 @@ impl Options {
             None if self.releases.is_empty() => vec![Broker::RocketMq, Broker::Kafka],
             None => return Err("--release needs --broker".into()),
         };
-        if self.topology.is_some() && self.kind != Kind::Plans {
-            return Err("--topology needs --kind plans".into());
+        if self.topology.is_some() && !matches!(self.kind, Kind::Plans | Kind::PowerCut) {
+            return Err("--topology needs --kind plans or power-cut".into());
         }
         match (self.history, self.kind) {
             (None, _) | (Some(Past::Aged), Kind::Plans | Kind::Mutations) => {}
@@ -208,8 +214,13 @@ impl Options {
                 .checked_add(self.seeds.unwrap_or(self.kind.default_seeds(broker)))
                 .ok_or("--seed-base is too large")?;
             for seed in first_seed..end {
-                trials.push((self.setup(broker, seed)?, seed));
+                if self.kind != Kind::PowerCut || self.selects_cut(broker, seed) {
+                    trials.push((self.setup(broker, seed)?, seed));
+                }
             }
+        }
+        if trials.is_empty() {
+            return Err("none of these seeds has this --broker and --topology".into());
         }
         if self.kind == Kind::Fillers {
             if self.releases.is_empty() && self.seeds.is_none() {
@@ -226,6 +237,12 @@ impl Options {
         // The brokers take turns, so that an interrupted run has results for both.
         trials.sort_by_key(|(_, seed)| *seed);
         Ok(trials)
+    }
+
+    /// The seed of a power cut decides on the broker and the topology, so options only filter.
+    fn selects_cut(&self, broker: Broker, seed: u32) -> bool {
+        let (drawn, topology) = power_cut::layout(seed);
+        drawn == broker && self.topology.is_none_or(|only| only == topology)
     }
 
     /// Groups the seeds of mutation trials by the design that they share.
@@ -265,6 +282,7 @@ impl Options {
         let topology = match self.kind {
             Kind::Mutations => return Ok(Design::draw(broker, &releases, seed)?.setup),
             Kind::Ageing => return Ok(Design::of_life(broker, &releases, seed)?.setup),
+            Kind::PowerCut => return power_cut::setup(&releases, seed),
             Kind::Plans => {
                 return match self.history {
                     Some(Past::Workloads) => Setup::with_workloads(broker, &releases),

@@ -1,6 +1,7 @@
 //! Asks storescope about a damaged store, and runs the scripts that it prints.
 
 use super::{
+    admin,
     events::Place,
     files,
     settings::{self, Settings},
@@ -109,7 +110,7 @@ impl Advice {
     fn tool_commands(&self) -> Vec<String> {
         let commands = self.steps.iter().filter_map(|it| it.command.as_deref());
         let lines = commands.flat_map(str::lines);
-        let of_tools = lines.filter(|it| it.starts_with("mqadmin ") || it.starts_with("kafka-"));
+        let of_tools = lines.filter(|line| admin::is_tool_command(line));
         of_tools.map(String::from).collect()
     }
 

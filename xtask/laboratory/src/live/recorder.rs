@@ -2,7 +2,7 @@
 
 use super::{
     ageing::{Life, Story},
-    cluster::{self, Cluster, EVENTS_FILE},
+    cluster::{self, COORDINATOR_CONF, Cluster, EVENTS_FILE},
     damage::{Damage, Target},
     disk::Disks,
     files,
@@ -86,6 +86,22 @@ pub fn record(
     Ok(())
 }
 
+/// Starts new nodes and their traffic. Returns the client, and the nodes by their indexes.
+pub fn start_traffic(
+    setup: &Setup,
+    folder: &Path,
+    cluster: Cluster,
+) -> Result<(Process, BTreeMap<usize, Process>)> {
+    let mut recorder = Recorder {
+        setup,
+        folder,
+        cluster,
+        nodes: BTreeMap::new(),
+        disks: None,
+    };
+    Ok((recorder.start()?, recorder.nodes))
+}
+
 impl Recorder<'_> {
     fn damageable_stores(&self) -> Vec<PathBuf> {
         let nodes = self.setup.damageable_nodes();
@@ -150,6 +166,12 @@ impl Recorder<'_> {
         }
         let mut client = self.cluster.start_client("Traffic", &[])?;
         client.reach("ready")?;
+        if setup.topology == Topology::Dedicated {
+            let controller = self
+                .cluster
+                .start_node_with(setup.nodes(), COORDINATOR_CONF)?;
+            self.nodes.insert(setup.nodes(), controller);
+        }
         // A slave that starts before its master looks for it again only after 30 s, and a
         // controller elects the node that registers first. Other nodes need a quorum.
         let together = match (setup.broker, setup.topology) {

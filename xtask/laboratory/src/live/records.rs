@@ -112,9 +112,9 @@ pub fn commit_log_files(store: &Path) -> Result<Vec<PathBuf>> {
     Ok(found)
 }
 
-/// Returns the offset at which a commit log file starts, which is its name.
+/// Returns the offset at which a commit log file or a segment starts, which is its name.
 pub fn first_offset(file: &Path) -> Result<u64> {
-    let name = file.file_name().unwrap_or_default();
+    let name = file.file_stem().unwrap_or_default();
     Ok(name.to_string_lossy().parse()?)
 }
 
@@ -140,6 +140,17 @@ pub fn in_commit_log(log: &[u8]) -> Vec<Record> {
 pub fn in_segment(partition: &str, log: &[u8]) -> Vec<Record> {
     let next = |previous: &Record| batch_at(partition, log, previous.bytes.end);
     std::iter::successors(batch_at(partition, log, 0), next).collect()
+}
+
+/// Returns the batches of a damaged segment that have a valid checksum, also after the damage.
+pub fn intact_in_segment(partition: &str, log: &[u8]) -> Vec<Record> {
+    let is_intact = |batch: &Record| {
+        let bytes = &log[batch.bytes.clone()];
+        field(bytes, 17) == Some(crc32c::crc32c(&bytes[21..]).to_be_bytes())
+    };
+    let from =
+        |start| (start..log.len()).find_map(|at| batch_at(partition, log, at).filter(is_intact));
+    std::iter::successors(from(0), |previous| from(previous.bytes.end)).collect()
 }
 
 fn field<const N: usize>(bytes: &[u8], at: usize) -> Option<[u8; N]> {

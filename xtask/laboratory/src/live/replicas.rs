@@ -12,20 +12,25 @@ use std::{
 const CATCH_UP_TIME: Duration = Duration::from_secs(10);
 
 /// Maps the name of each log to the position and checksum of each of its records.
-type Logs = BTreeMap<String, BTreeSet<(i64, u32)>>;
+pub type Logs = BTreeMap<String, BTreeSet<(i64, u32)>>;
 
 /// Returns one line for each log that still differs after the replicas had time to catch up.
 pub fn differences(broker: Broker, directories: &[PathBuf]) -> Result<Vec<String>> {
     if directories.len() < 2 {
         return Ok(Vec::new());
     }
+    after_catching_up(|| {
+        let nodes = directories.iter().map(|folder| read(broker, folder));
+        Ok(compare(&nodes.collect::<Result<Vec<_>>>()?))
+    })
+}
+
+/// Repeats a comparison until it finds no difference, or the replicas have had time to catch up.
+pub fn after_catching_up(differences: impl Fn() -> Result<Vec<String>>) -> Result<Vec<String>> {
     let deadline = Instant::now() + CATCH_UP_TIME;
     loop {
-        let nodes = directories.iter().map(|folder| read(broker, folder));
         // A running broker can delete a file while it is read, so an error gets another try too.
-        let found = nodes
-            .collect::<Result<Vec<_>>>()
-            .map(|nodes| compare(&nodes));
+        let found = differences();
         if found.as_ref().is_ok_and(Vec::is_empty) || Instant::now() > deadline {
             return found;
         }
@@ -69,7 +74,7 @@ fn read(broker: Broker, folder: &Path) -> Result<Logs> {
     Ok(logs)
 }
 
-fn compare(nodes: &[Logs]) -> Vec<String> {
+pub fn compare(nodes: &[Logs]) -> Vec<String> {
     let empty = BTreeSet::new();
     let names: BTreeSet<&String> = nodes.iter().flat_map(Logs::keys).collect();
     let first_difference = |name: &String| {

@@ -111,6 +111,17 @@ impl Sandbox {
     /// Starts a program in the folder of `log`. The kernel kills it if the calling thread ends
     /// first.
     pub fn start(&self, program: &str, arguments: &[String], log: &Path) -> Result<Process> {
+        self.start_as(self.user, program, arguments, log)
+    }
+
+    /// Starts a program under another user than the sandbox's own.
+    pub fn start_as(
+        &self,
+        user: Option<u32>,
+        program: &str,
+        arguments: &[String],
+        log: &Path,
+    ) -> Result<Process> {
         let output = File::create(log)?;
         let folder = log.parent().ok_or("a log needs a folder")?;
         let mut command = Command::new("nsenter");
@@ -120,7 +131,7 @@ impl Sandbox {
             command.args(["env", "-C"]).arg(folder).arg("nsenter");
         }
         command.args(["--target", &self.holder.id().to_string(), "--net"]);
-        match self.user {
+        match user {
             Some(id) => command.arg("setpriv").args(as_user(id)),
             None => command.args(["--user", "--preserve-credentials", "setpriv"]),
         };
@@ -214,7 +225,18 @@ impl Process {
 
     /// Stops the process without closing its connections.
     pub fn freeze(&self) -> Result<()> {
-        self.signal("STOP")?;
+        Self::freeze_together(&[self])
+    }
+
+    /// Stops several processes at nearly the same moment.
+    pub fn freeze_together(processes: &[&Self]) -> Result<()> {
+        Self::signal(processes, "STOP")?;
+        processes
+            .iter()
+            .try_for_each(|process| process.await_stop())
+    }
+
+    fn await_stop(&self) -> Result<()> {
         // A thread stops only when its system call returns.
         let deadline = Instant::now() + Duration::from_secs(60);
         while self.has_running_thread()? {
@@ -241,11 +263,32 @@ impl Process {
     }
 
     pub fn thaw(&self) -> Result<()> {
-        self.signal("CONT")
+        Self::signal(&[self], "CONT")
     }
 
-    fn signal(&self, name: &str) -> Result<()> {
-        let script = format!("kill -{name} {}", self.child.id());
+    /// Asks for a clean shutdown, and waits for it.
+    pub fn shut_down(mut self) -> Result<()> {
+        Self::signal(&[&self], "TERM")?;
+        self.wait_in_time().map(drop)
+    }
+
+    /// Waits for the process to end, but no longer than for a stage.
+    pub fn wait_in_time(&mut self) -> Result<ExitStatus> {
+        let deadline = Instant::now() + Duration::from_secs(STAGE_SECONDS.into());
+        while Instant::now() < deadline {
+            if let Some(status) = self.status()? {
+                return Ok(status);
+            }
+            thread::sleep(Duration::from_millis(50));
+        }
+        Err(self.failure("did not end in time"))
+    }
+
+    fn signal(processes: &[&Self], name: &str) -> Result<()> {
+        let ids = processes
+            .iter()
+            .map(|process| process.child.id().to_string());
+        let script = format!("kill -{name} {}", ids.collect::<Vec<_>>().join(" "));
         files::output_of(Command::new("sh").args(["-c", &script])).map(drop)
     }
 

@@ -136,7 +136,10 @@ fn of_kafka_node(setup: &Setup, node: usize, directories: &[String]) -> Settings
         ));
     }
     if setup.has(Past::Workloads) {
-        all.extend(for_workloads(nodes));
+        all.extend(for_share_groups(nodes));
+    }
+    if setup.has(Past::Workloads) || setup.has(Past::Tiered) {
+        all.extend(for_tiered_storage(nodes));
     }
     if let (Topology::Separate, [data, metadata]) = (setup.topology, directories) {
         all.extend(parse(&format!(
@@ -146,10 +149,8 @@ fn of_kafka_node(setup: &Setup, node: usize, directories: &[String]) -> Settings
     all
 }
 
-/// Returns the settings for share groups and tiered storage. Remote storage is a folder in the
-/// working directory, so every run has its own copy. The members of a share group expire in 6 s. A
-/// jump of the clock must not make the initialisation of the remote metadata time out.
-fn for_workloads(nodes: usize) -> Settings {
+/// The members of a share group expire in 6 s.
+fn for_share_groups(nodes: usize) -> Settings {
     parse(&format!(
         "share.coordinator.state.topic.replication.factor={nodes}
          share.coordinator.state.topic.min.isr={min_isr}
@@ -159,16 +160,23 @@ fn for_workloads(nodes: usize) -> Settings {
          group.share.heartbeat.interval.ms=500
          group.share.min.session.timeout.ms=6000
          group.share.session.timeout.ms=6000
-         group.initial.rebalance.delay.ms=0
-         remote.log.storage.system.enable=true
+         group.initial.rebalance.delay.ms=0",
+        min_isr = nodes.div_ceil(2),
+    ))
+}
+
+/// Remote storage is a folder in the working directory, so every run has its own copy. A jump of
+/// the clock must not make the initialisation of the remote metadata time out.
+fn for_tiered_storage(nodes: usize) -> Settings {
+    parse(&format!(
+        "remote.log.storage.system.enable=true
          remote.log.storage.manager.class.name={LOCAL_TIERED_STORAGE}
          remote.log.metadata.manager.listener.name=PLAINTEXT
          remote.log.manager.task.interval.ms=1000
          rsm.config.dir={REMOTE_FOLDER}
          rlmm.config.remote.log.metadata.topic.replication.factor={nodes}
          rlmm.config.remote.log.metadata.topic.num.partitions=1
-         rlmm.config.remote.log.metadata.initialization.retry.max.timeout.ms=172800000",
-        min_isr = nodes.div_ceil(2),
+         rlmm.config.remote.log.metadata.initialization.retry.max.timeout.ms=172800000"
     ))
 }
 
@@ -285,6 +293,15 @@ pub fn for_restart(broker: Broker) -> Settings {
             "log.initial.task.delay.ms=1000
              log.retention.check.interval.ms=1000"
         }
+    })
+}
+
+/// Returns further settings for nodes that restart in any order.
+pub fn for_any_order(broker: Broker) -> Settings {
+    parse(match broker {
+        // A slave that starts before its master learns of it when it registers again.
+        Broker::RocketMq => "registerNameServerPeriod=10000",
+        Broker::Kafka => "",
     })
 }
 

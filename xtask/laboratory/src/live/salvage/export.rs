@@ -41,7 +41,7 @@ impl Export {
 }
 
 /// The clients use a message's id as its key.
-fn id_of(line: &Map<String, Value>) -> Option<String> {
+pub fn id_of(line: &Map<String, Value>) -> Option<String> {
     match line.get("key") {
         Some(key) => String::from_utf8(BASE64_STANDARD.decode(key.as_str()?).ok()?).ok(),
         None => Some(line.get("keys")?.as_str()?.into()),

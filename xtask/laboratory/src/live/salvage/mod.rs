@@ -1,7 +1,7 @@
 //! Salvage trials: checks that following the manual gets every surviving message to a consumer.
 
-mod delivery;
-mod export;
+pub mod delivery;
+pub mod export;
 pub mod guarded;
 pub mod replicated;
 pub mod resend;

@@ -3,15 +3,13 @@
 use crate::{
     Result,
     live::{
-        admin,
         cluster::{self, Cluster},
         files,
+        guard::{self, EXIT_HELD, UNDECIDED},
         recording::Recording,
         sandbox::Process,
         settings::{self, Settings},
     },
-    oracle::Broker,
-    workspace,
 };
 use std::{
     collections::BTreeMap,
@@ -22,7 +20,6 @@ use std::{
     time::{Duration, Instant},
 };
 
-const EXIT_HELD: i32 = 4;
 const MAY_START: &str = "storescope guard: the broker may start";
 const CONFIRMED: &str = "--check-replicas has confirmed";
 const OTHER_STORE: &str = "OTHER_STORE";
@@ -72,7 +69,7 @@ impl<'a> Supervisor<'a> {
                     None => self.start(cluster, node)?,
                 };
                 let (status, output) = (process.status()?, process.output()?);
-                if output.contains("storescope guard could not decide") {
+                if output.contains(UNDECIDED) {
                     return Err(process.failure("started unchecked"));
                 }
                 is_checking |= status.is_none() && !output.contains(MAY_START);
@@ -109,23 +106,8 @@ impl<'a> Supervisor<'a> {
             node,
             node,
         ));
-        let (variable, address) = match setup.broker {
-            Broker::RocketMq => {
-                // A slave that starts before its master learns of it when it registers again.
-                all.insert("registerNameServerPeriod".into(), "10000".into());
-                ("ROCKETMQ_HOME", admin::NAME_SERVER.into())
-            }
-            Broker::Kafka => ("KAFKA_HOME", admin::bootstrap_servers(setup)),
-        };
-        let script = format!("examples/check-replicas/{}.sh", setup.broker.name());
-        let script = admin::quote(&workspace::root().join(script).to_string_lossy());
-        let mut words = vec![
-            format!("{variable}={}", cluster.install_tools()?.display()),
-            path::absolute(self.program)?.display().to_string(),
-            "guard".into(),
-            "--check-replicas".into(),
-            format!("{script} {address}"),
-        ];
+        all.extend(settings::for_any_order(setup.broker));
+        let mut words = guard::words(self.program, setup, cluster)?;
         if node == 0 {
             all.extend(self.first_node.0.clone());
             words.extend(self.first_node.1.iter().map(|&word| word.into()));
@@ -166,9 +148,7 @@ impl<'a> Supervisor<'a> {
     }
 
     fn accept(&mut self, node: usize, hold: &str) -> Result<()> {
-        let mut words = hold.split(' ').skip_while(|word| *word != "--accept");
-        let token = words.nth(1).ok_or("a hold prints no token")?;
-        match self.tokens.insert(node, token.into()) {
+        match self.tokens.insert(node, guard::token(hold)?.into()) {
             Some(_) => Err(format!("node {node} is held despite its token").into()),
             None => Ok(()),
         }
