@@ -19,15 +19,20 @@ pub fn differences(broker: Broker, directories: &[PathBuf]) -> Result<Vec<String
     if directories.len() < 2 {
         return Ok(Vec::new());
     }
-    after_catching_up(|| {
-        let nodes = directories.iter().map(|folder| read(broker, folder));
-        Ok(compare(&nodes.collect::<Result<Vec<_>>>()?))
-    })
+    after_catching_up(CATCH_UP_TIME, || current_differences(broker, directories))
+}
+
+pub fn current_differences(broker: Broker, directories: &[PathBuf]) -> Result<Vec<String>> {
+    let nodes = directories.iter().map(|folder| read(broker, folder));
+    Ok(compare(&nodes.collect::<Result<Vec<_>>>()?))
 }
 
 /// Repeats a comparison until it finds no difference, or the replicas have had time to catch up.
-pub fn after_catching_up(differences: impl Fn() -> Result<Vec<String>>) -> Result<Vec<String>> {
-    let deadline = Instant::now() + CATCH_UP_TIME;
+pub fn after_catching_up(
+    time: Duration,
+    differences: impl Fn() -> Result<Vec<String>>,
+) -> Result<Vec<String>> {
+    let deadline = Instant::now() + time;
     loop {
         // A running broker can delete a file while it is read, so an error gets another try too.
         let found = differences();

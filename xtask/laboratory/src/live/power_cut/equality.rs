@@ -15,11 +15,14 @@ use std::{
     collections::{BTreeSet, HashSet},
     fs,
     path::{Path, PathBuf},
+    time::Duration,
 };
 
 /// An idle controller appends to this log twice a second, so its copies are rarely equal.
 const METADATA_LOG: &str = "__cluster_metadata-0";
 const QUEUE_ENTRY_BYTES: usize = 20;
+/// A slave that starts first needs 20 s to learn of its master, connect and report its offset.
+const CATCH_UP_TIME: Duration = Duration::from_secs(30);
 
 pub fn differences(
     broker: Broker,
@@ -28,11 +31,13 @@ pub fn differences(
     survivors: &Survivors,
 ) -> Result<Vec<String>> {
     if broker == Broker::RocketMq {
-        let mut found = replicas::differences(broker, stores)?;
-        for (node, store) in stores.iter().enumerate() {
-            found.extend(replicas::after_catching_up(|| undispatched(node, store))?);
-        }
-        return Ok(found);
+        return replicas::after_catching_up(CATCH_UP_TIME, || {
+            let mut found = replicas::current_differences(broker, stores)?;
+            for (node, store) in stores.iter().enumerate() {
+                found.extend(undispatched(node, store)?);
+            }
+            Ok(found)
+        });
     }
     let places = survivors
         .ids
@@ -40,7 +45,9 @@ pub fn differences(
         .filter_map(|id| traffic.messages[id].acknowledged_at.as_ref());
     let compacted = places.filter(|(partition, _)| partition == COMPACTED_PARTITION);
     let unique_keys = compacted.map(|(_, offset)| *offset).collect();
-    replicas::after_catching_up(|| partition_differences(stores, &unique_keys))
+    replicas::after_catching_up(CATCH_UP_TIME, || {
+        partition_differences(stores, &unique_keys)
+    })
 }
 
 /// Each replica compacts and deletes local segments at its own time. The compacted partition is
