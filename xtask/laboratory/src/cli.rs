@@ -12,6 +12,8 @@ use xtask::tools::Tool;
 #[derive(Debug, PartialEq)]
 pub enum Task {
     Bench(bench::Options),
+    /// Stands in for ssh in the benchmark of a cluster.
+    Relay(Vec<String>),
     Oracle(oracle::Options),
     Matrix(matrix::Options),
     Live(live::Options),
@@ -27,6 +29,9 @@ pub enum Task {
 }
 
 pub fn parse(arguments: &[&str]) -> Result<Task> {
+    if let [bench::relay::TASK, words @ ..] = arguments {
+        return Ok(Task::Relay(words.iter().map(|&word| word.into()).collect()));
+    }
     let (name, options) = match options::parse(tasks(), arguments)? {
         Parsed::Task(name, options) => (name, options),
         Parsed::Help(help) => return Ok(Task::Help(help)),

@@ -25,6 +25,7 @@ fn main() -> ExitCode {
 fn run(task: Task) -> Result<ExitCode> {
     match task {
         Task::Bench(options) => return bench::run(options),
+        Task::Relay(words) => return bench::relay::run(&words),
         Task::Oracle(options) => return oracle::run(&options),
         Task::Matrix(options) => return matrix::run(&options),
         Task::Live(options) => return live::run(&options),

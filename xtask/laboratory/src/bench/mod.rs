@@ -11,13 +11,17 @@
 //! | [`advice`] | Measures `recover` and the page on those stores. |
 //! | [`native`] | Measures the other commands on them. |
 //! | [`growth`] | Measures `recover` on small and large synthetic stores. |
+//! | [`cluster`] | Measures the repair of synthetic clusters. |
 
 mod advice;
 mod brokers;
+mod cluster;
 mod cost;
 mod growth;
 mod native;
 mod stores;
+
+pub use cluster::relay;
 
 use crate::{Result, oracle::Broker, program, workspace};
 use brokers::RealBroker;
@@ -50,6 +54,8 @@ pub enum Group {
     DumpLog,
     /// `recover` on small and large synthetic stores.
     Growth,
+    /// `repair --all-nodes` on three nodes of 5 GiB, and on up to 12 nodes and 2,000 partitions.
+    Cluster,
     /// A real broker's store with default file sizes, dropped on the page.
     Incident,
     /// The time to the preview and the peak memory on 20 and 64 GiB of log.
@@ -70,11 +76,12 @@ impl Group {
     const PUBLISHED: [Self; 3] = [Self::Advice, Self::Native, Self::Growth];
 
     /// All groups.
-    pub const ALL: [Self; 10] = [
+    pub const ALL: [Self; 11] = [
         Self::Advice,
         Self::Native,
         Self::DumpLog,
         Self::Growth,
+        Self::Cluster,
         Self::Incident,
         Self::Large,
         Self::Many,
@@ -90,6 +97,7 @@ impl Group {
             Self::Native => "native",
             Self::DumpLog => "dump-log",
             Self::Growth => "growth",
+            Self::Cluster => "cluster",
             Self::Incident => "incident",
             Self::Large => "large",
             Self::Many => "many",
@@ -105,6 +113,7 @@ impl Group {
             Self::Native => native::run(storescope),
             Self::DumpLog => native::measure_dump_log(),
             Self::Growth => growth::run(storescope),
+            Self::Cluster => cluster::run(storescope),
             Self::Incident => in_browser(
                 storescope,
                 "bench",

@@ -564,7 +564,7 @@ pub fn damaged_partitions(count: u64) -> Result<Store> {
 }
 
 /// Returns a v2 batch without a producer ID, with `records` values of `value` bytes each.
-fn batch(records: usize, value: usize) -> Vec<u8> {
+pub fn batch(records: usize, value: usize) -> Vec<u8> {
     let mut bytes = vec![0; 21];
     bytes[16] = 2;
     bytes.extend([0; 2]);
