@@ -221,7 +221,9 @@ pub fn of_coordinator(setup: &Setup, directory: &Path) -> Settings {
              node.id=9
              listeners=CONTROLLER://127.0.0.1:9099
              log.dirs={directory}
-             {SEPARATE_CONTROLLER}"
+             remote.log.storage.system.enable={}
+             {SEPARATE_CONTROLLER}",
+            setup.has(Past::Tiered)
         ),
         (Broker::Kafka, _) => String::new(),
     })
