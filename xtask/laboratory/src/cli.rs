@@ -12,6 +12,8 @@ use xtask::tools::Tool;
 #[derive(Debug, PartialEq)]
 pub enum Task {
     Bench(bench::Options),
+    /// Stands in for ssh in the benchmark of a cluster.
+    Relay(Vec<String>),
     Oracle(oracle::Options),
     Matrix(matrix::Options),
     Live(live::Options),
@@ -27,6 +29,9 @@ pub enum Task {
 }
 
 pub fn parse(arguments: &[&str]) -> Result<Task> {
+    if let [bench::relay::TASK, words @ ..] = arguments {
+        return Ok(Task::Relay(words.iter().map(|&word| word.into()).collect()));
+    }
     let (name, options) = match options::parse(tasks(), arguments)? {
         Parsed::Task(name, options) => (name, options),
         Parsed::Help(help) => return Ok(Task::Help(help)),
@@ -63,7 +68,7 @@ pub fn parse(arguments: &[&str]) -> Result<Task> {
 }
 
 const LIVE_USAGE: &str = "\
-cargo xtask live [--kind plans|startup|resend|replicas|guard|fillers|mutations|ageing]
+cargo xtask live [--kind plans|startup|resend|replicas|guard|power-cut|fillers|mutations|ageing]
                         [--broker rocketmq|kafka [--release R]…] [--topology NAME]
                         [--power-failures on|off] [--stores new|aged|workloads]
                         [--seeds N] [--seed-base S] [--jobs N] [--work FOLDER]";
