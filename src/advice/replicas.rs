@@ -43,6 +43,8 @@ pub(crate) enum ClusterCause<'c> {
     Altered,
     Recreated,
     Absent,
+    /// `guard` would hold a node for entries that no other has either, until a repair records that.
+    Held,
     FailedStartup,
     Own(&'c NodeProblem),
 }
@@ -67,7 +69,7 @@ impl ClusterProblem<'_> {
         match self.cause {
             Cause::MetadataFork(_) | Cause::Unconfirmed | Cause::Refused(_) => Need::Obstacle,
             Cause::Unequal | Cause::Altered | Cause::Recreated | Cause::Absent => Need::Decision,
-            Cause::Interrupted | Cause::Fork | Cause::Incomplete => Need::Repair,
+            Cause::Interrupted | Cause::Fork | Cause::Incomplete | Cause::Held => Need::Repair,
             Cause::Lagging if copies.any(|copy| copy.fix > ReplicaFix::Fetch) => Need::Repair,
             Cause::Lagging if self.logs.iter().any(|log| log.altered > 0) => Need::Repair,
             Cause::Lagging | Cause::Holes | Cause::LostTail => Need::Nothing,
@@ -96,6 +98,15 @@ impl<'c> ClusterDiagnosis<'c> {
             !comparison.absent_nodes.is_empty() || comparison.unnamed_absent_nodes > 0;
         diagnosis.add_if(ClusterCause::Absent, lacks_nodes);
         diagnosis.add_problems_of_nodes();
+        let is_down = comparison.nodes.iter().all(|node| !node.running);
+        if is_down
+            && diagnosis
+                .problems
+                .iter()
+                .all(|problem| problem.need() > Need::Repair)
+        {
+            diagnosis.add_for_nodes(ClusterCause::Held, |node| node.held);
+        }
         diagnosis
     }
 

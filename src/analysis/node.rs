@@ -149,15 +149,27 @@ impl ClusterNode {
             return Ok(self.logs.summary());
         }
         let analysis = self.staged_for(detail);
-        let failed = |why| failed(&self.name, why);
+        let unusable = |why| failed(&self.name, why);
         self.logs
-            .record_startup(analysis.startup(progress).map_err(failed)?);
+            .record_startup(analysis.startup(progress).map_err(unusable)?);
         let mut summary = self.logs.summary();
         if detail != Detail::Startup {
-            let outcome = analysis.outcome(progress).map_err(failed)?;
+            let outcome = analysis.outcome(progress).map_err(unusable)?;
             let only_log = summary.logs.keys().next().map_or("", String::as_str);
             let describe = |diagnosed: Diagnosed<'_>| node_report::describe(&diagnosed, only_log);
             summary.report = Some(analysis.with_diagnosis(&outcome, describe));
+        }
+        if detail == Detail::Problems
+            && summary
+                .report
+                .iter()
+                .any(|report| !report.problems.is_empty())
+        {
+            let verdict = analysis
+                .guard()
+                .verdict(progress)
+                .map_err(|why| failed(&self.name, why))?;
+            summary.is_held = verdict.lost_on_master.is_some() || !verdict.awaited_logs.is_empty();
         }
         Ok(summary)
     }

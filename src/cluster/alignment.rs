@@ -9,6 +9,7 @@ use super::peer::{Peer, Reply, Request, Result, ask_each, garbled};
 use super::summary::{LogSummary, Run};
 use super::survey::SharedLog;
 use std::collections::BTreeMap;
+use std::iter::once;
 
 /// The number of parts into which a cell is divided.
 const FAN_OUT: u64 = 16;
@@ -64,18 +65,29 @@ fn request(
     }
 }
 
-/// Of a large log, each node has read only what its own startup affects.
+/// Of a large log, each node has read only what its own startup affects. All must read as much, and
+/// also from before any damage that one of them finds on the way.
 fn read_as_far_back_as_any(logs: &mut [SharedLog], peers: &mut [&mut dyn Peer]) -> Result<()> {
-    let mut requests = Requests::new();
-    for log in logs.iter() {
-        let starts = log
-            .copies
-            .iter()
-            .map(|copy| copy.log.read_from.unwrap_or(copy.log.start()));
-        let from = starts.min().unwrap_or(0);
-        request(&mut requests, log, from, |copy| copy.read_from > Some(from));
+    for _ in 0..MAX_ROUNDS {
+        let mut requests = Requests::new();
+        for log in logs.iter() {
+            let needed = log.copies.iter().flat_map(|copy| {
+                let start = copy.log.read_from.unwrap_or(copy.log.start());
+                let mut ends = once(start)
+                    .chain(copy.log.runs.iter().map(|run| run.end))
+                    .zip(&copy.log.runs);
+                let damage = ends.find(|(_, run)| run.follows_damage).map(|(end, _)| end);
+                once(copy.log.affected_from.unwrap_or(copy.log.start())).chain(damage)
+            });
+            let from = needed.min().unwrap_or(i64::MAX);
+            request(&mut requests, log, from, |copy| copy.read_from > Some(from));
+        }
+        if requests.is_empty() {
+            break;
+        }
+        divide(logs, peers, requests)?;
     }
-    divide(logs, peers, requests)
+    Ok(())
 }
 
 fn divide(
@@ -149,7 +161,7 @@ fn finer_cuts(log: &SharedLog) -> Cuts {
             cuts.extend(divisible.into_iter().flat_map(|run| cuts_inside(run)));
         }
     }
-    &cuts - &log.cuts
+    cuts.difference(&log.cuts).copied().collect()
 }
 
 fn cuts_inside(run: &Run) -> impl Iterator<Item = i64> {

@@ -105,6 +105,7 @@ pub(super) fn comparison_of(survey: &Survey) -> Result<ReplicaComparison, Explan
             name: name.clone(),
             starts: node.starts,
             running: node.is_running,
+            held: node.is_held,
             interrupted: node.is_interrupted,
             report: node.report.clone().unwrap_or_default(),
         });

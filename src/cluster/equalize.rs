@@ -222,7 +222,9 @@ fn mend(peers: &mut [&mut dyn Peer], survey: &Survey) -> Result<BTreeMap<String,
                 && log.copies.iter().any(|copy| {
                     copy.node == node
                         && Some(copy.log.end()) == end
-                        && (copy.log.is_damaged() || !copy.log.info.needs_overlap)
+                        && (!copy.log.info.needs_overlap
+                            || copy.log.is_damaged()
+                            || copy.log.runs.iter().any(|run| run.is_suspect))
                 })
         };
         let logs = survey.logs_of(node).filter(may_mend);

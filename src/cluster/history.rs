@@ -141,6 +141,16 @@ impl<'l> History<'l> {
         !run.is_filler && !run.is_suspect && epoch_at(&self.epochs, run.offset) > Some(run.epoch)
     }
 
+    /// Returns true if the mended copy has a filler in place of a torn message.
+    fn is_mended_away(&self, run: &Run) -> bool {
+        let mended = self
+            .joined
+            .iter()
+            .filter(|copy| self.base == Base::Mended(copy.node));
+        let mut runs = mended.flat_map(|copy| &copy.log.runs);
+        run.is_suspect && runs.any(|other| other.is_filler && other.overlaps(run))
+    }
+
     pub fn is_newer_than_all_joined(&self, copy: &Replica) -> bool {
         let newest = |epochs: &EpochStarts| epochs.last().map(|(epoch, _)| *epoch);
         newest(&copy.log.known_epochs()) > newest(&self.epochs)
@@ -201,7 +211,11 @@ impl<'l> History<'l> {
                 let belongs = if *relation == Relation::New {
                     let is_doubtful =
                         precedes_fork && (!is_vouched_for || matches!(self.base, Base::Only(_)));
-                    is_first || !(has_forked || is_doubtful || self.is_superseded(run))
+                    is_first
+                        || !(has_forked
+                            || is_doubtful
+                            || self.is_superseded(run)
+                            || self.is_mended_away(run))
                 } else {
                     has_forked = *relation != Relation::Same;
                     !has_forked

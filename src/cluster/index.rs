@@ -38,6 +38,8 @@ pub(super) struct LogIndex {
     pub files: Vec<(i64, StorePath)>,
     /// The offset before which no file was read.
     pub read_from: Option<i64>,
+    /// That offset before any other node asked for more.
+    pub affected_from: Option<i64>,
     pub blocks: Vec<Block>,
     pub ends_in_damage: bool,
 }
@@ -49,6 +51,7 @@ impl LogIndex {
             files: copy.log_files().map(LogFiles::files).unwrap_or_default(),
             copy,
             read_from: None,
+            affected_from: None,
             blocks: Vec::new(),
             ends_in_damage: false,
         }
@@ -95,6 +98,7 @@ impl LogIndex {
             .take_while(|block| Some(block.run.offset) < from);
         index.blocks = earlier.cloned().collect();
         index.read_from = self.read_from.min(from);
+        index.affected_from = self.affected_from;
         index.read_files(first, &mut drop)?;
         Ok(index)
     }

@@ -58,6 +58,7 @@ impl LocalLogs {
             let mut index = LogIndex::new(copy);
             let first = index.files.iter().find(|(_, path)| !skipped.contains(path));
             index.read(first.map_or(i64::MAX, |file| file.0), &mut on_bytes)?;
+            index.affected_from = index.read_from;
             logs.insert(name, index);
         }
         let mut membership = salvager.membership(store, options)?;
@@ -175,6 +176,7 @@ impl LocalLogs {
                 .zip(index.files.first())
                 .is_some_and(|(last, (_, first))| last != first),
             read_from: index.read_from,
+            affected_from: index.affected_from,
             kept_end: self
                 .log_ends
                 .as_ref()

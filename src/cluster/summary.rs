@@ -30,6 +30,8 @@ pub struct NodeSummary {
     pub(crate) is_running: bool,
     /// True if a repair of all nodes has begun here, and has not finished.
     pub is_interrupted: bool,
+    /// True if `guard` would hold the node, because the others may have what it has lost.
+    pub is_held: bool,
     pub(crate) membership: Membership,
     pub(crate) logs: BTreeMap<String, LogSummary>,
     pub(crate) report: Option<NodeReport>,
@@ -47,6 +49,8 @@ pub struct LogSummary {
     pub(crate) has_several_files: bool,
     /// The offset before which a large log was not read.
     pub(crate) read_from: Option<i64>,
+    /// The offset from which its own startup affects it. Other copies may make the node read more.
+    pub(crate) affected_from: Option<i64>,
     /// The end of the log after startup, or `None` if the node does not start.
     pub(crate) kept_end: Option<i64>,
     /// The content of the epoch file.

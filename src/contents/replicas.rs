@@ -46,6 +46,9 @@ pub struct ComparedNode {
     /// True if a repair of all nodes has begun here, and has not finished.
     #[serde(default)]
     pub interrupted: bool,
+    /// True if `guard` would hold the node, because the others may have what it has lost.
+    #[serde(default)]
+    pub held: bool,
     /// The node's own problems, if it was asked for them.
     #[serde(skip)]
     pub report: NodeReport,

@@ -29,19 +29,14 @@ pub(crate) struct History {
 }
 
 impl History {
-    /// Compares the folders of `store` with `image`, which was replayed from the files of `source`.
-    /// That is the same store, or another node with newer metadata.
-    pub fn read(
-        store: &Store,
-        source: &Store,
-        image: Option<&ClusterImage>,
-    ) -> Result<Self, ReadError> {
+    /// Compares the folders of `store` with `image`, which was replayed from its metadata log.
+    pub fn read(store: &Store, image: Option<&ClusterImage>) -> Result<Self, ReadError> {
         let is_intact =
             |image: &&ClusterImage| image.first_hole.is_none() && !image.has_dangling_record;
         let (Some(image), Some(node)) = (image.filter(is_intact), read_node_id(store)) else {
             return Ok(Self::default());
         };
-        let metadata = RetainedMetadata::new(source, image, node)?;
+        let metadata = RetainedMetadata::new(store, image, node)?;
         let mut retired = BTreeSet::new();
         for dir in store
             .dirs()

@@ -186,7 +186,7 @@ impl LoadAnalysis {
         };
         let image = metadata.image_for_strays(torn_snapshot.as_ref());
         let mut strays = stray::find_stray_partitions(broker, options, image.as_deref());
-        let history = History::read(store, store, metadata.image.as_ref());
+        let history = History::read(store, metadata.image.as_ref());
         let history = value_or_end_unreadable(history, &mut end);
         let partitions = broker.partition_fates(&totals);
         let marks = broker.partition_offset_summary();

@@ -10,7 +10,7 @@ use crate::kafka::options::file::{
     CLEANER_ENABLED, VOTERS, ZOOKEEPER, has_process_roles, is_broker_setting,
     is_rejected_by_any_version, mark_provided_values,
 };
-use crate::kafka::options::{REPLICATION_SETTINGS, SETTINGS, constraints};
+use crate::kafka::options::{REPLICATION_SETTINGS, SETTINGS, UNCLEAN_ELECTION, constraints};
 use crate::store::{ReadAt, Store, StorePath};
 
 /// Every broker configuration has at least one of these keys.
@@ -107,6 +107,7 @@ fn affects_startup_or_advice(key: &str, value: &str) -> bool {
     SETTINGS.contains(&key)
         || [VOTERS, ZOOKEEPER, CLEANER_ENABLED].contains(&key)
         || REPLICATION_SETTINGS.contains(&key)
+        || key == UNCLEAN_ELECTION
         || is_rejected_by_any_version(key, value)
         || has_malformed_unicode_escape(value)
 }

@@ -93,6 +93,9 @@ pub(crate) const SETTINGS: [&str; 16] = [
 pub(crate) const REPLICATION_SETTINGS: [&str; 2] =
     ["default.replication.factor", "min.insync.replicas"];
 
+/// With this setting, a replica that is not in sync can be elected.
+pub(crate) const UNCLEAN_ELECTION: &str = "unclean.leader.election.enable";
+
 const SEGMENT_INDEX_BYTES: &str = "segment.index.bytes";
 const INDEX_INTERVAL_BYTES: &str = "index.interval.bytes";
 const MAX_MESSAGE_BYTES: &str = "max.message.bytes";
@@ -407,6 +410,7 @@ fn is_used_outside_recovery(key: &str) -> bool {
         || matches!(key, "log.dirs" | "log.dir" | "metadata.log.dir")
         || matches!(key, file::VOTERS | file::ZOOKEEPER | file::CLEANER_ENABLED)
         || REPLICATION_SETTINGS.contains(&key)
+        || key == UNCLEAN_ELECTION
         || constraints::KEYS.contains(&key)
 }
 

@@ -54,7 +54,7 @@ pub(super) fn read_partition_replicas(
     let read_mode = requested_release(options).recovery_behavior().read_mode;
     let image = ClusterImage::read_past_damage(store)?;
     let replicas = NodeReplicationState::from_image(store, options, image.as_ref());
-    let retired = History::read(store, store, image.as_ref())?.retired;
+    let retired = History::read(store, image.as_ref())?.retired;
     let dirs = assigned_and_present_partitions(store, image.as_ref(), &retired);
     let cleaner_offsets = read_checkpoint_offsets(store, layout::CLEANER_OFFSETS)?;
     let log_starts = read_checkpoint_offsets(store, layout::LOG_START_OFFSETS)?;

@@ -6,10 +6,8 @@ use crate::decode::java;
 use crate::decode::num::{pos_of, usize_of};
 use crate::kafka::open::cluster::read_node_id;
 use crate::kafka::open::cluster_image::ClusterImage;
-use crate::kafka::options::{REMOTE_STORAGE, REPLICATION_SETTINGS};
+use crate::kafka::options::{REMOTE_STORAGE, REPLICATION_SETTINGS, UNCLEAN_ELECTION};
 use crate::store::{ReadError, Store};
-
-const UNCLEAN_ELECTION: &str = "unclean.leader.election.enable";
 
 pub(super) fn read(store: &Store, options: &RecoveryOptions) -> Result<Membership, ReadError> {
     let Some(image) = ClusterImage::read_past_damage(store)? else {

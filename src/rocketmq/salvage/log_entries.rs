@@ -57,7 +57,11 @@ impl EntryReader<'_> {
                 records::probe_current(&mut self.walker, self.path, true)?
             {
                 let length = record.place.length;
-                let entry = record.is_intact().then(|| message_entry(&record));
+                // Recovery accepts a message whose properties are torn, so replicas must agree on it.
+                let is_accepted = self.framing != Framing::Skipped
+                    && record.is_readable()
+                    && record.topic.is_some();
+                let entry = (is_accepted || record.is_intact()).then(|| message_entry(&record));
                 self.walker.advance(length);
                 let entry = entry.and_then(|entry| self.with_framing(entry, header));
                 return Ok(Some(

@@ -289,6 +289,10 @@ impl ClusterWords<'_> {
         let running = comparison.nodes.iter().filter(|node| node.running);
         let notes = [
             (
+                keys::CLUSTER_NOTE_OLDER,
+                logs(|log| !log.metadata && log.nodes.iter().any(|copy| copy.older > 0)),
+            ),
+            (
                 keys::CLUSTER_NOTE_RUNNING,
                 self.list(running.map(|node| &*node.name)),
             ),
@@ -411,6 +415,7 @@ fn texts_of(cause: ClusterCause<'_>) -> (&str, &'static str, Option<&'static str
             keys::CLUSTER_ABSENT,
             Some(keys::CLUSTER_STEP_ADD),
         ),
+        Cause::Held => ("held", keys::CLUSTER_HELD, None),
         Cause::FailedStartup => ("failed-startup", keys::CLUSTER_FAILS, None),
         Cause::Own(problem) => (&problem.id, keys::CLUSTER_OWN, None),
     }

@@ -94,7 +94,7 @@ impl<'s> ClusterScreen<'s> {
         screen
     }
 
-    fn words(&self) -> ClusterWords<'_> {
+    pub fn words(&self) -> ClusterWords<'_> {
         ClusterWords {
             diagnosis: &self.diagnosis,
             language: self.language,

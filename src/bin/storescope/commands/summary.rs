@@ -2,7 +2,6 @@
 
 use crate::args::Args;
 use crate::exit::{EXIT_OK, fail};
-use crate::failed_reads;
 use crate::nodes::open::{self, OpenNode, explain};
 use crate::output_file::ensure_outside_stores;
 use crate::progress::with_read_progress;
@@ -37,14 +36,10 @@ fn summarize(args: &Args) -> Result<NodeSummary, String> {
         ensure_outside_stores(&own.paths, output, args.language)?;
     }
     let name = args.path.display().to_string();
-    with_read_progress(|progress| {
-        let mut opened = OpenNode::open(&name, own, progress).map_err(|why| explain(args, &why))?;
-        let mut summary = opened
-            .node
-            .saved_summary(progress)
-            .map_err(|why| explain(args, &why))?;
-        summary.is_interrupted = opened.is_interrupted;
-        failed_reads::require_none(opened.node.analysis().store(), args.language)?;
-        Ok(summary)
-    })
+    let summary = with_read_progress(|progress| {
+        let mut opened = OpenNode::open(&name, own, progress)?;
+        let mut summary = opened.node.saved_summary(progress)?;
+        opened.complete(&mut summary).map(|()| summary)
+    });
+    summary.map_err(|why| explain(args, &why))
 }

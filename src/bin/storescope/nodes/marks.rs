@@ -5,7 +5,7 @@ use sha2::{Digest, Sha256};
 use std::fs;
 use std::path::{Path, PathBuf};
 use storescope::decode::hex;
-use storescope::store::{Store, StorePath};
+use storescope::store::{ReadError, Store, StorePath};
 
 /// It exists from before the first change until all nodes are verified, and names the undo file.
 pub const INTERRUPTED: &str = ".storescope-repair";
@@ -48,15 +48,14 @@ pub fn describe_repair(undo_file: &Path) -> String {
 }
 
 /// Returns true if the files are as a repair of all nodes has left them.
-pub fn is_equal_to_other_nodes(store: &Store) -> bool {
-    store.get(&StorePath::new(EQUAL)).is_some_and(|mark| {
-        let expected = fingerprint(store).into_bytes();
-        let mut found = vec![0; expected.len()];
-        // The store records a failed read, which `guard` reports.
-        mark.size() == found.len() as u64
-            && mark.read_exact_at(0, &mut found).is_ok()
-            && found == expected
-    })
+pub fn is_equal_to_other_nodes(store: &Store) -> Result<bool, ReadError> {
+    let Some(mark) = store.get(&StorePath::new(EQUAL)) else {
+        return Ok(false);
+    };
+    let expected = fingerprint(store).into_bytes();
+    let mut found = vec![0; expected.len().min(mark.size() as usize)];
+    mark.read_exact_at(0, &mut found)?;
+    Ok(found == expected)
 }
 
 /// Identifies the sizes and times of a store's files. Every startup changes some.

@@ -94,7 +94,8 @@ pub struct OpenNode {
     pub name: String,
     pub args: Args,
     pub node: ClusterNode,
-    pub is_interrupted: bool,
+    /// True if this run repairs all nodes, and so will replace the marks for `guard`.
+    pub is_being_repaired: bool,
 }
 
 impl OpenNode {
@@ -116,12 +117,11 @@ impl OpenNode {
         Ok(Self {
             name: name.to_owned(),
             args,
-            is_interrupted: marks::is_interrupted(analysis.store()),
+            is_being_repaired: false,
             node: ClusterNode::new(name, analysis, progress)?,
         })
     }
 
-    /// A file that could not be read may have the entries that seem to be lost, so that is an error.
     pub fn answer(
         &mut self,
         request: Request,
@@ -129,10 +129,20 @@ impl OpenNode {
     ) -> peer::Result<Reply> {
         let mut reply = self.node.answer(request, progress)?;
         if let Reply::Summary(summary) = &mut reply {
-            summary.is_interrupted = self.is_interrupted;
-            failed_reads::require_none(self.node.analysis().store(), self.args.language)
-                .map_err(|why| failure(&self.name, why))?;
+            self.complete(summary)?;
         }
         Ok(reply)
+    }
+
+    /// Adds what the marks in the store say. It fails if a file could not be read, because that may
+    /// have the entries that seem to be lost.
+    pub fn complete(&self, summary: &mut NodeSummary) -> peer::Result<()> {
+        let store = self.node.analysis().store();
+        summary.is_interrupted = !self.is_being_repaired && marks::is_interrupted(store);
+        let is_equal = marks::is_equal_to_other_nodes(store)
+            .map_err(|why| failure(&self.name, why.to_string()))?;
+        summary.is_held &= !self.is_being_repaired && !is_equal;
+        failed_reads::require_none(store, self.args.language)
+            .map_err(|why| failure(&self.name, why))
     }
 }

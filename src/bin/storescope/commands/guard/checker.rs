@@ -75,7 +75,8 @@ fn check(mut args: Args) -> Result<(), String> {
     let outcome = quick.startup(&mut drop).map_err(text_of)?;
     require_result(&args, &analysis, outcome)?;
     let mut verdict = quick.verdict(&mut drop).map_err(text_of)?;
-    if marks::is_equal_to_other_nodes(analysis.store()) {
+    // A mark that cannot be read releases no hold. The store records that error.
+    if marks::is_equal_to_other_nodes(analysis.store()) == Ok(true) {
         verdict.lost_on_master = None;
         verdict.awaited_logs.clear();
     }

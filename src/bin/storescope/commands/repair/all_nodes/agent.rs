@@ -117,8 +117,7 @@ impl Agent {
                 let listing = self.undo.as_ref().map(|_| list_before_analysis(&self.args));
                 let mut node =
                     OpenNode::open(&self.name, self.args.clone(), progress).map_err(explain)?;
-                // This run is the one that finishes the repair.
-                node.is_interrupted &= self.undo.is_none();
+                node.is_being_repaired = self.undo.is_some();
                 none.insert((node, listing.transpose()?.unwrap_or_default()))
             }
         };

@@ -39,6 +39,11 @@ pub fn preview(args: &Args, comparison: &ReplicaComparison) -> ExitCode {
             ));
         }
     }
+    // A follower that only lags needs no repair, but this user has asked for one.
+    let mut commands = screen.steps.iter().flat_map(|step| &step.commands);
+    if !changes.is_empty() && commands.all(|command| command.subcommand.is_none()) {
+        screen.steps.insert(0, screen.words().repair_step());
+    }
     changes.push(language.sentence(keys::ALL_NODES_PREVIEW, &facts! {}));
     screen.section = (
         keys::ALL_NODES_CHANGES,
