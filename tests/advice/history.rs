@@ -285,8 +285,13 @@ fn compare<const N: usize>(prefix: &str, nodes: [u8; N]) -> Value {
 #[test]
 fn replicas_allows_for_compaction_and_names_what_it_did_not_compare() {
     let compacted = compare("kafka-replicas-cleaner-n", [1, 2, 3]);
-    // The nodes lag each other, but none needs a repair or must be replaced.
-    assert_eq!(compacted["advice"]["action"], "start");
+    // The nodes lag each other, so a shorter one could be elected. But each would catch up.
+    assert_eq!(compacted["advice"]["action"], "repair");
+    for log in compacted["logs"].as_array().unwrap() {
+        let mut copies = log["nodes"].as_array().unwrap().iter();
+        assert!(copies.all(|copy| copy["catchesUp"] == true), "{log}");
+        assert_eq!(log["repair"]["forked"], 0);
+    }
     assert!(
         compare("kafka-rf1-node", [1, 2])["uncompared"]
             .to_string()

@@ -1,6 +1,12 @@
-//! Comparing nodes, and repairing one from the others.
+//! Comparing nodes, and repairing them from each other.
 
+#[cfg(unix)]
+mod all_nodes;
+#[cfg(unix)]
+mod connections;
 #[cfg(unix)]
 mod identity;
 #[cfg(unix)]
 mod replicas;
+#[cfg(unix)]
+mod summaries;

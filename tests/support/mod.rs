@@ -8,6 +8,8 @@ pub mod auxiliary;
 pub mod cache;
 pub mod checks;
 #[cfg(unix)]
+pub mod cluster;
+#[cfg(unix)]
 pub mod faults;
 pub mod host;
 #[cfg(unix)]

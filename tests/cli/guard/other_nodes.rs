@@ -132,13 +132,13 @@ fn a_lost_tail_is_found_without_the_queues() {
 }
 
 #[test]
-fn replicas_prints_the_command_that_repairs_a_node_from_the_others() {
+fn replicas_prints_the_command_that_repairs_all_nodes() {
     let store = node("n1");
     let others = ["../../n2/data", "../../n3/data"].map(|it| store.store.join(it));
     let others = others.map(|it| it.canonicalize().unwrap().display().to_string());
-    let output = run("replicas", &store.store, &others);
+    let output = run("replicas --json", &store.store, &others);
     let command = format!(
-        "storescope repair {} {} --in-place --undo undo-1.zip",
+        "storescope repair --all-nodes {} {} ",
         store.store.display(),
         others.join(" ")
     );

@@ -1,0 +1,285 @@
+//! `repair --all-nodes` on clusters in which every node lost power.
+
+use crate::support::cluster::{Cluster, REPAIR, REVERT, printed, problem_ids};
+use crate::support::incidents::overwrite;
+use serde_json::{Value, json};
+use std::fs;
+
+const SEGMENT: &str = "orders-1/00000000000000000000.log";
+const LAST_FILE: &str = "commitlog/00000000000001835008";
+
+fn guard_status(cluster: &Cluster, store: &str) -> Option<i32> {
+    cluster
+        .run_alone(&format!("guard {store} --check-replicas false"))
+        .status
+        .code()
+}
+
+/// Returns the highest end of each log, except the metadata.
+fn ends(comparison: &Value) -> Vec<Option<i64>> {
+    let logs = comparison["logs"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .filter(|log| log["metadata"] == false);
+    let end = |log: &Value| {
+        log["nodes"]
+            .as_array()
+            .unwrap()
+            .iter()
+            .filter_map(|copy| copy["end"].as_i64())
+            .max()
+    };
+    logs.map(end).collect()
+}
+
+/// One command gives every node the longest logs, releases `guard`, and can be undone.
+#[track_caller]
+fn assert_is_made_equal(cluster: &Cluster) {
+    let (files, before) = (cluster.files(), cluster.comparison());
+    assert!(
+        cluster
+            .expect("repair --all-nodes", 1)
+            .contains("--in-place --undo undo")
+    );
+    assert_eq!(cluster.files(), files);
+    cluster.expect(REPAIR, 0);
+    cluster.assert_equal_logs();
+    let after = cluster.comparison();
+    assert_eq!(
+        (ends(&after), &after["advice"]["action"]),
+        (ends(&before), &json!("start"))
+    );
+    for store in &cluster.stores {
+        assert_eq!(guard_status(cluster, store), Some(0), "{store}");
+    }
+    cluster.expect(REVERT, 0);
+    assert_eq!(cluster.files(), files);
+}
+
+fn exported(cluster: &Cluster) -> usize {
+    let files = fs::read_dir(cluster.path("undo"))
+        .unwrap()
+        .map(|entry| entry.unwrap().path());
+    let exports = files.filter(|path| path.extension().unwrap() == "jsonl");
+    exports
+        .map(|path| fs::read_to_string(path).unwrap().lines().count())
+        .sum()
+}
+
+/// Started as they were, these clusters lost 1,022, 34 and 274 records that a node had.
+#[test]
+fn kafka_nodes_on_other_hosts_get_each_others_tails() {
+    for name in ["kafka-big-tail", "kafka-short-tail", "kafka-mixed-tails"] {
+        let mut cluster = Cluster::unpack(name);
+        cluster.reach_with(r#"exec "$@""#);
+        assert_is_made_equal(&cluster);
+    }
+}
+
+#[test]
+fn a_master_a_slave_and_dledger_nodes_repair_each_other() {
+    for name in ["master-behind", "both-damaged", "dledger-two-damaged"] {
+        assert_is_made_equal(&Cluster::unpack(&format!("rocketmq-{name}")));
+    }
+}
+
+#[test]
+fn records_that_reached_no_disk_are_stated_and_hold_no_node() {
+    let cluster = Cluster::unpack("kafka-all-short");
+    let comparison = cluster.comparison();
+    assert_eq!(
+        problem_ids(&comparison),
+        ["incomplete-copies", "missing-tail"]
+    );
+    assert_eq!(
+        comparison["problems"][0]["lost"],
+        json!({ "asItIs": 512, "advised": 0 })
+    );
+    assert_eq!(
+        comparison["problems"][1]["lost"],
+        json!({ "asItIs": 160, "advised": 160 })
+    );
+    assert_is_made_equal(&cluster);
+}
+
+#[test]
+fn guard_trusts_a_repair_only_until_the_files_change() {
+    let cluster = Cluster::unpack("kafka-all-short");
+    cluster.expect(REPAIR, 0);
+    let awaits_leader = || printed(&cluster.run_alone("guard n1/data")).contains("orders-");
+    assert!(!awaits_leader());
+    let segment = cluster.path("n1/data").join(SEGMENT);
+    fs::write(&segment, fs::read(&segment).unwrap()).unwrap();
+    assert!(awaits_leader());
+    assert!(problem_ids(&cluster.comparison()).contains(&"held"));
+}
+
+#[test]
+fn damage_that_every_node_has_gets_the_same_filler() {
+    for (name, file) in [
+        ("kafka-mixed-tails", SEGMENT),
+        ("rocketmq-master-behind", LAST_FILE),
+    ] {
+        let cluster = Cluster::unpack(name);
+        for (store, offset) in cluster.stores.iter().zip([4096, 5000, 3000]) {
+            overwrite(&cluster.path(store).join(file), offset, &[0; 4096]);
+        }
+        assert!(problem_ids(&cluster.comparison()).contains(&"damaged-everywhere"));
+        assert_is_made_equal(&cluster);
+    }
+}
+
+/// The zeros begin in a message's properties, so recovery accepts that message.
+#[test]
+fn the_only_copy_of_a_tail_is_mended_and_then_shared() {
+    let cluster = Cluster::unpack("rocketmq-master-behind");
+    overwrite(
+        &cluster.path("m/store").join(LAST_FILE),
+        37_153,
+        &[0; 100_000],
+    );
+    overwrite(
+        &cluster.path("s/store").join(LAST_FILE),
+        100_041,
+        &[0; 1500],
+    );
+    assert_is_made_equal(&cluster);
+}
+
+#[test]
+fn dledger_exports_what_follows_damage_that_every_node_has() {
+    let cluster = Cluster::unpack("rocketmq-dledger-two-damaged");
+    for node in ["n0", "n1", "n2"] {
+        let file = format!("{node}/store/dledger-{node}/data/00000000000000262144");
+        overwrite(&cluster.path(&file), 4096, &[0; 4096]);
+    }
+    cluster.expect(REPAIR, 1);
+    cluster.assert_equal_logs();
+    assert!(exported(&cluster) > 300, "{}", exported(&cluster));
+}
+
+#[test]
+fn a_lost_partition_is_copied_as_a_whole() {
+    let cluster = Cluster::unpack("kafka-mixed-tails");
+    fs::remove_dir_all(cluster.path("n2/data/orders-1")).unwrap();
+    assert_is_made_equal(&cluster);
+}
+
+/// n2 and n3 had restarted without n1. Only an epoch file shows the fork of the transaction log.
+#[test]
+fn the_newest_epoch_wins_and_the_other_records_are_exported() {
+    let cluster = Cluster::unpack("kafka-diverged");
+    cluster.expect(REPAIR, 1);
+    cluster.assert_equal_logs();
+    let count = exported(&cluster);
+    assert!(count >= 340, "{count}");
+    assert_eq!(ends(&cluster.comparison())[1], Some(97));
+    cluster.expect(REVERT, 0);
+    cluster.expect(REPAIR, 1);
+    assert_eq!(exported(&cluster), count);
+}
+
+/// 14 records differ, of which two are the broker's own.
+#[test]
+fn the_master_wins_and_its_slave_exports_only_its_own_messages() {
+    let cluster = Cluster::unpack("rocketmq-stuck-slave");
+    let master = cluster.logs(0);
+    cluster.expect(REPAIR, 1);
+    assert!(cluster.logs(0) == master);
+    cluster.assert_equal_logs();
+    assert_eq!(exported(&cluster), 12);
+}
+
+#[track_caller]
+fn assert_is_refused(cluster: &Cluster, problem: &str) {
+    let files = cluster.files();
+    let comparison = cluster.comparison();
+    assert!(
+        problem_ids(&comparison).contains(&problem),
+        "{}",
+        comparison["problems"]
+    );
+    cluster.expect(REPAIR, 3);
+    assert_eq!(cluster.files(), files);
+    assert!(!cluster.path("undo").exists());
+}
+
+#[test]
+fn a_fork_without_a_master_is_refused() {
+    let cluster = Cluster::unpack("rocketmq-stuck-slave");
+    fs::copy(cluster.path("s/broker.conf"), cluster.path("m/broker.conf")).unwrap();
+    assert_is_refused(&cluster, "no-winner");
+}
+
+#[test]
+fn an_empty_file_agrees_with_nothing() {
+    assert_is_refused(&Cluster::unpack("rocketmq-empty-replica"), "detached");
+}
+
+#[test]
+fn controller_mode_refuses_to_copy_into_an_older_epoch() {
+    let cluster = Cluster::unpack("rocketmq-master-behind");
+    for (node, epochs) in [("m", "1\n0\n1-0\n"), ("s", "2\n0\n1-0\n2-1935924\n")] {
+        fs::write(cluster.path(node).join("store/epochFileCheckpoint"), epochs).unwrap();
+        let settings = cluster.path(node).join("broker.conf");
+        fs::write(
+            &settings,
+            fs::read_to_string(&settings).unwrap() + "enableControllerMode=true\n",
+        )
+        .unwrap();
+    }
+    assert_is_refused(&cluster, "other-epochs");
+}
+
+#[test]
+fn without_one_replica_no_fork_is_given_up() {
+    let mut cluster = Cluster::unpack("kafka-diverged");
+    cluster.nodes.pop();
+    let before = cluster.logs(0);
+    assert_eq!(cluster.comparison()["absentNodes"], json!(["3"]));
+    cluster.expect(REPAIR, 1);
+    for (name, bytes) in cluster.logs(0) {
+        assert!(bytes.starts_with(&before[&name]), "{name}");
+    }
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+fn a_running_node_is_only_read() {
+    let cluster = Cluster::unpack("rocketmq-master-behind");
+    let _lock = crate::support::program::hold_lock(&cluster.path("s/store/lock"));
+    let slave = cluster.logs(1);
+    cluster.expect(REPAIR, 0);
+    assert!(cluster.logs(0) == slave && cluster.logs(1) == slave);
+    assert_eq!(fs::read_dir(cluster.path("undo")).unwrap().count(), 1);
+}
+
+#[test]
+fn a_node_with_two_directories_is_named_by_its_settings() {
+    let mut cluster = Cluster::unpack("kafka-all-short");
+    let [first, second] = ["n1/data", "n1/more"].map(|path| cluster.path(path));
+    fs::create_dir(&second).unwrap();
+    fs::rename(first.join("orders-5"), second.join("orders-5")).unwrap();
+    let identity = fs::read_to_string(first.join("meta.properties")).unwrap();
+    fs::write(
+        second.join("meta.properties"),
+        identity.replace("directory.id", "#"),
+    )
+    .unwrap();
+    let settings = cluster.path("n1/server.properties");
+    let directories = format!("log.dirs={},{}\n", first.display(), second.display());
+    fs::write(
+        &settings,
+        fs::read_to_string(&settings).unwrap() + &directories,
+    )
+    .unwrap();
+    cluster.nodes[0] = "n1/server.properties".to_owned();
+    cluster.expect(REPAIR, 0);
+    assert_eq!(
+        guard_status(&cluster, "--conf n1/server.properties"),
+        Some(0)
+    );
+    fs::rename(second.join("orders-5"), first.join("orders-5")).unwrap();
+    cluster.assert_equal_logs();
+}

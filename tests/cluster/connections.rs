@@ -1,0 +1,163 @@
+//! A failing connection or host gets an error that names the node, and loses nothing.
+
+use crate::support::cluster::{Cluster, REPAIR, REVERT, printed};
+use crate::support::texts::shows;
+use std::collections::BTreeSet;
+use std::fs;
+
+const DIRECT: &str = r#"exec "$@""#;
+
+/// Passes `$1` messages, and then ends the stream. Heartbeats pass without being counted.
+const FORWARD: &str = r#"
+forward() {
+    left=$1
+    while [ "$left" -gt 0 ]; do
+        dd bs=1 count=20 of=header 2>/dev/null
+        set -- $(od -An -tu4 header)
+        [ $# = 5 ] || return
+        cat header
+        [ "$1" = 0 ] && continue
+        dd bs=1 count=$(($1 + $2)) 2>/dev/null
+        left=$((left - 1))
+    done
+}"#;
+
+/// Reaches the host `n2` with `script`, and the others directly.
+fn on_second_host(cluster: &mut Cluster, script: &str) {
+    cluster.reach_with(&format!(
+        "[ \"$host\" = n2 ] || {DIRECT}\n{FORWARD}\n{script}"
+    ));
+}
+
+/// Cuts the connection after one more request each time, until `call` gets through. Returns the
+/// statuses of the interrupted runs.
+fn cut_at_every_stage(
+    cluster: &mut Cluster,
+    call: &str,
+    after_each: impl Fn(&Cluster, i32),
+) -> BTreeSet<i32> {
+    let mut statuses = BTreeSet::new();
+    for requests in 0..60 {
+        on_second_host(cluster, &format!(r#"forward {requests} | "$@""#));
+        let output = cluster.run(call);
+        cluster.reach_with(DIRECT);
+        let status = output.status.code().unwrap();
+        if status == 0 {
+            return statuses;
+        }
+        assert!(printed(&output).contains("n2:data"), "{output:?}");
+        statuses.insert(status);
+        after_each(cluster, status);
+    }
+    panic!("{call} never finishes");
+}
+
+#[test]
+fn a_repair_that_is_cut_at_any_stage_can_be_finished_or_reverted() {
+    for finishes_first in [true, false] {
+        let mut cluster = Cluster::unpack("kafka-all-short");
+        let (original, logs) = (cluster.files(), cluster.logs(0));
+        let statuses = cut_at_every_stage(&mut cluster, REPAIR, |cluster, status| {
+            if status == 3 {
+                return assert_eq!(cluster.files(), original);
+            }
+            if cluster.logs(0) != logs {
+                assert_eq!(cluster.run_alone("guard n2/data").status.code(), Some(4));
+            }
+            if finishes_first {
+                cluster.expect(REPAIR, 0);
+                cluster.assert_equal_logs();
+                assert_eq!(cluster.run_alone("guard n2/data").status.code(), Some(0));
+            }
+            cluster.expect(REVERT, 0);
+            assert_eq!(cluster.files(), original);
+        });
+        assert_eq!(statuses, [1, 3].into());
+        cluster.assert_equal_logs();
+    }
+}
+
+#[test]
+fn a_revert_that_is_cut_at_any_stage_can_be_finished() {
+    let mut cluster = Cluster::unpack("kafka-all-short");
+    let original = cluster.files();
+    cluster.reach_with(DIRECT);
+    cluster.expect(REPAIR, 0);
+    let statuses = cut_at_every_stage(&mut cluster, REVERT, |cluster, _| {
+        cluster.expect(REVERT, 0);
+        assert_eq!(cluster.files(), original);
+        cluster.expect(REPAIR, 0);
+    });
+    assert_eq!(statuses, [1, 3].into());
+}
+
+#[test]
+fn each_failure_of_a_host_is_named_and_changes_nothing() {
+    let mut cluster = Cluster::unpack("kafka-all-short");
+    let original = cluster.files();
+    for (script, key) in [
+        ("exit 255", "nodes.unreachable"),
+        ("exec ./absent-program", "nodes.unreachable"),
+        (r#"echo Welcome; exec "$@""#, "nodes.banner"),
+        (
+            "echo storescope-node 0; cat >/dev/null",
+            "nodes.incompatible",
+        ),
+        (
+            r#""$@" | { read -r line; echo "$line"; printf x; cat; }"#,
+            "nodes.garbled",
+        ),
+        (r#"forward 3 | "$@""#, "nodes.dropped"),
+    ] {
+        on_second_host(&mut cluster, script);
+        let said = cluster.expect(REPAIR, 3);
+        assert!(
+            shows(&said, key) && said.contains("n2:data"),
+            "{script}: {said}"
+        );
+    }
+    cluster.reach_with("exec sleep 60");
+    let said = cluster.expect(&format!("{REPAIR} --timeout 1"), 3);
+    assert!(
+        shows(&said, "nodes.silent") && said.contains("n1:data"),
+        "{said}"
+    );
+    assert_eq!(cluster.files(), original);
+}
+
+#[test]
+fn no_node_is_changed_if_one_cannot_save_its_undo_file() {
+    let mut cluster = Cluster::unpack("kafka-all-short");
+    let original = cluster.files();
+    on_second_host(&mut cluster, r#"trap '' XFSZ; ulimit -f 1; exec "$@""#);
+    assert!(cluster.expect(REPAIR, 3).contains("n2:data"));
+    assert_eq!(cluster.files(), original);
+    cluster.reach_with(DIRECT);
+    cluster.expect(REPAIR, 0);
+}
+
+#[test]
+fn a_node_of_another_cluster_is_named() {
+    let mut cluster = Cluster::unpack("kafka-all-short");
+    let identity = cluster.path("n2/data/meta.properties");
+    fs::write(
+        &identity,
+        fs::read_to_string(&identity).unwrap() + "\ncluster.id=AAAAAAAAAAAAAAAAAAAAAg\n",
+    )
+    .unwrap();
+    cluster.reach_with(DIRECT);
+    let said = cluster.expect(REPAIR, 3);
+    assert!(
+        shows(&said, "nodes.other-group") && said.contains("n2:data"),
+        "{said}"
+    );
+}
+
+#[test]
+fn a_repair_is_not_reverted_without_all_its_nodes() {
+    let mut cluster = Cluster::unpack("kafka-all-short");
+    cluster.expect(REPAIR, 0);
+    cluster.nodes.pop();
+    assert!(cluster.expect(REVERT, 3).contains("n3/data"));
+    cluster.assert_equal_logs();
+}
