@@ -254,8 +254,12 @@ fn emptied(file: &str) -> Fault {
 fn an_emptied_topic_table_is_one_problem() {
     for name in ["rocketmq-deleted-topic", "rocketmq-stale-offset-no-queue"] {
         let fault = emptied("topics.json");
-        let text = screen(&damaged(name, &[&fault]));
-        assert!(text.contains("Gone/1"), "no queue-possibly-deleted: {text}");
+        let store = damaged(name, &[&fault]);
+        let diagnosis = analyse(name, &store, false).diagnosis(&mut drop).unwrap();
+        let mut findings = diagnosis.problems()[0].findings().iter();
+        assert!(findings.any(|finding| finding.id == "queue-possibly-deleted"));
+        let text = screen(&store);
+        assert!(text.contains("Gone/1"), "{text}");
         assert!(text.contains("Cause config/topics.json is empty"), "{text}");
         judge(name, &[fault], false).unwrap();
     }
