@@ -274,6 +274,11 @@ fn a_node_with_two_directories_is_named_by_its_settings() {
         fs::read_to_string(&settings).unwrap() + &directories,
     )
     .unwrap();
+    let advice = printed(&cluster.run_alone("recover --conf n1/server.properties"));
+    assert!(
+        advice.contains("replicas n1/server.properties HOST:PATH..."),
+        "{advice}"
+    );
     cluster.nodes[0] = "n1/server.properties".to_owned();
     cluster.expect(REPAIR, 0);
     assert_eq!(

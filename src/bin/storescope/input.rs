@@ -4,6 +4,7 @@ use super::args::{Args, Command};
 use super::failed_reads;
 use super::paths::is_stream;
 use super::progress::{with_listing_progress, with_read_progress};
+use super::settings_file::names_the_store;
 use super::stream;
 use super::terminal::{print_error, queue_note};
 use std::path::PathBuf;
@@ -81,6 +82,7 @@ fn invocation(args: &Args, opened: &OpenedStore) -> Invocation {
         paths: args.paths.iter().map(name).collect(),
         other_stores: args.other_stores.iter().flatten().map(name).collect(),
         options: options.map(|[option, value]| (option, value)).collect(),
+        is_named_by_settings: names_the_store(args),
         scans_entire_log: args.scans_entire_log,
         is_archived: opened.capsule.is_none() && args.paths.iter().all(|path| path.is_file()),
         ..Invocation::default()

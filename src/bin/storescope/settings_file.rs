@@ -1,6 +1,8 @@
 //! A broker's settings file on this host, and what it shows: the store's directories, and the
 //! installation.
 
+use crate::args::Args;
+use crate::flags;
 use std::fs;
 use std::path::{Path, PathBuf};
 use storescope::broker::{BrokerConf, BrokerModel, InstalledVersion, RecoveryOptions};
@@ -90,6 +92,22 @@ impl SettingsFile {
         let mut above = file.ancestors().skip(1).take(MAX_LEVELS);
         above.find_map(|root| version_among(self.broker, &jars_of_installation(root)))
     }
+}
+
+/// Returns true if the file of `--conf` names exactly the directories that the arguments do. The
+/// file has been read before, which has reported any error.
+pub fn names_the_store(args: &Args) -> bool {
+    let mut options = args.store_options.as_chunks().0.iter();
+    let given = options.rfind(|[option, _]| option.strip_prefix("--") == Some(flags::CONF));
+    let Some(Ok(file)) = given.map(|[_, path]| SettingsFile::read(path.as_ref())) else {
+        return false;
+    };
+    let named = file.directories(
+        &RecoveryOptions::default().with_config(Some(&file.conf)),
+        None,
+    );
+    let is_given = |named: &PathBuf| args.paths.iter().any(|path| is_same_directory(named, path));
+    named.len() == args.paths.len() && named.iter().all(is_given)
 }
 
 /// Makes `installed` the version of `options`, unless they have one.

@@ -24,6 +24,8 @@ pub struct Invocation {
     /// True if only a copy of the store can be repaired.
     pub is_archived: bool,
     pub undo_file: String,
+    /// True if `paths` are the directories that the file of `--conf` names, and not a copy.
+    pub is_named_by_settings: bool,
 }
 
 impl Default for Invocation {
@@ -34,6 +36,7 @@ impl Default for Invocation {
             options: Vec::new(),
             scans_entire_log: false,
             is_archived: false,
+            is_named_by_settings: false,
             undo_file: "undo.zip".to_owned(),
         }
     }
@@ -74,12 +77,12 @@ impl Invocation {
         command
     }
 
-    /// Each node finds its own settings, so this node's are left out. A node with several
-    /// directories is named by its settings file.
+    /// Each node finds its own settings, so this node's are left out. It is named by its settings
+    /// file where possible, because that need not be near the store.
     fn for_all_nodes(&self, name: &'static str) -> ShellCommand {
         let mut shared = self.clone();
         let settings = self.options.iter().rfind(|(option, _)| option == "--conf");
-        if let Some((_, file)) = settings.filter(|_| self.paths.len() > 1) {
+        if let Some((_, file)) = settings.filter(|_| self.is_named_by_settings) {
             shared.paths = vec![file.clone()];
         }
         shared.paths.push(OTHER_NODES.to_owned());

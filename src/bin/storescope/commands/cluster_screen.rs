@@ -48,13 +48,13 @@ pub fn invocation<'n>(args: &Args, names: impl Iterator<Item = &'n str>) -> Invo
     Invocation {
         is_archived: paths.iter().any(|path| path == PLACEHOLDER),
         paths,
-        other_stores: Vec::new(),
         options: options
             .map(|[option, value]| (option, value))
             .chain(args.nodes.typed.clone())
             .collect(),
         scans_entire_log: args.scans_entire_log,
         undo_file: "undo".to_owned(),
+        ..Invocation::default()
     }
 }
 

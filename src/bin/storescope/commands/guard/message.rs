@@ -5,6 +5,7 @@ use super::{AwaitedLeader, Hold};
 use crate::args::Args;
 use crate::flags;
 use crate::guard_options::ACCEPT_VARIABLE;
+use crate::settings_file::names_the_store;
 use std::path::Path;
 use std::slice;
 use storescope::Analysis;
@@ -249,6 +250,7 @@ impl Wording<'_> {
         Invocation {
             paths: paths_of(self.args),
             options: options.map(option).collect(),
+            is_named_by_settings: names_the_store(self.args),
             undo_file: format!("undo-{token}.zip"),
             ..Invocation::default()
         }

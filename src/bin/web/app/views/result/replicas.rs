@@ -34,7 +34,6 @@ pub fn ClusterResult(view: &ViewProps) -> Html {
                 <header class="headline">
                     <h1 id="verdict">{ view.language.text(keys::REPLICAS_WORKING) }</h1>
                     <progress aria-labelledby="verdict" />
-                    { for advice.causes.iter().map(|cause| html! { <p>{ sentence::render_sentence(cause) }</p> }) }
                 </header>
             </div>
         },
@@ -120,6 +119,7 @@ fn render_comparison(comparison: &Rc<ReplicaComparison>, view: &ViewProps) -> Ht
                     { assumptions::render_version(view, false) }
                     <span class="quiet">{ language.text(keys::ASSUMES_NODES) }</span>
                 </div>
+                { for advice.causes.iter().map(|cause| html! { <p>{ sentence::render_sentence(cause) }</p> }) }
                 { render_replica_table(comparison, language) }
                 <ClusterPicture comparison={comparison.clone()} {language} />
                 { render_store_buttons(view) }
