@@ -4,6 +4,7 @@ pub const ACCEPT: &str = "accept";
 pub const AFTER_REPAIR: &str = "after-repair";
 pub const ALL_NODES: &str = "all-nodes";
 pub const AT: &str = "at";
+pub const BACKUP: &str = "backup";
 pub const BROKER: &str = "broker";
 pub const CHECK_REPLICAS: &str = "check-replicas";
 pub const COMMANDS: &str = "commands";

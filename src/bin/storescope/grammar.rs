@@ -50,13 +50,14 @@ impl CommandSpec {
 
 pub const COMPLETIONS: &str = "completions";
 /// The options that select a store and describe its broker.
-pub const STORE_OPTIONS: [&str; 9] = [
+pub const STORE_OPTIONS: [&str; 10] = [
     flags::STORE,
     flags::BROKER,
     flags::CONF,
     flags::SET,
     flags::SETTINGS,
     flags::REPLICAS,
+    flags::BACKUP,
     flags::USER,
     flags::DISK_USAGE,
     flags::AT,
@@ -378,7 +379,7 @@ Examples:
 ];
 
 /// Each option's name, the name of its value if it takes one, and its help.
-pub const OPTIONS: [(&str, Option<&str>, &str); 45] = [
+pub const OPTIONS: [(&str, Option<&str>, &str); 46] = [
     (
         flags::VERBOSE,
         None,
@@ -577,6 +578,11 @@ pub const OPTIONS: [(&str, Option<&str>, &str); 45] = [
         flags::DISK_USAGE,
         Some("PERCENT"),
         "How full the broker's own disk is, for a copy [default: the disk that holds PATH]",
+    ),
+    (
+        flags::BACKUP,
+        Some("none"),
+        "There is nothing to restore from, so advise what to do without it",
     ),
     (
         flags::REPLICAS,

@@ -49,6 +49,8 @@ impl RecoveryOptionsBuilder {
                 let usage = "--replicas takes the number of copies, this node included";
                 options.replicas = Some(values::parse_positive(usage, value)?);
             }
+            flags::BACKUP if value == "none" => options.has_no_backup = true,
+            flags::BACKUP => return Err(format!("--backup takes none, and got {value}")),
             flags::DISK_USAGE => options.disk_usage = Some(parse_disk_usage(value)?),
             flags::USER => options.user = Some(values::parse_user(value)?),
             flags::BROKER => options.release = Some(broker_version::normalize(value)?),
