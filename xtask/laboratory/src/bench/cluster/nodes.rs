@@ -65,9 +65,9 @@ impl Nodes {
         self.partitions_of(node, 1..REPLICAS).count() as u64 * self.tail_bytes()
     }
 
-    /// Counts each tail once for each replica that lacks it.
+    /// Counts each tail once, although two replicas lack it.
     pub fn donated_bytes(&self, node: u64) -> u64 {
-        self.partitions_of(node, 0..1).count() as u64 * (REPLICAS - 1) * self.tail_bytes()
+        self.partitions_of(node, 0..1).count() as u64 * self.tail_bytes()
     }
 
     /// Returns an error unless every replica has the length of the complete one.
