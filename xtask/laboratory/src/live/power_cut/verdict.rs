@@ -83,7 +83,7 @@ fn hanging_partition(blocked: &str) -> Option<&str> {
 
 /// A hang does not count as stated if a command of the steps should have ended it.
 fn states_hang(repair: &Repair, partition: &str) -> bool {
-    let names_it = |text: &String| text.contains("transaction") && text.contains(partition);
+    let names_it = |text: &String| text.contains(" hang") && text.contains(partition);
     let aborts = |command: &String| command.contains(" abort ");
     repair.sentences.iter().any(names_it) && !repair.tool_commands.iter().any(aborts)
 }
