@@ -7,6 +7,7 @@
 mod admin;
 mod ageing;
 mod cluster;
+mod cluster_advice;
 mod damage;
 mod disk;
 mod events;

@@ -7,46 +7,18 @@ use super::{
 use crate::{
     Result,
     live::{
-        admin::{self, quote},
+        admin::quote,
         cluster::Cluster,
-        files,
+        cluster_advice::{self, ClusterAdvice},
         layout::Setup,
         salvage::export,
     },
 };
-use serde::Deserialize;
 use std::{
     collections::BTreeSet,
     fs,
     path::{self, Path},
 };
-
-#[derive(Deserialize)]
-struct Answer {
-    problems: Vec<Statement>,
-    advice: Advice,
-}
-
-#[derive(Deserialize)]
-struct Advice {
-    steps: Vec<Statement>,
-}
-
-/// A problem or a step.
-#[derive(Deserialize)]
-struct Statement {
-    sentence: String,
-    command: Option<String>,
-}
-
-impl Answer {
-    fn commands(&self) -> impl Iterator<Item = &str> {
-        let steps = self.advice.steps.iter();
-        steps
-            .filter_map(|step| step.command.as_deref())
-            .flat_map(str::lines)
-    }
-}
 
 #[derive(Default)]
 pub struct Repair {
@@ -70,7 +42,7 @@ pub fn run(
 ) -> Result<Repair> {
     let _servers = ssh::start_servers(cluster, folder, hosts)?;
     let program = quote(&path::absolute(program)?.to_string_lossy());
-    let call = |name: &str, arguments: &str| -> Result<(i32, Answer)> {
+    let call = |name: &str, arguments: &str| -> Result<(i32, ClusterAdvice)> {
         let script = format!("exec {program} {arguments} --json >{name}.json </dev/null\n");
         fs::write(folder.join(format!("{name}.sh")), &script)?;
         let mut process = ssh::start_apart_from(hosts, cluster, &script, name)?;
@@ -89,26 +61,16 @@ pub fn run(
         setup.release_name()
     );
     let (_, comparison) = call("replicas", &question)?;
-    let printed = comparison
-        .commands()
-        .filter_map(|line| line.strip_prefix("storescope "))
-        .find(|line| line.starts_with("repair --all-nodes "));
+    let printed = comparison.repair_command();
     let (status, answer) = printed
         .map(|line| call("repair", line))
         .transpose()?
         .unzip();
     let answer = answer.unwrap_or(comparison);
-    let statements = answer.problems.iter().chain(&answer.advice.steps);
     Ok(Repair {
         status,
-        sentences: statements
-            .map(|statement| statement.sentence.clone())
-            .collect(),
-        tool_commands: answer
-            .commands()
-            .filter(|line| admin::is_tool_command(line))
-            .map(String::from)
-            .collect(),
+        sentences: answer.sentences(),
+        tool_commands: answer.tool_commands(),
         exported: exported(hosts)?,
     })
 }
@@ -116,12 +78,8 @@ pub fn run(
 fn exported(hosts: &[Host]) -> Result<BTreeSet<String>> {
     let mut ids = BTreeSet::new();
     for host in hosts {
-        let mut exports = files::below(&host.home)?;
-        exports.retain(|file| files::has_extension(file, "jsonl"));
-        for file in exports {
-            for line in fs::read_to_string(file)?.lines() {
-                ids.extend(export::id_of(&serde_json::from_str(line)?));
-            }
+        for line in cluster_advice::exported_lines(&host.home)?.lines() {
+            ids.extend(export::id_of(&serde_json::from_str(line)?));
         }
     }
     Ok(ids)

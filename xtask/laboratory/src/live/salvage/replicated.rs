@@ -10,10 +10,10 @@ use crate::{
     Result,
     live::{
         cluster::{self, EVENTS_FILE},
+        cluster_advice::{self, ClusterAdvice},
         events::Traffic,
         evidence::Evidence,
         files,
-        prediction::Storescope,
         recording::Recording,
         records, replicas,
         settings::{self, Settings},
@@ -21,36 +21,14 @@ use crate::{
     },
     oracle::Broker,
 };
-use serde::Deserialize;
 use std::{
-    collections::{BTreeMap, BTreeSet},
-    ffi::OsString,
     fs,
-    path::{Path, PathBuf},
+    path::{self, Path, PathBuf},
+    process::Command,
 };
 
-pub const HEADER: &[&str] = &["damaged", "advice", "sent again", "reached a consumer"];
+pub const HEADER: &[&str] = &["damaged", "repair", "sent again", "reached a consumer"];
 const NEW_MESSAGES: usize = 200;
-
-#[derive(Deserialize)]
-struct Comparison {
-    logs: Vec<Log>,
-}
-
-#[derive(Deserialize)]
-struct Log {
-    name: String,
-    leader: usize,
-    metadata: bool,
-    nodes: Vec<Replica>,
-}
-
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Replica {
-    fix: String,
-    forks_at: Option<i64>,
-}
 
 struct Trial<'a> {
     program: &'a Path,
@@ -79,8 +57,8 @@ impl Trial<'_> {
         self.recording.setup.broker
     }
 
-    fn settings(&self, node: usize, role: usize) -> Settings {
-        session::settings_of(self.recording, self.folder, node, role)
+    fn settings(&self, node: usize) -> Settings {
+        session::settings_of(self.recording, self.folder, node)
     }
 
     fn run(&self, seed: u32, row: &mut Row) -> Result<()> {
@@ -92,16 +70,11 @@ impl Trial<'_> {
         let run = self.folder.join("run");
         let mut session = Session::new(self.recording, &run, 0)?;
         if scenario.prelude == Prelude::OthersRun {
-            session.start((1..self.stores.len()).map(|node| (node, self.settings(node, node))))?;
+            session.start((1..self.stores.len()).map(|node| (node, self.settings(node))))?;
         }
-        let logs = self.compare()?;
-        let replicas = logs.iter().flat_map(|log| &log.nodes);
-        let fixes: BTreeSet<&str> = replicas.map(|replica| replica.fix.as_str()).collect();
-        let fixes = Vec::from_iter(fixes.into_iter().filter(|fix| *fix != "none"));
-        row.cells.push(fixes.join(", "));
-        let export = self.export_forks(&logs)?;
-        row.cells.push(export.sent.len().to_string());
-        self.follow_advice(&logs, &mut session)?;
+        let (status, export) = self.follow_advice()?;
+        row.cells.extend([status, export.sent.len().to_string()]);
+        session.start((0..self.stores.len()).map(|node| (node, self.settings(node))))?;
 
         session.resume_application()?;
         let lines = run.join("forked.jsonl");
@@ -136,7 +109,7 @@ impl Trial<'_> {
         for (node, store) in self.stores.iter().enumerate() {
             files::copy_store(&self.recording.store(node), store)?;
             if self.broker() == Broker::RocketMq {
-                let conf = settings::to_text(&self.settings(node, node));
+                let conf = settings::to_text(&self.settings(node));
                 fs::write(store.join("broker.conf"), conf)?;
             }
         }
@@ -147,7 +120,7 @@ impl Trial<'_> {
         }
         let run = self.folder.join("prelude");
         let mut session = Session::new(self.recording, &run, NEW_MESSAGES)?;
-        session.start([(0, self.settings(0, 0))])?;
+        session.start([(0, self.settings(0))])?;
         session.resume_application()?;
         session::new_traffic(&run)
     }
@@ -162,102 +135,33 @@ impl Trial<'_> {
         self.stores.iter().enumerate().map(of_node).collect()
     }
 
-    /// Returns storescope for the store of one node, and with `with_others` for all the others too.
-    fn storescope(&self, node: usize, with_others: bool) -> Storescope<'_> {
-        let store = &self.stores[node];
-        let others = self.stores.iter().filter(|it| with_others && *it != store);
-        let mut options: Vec<OsString> = others.map(OsString::from).collect();
+    /// Runs the `repair` command that `replicas` prints. Returns its status and its export.
+    fn follow_advice(&self) -> Result<(String, Export)> {
+        let program = path::absolute(self.program)?;
         let release = self.recording.setup.release_name();
-        options.extend(["--broker".into(), release.into()]);
-        Storescope {
-            program: self.program,
-            store,
-            options,
-            peers: Vec::new(),
-        }
-    }
-
-    /// Leaves out the metadata log, which the controllers reconcile by themselves.
-    fn compare(&self) -> Result<Vec<Log>> {
-        let answer = self.storescope(0, true).call("replicas", &["--json"])?;
+        let mut compare = Command::new(&program);
+        compare
+            .args(["replicas", "--json", "--broker", &release])
+            .args(&self.stores);
+        let answer = files::output_with_status(&mut compare, &[0, 1, 2])?;
         fs::write(self.folder.join("replicas.json"), &answer)?;
-        let mut logs = serde_json::from_str::<Comparison>(&answer)?.logs;
-        logs.retain(|log| !log.metadata);
-        Ok(logs)
-    }
-
-    fn export_forks(&self, logs: &[Log]) -> Result<Export> {
+        let answer: ClusterAdvice = serde_json::from_str(&answer)?;
         let mut export = Export::default();
-        for log in logs.iter().filter(|log| !log.name.starts_with("__")) {
-            for (node, replica) in log.nodes.iter().enumerate() {
-                let filter = match (replica.forks_at, log.name.rsplit_once('-')) {
-                    (None, _) => continue,
-                    (Some(offset), None) => format!("at:{offset}.."),
-                    (Some(offset), Some((topic, partition))) => {
-                        format!("topic:{topic} partition:{partition} offset:{offset}..")
-                    }
-                };
-                let storescope = self.storescope(node, false);
-                let output = storescope.call("export", &["--filter", &filter])?;
-                export.add(&output, &self.recording.traffic)?;
-            }
-        }
-        Ok(export)
-    }
-
-    /// Repairs, replaces and starts the nodes, in that order.
-    fn follow_advice(&self, logs: &[Log], session: &mut Session) -> Result<()> {
-        let all = 0..self.stores.len();
-        let all_are_down = !all.clone().any(|node| session.is_running(node));
-        let mut printed: BTreeMap<usize, Settings> = BTreeMap::new();
-        for node in all.clone() {
-            if logs.iter().any(|log| log.nodes[node].fix == "repair") {
-                session.kill(node);
-                printed.insert(node, self.repair(node)?);
-            }
-        }
-        for log in logs {
-            for (node, replica) in log.nodes.iter().enumerate() {
-                let may_be_elected = all_are_down && self.broker() == Broker::Kafka;
-                if replica.fix == "replace" || replica.fix == "fetch" && may_be_elected {
-                    session.kill(node);
-                    self.replace(log, node)?;
-                }
-            }
-        }
-        let mut order = Vec::from_iter(all);
-        if let (Broker::RocketMq, Some(log)) = (self.broker(), logs.first()) {
-            order.swap(0, log.leader);
-        }
-        session.start(order.into_iter().enumerate().map(|(role, node)| {
-            let mut settings = printed.remove(&node).unwrap_or_default();
-            settings.extend(self.settings(node, role));
-            (node, settings)
-        }))
-    }
-
-    /// Puts the repaired copy in the place of the store, and returns the settings that it needs.
-    fn repair(&self, node: usize) -> Result<Settings> {
-        let folder = self.folder.join(format!("repair{node}"));
+        let Some(line) = answer.repair_command() else {
+            return Ok(("none".into(), export));
+        };
+        let folder = self.folder.join("repair");
         files::recreate(&folder)?;
-        let copy = folder.join("copy");
-        let storescope = self.storescope(node, true);
-        let mut printed = storescope.run_script(None, &folder, &copy)?;
-        let store = &self.stores[node];
-        files::remove(store)?;
-        fs::rename(&copy, store)?;
-        for value in printed.values_mut() {
-            *value = value.replace(&*copy.to_string_lossy(), &store.to_string_lossy());
-        }
-        Ok(printed)
-    }
-
-    fn replace(&self, log: &Log, node: usize) -> Result<()> {
-        let (leader, store) = (&self.stores[log.leader], &self.stores[node]);
-        if self.broker() == Broker::RocketMq {
-            return files::copy_store(leader, store);
-        }
-        // The nodes were killed, so there is no `.kafka_cleanshutdown` to delete.
-        files::copy_store(&leader.join(&log.name), &store.join(&log.name))
+        let mut shell = Command::new("sh");
+        shell.args(["-c", &format!(r#"exec "$0" {line} >repair.log 2>&1"#)]);
+        let Some(status @ (0 | 1)) = shell.arg(program).current_dir(&folder).status()?.code()
+        else {
+            return Err("the printed repair has failed; see repair/repair.log".into());
+        };
+        export.add(
+            &cluster_advice::exported_lines(&folder)?,
+            &self.recording.traffic,
+        )?;
+        Ok((format!("status {status}"), export))
     }
 }

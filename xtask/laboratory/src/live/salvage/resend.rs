@@ -130,7 +130,7 @@ impl Trial<'_> {
 
         let new_messages = Rng::with_seed(seed.into()).usize(40..600);
         let mut session = Session::new(self.recording, &self.run, new_messages)?;
-        session.start([(0, session::settings_of(self.recording, self.folder, 0, 0))])?;
+        session.start([(0, session::settings_of(self.recording, self.folder, 0))])?;
         session.resume_application()?;
         files::copy_store(&store, &self.after)?;
 

@@ -64,14 +64,6 @@ impl<'a> Session<'a> {
         Ok(())
     }
 
-    pub fn is_running(&self, node: usize) -> bool {
-        self.nodes.contains_key(&node)
-    }
-
-    pub fn kill(&mut self, node: usize) {
-        self.nodes.remove(&node);
-    }
-
     /// Resumes the application, and waits until it has sent its new messages.
     pub fn resume_application(&mut self) -> Result<()> {
         self.client.resume()?;
@@ -98,9 +90,9 @@ impl<'a> Session<'a> {
     }
 }
 
-/// Returns the settings of the node that plays `role` on the store of `node` in `folder`.
-pub fn settings_of(recording: &Recording, folder: &Path, node: usize, role: usize) -> Settings {
-    settings::of_node(recording.setup, role, &cluster::store_of(folder, node))
+/// Returns the settings of a node whose store is in `folder`.
+pub fn settings_of(recording: &Recording, folder: &Path, node: usize) -> Settings {
+    settings::of_node(recording.setup, node, &cluster::store_of(folder, node))
 }
 
 /// Returns what the client of the session in `folder` has sent.

@@ -3,6 +3,7 @@
 use crate::{
     Result,
     live::{
+        admin,
         cluster::{self, Cluster},
         files,
         guard::{self, EXIT_HELD, UNDECIDED},
@@ -22,13 +23,13 @@ use std::{
 
 const MAY_START: &str = "storescope guard: the broker may start";
 const CONFIRMED: &str = "--check-replicas has confirmed";
-const OTHER_STORE: &str = "OTHER_STORE";
+const OTHER_NODES: &str = "HOST:PATH...";
 const STARTUP_TIMEOUT: Duration = Duration::from_secs(360);
 
 pub struct Supervisor<'a> {
     program: &'a Path,
     recording: &'a Recording<'a>,
-    /// This folder has the stores.
+    /// This folder has the stores, and their settings files in `run`.
     folder: &'a Path,
     /// The first node gets these settings and these options of `guard` too.
     pub first_node: (Settings, &'a [&'a str]),
@@ -104,7 +105,6 @@ impl<'a> Supervisor<'a> {
             self.recording,
             self.folder,
             node,
-            node,
         ));
         all.extend(settings::for_any_order(setup.broker));
         let mut words = guard::words(self.program, setup, cluster)?;
@@ -119,21 +119,20 @@ impl<'a> Supervisor<'a> {
         cluster.start_wrapped(&words, &cluster.write_conf(node, &all)?, &name)
     }
 
-    /// Runs the printed command with copies of the other nodes' stores.
+    /// Runs the printed command with the settings files of the other nodes, which may be running.
     fn repair(&mut self, node: usize, hold: &str) -> Result<()> {
         let mut commands = hold
             .lines()
             .filter_map(|it| it.strip_prefix("  storescope "));
-        let command = commands.find(|it| it.starts_with("repair ") && it.contains(OTHER_STORE));
+        let command = commands.find(|it| it.starts_with("repair ") && it.contains(OTHER_NODES));
         let command = command.ok_or(format!("node {node} is held without a repair from others"))?;
         let folder = self.folder.join(format!("repair{node}"));
         files::recreate(&folder)?;
-        let mut copies = Vec::new();
-        for other in (0..self.recording.setup.nodes()).filter(|&other| other != node) {
-            copies.push(format!("other{other}"));
-            self.copy_store(other, &folder.join(format!("other{other}")))?;
-        }
-        let command = command.replace(OTHER_STORE, &copies.join(" "));
+        let others = (0..self.recording.setup.nodes()).filter(|&other| other != node);
+        let conf = |other| {
+            admin::quote(&cluster::conf_of(&self.folder.join("run"), other).to_string_lossy())
+        };
+        let command = command.replace(OTHER_NODES, &others.map(conf).collect::<Vec<_>>().join(" "));
         fs::write(folder.join("command.txt"), format!("storescope {command}"))?;
         let mut shell = Command::new("sh");
         shell.args(["-c", &format!(r#"exec "$0" {command} >repair.log 2>&1"#)]);

@@ -1,0 +1,66 @@
+//! Reads the answers of `replicas` and `repair --all-nodes`, and a repair's exports.
+
+use super::{admin, files};
+use crate::Result;
+use serde::Deserialize;
+use std::{fs, path::Path};
+
+#[derive(Deserialize)]
+pub struct ClusterAdvice {
+    problems: Vec<Statement>,
+    advice: Advice,
+}
+
+#[derive(Deserialize)]
+struct Advice {
+    steps: Vec<Statement>,
+}
+
+/// A problem or a step.
+#[derive(Deserialize)]
+struct Statement {
+    sentence: String,
+    command: Option<String>,
+}
+
+impl ClusterAdvice {
+    /// Returns the `repair` command of the steps, without the program's name.
+    pub fn repair_command(&self) -> Option<&str> {
+        let mut own = self
+            .commands()
+            .filter_map(|line| line.strip_prefix("storescope "));
+        own.find(|line| line.starts_with("repair --all-nodes "))
+    }
+
+    pub fn tool_commands(&self) -> Vec<String> {
+        self.commands()
+            .filter(|line| admin::is_tool_command(line))
+            .map(String::from)
+            .collect()
+    }
+
+    /// Returns the problems and then the steps.
+    pub fn sentences(&self) -> Vec<String> {
+        let statements = self.problems.iter().chain(&self.advice.steps);
+        statements
+            .map(|statement| statement.sentence.clone())
+            .collect()
+    }
+
+    fn commands(&self) -> impl Iterator<Item = &str> {
+        let steps = self.advice.steps.iter();
+        steps
+            .filter_map(|step| step.command.as_deref())
+            .flat_map(str::lines)
+    }
+}
+
+/// Returns the lines of all exports below the folder in which a repair has run.
+pub fn exported_lines(folder: &Path) -> Result<String> {
+    let mut exports = files::below(folder)?;
+    exports.retain(|file| files::has_extension(file, "jsonl"));
+    exports
+        .iter()
+        .map(|file| Ok(fs::read_to_string(file)?))
+        .collect()
+}
