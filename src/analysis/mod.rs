@@ -63,6 +63,14 @@ use diagnosis::KnownDiagnosis;
 use std::cell::{OnceCell, RefCell};
 use std::rc::Rc;
 
+/// What a program needs to connect [`ClusterNode`]s across hosts. None of it opens a store.
+#[doc(hidden)]
+pub mod nodes {
+    pub use crate::cluster::equalize::Equalizer;
+    pub use crate::cluster::summary::NodeSummary;
+    pub use crate::cluster::{compare_peers, peer};
+}
+
 /// How long plans stay valid. They expire because the files that retention deletes depend on the
 /// current time.
 const ASSESSMENT_LIFETIME_MS: u64 = 10 * 60 * 1000;

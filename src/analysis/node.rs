@@ -14,11 +14,11 @@ use crate::contents::rows::Explanation;
 use crate::facts;
 use crate::model::edit::Edit;
 use crate::model::result::advice::AdvisedAction;
-use crate::model::result::plan::Plan;
+use crate::model::result::plan::{FROM_REPLICA, Plan, Repair};
 use crate::model::{Fact, Progress};
 use crate::store::spliced::FileSlice;
 use crate::store::spool::Spool;
-use crate::view_model::compare::node_report;
+use crate::view_model::cluster::node_report;
 use crate::view_model::summary::Diagnosed;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -49,6 +49,16 @@ pub struct NodeRepair<'n> {
     /// The user messages that only this node had, as JSON Lines, and their number.
     pub exports: FileSlice,
     pub exported: u64,
+}
+
+impl NodeRepair<'_> {
+    /// Returns the node's `own` plan with the copies before its repairs.
+    pub fn with_copies(&self, own: &Plan) -> Plan {
+        let mut plan = own.clone();
+        plan.remedies
+            .insert(0, Repair::new(FROM_REPLICA, self.copies.edits.clone()));
+        plan
+    }
 }
 
 type OnProgress<'p> = &'p mut dyn FnMut(Progress);

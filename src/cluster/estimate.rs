@@ -25,7 +25,8 @@ pub(super) fn standard_cuts(log: &LogSummary, log_count: usize) -> Cuts {
     cuts.filter(|cut| *cut > start).collect()
 }
 
-/// Divides every run at the cuts. The hashes of a part then name the first copy that it agrees with.
+/// Divides every run at the cuts. The hashes of a part then name the first copy that it agrees
+/// with.
 pub(super) fn align(log: &mut SharedLog) {
     let copies: Vec<Vec<Run>> = log
         .copies
@@ -103,7 +104,12 @@ fn differing_ranges(
             }
             Some(sum)
         };
-        match digest(ours).zip(digest(theirs)) {
+        // The epochs locate a fork between them exactly.
+        let last_epoch = |runs| run_at(runs, end.saturating_sub(1)).map(|run| run.epoch);
+        match digest(ours)
+            .zip(digest(theirs))
+            .filter(|_| last_epoch(ours) == last_epoch(theirs))
+        {
             Some((one, other)) if one == other => {
                 ranges.extend(since.take().map(|since| since..*start))
             }

@@ -112,7 +112,7 @@ pub(super) fn ask_each(
 
 /// Returns the error for a reply that does not fit its request.
 pub fn garbled(name: &str) -> Explanation {
-    Explanation::new("garbled", facts! { node = Fact::path(name) })
+    Explanation::new("link.garbled", facts! { node = Fact::path(name) })
 }
 
 /// A node that this process answers for.

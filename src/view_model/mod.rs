@@ -18,6 +18,7 @@
 //! | [`diagram`] | The diagrams as SVG element trees. |
 //! | [`navigation`] | Routes, sections, the command palette and the crash lab. |
 //! | [`summary`] | The summary of a result: action, cause, fix and numbers. |
+//! | [`cluster`] | The same for several nodes. |
 //! | [`costs`] | The last chapters of the Timeline's story: the cause and the losses. |
 //! | [`problems`] | The findings of a check, grouped by cause and by effect on the startup. |
 //! | [`advice`] | The summary as one paragraph. |
@@ -27,6 +28,7 @@
 
 pub mod advice;
 pub mod browse;
+pub mod cluster;
 pub mod common;
 pub mod compare;
 pub mod costs;

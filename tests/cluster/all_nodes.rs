@@ -46,10 +46,14 @@ fn assert_is_made_equal(cluster: &Cluster) {
     cluster.expect(REPAIR, 0);
     cluster.assert_equal_logs();
     let after = cluster.comparison();
-    assert_eq!(
-        (ends(&after), &after["advice"]["action"]),
-        (ends(&before), &json!("start"))
-    );
+    assert_eq!(after["advice"]["action"], "start", "{}", after["problems"]);
+    // The repair may append a transaction marker that reached no disk.
+    for (end, longest) in ends(&after).into_iter().zip(ends(&before)) {
+        assert!(
+            (0..=1).contains(&(end.unwrap() - longest.unwrap())),
+            "{end:?} {longest:?}"
+        );
+    }
     for store in &cluster.stores {
         assert_eq!(guard_status(cluster, store), Some(0), "{store}");
     }

@@ -61,8 +61,11 @@ fn a_repair_that_is_cut_at_any_stage_can_be_finished_or_reverted() {
             if status == 3 {
                 return assert_eq!(cluster.files(), original);
             }
-            if cluster.logs(0) != logs {
-                assert_eq!(cluster.run_alone("guard n2/data").status.code(), Some(4));
+            // The node may start only before the first change, or after the last.
+            if cluster.run_alone("guard n2/data").status.code() != Some(4)
+                && cluster.logs(0) != logs
+            {
+                cluster.assert_equal_logs();
             }
             if finishes_first {
                 cluster.expect(REPAIR, 0);
@@ -96,18 +99,17 @@ fn each_failure_of_a_host_is_named_and_changes_nothing() {
     let mut cluster = Cluster::unpack("kafka-all-short");
     let original = cluster.files();
     for (script, key) in [
-        ("exit 255", "nodes.unreachable"),
-        ("exec ./absent-program", "nodes.unreachable"),
-        (r#"echo Welcome; exec "$@""#, "nodes.banner"),
+        ("exit 255", "nodes.link.unreachable"),
+        (r#"echo Welcome; exec "$@""#, "nodes.link.banner"),
         (
             "echo storescope-node 0; cat >/dev/null",
-            "nodes.incompatible",
+            "nodes.link.incompatible",
         ),
         (
             r#""$@" | { read -r line; echo "$line"; printf x; cat; }"#,
-            "nodes.garbled",
+            "nodes.link.garbled",
         ),
-        (r#"forward 3 | "$@""#, "nodes.dropped"),
+        (r#"forward 3 | "$@""#, "nodes.link.dropped"),
     ] {
         on_second_host(&mut cluster, script);
         let said = cluster.expect(REPAIR, 3);
@@ -116,10 +118,16 @@ fn each_failure_of_a_host_is_named_and_changes_nothing() {
             "{script}: {said}"
         );
     }
+    on_second_host(&mut cluster, "exec ./absent-program");
+    let said = cluster.expect(REPAIR, 3);
+    assert!(
+        said.contains("n2:data") && said.contains("absent-program"),
+        "{said}"
+    );
     cluster.reach_with("exec sleep 60");
     let said = cluster.expect(&format!("{REPAIR} --timeout 1"), 3);
     assert!(
-        shows(&said, "nodes.silent") && said.contains("n1:data"),
+        shows(&said, "nodes.link.silent") && said.contains("n1:data"),
         "{said}"
     );
     assert_eq!(cluster.files(), original);

@@ -90,6 +90,8 @@ const ALLOWED_PHRASES: &[&str] = &[
     "followed by",
     "links are followed",
     "unit tests",
+    "power cut",
+    "power cuts",
 ];
 
 /// The manual also describes drag and drop.
@@ -181,7 +183,10 @@ fn has_bare_option(text: &str) -> bool {
 #[test]
 fn the_page_shows_no_terminal_option() {
     /// The texts that only the command line prints, and one that names an option of Docker.
-    const EXEMPT: [&str; 8] = [
+    const EXEMPT: [&str; 11] = [
+        "all-nodes.",
+        "nodes.link.",
+        "cluster.note.partial",
         "guard.",
         "repair.",
         "screen.",

@@ -124,7 +124,7 @@ impl Cluster {
         serde_json::from_slice(&output.stdout).unwrap_or_else(|_| panic!("{output:?}"))
     }
 
-    /// Returns the size of each file in the stores, and a checksum of all that is not preallocated.
+    /// Returns the size of each file in the stores, and the checksum of its [`head`].
     pub fn files(&self) -> BTreeMap<PathBuf, (u64, u32)> {
         let entries = self
             .stores
@@ -134,17 +134,7 @@ impl Cluster {
             .map(|entry| entry.unwrap().into_path())
             .filter(|path| path.is_file());
         let describe = |path: PathBuf| {
-            let limit = if path.extension().is_some_and(|ending| ending == "log") {
-                u64::MAX
-            } else {
-                1 << 20
-            };
-            let mut bytes = Vec::new();
-            fs::File::open(&path)
-                .unwrap()
-                .take(limit)
-                .read_to_end(&mut bytes)
-                .unwrap();
+            let bytes = head(&path);
             let size = path.metadata().unwrap().len();
             (path, (size, crc32fast::hash(&bytes)))
         };
@@ -167,9 +157,7 @@ impl Cluster {
                 .unwrap();
             let is_segment = path.extension().is_some_and(|ending| ending == "log");
             if is_segment && log != "__cluster_metadata-0" || ["commitlog", "data"].contains(&log) {
-                logs.entry(log.to_owned())
-                    .or_default()
-                    .extend(fs::read(&path).unwrap());
+                logs.entry(log.to_owned()).or_default().extend(head(&path));
             }
         }
         for bytes in logs.values_mut() {
@@ -189,6 +177,17 @@ impl Cluster {
             }
         }
     }
+}
+
+/// Reads a segment, or the first MiB of any other file. No recorded one has a log entry after that.
+fn head(path: &Path) -> Vec<u8> {
+    let is_segment = path.extension().is_some_and(|ending| ending == "log");
+    let mut file = fs::File::open(path)
+        .unwrap()
+        .take(if is_segment { u64::MAX } else { 1 << 20 });
+    let mut bytes = Vec::new();
+    file.read_to_end(&mut bytes).unwrap();
+    bytes
 }
 
 /// Returns both outputs on one line.

@@ -4,7 +4,7 @@ use super::clock::now_ms;
 use super::exit::exit_with_parent;
 use super::grammar::{COMMANDS, COMPLETIONS, CommandSpec, OPTIONS, STORE_OPTIONS, build_cli};
 use super::guard_options::GuardOptions;
-use super::nodes::address::NodeOptions;
+use super::node_address::NodeOptions;
 use super::output_file::{NULL_DEVICE, OutputFile};
 use super::paths::group_into_stores;
 use super::repair_mode::Mode;

@@ -82,7 +82,7 @@ fn invocation(args: &Args, opened: &OpenedStore) -> Invocation {
         paths: args.paths.iter().map(name).collect(),
         other_stores: args.other_stores.iter().flatten().map(name).collect(),
         options: options.map(|[option, value]| (option, value)).collect(),
-        is_named_by_settings: names_the_store(args),
+        is_named_by_settings: names_the_store(&args.store_options, &args.paths),
         scans_entire_log: args.scans_entire_log,
         is_archived: opened.capsule.is_none() && args.paths.iter().all(|path| path.is_file()),
         ..Invocation::default()

@@ -18,6 +18,7 @@ mod flags;
 mod grammar;
 mod guard_options;
 mod input;
+mod node_address;
 mod nodes;
 mod open;
 mod output_file;
@@ -48,7 +49,7 @@ fn main() -> ExitCode {
     let arguments: Vec<_> = std::env::args_os().collect();
     if arguments
         .get(1..)
-        .is_some_and(|words| words == [nodes::messages::SERVE_COMMAND])
+        .is_some_and(|words| words == [node_address::SERVE_COMMAND])
     {
         return commands::repair::all_nodes::serve();
     }

@@ -1,7 +1,6 @@
 //! A broker's settings file on this host, and what it shows: the store's directories, and the
 //! installation.
 
-use crate::args::Args;
 use crate::flags;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -94,10 +93,10 @@ impl SettingsFile {
     }
 }
 
-/// Returns true if the file of `--conf` names exactly the directories that the arguments do. The
+/// Returns true if the file of `--conf` names exactly the directories at `paths`. The
 /// file has been read before, which has reported any error.
-pub fn names_the_store(args: &Args) -> bool {
-    let mut options = args.store_options.as_chunks().0.iter();
+pub fn names_the_store(store_options: &[String], paths: &[PathBuf]) -> bool {
+    let mut options = store_options.as_chunks().0.iter();
     let given = options.rfind(|[option, _]| option.strip_prefix("--") == Some(flags::CONF));
     let Some(Ok(file)) = given.map(|[_, path]| SettingsFile::read(path.as_ref())) else {
         return false;
@@ -106,8 +105,8 @@ pub fn names_the_store(args: &Args) -> bool {
         &RecoveryOptions::default().with_config(Some(&file.conf)),
         None,
     );
-    let is_given = |named: &PathBuf| args.paths.iter().any(|path| is_same_directory(named, path));
-    named.len() == args.paths.len() && named.iter().all(is_given)
+    let is_given = |named: &PathBuf| paths.iter().any(|path| is_same_directory(named, path));
+    named.len() == paths.len() && named.iter().all(is_given)
 }
 
 /// Makes `installed` the version of `options`, unless they have one.

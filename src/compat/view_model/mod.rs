@@ -607,3 +607,7 @@ pub(crate) mod explained_log {
         Vec::new()
     }
 }
+
+pub(crate) mod replica_advice {
+    pub use crate::view_model::cluster::advice::{ReplicaAdvice, json, replica_advice};
+}

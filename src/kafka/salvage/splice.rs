@@ -128,6 +128,26 @@ impl<'s> NewSegments<'s> {
             file.set_len(splice.previous.map_or(0, end_of));
             files.insert(first.base, file);
         }
+        // Where another replica has closed a hole inside a segment, this one must not have a gap
+        // between two, which would look like a missing file.
+        let closes_hole = splice.patch.erases
+            && splice.patch.holes.is_empty()
+            && splice.previous.and(splice.next).is_some()
+            && splice.pieces.iter().all(|(origin, _)| origin.position > 0);
+        let sizes = old
+            .iter()
+            .filter_map(|old| Some(staging.get(&old.path)?.size()));
+        let size: u64 = sizes
+            .chain(splice.pieces.iter().map(|(_, piece)| piece.len()))
+            .sum();
+        let old = match old {
+            [first, last]
+                if closes_hole && size.max(last.base.abs_diff(first.base)) < MAX_SEGMENT_SPAN =>
+            {
+                std::slice::from_ref(first)
+            }
+            all => all,
+        };
         Self { splice, old, files }
     }
 

@@ -57,7 +57,8 @@ impl EntryReader<'_> {
                 records::probe_current(&mut self.walker, self.path, true)?
             {
                 let length = record.place.length;
-                // Recovery accepts a message whose properties are torn, so replicas must agree on it.
+                // Recovery accepts a message whose properties are torn, so replicas must agree on
+                // it.
                 let is_accepted = self.framing != Framing::Skipped
                     && record.is_readable()
                     && record.topic.is_some();

@@ -6,14 +6,12 @@
 //! |---|---|
 //! | [`designs`] | The designs of RocketMQ and Kafka. |
 //! | [`nodes`] | What is lost if either of two nodes takes over. |
-//! | [`replicas`] | Which of several replicas should lead. |
+//! | [`replicas`] | The state of each copy of a replicated log. |
 //! | [`side_by_side`] | The results and steps in which two recoveries differ. |
 //! | [`release_chips`] | Labels that say whether other releases recover differently. |
 //! | [`versions`] | The distinct results of all versions. |
 
-pub mod cluster;
 pub mod designs;
-pub(crate) mod node_report;
 pub mod nodes;
 pub mod release_chips;
 pub mod replicas;

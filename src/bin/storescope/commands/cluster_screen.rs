@@ -2,7 +2,7 @@
 
 use super::screen::{LABEL_COLUMNS, label_first_row, screen_width, wrap_shell_command};
 use crate::args::Args;
-use crate::nodes::address::Address;
+use crate::node_address::Address;
 use crate::nodes::open::is_settings_file;
 use crate::wrap;
 use std::path::Path;
@@ -11,7 +11,8 @@ use storescope::advice::ClusterDiagnosis;
 use storescope::contents::replicas::ReplicaComparison;
 use storescope::facts;
 use storescope::language::{Language, Sentence, keys};
-use storescope::view_model::compare::cluster::ClusterWords;
+use storescope::view_model::cluster::advice::json_of;
+use storescope::view_model::cluster::words::ClusterWords;
 use storescope::view_model::compare::replicas;
 use storescope::view_model::summary::{DescribedStep, Invocation};
 use textwrap::core::display_width;
@@ -104,7 +105,7 @@ impl<'s> ClusterScreen<'s> {
     }
 
     pub fn json(&self) -> serde_json::Value {
-        replicas::json_of(&self.words(), &self.steps)
+        json_of(&self.words(), &self.steps)
     }
 
     /// Prints the screen, or its JSON with the members of `more`.

@@ -3,17 +3,18 @@
 use super::cluster_screen::ClusterScreen;
 use crate::args::Args;
 use crate::exit::{fail, usage_error};
-use crate::nodes::address::Address;
+use crate::node_address::Address;
 use crate::nodes::link::Link;
 use crate::nodes::open::{self, OpenNode, explain};
 use crate::progress::with_read_progress;
 use crate::{failed_reads, input};
 use std::process::ExitCode;
 use std::slice;
+use storescope::Analysis;
 use storescope::advice::Status;
-use storescope::cluster::peer::{InProcess, Peer, Saved};
+use storescope::analysis::nodes::compare_peers;
+use storescope::analysis::nodes::peer::{InProcess, Peer, Saved};
 use storescope::contents::replicas::ReplicaComparison;
-use storescope::{Analysis, cluster};
 
 /// Prints what is wrong with the cluster, what that costs, and what to do.
 pub fn run(args: &Args) -> ExitCode {
@@ -91,5 +92,5 @@ pub fn compare(args: &Args, mut nodes: Vec<Box<dyn Peer>>) -> Result<ReplicaComp
         .iter_mut()
         .map(|node| &mut **node as &mut dyn Peer)
         .collect();
-    cluster::compare_peers(&mut peers).map_err(|why| explain(args, &why))
+    compare_peers(&mut peers).map_err(|why| explain(args, &why))
 }

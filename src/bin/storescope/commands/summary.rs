@@ -7,7 +7,7 @@ use crate::output_file::ensure_outside_stores;
 use crate::progress::with_read_progress;
 use crate::terminal::queue_note;
 use std::process::ExitCode;
-use storescope::cluster::summary::NodeSummary;
+use storescope::analysis::nodes::NodeSummary;
 use storescope::facts;
 use storescope::language::keys;
 

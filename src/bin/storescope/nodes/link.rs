@@ -1,17 +1,17 @@
 //! The connection to the program that runs on one node. Every error names that node.
 
-use super::address::Address;
-use super::messages::{Answer, GREETING, Order, PROTOCOL, SERVE_COMMAND};
+use super::messages::{Answer, GREETING, Order, PROTOCOL};
 use super::open::{failure, shared_options};
 use super::wire::{Wire, WireError};
 use crate::args::Args;
+use crate::node_address::{Address, SERVE_COMMAND};
 use crate::progress::with_node_progress;
 use std::io::{self, BufRead, BufReader};
 use std::process::{Child, Stdio};
 use std::sync::mpsc::{self, Receiver};
 use std::thread;
 use std::time::{Duration, Instant};
-use storescope::cluster::peer::{Peer, Reply, Request, Result, garbled};
+use storescope::analysis::nodes::peer::{Peer, Reply, Request, Result, garbled};
 use storescope::contents::rows::Explanation;
 use storescope::facts;
 use storescope::model::Fact;
@@ -32,7 +32,7 @@ impl Link {
     pub fn connect(args: &Args, address: &Address) -> Result<Self> {
         let mut link = Self::spawn(args, address).map_err(|error| {
             Explanation::new(
-                "unreachable",
+                "link.unreachable",
                 facts! { node = Fact::path(&address.name), why = error.to_string() },
             )
         })?;
@@ -99,17 +99,17 @@ impl Link {
     fn explain(&self, error: WireError) -> Explanation {
         let (id, mut facts) = match error {
             WireError::Garbled => return garbled(self.name()),
-            WireError::Silent => ("silent", facts! { n = self.wire.timeout.as_secs() }),
+            WireError::Silent => ("link.silent", facts! { n = self.wire.timeout.as_secs() }),
             WireError::Greeting(line) if line.starts_with(GREETING) && !line.ends_with('\r') => {
-                ("incompatible", facts! {})
+                ("link.incompatible", facts! {})
             }
-            WireError::Greeting(line) => ("banner", facts! { text = line }),
+            WireError::Greeting(line) => ("link.banner", facts! { text = line }),
             WireError::Closed => match self.last_complaints() {
-                why if self.has_answered => ("dropped", facts! { why = why }),
+                why if self.has_answered => ("link.dropped", facts! { why = why }),
                 why if why.contains(&format!("subcommand '{SERVE_COMMAND}'")) => {
-                    ("incompatible", facts! {})
+                    ("link.incompatible", facts! {})
                 }
-                why => ("unreachable", facts! { why = why }),
+                why => ("link.unreachable", facts! { why = why }),
             },
         };
         facts.extend(facts! { node = Fact::path(self.name()) });

@@ -5,11 +5,9 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::time::Duration;
-use storescope::cluster::peer::{Reply, Request};
+use storescope::analysis::nodes::peer::{Reply, Request};
 
-/// The only argument of the program on a node.
-pub const SERVE_COMMAND: &str = "serve-node";
-/// That program first prints a line with this word and [`PROTOCOL`].
+/// The program on a node first prints a line with this word and [`PROTOCOL`].
 pub const GREETING: &str = "storescope-node ";
 /// It must change with any of these messages.
 pub const PROTOCOL: &str = "1";

@@ -3,14 +3,12 @@
 //!
 //! | module | responsibility |
 //! |---|---|
-//! | `address` | Tells `HOST:PATH` from a local path, and builds the command for a host. |
 //! | `open` | Opens a node's store on its own host. |
 //! | `messages` | What the two programs say to each other. |
 //! | `wire` | Sends those messages over a pipe, and notices if it fails. |
 //! | `link` | The connection to one node. |
 //! | `marks` | The files in which a repair of all nodes informs `guard`. |
 
-pub mod address;
 pub mod link;
 pub mod marks;
 pub mod messages;

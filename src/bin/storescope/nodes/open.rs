@@ -9,8 +9,8 @@ use std::fs::{self, File};
 use std::io::{self, Read};
 use std::path::Path;
 use storescope::analysis::ClusterNode;
-use storescope::cluster::peer::{self, Reply, Request};
-use storescope::cluster::summary::NodeSummary;
+use storescope::analysis::nodes::NodeSummary;
+use storescope::analysis::nodes::peer::{self, Detail, Reply, Request};
 use storescope::contents::rows::Explanation;
 use storescope::model::{Fact, Progress};
 use storescope::view_model::compare::nodes::explain_why_not_comparable;
@@ -127,6 +127,13 @@ impl OpenNode {
         request: Request,
         progress: &mut dyn FnMut(Progress),
     ) -> peer::Result<Reply> {
+        // A follower would otherwise be advised to fetch what no node has.
+        let request = match request {
+            Request::Summary(Detail::Problems) if self.is_marked_equal()? => {
+                Request::Summary(Detail::ProblemsOfEqualCopy)
+            }
+            request => request,
+        };
         let mut reply = self.node.answer(request, progress)?;
         if let Reply::Summary(summary) = &mut reply {
             self.complete(summary)?;
@@ -134,14 +141,17 @@ impl OpenNode {
         Ok(reply)
     }
 
+    fn is_marked_equal(&self) -> peer::Result<bool> {
+        marks::is_equal_to_other_nodes(self.node.analysis().store())
+            .map_err(|why| failure(&self.name, why.to_string()))
+    }
+
     /// Adds what the marks in the store say. It fails if a file could not be read, because that may
     /// have the entries that seem to be lost.
     pub fn complete(&self, summary: &mut NodeSummary) -> peer::Result<()> {
         let store = self.node.analysis().store();
         summary.is_interrupted = !self.is_being_repaired && marks::is_interrupted(store);
-        let is_equal = marks::is_equal_to_other_nodes(store)
-            .map_err(|why| failure(&self.name, why.to_string()))?;
-        summary.is_held &= !self.is_being_repaired && !is_equal;
+        summary.is_held &= !self.is_being_repaired && !self.is_marked_equal()?;
         failed_reads::require_none(store, self.args.language)
             .map_err(|why| failure(&self.name, why))
     }

@@ -66,7 +66,8 @@ pub struct Wire {
 }
 
 impl Wire {
-    /// Begins to use the pipes. The other side must first send the line `greeting`, if there is one.
+    /// Begins to use the pipes. The other side must first send the line `greeting`, if there is
+    /// one.
     pub fn new(
         mut input: impl Read + Send + 'static,
         mut output: impl Write + Send + 'static,

@@ -119,7 +119,8 @@ fn check(mut args: Args) -> Result<(), String> {
     }
 }
 
-/// Holds the startup if a repair of all nodes has begun in one of `directories` and has not finished.
+/// Holds the startup if a repair of all nodes has begun in one of `directories` and has not
+/// finished.
 fn holds_interrupted_repair(args: &Args, directories: &[PathBuf]) -> bool {
     let Some(mark) = marks::interrupted_repair(directories) else {
         return false;

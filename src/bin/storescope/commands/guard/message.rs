@@ -250,7 +250,7 @@ impl Wording<'_> {
         Invocation {
             paths: paths_of(self.args),
             options: options.map(option).collect(),
-            is_named_by_settings: names_the_store(self.args),
+            is_named_by_settings: names_the_store(&self.args.store_options, &self.args.paths),
             undo_file: format!("undo-{token}.zip"),
             ..Invocation::default()
         }

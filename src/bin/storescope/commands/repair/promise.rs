@@ -33,7 +33,8 @@ pub struct Promise {
     /// have been counted, and in the undo files of earlier releases.
     #[serde(default)]
     pub intact_messages: Option<u64>,
-    /// It is present if the node was repaired together with the others. `steps` then lacks the copies.
+    /// It is present if the node was repaired together with the others. `steps` then lacks the
+    /// copies.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub all_nodes: Option<RepairRecord>,
     /// What to know before the startup, by language tag.

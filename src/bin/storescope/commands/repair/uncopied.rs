@@ -11,7 +11,7 @@ use storescope::broker::RecoveryOptions;
 use storescope::contents::replicas::Refusal;
 use storescope::language::{Language, keys};
 use storescope::model::Fact;
-use storescope::view_model::compare::replicas::with_words;
+use storescope::view_model::cluster::advice::with_words;
 use storescope::{Analysis, facts};
 
 /// A log of which the other nodes have more messages.

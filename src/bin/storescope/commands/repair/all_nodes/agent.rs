@@ -12,7 +12,7 @@ use crate::store_writer::{Error, Listing};
 use std::io::{self, Write};
 use std::process::ExitCode;
 use std::time::Duration;
-use storescope::cluster::peer::Request;
+use storescope::analysis::nodes::peer::Request;
 use storescope::model::Progress;
 
 /// How long to wait for the first order, which brings the user's own timeout.

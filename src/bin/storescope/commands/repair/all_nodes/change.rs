@@ -18,7 +18,7 @@ use std::path::{Path, PathBuf};
 use storescope::analysis::NodeRepair;
 use storescope::language::keys;
 use storescope::model::edit::Edit;
-use storescope::model::result::plan::{self, Plan};
+use storescope::model::result::plan::Plan;
 use storescope::store::Store;
 use storescope::store::spliced::FileSlice;
 
@@ -137,9 +137,7 @@ pub fn repair(
         .repair()
         .map_err(|why| Error::other(explain(args, &why)))?;
     let (own_plan, mut promise) = own_repair(&repair)?;
-    let mut plan = own_plan.clone();
-    plan.remedies
-        .insert(0, plan::Repair::new("", repair.copies.edits.clone()));
+    let plan = repair.with_copies(&own_plan);
     let target = Target::locate_staged(
         args,
         analysis,

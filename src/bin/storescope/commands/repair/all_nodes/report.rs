@@ -14,7 +14,7 @@ use storescope::advice::ClusterDiagnosis;
 use storescope::contents::replicas::ReplicaComparison;
 use storescope::facts;
 use storescope::language::{Sentence, keys};
-use storescope::view_model::compare::cluster::repair_command;
+use storescope::view_model::cluster::words::repair_command;
 use storescope::view_model::summary::{DescribedStep, Invocation, ShellCommand};
 
 type Records = BTreeMap<usize, RepairRecord>;

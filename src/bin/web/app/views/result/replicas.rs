@@ -13,6 +13,7 @@ use storescope::contents::replicas::ReplicaComparison;
 use storescope::contents::rows::Explanation;
 use storescope::facts;
 use storescope::language::{Language, Sentence, TextStyle, keys};
+use storescope::view_model::cluster::advice::replica_advice;
 use storescope::view_model::compare::{nodes, replicas};
 use storescope::view_model::diagram;
 use yew::prelude::*;
@@ -100,7 +101,7 @@ fn render_store_buttons(view: &ViewProps) -> Html {
 
 fn render_comparison(comparison: &Rc<ReplicaComparison>, view: &ViewProps) -> Html {
     let language = view.language;
-    let advice = replicas::replica_advice(comparison, language);
+    let advice = replica_advice(comparison, language);
     let leader = advice
         .leader
         .and_then(|leader| comparison.nodes.get(leader))

@@ -1,12 +1,13 @@
 //! Where a node is, and the options that say how to reach it.
 
-use super::messages::SERVE_COMMAND;
 use crate::flags;
 use crate::guard_options::parse_timeout;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Duration;
 
+/// The only argument of the program on a node.
+pub const SERVE_COMMAND: &str = "serve-node";
 const HOST_PLACEHOLDER: &str = "{}";
 const DEFAULT_TIMEOUT: Duration = Duration::from_secs(30);
 

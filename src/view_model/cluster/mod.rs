@@ -1,0 +1,13 @@
+//! Describes the diagnosis of a cluster.
+//!
+//! A module may import only those above it in this table.
+//!
+//! | module | purpose |
+//! |---|---|
+//! | `node_report` | One node's own diagnosis, for another host. |
+//! | [`words`] | The headline, the problems, the steps and the notes. |
+//! | [`advice`] | The same for the page, and as JSON. |
+
+pub mod advice;
+pub(crate) mod node_report;
+pub mod words;
