@@ -305,6 +305,12 @@ impl Browser {
         self.session.cdp(command, parameters)
     }
 
+    /// After a click, the pointer would open the tooltip of whatever appears below it.
+    pub fn move_pointer_away(&self) -> Result<()> {
+        let corner = json!({"type": "mouseMoved", "x": 0, "y": 0});
+        self.cdp("Input.dispatchMouseEvent", &corner).map(drop)
+    }
+
     fn visible_middle(&self, css: &str) -> Result<(f64, f64)> {
         let middle = self.js(
             "const box = document.querySelector(arguments[0])?.getBoundingClientRect();

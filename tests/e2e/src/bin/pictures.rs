@@ -2,7 +2,6 @@
 //! `cargo xtask pictures` runs this program.
 
 use e2e::{Browser, ColourScheme, Page, Result};
-use serde_json::json;
 use std::{env, path::PathBuf};
 
 fn main() -> Result<()> {
@@ -14,9 +13,7 @@ fn main() -> Result<()> {
     let open = |sample: &str| -> Result<()> {
         browser.goto(page.url())?;
         browser.click(&format!("#app .sample[data-id='{sample}']"))?;
-        // The pointer would otherwise open the tooltip of whatever replaces the sample.
-        let corner = json!({"type": "mouseMoved", "x": 0, "y": 0});
-        browser.cdp("Input.dispatchMouseEvent", &corner)?;
+        browser.move_pointer_away()?;
         browser.advice()?;
         browser.wait_for("the final result", |browser| {
             Ok(!browser.exists("#provisional")?)

@@ -204,6 +204,7 @@ fn the_start_page_has_a_default_store_of_each_broker() -> Result<()> {
         ("default-rocketmq", "commitlog/"),
     ] {
         browser.click(&format!("#app .sample[data-id='{sample}']"))?;
+        browser.move_pointer_away()?;
         assert_clear(&browser, file)?;
         browser.click(".logo")?;
     }
