@@ -117,10 +117,7 @@ impl Wording<'_> {
         let mut accept = self.accept(&self.verdict.token());
         if self.verdict.destruction.is_empty() {
             let language = self.args.language;
-            accept = format!(
-                "{}\n{accept}",
-                language.text(keys::GUARD_ACCEPT_IF_REPAIRED)
-            );
+            accept = format!("{} {accept}", language.text(keys::GUARD_ACCEPT_IF_REPAIRED));
         }
         Hold {
             lines: vec![self.first_line(key, facts! { n = lost })],
