@@ -102,8 +102,6 @@ impl Repair<'_> {
             if undo.manifest != manifest {
                 return Err(Error::at(keys::REPAIR_ERROR_UNDO_REPLACED, undo_path));
             }
-            // Other nodes rely on this file as soon as they are told that it is saved.
-            disk.run(folder_of(undo_path), Operation::Sync)?;
             pause(disk, Stage::Saved)?;
             Move::new(location, &undo, Side::Repaired).perform(disk, locks)?;
             Ok(undo)
