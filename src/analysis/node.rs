@@ -32,7 +32,7 @@ pub struct ClusterNode {
     staged: (u64, Rc<Analysis>),
     /// The index of the node's own repair among the plans of `staged`.
     own_plan: Option<usize>,
-    /// The settings that the fillers of a mended log need.
+    /// The settings that the fillers of a repaired log need.
     settings: Vec<Edit>,
     exports: Spool,
     exported: u64,
@@ -95,7 +95,7 @@ impl ClusterNode {
                 return Ok(Reply::Summary(Box::new(self.summary(*detail, progress)?)));
             }
             Request::Propose(logs) => return self.propose(logs, progress).map(Reply::Proposal),
-            Request::Mend(logs) => self.mend(logs, progress)?,
+            Request::Repair(logs) => self.stage_repair(logs, progress)?,
             Request::Plan(logs, detail) => self.choose_own_plan(logs, *detail, progress)?,
             Request::Patch(logs) => {
                 for filter in self.logs.exports(logs).map_err(unread)? {
@@ -233,7 +233,7 @@ impl ClusterNode {
         Ok(changed)
     }
 
-    fn mend(&mut self, logs: &BTreeSet<String>, progress: OnProgress<'_>) -> Result<()> {
+    fn stage_repair(&mut self, logs: &BTreeSet<String>, progress: OnProgress<'_>) -> Result<()> {
         let edits = self.repair_of_only_copy(progress)?;
         // The settings of a RocketMQ plan are for the node's own startup, which is planned later.
         if self.logs.identity().has_partitions {

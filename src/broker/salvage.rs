@@ -226,6 +226,10 @@ pub struct LogReplicationInfo {
     pub is_metadata: bool,
     /// The offset up to which this node once had the log, as far as a checkpoint shows.
     pub confirmed_to: i64,
+    /// The offset from which the log should have entries, if retention does not explain why its
+    /// first file starts later.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lost_from: Option<i64>,
 }
 
 /// The next item in a scan of a log: an intact entry, or damage.

@@ -77,7 +77,9 @@ fn read_as_far_back_as_any(logs: &mut [SharedLog], peers: &mut [&mut dyn Peer]) 
                     .chain(copy.log.runs.iter().map(|run| run.end))
                     .zip(&copy.log.runs);
                 let damage = ends.find(|(_, run)| run.follows_damage).map(|(end, _)| end);
-                once(copy.log.affected_from.unwrap_or(copy.log.start())).chain(damage)
+                once(copy.log.affected_from.unwrap_or(copy.log.start()))
+                    .chain(damage)
+                    .chain(log.lost_start_of(copy))
             });
             let from = needed.min().unwrap_or(i64::MAX);
             request(&mut requests, log, from, |copy| copy.read_from > Some(from));
@@ -122,6 +124,7 @@ fn divide(
 fn first_cuts(log: &SharedLog) -> Cuts {
     let mut cuts = Cuts::from([log.compacted_to()]);
     cuts.extend(log.compared_from());
+    cuts.extend(log.copies.iter().filter_map(|copy| log.lost_start_of(copy)));
     for copy in log.copies.iter().map(|copy| &copy.log) {
         cuts.extend(
             [copy.start(), copy.info.start]

@@ -39,6 +39,8 @@ pub(super) fn are_known_replicas<'c>(
 struct ReplicaStats {
     node: usize,
     info: LogReplicationInfo,
+    /// Retention has deleted the entries before this offset.
+    retained_from: i64,
     /// The end of the log after startup, or `None` if the node does not start.
     kept_end: Option<i64>,
     last: Option<Run>,
@@ -79,7 +81,7 @@ struct LogDivergence {
 }
 
 impl ReplicaStats {
-    fn new(Replica { node, log, .. }: &Replica) -> Self {
+    fn new(Replica { node, log, .. }: &Replica, lost_start: Option<i64>) -> Self {
         let ends = once(i64::MIN).chain(log.runs.iter().map(|run| run.end));
         let damage = log
             .runs
@@ -92,6 +94,7 @@ impl ReplicaStats {
         Self {
             node: *node,
             info: log.info,
+            retained_from: lost_start.unwrap_or(log.info.start),
             kept_end: log.kept_end,
             last: log.runs.last().copied(),
             has_several_files: log.has_several_files,
@@ -199,7 +202,11 @@ impl CopiesComparison {
     pub fn of(log: &SharedLog) -> Self {
         let compared_from = log.compacted_to().max(log.compared_from().unwrap_or(0));
         let mut comparison = Self {
-            replicas: log.copies.iter().map(ReplicaStats::new).collect(),
+            replicas: log
+                .copies
+                .iter()
+                .map(|copy| ReplicaStats::new(copy, log.lost_start_of(copy)))
+                .collect(),
             diverges_at: None,
             sharing: BTreeSet::new(),
             altered: EntryCount::default(),
@@ -295,7 +302,7 @@ impl CopiesComparison {
             if cursor.has_entry(entry) {
                 continue;
             }
-            if entry.offset < replica.info.start {
+            if entry.offset < replica.retained_from {
                 replica.older = replica.older.saturating_add(messages);
                 continue;
             }

@@ -21,6 +21,8 @@ use std::ops::Range;
 /// A cluster that has been compared, and can be repaired.
 pub struct Equalizer {
     survey: Survey,
+    /// The nodes that may still get entries from another after the repair.
+    fetching: BTreeSet<usize>,
 }
 
 impl Equalizer {
@@ -40,7 +42,10 @@ impl Equalizer {
             }
         }
         let comparison = comparison_of(&survey)?;
-        Ok((Self { survey }, comparison))
+        let may_fetch = |node: &usize| survey.logs_of(*node).any(|log| !log.is_closed);
+        let mut fetching: BTreeSet<_> = (0..survey.nodes.len()).filter(may_fetch).collect();
+        fetching.extend(comparison.logs.iter().flat_map(|log| &log.repair.fetching));
+        Ok((Self { survey, fetching }, comparison))
     }
 
     /// Stages the changes on every node. The comparison must have shown no obstacle.
@@ -49,15 +54,16 @@ impl Equalizer {
         peers: &mut [&mut dyn Peer],
         progress: &mut dyn FnMut(Progress),
     ) -> Result<()> {
-        let mut menders = BTreeMap::new();
-        let copied = copy_and_check(peers, &self.survey, (&menders, Damage::Keep), progress)?;
-        menders = mend(peers, &copied)?;
-        let is_damaged = |log: &SharedLog| {
-            log.is_replicated() && log.copies.iter().any(|copy| copy.log.is_damaged())
-        };
-        if !menders.is_empty() || copied.logs.iter().any(is_damaged) {
-            let mended = Survey::take(peers, |_| Detail::Startup)?;
-            copy_and_check(peers, &mended, (&menders, Damage::Remove), progress)?;
+        let copied = copy_and_check(
+            peers,
+            &self.survey,
+            (&BTreeMap::new(), Damage::Keep),
+            progress,
+        )?;
+        let repairers = repair_on_one_node(peers, &copied)?;
+        if !repairers.is_empty() || copied.logs.iter().any(SharedLog::has_damaged_replica) {
+            let repaired = Survey::take(peers, |_| Detail::Startup)?;
+            copy_and_check(peers, &repaired, (&repairers, Damage::Remove), progress)?;
         }
         ask_each(peers, |node| {
             let shared = copied
@@ -77,31 +83,24 @@ impl Equalizer {
     }
 
     fn detail_for(&self, node: usize) -> Detail {
-        let is_equalized = |log: &SharedLog| {
-            log.is_closed
-                && !LogPlan::of(log, Base::Newest, Damage::Keep)
-                    .result
-                    .fetching
-                    .contains(&node)
-        };
-        if self.survey.logs_of(node).all(is_equalized) {
-            Detail::ProblemsOfEqualCopy
-        } else {
+        if self.fetching.contains(&node) {
             Detail::Problems
+        } else {
+            Detail::ProblemsOfEqualCopy
         }
     }
 }
 
-/// The node that has mended each log, and what to do with the remaining damage.
+/// The node that has repaired each log, and what to do with the remaining damage.
 type Pass<'p> = (&'p BTreeMap<String, usize>, Damage);
 
-fn plans<'s>(survey: &'s Survey, (menders, damage): Pass<'_>) -> Vec<(&'s str, LogPlan)> {
+fn plans<'s>(survey: &'s Survey, (repairers, damage): Pass<'_>) -> Vec<(&'s str, LogPlan)> {
     let logs = survey.logs.iter().filter(|log| log.is_replicated());
     let plans = logs.map(|log| {
-        let base = menders
+        let base = repairers
             .get(&log.name)
             .copied()
-            .map_or(Base::Newest, Base::Mended);
+            .map_or(Base::Newest, Base::Repaired);
         (log.name.as_str(), LogPlan::of(log, base, damage))
     });
     plans.collect()
@@ -115,10 +114,10 @@ fn copy_and_check(
     pass: Pass<'_>,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<Survey> {
-    let unequal = |log: &str, node: usize| {
+    let unequal = |log: &str, node: &str| {
         Explanation::new(
             "unequal",
-            facts! { node = Fact::path(survey.name(node)), log = Fact::path(log) },
+            facts! { node = Fact::path(node), log = Fact::path(log) },
         )
     };
     let planned = plans(survey, pass);
@@ -126,7 +125,7 @@ fn copy_and_check(
         .iter()
         .find_map(|(log, plan)| Some((log, plan.result.refusal?)))
     {
-        return Err(unequal(log, refusal.node()));
+        return Err(unequal(log, survey.name(refusal.node())));
     }
     let promised: BTreeMap<_, _> = planned
         .iter()
@@ -135,16 +134,15 @@ fn copy_and_check(
     copy(peers, planned, progress)?;
     let result = Survey::take(peers, |_| Detail::Entries)?;
     for (log, plan) in plans(&result, (pass.0, Damage::Keep)) {
-        let has_lost_entries = promised
+        if let Some(node) = plan.changes.into_keys().next() {
+            return Err(unequal(log, survey.name(node)));
+        }
+        // The copies are equal, so a wrong end is that of all nodes.
+        if promised
             .get(&(log, plan.id))
-            .is_some_and(|end| *end != plan.end);
-        if let Some(node) = plan
-            .changes
-            .into_keys()
-            .next()
-            .or(has_lost_entries.then_some(0))
+            .is_some_and(|end| *end != plan.end)
         {
-            return Err(unequal(log, node));
+            return Err(unequal(log, &survey.names.join(", ")));
         }
     }
     Ok(result)
@@ -212,9 +210,12 @@ pub(super) fn copy(
 
 /// Lets one node repair each log that needs it: the one whose damaged bytes give the most messages
 /// back. Returns those nodes.
-fn mend(peers: &mut [&mut dyn Peer], survey: &Survey) -> Result<BTreeMap<String, usize>> {
+fn repair_on_one_node(
+    peers: &mut [&mut dyn Peer],
+    survey: &Survey,
+) -> Result<BTreeMap<String, usize>> {
     let proposals = ask_each(peers, |node| {
-        let may_mend = |log: &&SharedLog| {
+        let may_repair = |log: &&SharedLog| {
             let end = log.copies.iter().map(|copy| copy.log.end()).max();
             // A partition can lack a transaction's marker without any damage.
             log.is_closed
@@ -227,7 +228,7 @@ fn mend(peers: &mut [&mut dyn Peer], survey: &Survey) -> Result<BTreeMap<String,
                             || copy.log.runs.iter().any(|run| run.is_suspect))
                 })
         };
-        let logs = survey.logs_of(node).filter(may_mend);
+        let logs = survey.logs_of(node).filter(may_repair);
         let logs: BTreeSet<_> = logs.map(|log| log.name.clone()).collect();
         (!logs.is_empty()).then_some(Request::Propose(logs))
     })?;
@@ -242,14 +243,14 @@ fn mend(peers: &mut [&mut dyn Peer], survey: &Survey) -> Result<BTreeMap<String,
         );
     }
     offers.sort();
-    let menders: BTreeMap<_, _> = offers
+    let repairers: BTreeMap<_, _> = offers
         .into_iter()
         .map(|(_, log, node)| (log, node))
         .collect();
     ask_each(peers, |node| {
-        let own = menders.iter().filter(|(_, mender)| **mender == node);
+        let own = repairers.iter().filter(|(_, repairer)| **repairer == node);
         let logs: BTreeSet<_> = own.map(|(log, _)| log.clone()).collect();
-        (!logs.is_empty()).then_some(Request::Mend(logs))
+        (!logs.is_empty()).then_some(Request::Repair(logs))
     })?;
-    Ok(menders)
+    Ok(repairers)
 }

@@ -14,8 +14,8 @@ use std::collections::BTreeMap;
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Base {
     Newest,
-    /// That of this node among the newest, because a repair has mended it.
-    Mended(usize),
+    /// That of this node among the newest, because it has been repaired.
+    Repaired(usize),
     /// That of this node, which is the only one to be repaired.
     Only(usize),
 }
@@ -72,8 +72,9 @@ impl<'l> History<'l> {
         let (mut joined, detached) = separate_detached(log);
         joined.sort_by_cached_key(|copy| Reverse((authority(copy), copy.log.end())));
         let epochs = joined.first().map(|newest| newest.log.known_epochs());
-        joined
-            .sort_by_key(|copy| ![Base::Mended(copy.node), Base::Only(copy.node)].contains(&base));
+        joined.sort_by_key(|copy| {
+            ![Base::Repaired(copy.node), Base::Only(copy.node)].contains(&base)
+        });
         let mut history = Self {
             log,
             joined: joined.clone(),
@@ -141,13 +142,13 @@ impl<'l> History<'l> {
         !run.is_filler && !run.is_suspect && epoch_at(&self.epochs, run.offset) > Some(run.epoch)
     }
 
-    /// Returns true if the mended copy has a filler in place of a torn message.
-    fn is_mended_away(&self, run: &Run) -> bool {
-        let mended = self
+    /// Returns true if the repaired copy has a filler in place of a torn message.
+    fn is_replaced_by_filler(&self, run: &Run) -> bool {
+        let repaired = self
             .joined
             .iter()
-            .filter(|copy| self.base == Base::Mended(copy.node));
-        let mut runs = mended.flat_map(|copy| &copy.log.runs);
+            .filter(|copy| self.base == Base::Repaired(copy.node));
+        let mut runs = repaired.flat_map(|copy| &copy.log.runs);
         run.is_suspect && runs.any(|other| other.is_filler && other.overlaps(run))
     }
 
@@ -215,7 +216,7 @@ impl<'l> History<'l> {
                         || !(has_forked
                             || is_doubtful
                             || self.is_superseded(run)
-                            || self.is_mended_away(run))
+                            || self.is_replaced_by_filler(run))
                 } else {
                     has_forked = *relation != Relation::Same;
                     !has_forked
@@ -330,9 +331,11 @@ fn separate_detached(log: &SharedLog) -> (Vec<&Replica>, Vec<&Replica>) {
     copies.sort_by_key(|copy| Reverse(copy.log.end()));
     let longest = copies.first().map_or(0, |copy| copy.log.end());
     let mut start = longest;
+    let has_lost_start = copies.iter().any(|copy| log.lost_start_of(copy).is_some());
     copies.into_iter().partition(|copy| {
         let end = copy.log.end();
-        let needs_no_common_entry = end == longest || log.is_tiered || copy.log.runs.is_empty();
+        let needs_no_common_entry =
+            end == longest || has_lost_start || log.is_tiered || copy.log.runs.is_empty();
         let is_joined = end > start || end == start && needs_no_common_entry;
         if is_joined {
             start = start.min(copy.log.start());

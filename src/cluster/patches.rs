@@ -253,9 +253,9 @@ fn is_kept(history: &History<'_>, run: &Run) -> bool {
 /// Returns the parts in which `copy` is damaged or differs from the history.
 fn gaps_of<'h>(history: &'h History<'h>, copy: &'h Replica, is_detached: bool) -> Vec<Gap<'h>> {
     let log = history.log;
-    let start = copy
-        .log
-        .start()
+    let lost_start = log.lost_start_of(copy);
+    let start = lost_start
+        .unwrap_or(copy.log.start())
         .max(log.compared_from().unwrap_or(i64::MIN));
     let mut gap = Gap::after(if is_detached { i64::MIN } else { start });
     let mut gaps = Vec::new();
@@ -272,7 +272,8 @@ fn gaps_of<'h>(history: &'h History<'h>, copy: &'h Replica, is_detached: bool) -
     gaps.push(gap);
     for gap in &mut gaps {
         let Range { start, end } = gap.offsets;
-        let is_open = gap.is_damaged || gap.is_tail() || !gap.dropped.is_empty();
+        let is_open =
+            gap.is_damaged || Some(start) == lost_start || gap.is_tail() || !gap.dropped.is_empty();
         let from = if is_open {
             start
         } else {

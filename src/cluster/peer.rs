@@ -43,7 +43,7 @@ pub enum Request {
     /// Say which of these logs the node's own repair would change if it had the only copy.
     Propose(BTreeSet<String>),
     /// Stage that repair for these logs.
-    Mend(BTreeSet<String>),
+    Repair(BTreeSet<String>),
     /// Choose the node's own repair, which must not change these logs.
     Plan(BTreeSet<String>, Detail),
 }

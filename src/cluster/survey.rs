@@ -51,9 +51,21 @@ impl SharedLog {
         self.copies.iter().any(|copy| test(&copy.log.info))
     }
 
-    /// Returns true for a log whose copies a repair makes equal. Raft mends the metadata by itself.
+    /// Returns true for a log whose copies a repair makes equal. Raft repairs the metadata.
     pub fn is_replicated(&self) -> bool {
         self.copies.len() > 1 && !self.has(|info| info.is_metadata)
+    }
+
+    /// Returns true if a repair of all nodes must deal with damage in one of the copies.
+    pub fn has_damaged_replica(&self) -> bool {
+        self.is_replicated() && self.copies.iter().any(|copy| copy.log.is_damaged())
+    }
+
+    /// Returns the offset from which other copies have the first files that `copy` has lost.
+    pub fn lost_start_of(&self, copy: &Replica) -> Option<i64> {
+        let with_files = self.copies.iter().filter_map(|other| other.log.first_file);
+        let start = copy.log.info.lost_from?.max(with_files.min()?);
+        (self.is_replicated() && start < copy.log.start()).then_some(start)
     }
 
     /// Each node compacts on its own, so an entry before this offset may rightly be missing.

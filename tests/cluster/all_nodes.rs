@@ -2,6 +2,7 @@
 
 use crate::support::cluster::{Cluster, REPAIR, REVERT, printed, problem_ids};
 use crate::support::incidents::overwrite;
+use crate::support::texts::shows;
 use serde_json::{Value, json};
 use std::fs;
 
@@ -136,7 +137,7 @@ fn damage_that_every_node_has_gets_the_same_filler() {
 
 /// The zeros begin in a message's properties, so recovery accepts that message.
 #[test]
-fn the_only_copy_of_a_tail_is_mended_and_then_shared() {
+fn the_only_copy_of_a_tail_is_repaired_and_then_shared() {
     let cluster = Cluster::unpack("rocketmq-master-behind");
     overwrite(
         &cluster.path("m/store").join(LAST_FILE),
@@ -168,6 +169,57 @@ fn a_lost_partition_is_copied_as_a_whole() {
     let cluster = Cluster::unpack("kafka-mixed-tails");
     fs::remove_dir_all(cluster.path("n2/data/orders-1")).unwrap();
     assert_is_made_equal(&cluster);
+}
+
+const FIRST_FILE: &str = "commitlog/00000000000000000000";
+
+fn remove_first_segment(cluster: &Cluster, extensions: &[&str]) {
+    for extension in extensions {
+        let file = format!("n1/data/orders-2/00000000000000000000.{extension}");
+        fs::remove_file(cluster.path(&file)).unwrap();
+    }
+}
+
+#[test]
+fn a_lost_first_file_is_copied() {
+    for extensions in [&["log"][..], &["log", "index", "timeindex"]] {
+        let cluster = Cluster::unpack("kafka-mixed-tails");
+        remove_first_segment(&cluster, extensions);
+        assert_is_made_equal(&cluster);
+    }
+    for (name, file) in [
+        ("master-behind", format!("m/store/{FIRST_FILE}")),
+        (
+            "dledger-two-damaged",
+            format!("n0/store/dledger-n0/data/{:020}", 0),
+        ),
+    ] {
+        let cluster = Cluster::unpack(&format!("rocketmq-{name}"));
+        fs::remove_file(cluster.path(&file)).unwrap();
+        assert_is_made_equal(&cluster);
+    }
+}
+
+#[test]
+fn a_first_file_that_retention_explains_is_not_copied() {
+    let kafka = Cluster::unpack("kafka-mixed-tails");
+    kafka.expect(REPAIR, 0);
+    remove_first_segment(&kafka, &["log", "index", "timeindex"]);
+    let epochs = kafka.path("n1/data/orders-2/leader-epoch-checkpoint");
+    fs::write(epochs, "0\n1\n0 432\n").unwrap();
+    assert!(!problem_ids(&kafka.comparison()).contains(&"incomplete-copies"));
+
+    // A new slave begins with its master's last file.
+    for (node, hours) in [("m", 0), ("s", 72)] {
+        let cluster = Cluster::unpack("rocketmq-master-behind");
+        let [file, settings] = [&format!("store/{FIRST_FILE}"), "broker.conf"]
+            .map(|name| cluster.path(node).join(name));
+        fs::remove_file(&file).unwrap();
+        let text = fs::read_to_string(&settings).unwrap();
+        fs::write(settings, format!("{text}fileReservedTime={hours}\n")).unwrap();
+        assert!(shows(&printed(&cluster.run(REPAIR)), "cluster.note.older"));
+        assert!(!file.exists());
+    }
 }
 
 /// n2 and n3 had restarted without n1. Only an epoch file shows the fork of the transaction log.

@@ -261,7 +261,7 @@ impl<'a> LogFolder<'a> {
         let mut snapshots = self.files_where(|name| name.ends_with(layout::SNAPSHOT));
         let witness = match snapshots.find(|(offset, _)| *offset > end) {
             Some((_, name)) => name,
-            None if self.epoch_starts().is_some_and(|(_, last)| last > end) => {
+            None if epoch_starts(self.store, &self.dir).is_some_and(|(_, last)| last > end) => {
                 layout::LEADER_EPOCHS
             }
             None => self.used_index_of_empty_segment(end)?,
@@ -294,28 +294,44 @@ impl<'a> LogFolder<'a> {
         checkpointed.is_some() || self.names.iter().any(is_witness)
     }
 
-    /// Returns the leader epochs if they begin before the first segment. Retention moves them along
-    /// (`LeaderEpochFileCache#truncateFromStart`) while its `.deleted` files still exist, except
-    /// with tiered storage. A selection of files has none of the files at the directory's top.
     fn witness_of_earlier_start(&self) -> Option<Absence> {
-        let (base, _) = self.files_where(|name| name.contains(layout::LOG)).min()?;
-        let top_files = [layout::META_PROPERTIES, layout::RECOVERY_POINTS];
-        (top_files.into_iter()).find_map(|name| self.store.get(&StorePath::new(name)))?;
-        let is_explained = base <= self.log.log_start.before.unwrap_or(0)
-            || self
-                .store
-                .is_dir(&StorePath::new(layout::REMOTE_INDEX_CACHE));
-        (!is_explained && self.epoch_starts()?.0 < base).then(|| Absence {
+        let log_start = self.log.log_start.before.unwrap_or(0);
+        lost_start(self.store, &self.dir, log_start).map(|_| Absence {
             path: self.dir.clone(),
             witness: self.dir.join(layout::LEADER_EPOCHS),
         })
     }
+}
 
-    /// Returns the offsets at which the first and the last leader epoch begin. It is `None` for a
-    /// corrupt file, which the simulated startup reports.
-    fn epoch_starts(&self) -> Option<(i64, i64)> {
-        let file = self.store.get(&self.dir.join(layout::LEADER_EPOCHS))?;
-        let epochs = checkpoint::entries(&read_small_file(&**file).ok()?, epoch_entry).ok()?;
-        Some((epochs.first()?.1, epochs.last()?.1))
-    }
+/// Returns the offset at which a partition began, if its oldest segments are lost. An index without
+/// its segment shows that, and so do the leader epochs. Retention moves those along
+/// (`LeaderEpochFileCache#truncateFromStart`) while its `.deleted` files still exist, except with
+/// tiered storage. A selection of files has none of the files at the directory's top.
+pub(crate) fn lost_start(store: &Store, dir: &StorePath, log_start: i64) -> Option<i64> {
+    let top_files = [layout::META_PROPERTIES, layout::RECOVERY_POINTS];
+    (top_files.into_iter()).find_map(|name| store.get(&StorePath::new(name)))?;
+    let entries = store.list(dir).unwrap_or_default();
+    let first = |is_of_kind: fn(&str) -> bool| {
+        let files = entries.iter().filter(|entry| is_of_kind(&entry.name));
+        files
+            .flat_map(|file| layout::offset_from_name(&file.name))
+            .min()
+    };
+    let base = first(|name| name.contains(layout::LOG)).filter(|base| *base > log_start)?;
+    let is_tiered = store.is_dir(&StorePath::new(layout::REMOTE_INDEX_CACHE));
+    let first_epoch = epoch_starts(store, dir)
+        .filter(|_| !is_tiered)
+        .map(|(first, _)| first);
+    let witnesses = first_epoch
+        .into_iter()
+        .chain(first(layout::is_index_file_name));
+    witnesses.min().filter(|start| *start < base)
+}
+
+/// Returns the offsets at which the first and the last leader epoch begin. It is `None` for a
+/// corrupt file, which the simulated startup reports.
+fn epoch_starts(store: &Store, dir: &StorePath) -> Option<(i64, i64)> {
+    let file = store.get(&dir.join(layout::LEADER_EPOCHS))?;
+    let epochs = checkpoint::entries(&read_small_file(&**file).ok()?, epoch_entry).ok()?;
+    Some((epochs.first()?.1, epochs.last()?.1))
 }

@@ -11,6 +11,7 @@ use crate::broker::salvage::{
 use crate::broker::staging::Staging;
 use crate::contents::filter::{Filter, TextPattern};
 use crate::decode::num::pos_of;
+use crate::kafka::analysis::absent::lost_start;
 use crate::kafka::analysis::losses;
 use crate::kafka::analysis::offset_evidence::{
     InputSegment, KnownOffsetRange, OffsetEvidence, intact_batch_at, scan_offsets,
@@ -75,6 +76,7 @@ pub(super) fn read_partition_replicas(
                 .first()
                 .map_or(0, |first| first.base.max(log_start)),
             compacted_to: compacted_to(store, &dir, cleaner_offsets.get(dir.as_str()).copied()),
+            lost_from: lost_start(store, &dir, log_start),
             is_elected: true,
             is_follower: replicas.partition_replication(&dir) == ReplicationRole::Follower,
             is_metadata: dir.as_str() == layout::METADATA_DIR,

@@ -122,11 +122,17 @@ struct NewSegments<'s> {
 impl<'s> NewSegments<'s> {
     fn starting(splice: &'s Splice<'s>, old: &'s [InputSegment], staging: &Staging) -> Self {
         let mut files = BTreeMap::new();
-        let replaces_all = splice.patch.offsets.start == i64::MIN;
-        if let Some(first) = old.first().filter(|_| !replaces_all) {
-            let mut file = staging.get(&first.path).unwrap_or_default();
-            file.set_len(splice.previous.map_or(0, end_of));
-            files.insert(first.base, file);
+        let start = splice.patch.offsets.start;
+        match (old.first(), splice.previous) {
+            (Some(first), Some(previous)) => {
+                let mut file = staging.get(&first.path).unwrap_or_default();
+                file.set_len(end_of(previous));
+                files.insert(first.base, file);
+            }
+            (Some(first), None) if start != i64::MIN => {
+                files.insert(first.base.min(start), SplicedFile::default());
+            }
+            _ => {}
         }
         // Where another replica has closed a hole inside a segment, this one must not have a gap
         // between two, which would look like a missing file.
@@ -166,6 +172,11 @@ impl<'s> NewSegments<'s> {
         });
         if is_full || self.splice.patch.holes.contains(&origin.offset) {
             self.files.entry(origin.offset).or_default();
+        }
+        // The batches need to be read only if an old segment may begin among them.
+        if self.old.last().is_none_or(|last| last.base < origin.offset) {
+            self.segment_for(origin.offset).push(piece.clone());
+            return Ok(());
         }
         let bytes = piece.read()?;
         for (offset, range) in batches_in(&bytes) {

@@ -36,6 +36,11 @@ use std::ops::Range;
 
 const HOUR: i64 = 3_600_000;
 
+/// Returns how long the broker keeps a log file after its last write.
+pub(crate) fn retention_ms(settings: &Settings) -> i64 {
+    i64::from(settings.file_reserved_time).saturating_mul(HOUR)
+}
+
 /// The number of retention checks in the first hour after startup.
 const CHECKS_IN_FIRST_HOUR: usize = 355;
 /// The maximum number of files that one retention check deletes.
@@ -63,7 +68,7 @@ impl<'r> LogFileAges<'r> {
         Self {
             original,
             running,
-            retention_ms: i64::from(settings.file_reserved_time).saturating_mul(HOUR),
+            retention_ms: retention_ms(settings),
             written: BTreeMap::new(),
         }
     }

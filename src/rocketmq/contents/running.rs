@@ -422,7 +422,7 @@ fn next_file_start(queue: &ConsumeQueue, queue_offset: i64) -> i64 {
 }
 
 /// Reads the store time of the first message of a commit log file or a DLedger data file.
-fn first_store_time_in(file: &dyn ReadAt) -> Result<Option<i64>, ReadError> {
+pub(crate) fn first_store_time_in(file: &dyn ReadAt) -> Result<Option<i64>, ReadError> {
     if file.size() < message::INT_LEN {
         return Ok(None);
     }

@@ -15,14 +15,16 @@ use crate::decode::num::{distance, pos_of};
 use crate::model::Location;
 use crate::model::edit::Edit;
 use crate::model::result::effects::ReplicationRole;
+use crate::rocketmq::analysis::retention::retention_ms;
 use crate::rocketmq::contents::inspect::settings_of;
+use crate::rocketmq::contents::running::first_store_time_in;
 use crate::rocketmq::format::{epoch_file, layout};
 use crate::rocketmq::open::replication;
-use crate::rocketmq::options::{ROLE, file};
+use crate::rocketmq::options::{ROLE, Settings, file};
 use crate::rocketmq::records;
 use crate::rocketmq::startup::record::log_walker::LogWalker;
 use crate::store::spliced::FileSlice;
-use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
+use crate::store::{DiskUsage, ReadAt, ReadError, ReadWindow, Store, StorePath};
 use std::ops::Range;
 
 pub(super) struct ReplicaCommitLog {
@@ -57,6 +59,7 @@ impl ReplicaCommitLog {
                 needs_overlap: true,
                 is_master: has_configured_role && !is_elected && !is_follower,
                 is_follower,
+                lost_from: lacks_unexpired_files(store, options, &settings)?.then_some(0),
                 ..LogReplicationInfo::default()
             },
             epochs,
@@ -113,6 +116,40 @@ impl ReplicaCommitLog {
             }
         }
     }
+}
+
+/// Returns true if neither its age nor a full disk explains why the file before the first one is
+/// gone. A new slave never had it, and a selection of files has no `lock`.
+fn lacks_unexpired_files(
+    store: &Store,
+    options: &RecoveryOptions,
+    settings: &Settings,
+) -> Result<bool, ReadError> {
+    let files = records::commit_log_files(store);
+    let usage = options
+        .disk_usage
+        .map(u64::from)
+        .or(store.disk().map(DiskUsage::percent));
+    if files.first().is_none_or(|(start, _)| *start == 0)
+        || usage > Some(settings.disk_usage_thresholds().0)
+        || replication::is_fixed_slave(store, options, settings)
+        || store.get(&layout::lock_file()).is_none()
+    {
+        return Ok(false);
+    }
+    // The first message of a file is the one that closed the file before it.
+    let mut times = Vec::new();
+    for (_, path) in &files {
+        if let Some(file) = store.get(path) {
+            times.extend(
+                first_store_time_in(&**file).map_err(|error| error.in_file(path.as_str()))?,
+            );
+        }
+    }
+    let expiry = times
+        .first()
+        .map(|closed| closed.saturating_add(retention_ms(settings)));
+    Ok(expiry > times.last().copied().max(options.at))
 }
 
 /// Returns the position and the length of the part of `offsets` that is in a file.
