@@ -68,8 +68,22 @@ impl ClusterWords<'_> {
         };
         self.sentence(
             key,
-            facts! { lost = self.messages(lost), saved = saved, nodes = comparison.nodes.len() },
+            facts! { lost = self.messages(lost), saved = saved, nodes = self.broker_count() },
         )
+    }
+
+    /// Counts the nodes without the dedicated controllers, unless there are only those.
+    fn broker_count(&self) -> usize {
+        let comparison = self.diagnosis.comparison;
+        let logs = comparison.logs.iter().filter(|log| !log.metadata);
+        let copies = logs.flat_map(|log| log.nodes.iter().enumerate());
+        let brokers: BTreeSet<_> = copies
+            .filter_map(|(node, copy)| copy.start.and(Some(node)))
+            .collect();
+        match brokers.len() {
+            0 | 1 => comparison.nodes.len(),
+            count => count,
+        }
     }
 
     /// A node's own problem that has outlasted one repair would outlast another.
