@@ -51,7 +51,7 @@ impl FileSlice {
 
     /// Splits the slice into parts that fit into memory.
     pub fn chunks(&self) -> impl Iterator<Item = Self> {
-        const CHUNK_BYTES: u64 = 1 << 20;
+        const CHUNK_BYTES: u64 = 256 << 10;
         let starts = (0..self.len()).step_by(usize_of(CHUNK_BYTES));
         starts.map(|start| self.slice(start..start.saturating_add(CHUNK_BYTES)))
     }

@@ -94,7 +94,7 @@ pub struct Extent {
 
 /// The bytes of all extents of each state, in the order of the files.
 pub trait SavedBytes {
-    fn read(&self, side: Side, range: Range<u64>) -> Result<Vec<u8>>;
+    fn read_at(&self, side: Side, offset: u64, bytes: &mut [u8]) -> Result<()>;
 }
 
 /// The symbolic links that a repair deletes.
@@ -236,8 +236,7 @@ impl FileState {
             };
             if let Some(offset) = extent.saved {
                 let start = offset + (part.start - extent.range.start);
-                let found = saved.read(side, start..start + (part.end - part.start))?;
-                bytes[relative_to(range.start, &part)].copy_from_slice(&found);
+                saved.read_at(side, start, &mut bytes[relative_to(range.start, &part)])?;
             }
         }
         Ok(bytes)

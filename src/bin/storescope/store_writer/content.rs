@@ -9,8 +9,8 @@ use std::path::{Path, PathBuf};
 /// The size in which changes are recorded. File systems allocate blocks of this size, so a page is
 /// a hole or data.
 pub const PAGE: u64 = 4096;
-/// The most bytes in one read or write.
-const CHUNK: u64 = 1 << 20;
+/// The most bytes in one read or write. A few of these fit into the processor's cache.
+const CHUNK: u64 = 256 << 10;
 
 /// A file that is open for reading.
 pub struct Input {
@@ -31,12 +31,15 @@ impl Input {
     }
 
     pub fn read(&self, range: Range<u64>) -> Result<Vec<u8>> {
-        let mut file = &self.file;
         let mut bytes = zeros(&range);
-        file.seek(SeekFrom::Start(range.start))
-            .with_path(&self.path)?;
-        file.read_exact(&mut bytes).with_path(&self.path)?;
+        self.read_at(range.start, &mut bytes)?;
         Ok(bytes)
+    }
+
+    pub fn read_at(&self, offset: u64, bytes: &mut [u8]) -> Result<()> {
+        let mut file = &self.file;
+        file.seek(SeekFrom::Start(offset)).with_path(&self.path)?;
+        file.read_exact(bytes).with_path(&self.path)
     }
 
     /// Returns the parts of `range` that are not holes.

@@ -5,7 +5,7 @@ use super::changes::{
     Changes, DeletedLinks, Extent, FileChange, FileState, FolderChange, SavedBytes, Side, States,
 };
 use super::content::{
-    Input, PAGE, chunks, complete_pages, is_zeros, merged, overlap, pages, relative_to, zeros,
+    Input, PAGE, chunks, complete_pages, is_zeros, merged, overlap, pages, relative_to,
 };
 use super::error::{Error, IoResultExt, Result, if_present, shown};
 use super::file_use::FileUse;
@@ -37,15 +37,12 @@ pub struct Draft {
 }
 
 impl SavedBytes for Draft {
-    fn read(&self, side: Side, range: Range<u64>) -> Result<Vec<u8>> {
+    fn read_at(&self, side: Side, offset: u64, bytes: &mut [u8]) -> Result<()> {
         match side {
-            Side::Repaired => {
-                let mut bytes = zeros(&range);
-                self.repaired_bytes
-                    .read_exact_at(range.start, &mut bytes)
-                    .map_err(Error::other)?;
-                Ok(bytes)
-            }
+            Side::Repaired => self
+                .repaired_bytes
+                .read_exact_at(offset, bytes)
+                .map_err(Error::other),
             Side::Original => Err(Error::other("only an undo file has the original bytes")),
         }
     }

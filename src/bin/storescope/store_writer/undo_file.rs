@@ -16,7 +16,9 @@ use super::error::{Error, IoResultExt, Result, shown};
 use super::file_use::FileUse;
 use super::listing::Listing;
 use super::path::RelativePath;
-use rawzip::{CompressionMethod, ZipArchive, ZipArchiveWriter};
+use rawzip::{
+    CompressionMethod, DataDescriptorOutput, ZipArchive, ZipArchiveWriter, ZipVerification,
+};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -33,6 +35,9 @@ use storescope::store::{ReadAt, StorePath};
 const FORMAT: &str = "storescope-undo";
 /// The version changes only if an older release would misread the file.
 const VERSION: u32 = 1;
+
+/// Larger writes bypass the buffer, and are not copied.
+const BUFFER_BYTES: usize = 64 << 10;
 
 const MANIFEST: &str = "undo.json";
 const PLAN: &str = "plan.json";
@@ -128,7 +133,7 @@ impl Contents<'_> {
     }
 
     fn write_entries(&self, sink: DiskWriter<'_>) -> io::Result<()> {
-        let mut zip = ZipArchiveWriter::new(BufWriter::with_capacity(1 << 20, sink));
+        let mut zip = ZipArchiveWriter::new(BufWriter::with_capacity(BUFFER_BYTES, sink));
         let manifest = serde_json::to_vec(self.manifest)?;
         for (name, bytes) in [(MANIFEST, manifest.as_slice()), (PLAN, self.plan)] {
             add_entry(&mut zip, name, |out| out.write_all(bytes))?;
@@ -177,12 +182,42 @@ pub(super) fn add_entry<W: Write>(
     let file = zip
         .new_file(name)
         .compression_method(CompressionMethod::STORE);
-    let (mut entry, config) = file.start().map_err(io::Error::other)?;
-    let mut out = config.wrap(&mut entry);
+    let (mut entry, _) = file.start().map_err(io::Error::other)?;
+    let mut out = Checksummed::new(&mut entry);
     content(&mut out)?;
-    let (_, descriptor) = out.finish().map_err(io::Error::other)?;
+    let descriptor = DataDescriptorOutput::new(out.crc.finalize(), out.length);
     entry.finish(descriptor).map_err(io::Error::other)?;
     Ok(())
+}
+
+/// Computes the checksum of an entry several times faster than `rawzip` does.
+struct Checksummed<W> {
+    sink: W,
+    crc: crc32fast::Hasher,
+    length: u64,
+}
+
+impl<W> Checksummed<W> {
+    fn new(sink: W) -> Self {
+        Self {
+            sink,
+            crc: crc32fast::Hasher::new(),
+            length: 0,
+        }
+    }
+}
+
+impl<W: Write> Write for Checksummed<W> {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        self.sink.write_all(bytes)?;
+        self.crc.update(bytes);
+        self.length += bytes.len() as u64;
+        Ok(bytes.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        self.sink.flush()
+    }
 }
 
 /// Appends to a file through a [`Disk`].
@@ -289,9 +324,9 @@ impl UndoFile {
 }
 
 impl SavedBytes for UndoFile {
-    fn read(&self, side: Side, range: Range<u64>) -> Result<Vec<u8>> {
+    fn read_at(&self, side: Side, offset: u64, bytes: &mut [u8]) -> Result<()> {
         let start = self.entries[entry_of(side)].start;
-        self.input.read(start + range.start..start + range.end)
+        self.input.read_at(start + offset, bytes)
     }
 }
 
@@ -307,11 +342,16 @@ fn verified_entries(
     while let Some(record) = records.next_entry()? {
         let name = String::from_utf8_lossy(record.file_path().as_ref()).into_owned();
         let entry = zip.get_entry(record.wayfinder())?;
-        let content = entry.verifying_reader(entry.reader());
-        io::copy(
-            &mut io::BufReader::with_capacity(1 << 20, content),
-            &mut io::sink(),
-        )?;
+        let mut content = io::BufReader::with_capacity(BUFFER_BYTES, entry.reader());
+        let mut found = Checksummed::new(io::sink());
+        io::copy(&mut content, &mut found)?;
+        content
+            .into_inner()
+            .claim_verifier()
+            .valid(ZipVerification {
+                crc: found.crc.finalize(),
+                uncompressed_size: found.length,
+            })?;
         let (start, end) = entry.compressed_data_range();
         entries.insert(name, start..end);
     }
