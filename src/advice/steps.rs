@@ -32,6 +32,13 @@ impl AdvisedStep {
         }
     }
 
+    pub(crate) fn exports_lost_messages(&self) -> bool {
+        match &self.kind {
+            StepKind::Apply(remedies) => remedies.contains(&Remedy::Export),
+            kind => matches!(kind, StepKind::ExportIntact(_)),
+        }
+    }
+
     /// Returns true if the step starts the broker.
     pub fn starts_broker(&self) -> bool {
         matches!(self.kind, StepKind::Start(_))

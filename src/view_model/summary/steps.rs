@@ -266,6 +266,10 @@ impl StepWords<'_> {
             keys::FIX_LIST_LOSSES
         };
         self.add_command(key, facts! {}, "losses", &arguments);
+        let steps = self.context.diagnosis.steps();
+        if steps.iter().any(AdvisedStep::exports_lost_messages) {
+            self.add_text(keys::FIX_SEND_ONCE);
+        }
     }
 
     /// Returns the `arguments` of a command that selects what stays lost after the steps.
