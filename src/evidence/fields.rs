@@ -230,7 +230,7 @@ redactions! {
     Premise { facts, id: keep; state, is_decisive }
     Claim { finding; subject, state, compared }
     ManualPrerequisite { finding; action }
-    Repair { edits, id: keep; restores }
+    Repair { edits, id: keep, further_scopes: remove; restores }
     Edit
         ::Create { path, bytes }
         ::Write { path, bytes; offset }

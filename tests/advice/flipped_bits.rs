@@ -88,3 +88,17 @@ fn only_the_message_with_two_flipped_bits_gets_a_filler() {
     expected.remove(5);
     assert_eq!(bodies(&store), expected);
 }
+
+#[test]
+fn a_dledger_entry_gets_its_original_bytes_back() {
+    const ENTRY_HEADER_BYTES: u64 = 48;
+    let mut store = Scratch::unpack("cluster/rocketmq-dledger-two-damaged")
+        .with("--broker rocketmq-4.9.7 --at 2027-01-01T08:49:22Z");
+    store.store.push("n2/store");
+    let file = store.store.join("dledger-n2/data/00000000000000262144");
+    let original = fs::read(&file).unwrap();
+    let offset = ENTRY_HEADER_BYTES + BODY_AT + 2;
+    overwrite(&file, offset, &[original[offset as usize] ^ 0x10]);
+    assert!(run_printed_repair(&store));
+    assert!(fs::read(&file).unwrap() == original);
+}

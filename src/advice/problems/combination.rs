@@ -4,6 +4,7 @@ use super::faults::is_same_fault;
 use super::findings::identity;
 use super::intended::is_intended;
 use super::join::{attach, position_of};
+use super::repaired::RepairedScopes;
 use super::startup::{StartupProblems, remedy_for};
 use crate::model::Scope;
 use crate::model::edit::Edit;
@@ -12,7 +13,7 @@ use crate::model::finding::FindingRole;
 use crate::model::harm::Harm;
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::plan::Plan;
-use crate::model::result::problem::{Cause, CauseKind, Cost, Origin, Problem, Remedy};
+use crate::model::result::problem::{Cause, CauseKind, Origin, Problem, Remedy};
 use crate::model::{Facts, Finding, Location, Outcome, history, ids};
 use crate::store::StorePath;
 use std::collections::BTreeSet;
@@ -175,32 +176,22 @@ impl Combination<'_> {
         let is_cured = |finding: &Finding| {
             !outlasts_repairs(finding) && !left.contains(&identity(outcome, finding))
         };
-        let edited = BTreeSet::from_iter(plan.steps().filter_map(Edit::path));
+        let scopes = RepairedScopes::of(outcome, plan);
         let is_helped = |at: usize, problem: &Problem| {
-            let nothing = Cost::default();
-            let after = problem.advised.as_ref().unwrap_or(&nothing);
-            let vanishes = match problem.cause.kind {
-                CauseKind::Finding => false,
+            let is_gone = match problem.cause.kind {
+                CauseKind::Finding => problem.findings.first().is_some_and(is_cured),
                 CauseKind::Failure => true,
-                _ => problem.advised.is_none(),
+                // A filler removes the damage, although its message stays lost.
+                _ => {
+                    problem.advised.is_none()
+                        || problem.is_log_fault() && scopes.contains_cause_of(problem)
+                }
             };
-            // A repair elsewhere can lower the cost of a damaged file, but leaves it damaged.
-            let is_untouched = is_only_about_file(problem)
-                && !is_in(problem, &edited)
-                && problem
-                    .findings
-                    .first()
-                    .is_some_and(|it| left.contains(&identity(outcome, it)));
+            let is_lessened =
+                problem.costs_less_as_advised() || problem.findings.iter().any(is_cured);
             problem.origin <= Origin::Suspected
-                && !is_untouched
                 && !failures.contains(&at)
-                && (vanishes
-                    || problem
-                        .as_it_is
-                        .as_ref()
-                        .is_some_and(|it| after.improves_on(it))
-                    || problem.findings.iter().any(is_cured)
-                    || problem.is_log_fault() && is_in(problem, &edited))
+                && (is_gone || is_lessened && scopes.overlaps(problem))
         };
         let mut helped = self.indexes_where(is_helped);
         if helped.is_empty() {
@@ -347,10 +338,10 @@ impl Combination<'_> {
             return;
         };
         let outcome = self.outcome;
-        let edited = BTreeSet::from_iter(plan.steps().filter_map(Edit::path));
+        let scopes = RepairedScopes::of(outcome, plan);
         let is_cured = |finding: &Finding| {
             let file = finding.place.as_ref().map(|place| &place.file);
-            file.is_some_and(|file| edited.contains(file))
+            file.is_some_and(|file| scopes.contains_file(file))
                 && position_of(outcome, remaining, finding).is_none()
         };
         let mut helped = Vec::new();
@@ -450,20 +441,4 @@ fn fails_at(problem: &Problem, fault: &Problem) -> bool {
             };
             at.file == bytes.file && (bytes.offset..end).contains(&at.offset)
         })
-}
-
-/// Returns true if `problem` is a damaged file, and stands for no queue that a repair could mend.
-fn is_only_about_file(problem: &Problem) -> bool {
-    matches!(problem.scope, Scope::File { .. })
-        && problem.cause.kind == CauseKind::Finding
-        && problem
-            .finding_with_role(FindingRole::HidesHistory)
-            .is_none()
-}
-
-fn is_in(problem: &Problem, files: &BTreeSet<&StorePath>) -> bool {
-    problem
-        .places
-        .iter()
-        .any(|place| files.contains(&place.file))
 }

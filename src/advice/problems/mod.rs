@@ -12,6 +12,7 @@
 //! | `join` | Puts each finding under its cause. |
 //! | `startup` | Lists the problems of one startup, with their costs. |
 //! | `combination` | Joins the startups' problems, and gives each its remedies. |
+//! | `repaired` | Finds the problems that a plan's scopes overlap. |
 //! | `intended` | Recognises what a repair has done on purpose. |
 //! | `unrecorded` | Derives the problems of an analysis that has not recorded any. |
 
@@ -21,6 +22,7 @@ mod faults;
 pub(super) mod findings;
 mod intended;
 mod join;
+mod repaired;
 mod startup;
 mod tally;
 mod unrecorded;

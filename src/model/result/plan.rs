@@ -14,6 +14,7 @@ use crate::model::finding::Finding;
 use crate::model::harm::Harm;
 use crate::model::ids;
 use crate::model::replay::trace::LogLine;
+use crate::model::scope::Scope;
 use crate::store::{Store, StorePath};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -26,6 +27,10 @@ pub struct Repair {
     pub edits: Vec<Edit>,
     /// The number of damaged messages that the repair restores.
     pub restores: u64,
+    /// What the repair affects besides the files that it edits. Only the search for plans has it.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub further_scopes: Vec<Scope>,
 }
 
 impl Repair {
@@ -35,7 +40,25 @@ impl Repair {
             id: id.to_owned(),
             edits,
             restores: 0,
+            further_scopes: Vec::new(),
         }
+    }
+
+    /// States that the repair affects `scope` too. [`Scope::Store`] stands for how the startup
+    /// treats all logs and queues.
+    pub(crate) fn about(mut self, scope: Scope) -> Self {
+        self.further_scopes.push(scope);
+        self
+    }
+
+    /// Yields the parts of the store that the repair affects. A setting can affect any.
+    pub(crate) fn scopes(&self) -> impl Iterator<Item = Scope> {
+        let files = self.edits.iter().flat_map(changed_paths).map(Scope::file);
+        let has_setting = self.edits.iter().any(|edit| edit.path().is_none());
+        let further = self.further_scopes.iter().cloned();
+        files
+            .chain(has_setting.then_some(Scope::Store))
+            .chain(further)
     }
 
     /// Joins the first of `repairs` with the others of its kind. One that changes the same file in
@@ -66,6 +89,7 @@ impl Repair {
     /// Adds the edits of `later`, a repair of the same kind.
     pub(crate) fn append(&mut self, later: Self) {
         self.edits.extend(later.edits);
+        self.further_scopes.extend(later.further_scopes);
         self.restores = self.restores.saturating_add(later.restores);
     }
 

@@ -226,6 +226,13 @@ impl Problem {
         &self.findings
     }
 
+    /// Returns true if the steps lessen some harm that is worth a repair.
+    pub(crate) fn costs_less_as_advised(&self) -> bool {
+        let after = |harm| self.advised.as_ref().map_or(0, |cost| cost.of(harm));
+        let mut harms = self.as_it_is.iter().flat_map(|cost| &cost.harms);
+        harms.any(|(harm, amount)| harm.ranks_plans() && after(*harm) < *amount)
+    }
+
     pub(crate) fn is_log_fault(&self) -> bool {
         matches!(self.scope, Scope::LogRange { .. })
     }
@@ -384,12 +391,6 @@ impl Cost {
         ] {
             (others.iter()).for_each(|(name, lost)| add_to(own, name, *lost));
         }
-    }
-
-    /// Returns true if this cost has less of some harm that is worth a repair than `other`.
-    pub fn improves_on(&self, other: &Self) -> bool {
-        let mut harms = other.harms.iter();
-        harms.any(|(harm, amount)| harm.ranks_plans() && self.of(*harm) < *amount)
     }
 }
 

@@ -31,6 +31,7 @@ use super::options::Settings;
 use super::records;
 use super::release::Release;
 use crate::broker::RecoveryOptions;
+use crate::model::Scope;
 use crate::model::edit::{Edit, HexBytes};
 use crate::model::result::effects::ReplicationRole;
 use crate::model::result::losses::Loss;
@@ -80,7 +81,7 @@ pub fn propose_repairs(
     lost: &[Loss],
 ) -> Result<Vec<Repair>, ReadError> {
     if let Some(folder) = layout::dledger_dir(store) {
-        return Ok(dledger::optional_repairs(store, &folder));
+        return dledger::optional_repairs(store, &folder, lost);
     }
     let log_repair = commit_log_repair(store, options, &release, settings, lost)?;
     let log_edits = log_repair.as_ref().map_or(&[][..], |repair| &repair.edits);
@@ -106,7 +107,8 @@ pub fn propose_repairs(
     {
         repairs.push(repair);
     }
-    let fit = |repair| fit_settings(repair, store, options, &release);
+    // Each of these changes which messages the startup dispatches.
+    let fit = |repair: Repair| fit_settings(repair.about(Scope::Store), store, options, &release);
     Ok(repairs.into_iter().filter_map(fit).collect())
 }
 

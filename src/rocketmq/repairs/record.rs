@@ -56,7 +56,7 @@ pub(super) fn restore_record(
 
 /// Returns the record with the flipped bit of its body corrected. Only the stored body length is
 /// tried, because each further length would add to the chance of a false match.
-fn with_corrected_body(bytes: &[u8]) -> Option<Vec<u8>> {
+pub(super) fn with_corrected_body(bytes: &[u8]) -> Option<Vec<u8>> {
     let header = HeaderOffsets::of(bytes)?;
     let stored_crc = u32::from_be_bytes(read_field(bytes, BODY_CRC_AT)?);
     let body = bytes.get(header.body_at..)?;

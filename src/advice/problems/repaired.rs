@@ -1,0 +1,54 @@
+//! Joins the scopes of a plan's repairs with the problems that they overlap.
+
+use super::findings::scope_of_file;
+use crate::model::finding::FindingRole;
+use crate::model::result::plan::{Plan, Repair};
+use crate::model::result::problem::{CauseKind, Problem};
+use crate::model::{Outcome, Scope};
+use crate::store::StorePath;
+use std::collections::BTreeSet;
+use std::iter::successors;
+
+/// The parts of a store that one plan affects.
+pub(super) struct RepairedScopes(BTreeSet<Scope>);
+
+impl RepairedScopes {
+    pub fn of(outcome: &Outcome, plan: &Plan) -> Self {
+        let mut scopes = BTreeSet::new();
+        for scope in plan.remedies.iter().flat_map(Repair::scopes) {
+            if let Scope::File { path } = &scope {
+                scopes.insert(scope_of_file(outcome, path));
+            }
+            scopes.insert(scope);
+        }
+        Self(scopes)
+    }
+
+    /// Returns true if the plan edits the file at `path`, or a folder above it.
+    pub fn contains_file(&self, path: &StorePath) -> bool {
+        let parent = |path: &StorePath| path.as_str().contains('/').then(|| path.parent());
+        successors(Some(path.clone()), parent).any(|path| self.0.contains(&Scope::File { path }))
+    }
+
+    pub fn contains_cause_of(&self, problem: &Problem) -> bool {
+        let mut places = problem.places.iter();
+        places.any(|place| self.contains_file(&place.file))
+    }
+
+    pub fn overlaps(&self, problem: &Problem) -> bool {
+        let has = |scope: &Scope| self.0.contains(scope);
+        let by_wider_scope = match &problem.scope {
+            Scope::Store => true,
+            Scope::LogRange { log, .. } => has(&Scope::partition(log)) || has(&Scope::Store),
+            // Another startup leaves a damaged file damaged, but can restore the queues that it hides.
+            Scope::File { .. } if problem.cause.kind == CauseKind::Finding => {
+                has(&Scope::Store)
+                    && problem
+                        .finding_with_role(FindingRole::HidesHistory)
+                        .is_some()
+            }
+            _ => has(&Scope::Store),
+        };
+        by_wider_scope || has(&problem.scope) || self.contains_cause_of(problem)
+    }
+}
