@@ -63,6 +63,11 @@ pub(crate) enum Need {
 }
 
 impl ClusterProblem<'_> {
+    /// Returns true if starting as it is loses messages, or if no repair can begin.
+    pub fn is_serious(&self) -> bool {
+        self.lost.as_it_is > Some(0) || self.need() == Need::Obstacle
+    }
+
     pub fn need(&self) -> Need {
         use ClusterCause as Cause;
         let mut copies = self.logs.iter().flat_map(|log| &log.nodes);

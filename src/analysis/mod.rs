@@ -13,6 +13,7 @@
 //! | `log_map` | Finds the extent and the kind of the damage in each log. |
 //! | `log_window` | Reads and counts the records in a part of a log. |
 //! | `node` | Answers for the store as one node of a cluster. |
+//! | `nodes_in_input` | Compares the stores and the summary files of one input. |
 //! | `open` | Opens a store on disk. |
 //! | `recording` | Writes the results of an assessment into an outcome. |
 //! | `repaired` | Analyses the store that a plan produces. |
@@ -27,6 +28,7 @@ mod intact_messages;
 mod log_map;
 mod log_window;
 mod node;
+pub(crate) mod nodes_in_input;
 #[cfg(not(target_arch = "wasm32"))]
 mod open;
 mod recording;

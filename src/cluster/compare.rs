@@ -11,7 +11,7 @@ use crate::contents::replicas::{ComparedNode, ReplicaComparison, ReplicaFix};
 use crate::contents::rows::Explanation;
 use crate::model::{Fact, Progress};
 use crate::store::Store;
-use crate::{facts, input, operations};
+use crate::{facts, operations};
 
 /// One node to compare.
 pub struct Node {
@@ -20,23 +20,6 @@ pub struct Node {
     pub store: Store,
     /// The version and the settings of this node's broker.
     pub request: RecoveryOptions,
-}
-
-/// Compares the nodes whose folders are all in one input. The text key of an error is `nodes.<id>`.
-pub(crate) fn compare_nodes_in_input(
-    input: Store,
-    options: &RecoveryOptions,
-    progress: &mut dyn FnMut(Progress),
-) -> Result<ReplicaComparison, Explanation> {
-    let nodes = input::SUPPORTED
-        .open_nodes(input, options, progress)
-        .into_iter();
-    let nodes = nodes.map(|(name, opened)| Node {
-        name,
-        request: options.with_config(opened.conf.as_ref()),
-        store: opened.store,
-    });
-    compare(&nodes.collect::<Vec<_>>(), progress)
 }
 
 /// Compares the nodes of one RocketMQ broker group or one Kafka cluster. The text key of an error

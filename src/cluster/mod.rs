@@ -39,7 +39,6 @@ mod repair;
 pub mod summary;
 mod survey;
 
-pub(crate) use compare::compare_nodes_in_input;
 pub use compare::{Node, compare, compare_peers};
 pub use identity::ensure_same_group;
 pub(crate) use identity::unread;

@@ -195,7 +195,8 @@ impl LogPlan {
                 .or_insert(transfer)
                 .targets
                 .push(copy.node);
-            self.result.receives.insert(copy.node);
+            self.result
+                .add_copy(copy.node, slot.source.node, slot.run.offset..slot.run.end);
             self.result.bytes = self.result.bytes.saturating_add(slot.run.bytes);
         }
         // The entries of a tiered copy that is replaced as a whole are in remote storage.

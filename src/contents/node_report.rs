@@ -15,6 +15,12 @@ pub struct NodeReport {
     pub after_startup: Option<NodeStep>,
 }
 
+impl NodeReport {
+    pub(super) fn is_empty(&self) -> bool {
+        *self == Self::default()
+    }
+}
+
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct NodeProblem {

@@ -50,7 +50,7 @@ pub struct ComparedNode {
     #[serde(default)]
     pub held: bool,
     /// The node's own problems, if it was asked for them.
-    #[serde(skip)]
+    #[serde(default, skip_serializing_if = "NodeReport::is_empty")]
     pub report: NodeReport,
 }
 
@@ -101,6 +101,8 @@ pub struct LogRepair {
     /// The nodes that receive entries, and the size of those.
     pub receives: BTreeSet<usize>,
     pub bytes: u64,
+    #[serde(default)]
+    pub copies: Vec<CopiedRange>,
     /// The nodes that give up an older history, and the number of messages that only they have.
     pub loses_fork: BTreeSet<usize>,
     pub forked: u64,
@@ -116,6 +118,32 @@ pub struct LogRepair {
     #[serde(rename = "ambiguous")]
     pub is_ambiguous: bool,
     pub refusal: Option<Refusal>,
+}
+
+/// Offsets whose entries `node` gets from the node `source`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CopiedRange {
+    pub node: usize,
+    pub source: usize,
+    pub offsets: Range<i64>,
+}
+
+impl LogRepair {
+    pub(crate) fn add_copy(&mut self, node: usize, source: usize, offsets: Range<i64>) {
+        self.receives.insert(node);
+        match self.copies.last_mut() {
+            Some(last)
+                if (last.node, last.source, last.offsets.end) == (node, source, offsets.start) =>
+            {
+                last.offsets.end = offsets.end
+            }
+            _ => self.copies.push(CopiedRange {
+                node,
+                source,
+                offsets,
+            }),
+        }
+    }
 }
 
 /// Why the copies of a log cannot be made equal.

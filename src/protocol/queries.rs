@@ -128,6 +128,13 @@ pub enum Question {
     Messages(Box<ExportSelection>),
     /// Compares the logs of all nodes in the input.
     Replicas,
+    /// Like [`Self::Replicas`], under the version and the startup time of these options.
+    Cluster(Box<RecoveryOptions>),
+    /// Like [`Self::Report`], for all nodes of a comparison.
+    ClusterReport {
+        comparison: Box<ReplicaComparison>,
+        options: ReportOptions,
+    },
     /// Continues the search for messages that match `filter`, and reads about `budget` more bytes
     /// of the log.
     Find { filter: Box<Filter>, budget: u64 },
@@ -218,6 +225,8 @@ impl Question {
             | Self::Check
             | Self::OtherNode { .. }
             | Self::Replicas
+            | Self::Cluster(_)
+            | Self::ClusterReport { .. }
             | Self::Figure { .. }
             | Self::WhatIf(_)
             | Self::Courses

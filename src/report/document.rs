@@ -1,12 +1,12 @@
 //! The content of a report as a list of format-independent blocks, which [`super::html`] and
 //! [`super::markdown`] render.
 
-use super::Figure;
 use crate::decode::num::long_of;
 use crate::facts;
 use crate::language::{Language, Sentence, TextSpan, TextStyle, keys, numbers};
 use crate::model::Facts;
 use crate::view_model::Tone;
+use crate::view_model::diagram::Diagram;
 
 /// The maximum number of rows that a table shows. The JSON report has every row.
 pub(super) const MAX_ROWS: usize = 50;
@@ -28,9 +28,9 @@ pub(super) enum Block {
     Prose(String),
     List(Vec<Sentence>),
     Table(Vec<Column>, Vec<Vec<Sentence>>),
-    Picture,
+    Picture(Diagram),
     /// A view of the Timeline with the author's caption.
-    Figure(Figure),
+    Figure(Diagram, String),
     /// A paragraph with a heading, which HTML puts beside it.
     Labelled(&'static str, Sentence),
     /// Starts the appendix, on a new page.

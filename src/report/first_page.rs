@@ -1,9 +1,10 @@
 //! The first page of a report, written for any reader: when, what and how much. It gives no orders.
 
-use super::ReportContext;
 use super::document::{
     Block, ColumnKey, Document, count_cell, join_sentences, optional_count_cell,
 };
+use super::picture::{figure_diagram, result_diagram};
+use super::{ReportContext, ReportOptions};
 use crate::advice::Ledger;
 use crate::contents::loss_table::LostTopic;
 use crate::facts;
@@ -16,7 +17,7 @@ use crate::model::versions::release::VersionSource;
 use crate::view_model::Tone;
 use crate::view_model::results::{consumer_offsets, losses, reconcile, startup_time};
 use crate::view_model::summary::happened::what_happened;
-use crate::view_model::summary::{Summary, amount, edited_notice};
+use crate::view_model::summary::{ListedCause, Summary, amount, edited_notice};
 
 /// The first page shows at most this many warnings and topics. The appendix has the rest.
 const MAX_WARNINGS: usize = 6;
@@ -37,14 +38,14 @@ pub(super) fn write_first_page(
     document.push(Block::Title(title(report, summary)));
     document.blocks.extend(notice.map(Block::Notice));
     document.push(Block::Metadata(metadata_lines(report)));
-    document.push(Block::SmallPrint(redaction_notice(report)));
+    document.push(Block::SmallPrint(redaction_notice(report.options)));
     let has_result = outcome.end.kind != EndKind::Unreadable;
     if has_result {
         document.paragraph(incident(report, summary));
         document.paragraph(what_happened(outcome, language));
-        document.push(Block::Picture);
+        document.push(Block::Picture(result_diagram(report)));
     }
-    write_problems(summary, document);
+    write_problems(&summary.causes, document);
     let facts = [
         (
             keys::REPORT_IMPACT,
@@ -62,8 +63,13 @@ pub(super) fn write_first_page(
             .extend(text.map(|text| Block::Labelled(label, text)));
     }
     write_options(summary, document);
-    write_author_notes(report, document);
-    (document.blocks).extend(report.figures.iter().cloned().map(Block::Figure));
+    write_author_notes(report.options, document);
+    for figure in report.figures {
+        document.push(Block::Figure(
+            figure_diagram(report, figure),
+            figure.caption.clone(),
+        ));
+    }
     write_warnings(report, summary, document);
     let notes = [method]
         .into_iter()
@@ -121,10 +127,10 @@ fn incident(report: &ReportContext<'_>, summary: &Summary) -> [Sentence; 3] {
 }
 
 /// Adds the problems with the numbers of their pins, and with both costs.
-fn write_problems(summary: &Summary, document: &mut Document) {
+pub(super) fn write_problems(causes: &[ListedCause], document: &mut Document) {
     let separator = document.language.text(keys::HAPPENED_COMMA);
     let cell = |harms: &[String]| Sentence::plain(&harms.join(separator));
-    let rows = (1..).zip(&summary.causes).map(|(number, cause)| {
+    let rows = (1..).zip(causes).map(|(number, cause)| {
         let costs = &cause.costs;
         [
             count_cell(number),
@@ -206,17 +212,17 @@ fn recommendation(report: &ReportContext<'_>, summary: &Summary) -> Sentence {
 }
 
 /// Says whether the report contains the real names.
-fn redaction_notice(report: &ReportContext<'_>) -> Sentence {
-    let key = if report.options.with_names {
+pub(super) fn redaction_notice(options: &ReportOptions) -> Sentence {
+    let key = if options.with_names {
         keys::REPORT_WITH_NAMES
     } else {
         keys::REPORT_WITHOUT_NAMES
     };
-    report.language.sentence(key, &facts! {})
+    options.language.sentence(key, &facts! {})
 }
 
-fn write_author_notes(report: &ReportContext<'_>, document: &mut Document) {
-    for (key, text) in report.options.words.sections() {
+pub(super) fn write_author_notes(options: &ReportOptions, document: &mut Document) {
+    for (key, text) in options.words.sections() {
         document.heading(key);
         document.push(Block::Prose(text.to_owned()));
     }

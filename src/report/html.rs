@@ -1,18 +1,17 @@
 //! Renders a report as one HTML file. It has no scripts or external resources, and has styles for
 //! light mode, dark mode and print.
 
-use super::ReportContext;
+use super::ReportOptions;
 use super::document::{Block, Column};
 use super::markup::{STYLE, escape_html};
 use super::picture;
 use crate::language::{Sentence, TextSpan, TextStyle, keys};
 
 /// Returns the report as a complete HTML document.
-pub(super) fn render(report: &ReportContext<'_>) -> String {
-    let title = escape_html(report.translate(keys::REPORT_TITLE));
-    let lang = report.language.tag();
-    let blocks = report.build_document_blocks();
-    let body: Vec<String> = blocks.iter().map(|one| render_block(report, one)).collect();
+pub(super) fn render(blocks: &[Block], options: &ReportOptions) -> String {
+    let title = escape_html(options.language.text(keys::REPORT_TITLE));
+    let lang = options.language.tag();
+    let body: Vec<String> = blocks.iter().map(render_block).collect();
     let body = body.join("\n");
     format!(
         "<!doctype html>\n<html lang=\"{lang}\">\n<head>\n<meta charset=\"utf-8\">\n\
@@ -24,7 +23,7 @@ pub(super) fn render(report: &ReportContext<'_>) -> String {
 }
 
 /// Renders one block of a report as HTML, with all text escaped.
-fn render_block(report: &ReportContext<'_>, block: &Block) -> String {
+fn render_block(block: &Block) -> String {
     match block {
         Block::Title(text) => format!("<h1>{}</h1>", escape_html(text)),
         Block::Notice(text) => format!("<p class=\"edited\">{}</p>", render_sentence(text)),
@@ -41,14 +40,14 @@ fn render_block(report: &ReportContext<'_>, block: &Block) -> String {
         Block::Prose(text) => render_prose(text),
         Block::List(items) => render_list(items),
         Block::Table(columns, rows) => render_table(columns, rows),
-        Block::Picture => format!(
+        Block::Picture(diagram) => format!(
             "<figure class=\"picture\">{}</figure>",
-            picture::inline_svg(&picture::result_diagram(report))
+            picture::inline_svg(diagram)
         ),
-        Block::Figure(figure) => format!(
+        Block::Figure(diagram, caption) => format!(
             "<figure class=\"picture\">{}<figcaption>{}</figcaption></figure>",
-            picture::inline_svg(&picture::figure_diagram(report, figure)),
-            escape_html(&figure.caption)
+            picture::inline_svg(diagram),
+            escape_html(caption)
         ),
         Block::Appendix(text) => format!("<h2 class=\"appendix\">{}</h2>", escape_html(text)),
         Block::SmallPrint(text) => format!("<p class=\"names\">{}</p>", render_sentence(text)),

@@ -3,37 +3,38 @@
 
 use super::document::{Block, Column};
 use super::markup::escape_html;
-use super::{ReportContext, picture};
+use super::{ReportOptions, picture};
 use crate::language::escape::is_control_or_bidi;
 use crate::language::{Sentence, TextSpan, TextStyle, keys, numbers};
 use base64::prelude::{BASE64_STANDARD, Engine};
 
 /// Returns the report as Markdown. The first page is visible, and each section of the appendix is
 /// folded.
-pub(super) fn render(report: &ReportContext<'_>) -> String {
-    let blocks = report.build_document_blocks();
+pub(super) fn render(blocks: &[Block], options: &ReportOptions) -> String {
     let is_appendix = |block: &Block| matches!(block, Block::Appendix(_));
     let mut pages = blocks.split_inclusive(is_appendix);
-    let mut parts = render_blocks(report, pages.next().unwrap_or_default());
+    let mut parts = render_blocks(options, pages.next().unwrap_or_default());
     let appendix = pages.next().unwrap_or_default();
     for section in appendix.chunk_by(|_, next| !matches!(next, Block::Heading(_))) {
         match section {
-            [Block::Heading(title), rest @ ..] => parts.push(render_details(report, title, rest)),
-            _ => parts.extend(render_blocks(report, section)),
+            [Block::Heading(title), rest @ ..] => parts.push(render_details(options, title, rest)),
+            _ => parts.extend(render_blocks(options, section)),
         }
     }
     parts.join("\n\n") + "\n"
 }
 
-fn render_blocks(report: &ReportContext<'_>, blocks: &[Block]) -> Vec<String> {
+fn render_blocks(options: &ReportOptions, blocks: &[Block]) -> Vec<String> {
     let blocks = blocks.iter();
-    blocks.filter_map(|one| render_block(report, one)).collect()
+    blocks
+        .filter_map(|one| render_block(options, one))
+        .collect()
 }
 
 /// The empty lines let Markdown within the HTML element be rendered.
-fn render_details(report: &ReportContext<'_>, title: &str, blocks: &[Block]) -> String {
+fn render_details(options: &ReportOptions, title: &str, blocks: &[Block]) -> String {
     let title = escape_html(title);
-    let body = render_blocks(report, blocks);
+    let body = render_blocks(options, blocks);
     format!(
         "<details>\n<summary>{title}</summary>\n\n{}\n\n</details>",
         body.join("\n\n")
@@ -42,11 +43,11 @@ fn render_details(report: &ReportContext<'_>, title: &str, blocks: &[Block]) -> 
 
 /// Renders one block of a report as Markdown. Returns `None` for the picture if no file is
 /// written for it.
-fn render_block(report: &ReportContext<'_>, block: &Block) -> Option<String> {
+fn render_block(options: &ReportOptions, block: &Block) -> Option<String> {
     Some(match block {
         Block::Title(title) => format!("# {}", render_text(title)),
         Block::Notice(notice) => format!("> {}", render_sentence(notice)),
-        Block::Metadata(items) => render_metadata(report, items),
+        Block::Metadata(items) => render_metadata(options, items),
         Block::Headline(_, headline) => format!("**{}**", render_text(&headline.to_string())),
         Block::Heading(heading) => format!("## {heading}"),
         Block::Paragraph(text) | Block::SmallPrint(text) => render_sentence(text),
@@ -57,19 +58,19 @@ fn render_block(report: &ReportContext<'_>, block: &Block) -> Option<String> {
                 .map(|item| format!("- {}", render_sentence(item))),
         ),
         Block::Table(columns, rows) => render_table(columns, rows),
-        Block::Picture => {
-            let file = report.options.picture.as_ref()?;
-            format!("![{}]({file})", report.translate(keys::REPORT_PICTURE))
+        Block::Picture(_) => {
+            let file = options.picture.as_ref()?;
+            format!("![{}]({file})", options.language.text(keys::REPORT_PICTURE))
         }
-        Block::Figure(figure) => {
-            let caption = render_sentence(&Sentence::plain(&figure.caption.replace('\n', " ")));
-            let svg = picture::svg_file(&picture::figure_diagram(report, figure), &[]);
+        Block::Figure(diagram, caption) => {
+            let caption = render_sentence(&Sentence::plain(&caption.replace('\n', " ")));
+            let svg = picture::svg_file(diagram, &[]);
             let (name, data) = (
-                report.translate(keys::REPORT_PICTURE),
+                options.language.text(keys::REPORT_PICTURE),
                 BASE64_STANDARD.encode(svg),
             );
             // A report without a picture is meant for a text field, and gets only the caption.
-            match report.options.picture {
+            match options.picture {
                 Some(_) => format!("![{name}](data:image/svg+xml;base64,{data})\n\n{caption}"),
                 None => caption,
             }
@@ -80,8 +81,8 @@ fn render_block(report: &ReportContext<'_>, block: &Block) -> Option<String> {
 }
 
 /// Renders labelled values on one line.
-fn render_metadata(report: &ReportContext<'_>, items: &[(&str, String)]) -> String {
-    let colon = report.translate(keys::VERDICT_COLON);
+fn render_metadata(options: &ReportOptions, items: &[(&str, String)]) -> String {
+    let colon = options.language.text(keys::VERDICT_COLON);
     let rendered: Vec<String> = items
         .iter()
         .map(|(label, value)| format!("{}{colon}{}", render_text(label), render_text(value)))

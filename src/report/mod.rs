@@ -5,6 +5,7 @@
 //! | `first_page` | when, what and how much, for any reader |
 //! | `operator` | what the operator should do |
 //! | `appendix`, [`consequences`] | losses, consumers, plans, findings, steps, files and settings |
+//! | `cluster` | the report of several nodes |
 //! | `document` | the blocks that the first page and the appendix consist of |
 //! | `html`, `markdown` | lay out the blocks |
 //! | `picture` | the diagrams as SVG |
@@ -20,6 +21,7 @@
 //! result.
 
 mod appendix;
+mod cluster;
 pub mod consequences;
 mod document;
 mod first_page;
@@ -32,6 +34,7 @@ mod picture;
 mod saved_picture;
 pub mod script;
 
+pub use cluster::cluster_report;
 pub use picture::Figure;
 pub use saved_picture::{PictureOptions, saved_picture, timeline_svg};
 
@@ -105,13 +108,13 @@ pub fn report_with_figures(
     figures: &[Figure],
 ) -> String {
     prepare_evidence(&mut evidence, options);
-    let render = match options.format {
-        Format::Html => html::render,
-        Format::Markdown => markdown::render,
-        Format::Svg => picture::standalone_svg,
-        Format::Json => return render_json(evidence, options),
-    };
-    render(&ReportContext::new(&evidence, options, figures))
+    let context = || ReportContext::new(&evidence, options, figures);
+    match options.format {
+        Format::Html => html::render(&context().build_document_blocks(), options),
+        Format::Markdown => markdown::render(&context().build_document_blocks(), options),
+        Format::Svg => picture::standalone_svg(&context()),
+        Format::Json => render_json(evidence, options),
+    }
 }
 
 /// Reduces the evidence to what a report may show, and adds the advice.

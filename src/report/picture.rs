@@ -13,7 +13,7 @@ use crate::view_model::layout::timeline::TimelineLayout;
 use serde::{Deserialize, Serialize};
 
 /// The width of the diagram in pixels, chosen to print well on A4 and Letter paper.
-const WIDTH: f64 = 900.0;
+pub(super) const WIDTH: f64 = 900.0;
 /// The margin around a picture that is a file of its own.
 const MARGIN: f64 = 16.0;
 const HEADING_LINE: f64 = 20.0;

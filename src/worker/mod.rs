@@ -17,6 +17,7 @@ mod error;
 mod session;
 mod verify;
 
+use crate::analysis::nodes_in_input::{compare_stores, compare_summaries};
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::course::simulation::simulate_figure;
 use crate::input::OpenedStore;
@@ -37,11 +38,12 @@ use crate::protocol::{
     Answer, BUILD, CapsuleSummary, OutcomeChunk, Question, Request, Response, StoreSummary,
     TrailingZeroOffsets,
 };
+use crate::report::cluster_report;
 use crate::store::Store;
 use crate::view_model::results::overview::Overview;
 use crate::view_model::results::plans;
 use crate::view_model::text;
-use crate::{Analysis, cluster, facts, input, operations};
+use crate::{Analysis, facts, input, operations};
 
 use error::WorkerError;
 use session::StoreSession;
@@ -266,7 +268,18 @@ impl<H: WorkerHost> RequestHandler<H> {
                 ours,
                 asked: options,
             } => self.compare_with_input_node(&ours, &options, &mut report_progress)?,
-            Question::Replicas => self.compare_replicas(&mut report_progress)?,
+            Question::Replicas => {
+                let open = self
+                    .session
+                    .as_ref()
+                    .map(|session| session.analysis.options().clone());
+                self.compare_replicas(open.unwrap_or_default(), &mut report_progress)?
+            }
+            Question::Cluster(options) => self.compare_replicas(*options, &mut report_progress)?,
+            Question::ClusterReport {
+                comparison,
+                options,
+            } => Answer::Report(cluster_report(*comparison, &options)),
             Question::Figure { section, state } => Answer::Figure(figure(&section, &state)),
             store_question => {
                 let now = self.host.now_ms();
@@ -293,15 +306,19 @@ impl<H: WorkerHost> RequestHandler<H> {
         Ok(Answer::OtherNode(comparison.map(Box::new)))
     }
 
-    /// Compares all nodes in the input. Each has its own settings file, so only the broker release
-    /// is taken from the open store's options.
-    fn compare_replicas(&self, progress: &mut dyn FnMut(Progress)) -> Result<Answer, WorkerError> {
-        let session = self.session.as_ref();
+    /// Compares all nodes in the input. Each has its own settings file, so only the version and the
+    /// startup time are taken from `asked`.
+    fn compare_replicas(
+        &self,
+        asked: RecoveryOptions,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<Answer, WorkerError> {
         let options = RecoveryOptions {
-            release: session.and_then(|session| session.analysis.options().release.clone()),
+            release: asked.release,
+            at: asked.at.or(Some(self.host.now_ms())),
             ..RecoveryOptions::default()
         };
-        let comparison = cluster::compare_nodes_in_input(self.input_files()?, &options, progress);
+        let comparison = compare_stores(self.input_files()?, &options, progress);
         Ok(Answer::Replicas(comparison.map(Box::new)))
     }
 
@@ -538,7 +555,11 @@ fn is_export(question: &Question) -> bool {
 fn store_summary(opened: &OpenedStore) -> StoreSummary {
     let directories = opened.store.directories.iter();
     let directories = Vec::from_iter(directories.map(|(path, _)| path.name()));
+    let without_store =
+        Some(&opened.store).filter(|_| opened.stores.is_empty() && opened.capsule.is_none());
+    let cluster = without_store.and_then(|files| compare_summaries(files).transpose());
     StoreSummary {
+        cluster: cluster.map(|comparison| comparison.map(Box::new)),
         name: match directories.is_empty() {
             true => opened.store.name().to_owned(),
             false => directories.join(", "),

@@ -9,4 +9,6 @@ mod identity;
 #[cfg(unix)]
 mod replicas;
 #[cfg(unix)]
+mod reports;
+#[cfg(unix)]
 mod summaries;

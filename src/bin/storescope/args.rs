@@ -6,7 +6,7 @@ use super::grammar::{COMMANDS, COMPLETIONS, CommandSpec, OPTIONS, STORE_OPTIONS,
 use super::guard_options::GuardOptions;
 use super::node_address::NodeOptions;
 use super::output_file::{NULL_DEVICE, OutputFile};
-use super::paths::group_into_stores;
+use super::paths::{are_several_nodes, group_into_stores};
 use super::repair_mode::Mode;
 use super::store_options::{RecoveryOptionsBuilder, parse_comparison_options};
 use super::terminal::{self, ResultWriter, queue_note};
@@ -372,15 +372,16 @@ fn build_args(spec: &CommandSpec, matches: &ArgMatches) -> Result<Args, String> 
     let repair_mode = Mode::parse(|name| given.value_for(spec, name))?;
     let is_after_repair = parse_after_repair(spec, &given)?;
     let repairs_all_nodes = given.value_for(spec, flags::ALL_NODES).is_some();
+    let mut all_paths = path_arguments(matches);
     // The plan depends on the replicas, so they are named as for `repair`.
     let paths_as_for = if is_after_repair {
         Command::Repair
-    } else if repairs_all_nodes {
+    } else if repairs_all_nodes || spec.command == Command::Report && are_several_nodes(&all_paths)
+    {
         Command::Replicas
     } else {
         spec.command
     };
-    let mut all_paths = path_arguments(matches);
     let stores = if all_paths.is_empty() {
         all_paths = left.configured_directories(&repair_mode)?;
         vec![all_paths.clone()]
@@ -449,8 +450,7 @@ fn parse_nodes(
         return Ok(NodeOptions::default());
     }
     let nodes = NodeOptions::parse(paths, |name| given.value(name))?;
-    let local = nodes.addresses.iter().filter(|node| node.host.is_none());
-    *paths = local.map(|node| node.path.clone()).collect();
+    *paths = nodes.local_paths();
     Ok(nodes)
 }
 

@@ -346,12 +346,16 @@ the arguments are wrong.",
             flags::NO_REDACT,
             flags::WORDS,
             flags::FULL,
+            flags::RSH,
+            flags::REMOTE_PROGRAM,
+            flags::TIMEOUT,
         ],
         details: "\
-Example:
+Examples:
   storescope report /data/store -o report.html
+  storescope report k1:/data k2:/data k3:/data -o report.html
 
-The exit status is that of `recover`.",
+The exit status is that of `recover`, or for several nodes that of `replicas`.",
     },
     CommandSpec {
         command: Command::Capsule,

@@ -76,6 +76,9 @@ fn run_command(args: Args) -> ExitCode {
         Command::Recover => with_store(args, commands::recover::run),
         Command::Dump => with_store(args, commands::dump::run),
         Command::Check => with_store(args, commands::check::run),
+        Command::Report if !args.nodes.addresses.is_empty() => {
+            commands::report::run_for_nodes(&args)
+        }
         Command::Report => with_store(args, commands::report::run),
         Command::Capsule => with_store(args, commands::capsule::run),
         Command::Export => with_store(args, run_export_command),

@@ -119,6 +119,11 @@ impl NodeOptions {
         })
     }
 
+    pub fn local_paths(&self) -> Vec<PathBuf> {
+        let local = self.addresses.iter().filter(|node| node.host.is_none());
+        local.map(|node| node.path.clone()).collect()
+    }
+
     /// Returns the command that runs this program for a node. It has no path and no option, because
     /// ssh would pass them to a shell.
     pub fn command_for(&self, address: &Address) -> std::io::Result<Command> {

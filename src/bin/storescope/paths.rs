@@ -32,6 +32,11 @@ pub fn group_into_stores(
     }
 }
 
+/// Returns true unless `paths` are the parts of one broker's store.
+pub fn are_several_nodes(paths: &[PathBuf]) -> bool {
+    paths.len() > 1 && require_one_broker(paths).is_err()
+}
+
 fn identify(path: &Path) -> DirectoryIdentity {
     let shown = path.display().to_string();
     match disk::open_top_level(path) {

@@ -2,7 +2,8 @@
 
 use super::words::{ClusterWords, invocation_for};
 use crate::advice::ClusterDiagnosis;
-use crate::contents::replicas::{ReplicaComparison, ReplicaFix};
+use crate::contents::node_report::NodeReport;
+use crate::contents::replicas::{ComparedNode, ReplicaComparison, ReplicaFix};
 use crate::facts;
 use crate::language::{Language, Sentence, keys};
 use crate::model::result::advice::{AdvisedAction, StatedStep};
@@ -44,7 +45,7 @@ pub fn replica_advice(comparison: &ReplicaComparison, language: Language) -> Rep
     with_words(comparison, language, advice_in)
 }
 
-fn advice_in(words: &ClusterWords<'_>) -> ReplicaAdvice {
+pub(super) fn advice_in(words: &ClusterWords<'_>) -> ReplicaAdvice {
     let (comparison, action) = (words.diagnosis.comparison, words.diagnosis.action());
     let leaders: BTreeSet<_> = comparison.differing_logs().map(|log| log.leader).collect();
     let is_undecided = words.diagnosis.is_refused() && action == AdvisedAction::Unknown;
@@ -107,8 +108,13 @@ pub fn json_of(words: &ClusterWords<'_>, steps: &[DescribedStep]) -> serde_json:
         }
     });
     let steps: Vec<_> = steps.collect();
+    // A node's own problems are among the `problems`.
+    let nodes = comparison.nodes.iter().map(|node| ComparedNode {
+        report: NodeReport::default(),
+        ..node.clone()
+    });
     serde_json::json!({
-        "nodes": comparison.nodes,
+        "nodes": nodes.collect::<Vec<_>>(),
         "logs": comparison.logs,
         "confirmed": !comparison.is_unconfirmed,
         "recreated": comparison.recreated,

@@ -6,8 +6,10 @@
 //! |---|---|
 //! | `node_report` | One node's own diagnosis, for another host. |
 //! | [`words`] | The headline, the problems, the steps and the notes. |
-//! | [`advice`] | The same for the page, and as JSON. |
+//! | [`advice`] | The same as a paragraph, and as JSON. |
+//! | [`summary`] | The same for the Result screen and the report. |
 
 pub mod advice;
 pub(crate) mod node_report;
+pub mod summary;
 pub mod words;

@@ -13,6 +13,8 @@ use crate::store::StorePath;
 use crate::view_model::summary::{DescribedStep, Invocation, ShellCommand};
 use std::collections::BTreeSet;
 
+/// Stands for a node in a command, where only a copy or a summary of that node was given.
+pub const NODE_PLACEHOLDER: &str = "HOST:PATH";
 /// A sentence names this many logs or nodes, and counts the rest.
 const MAX_NAMES: usize = 4;
 
@@ -106,8 +108,13 @@ impl ClusterWords<'_> {
     pub fn causes(&self) -> Vec<Sentence> {
         let problems = self.diagnosis.problems.iter();
         problems
-            .map(|problem| self.sentence(texts_of(problem.cause).1, self.facts_of(problem)))
+            .map(|problem| self.sentence(texts_of(problem.cause).1, self.facts_with_cost(problem)))
             .collect()
+    }
+
+    /// Says what is wrong, without what that costs.
+    pub(super) fn brief_cause(&self, problem: &ClusterProblem<'_>) -> Sentence {
+        self.sentence(texts_of(problem.cause).1, self.facts_of(problem))
     }
 
     /// Returns the problems as the JSON output has them. Their places are the logs.
@@ -127,6 +134,14 @@ impl ClusterWords<'_> {
         stated.collect()
     }
 
+    fn facts_with_cost(&self, problem: &ClusterProblem<'_>) -> Facts {
+        let mut facts = self.facts_of(problem);
+        if let Some(lost @ 1..) = problem.lost.as_it_is {
+            facts.extend(facts! { lost = self.messages(lost) });
+        }
+        facts
+    }
+
     fn facts_of(&self, problem: &ClusterProblem<'_>) -> Facts {
         let comparison = self.diagnosis.comparison;
         let mut facts = facts! {
@@ -134,9 +149,6 @@ impl ClusterWords<'_> {
             nodes = self.list(problem.nodes.iter().map(|node| self.name(*node))),
             count = problem.nodes.len(),
         };
-        if let Some(lost @ 1..) = problem.lost.as_it_is {
-            facts.extend(facts! { lost = self.messages(lost) });
-        }
         let first = problem.logs.first();
         facts.extend(match (problem.cause, first) {
             (ClusterCause::MetadataFork(offset), _) => facts! { offset = offset },
@@ -206,26 +218,27 @@ impl ClusterWords<'_> {
     /// Returns the step that repairs all nodes.
     pub fn repair_step(&self) -> DescribedStep {
         let logs = self.diagnosis.comparison.logs.iter();
-        let mut facts = facts! {};
+        let mut detail = Sentence::default();
         if let bytes @ 1.. = logs
             .map(|log| log.repair.bytes)
             .fold(0, u64::saturating_add)
         {
-            facts = facts! { bytes = bytes };
+            detail = self.sentence(keys::CLUSTER_STEP_MOVES, facts! { bytes = bytes });
         }
-        let mut sentence = self.sentence(keys::CLUSTER_STEP_REPAIR, facts);
         if self.invocation.is_archived {
-            sentence = sentence.then(self.sentence(keys::CLUSTER_STEP_NAME_NODES, facts! {}));
+            detail = detail.then(self.sentence(keys::CLUSTER_STEP_NAME_NODES, facts! {}));
         }
         let problems = self
             .with_need(Need::Repair)
             .map(|(index, _)| index)
             .collect();
-        step(
-            sentence,
-            problems,
-            Some(repair_command(self.invocation, "--in-place --undo")),
-        )
+        let title = self.sentence(keys::CLUSTER_STEP_REPAIR, facts! {});
+        let command = repair_command(self.invocation, "--in-place --undo");
+        DescribedStep {
+            sentence: title.clone().then(detail.clone()),
+            detail,
+            ..step(title, problems, Some(command))
+        }
     }
 
     fn startup_steps(&self) -> Vec<DescribedStep> {
@@ -356,7 +369,7 @@ impl ClusterWords<'_> {
         }
     }
 
-    fn messages(&self, count: u64) -> String {
+    pub(super) fn messages(&self, count: u64) -> String {
         self.sentence(keys::CLUSTER_MESSAGES, facts! { n = count })
             .to_string()
     }
@@ -379,6 +392,7 @@ impl ClusterWords<'_> {
 
 fn step(sentence: Sentence, problems: Vec<usize>, command: Option<ShellCommand>) -> DescribedStep {
     DescribedStep {
+        title: sentence.clone(),
         sentence,
         problems,
         commands: command.into_iter().collect(),

@@ -58,12 +58,16 @@ impl Diagram {
     }
 
     /// Draws the legend below the diagram, for a picture that leaves the page.
-    pub(crate) fn with_legend(mut self, language: Language) -> Self {
+    pub(crate) fn with_legend(self, language: Language) -> Self {
+        self.with_legend_of(|paint| language.text(paint.legend_text_key()))
+    }
+
+    fn with_legend_of(mut self, name_of: impl Fn(Paint) -> &'static str) -> Self {
         const SWATCH: f64 = 12.0;
         const LINE: f64 = 20.0;
         let (mut x, mut y) = (0.0, self.height + 8.0);
         for paint in self.fills_needing_legend() {
-            let name = language.text(paint.legend_text_key());
+            let name = name_of(paint);
             let width = 2.0 * SWATCH + svg::text_width(name);
             if x + width > self.width {
                 (x, y) = (0.0, y + LINE);

@@ -94,20 +94,20 @@ impl<'p> Pins<'p> {
 
     /// Draws a numbered disc around a point.
     pub(super) fn draw(self, input: &DiagramInput<'_>, pin: &Pin, (x, y): (f64, f64)) -> Element {
-        let disc = Element::new("circle", "")
-            .with_pixels("cx", x)
-            .with_pixels("cy", y)
-            .with_pixels("r", RADIUS);
-        let number = text("", x, y + 4.0, pin.number.to_string());
         let name = input.phrase(keys::TRACKS_PROBLEM, &facts! { n = pin.number });
-        let class = format!("problem-pin pin-{}", pin.tone.id());
-        group(
-            &class,
-            [disc, number.with_attribute("text-anchor", "middle")],
-        )
-        .with_attribute("data-problem", pin.number)
-        .with_attribute("aria-label", name)
-        .with_attribute("aria-pressed", self.selected == Some(pin.number))
-        .on_activate(DiagramClickAction::open_problem(pin.number))
+        numbered_disc(pin.number, pin.tone, (x, y))
+            .with_attribute("aria-label", name)
+            .with_attribute("aria-pressed", self.selected == Some(pin.number))
+            .on_activate(DiagramClickAction::open_problem(pin.number))
     }
+}
+
+pub(super) fn numbered_disc(number: usize, tone: Tone, (x, y): (f64, f64)) -> Element {
+    let disc = Element::new("circle", "")
+        .with_pixels("cx", x)
+        .with_pixels("cy", y)
+        .with_pixels("r", RADIUS);
+    let label = text("", x, y + 4.0, number.to_string()).with_attribute("text-anchor", "middle");
+    group(&format!("problem-pin pin-{}", tone.id()), [disc, label])
+        .with_attribute("data-problem", number)
 }

@@ -1,46 +1,98 @@
-//! Draws the copies of each log on the nodes of a cluster, on an axis that they share.
+//! Draws the copies of each log on the nodes of a cluster, from just before they differ.
 
 use super::Diagram;
-use super::log_row::{PaintedRange, RowGeometry, row_name};
+use super::log_row::{PaintedRange, RowGeometry, paint_over, row_name};
 use super::paint::Paint;
+use super::pin::{RADIUS, numbered_disc};
 use super::rows::{centre_line, label_text};
-use super::svg::{Element, VerticalExtent, group, shorten_to_width, text, text_ending_at};
+use super::svg::{Element, VerticalExtent, group, text, text_ending_at, text_width};
+use crate::advice::ClusterDiagnosis;
+use crate::advice::replicas::{ClusterCause, ClusterProblem};
 use crate::contents::loss_map::LossClass;
-use crate::contents::replicas::{ComparedLog, ReplicaComparison, ReplicaLogStatus};
+use crate::contents::replicas::{ComparedLog, ReplicaComparison};
+use crate::decode::num::long_of;
 use crate::facts;
-use crate::language::{Language, keys};
+use crate::language::{Language, keys, numbers};
+use crate::view_model::Tone;
 use crate::view_model::common::scale::Scale;
 use crate::view_model::compare::replicas::state_of_copy;
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
 
 /// The table beside the picture has the other logs.
-const MAX_LOGS: usize = 12;
+const MAX_LOGS: usize = 3;
 const LINE: f64 = 20.0;
-const BAR_HEIGHT: f64 = 16.0;
+const BAR_HEIGHT: f64 = 18.0;
+/// The width of the column with the numbers of missing messages.
+const COUNT_WIDTH: f64 = 56.0;
 
-/// Draws the logs whose copies differ, or else the first ones.
+const PRESENT: Paint = Paint::Verified;
+const COPIED: Paint = Paint::Rebuilt;
+const TRUNCATED: Paint = Paint::Loss(LossClass::Truncated);
+const FORKED: Paint = Paint::Loss(LossClass::Unreachable);
+const NOWHERE: Paint = Paint::Loss(LossClass::Destroyed);
+
+/// Draws the logs that lose the most, or else the first ones, with a legend and the problems' pins.
 pub fn draw(comparison: &ReplicaComparison, language: Language, width: f64) -> Diagram {
-    let mut logs = Vec::from_iter(comparison.differing_logs());
-    if logs.is_empty() {
-        logs.extend(comparison.logs.iter().filter(|log| !log.metadata));
-    }
     let mut picture = Picture {
-        comparison,
+        diagnosis: ClusterDiagnosis::new(comparison),
+        pinned: BTreeSet::new(),
         language,
         width,
         y: 0.0,
     };
+    let is_forked = comparison.metadata_forks_at.is_some();
+    let mut logs: Vec<_> = comparison
+        .logs
+        .iter()
+        .filter(|log| is_forked || !log.metadata)
+        .collect();
+    let differing = logs.iter().filter(|log| is_affected(log)).count();
+    logs.retain(|log| differing == 0 || is_affected(log));
+    logs.sort_by_key(|log| {
+        let repair = &log.repair;
+        (
+            !log.metadata,
+            repair.is_internal,
+            Reverse((repair.forked, repair.at_risk, repair.lost_tail)),
+        )
+    });
     let logs = logs.into_iter().take(MAX_LOGS);
-    let elements = logs.filter_map(|log| picture.draw_log(log)).collect();
-    Diagram {
+    let mut elements: Vec<_> = logs.filter_map(|log| picture.draw_log(log)).collect();
+    if let n @ 1.. = differing.saturating_sub(MAX_LOGS) {
+        let more = language.plain(keys::CLUSTER_PICTURE_MORE, &facts! { n = n });
+        elements.push(text(
+            "count",
+            0.0,
+            picture.next_band(LINE, 0.0).baseline(),
+            more,
+        ));
+    }
+    let diagram = Diagram {
         width,
         height: picture.y,
         label: language.text(keys::DIAGRAM_REPLICAS).to_owned(),
         elements,
-    }
+    };
+    diagram.with_legend_of(|paint| {
+        language.text(match paint {
+            COPIED => keys::CLUSTER_LEGEND_COPIED,
+            TRUNCATED => keys::CLUSTER_LEGEND_TRUNCATED,
+            FORKED => keys::CLUSTER_LEGEND_FORKED,
+            NOWHERE => keys::CLUSTER_LEGEND_NOWHERE,
+            _ => keys::CLUSTER_LEGEND_PRESENT,
+        })
+    })
+}
+
+fn is_affected(log: &ComparedLog) -> bool {
+    log.has_replica_needing_fix() || log.repair.lost_tail > 0 || !log.repair.holes.is_empty()
 }
 
 struct Picture<'p> {
-    comparison: &'p ReplicaComparison,
+    diagnosis: ClusterDiagnosis<'p>,
+    /// The numbers of the problems that have their pin.
+    pinned: BTreeSet<usize>,
     language: Language,
     width: f64,
     y: f64,
@@ -54,60 +106,190 @@ impl Picture<'_> {
     }
 
     fn draw_log(&mut self, log: &ComparedLog) -> Option<Element> {
-        let from = log.nodes.iter().filter_map(|copy| copy.start).min()?;
-        let to = log.nodes.iter().filter_map(|copy| copy.end).max()?;
+        let copies: Vec<_> = (0..log.nodes.len())
+            .filter_map(|node| Some((node, ranges_of(log, node)?)))
+            .collect();
+        let ranges = || copies.iter().flat_map(|(_, ranges)| ranges);
+        let start = ranges().map(|range| range.from).min()?;
+        let end = ranges().map(|range| range.to).max()?;
+        let differences = ranges().map(|range| {
+            if range.paint == PRESENT {
+                range.to
+            } else {
+                range.from
+            }
+        });
+        // The equal part takes a third of the axis at most.
+        let from = differences
+            .filter(|at| *at < end)
+            .min()
+            .map_or(start, |first| {
+                first
+                    .saturating_sub_unsigned(end.abs_diff(first).div_ceil(2))
+                    .max(start)
+            });
         let left = (self.width / 4.0).min(160.0);
-        let scale = Scale::new(from, to.max(from.saturating_add(1)), self.width - left);
-        let heading = self.next_band(LINE, 2.0);
+        let scale = Scale::new(from, end, self.width - left - COUNT_WIDTH);
+        let heading = self.next_band(LINE, 0.0);
+        let ellipsis = if from > start { "… " } else { "" };
         let mut elements = vec![
             row_name(&log.name, left, heading),
-            text("tick", left, heading.baseline(), from.to_string()),
-            text_ending_at("tick", self.width, heading.baseline(), to.to_string()),
+            text(
+                "tick",
+                left,
+                heading.baseline(),
+                format!("{ellipsis}{from}"),
+            ),
+            text_ending_at(
+                "tick",
+                left + scale.width,
+                heading.baseline(),
+                end.to_string(),
+            ),
         ];
-        for (index, (node, copy)) in self.comparison.nodes.iter().zip(&log.nodes).enumerate() {
-            let Some((start, end)) = copy.start.zip(copy.end) else {
-                continue;
-            };
-            let band = self.next_band(BAR_HEIGHT, 0.0);
-            let row = RowGeometry { left, scale, band };
-            let state = state_of_copy(log, index, self.language);
-            let facts = facts! { state = state, end = end, missing = copy.missing };
-            let key = match copy.missing {
-                0 => keys::DIAGRAM_COPY,
-                _ => keys::DIAGRAM_COPY_LACKS,
-            };
-            let caption = shorten_to_width(&self.language.plain(key, &facts), scale.width);
-            let below = self.next_band(LINE, 0.0).baseline();
-            let parts = [
-                label_text("lane", &node.name, left, band).with_tooltip(&node.name),
-                centre_line(&row),
-                text("count", left, below, caption),
-            ];
-            let bars = ranges(copy, (start, end), to).into_iter();
-            elements.push(
-                group("queue", parts)
-                    .with_attribute("data-node", &node.name)
-                    .with_children(bars.map(|range| row.draw_bar(&range))),
-            );
+        if log.nodes.iter().any(|copy| copy.missing > 0) {
+            let label = self.language.text(keys::CLUSTER_PICTURE_LACKS);
+            elements.push(text_ending_at(
+                "count",
+                self.width,
+                heading.baseline(),
+                label,
+            ));
         }
-        self.y += 8.0;
+        for (node, ranges) in &copies {
+            let band = self.next_band(BAR_HEIGHT, 4.0);
+            let visible: Vec<_> = ranges
+                .iter()
+                .filter_map(|range| range.within(from, end))
+                .collect();
+            let row = RowGeometry { left, scale, band };
+            elements.extend(self.draw_copy(log, *node, &visible, &row));
+            elements.extend(self.draw_pins(log, &visible, &row));
+        }
+        self.y += 6.0;
         Some(group("replica-log", elements).with_attribute("data-row", &log.name))
+    }
+
+    fn draw_copy(
+        &self,
+        log: &ComparedLog,
+        node: usize,
+        ranges: &[PaintedRange],
+        row: &RowGeometry,
+    ) -> Option<Element> {
+        let nodes = &self.diagnosis.comparison.nodes;
+        let (name, copy) = (&nodes.get(node)?.name, log.nodes.get(node)?);
+        let baseline = row.band.baseline();
+        let mut parts = vec![
+            label_text("lane", name, row.left, row.band).with_tooltip(name),
+            centre_line(row),
+        ];
+        parts.extend(ranges.iter().map(|range| row.draw_bar(range)));
+        for range in ranges.iter().filter(|range| range.paint == COPIED) {
+            let mut copies = log.repair.copies.iter();
+            let copied = copies
+                .find(|copied| copied.node == node && copied.offsets.contains(&range.from))?;
+            let facts = facts! { node = &nodes.get(copied.source)?.name };
+            let label = self.language.plain(keys::CLUSTER_PICTURE_FROM, &facts);
+            let (x, width) = row.x_and_width(range);
+            if text_width(&label) + RADIUS < width {
+                parts.push(text("on-bar on-rebuilt", x + RADIUS / 2.0, baseline, label));
+            }
+        }
+        let key = if copy.missing > 0 {
+            let count = numbers::grouped(long_of(copy.missing));
+            parts.push(text_ending_at("", self.width, baseline, count));
+            keys::DIAGRAM_COPY_LACKS
+        } else {
+            keys::DIAGRAM_COPY
+        };
+        let state = state_of_copy(log, node, self.language);
+        let facts = facts! { state = state, end = copy.end?, missing = copy.missing };
+        Some(
+            group("queue", parts)
+                .with_attribute("data-node", name)
+                .with_tooltip(self.language.plain(key, &facts)),
+        )
+    }
+
+    /// Pins each problem just before the first range that shows it.
+    fn draw_pins(
+        &mut self,
+        log: &ComparedLog,
+        ranges: &[PaintedRange],
+        row: &RowGeometry,
+    ) -> Vec<Element> {
+        let mut pins = Vec::new();
+        let mut taken: Vec<f64> = Vec::new();
+        for (number, problem) in (1..).zip(&self.diagnosis.problems) {
+            let shown = ranges.iter().filter(|range| shows(problem, log, range));
+            let mut places = shown.map(|range| row.x_and_width(range).0 - RADIUS);
+            if let Some(x) =
+                places.find(|x| taken.iter().all(|other| (x - other).abs() > 2.0 * RADIUS))
+                && self.pinned.insert(number)
+            {
+                let tone = if problem.is_serious() {
+                    Tone::Lost
+                } else {
+                    Tone::Warn
+                };
+                pins.push(numbered_disc(
+                    number,
+                    tone,
+                    (x, row.band.y + BAR_HEIGHT / 2.0),
+                ));
+                taken.push(x);
+            }
+        }
+        pins
     }
 }
 
-/// Returns what a copy keeps, what its startup or the leader truncates, and what it lacks at its
-/// end.
-fn ranges(copy: &ReplicaLogStatus, (start, end): (i64, i64), longest: i64) -> Vec<PaintedRange> {
-    let limits = [copy.end_after_startup, copy.forks_at]
-        .into_iter()
-        .flatten();
-    let kept_to = limits.fold(end, i64::min).max(start);
-    let lacking_to = if copy.missing > 0 { longest } else { end };
-    let mut ranges = vec![
-        PaintedRange::new(start, kept_to, Paint::Entries),
-        PaintedRange::new(kept_to, end, Paint::Loss(LossClass::Truncated)),
-        PaintedRange::new(end, lacking_to, Paint::Loss(LossClass::Destroyed)),
-    ];
-    ranges.retain(|range| range.from < range.to);
-    ranges
+fn shows(problem: &ClusterProblem<'_>, log: &ComparedLog, range: &PaintedRange) -> bool {
+    let is_hole = log
+        .repair
+        .holes
+        .iter()
+        .any(|hole| hole.contains(&range.from));
+    let is_of_log = problem.logs.iter().any(|own| own.name == log.name);
+    match (problem.cause, range.paint) {
+        (ClusterCause::MetadataFork(_), FORKED) => log.metadata,
+        (ClusterCause::Fork | ClusterCause::Refused(_), FORKED)
+        | (ClusterCause::Incomplete | ClusterCause::Lagging, COPIED | TRUNCATED) => is_of_log,
+        (ClusterCause::Holes, NOWHERE) => is_hole,
+        (ClusterCause::LostTail, NOWHERE) => !is_hole,
+        _ => false,
+    }
+}
+
+/// Returns the parts of one node's copy, or `None` if the node has no copy of the log.
+fn ranges_of(log: &ComparedLog, node: usize) -> Option<Vec<PaintedRange>> {
+    let (copy, repair) = (log.nodes.get(node)?, &log.repair);
+    let (start, end) = copy.start.zip(copy.end)?;
+    let longest = log.nodes.iter().filter_map(|copy| copy.end).max()?;
+    let mut ranges = Vec::new();
+    let mut paint = |from, to, paint| paint_over(&mut ranges, PaintedRange::new(from, to, paint));
+    paint(start, end, PRESENT);
+    paint(
+        copy.end_after_startup.unwrap_or(end).max(start),
+        end,
+        TRUNCATED,
+    );
+    for copied in repair
+        .copies
+        .iter()
+        .filter(|copied| copied.node == node && repair.refusal.is_none())
+    {
+        paint(copied.offsets.start, copied.offsets.end, COPIED);
+    }
+    paint(copy.forks_at.unwrap_or(end), end, FORKED);
+    for hole in &repair.holes {
+        paint(hole.start, hole.end, NOWHERE);
+    }
+    paint(
+        longest,
+        longest.saturating_add_unsigned(repair.lost_tail),
+        NOWHERE,
+    );
+    Some(ranges)
 }

@@ -12,7 +12,7 @@ use storescope::contents::replicas::ReplicaComparison;
 use storescope::facts;
 use storescope::language::{Language, Sentence, keys};
 use storescope::view_model::cluster::advice::json_of;
-use storescope::view_model::cluster::words::ClusterWords;
+use storescope::view_model::cluster::words::{ClusterWords, NODE_PLACEHOLDER};
 use storescope::view_model::compare::replicas;
 use storescope::view_model::summary::{DescribedStep, Invocation};
 use textwrap::core::display_width;
@@ -35,7 +35,6 @@ pub struct ClusterScreen<'s> {
 /// Returns how a suggested command names the nodes. A summary or an archive cannot be repaired, so
 /// it has a placeholder.
 pub fn invocation<'n>(args: &Args, names: impl Iterator<Item = &'n str>) -> Invocation {
-    const PLACEHOLDER: &str = "HOST:PATH";
     let is_node = |name: &str| {
         let path = Path::new(name);
         path.is_dir()
@@ -43,11 +42,18 @@ pub fn invocation<'n>(args: &Args, names: impl Iterator<Item = &'n str>) -> Invo
             || is_settings_file(path)
     };
     let paths: Vec<_> = names
-        .map(|name| if is_node(name) { name } else { PLACEHOLDER }.to_owned())
+        .map(|name| {
+            if is_node(name) {
+                name
+            } else {
+                NODE_PLACEHOLDER
+            }
+            .to_owned()
+        })
         .collect();
     let options = args.store_options.as_chunks().0.iter().cloned();
     Invocation {
-        is_archived: paths.iter().any(|path| path == PLACEHOLDER),
+        is_archived: paths.iter().any(|path| path == NODE_PLACEHOLDER),
         paths,
         options: options
             .map(|[option, value]| (option, value))

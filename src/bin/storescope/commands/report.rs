@@ -1,5 +1,6 @@
 //! The `report` command writes an incident report as HTML, Markdown, JSON or SVG.
 
+use super::replicas::with_comparison;
 use crate::args::Args;
 use crate::clock::now_ms;
 use crate::exit::{fail, usage_error};
@@ -10,13 +11,44 @@ use crate::terminal::{EXIT_FAILED, print_error};
 use std::path::Path;
 use std::process::ExitCode;
 use storescope::Analysis;
+use storescope::advice::Status;
 use storescope::evidence::Evidence;
 use storescope::model::Outcome;
 use storescope::report::{self, Format, ReportOptions};
 use storescope::types::SimulationError;
 
-/// Writes the report to the `-o` file, in the format that its extension names.
+/// Writes the report of one store. If its losses cannot be counted, the report is still written,
+/// but the status is a failure.
 pub fn run(args: &Args, mut analysis: Analysis) -> ExitCode {
+    with_files(args, |files| {
+        report_unreadable(analysis.opened());
+        let (evidence, outcome) = match evidence_and_outcome(args, &mut analysis) {
+            Ok(answers) => answers,
+            Err(error) => return fail(&error.to_string()),
+        };
+        note_ignored_input(args, &outcome);
+        let status = if evidence.losses.is_none() && outcome.end.is_loaded() {
+            print_error("the losses could not be counted; the report says why");
+            EXIT_FAILED
+        } else {
+            analysis.with_diagnosis(&outcome, |diagnosed| diagnosed.diagnosis.status().code())
+        };
+        files.write(evidence, report::report, status)
+    })
+}
+
+/// Writes one report for all nodes that the arguments name.
+pub fn run_for_nodes(args: &Args) -> ExitCode {
+    with_files(args, |files| {
+        with_comparison(args, |comparison| {
+            let status = Status::of_replicas(comparison).code();
+            files.write(comparison.clone(), report::cluster_report, status)
+        })
+    })
+}
+
+/// Checks the `-o` file, whose extension names the format, before `analyse` begins.
+fn with_files(args: &Args, analyse: impl FnOnce(ReportFiles) -> ExitCode) -> ExitCode {
     let Some(output) = &args.output else {
         return usage_error("report needs -o FILE.html, FILE.md, FILE.json or FILE.svg");
     };
@@ -26,65 +58,56 @@ pub fn run(args: &Args, mut analysis: Analysis) -> ExitCode {
             output.display()
         ));
     };
-    report_unreadable(analysis.opened());
-    match analyse_and_write(args, &mut analysis, output, format) {
-        Ok(status) => ExitCode::from(status),
-        Err(error) => fail(&error),
-    }
+    ReportFiles::new(args, output, format).map_or_else(|error| fail(&error), analyse)
 }
 
-/// Analyses the store, writes its report to `output`, and returns the exit status. If the losses
-/// cannot be counted, the report is still written, but the status is a failure.
-fn analyse_and_write(
-    args: &Args,
-    analysis: &mut Analysis,
-    output: &Path,
-    format: Format,
-) -> Result<u8, String> {
-    let report_file = OutputFile::new_outside_stores(&args.paths, output)?;
-    // A Markdown report links to an SVG file next to it. The extension is appended so that no other
-    // report's file is overwritten.
-    let svg_path = (format == Format::Markdown).then(|| output.with_added_extension("svg"));
-    let svg_file = svg_path
-        .as_deref()
-        .map(|path| OutputFile::new_outside_stores(&args.paths, path))
-        .transpose()?;
-    let (evidence, outcome) =
-        evidence_and_outcome(args, analysis).map_err(|error| error.to_string())?;
-    note_ignored_input(args, &outcome);
-    let status = if evidence.losses.is_none() && outcome.end.is_loaded() {
-        print_error("the losses could not be counted; the report says why");
-        EXIT_FAILED
-    } else {
-        analysis.with_diagnosis(&outcome, |diagnosed| diagnosed.diagnosis.status().code())
-    };
-    let options = ReportOptions {
-        format,
-        language: args.language,
-        made_ms: now_ms(),
-        with_names: args.unredacted,
-        words: args.author_notes.clone(),
-        picture: svg_path.as_deref().map(markdown_link_target),
-    };
-    write_report(evidence, &options, &report_file, svg_file.as_ref())?;
-    Ok(status)
+struct ReportFiles {
+    options: ReportOptions,
+    report: OutputFile,
+    /// The SVG file that a Markdown report links to.
+    picture: Option<OutputFile>,
 }
 
-/// Writes the picture if there is a file for it, and then the report that links to it.
-fn write_report(
-    evidence: Evidence,
-    options: &ReportOptions,
-    report_file: &OutputFile,
-    svg_file: Option<&OutputFile>,
-) -> Result<(), String> {
-    if let Some(svg_file) = svg_file {
-        let svg_options = ReportOptions {
-            format: Format::Svg,
-            ..options.clone()
+impl ReportFiles {
+    fn new(args: &Args, output: &Path, format: Format) -> Result<Self, String> {
+        let stores = match &args.nodes.addresses[..] {
+            [] => args.paths.clone(),
+            _ => args.nodes.local_paths(),
         };
-        svg_file.write(report::report(evidence.clone(), &svg_options).as_bytes())?;
+        let open = |path: &Path| OutputFile::new_outside_stores(&stores, path);
+        // The extension is appended, so that no other report's file is overwritten.
+        let svg_path = (format == Format::Markdown).then(|| output.with_added_extension("svg"));
+        Ok(Self {
+            report: open(output)?,
+            picture: svg_path.as_deref().map(open).transpose()?,
+            options: ReportOptions {
+                format,
+                language: args.language,
+                made_ms: now_ms(),
+                with_names: args.unredacted,
+                words: args.author_notes.clone(),
+                picture: svg_path.as_deref().map(markdown_link_target),
+            },
+        })
     }
-    report_file.write(report::report(evidence, options).as_bytes())
+
+    /// Writes the picture if there is a file for it, and then the report that links to it.
+    fn write<T: Clone>(
+        &self,
+        subject: T,
+        render: fn(T, &ReportOptions) -> String,
+        status: u8,
+    ) -> ExitCode {
+        let as_picture = ReportOptions {
+            format: Format::Svg,
+            ..self.options.clone()
+        };
+        let mut picture = self.picture.iter();
+        let written = picture
+            .try_for_each(|file| file.write(render(subject.clone(), &as_picture).as_bytes()))
+            .and_then(|()| self.report.write(render(subject, &self.options).as_bytes()));
+        written.map_or_else(|error| fail(&error), |()| ExitCode::from(status))
+    }
 }
 
 /// Returns the evidence for a report or a capsule, and the outcome that decides the exit status.

@@ -73,7 +73,7 @@ pub enum AppMsg {
     OpenSample(String),
     OpenExample,
     /// Opens one of several stores in the input.
-    OpenStore(String),
+    OpenStore(Option<String>),
     /// Recovers the same store with another release, or with the detected release for `None`.
     OpenRelease(Option<String>),
     Navigate(Navigation),
@@ -418,13 +418,19 @@ impl App {
     }
 
     /// Navigates to another store of the same input. Returns true if the route changed.
-    fn switch_store(&mut self, ctx: &Context<Self>, folder: String) -> bool {
+    fn switch_store(&mut self, ctx: &Context<Self>, store: Option<String>) -> bool {
+        // Only Result shows all nodes together.
+        let view = if store.is_some() {
+            self.route.view
+        } else {
+            View::Result
+        };
         let options = RecoveryOptions {
-            store: Some(folder),
+            store,
             edits: Vec::new(),
             ..self.route.asked.clone()
         };
-        self.navigate_to(ctx, self.route.with_options(options))
+        self.navigate_to(ctx, self.route.with_options(options).in_view(view))
     }
 
     /// Navigates to the same store with another release. Returns true if the route changed.
@@ -465,6 +471,9 @@ impl App {
         match &self.screen {
             Screen::Landing => self.view_landing_screen(ctx),
             Screen::NoStore(input) => {
+                if let Some(Ok(comparison)) = &input.summary.cluster {
+                    return views::result::cluster::render_summaries(comparison, language);
+                }
                 let samples = self.samples.as_deref().unwrap_or_default();
                 if let Some(screen) =
                     explained_log::render_log_screen(input, samples, language, link)

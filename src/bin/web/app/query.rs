@@ -153,7 +153,10 @@ queries! {
         => Answer::Beside(Result<Box<RecoveryComparison>, String>);
     CompareNode { ours: Box<ConsumerOffsets>, options: RecoveryOptions } = Question::OtherNode { ours, asked: options }
         => Answer::OtherNode(Result<Box<NodePairComparison>, Explanation>);
-    CompareReplicas = Question::Replicas
+    ExportClusterReport { comparison: Box<ReplicaComparison>, options: ReportOptions }
+        = Question::ClusterReport { comparison, options }
+        => Answer::Report(String);
+    CompareReplicas { options: Box<RecoveryOptions> } = Question::Cluster(options)
         => Answer::Replicas(Result<Box<ReplicaComparison>, Explanation>);
     Plans { is_about_to_start: bool } = if is_about_to_start { Question::PlansNow } else { Question::Plans }
         => Answer::Plans(Result<Vec<Plan>, String>);

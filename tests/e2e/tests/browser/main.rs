@@ -6,6 +6,7 @@ mod basis;
 mod boot;
 mod capsule_buttons;
 mod client;
+mod cluster;
 mod consumer_offsets;
 mod course;
 mod designs;

@@ -6,7 +6,7 @@ use serde_json::json;
 use std::fs;
 use std::process::Command;
 
-fn start_page() -> Result<Browser> {
+pub fn start_page() -> Result<Browser> {
     let browser = Browser::start()?;
     browser.set_viewport(1280, 720)?;
     browser.goto(Page::shared()?.url())?;
@@ -61,6 +61,7 @@ fn three_dropped_nodes_are_compared_and_each_can_be_analysed() -> Result<()> {
     )?;
     assert_eq!(browser.data("#replicas", "leader")?, nodes[1].name());
     assert_eq!(browser.data("#replicas", "action")?, "restore");
+    browser.click("#copies summary")?;
     let table = browser.text("#replica-table")?;
     assert!(
         table.contains("orders-2") && nodes.iter().all(|node| table.contains(&node.name())),

@@ -10,7 +10,7 @@ mod compare;
 mod consumers;
 pub mod course;
 pub mod lab;
-mod result;
+pub mod result;
 pub mod shell;
 mod timeline;
 pub mod widgets;
@@ -25,6 +25,8 @@ use shell::workbench::Dialog;
 use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
 use storescope::contents::consumer_offsets::ConsumerOffsets;
+use storescope::contents::replicas::ReplicaComparison;
+use storescope::contents::rows::Explanation;
 use storescope::language::Language;
 use storescope::model::Location;
 use storescope::model::result::plan::Plan;
@@ -53,6 +55,9 @@ pub struct ViewProps {
     pub comparison_worker: ComparisonWorkerHandle,
     #[prop_or_default]
     pub background: BackgroundSimulationQueue,
+    /// The comparison of the nodes while no single one is chosen, once the worker has replied.
+    #[prop_or_default]
+    pub cluster: Option<Result<PtrEqRc<ReplicaComparison>, Explanation>>,
     /// The consumer offsets, once a view has requested them and the worker has replied.
     #[prop_or_default]
     pub consumer_offsets: Option<Result<PtrEqRc<ConsumerOffsets>, String>>,
@@ -78,6 +83,19 @@ pub struct CoursePlace {
 }
 
 impl ViewProps {
+    /// Returns true if the input has several nodes, and the user has not chosen one.
+    pub fn shows_all_nodes(&self) -> bool {
+        self.loaded.summary.stores.len() > 1 && self.loaded.options.store.is_none()
+    }
+
+    /// Returns the comparison of the nodes, if there is one. Result explains why it has failed.
+    pub fn comparison(&self) -> Option<&PtrEqRc<ReplicaComparison>> {
+        match &self.cluster {
+            Some(Ok(comparison)) => Some(comparison),
+            _ => None,
+        }
+    }
+
     /// Returns the step that the route names, if the recovery has it.
     pub fn requested_step(&self) -> Option<u32> {
         (self.route.step).filter(|step| (1..=self.loaded.step_count()).contains(step))

@@ -3,6 +3,7 @@
 
 mod assumptions;
 pub mod check;
+pub mod cluster;
 mod findings;
 mod loss_menus;
 pub mod losses;
@@ -11,7 +12,6 @@ mod picture;
 pub mod plans;
 mod problems;
 mod remaining_losses;
-mod replicas;
 mod server_log;
 mod skipped_check;
 mod steps;
@@ -26,9 +26,10 @@ use yew::prelude::*;
 /// The component of the Result view. Several nodes get one verdict until the user chooses a node.
 #[component]
 pub fn ResultScreen(view: &ViewProps) -> Html {
-    match view.loaded.summary.stores.len() > 1 && view.route.asked.store.is_none() {
-        true => html! { <replicas::ClusterResult ..view.clone() /> },
-        false => render_store(view, None),
+    if view.shows_all_nodes() {
+        cluster::render_stores(view)
+    } else {
+        render_store(view, None)
     }
 }
 
@@ -42,11 +43,13 @@ fn render_store(view: &ViewProps, note: Option<Html>) -> Html {
         <div class="result" id="result">
             <div class="result-main">
                 <div class="result-first">
-                    { replicas::render_node_notice(view, note) }
+                    { cluster::render_node_notice(view, note) }
                     { verdict::render_verdict(view, summary) }
                     { assumptions::render_assumptions(view, summary) }
                     if let Some(summary) = summary {
-                        <problems::Problems view={view.clone()} summary={summary.clone()} {selected} />
+                        <problems::Problems causes={summary.causes.clone()} other_costs={summary.other_costs.clone()}
+                            language={view.language} is_past={view.loaded.starts_in_the_past()}
+                            {selected} on_select={select_problem(view, selected)} />
                     }
                     <picture::ResultPicture view={view.clone()} {pins} {selected} />
                     { render_links(view) }

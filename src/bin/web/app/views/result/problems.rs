@@ -1,11 +1,10 @@
 //! The table of problems, each with its cost as it is and after the steps.
 
-use super::select_problem;
-use crate::app::views::{ViewProps, sentence};
+use crate::app::views::sentence;
 use storescope::facts;
-use storescope::language::keys;
+use storescope::language::{Language, keys};
 use storescope::view_model::Tone;
-use storescope::view_model::summary::{CostLabels, ListedCause, Summary};
+use storescope::view_model::summary::{CostLabels, ListedCause};
 use yew::prelude::*;
 
 /// A longer table is folded after this many problems, so that the picture stays in view.
@@ -13,29 +12,34 @@ const FIRST_PROBLEMS: usize = 3;
 
 #[derive(PartialEq, Properties)]
 pub struct ProblemsProps {
-    pub view: ViewProps,
-    pub summary: Summary,
+    pub causes: Vec<ListedCause>,
+    #[prop_or_default]
+    pub other_costs: Option<CostLabels>,
+    pub language: Language,
+    /// True if the simulated startup lies in the past.
+    #[prop_or_default]
+    pub is_past: bool,
     pub selected: Option<usize>,
+    pub on_select: Callback<usize>,
 }
 
 /// Shows the table, or nothing if the startup costs nothing. The selected problem is described in
 /// full.
 #[component]
 pub fn Problems(props: &ProblemsProps) -> Html {
-    let (view, summary, selected) = (&props.view, &props.summary, props.selected);
+    let (is_past, selected) = (props.is_past, props.selected);
     let is_unfolded = use_state(|| false);
-    if summary.causes.is_empty() && summary.other_costs.is_none() {
+    if props.causes.is_empty() && props.other_costs.is_none() {
         return html! {};
     }
-    let text = |key| view.language.text(key);
-    let is_past = view.loaded.starts_in_the_past();
-    let more = summary.causes.len().saturating_sub(FIRST_PROBLEMS);
+    let text = |key| props.language.text(key);
+    let more = props.causes.len().saturating_sub(FIRST_PROBLEMS);
     let is_folded = more > 1 && !*is_unfolded;
     let rows = (1..)
-        .zip(&summary.causes)
+        .zip(&props.causes)
         .filter(|(number, _)| !is_folded || *number <= FIRST_PROBLEMS || selected == Some(*number));
     let toggle = move |_| is_unfolded.set(!*is_unfolded);
-    let other_key = match summary.causes.is_empty() {
+    let other_key = match props.causes.is_empty() {
         true => keys::RESULT_NO_PROBLEM,
         false => keys::RESULT_OTHER_COSTS,
     };
@@ -52,12 +56,12 @@ pub fn Problems(props: &ProblemsProps) -> Html {
                         </tr>
                     </thead>
                     <tbody>
-                        { for rows.map(|(number, cause)| render_problem(view, number, cause, selected)) }
-                        if let Some(costs) = summary.other_costs.as_ref().filter(|_| !is_folded) {
+                        { for rows.map(|(number, cause)| render_problem(props, number, cause)) }
+                        if let Some(costs) = props.other_costs.as_ref().filter(|_| !is_folded) {
                             <tr id="other-costs" class="quiet">
                                 <td></td>
                                 <th scope="row">{ text(other_key) }</th>
-                                { render_costs(view, costs) }
+                                { render_costs(props.language, costs) }
                             </tr>
                         }
                     </tbody>
@@ -66,7 +70,7 @@ pub fn Problems(props: &ProblemsProps) -> Html {
             if more > 1 {
                 <button id="more-problems" class="plain link" aria-expanded={(!is_folded).to_string()} onclick={toggle}>
                     { match is_folded {
-                        true => view.language.plain(keys::RESULT_MORE_PROBLEMS, &facts! { n = more }),
+                        true => props.language.plain(keys::RESULT_MORE_PROBLEMS, &facts! { n = more }),
                         false => text(keys::RESULT_FEWER_PROBLEMS).to_owned(),
                     } }
                 </button>
@@ -75,30 +79,25 @@ pub fn Problems(props: &ProblemsProps) -> Html {
     }
 }
 
-fn render_problem(
-    view: &ViewProps,
-    number: usize,
-    cause: &ListedCause,
-    selected: Option<usize>,
-) -> Html {
-    let is_selected = selected == Some(number);
+fn render_problem(props: &ProblemsProps, number: usize, cause: &ListedCause) -> Html {
+    let is_selected = props.selected == Some(number);
     let words = if is_selected {
         &cause.sentence
     } else {
         &cause.brief
     };
-    let name = view
+    let name = props
         .language
         .plain(keys::TRACKS_PROBLEM, &facts! { n = number });
     html! {
         <tr data-problem={number.to_string()} class={classes!(is_selected.then_some("on"))}
-            onclick={select_problem(view, selected).reform(move |_| number)}>
+            onclick={props.on_select.reform(move |_| number)}>
             <td>
                 <button class={pin_class(cause.costs.tone)} aria-label={name}
                         aria-pressed={is_selected.to_string()}>{ number }</button>
             </td>
             <th scope="row"><p>{ sentence::render_sentence(words) }</p></th>
-            { render_costs(view, &cause.costs) }
+            { render_costs(props.language, &cause.costs) }
         </tr>
     }
 }
@@ -107,12 +106,12 @@ pub fn pin_class(tone: Tone) -> String {
     format!("number-pin pin-{}", tone.id())
 }
 
-fn render_costs(view: &ViewProps, costs: &CostLabels) -> Html {
+fn render_costs(language: Language, costs: &CostLabels) -> Html {
     let lines = |harms: &[String]| html! { for harm in harms { <p>{ harm }</p> } };
     html! {
         <>
             <td class={format!("as-is cost-{}", costs.tone.id())}>{ lines(&costs.as_it_is) }</td>
-            <td class="after" data-label={view.language.text(keys::RESULT_AFTER_STEPS)}>
+            <td class="after" data-label={language.text(keys::RESULT_AFTER_STEPS)}>
                 { lines(&costs.after_steps) }
             </td>
         </>

@@ -8,8 +8,9 @@ use crate::app::views::shell::workbench::Dialog;
 use crate::app::views::{ViewProps, sentence};
 use storescope::broker::RecoveryOptions;
 use storescope::facts;
-use storescope::language::{Sentence, keys};
+use storescope::language::{Language, Sentence, keys};
 use storescope::model::result::advice::AdvisedAction;
+use storescope::view_model::Tone;
 use storescope::view_model::diagram::svg::text_width;
 use storescope::view_model::navigation::route::View;
 use storescope::view_model::summary::{DescribedStep, Invocation, ShellCommand, Summary};
@@ -52,20 +53,20 @@ pub fn render_steps(view: &ViewProps, summary: Option<&Summary>) -> Html {
             </>
         }
     });
-    render_panel(view, heading, content.unwrap_or_default())
+    render_panel(view.language, heading, content.unwrap_or_default())
 }
 
 /// Renders the panel around `content`.
-pub fn render_panel(view: &ViewProps, heading: &'static str, content: Html) -> Html {
+pub fn render_panel(language: Language, heading: &'static str, content: Html) -> Html {
     html! {
         <aside class="steps" aria-labelledby="steps-head">
-            <h2 id="steps-head">{ view.language.text(heading) }</h2>
+            <h2 id="steps-head">{ language.text(heading) }</h2>
             { content }
         </aside>
     }
 }
 
-fn render_way_to_report(view: &ViewProps) -> Html {
+pub fn render_way_to_report(view: &ViewProps) -> Html {
     let preview = view
         .open_dialog
         .reform(|_: MouseEvent| Dialog::ReportPreview);
@@ -122,15 +123,15 @@ fn render_each_step(view: &ViewProps, summary: &Summary) -> Html {
         });
         // Nobody should run a command that was worked out for the past.
         let commands = Vec::from_iter(commands.filter(|_| !view.loaded.starts_in_the_past()));
-        let is_long = text_width(&step.title.to_string()) > LONG_TITLE_WIDTH;
+        let has_placeholder = commands.iter().any(|it| it.subcommand.is_some());
+        let facts = facts! { store = Invocation::PLACEHOLDER };
         html! {
             <li>
-                <h3 class={is_long.then_some("long")}>
-                    { sentence::render_sentence(&step.title) }
-                    { for pins.map(|pin| html! { <span class={pin_class(pin.tone)}>{ pin.number }</span> }) }
-                </h3>
-                if !step.detail.is_empty() { <p>{ sentence::render_sentence(&step.detail) }</p> }
-                { render_commands(view, &commands) }
+                { render_title(step, pins.map(|pin| (pin.number, pin.tone))) }
+                if has_placeholder {
+                    <p>{ sentence::render_sentence(&view.language.sentence(keys::TO_DO_ON_HOST, &facts)) }</p>
+                }
+                { render_commands(view.language, &commands) }
                 <div class="row">
                     { render_copy_button(view, &commands) }
                     if index == of_plan { { render_plan_button(view, summary) } }
@@ -142,11 +143,23 @@ fn render_each_step(view: &ViewProps, summary: &Summary) -> Html {
     steps.iter().enumerate().map(render).collect()
 }
 
+/// Renders what a step says, with the number and the tone of each problem that it is for.
+pub fn render_title(step: &DescribedStep, pins: impl Iterator<Item = (usize, Tone)>) -> Html {
+    let is_long = text_width(&step.title.to_string()) > LONG_TITLE_WIDTH;
+    html! {
+        <>
+            <h3 class={is_long.then_some("long")}>
+                { sentence::render_sentence(&step.title) }
+                { for pins.map(|(number, tone)| html! { <span class={pin_class(tone)}>{ number }</span> }) }
+            </h3>
+            if !step.detail.is_empty() { <p>{ sentence::render_sentence(&step.detail) }</p> }
+        </>
+    }
+}
+
 /// Renders commands that break only between their words.
-fn render_commands(view: &ViewProps, commands: &[&ShellCommand]) -> Option<Html> {
+pub fn render_commands(language: Language, commands: &[&ShellCommand]) -> Option<Html> {
     commands.first()?;
-    let has_placeholder = commands.iter().any(|it| it.subcommand.is_some());
-    let facts = facts! { store = Invocation::PLACEHOLDER };
     let line = |command: &&ShellCommand| {
         let words = command
             .words
@@ -155,14 +168,9 @@ fn render_commands(view: &ViewProps, commands: &[&ShellCommand]) -> Option<Html>
         html! { <code>{ for words }</code> }
     };
     Some(html! {
-        <>
-            if has_placeholder {
-                <p>{ sentence::render_sentence(&view.language.sentence(keys::TO_DO_ON_HOST, &facts)) }</p>
-            }
-            <div class="commands" role="group" tabindex="0" aria-label={view.language.text(keys::TO_DO_COMMANDS)}>
-                { for commands.iter().map(line) }
-            </div>
-        </>
+        <div class="commands" role="group" tabindex="0" aria-label={language.text(keys::TO_DO_COMMANDS)}>
+            { for commands.iter().map(line) }
+        </div>
     })
 }
 
@@ -212,7 +220,7 @@ fn render_list_button(view: &ViewProps, step: &DescribedStep) -> Option<Html> {
     Some(html! { <button {id} {onclick}>{ view.language.text(label) }</button> })
 }
 
-fn render_conditions(conditions: &[Sentence]) -> Option<Html> {
+pub fn render_conditions(conditions: &[Sentence]) -> Option<Html> {
     conditions.first()?;
     let render = |it| html! { <p class="condition">{ sentence::render_sentence(it) }</p> };
     Some(html! { <section id="conditions">{ for conditions.iter().map(render) }</section> })

@@ -10,12 +10,14 @@ use crate::app::fetch_outcome_json;
 use crate::app::history::is_page_opened_from_disk;
 use crate::app::query;
 use crate::app::query_sender::QuerySender;
+use crate::app::state::PtrEqRc;
 use crate::app::views::widgets::{clipboard, download};
 use crate::app::views::{ViewProps, sentence};
 use crate::js;
 use crate::landing::fetch;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use storescope::contents::replicas::ReplicaComparison;
 use storescope::facts;
 use storescope::language::{Language, keys};
 use storescope::report::consequences::AuthorNotes;
@@ -103,6 +105,7 @@ pub fn ExportDialog(props: &ExportProps) -> Html {
         with_names: *with_names,
         figures: (*figures).clone(),
         preview: preview.clone(),
+        cluster: view.comparison().cloned(),
     };
     // An open preview follows the names and the figures. Typed text waits for the button, because
     // the worker renders the entire report.
@@ -123,6 +126,10 @@ pub fn ExportDialog(props: &ExportProps) -> Html {
     if !props.is_open {
         return html! {};
     }
+    let added_views = view
+        .comparison()
+        .is_none()
+        .then(|| render_figures(&figures, view));
     html! {
         <div class="veil">
             <section id="export-dialog" class="card dialog export" role="dialog" aria-modal="true"
@@ -133,7 +140,7 @@ pub fn ExportDialog(props: &ExportProps) -> Html {
                         <p class="notice edited">{ sentence::render_sentence(&edits) }</p>
                     }
                     { render_names_checkbox(with_names, &exporter) }
-                    { render_report_section(&exporter, &notes, render_figures(&figures, view)) }
+                    { render_report_section(&exporter, &notes, added_views.unwrap_or_default()) }
                     { render_capsule_section(&exporter) }
                     if view.loaded.has_file_contents() { <MessageExportForm ..view.clone() /> }
                     { render_raw_section(view) }
@@ -277,6 +284,7 @@ struct Exporter {
     with_names: bool,
     figures: Vec<Figure>,
     preview: UseStateHandle<Option<AttrValue>>,
+    cluster: Option<PtrEqRc<ReplicaComparison>>,
 }
 
 impl Exporter {
@@ -289,9 +297,22 @@ impl Exporter {
         Callback::from(move |_| action(&exporter))
     }
 
-    fn report_query(&self, options: ReportOptions) -> query::ExportReport {
-        let figures = self.figures.clone();
-        query::ExportReport { options, figures }
+    /// Requests the report of all nodes if those are shown, and otherwise that of the open store.
+    fn request_report(&self, options: ReportOptions, on_report: impl Fn(String) + 'static) {
+        if let Some(cluster) = &self.cluster {
+            let comparison = Box::new(ReplicaComparison::clone(cluster));
+            self.queries.send(
+                query::ExportClusterReport {
+                    comparison,
+                    options,
+                },
+                on_report,
+            );
+        } else {
+            let figures = self.figures.clone();
+            self.queries
+                .send(query::ExportReport { options, figures }, on_report);
+        }
     }
 
     fn show_preview(&self, notes: &AuthorNotes) {
@@ -300,11 +321,10 @@ impl Exporter {
         // The former preview may differ in its names from the report that would be saved now.
         preview.set(Some(AttrValue::default()));
         let options = report_options(Format::Html, self.language, self.with_names, notes);
-        self.queries
-            .send(self.report_query(options), move |report| {
-                preview.set(Some(report.into()));
-                status.set(ExportStatus::Idle);
-            });
+        self.request_report(options, move |report| {
+            preview.set(Some(report.into()));
+            status.set(ExportStatus::Idle);
+        });
     }
 
     /// Downloads the report, or copies it if the format is Markdown.
@@ -317,10 +337,9 @@ impl Exporter {
         }
         status.set(ExportStatus::Waiting);
         let options = report_options(format, self.language, self.with_names, notes);
-        self.queries
-            .send(self.report_query(options), move |report| {
-                copy_or_download_report(report, format, &status)
-            });
+        self.request_report(options, move |report| {
+            copy_or_download_report(report, format, &status)
+        });
     }
 
     /// Downloads the report as one Markdown file, which has its picture in a `data:` URL.
@@ -332,7 +351,7 @@ impl Exporter {
             format: Format::Markdown,
             ..options.clone()
         };
-        self.queries.send(self.report_query(options), move |svg| {
+        self.request_report(options, move |svg| {
             let options = ReportOptions {
                 picture: Some(format!(
                     "data:image/svg+xml;base64,{}",
@@ -341,11 +360,9 @@ impl Exporter {
                 ..markdown.clone()
             };
             let status = status.clone();
-            exporter
-                .queries
-                .send(exporter.report_query(options), move |report| {
-                    status.set(download_report(&report, MARKDOWN_FILE))
-                });
+            exporter.request_report(options, move |report| {
+                status.set(download_report(&report, MARKDOWN_FILE))
+            });
         });
     }
 

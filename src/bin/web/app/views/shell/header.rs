@@ -216,7 +216,7 @@ struct StoreSelectorProps {
     /// `None` while the page shows all stores together.
     chosen: Option<String>,
     language: Language,
-    on_choose: Callback<String>,
+    on_choose: Callback<Option<String>>,
 }
 
 #[component]
@@ -225,13 +225,13 @@ fn StoreSelector(props: &StoreSelectorProps) -> Html {
     const ALL: &str = "/";
     let (stores, language) = (&props.stores, props.language);
     let node = use_select_value(props.chosen.as_deref().unwrap_or(ALL).to_owned());
-    let onchange = props.on_choose.reform(|event| select_value(&event));
+    let onchange = props
+        .on_choose
+        .reform(|event| Some(select_value(&event)).filter(|store| store != ALL));
     let label = language.plain(keys::HEADER_STORES, &facts! { n = stores.len() });
     html! {
         <select id="stores" ref={node} aria-label={label.clone()} title={label} {onchange}>
-            if props.chosen.is_none() {
-                <option value={ALL} disabled=true>{ language.text(keys::RESULT_EVERY_NODE) }</option>
-            }
+            <option value={ALL}>{ language.text(keys::RESULT_EVERY_NODE) }</option>
             { for stores.iter().map(|store| html! { <option value={store.clone()}>{ store }</option> }) }
         </select>
     }

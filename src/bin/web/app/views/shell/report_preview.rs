@@ -61,8 +61,10 @@ fn show(host: &Host, report: &str) -> Result<(), JsValue> {
         let (_, rest) = report.split_once(&format!("<{tag}>"))?;
         Some(rest.rsplit_once(&format!("</{tag}>"))?.0)
     };
+    // The report is empty while the worker renders it.
     let (style, body) = part("style")
         .zip(part("body"))
+        .or(report.is_empty().then_some(("", "")))
         .ok_or("the report has no body")?;
     let root = match host.shadow_root() {
         Some(root) => root,

@@ -38,6 +38,8 @@ use crate::app::views::widgets::term_tooltips::TermTooltip;
 use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
 use storescope::contents::consumer_offsets::ConsumerOffsets;
+use storescope::contents::replicas::ReplicaComparison;
+use storescope::contents::rows::Explanation;
 use storescope::facts;
 use storescope::language::{Language, keys};
 use storescope::view_model::diagram::tracks::axis;
@@ -70,6 +72,7 @@ pub enum Msg {
     ShowView(View),
     ToggleDialog(Dialog),
     CloseDialog,
+    NodesCompared(Result<Box<ReplicaComparison>, Explanation>),
     RunAction(PaletteAction),
     Copy(String),
     ReportCopy(CopyOutcome),
@@ -130,6 +133,7 @@ impl Dialog {
 
 /// The component that owns the state which the views of one store share.
 pub struct OpenStoreScreen {
+    cluster: Option<Result<PtrEqRc<ReplicaComparison>, Explanation>>,
     /// True if a dialog has just opened and must take the focus.
     dialog_needs_focus: bool,
     focus_before_dialog: Option<HtmlElement>,
@@ -157,7 +161,16 @@ impl Component for OpenStoreScreen {
     type Properties = OpenStoreScreenProps;
 
     fn create(ctx: &Context<Self>) -> Self {
+        let (view, link) = (&ctx.props().view, ctx.link().clone());
+        if view.shows_all_nodes() {
+            let options = Box::new(view.loaded.options.clone());
+            view.queries
+                .send(query::CompareReplicas { options }, move |reply| {
+                    link.send_message(Msg::NodesCompared(reply))
+                });
+        }
         Self {
+            cluster: None,
             dialog_needs_focus: false,
             focus_before_dialog: None,
             action_after_dialog: None,
@@ -216,6 +229,10 @@ impl Component for OpenStoreScreen {
                 let is_open = props.dialog == Some(dialog);
                 props.set_dialog.emit((!is_open).then_some(dialog));
                 false
+            }
+            Msg::NodesCompared(reply) => {
+                self.cluster = Some(reply.map(|comparison| PtrEqRc(comparison.into())));
+                true
             }
             Msg::CloseDialog => {
                 props.set_dialog.emit(None);
@@ -374,6 +391,7 @@ impl OpenStoreScreen {
     fn view_props(&self, ctx: &Context<Self>) -> ViewProps {
         ViewProps {
             copy: self.copy.clone(),
+            cluster: self.cluster.clone(),
             background: self.background.clone(),
             consumer_offsets: self.consumer_offsets.clone(),
             open_dialog: ctx.props().set_dialog.reform(Some),

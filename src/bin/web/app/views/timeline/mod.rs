@@ -103,6 +103,7 @@ impl Component for TimelineView {
         if old.loaded != new.loaded
             || old.language != new.language
             || old.background != new.background
+            || old.cluster != new.cluster
         {
             self.update_summary(new);
         }

@@ -11,6 +11,7 @@ use crate::app::views::{ViewProps, icons, sentence};
 use storescope::facts;
 use storescope::language::keys;
 use storescope::view_model::Tone;
+use storescope::view_model::cluster::advice::replica_advice;
 use storescope::view_model::diagram::tracks::axis;
 use storescope::view_model::layout::lane_filter::{QueueRowFilter, QueueSortOrder};
 use storescope::view_model::layout::selection::StepMove;
@@ -27,7 +28,11 @@ pub fn render_summary(props: &ViewProps, summary: Option<&Summary>) -> Html {
     let lost = props
         .repair_plans()
         .and_then(|plans| total_of_lost_column(outcome, plans));
+    let of_cluster = props
+        .comparison()
+        .map(|nodes| replica_advice(nodes, language));
     let (tone, verdict) = match (summary, lost) {
+        _ if let Some(advice) = &of_cluster => (advice.tone, advice.headline.to_string()),
         (Some(_), Some(lost)) if !props.loaded.starts_in_the_past() => {
             let input = props.loaded.diagram_input(language);
             (
@@ -38,7 +43,9 @@ pub fn render_summary(props: &ViewProps, summary: Option<&Summary>) -> Html {
         (Some(summary), _) => (summary.tone, summary.headline.to_string()),
         (None, _) => (Tone::Plain, headline_without_advice(props).to_string()),
     };
-    let action = summary.map(|summary| summary.action.as_str());
+    let action = of_cluster
+        .map(|advice| advice.action.as_str())
+        .or(summary.map(|summary| summary.action.as_str()));
     html! {
         <>
             <p id="happened">

@@ -1,0 +1,158 @@
+//! The report of a cluster: what happened, the picture of its logs, the problems and the steps.
+
+use super::document::{Block, Column, Document, MAX_ROWS};
+use super::first_page::{redaction_notice, write_author_notes, write_problems};
+use super::picture::{WIDTH, svg_file};
+use super::{Format, ReportOptions, html, markdown};
+use crate::contents::node_report::{NodeStep, Translations};
+use crate::contents::replicas::ReplicaComparison;
+use crate::evidence::aliases::Aliases;
+use crate::facts;
+use crate::language::escape::escape_control_keeping_lines;
+use crate::language::{Language, Sentence, keys, numbers};
+use crate::model::Facts;
+use crate::view_model::cluster::advice;
+use crate::view_model::cluster::summary::ClusterSummary;
+use crate::view_model::{compare, diagram};
+use serde_json::json;
+
+/// Renders the report of all nodes of a comparison.
+pub fn cluster_report(mut comparison: ReplicaComparison, options: &ReportOptions) -> String {
+    if !options.with_names {
+        redact(&mut comparison);
+    }
+    let (comparison, language) = (&comparison, options.language);
+    match options.format {
+        Format::Html => html::render(&blocks(comparison, options), options),
+        Format::Markdown => markdown::render(&blocks(comparison, options), options),
+        Format::Svg => saved_picture(comparison, language),
+        Format::Json => {
+            let report = json!({
+                "madeMs": options.made_ms,
+                "withNames": options.with_names,
+                "words": options.words,
+                "replicas": advice::json(comparison),
+            });
+            escape_control_keeping_lines(&format!("{report:#}")).into_owned()
+        }
+    }
+}
+
+/// Replaces the names of hosts and topics. A node has already put its own problems into words, so
+/// only their ids remain.
+fn redact(comparison: &mut ReplicaComparison) {
+    for (number, node) in (1..).zip(&mut comparison.nodes) {
+        node.name = format!("node-{number}");
+        for problem in &mut node.report.problems {
+            problem.sentence = translations(keys::CLUSTER_REPORT_OWN, &facts! { id = &problem.id });
+        }
+        if let Some(step) = &mut node.report.after_startup {
+            *step = NodeStep {
+                sentence: translations(keys::CLUSTER_REPORT_OWN_STEP, &facts! {}),
+                commands: Vec::new(),
+            };
+        }
+    }
+    let problems = comparison
+        .nodes
+        .iter_mut()
+        .flat_map(|node| &mut node.report.problems);
+    let names = comparison.logs.iter_mut().map(|log| &mut log.name);
+    let mut aliases = Aliases::default();
+    for name in names
+        .chain(&mut comparison.recreated)
+        .chain(problems.flat_map(|problem| &mut problem.logs))
+    {
+        // A commit log has no partition number, and the same name in every store.
+        if let Some((topic, partition)) = name.rsplit_once('-') {
+            *name = format!("{}-{partition}", aliases.topic_alias(topic));
+        }
+    }
+}
+
+fn translations(key: &str, facts: &Facts) -> Translations {
+    Language::ALL
+        .map(|language| (language.tag().to_owned(), language.plain(key, facts)))
+        .into()
+}
+
+/// Returns the picture with the verdict, and with the problems as the key to its pins.
+fn saved_picture(comparison: &ReplicaComparison, language: Language) -> String {
+    let summary = ClusterSummary::new(comparison, language);
+    let mut heading = vec![("name", summary.advice.headline.to_string())];
+    heading.extend(
+        (1..)
+            .zip(&summary.causes)
+            .map(|(number, cause)| ("count", format!("{number}. {}", cause.brief))),
+    );
+    svg_file(
+        &diagram::replicas::draw(comparison, language, WIDTH),
+        &heading,
+    )
+}
+
+fn blocks(comparison: &ReplicaComparison, options: &ReportOptions) -> Vec<Block> {
+    let language = options.language;
+    let summary = ClusterSummary::new(comparison, language);
+    let mut document = Document {
+        language,
+        blocks: vec![
+            Block::Title(language.text(keys::CLUSTER_REPORT_TITLE).to_owned()),
+            metadata(comparison, options),
+            Block::SmallPrint(redaction_notice(options)),
+        ],
+    };
+    document.paragraph(summary.incident);
+    document.push(Block::Picture(diagram::replicas::draw(
+        comparison, language, WIDTH,
+    )));
+    write_problems(&summary.causes, &mut document);
+    document.heading(keys::REPORT_RECOMMENDATION);
+    document.list(summary.advice.steps);
+    document.paragraph(summary.notes);
+    write_author_notes(options, &mut document);
+    document.push(Block::SmallPrint(
+        language.sentence(keys::REPORT_METHOD, &facts! {}),
+    ));
+    write_copies(comparison, &mut document);
+    document.blocks
+}
+
+fn metadata(comparison: &ReplicaComparison, options: &ReportOptions) -> Block {
+    let names: Vec<_> = comparison.nodes.iter().map(|node| &*node.name).collect();
+    let lines = [
+        (keys::CLUSTER_REPORT_NODES, Some(names.join(", "))),
+        (keys::REPORT_MADE, options.made_ms.map(numbers::time)),
+        (
+            keys::REPORT_TOOL,
+            Some(format!("storescope {}", crate::tool::version())),
+        ),
+    ];
+    let known = lines
+        .into_iter()
+        .filter_map(|(key, value)| Some((options.language.text(key), value?)));
+    Block::Metadata(known.collect())
+}
+
+fn write_copies(comparison: &ReplicaComparison, document: &mut Document) {
+    let (titles, rows) = compare::replicas::table(comparison, document.language);
+    if rows.is_empty() {
+        return;
+    }
+    document.push(Block::Appendix(
+        document.language.text(keys::REPORT_APPENDIX),
+    ));
+    document.heading(keys::CLUSTER_TABLE);
+    let columns = titles.into_iter().map(|title| Column {
+        title,
+        is_number: false,
+    });
+    let cells = |row: &Vec<String>| row.iter().map(|cell| Sentence::plain(cell)).collect();
+    document.push(Block::Table(
+        columns.collect(),
+        rows.iter().take(MAX_ROWS).map(cells).collect(),
+    ));
+    if let n @ 1.. = rows.len().saturating_sub(MAX_ROWS) {
+        document.add_translated_paragraph(keys::REPORT_MORE, &facts! { n = n });
+    }
+}
