@@ -10,4 +10,7 @@ RUN patch-script.sh "$ROCKETMQ_HOME/bin/mqbroker" \
     'exec storescope-guard.sh sh ${ROCKETMQ_HOME}/bin/runbroker.sh'
 # With exec in both scripts, Java becomes process 1 and receives SIGTERM.
 RUN patch-script.sh "$ROCKETMQ_HOME/bin/runbroker.sh" '$JAVA ' 'exec $JAVA '
+# A new volume on this folder inherits its owner.
+RUN install -d -o rocketmq /home/rocketmq/undo
+ENV GUARD_REPAIR=/home/rocketmq/undo
 USER rocketmq

@@ -3,6 +3,7 @@
 #
 # Runs a broker's command under `storescope guard`, with options from the container's environment:
 #   GUARD_CHECK_REPLICAS  the shell command for --check-replicas
+#   GUARD_REPAIR          the folder for --repair
 #   GUARD_OPTIONS         other arguments, separated by white space
 set -euf
 
@@ -10,6 +11,9 @@ set -euf
 options=(${GUARD_OPTIONS:-})
 if [[ -n ${GUARD_CHECK_REPLICAS:-} ]]; then
     options+=(--check-replicas "$GUARD_CHECK_REPLICAS")
+fi
+if [[ -n ${GUARD_REPAIR:-} ]]; then
+    options+=(--repair "$GUARD_REPAIR")
 fi
 # Before Bash 4.4, `set -u` rejects an empty array.
 options+=(--)

@@ -1,25 +1,26 @@
 //! Decides from a store's problems whether `storescope guard` lets its broker start.
 //!
 //! The advice holds a startup back for anything that can still be improved. A guard runs
-//! unattended, so it holds back only a startup after which the data is gone.
+//! unattended, so it holds back only a startup whose harm no later repair can undo.
 
 use crate::decode::num::long_of;
 use crate::model::Scope;
 use crate::model::effect::{ClaimSubject, Cure, Grade, When};
 use crate::model::finding::FindingRole;
 use crate::model::harm::Harm;
-use crate::model::result::destruction::{Destruction, Fingerprint};
+use crate::model::result::advice::AdvisedAction;
+use crate::model::result::destruction::{Destruction, Fingerprint, Fingerprints};
 use crate::model::result::effects::ReplicationRole;
 use crate::model::result::plan::Plan;
 use crate::model::result::premises::shows_incomplete_input;
-use crate::model::result::problem::{CauseKind, Cost, Problem};
+use crate::model::result::problem::{CauseKind, Cost, Origin, Problem};
 use crate::model::{Finding, Outcome, ids};
 use std::collections::BTreeSet;
 
 /// The losses that the operator has accepted in advance.
 #[derive(Clone, Debug, Default)]
 pub struct AcceptedLosses {
-    /// The number of user messages that any startup may destroy.
+    /// The number of user messages that any startup may destroy or hide.
     pub max_messages: u64,
     /// Each [token](GuardVerdict::token) accepts one loss.
     pub tokens: Vec<String>,
@@ -86,16 +87,18 @@ pub struct GuardVerdict {
     pub plan: Plan,
     /// True if internal records share a log with user messages, and are truncated with them.
     has_one_log: bool,
-    fingerprint: Fingerprint,
+    fingerprints: Fingerprints,
+    /// The [`Self::token_without_leader`], if any log is awaited.
+    leaderless_token: Option<String>,
 }
 
 impl GuardVerdict {
-    /// Judges the problems of `plan`. `fingerprint` identifies the data that they destroy.
-    pub(crate) fn new(outcome: &Outcome, plan: Plan, mut fingerprint: Fingerprint) -> Self {
+    /// Judges the problems of `plan`. `fingerprints` identify the data that they lose.
+    pub(crate) fn new(outcome: &Outcome, plan: Plan, mut fingerprints: Fingerprints) -> Self {
         let problems = plan.problems.as_deref().unwrap_or_default();
         let total: Cost = problems.iter().flat_map(|it| &it.as_it_is).sum();
         let destruction = Destruction {
-            token: Some(fingerprint.token()),
+            token: Some(fingerprints.destroyed.token()),
             ..total.destroyed
         };
         let has_one_log = !outcome.broker.has_partitions();
@@ -109,7 +112,7 @@ impl GuardVerdict {
             has_slave: first.role == Some(ReplicationRole::Source),
         });
         if lost_on_master.is_some_and(|lost| lost.has_slave) {
-            identify(&mut fingerprint, outcome, &of_master);
+            identify(&mut fingerprints.destroyed, outcome, &of_master);
         }
         let destroying = problems.iter().filter(|problem| {
             let cost = problem.as_it_is.as_ref();
@@ -117,16 +120,21 @@ impl GuardVerdict {
         });
         let logs = awaiting(problems).filter_map(|problem| problem.log(outcome));
         let findings = problems.iter().flat_map(|problem| &problem.findings);
-        Self {
+        let mut verdict = Self {
             destruction,
             lost_on_master,
             awaited_logs: logs.map(|log| log.to_string()).collect(),
             other_copy: (destroying.chain(of_master).map(other_copy).max()).unwrap_or_default(),
             doubts: findings.filter(|it| raises_doubt(it)).cloned().collect(),
             has_one_log,
-            fingerprint,
+            fingerprints,
+            leaderless_token: None,
             plan,
+        };
+        if !verdict.awaited_logs.is_empty() {
+            verdict.leaderless_token = Some(verdict.token_without_leader(outcome));
         }
+        verdict
     }
 
     /// Decides on the startup, provided that another node leads the [`Self::awaited_logs`].
@@ -134,17 +142,23 @@ impl GuardVerdict {
         let destroyed = &self.destruction;
         let on_master = self.lost_on_master.filter(|lost| lost.has_slave);
         let messages = match (destroyed.is_empty(), on_master) {
+            (true, None) if self.only_hides() => 0,
             (true, None) => return GuardDecision::Harmless,
             (true, Some(lost)) => lost.messages,
             (false, _) => destroyed.user_messages,
         };
-        let is_within_limit = messages.max(1) <= accepted.max_messages
+        let is_within_limit = messages.saturating_add(destroyed.hidden_messages).max(1)
+            <= accepted.max_messages
             && destroyed.committed_offsets == 0
             && destroyed.metadata_records == 0
             && (self.has_one_log || destroyed.internal_records.is_empty());
-        // An earlier release printed the token of the destruction alone.
+        // An earlier release printed the token of the destruction alone, and held a node that only
+        // hides messages for the lack of a leader.
+        let mut leaderless = self.leaderless_token.iter().filter(|_| self.only_hides());
         let is_named = !destroyed.is_empty() && accepted.tokens.contains(&destroyed.token())
-            || on_master.is_some() && accepted.tokens.contains(&self.token());
+            || leaderless.any(|token| accepted.tokens.contains(token))
+            || (on_master.is_some() || self.only_hides())
+                && accepted.tokens.contains(&self.token());
         match is_within_limit || is_named {
             true => GuardDecision::Accepted,
             false => GuardDecision::Hold,
@@ -153,7 +167,34 @@ impl GuardVerdict {
 
     /// Returns a short name for exactly the loss for which the startup is held.
     pub fn token(&self) -> String {
-        self.fingerprint.token()
+        if self.only_hides() {
+            return self.fingerprints.hidden.token();
+        }
+        self.fingerprints.destroyed.token()
+    }
+
+    /// Returns true if hidden messages are the only reason for a hold.
+    pub fn only_hides(&self) -> bool {
+        self.destruction.hidden_messages > 0
+            && self.destruction.is_empty()
+            && !self.lost_on_master.is_some_and(|lost| lost.has_slave)
+    }
+
+    /// Returns true if a problem may call for a step before the startup. Only the
+    /// [`Diagnosis`](super::Diagnosis) can tell, and it costs too much to make it every time.
+    pub fn needs_diagnosis(&self) -> bool {
+        self.plan.problems.iter().flatten().any(may_need_step)
+    }
+
+    /// Yields the findings that the broker will hang or cannot write. No accepted loss covers them.
+    pub fn outages(&self) -> impl Iterator<Item = &Finding> {
+        let findings = self
+            .plan
+            .problems
+            .iter()
+            .flatten()
+            .flat_map(Problem::findings);
+        findings.filter(|finding| finding.predicts_hang() || finding.is(FindingRole::FullDisk))
     }
 
     /// Returns a short name for starting on exactly these [`Self::awaited_logs`] without a leader.
@@ -168,6 +209,20 @@ impl GuardVerdict {
         );
         fingerprint.token()
     }
+}
+
+/// A torn last write and the price of any crash need no step.
+fn may_need_step(problem: &Problem) -> bool {
+    let is_harmful = |finding: &Finding| {
+        let action = AdvisedAction::for_finding(finding).unwrap_or(AdvisedAction::Start);
+        finding.is_serious()
+            && (action != AdvisedAction::Start || finding.harm().is_some_and(Harm::ranks_plans))
+    };
+    let mut harms = problem.as_it_is.iter().flat_map(|cost| cost.harms.keys());
+    problem.origin <= Origin::Suspected
+        && (problem.cause.kind == CauseKind::Failure
+            || harms.any(|harm| harm.ranks_plans() || *harm == Harm::LostInternal)
+            || problem.findings.iter().any(is_harmful))
 }
 
 fn other_copy(problem: &Problem) -> OtherCopy {

@@ -21,6 +21,7 @@
 //! | `check` | Joins the findings of a check with the problems. |
 //! | `replicas` | Makes the same decisions for a cluster. |
 //! | `guard` | Decides whether an unattended startup is held back. |
+//! | `unattended` | Decides whether a repair needs an operator. |
 
 mod all_clear;
 pub(crate) mod check;
@@ -34,6 +35,7 @@ pub(crate) mod problems;
 pub(crate) mod replicas;
 mod status;
 mod steps;
+mod unattended;
 
 pub use crate::model::result::problem::Problem;
 pub(crate) use all_clear::{AllClear, Objection};
@@ -49,6 +51,7 @@ pub use replicas::ClusterDiagnosis;
 pub use status::Status;
 pub use steps::AdvisedStep;
 pub(crate) use steps::StepKind;
+pub use unattended::{RepairRefusal, UnattendedRepair};
 
 #[doc(hidden)]
 pub use crate::compat::advice::Verdict;

@@ -2,7 +2,7 @@
 //! startup, because no plan is searched.
 
 use super::Analysis;
-use crate::advice::GuardVerdict;
+use crate::advice::{GuardVerdict, RepairRefusal, UnattendedRepair};
 use crate::broker::{BadRequest, RecoveryOptions};
 use crate::input;
 use crate::lab::SimulationError;
@@ -28,6 +28,23 @@ impl Analysis {
         }
     }
 
+    /// Returns the repair that may be applied without an operator, or why the advised one may not.
+    /// It is `None` if no repair is advised. Unlike `verdict`, this searches the plans.
+    #[doc(hidden)]
+    pub fn unattended_repair(
+        &self,
+        verdict: &GuardVerdict,
+    ) -> Result<Option<Result<UnattendedRepair, RepairRefusal>>, SimulationError> {
+        let (diagnosis, plans) = (self.diagnosis(&mut drop)?, self.plans(&mut drop)?);
+        let analyzer = input::model_for(self.store(), self.options()).impact_analyzer();
+        Ok(UnattendedRepair::choose(
+            &diagnosis,
+            plans,
+            verdict,
+            |plan| analyzer?.unattended_repairs(plan),
+        ))
+    }
+
     /// Returns this node's id and the name of its commit log among the other nodes, as far as the
     /// files and the settings show them.
     #[doc(hidden)]
@@ -50,12 +67,12 @@ impl GuardAnalysis {
     ) -> Result<GuardVerdict, SimulationError> {
         let recovery = self.partial.startup(progress)?;
         let options = self.partial.options_with_startup_time();
-        let (plan, fingerprint) =
+        let (plan, fingerprints) =
             assess_unrepaired(self.partial.store(), recovery, &options, progress)?;
         Ok(GuardVerdict::new(
             &options.input_for_advice(&recovery.outcome),
             plan,
-            fingerprint,
+            fingerprints,
         ))
     }
 

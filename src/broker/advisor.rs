@@ -69,6 +69,24 @@ pub trait StartupImpactAnalyzer {
         Ok(false)
     }
 
+    /// Returns true if the broker may hide messages or run out of space, although the simulated
+    /// startup has no finding about that. Like [`Self::may_lack_log_end`], this must be fast.
+    #[doc(hidden)]
+    fn may_fail_silently(
+        &self,
+        _store: &Store,
+        _started: &RecoveryResult,
+    ) -> Result<bool, ReadError> {
+        Ok(false)
+    }
+
+    /// Returns the part of a plan that may be applied without an operator, or `None` if the plan
+    /// needs one.
+    #[doc(hidden)]
+    fn unattended_repairs(&self, _plan: &[Repair]) -> Option<Vec<Repair>> {
+        None
+    }
+
     /// Counts the rows from `search` by [`Self::destruction_rules`]. Only released programs call
     /// this; see [`crate::Analysis::destruction`].
     #[doc(hidden)]
@@ -200,6 +218,8 @@ pub struct StartupImpact {
     /// The ids of the optional repairs that would not change what this startup serves. The search
     /// for plans does not add them.
     pub ineffective_repairs: Vec<&'static str>,
+    /// The id of an optional repair, and a variant of it that changes less and is tried first.
+    pub narrower_repair: Option<(&'static str, Repair)>,
 }
 
 impl StartupImpact {

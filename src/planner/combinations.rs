@@ -14,6 +14,10 @@ pub(super) struct Combinations<'r> {
     pending: VecDeque<Vec<usize>>,
     /// The combination that was yielded last. At first, it is the empty one.
     last: Vec<usize>,
+    /// The index of a repair, and the variant that is tried in its place first.
+    variant: Option<(usize, &'r Repair)>,
+    /// True if `last` was yielded with that variant, and is still due without it.
+    repeats_last: bool,
 }
 
 impl<'r> Combinations<'r> {
@@ -23,7 +27,15 @@ impl<'r> Combinations<'r> {
             repairs,
             pending: subsets.take(MAX_COMBINATIONS).collect(),
             last: Vec::new(),
+            variant: None,
+            repeats_last: false,
         }
+    }
+
+    /// Precedes each combination that has the repair `id` by one with `variant` in its place.
+    pub fn prefer(&mut self, variant: &'r Repair, id: &str) {
+        let index = self.repairs.iter().position(|repair| repair.id == id);
+        self.variant = index.map(|index| (index, variant));
     }
 
     /// Drops the combinations that only add one of the repairs `ids` to the last one. Larger ones
@@ -43,8 +55,17 @@ impl<'r> Iterator for Combinations<'r> {
     type Item = Vec<&'r Repair>;
 
     fn next(&mut self) -> Option<Self::Item> {
-        self.last = self.pending.pop_front()?;
-        self.last.iter().map(|at| self.repairs.get(*at)).collect()
+        let mut variant = None;
+        if !self.repeats_last {
+            self.last = self.pending.pop_front()?;
+            variant = self.variant.filter(|(index, _)| self.last.contains(index));
+        }
+        self.repeats_last = variant.is_some();
+        let repair_at = |at: &usize| match variant {
+            Some((index, repair)) if index == *at => Some(repair),
+            _ => self.repairs.get(*at),
+        };
+        self.last.iter().map(repair_at).collect()
     }
 }
 

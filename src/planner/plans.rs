@@ -466,6 +466,15 @@ impl PlanSearch<'_> {
         }
 
         let mut combinations = Combinations::of(&optional);
+        if let Some((id, narrower)) = &base.narrower_repair
+            && self
+                .simulator
+                .safeguard(&edited, &options)
+                .objection_to(narrower)?
+                .is_none()
+        {
+            combinations.prefer(narrower, id);
+        }
         combinations.skip_additions(&base.ineffective_repairs);
         while let Some(combination) = combinations.next() {
             let repairs: Vec<Repair> = required.iter().chain(combination).cloned().collect();

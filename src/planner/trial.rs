@@ -63,6 +63,8 @@ pub(super) struct SimulatedPlan {
     pub unlisted_damage: Vec<Loss>,
     /// See [`StartupImpact::ineffective_repairs`].
     pub ineffective_repairs: Vec<&'static str>,
+    /// See [`StartupImpact::narrower_repair`].
+    pub narrower_repair: Option<(&'static str, Repair)>,
     /// The destroyed records that have no row among the losses.
     pub deletions: Vec<Deletion>,
 }
@@ -275,6 +277,7 @@ impl PlanSimulator<'_> {
             prefers_restore: cost.impact.prefers_restore,
             unlisted_damage: cost.impact.unlisted_damage,
             ineffective_repairs: cost.impact.ineffective_repairs,
+            narrower_repair: cost.impact.narrower_repair,
             deletions,
         })
     }

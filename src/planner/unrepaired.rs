@@ -9,7 +9,7 @@ use crate::evidence::Evidence;
 use crate::input;
 use crate::lab::SimulationError;
 use crate::model::harm::Harm;
-use crate::model::result::destruction::Fingerprint;
+use crate::model::result::destruction::Fingerprints;
 use crate::model::result::losses::Loss;
 use crate::model::result::partition::PartitionFate;
 use crate::model::result::plan::Plan;
@@ -17,8 +17,8 @@ use crate::model::{Finding, Progress};
 use crate::operations;
 use crate::store::{ReadError, Store};
 
-/// Returns the plan to start the store as it is, which has the problems, and the fingerprint of the
-/// data that it destroys.
+/// Returns the plan to start the store as it is, which has the problems, and the fingerprints of
+/// the data that it destroys or hides.
 ///
 /// The log and the committed offsets are searched only if something shows that data may be gone. A
 /// healthy store therefore costs little more than its simulated startup.
@@ -27,13 +27,15 @@ pub(crate) fn assess_unrepaired(
     recovery: &RecoveryResult,
     options: &RecoveryOptions,
     progress: &mut dyn FnMut(Progress),
-) -> Result<(Plan, Fingerprint), SimulationError> {
+) -> Result<(Plan, Fingerprints), SimulationError> {
     let outcome = &*options.input_for_advice(&recovery.outcome);
     let rules = destruction_rules(store, recovery, options)?;
-    let mut fingerprint = Fingerprint::default();
+    let mut fingerprints = Fingerprints::default();
     let visit = &mut |loss: Loss| {
         if rules.erases(&loss) {
-            fingerprint.add_loss(&loss);
+            fingerprints.destroyed.add_loss(&loss);
+        } else if rules.hides(&loss) {
+            fingerprints.hidden.add_loss(&loss);
         }
     };
     let scope = AssessmentScope::default();
@@ -51,6 +53,10 @@ pub(crate) fn assess_unrepaired(
         (plan, rules.deletions.clone())
     };
     for deletion in deletions {
+        let fingerprint = match deletion.destroyed.hidden_messages {
+            0 => &mut fingerprints.destroyed,
+            _ => &mut fingerprints.hidden,
+        };
         fingerprint.add(deletion.log.as_str(), &deletion.offsets);
     }
     let mut plans = [plan];
@@ -58,11 +64,11 @@ pub(crate) fn assess_unrepaired(
     name_damage(store, options, outcome, &mut all)?;
     let [mut plan] = plans;
     plan.problems = Some(all);
-    Ok((plan, fingerprint))
+    Ok((plan, fingerprints))
 }
 
-/// Returns true if recovery or retention removes more than a torn write, or if any file shows that
-/// a log lacks data.
+/// Returns true if recovery or retention removes more than a torn write, if any file shows that
+/// a log or a queue lacks data, or if the disk is full.
 fn may_lose_data(
     store: &Store,
     recovery: &RecoveryResult,
@@ -85,6 +91,7 @@ fn may_lose_data(
         || outcome.partitions.iter().any(ends_below_watermark)
         || (options.at.and_then(forecast)).is_some_and(|it| it.log_files_deleted() > 0)
         || analyzer.map_or(Ok(false), |it| {
-            it.may_lack_log_end(store, recovery, options)
+            Ok(it.may_lack_log_end(store, recovery, options)?
+                || it.may_fail_silently(store, recovery)?)
         })?)
 }

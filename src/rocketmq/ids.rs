@@ -7,6 +7,7 @@ pub(crate) const REPAIR_ABORT_THERE: &str = "abort-there";
 pub(crate) const REPAIR_AS_FILES_ARE: &str = "as-files-are";
 pub(crate) const REPAIR_BRIDGE: &str = "bridge";
 pub(crate) const REPAIR_CHECKPOINT_AWAY: &str = "checkpoint-away";
+pub(crate) const REPAIR_CHECKPOINT_BACK: &str = "checkpoint-back";
 pub(crate) const REPAIR_COMMIT_LOG_RESTORED: &str = "commit-log-restored";
 pub(crate) const REPAIR_COPY_OFF: &str = "copy-off";
 pub(crate) const REPAIR_COPY_UNREAD: &str = "copy-unread";

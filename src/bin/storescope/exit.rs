@@ -2,6 +2,7 @@
 
 use super::terminal::{self, EXIT_FAILED, print_error};
 use std::process::{self, ExitCode};
+use std::sync::Barrier;
 use std::{io, thread};
 use storescope::advice::Status;
 use storescope::types::SimulationError;
@@ -43,12 +44,22 @@ pub fn usage_error(error: &str) -> ExitCode {
     ExitCode::from(EXIT_FAILED)
 }
 
+/// Hands each line from the parent to [`await_parent`].
+static PARENT_HAS_ANSWERED: Barrier = Barrier::new(2);
+
+/// Waits until the parent of [`exit_with_parent`] writes a line.
+pub fn await_parent() {
+    PARENT_HAS_ANSWERED.wait();
+}
+
 /// Ends this child process when its parent ends, even if it is waiting for a file by then. The
-/// parent must hold a pipe to its standard input, and never write to it.
+/// parent must hold a pipe to its standard input, and write only to answer [`await_parent`].
 pub fn exit_with_parent() {
     thread::spawn(|| {
         // An error means the same as the end of the input.
-        let _ = io::copy(&mut io::stdin(), &mut io::sink());
+        for _ in io::stdin().lines().map_while(Result::ok) {
+            PARENT_HAS_ANSWERED.wait();
+        }
         process::exit(EXIT_FAILED.into());
     });
 }

@@ -28,6 +28,7 @@ pub const OUTPUT: &str = "output";
 pub const PLAN: &str = "plan";
 pub const PORT: &str = "port";
 pub const READER: &str = "reader";
+pub const REPAIR: &str = "repair";
 pub const REMOTE_PROGRAM: &str = "remote-program";
 pub const REPLICAS: &str = "replicas";
 pub const REVERT: &str = "revert";

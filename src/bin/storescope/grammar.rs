@@ -164,9 +164,10 @@ promised or needs attention; 3 the store was not changed, because of a refusal o
     CommandSpec {
         command: Command::Guard,
         name: "guard",
-        about: "Run the broker's command, unless its startup would destroy intact data",
+        about: "Run the broker's command, unless its startup would lose intact data for good",
         paths: "[PATH]...",
         options: &[
+            flags::REPAIR,
             flags::SAVE,
             flags::CHECK_REPLICAS,
             flags::TIMEOUT,
@@ -178,7 +179,7 @@ promised or needs attention; 3 the store was not changed, because of a refusal o
         details: "\
 Examples:
   storescope guard -- bin/kafka-server-start.sh config/server.properties
-  storescope guard --save /var/log/storescope --check-replicas ./check.sh -- bin/mqbroker -c broker.conf
+  storescope guard --repair /var/lib/undo --check-replicas ./check.sh -- bin/mqbroker -c broker.conf
 
 The settings, the directories and the version come from COMMAND, unless options give them. If the
 analysis fails or times out, the broker starts after a warning.
@@ -383,7 +384,7 @@ Examples:
 ];
 
 /// Each option's name, the name of its value if it takes one, and its help.
-pub const OPTIONS: [(&str, Option<&str>, &str); 46] = [
+pub const OPTIONS: [(&str, Option<&str>, &str); 47] = [
     (
         flags::VERBOSE,
         None,
@@ -510,6 +511,11 @@ pub const OPTIONS: [(&str, Option<&str>, &str); 46] = [
         flags::PORT,
         Some("N"),
         "The port to listen on [default: any free port]",
+    ),
+    (
+        flags::REPAIR,
+        Some("DIR"),
+        "Apply a RocketMQ repair that loses nothing, with an undo file in this folder",
     ),
     (
         flags::SAVE,

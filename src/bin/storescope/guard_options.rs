@@ -15,6 +15,8 @@ const DEFAULT_TIMEOUT: Duration = Duration::from_secs(60);
 #[derive(Clone, Default)]
 pub struct GuardOptions {
     pub save_folder: Option<PathBuf>,
+    /// The folder for undo files. Without it, the store is never written.
+    pub repair_folder: Option<PathBuf>,
     pub timeout: Duration,
     pub accepted: AcceptedLosses,
     /// The shell command that succeeds once another node leads.
@@ -38,6 +40,7 @@ impl GuardOptions {
         let tokens = given_tokens.chain(variable.split_whitespace().map(str::to_owned));
         Ok(Self {
             save_folder: last(flags::SAVE).map(PathBuf::from),
+            repair_folder: last(flags::REPAIR).map(parse_repair_folder).transpose()?,
             timeout: last(flags::TIMEOUT).map_or(Ok(DEFAULT_TIMEOUT), parse_timeout)?,
             accepted: AcceptedLosses {
                 max_messages: last(flags::MAX_LOSS).map_or(Ok(0), parse_max_loss)?,
@@ -55,6 +58,13 @@ pub fn parse_timeout(text: &str) -> Result<Duration, String> {
     let seconds = text.parse().ok().filter(|seconds| *seconds > 0.0);
     let timeout = seconds.and_then(|seconds| Duration::try_from_secs_f64(seconds).ok());
     timeout.ok_or_else(|| format!("--timeout takes a positive number of seconds, and got {text}"))
+}
+
+fn parse_repair_folder(text: &str) -> Result<PathBuf, String> {
+    match text {
+        "" => Err("--repair takes a path that is not empty".to_owned()),
+        _ => Ok(text.into()),
+    }
 }
 
 fn parse_max_loss(text: &str) -> Result<u64, String> {

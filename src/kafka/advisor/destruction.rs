@@ -29,6 +29,7 @@ pub(super) fn rules(outcome: &Outcome, loaded: &LoadedBroker) -> DestructionRule
         deleted_logs: logs.filter(is_deleted).map(|log| log.dir.clone()).collect(),
         renames_deleted_logs: loaded.policy.knows_stray,
         remains_from: None,
+        displaced_from: None,
         offsets_topic: Some(layout::GROUPS_TOPIC),
         deletions: (truncated_metadata(outcome).into_iter())
             .filter(|_| !loaded.has_other_controllers)

@@ -109,6 +109,14 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
         Ok(rules.unwrap_or_default())
     }
 
+    fn may_fail_silently(
+        &self,
+        store: &Store,
+        started: &RecoveryResult,
+    ) -> Result<bool, ReadError> {
+        Ok(premises::no_space_finding(store, &started.outcome).is_some())
+    }
+
     fn assess_premises(
         &self,
         store: &Store,

@@ -1,4 +1,4 @@
-//! The intact data that a startup truncates or deletes, and that nothing brings back.
+//! The intact data that a startup truncates, deletes or hides, and that nothing brings back.
 //!
 //! Intact data is precious unless a rule in [`DestructionRules`] says why not.
 
@@ -10,8 +10,7 @@ use crate::store::StorePath;
 use sha2::{Digest, Sha256};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// What a startup destroys. Data that is already damaged or missing does not count, and neither
-/// does data that stays on disk without being served.
+/// What a startup destroys. Data that is already damaged or missing does not count.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Destruction {
     pub user_messages: u64,
@@ -21,6 +20,7 @@ pub struct Destruction {
     pub metadata_records: u64,
     /// The broker's other records by their topic, such as the state of transactions.
     pub internal_records: BTreeMap<String, u64>,
+    pub(crate) hidden_messages: u64,
     /// The records that an earlier startup has truncated already. They are not destroyed again.
     pub(crate) remains: u64,
     /// True if some of the records stay on disk, in partitions that the broker renames.
@@ -29,7 +29,21 @@ pub struct Destruction {
 }
 
 impl Destruction {
-    /// Returns true if nothing is destroyed.
+    /// Returns the cost of a startup that only hides this many user messages.
+    pub(crate) fn hiding(hidden_messages: u64) -> Self {
+        Self {
+            hidden_messages,
+            ..Self::default()
+        }
+    }
+
+    /// Returns the number of intact user messages that stay on disk without being served. New ones
+    /// take their offsets, so a later repair cannot bring them all back.
+    pub fn hidden_messages(&self) -> u64 {
+        self.hidden_messages
+    }
+
+    /// Returns true if nothing is destroyed. Messages may still be [hidden](Self::hidden_messages).
     pub fn is_empty(&self) -> bool {
         self.user_messages == 0
             && self.committed_offsets == 0
@@ -52,6 +66,7 @@ impl Destruction {
         add_to(&mut self.user_messages, other.user_messages);
         add_to(&mut self.committed_offsets, other.committed_offsets);
         add_to(&mut self.metadata_records, other.metadata_records);
+        add_to(&mut self.hidden_messages, other.hidden_messages);
         add_to(&mut self.remains, other.remains);
         self.is_set_aside |= other.is_set_aside;
         for (topic, records) in &other.internal_records {
@@ -86,10 +101,13 @@ pub struct DestructionRules {
     pub(crate) remains_from: Option<i64>,
     /// The topic that holds the committed offsets, if one does.
     pub(crate) offsets_topic: Option<&'static str>,
+    /// The offset from which new messages displace those that a queue lacks, by the queue's name.
+    /// It is 0 for an unlisted queue. There is no map if this node assigns no queue offsets.
+    pub(crate) displaced_from: Option<BTreeMap<String, i64>>,
     pub(crate) deletions: Vec<Deletion>,
 }
 
-/// Intact records that the broker deletes, and that have no row among the losses.
+/// Intact records that the broker deletes or hides, and that have no row among the losses.
 #[derive(Clone, Debug)]
 #[doc(hidden)]
 pub struct Deletion {
@@ -112,6 +130,17 @@ impl DestructionRules {
             && (loss.fate == LossFate::Cut || is_in_deleted_log())
     }
 
+    /// Returns true if `loss` is intact, and new messages will take its place in its queue.
+    pub(crate) fn hides(&self, loss: &Loss) -> bool {
+        let is_displaced = |queues: &BTreeMap<String, i64>| {
+            loss.slot.offset() >= queues.get(&loss.queue_name()).copied().unwrap_or(0)
+        };
+        loss.fate == LossFate::Unreachable
+            && loss.readable
+            && !loss.refetched
+            && self.displaced_from.as_ref().is_some_and(is_displaced)
+    }
+
     fn is_remains(&self, loss: &Loss) -> bool {
         let offsets = self.remains_from.zip(loss.physical_offset);
         offsets.is_some_and(|(remains, offset)| offset >= remains)
@@ -124,6 +153,9 @@ impl DestructionRules {
             self.renames_deleted_logs && loss.fate != LossFate::Cut && self.erases(loss);
         match loss.kind {
             _ if self.is_remains(loss) => add_to(&mut destroyed.remains, records),
+            _ if self.hides(loss) && loss.is_user_message() => {
+                destroyed.add(&Destruction::hiding(records));
+            }
             _ if !self.erases(loss) => {}
             _ if self.offsets_topic == Some(loss.topic.as_str()) => {
                 add_to(&mut destroyed.committed_offsets, records);
@@ -133,6 +165,14 @@ impl DestructionRules {
             _ => destroyed.add_internal(&loss.topic, records),
         }
     }
+}
+
+/// Identifies what a startup destroys, and apart from that what it hides. Released tokens cover
+/// only the former.
+#[derive(Clone, Default)]
+pub(crate) struct Fingerprints {
+    pub destroyed: Fingerprint,
+    pub hidden: Fingerprint,
 }
 
 /// Identifies a loss. Operators keep its token in their settings, so the bytes that are hashed must

@@ -56,6 +56,8 @@ struct LossTotals {
     unserved: Option<UnservedMessages>,
     /// The queues that lack the entry of an intact message.
     incomplete_queues: BTreeSet<QueueKey>,
+    /// The log offset and the store time of the first such message.
+    first_unqueued: Option<(i64, i64)>,
 }
 
 impl LossTotals {
@@ -80,6 +82,8 @@ impl LossTotals {
             (LossFate::Damaged, topics::TIMER) => self.damaged_timers.push(loss.slot.offset()),
             (LossFate::Damaged, topics::SCHEDULE) => self.damaged_delays.push(loss.slot),
             (LossFate::Unreachable, topic) => {
+                let own = loss.physical_offset.zip(loss.store_timestamp);
+                self.first_unqueued = self.first_unqueued.into_iter().chain(own).min();
                 self.incomplete_queues.insert(QueueKey {
                     topic: topic.to_owned(),
                     id: loss.slot.queue_number(),
@@ -255,6 +259,7 @@ impl<'s> ImpactAnalysis<'s> {
                 .collect(),
             prefers_restore: self.prefers_restore(),
             ineffective_repairs: self.ineffective_repairs(),
+            narrower_repair: self.earlier_checkpoint()?,
             notes: replication_note
                 .into_iter()
                 .chain(self.resets.note)
@@ -558,6 +563,15 @@ impl<'s> ImpactAnalysis<'s> {
             .is_some_and(|memory| memory.scans_from_first_file);
         let uses_confirm_offset = self.settings.duplication_enable || self.settings.controller_mode;
         Vec::from_iter((scans_all && !uses_confirm_offset).then_some(ids::REPAIR_CHECKPOINT_AWAY))
+    }
+
+    /// Returns the alternative to deleting `checkpoint`, which makes recovery scan the entire log.
+    fn earlier_checkpoint(&self) -> Result<Option<(&'static str, Repair)>, ReadError> {
+        let Some((offset, store_time)) = self.losses.first_unqueued else {
+            return Ok(None);
+        };
+        let repair = repairs::move_checkpoint_back(self.startup.edited, offset, store_time)?;
+        Ok(repair.map(|repair| (ids::REPAIR_CHECKPOINT_AWAY, repair)))
     }
 
     /// Returns true if restoring files from a replica is better than a local repair.

@@ -6,6 +6,7 @@ mod deleted_topics;
 mod impact;
 mod log_end;
 mod premises;
+mod queue_gaps;
 mod served;
 mod unaffected;
 mod witnesses;
@@ -32,6 +33,7 @@ use crate::model::result::destruction::DestructionRules;
 use crate::model::result::effects::ReplicationRole;
 use crate::model::result::losses::{Loss, LossFate};
 use crate::model::result::plan::Repair;
+use crate::model::retention::RetentionForecast;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -67,12 +69,16 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
     fn destruction_rules(
         &self,
         store: &Store,
-        _started: &RecoveryResult,
+        started: &RecoveryResult,
         options: &RecoveryOptions,
     ) -> Result<DestructionRules, ReadError> {
-        let role = replication::replication_role(store, options, &settings_of(store, options));
+        let settings = settings_of(store, options);
+        let role = replication::replication_role(store, options, &settings);
+        // A slave takes each queue offset from its master, so its queues can be rebuilt later.
+        let is_slave = replication::is_fixed_slave(store, options, &settings);
         Ok(DestructionRules {
             roles: [(StorePath::new(""), role)].into(),
+            displaced_from: queue_gaps::displaced_offsets(started).filter(|_| !is_slave),
             ..DestructionRules::default()
         })
     }
@@ -84,6 +90,19 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
         _options: &RecoveryOptions,
     ) -> Result<bool, ReadError> {
         log_end::is_contradicted(store, started)
+    }
+
+    fn may_fail_silently(
+        &self,
+        store: &Store,
+        started: &RecoveryResult,
+    ) -> Result<bool, ReadError> {
+        let write_limit = premises::write_limit_finding(store, &RetentionForecast::default());
+        Ok(write_limit.is_some() || queue_gaps::may_lack_entries(started)?)
+    }
+
+    fn unattended_repairs(&self, plan: &[Repair]) -> Option<Vec<Repair>> {
+        repairs::unattended_repairs(plan)
     }
 
     fn assess_premises(

@@ -6,6 +6,7 @@
 //! replica is not a repair in this sense.
 
 mod bridge;
+mod checkpoint;
 mod committed_offsets;
 mod dledger;
 mod filler;
@@ -18,12 +19,15 @@ mod record;
 mod refetch;
 mod required;
 mod settings;
+mod unattended;
 
 pub(crate) use bridge::BRIDGE;
+pub(crate) use checkpoint::move_checkpoint_back;
 pub(crate) use committed_offsets::lower_committed_offsets;
 pub(crate) use kept_queues::keep_irreplaceable_queues;
 pub use required::required_repair;
 pub(crate) use settings::fit_settings;
+pub(crate) use unattended::unattended_repairs;
 
 use super::format::layout;
 use super::open::replication;

@@ -85,7 +85,7 @@ fn kafka_is_held_before_it_deletes_records() {
     );
     // The real broker deleted 299 unexpired records because of the zeroed time index.
     assert!(assert_held(&aged("kafka-timeindex", 0), "").contains("intact messages"));
-    assert_starts(&aged("kafka-timeindex", 400), "");
+    assert_warns(&aged("kafka-timeindex", 400), "");
 }
 
 #[test]
@@ -113,18 +113,18 @@ fn only_the_last_copy_is_held() {
 
 #[test]
 fn a_torn_tail_a_failure_and_an_earlier_truncation_are_not_held() {
-    assert_starts(&incident("kafka-torn-tails"), "");
+    assert!(assert_warns(&incident("kafka-torn-tails"), "").contains("would get stuck"));
     assert!(
-        assert_starts(&incident("rocketmq-timermetrics-torn-stops-start"), "")
-            .contains("will fail")
+        assert_warns(&incident("rocketmq-timermetrics-torn-stops-start"), "")
+            .contains("timermetrics")
     );
     assert_starts(&incident("rocketmq-restarted-after-zeroed-page"), "");
 }
 
 #[test]
-fn a_long_outage_is_not_held_but_the_line_names_the_advice() {
+fn a_long_outage_is_not_held_but_a_warning_names_the_advice() {
     for name in ["kafka-retention", "rocketmq-abandoned-group"] {
-        let line = assert_starts(&aged(name, 30), "");
+        let line = assert_warns(&aged(name, 30), "");
         assert!(line.contains("would advise configure"), "{line}");
     }
 }
@@ -205,6 +205,25 @@ fn the_records_of_any_internal_topic_are_held_whatever_the_limit() {
 fn a_full_disk_that_forces_deletion_is_a_warning() {
     let log = assert_warns(&site("rocketmq-full-disk-unread"), "--disk-usage 100");
     assert!(log.contains("100% full"), "{log}");
+}
+
+/// The real broker ran out of memory, and 47 timed messages were not delivered.
+#[test]
+fn a_timer_that_will_loop_is_a_warning() {
+    let log = assert_warns(&operation("rocketmq-timer-loop", ""), "");
+    assert!(log.contains("timerwheel"), "{log}");
+}
+
+/// The real Kafka exits, and RocketMQ rejects every message.
+#[test]
+fn a_disk_without_room_for_the_broker_is_a_warning() {
+    for store in [
+        operation("kafka-full-disk", ""),
+        incident("rocketmq-4.9.7-killed"),
+    ] {
+        let log = assert_warns(&store, "--disk-usage 100");
+        assert!(log.contains("would advise configure"), "{log}");
+    }
 }
 
 #[test]

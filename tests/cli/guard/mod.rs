@@ -1,13 +1,15 @@
 //! `guard` holds back a startup that would destroy intact data, and no other.
 
 mod decision;
+mod hidden_messages;
 mod lost_metadata;
 mod other_nodes;
 mod process;
 mod property;
+mod repair;
 mod target;
 
-use crate::support::incidents::{incident, zero_middle_page};
+use crate::support::incidents::{incident, operation, zero_middle_page};
 use crate::support::scratch::{STARTUP_TIME, Scratch};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -79,7 +81,9 @@ fn assert_held(store: &Scratch, flags: &str) -> String {
 #[track_caller]
 fn assert_warns(store: &Scratch, flags: &str) -> String {
     let (status, log) = guard(store, flags);
-    let is_honest = log.contains("\nwarning: ") && !log.contains("no intact data");
+    let is_honest = log.contains("\nwarning: ")
+        && !log.contains("no intact data")
+        && !log.contains("Do not start");
     assert!(status == STARTED && is_honest, "{status}: {log}");
     log
 }
@@ -91,6 +95,12 @@ fn token_in(log: &str) -> String {
 
 fn damaged() -> Scratch {
     zero_middle_page(incident("rocketmq-4.9.7-killed")).with("--broker rocketmq-4.9.7")
+}
+
+/// After this power cut, the real broker hid 598 messages and skipped 58 of 94 new ones.
+/// A repair before the startup lost none, and one after it lost 106.
+fn queue_gap() -> Scratch {
+    operation("rocketmq-queue-gap", "")
 }
 
 /// A store of a few kilobytes with one flipped bit, after which 4 intact messages are truncated.

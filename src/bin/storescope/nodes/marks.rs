@@ -1,4 +1,4 @@
-//! The two files that a repair of all nodes leaves for `guard`. The brokers ignore them.
+//! The two files that a repair leaves for `guard`. The brokers ignore them.
 
 use crate::clock::now_ms;
 use sha2::{Digest, Sha256};
@@ -7,11 +7,13 @@ use std::path::{Path, PathBuf};
 use storescope::decode::hex;
 use storescope::store::{ReadError, Store, StorePath};
 
-/// It exists from before the first change until all nodes are verified, and names the undo file.
+/// It exists from before the first change until the result is verified, and names the undo file.
 pub const INTERRUPTED: &str = ".storescope-repair";
 /// It says that no other node has what this one lacks, and holds the [`fingerprint`] of the files
 /// for which that is true.
 pub const EQUAL: &str = ".storescope-equal";
+/// The last line of the mark if `guard --repair` has set it, and not a repair of all nodes.
+pub const UNATTENDED: &str = "unattended";
 
 pub fn is_interrupted(store: &Store) -> bool {
     store.get(&StorePath::new(INTERRUPTED)).is_some()
@@ -28,6 +30,7 @@ pub struct InterruptedRepair {
     pub undo_file: String,
     /// It lets `guard` start the node after this interruption, and after no later one.
     pub token: String,
+    pub is_unattended: bool,
 }
 
 /// Reads the mark of an interrupted repair in one of these directories.
@@ -39,6 +42,7 @@ pub fn interrupted_repair(directories: &[PathBuf]) -> Option<InterruptedRepair> 
     Some(InterruptedRepair {
         undo_file: content.lines().next().unwrap_or_default().to_owned(),
         token: hex(&Sha256::digest(&content)[..6]),
+        is_unattended: content.lines().last() == Some(UNATTENDED),
     })
 }
 

@@ -54,12 +54,13 @@ pub struct Repair<'a> {
 }
 
 impl Repair<'_> {
-    /// Takes the broker's locks, writes a new undo file, and then changes the store. It fails first
-    /// if the store is not writable, has changed since the analysis, or lacks the space.
+    #[cfg(all(test, target_os = "linux"))]
     pub fn run(&self, disk: &mut dyn Disk, undo_path: &Path) -> Result<UndoFile> {
         self.run_in_stages(disk, undo_path, &mut |_, _| Ok(()))
     }
 
+    /// Takes the broker's locks, writes a new undo file, and then changes the store. It fails first
+    /// if the store is not writable, has changed since the analysis, or lacks the space.
     pub fn run_in_stages(
         &self,
         disk: &mut dyn Disk,

@@ -1,4 +1,4 @@
-//! Writes the files beside a repair of all nodes: the marks in a store, and the undo folder.
+//! Writes the files beside a repair of all nodes or by `guard`: the marks, and the undo folder.
 
 use super::StoreLocation;
 use super::changes::Changes;

@@ -1,8 +1,9 @@
 //! The child process of `guard`. It reports its decision before it does any slower work.
 
 use super::message::{Wording, paths_of};
-use super::{Hold, Report, saved, target};
+use super::{Report, repair, saved, target};
 use crate::args::Args;
+use crate::commands::repair::unattended::Repairer;
 use crate::nodes::marks;
 use crate::terminal::EXIT_FAILED;
 use crate::{failed_reads, input, paths};
@@ -20,9 +21,24 @@ use storescope::{Analysis, GuardAnalysis};
 /// Names the log of a broker whose settings lack its name.
 const UNNAMED_COMMIT_LOG: &str = "commitlog";
 
+/// How one check of the store has ended.
+#[derive(PartialEq, Eq)]
+enum Round {
+    Decided,
+    /// The store may have changed, so it must be checked again.
+    Repaired,
+}
+
 /// Checks the store. This ends the process, because the parent prints every note.
 pub fn run(args: &Args) -> ! {
-    if let Err(reason) = check(args.clone()) {
+    let mut result = check(args.clone());
+    if result == Ok(Round::Repaired) {
+        let mut read_only = args.clone();
+        read_only.guard.repair_folder = None;
+        read_only.guard.save_folder = None;
+        result = check(read_only);
+    }
+    if let Err(reason) = result {
         send(&Report::Failure(reason));
     }
     process::exit(0)
@@ -34,7 +50,7 @@ pub fn reject_arguments(reason: String) -> ! {
     process::exit(0)
 }
 
-fn send(report: &Report) {
+pub(super) fn send(report: &Report) {
     let mut output = io::stdout().lock();
     let written = serde_json::to_writer(&mut output, report).map_err(io::Error::from);
     if written.and_then(|()| writeln!(output)).is_err() {
@@ -42,17 +58,19 @@ fn send(report: &Report) {
     }
 }
 
-fn check(mut args: Args) -> Result<(), String> {
+fn check(mut args: Args) -> Result<Round, String> {
     let language = args.language;
     let doubts = target::complete(&mut args)?;
     let has_doubts = !doubts.is_empty();
     doubts.into_iter().for_each(|it| send(&Report::Doubt(it)));
     let paths = paths_of(&args).join(", ");
     // This comes first, because a half-repaired store may fail its analysis.
-    if holds_interrupted_repair(&args, &args.paths) {
-        return Ok(());
+    if let Some(round) = settle_interrupted_repair(&args, &args.paths) {
+        return Ok(round);
     }
-    let Some(mut analysis) = open_unless_new(&mut args)? else {
+    let undo_folder = args.guard.repair_folder.as_ref();
+    let repairer = undo_folder.map(|folder| Repairer::before_analysis(&args, folder));
+    let Some(analysis) = open_unless_new(&mut args)? else {
         let key = match has_doubts {
             true => keys::GUARD_NOTHING_READ,
             false => keys::GUARD_NEW,
@@ -60,20 +78,28 @@ fn check(mut args: Args) -> Result<(), String> {
         send(&Report::Start(
             language.plain(key, &facts! { paths = paths }),
         ));
-        return Ok(());
+        return Ok(Round::Decided);
     };
-    if holds_interrupted_repair(
-        &args,
-        marks::interrupted_folder(analysis.store()).as_slice(),
-    ) {
-        return Ok(());
+    let marked = marks::interrupted_folder(analysis.store());
+    match settle_interrupted_repair(&args, marked.as_slice()) {
+        Some(round) => Ok(round),
+        None => decide(&args, analysis, has_doubts, repairer),
     }
+}
+
+/// Reports the decision, and then does the slower work: the advice, the capsule and the repair.
+fn decide(
+    args: &Args,
+    mut analysis: Analysis,
+    has_doubts: bool,
+    repairer: Option<Repairer>,
+) -> Result<Round, String> {
     if args.guard.save_folder.is_none() {
         analysis.expect_single_recovery();
     }
     let quick = analysis.guard();
     let outcome = quick.startup(&mut drop).map_err(text_of)?;
-    require_result(&args, &analysis, outcome)?;
+    require_result(args, &analysis, outcome)?;
     let mut verdict = quick.verdict(&mut drop).map_err(text_of)?;
     // A mark that cannot be read releases no hold. The store records that error.
     if marks::is_equal_to_other_nodes(analysis.store()) == Ok(true) {
@@ -81,10 +107,10 @@ fn check(mut args: Args) -> Result<(), String> {
         verdict.awaited_logs.clear();
     }
     let wording = Wording {
-        args: &args,
+        args,
         outcome,
         verdict: &verdict,
-        awaited_logs: awaited_logs(&args, &analysis, outcome, &verdict),
+        awaited_logs: awaited_logs(args, &analysis, outcome, &verdict),
     };
     let decision = verdict.decide(&args.guard.accepted);
     let is_held = decision == GuardDecision::Hold;
@@ -94,47 +120,57 @@ fn check(mut args: Args) -> Result<(), String> {
     } else {
         report_condition(&wording, &analysis);
         // A file that could not be read may hide a truncation.
-        failed_reads::require_none(analysis.store(), language)?;
+        failed_reads::require_none(analysis.store(), args.language)?;
         report_start(&wording, decision, has_doubts, &quick, &analysis)
     };
-    if let Err(reason) = advised {
+    let saved = save_capsule(args, &quick, &mut analysis, is_held);
+    for reason in [advised, saved].into_iter().filter_map(Result::err) {
         send(&Report::Failure(reason));
     }
-    match &args.guard.save_folder {
-        Some(folder) if is_held || quick.has_crashed().map_err(text_of)? => {
-            let capsule =
-                saved::save_once(&args, &quick, &mut analysis, folder, is_held).map_err(|why| {
-                    let path = folder.display().to_string();
-                    language.plain(keys::GUARD_NOT_SAVED, &facts! { path = path, why = why })
-                })?;
-            if is_held {
-                let facts = facts! { path = capsule.display().to_string() };
-                send(&Report::Details(vec![
-                    language.plain(keys::GUARD_SAVED, &facts),
-                ]));
-            }
-            Ok(())
-        }
-        _ => Ok(()),
+    let Some(repairer) = repairer.filter(|_| is_held || verdict.needs_diagnosis()) else {
+        return Ok(Round::Decided);
+    };
+    if !repair::apply_advised(args, &analysis, &verdict, repairer)? {
+        return Ok(Round::Decided);
     }
+    // The repaired files may no longer show that the log has lost its end.
+    report_condition(&wording, &analysis);
+    report_doubts(&wording);
+    Ok(Round::Repaired)
 }
 
-/// Holds the startup if a repair of all nodes has begun in one of `directories` and has not
-/// finished.
-fn holds_interrupted_repair(args: &Args, directories: &[PathBuf]) -> bool {
-    let Some(mark) = marks::interrupted_repair(directories) else {
-        return false;
+fn save_capsule(
+    args: &Args,
+    quick: &GuardAnalysis,
+    analysis: &mut Analysis,
+    is_held: bool,
+) -> Result<(), String> {
+    let language = args.language;
+    let folder = match &args.guard.save_folder {
+        Some(folder) if is_held || quick.has_crashed().map_err(text_of)? => folder,
+        _ => return Ok(()),
     };
-    let is_held = !args.guard.accepted.tokens.contains(&mark.token);
+    let capsule = saved::save_once(args, quick, analysis, folder, is_held).map_err(|why| {
+        let path = folder.display().to_string();
+        language.plain(keys::GUARD_NOT_SAVED, &facts! { path = path, why = why })
+    })?;
     if is_held {
-        let facts = facts! { path = mark.undo_file, token = mark.token };
-        let text = |key| args.language.plain(key, &facts);
-        send(&Report::Hold(Hold {
-            lines: vec![text(keys::ALL_NODES_HELD), text(keys::ALL_NODES_UNFINISHED)],
-            accept: text(keys::ALL_NODES_ACCEPT),
-        }));
+        let facts = facts! { path = capsule.display().to_string() };
+        send(&Report::Details(vec![
+            language.plain(keys::GUARD_SAVED, &facts),
+        ]));
     }
-    is_held
+    Ok(())
+}
+
+/// Returns `None` unless a repair has begun in one of `directories` and has not finished.
+fn settle_interrupted_repair(args: &Args, directories: &[PathBuf]) -> Option<Round> {
+    let mark = repair::find_interrupted(args, directories)?;
+    Some(if repair::hold_or_complete(args, &mark) {
+        Round::Repaired
+    } else {
+        Round::Decided
+    })
 }
 
 /// Opens the store, or returns `None` if it has no files. A directory that does not exist yet is
@@ -199,8 +235,17 @@ fn report_condition(wording: &Wording<'_>, analysis: &Analysis) {
     }
 }
 
-/// Reports that the broker may start. Retention by the settings never holds a startup, but the line
-/// names any advice against it.
+/// Returns true if there was any doubt to report.
+fn report_doubts(wording: &Wording<'_>) -> bool {
+    let doubts = wording.doubts();
+    let has_doubts = !doubts.is_empty();
+    doubts
+        .into_iter()
+        .for_each(|doubt| send(&Report::Doubt(doubt)));
+    has_doubts
+}
+
+/// Reports that the broker may start, and warns if `recover` would advise against that.
 fn report_start(
     wording: &Wording<'_>,
     decision: GuardDecision,
@@ -208,18 +253,23 @@ fn report_start(
     quick: &GuardAnalysis,
     analysis: &Analysis,
 ) -> Result<(), String> {
-    let doubts = wording.doubts();
-    let has_doubts = has_other_doubts || !doubts.is_empty();
-    doubts.into_iter().for_each(|it| send(&Report::Doubt(it)));
-    let is_plain = decision == GuardDecision::Harmless
-        && !has_doubts
-        && wording.verdict.awaited_logs.is_empty();
-    if is_plain && quick.deletes_expired_files().map_err(text_of)? {
-        send(&Report::Start(wording.start_with_retention_unassessed()));
-        send(&Report::Start(wording.start_with_retention(analysis)?));
-    } else {
-        send(&Report::Start(wording.start(decision, has_doubts)));
+    let has_doubts = report_doubts(wording) || has_other_doubts;
+    let expires = quick.deletes_expired_files().map_err(text_of)?;
+    let mut warnings = wording.outages();
+    // An accepted loss is itself a reason for `recover` to object.
+    if decision == GuardDecision::Harmless && (expires || wording.verdict.needs_diagnosis()) {
+        // These apply if the time runs out during the diagnosis.
+        send(&Report::Start(wording.start(decision, true, expires)));
+        send(&Report::Objections(warnings));
+        warnings = wording.objection(analysis)?.into_iter().collect();
     }
+    let has_warnings = has_doubts || !warnings.is_empty();
+    send(&Report::Start(wording.start(
+        decision,
+        has_warnings,
+        expires,
+    )));
+    send(&Report::Objections(warnings));
     Ok(())
 }
 

@@ -38,6 +38,7 @@ impl Wording<'_> {
         let broker = &self.outcome.broker;
         facts.extend(facts! {
             what = self.destroyed(),
+            hidden = self.verdict.destruction.hidden_messages(),
             logs = self.named_logs(),
             paths = paths_of(self.args).join(", "),
             release = format!("{} {}", broker.family, broker.release),
@@ -49,8 +50,12 @@ impl Wording<'_> {
             Some(_) => keys::GUARD_CHECKED,
             None => keys::GUARD_CHECKED_AS_INFERRED,
         };
-        let [first, second] = [key, checked].map(|key| self.args.language.sentence(key, &facts));
-        first.then(second).to_string()
+        let sentence = |key| self.args.language.sentence(key, &facts);
+        let mut line = sentence(key);
+        if self.verdict.destruction.hidden_messages() > 0 && !self.verdict.only_hides() {
+            line = line.then(sentence(keys::GUARD_ALSO_HIDES));
+        }
+        line.then(sentence(checked)).to_string()
     }
 
     /// Returns the reasons why the startup may destroy more than was counted.
@@ -65,17 +70,19 @@ impl Wording<'_> {
     }
 
     /// Returns the one line before the broker starts. It calls the startup harmless only if there
-    /// is no doubt about that.
-    pub fn start(&self, decision: GuardDecision, has_doubts: bool) -> String {
+    /// is no warning. `expires` is true if retention will delete files.
+    pub fn start(&self, decision: GuardDecision, has_warnings: bool, expires: bool) -> String {
         let (outcome, verdict) = (self.outcome, self.verdict);
         let key = match decision {
+            GuardDecision::Accepted if verdict.only_hides() => keys::GUARD_ACCEPTED_HIDDEN,
             GuardDecision::Accepted if verdict.destruction.is_empty() => keys::GUARD_ACCEPTED_TAIL,
             GuardDecision::Accepted if verdict.destruction.sets_partitions_aside() => {
                 keys::GUARD_ACCEPTED_STRAYS
             }
             GuardDecision::Accepted => keys::GUARD_ACCEPTED,
-            _ if has_doubts => keys::GUARD_DOUBTFUL,
+            _ if has_warnings => keys::GUARD_DOUBTFUL,
             _ if !verdict.awaited_logs.is_empty() => keys::GUARD_REFETCHES,
+            _ if expires => keys::GUARD_RETENTION,
             _ if outcome.is_limited() => keys::GUARD_LIMITED,
             _ if outcome.end.fails() => keys::GUARD_FAILS,
             _ if outcome.ledger.cut_readable.bytes > 0 => keys::GUARD_EXPENDABLE,
@@ -84,20 +91,29 @@ impl Wording<'_> {
         self.first_line(key, facts! {})
     }
 
-    /// Returns the line for a startup after which retention deletes files. It quotes the advice of
-    /// `recover`, unless that is to start.
-    pub fn start_with_retention(&self, analysis: &Analysis) -> Result<String, String> {
-        let summary = self.assess(analysis)?;
-        let facts =
-            facts! { action = summary.action.as_str(), advice = summary.headline.to_string() };
-        Ok(match summary.action {
-            AdvisedAction::Start => self.start_with_retention_unassessed(),
-            _ => self.first_line(keys::GUARD_ADVICE, facts),
-        })
+    /// Returns the reasons why the broker will hang, or cannot write.
+    pub fn outages(&self) -> Vec<String> {
+        let findings = self.verdict.outages();
+        findings
+            .map(|finding| self.args.language.finding(finding).to_string())
+            .collect()
     }
 
-    pub fn start_with_retention_unassessed(&self) -> String {
-        self.first_line(keys::GUARD_RETENTION, facts! {})
+    /// Returns the warning that `recover` advises a step before the startup, if it does.
+    pub fn objection(&self, analysis: &Analysis) -> Result<Option<String>, String> {
+        let summary = self.assess(analysis)?;
+        if matches!(
+            summary.action,
+            AdvisedAction::Start | AdvisedAction::Unknown
+        ) {
+            return Ok(None);
+        }
+        let reason = summary.reason().to_string();
+        let facts =
+            facts! { action = summary.action.as_str(), advice = reason.trim_start().to_owned() };
+        let mut parts = vec![self.plain(keys::GUARD_ADVICE, &facts)];
+        parts.extend(self.causes(&summary));
+        Ok(Some(parts.join(" ")))
     }
 
     /// Returns the sentence on which a startup without `--check-replicas` depends.
@@ -110,12 +126,13 @@ impl Wording<'_> {
         let lost = self.verdict.lost_on_master.map_or(0, |it| it.messages);
         let key = match (self.verdict.destruction.is_empty(), lost) {
             _ if self.verdict.destruction.sets_partitions_aside() => keys::GUARD_HELD_STRAYS,
+            _ if self.verdict.only_hides() => keys::GUARD_HELD_HIDDEN,
             (false, _) => keys::GUARD_HELD,
             (true, 0) => keys::GUARD_HELD_MASTER_UNCOUNTED,
             (true, _) => keys::GUARD_HELD_MASTER,
         };
         let mut accept = self.accept(&self.verdict.token());
-        if self.verdict.destruction.is_empty() {
+        if self.verdict.destruction.is_empty() && !self.verdict.only_hides() {
             let language = self.args.language;
             accept = format!("{} {accept}", language.text(keys::GUARD_ACCEPT_IF_REPAIRED));
         }

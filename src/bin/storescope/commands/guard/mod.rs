@@ -1,5 +1,5 @@
-//! The `guard` command runs before each startup of a broker, and holds back one that would destroy
-//! intact data. Otherwise it becomes the broker's command.
+//! The `guard` command runs before each startup of a broker, and holds back one that would lose
+//! intact data for good. Otherwise it becomes the broker's command.
 //!
 //! The store is analysed in a child process, so that a crash, exhausted memory or a hanging disk
 //! cannot keep the broker down. This process only waits for the child's reports.
@@ -10,12 +10,14 @@
 //! | `target` | Finds the store, its settings and its version. |
 //! | `checker` | Analyses the store in the child process. |
 //! | `message` | Words the decision. |
+//! | `repair` | Applies the repair of `--repair`, in the child process. |
 //! | `replica_check` | Runs the command of `--check-replicas`. |
 //! | `saved` | Keeps a bounded number of capsules in the `--save` folder. |
 
 mod broker_command;
 mod checker;
 mod message;
+mod repair;
 mod replica_check;
 mod saved;
 mod target;
@@ -30,7 +32,7 @@ use replica_check::ReplicaCheck;
 use serde::{Deserialize, Serialize};
 use signal_hook::consts::{SIGINT, SIGTERM};
 use std::ffi::OsString;
-use std::io::{self, BufRead, BufReader};
+use std::io::{self, BufRead, BufReader, Write};
 use std::process::{Child, Command, ExitCode, Stdio};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
@@ -54,12 +56,20 @@ enum Report {
     Condition(String),
     /// The broker must not start unless `--check-replicas` succeeds.
     AwaitLeader(AwaitedLeader),
-    /// The broker must not start. Nothing that follows changes that.
+    /// The broker must not start. Only a verified repair changes that.
     Hold(Hold),
-    /// More lines about a held startup.
+    /// More lines about the decision.
     Details(Vec<String>),
     /// The startup may destroy data that was not counted, for this reason.
     Doubt(String),
+    /// Why the broker should not start yet, although it may. This replaces the earlier reasons.
+    Objections(Vec<String>),
+    /// The child will change the store once it gets an answer, and must not be killed after that.
+    Writing,
+    /// The repair is verified, and these lines describe it. A new decision follows.
+    Repaired(Vec<String>),
+    /// Nothing more is written, and the earlier decision still applies.
+    RepairFailed,
     /// A step has failed for this reason. Before a decision, it prevents one.
     Failure(String),
 }
@@ -91,6 +101,11 @@ struct CheckResult<'a> {
     awaited: Option<(AwaitedLeader, JoinHandle<io::Result<bool>>)>,
     /// Present if the startup is held.
     accept_line: Option<String>,
+    /// The lines that wait, because a repair may still overturn the decision.
+    details: Vec<String>,
+    /// True while the store may be half repaired, and no hold says so.
+    is_writing: bool,
+    objections: Vec<String>,
     doubts: Vec<String>,
     failures: Vec<String>,
 }
@@ -102,17 +117,21 @@ pub fn run(args: &Args) -> ExitCode {
     }
     let mut result = CheckResult {
         args,
-        deadline: Instant::now() + args.guard.timeout.min(LONGEST_TIMEOUT),
+        deadline: deadline_from_now(args),
         start_line: None,
         condition: None,
         awaited: None,
         accept_line: None,
+        details: Vec::new(),
+        is_writing: false,
+        objections: Vec::new(),
         doubts: Vec::new(),
         failures: Vec::new(),
     };
     if let Err(reason) = supervise_checker(args, &mut result) {
         result.failures.push(reason);
     }
+    result.hold_if_half_repaired();
     result.await_leader();
     result.print();
     match args.guard.command.split_first() {
@@ -122,20 +141,53 @@ pub fn run(args: &Args) -> ExitCode {
     }
 }
 
+fn deadline_from_now(args: &Args) -> Instant {
+    Instant::now() + args.guard.timeout.min(LONGEST_TIMEOUT)
+}
+
 impl CheckResult<'_> {
-    /// A hold is printed at once, so that it is in the log even if this process is killed.
+    /// A final hold is printed at once, so that it is in the log even if this process is killed.
     fn add(&mut self, report: Report) {
         match report {
             Report::Start(line) => self.start_line = Some(line),
             Report::Condition(sentence) => self.condition = Some(sentence),
+            Report::AwaitLeader(_) if self.awaited.is_some() => {}
             Report::AwaitLeader(awaited) => self.start_replica_check(awaited),
             Report::Hold(Hold { lines, accept }) => {
                 (self.start_line, self.accept_line) = (None, Some(accept));
+                self.is_writing = false;
+                self.details.clear();
                 self.add(Report::Details(lines));
             }
+            Report::Details(lines) if self.args.guard.repair_folder.is_some() => {
+                self.details.extend(lines)
+            }
             Report::Details(lines) => lines.iter().for_each(|line| print_stderr_line(line)),
+            Report::Objections(reasons) => self.objections = reasons,
+            Report::Writing => self.is_writing = true,
+            Report::RepairFailed => self.is_writing = false,
+            Report::Repaired(lines) => {
+                lines.iter().for_each(|line| print_stderr_line(line));
+                (self.start_line, self.accept_line, self.is_writing) = (None, None, false);
+                self.details.clear();
+                self.objections.clear();
+                self.deadline = deadline_from_now(self.args);
+            }
+            Report::Doubt(reason) if self.doubts.contains(&reason) => {}
             Report::Doubt(reason) => self.doubts.push(reason),
             Report::Failure(reason) => self.failures.push(reason),
+        }
+    }
+
+    /// Holds the startup if the child has died while it was writing.
+    fn hold_if_half_repaired(&mut self) {
+        if self.is_writing {
+            let text = |key| self.args.language.plain(key, &facts! {});
+            let (lines, accept) = (
+                vec![text(keys::ALL_NODES_HELD)],
+                text(keys::GUARD_REPAIR_DIED),
+            );
+            self.add(Report::Hold(Hold { lines, accept }));
         }
     }
 
@@ -153,7 +205,8 @@ impl CheckResult<'_> {
     }
 
     fn await_leader(&mut self) {
-        let Some((awaited, thread)) = self.awaited.take() else {
+        let Some((awaited, thread)) = self.awaited.take().filter(|_| self.accept_line.is_none())
+        else {
             return;
         };
         match (thread.join()).unwrap_or_else(|_| Err(io::ErrorKind::Interrupted.into())) {
@@ -176,7 +229,8 @@ impl CheckResult<'_> {
         if !line.is_empty() {
             print_stderr_line(&line.join(" "));
         }
-        for doubt in &self.doubts {
+        self.details.iter().for_each(|line| print_stderr_line(line));
+        for doubt in self.objections.iter().chain(&self.doubts) {
             print_stderr_line(&format!("warning: {doubt}"));
         }
         let key = match self.accept_line.is_some() || self.start_line.is_some() {
@@ -202,7 +256,20 @@ fn supervise_checker(args: &Args, result: &mut CheckResult<'_>) -> Result<(), St
     exit_on_termination_signal().map_err(failed)?;
     let (mut child, reports) = spawn_checker(&args.guard).map_err(failed)?;
     loop {
-        match reports.recv_timeout(result.deadline.saturating_duration_since(Instant::now())) {
+        let patience = if result.is_writing {
+            LONGEST_TIMEOUT
+        } else {
+            result.deadline.saturating_duration_since(Instant::now())
+        };
+        match reports.recv_timeout(patience) {
+            Ok(Report::Writing) => {
+                result.add(Report::Writing);
+                child
+                    .stdin
+                    .iter_mut()
+                    .try_for_each(|input| writeln!(input))
+                    .map_err(failed)?;
+            }
             Ok(report) => result.add(report),
             Err(RecvTimeoutError::Disconnected) => break,
             Err(RecvTimeoutError::Timeout) => {
@@ -230,6 +297,8 @@ fn collect_last_reports(
     const PATIENCE: Duration = Duration::from_secs(2);
     loop {
         match reports.recv_timeout(PATIENCE) {
+            // The child has got no answer, and so has written nothing.
+            Ok(Report::Writing) => {}
             Ok(report) => result.add(report),
             Err(RecvTimeoutError::Timeout) => return,
             // The broker must not inherit a zombie. The status only repeats that it was killed.

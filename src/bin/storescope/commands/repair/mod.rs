@@ -12,6 +12,7 @@ mod report;
 mod result;
 mod settings;
 mod target;
+pub mod unattended;
 mod uncopied;
 
 use super::recovery::run_after_startup;
@@ -22,7 +23,7 @@ use crate::output_file::ensure_outside_stores;
 use crate::progress::{with_copy_progress, with_read_progress};
 use crate::repair_mode::Mode;
 use crate::store_writer::copy::{self, CopyProgress};
-use crate::store_writer::in_place::{self, Repair};
+use crate::store_writer::in_place::{self, Pause, Repair};
 use crate::store_writer::{self, Error, HostDisk, Listing, StoreLocation, UndoFile, shown};
 use crate::terminal::{EXIT_FAILED, discard_notes_after, note_count, queue_note};
 use choice::Choice;
@@ -108,7 +109,10 @@ fn repair_in_place(args: &Args, disk: &mut HostDisk, undo_path: &Path) -> Result
     ensure_outside_input(args, undo_path)?;
     let Some(undo) = open_earlier_undo_file(undo_path)? else {
         let listing = list_before_analysis(args)?;
-        return with_plan(args, |chosen| chosen.in_place(disk, &listing, undo_path));
+        return with_plan(args, |chosen| {
+            let written = chosen.in_place(disk, &listing, undo_path, &mut |_, _| Ok(()));
+            written.map(Ending::Written)
+        });
     };
     let earlier = EarlierRepair::locate(args, undo)?;
     if in_place::is_unrepaired(&earlier.location, &earlier.undo)? {
@@ -119,7 +123,7 @@ fn repair_in_place(args: &Args, disk: &mut HostDisk, undo_path: &Path) -> Result
         let facts = facts! { path = shown(undo_path), n = number };
         return Err(Error::new(keys::REPAIR_ERROR_OTHER_PLAN, facts));
     }
-    earlier.complete(args, disk)
+    earlier.complete(args, disk).map(Ending::Written)
 }
 
 /// Restores the store from an undo file.
@@ -137,6 +141,7 @@ fn revert(args: &Args, disk: &mut HostDisk, undo_path: &Path, is_forced: bool) -
         in_place::revert(disk, &location, &undo)?;
         None
     };
+    unattended::remove_mark(disk, &location, undo_path)?;
     let status = Report::new(args, &promise).print_reverted(&links, other_change);
     Ok(Ending::Printed(status))
 }
@@ -191,7 +196,7 @@ impl EarlierRepair {
         })
     }
 
-    fn complete(self, args: &Args, disk: &mut HostDisk) -> Result<Ending> {
+    fn complete(self, args: &Args, disk: &mut HostDisk) -> Result<Box<Written>> {
         let links = in_place::links(&self.location, &self.undo)?;
         in_place::complete(disk, &self.location, &self.undo)?;
         let place = WrittenTo::Store(Box::new(self.undo), links);
@@ -199,13 +204,13 @@ impl EarlierRepair {
     }
 }
 
-fn written(args: &Args, place: WrittenTo, promise: Promise) -> Ending {
-    Ending::Written(Box::new(Written {
+fn written(args: &Args, place: WrittenTo, promise: Promise) -> Box<Written> {
+    Box::new(Written {
         place,
         promise,
         options: args.startup_options(),
         other_nodes: None,
-    }))
+    })
 }
 
 /// Analyses the store, and runs `action` on the chosen plan if that changes any file.
@@ -288,10 +293,16 @@ impl Chosen<'_> {
             settings,
             is_from_archive: matches!(original, copy::Original::Archived(..)),
         };
-        Ok(written(self.args, place, self.promise))
+        Ok(Ending::Written(written(self.args, place, self.promise)))
     }
 
-    fn in_place(mut self, disk: &mut HostDisk, analysed: &Listing, undo: &Path) -> Result<Ending> {
+    fn in_place(
+        mut self,
+        disk: &mut HostDisk,
+        analysed: &Listing,
+        undo: &Path,
+        pause: Pause<'_>,
+    ) -> Result<Box<Written>> {
         self.choice.ensure_settled()?;
         let (location, plan) = (self.target.location_on_disk()?, self.choice.plan);
         self.promise.count_intact_messages(self.analysis)?;
@@ -311,7 +322,7 @@ impl Chosen<'_> {
                 .in_original_files(plan, discarded.map_err(Error::other)?)?,
             plan: &self.promise.to_json()?,
         };
-        let undo = repair.run(disk, undo)?;
+        let undo = repair.run_in_stages(disk, undo, pause)?;
         let links = in_place::links(location, &undo).map_err(Error::after_changes)?;
         let place = WrittenTo::Store(Box::new(undo), links);
         Ok(written(self.args, place, self.promise))
@@ -328,6 +339,8 @@ impl Chosen<'_> {
         }
         self.promise.count_intact_messages(self.analysis)?;
         let promise = self.promise;
-        EarlierRepair { promise, ..earlier }.complete(self.args, disk)
+        EarlierRepair { promise, ..earlier }
+            .complete(self.args, disk)
+            .map(Ending::Written)
     }
 }

@@ -1,0 +1,92 @@
+//! Decides whether `guard --repair` may apply the advised plan without an operator.
+
+use super::{Diagnosis, GuardVerdict};
+use crate::model::result::advice::AdvisedAction;
+use crate::model::result::effects::ReplicationRole;
+use crate::model::result::plan::{Plan, Repair};
+
+/// A longer recovery could outlast the supervisor's patience.
+const MAX_FURTHER_SCAN_BYTES: u64 = 4 << 30;
+
+/// The advised plan, as far as it needs no operator.
+#[doc(hidden)]
+#[non_exhaustive]
+pub struct UnattendedRepair {
+    /// Its index in [`Analysis::plans`](crate::Analysis::plans).
+    pub index: usize,
+    pub plan: Plan,
+}
+
+/// Why the advised plan needs an operator.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+#[non_exhaustive]
+pub enum RepairRefusal {
+    /// A slave may have what this node lacks, so the two must be compared first.
+    HasSlave,
+    NeedsSetting,
+    /// The plan changes files that are not derived from the log.
+    ChangesData,
+    LosesMessages,
+    /// Another step comes first, or a premise could change the advice.
+    Unsettled,
+    LongScan,
+}
+
+impl UnattendedRepair {
+    /// Returns `None` if no repair is advised. `unattended_part` is the broker's choice among the
+    /// repairs of a plan.
+    pub(crate) fn choose(
+        diagnosis: &Diagnosis,
+        plans: &[Plan],
+        verdict: &GuardVerdict,
+        unattended_part: impl FnOnce(&[Repair]) -> Option<Vec<Repair>>,
+    ) -> Option<Result<Self, RepairRefusal>> {
+        let index = diagnosis.advised_plan()?;
+        let advised = plans.get(index).filter(|plan| !plan.is_unrepaired())?;
+        let unrepaired = plans.iter().find(|plan| plan.is_unrepaired())?;
+        let remedies = unattended_part(&advised.remedies);
+
+        let mut roles = verdict
+            .plan
+            .problems
+            .iter()
+            .flatten()
+            .filter_map(|problem| problem.role);
+        let has_slave =
+            roles.any(|role| matches!(role, ReplicationRole::Source | ReplicationRole::Elected));
+        let needs_setting =
+            !advised.retention.is_empty() || advised.steps().any(|step| step.path().is_none());
+        // A plan can also avoid a truncation by making recovery overlook the damage.
+        let keeps_messages = verdict.destruction.is_empty()
+            && advised.is_served()
+            && advised
+                .expect
+                .losses
+                .is_some_and(|losses| losses.intact_lost_user_messages() == 0);
+        let is_settled = diagnosis.basis().depends_on().is_empty()
+            && matches!(
+                diagnosis.action(),
+                AdvisedAction::Start | AdvisedAction::Repair
+            );
+        let further_scan = advised
+            .expect
+            .bytes_read
+            .saturating_sub(unrepaired.expect.bytes_read);
+        Some(match remedies {
+            _ if needs_setting => Err(RepairRefusal::NeedsSetting),
+            None => Err(RepairRefusal::ChangesData),
+            _ if has_slave => Err(RepairRefusal::HasSlave),
+            _ if !keeps_messages => Err(RepairRefusal::LosesMessages),
+            _ if !is_settled => Err(RepairRefusal::Unsettled),
+            _ if further_scan > MAX_FURTHER_SCAN_BYTES => Err(RepairRefusal::LongScan),
+            Some(remedies) => Ok(Self {
+                index,
+                plan: Plan {
+                    remedies,
+                    ..advised.clone()
+                },
+            }),
+        })
+    }
+}

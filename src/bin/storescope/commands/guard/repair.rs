@@ -1,0 +1,122 @@
+//! Runs `--repair` in the child process, and deals with a repair that was interrupted.
+
+use super::checker::{send, text_of};
+use super::{Hold, Report};
+use crate::args::Args;
+use crate::commands::repair::unattended::{self, Repairer, revert_command};
+use crate::exit::await_parent;
+use crate::nodes::marks::{self, InterruptedRepair};
+use std::path::{Path, PathBuf};
+use storescope::advice::{GuardVerdict, RepairRefusal};
+use storescope::language::keys;
+use storescope::view_model::results::plans::instructions;
+use storescope::{Analysis, facts};
+
+/// Applies the advised repair unless it needs an operator. Returns true if the store may have
+/// changed, so that the decision must be made again.
+pub fn apply_advised(
+    args: &Args,
+    analysis: &Analysis,
+    verdict: &GuardVerdict,
+    repairer: Repairer,
+) -> Result<bool, String> {
+    let language = args.language;
+    let repair = match analysis.unattended_repair(verdict).map_err(text_of)? {
+        None => return Ok(false),
+        Some(Ok(repair)) => repair,
+        Some(Err(refusal)) => {
+            let facts = facts! { why = language.plain(key_of(refusal), &facts! {}) };
+            send(&Report::Details(vec![
+                language.plain(keys::GUARD_REFUSED, &facts),
+            ]));
+            return Ok(false);
+        }
+    };
+    match repairer.apply(args, analysis, &repair, &stop_the_clock) {
+        Ok(undo) => {
+            let steps = instructions(&repair.plan, language);
+            let mut lines = vec![repaired_line(args, keys::GUARD_REPAIRED, &undo)];
+            lines.extend(steps.iter().map(|step| format!("  - {step}")));
+            send(&Report::Repaired(lines));
+        }
+        Err(error) => {
+            report_failure(args, error.text(language));
+            if !error.is_store_changed {
+                send(&Report::RepairFailed);
+                return Ok(false);
+            }
+        }
+    }
+    Ok(true)
+}
+
+/// Looks for the mark of an interrupted repair in `directories`, unless a token accepts it.
+pub fn find_interrupted(args: &Args, directories: &[PathBuf]) -> Option<InterruptedRepair> {
+    marks::interrupted_repair(directories)
+        .filter(|mark| !args.guard.accepted.tokens.contains(&mark.token))
+}
+
+/// Holds the startup, and then completes the repair if `--repair` began it and is given again.
+/// Returns true if that has succeeded.
+pub fn hold_or_complete(args: &Args, mark: &InterruptedRepair) -> bool {
+    let undo = Path::new(&mark.undo_file);
+    let facts = facts! { path = &mark.undo_file, token = &mark.token };
+    let text = |key| args.language.plain(key, &facts);
+    let mut lines = vec![text(keys::ALL_NODES_HELD)];
+    if mark.is_unattended {
+        lines.extend([
+            text(keys::GUARD_REPAIR_UNFINISHED),
+            revert_command(args, undo),
+        ]);
+    } else {
+        lines.push(text(keys::ALL_NODES_UNFINISHED));
+    }
+    let accept = text(keys::ALL_NODES_ACCEPT);
+    send(&Report::Hold(Hold { lines, accept }));
+    if !mark.is_unattended || args.guard.repair_folder.is_none() {
+        return false;
+    }
+    stop_the_clock();
+    let completed = unattended::complete(args, undo);
+    match &completed {
+        Ok(()) => send(&Report::Repaired(vec![repaired_line(
+            args,
+            keys::GUARD_REPAIR_COMPLETED,
+            undo,
+        )])),
+        Err(error) => {
+            report_failure(args, error.text(args.language));
+            send(&Report::RepairFailed);
+        }
+    }
+    completed.is_ok()
+}
+
+/// Returns once the parent has promised not to end this process at the timeout.
+fn stop_the_clock() {
+    send(&Report::Writing);
+    await_parent();
+}
+
+fn repaired_line(args: &Args, key: &str, undo: &Path) -> String {
+    args.language
+        .plain(key, &facts! { path = undo.display().to_string() })
+}
+
+fn report_failure(args: &Args, why: String) {
+    send(&Report::Doubt(
+        args.language
+            .plain(keys::GUARD_REPAIR_FAILED, &facts! { why = why }),
+    ));
+}
+
+fn key_of(refusal: RepairRefusal) -> &'static str {
+    match refusal {
+        RepairRefusal::HasSlave => keys::GUARD_REFUSED_SLAVE,
+        RepairRefusal::NeedsSetting => keys::GUARD_REFUSED_SETTING,
+        RepairRefusal::ChangesData => keys::GUARD_REFUSED_DATA,
+        RepairRefusal::LosesMessages => keys::GUARD_REFUSED_LOSS,
+        RepairRefusal::LongScan => keys::GUARD_REFUSED_SCAN,
+        _ => keys::GUARD_REFUSED_UNSETTLED,
+    }
+}

@@ -1,0 +1,47 @@
+//! Tells which repairs change only what the broker derives from its commit log.
+
+use crate::model::edit::Edit;
+use crate::model::result::plan::Repair;
+use crate::rocketmq::ids;
+use crate::store::StorePath;
+
+/// The derived files and folders. `abort` only chooses how they are rebuilt.
+const DERIVED: [&str; 11] = [
+    "abort",
+    "batchconsumequeue",
+    "checkpoint",
+    "config/timercheck",
+    "config/timermetrics",
+    "config/timermetrics.bak",
+    "consumequeue",
+    "consumequeue_ext",
+    "index",
+    "timerlog",
+    "timerwheel",
+];
+
+/// Returns the repairs of `plan` that need no operator, or `None` if it depends on any other.
+///
+/// A correction of `delayOffset.json` is left out. It decides which messages count as delivered,
+/// and no other repair needs it.
+pub(crate) fn unattended_repairs(plan: &[Repair]) -> Option<Vec<Repair>> {
+    let mut repairs = plan.to_vec();
+    repairs.retain(|repair| repair.id != ids::REPAIR_DELAY_OFFSETS_CORRECTED);
+    let is_safe = |repair: &Repair| {
+        repair.id == ids::REPAIR_OFFSETS_LOWERED || repair.edits.iter().all(changes_derived_file)
+    };
+    (!repairs.is_empty() && repairs.iter().all(is_safe)).then_some(repairs)
+}
+
+fn changes_derived_file(edit: &Edit) -> bool {
+    match edit {
+        Edit::Set { .. } | Edit::Restore { .. } => false,
+        Edit::Rename { path, to } => is_derived(path) && is_derived(to),
+        _ => edit.path().is_some_and(is_derived),
+    }
+}
+
+fn is_derived(path: &StorePath) -> bool {
+    let mut derived = DERIVED.into_iter().map(StorePath::new);
+    derived.any(|own| *path == own || path.below(&own).is_some())
+}

@@ -1,0 +1,113 @@
+//! `--repair` applies a repair that loses nothing, and no other.
+
+use super::*;
+use crate::support::incidents::json;
+use crate::support::scratch::run;
+use std::fs;
+
+const MARK: &str = ".storescope-repair";
+
+fn undo_files(store: &Scratch) -> Vec<PathBuf> {
+    let files = fs::read_dir(store.folder.path().join("undo")).unwrap();
+    files.map(|entry| entry.unwrap().path()).collect()
+}
+
+/// Returns the log and the undo file.
+#[track_caller]
+fn assert_repaired(store: &Scratch) -> (String, PathBuf) {
+    let (status, log) = guard(store, "--repair undo");
+    assert!(status == STARTED && log.contains("and verified"), "{log}");
+    assert!(
+        !log.contains("not started") && !log.contains("would advise"),
+        "{log}"
+    );
+    assert!(!store.store.join(MARK).exists());
+    let [undo] = undo_files(store).try_into().unwrap();
+    (log, undo)
+}
+
+fn revert(store: &Scratch, undo: &Path) {
+    let output = run(
+        "repair",
+        &store.store,
+        &["--revert".into(), undo.display().to_string()],
+    );
+    assert!(output.status.success(), "{output:?}");
+}
+
+#[test]
+fn a_gap_is_repaired_once_and_can_be_reverted() {
+    let store = queue_gap();
+    let (log, undo) = assert_repaired(&store);
+    assert!(log.contains("Move checkpoint back"), "{log}");
+    let result = json(&store, "recover");
+    assert_eq!(result["advice"]["action"], "start");
+    assert_eq!(result["losses"]["readable"], 0);
+
+    assert_starts(&store, "--repair undo");
+    assert_eq!(undo_files(&store).len(), 1);
+    revert(&store, &undo);
+    assert_held(&store, "");
+}
+
+#[test]
+fn a_startup_that_is_not_held_is_repaired_too() {
+    for (name, file) in [
+        ("rocketmq-timer-loop", "timerwheel"),
+        ("rocketmq-offset-past-end", "consumerOffset.json"),
+    ] {
+        let (log, _) = assert_repaired(&operation(name, ""));
+        assert!(log.contains(file), "{log}");
+    }
+}
+
+#[test]
+fn a_filler_a_slave_or_an_unusable_folder_leaves_the_store_unchanged_and_held() {
+    let damaged_log = operation("rocketmq-page-and-empty-files", "");
+    let gap = queue_gap();
+    let inside = format!("--repair {}/new/undo", gap.store.display());
+    for (store, flags, reason) in [
+        (
+            &damaged_log,
+            "--repair undo --replicas 1",
+            "changes more than",
+        ),
+        (
+            &gap,
+            "--repair undo --replicas 2",
+            "compared with them first",
+        ),
+        (&gap, &inside, "--repair has failed"),
+    ] {
+        let before = times_of_files(store.folder.path());
+        let (status, log) = guard(store, flags);
+        assert!(status == HELD && log.contains(reason), "{log}");
+        assert!(!token_in(&log).is_empty());
+        assert_eq!(times_of_files(store.folder.path()), before);
+    }
+}
+
+#[test]
+fn a_half_repaired_store_is_held_until_it_is_completed_or_reverted() {
+    let store = queue_gap();
+    let checkpoint = store.store.join("checkpoint");
+    let original = fs::read(&checkpoint).unwrap();
+    let (_, undo) = assert_repaired(&store);
+    let repaired = fs::read(&checkpoint).unwrap();
+    let interrupt = || {
+        fs::write(&checkpoint, &original).unwrap();
+        let mark = format!("{}\n0\nunattended\n", undo.display());
+        fs::write(store.store.join(MARK), mark).unwrap();
+    };
+    interrupt();
+    assert_repaired(&store);
+    assert_eq!(fs::read(&checkpoint).unwrap(), repaired);
+
+    interrupt();
+    let moved = undo.with_extension("moved");
+    fs::rename(&undo, &moved).unwrap();
+    assert_eq!(guard(&store, "--repair undo --max-loss 1000").0, HELD);
+    fs::rename(&moved, &undo).unwrap();
+    run_printed_command(&store, &assert_held(&store, "--max-loss 1000"), &[]);
+    assert_accepted(&store, "--max-loss 1000");
+}
