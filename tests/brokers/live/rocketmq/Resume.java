@@ -21,12 +21,29 @@ final class Resume {
             Drain drain = new Drain(new Events(arguments[0]));
             Events traffic = new Events(arguments[1]);
             Harness.pause("ready");
-            send(drain.resumeApplication(), traffic, Integer.parseInt(arguments[2]));
+            int count = Integer.parseInt(arguments[2]);
+            if (Layout.HAS_POWER_CUTS) {
+                // A group whose offset is past a queue's end skips what is sent before it connects.
+                send(startEarlyProducer(), traffic, count);
+                drain.resumeApplication();
+            } else {
+                send(drain.resumeApplication(), traffic, count);
+            }
             Thread.sleep(SETTLE_MILLIS);
             Harness.pause("resumed");
             drain.readEverything();
             Harness.pause("done");
         });
+    }
+
+    private static DefaultMQProducer startEarlyProducer() throws Exception {
+        DefaultMQProducer producer = Clients.configure(new DefaultMQProducer("early"));
+        producer.setSendMsgTimeout(20_000);
+        producer.start();
+        for (String topic : TOPICS) {
+            Harness.require(topic, () -> !producer.fetchPublishMessageQueues(topic).isEmpty());
+        }
+        return producer;
     }
 
     private static void send(DefaultMQProducer producer, Events traffic, int count)

@@ -121,9 +121,13 @@ pub fn run(options: &Options) -> Result<ExitCode> {
         let rows = Vec::from_iter(rows.into_iter().flatten());
         return Ok(exit_code(table::report(fillers::HEADER, &rows)));
     }
-    if options.kind == Kind::PowerCut {
+    if matches!(options.kind, Kind::PowerCut | Kind::Unattended) {
+        let header = match options.kind {
+            Kind::PowerCut => power_cut::HEADER,
+            _ => power_cut::unattended::HEADER,
+        };
         let rows = power_cut::run(&storescope, &work, &installations, &trials, options.jobs)?;
-        return Ok(exit_code(table::report(power_cut::HEADER, &rows)));
+        return Ok(exit_code(table::report(header, &rows)));
     }
     let tools = Tools {
         storescope: &storescope,

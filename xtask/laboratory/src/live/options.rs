@@ -22,6 +22,7 @@ pub enum Kind {
     Replicas,
     Guard,
     PowerCut,
+    Unattended,
     Fillers,
     Mutations,
     Ageing,
@@ -36,12 +37,13 @@ impl Kind {
             "replicas" => Self::Replicas,
             "guard" => Self::Guard,
             "power-cut" => Self::PowerCut,
+            "unattended" => Self::Unattended,
             "fillers" => Self::Fillers,
             "mutations" => Self::Mutations,
             "ageing" => Self::Ageing,
             _ => {
-                let kinds = "plans, startup, resend, replicas, guard, power-cut, fillers, \
-                             mutations or ageing";
+                let kinds = "plans, startup, resend, replicas, guard, power-cut, unattended, \
+                             fillers, mutations or ageing";
                 return Err(format!("--kind needs {kinds}").into());
             }
         })
@@ -52,7 +54,7 @@ impl Kind {
         match self {
             Self::Mutations => SEEDS_PER_DESIGN,
             Self::Ageing => 1,
-            Self::PowerCut => power_cut::SEEDS_PER_BLOCK,
+            Self::PowerCut | Self::Unattended => power_cut::SEEDS_PER_BLOCK,
             _ => SEEDS_PER_DRAW,
         }
     }
@@ -65,7 +67,7 @@ impl Kind {
             (Self::Fillers, _) => 20,
             (Self::Mutations, _) => 100,
             (Self::Ageing, _) => 5,
-            (Self::PowerCut, _) => power_cut::SEEDS_PER_BLOCK,
+            (Self::PowerCut | Self::Unattended, _) => power_cut::SEEDS_PER_BLOCK,
             (Self::Replicas, Broker::RocketMq) => 5,
             (Self::Replicas, Broker::Kafka) => 6,
             (Self::Guard, Broker::RocketMq) => 4,
@@ -192,6 +194,10 @@ impl Options {
                 return Err("--kind fillers needs --broker kafka".into());
             }
             _ if self.kind == Kind::Fillers => vec![Broker::Kafka],
+            Some(Broker::Kafka) if self.kind == Kind::Unattended => {
+                return Err("--kind unattended needs --broker rocketmq".into());
+            }
+            _ if self.kind == Kind::Unattended => vec![Broker::RocketMq],
             None if self.history == Some(Past::Workloads) => vec![Broker::Kafka],
             Some(broker) => vec![broker],
             None if self.releases.is_empty() => vec![Broker::RocketMq, Broker::Kafka],
@@ -283,6 +289,7 @@ impl Options {
             Kind::Mutations => return Ok(Design::draw(broker, &releases, seed)?.setup),
             Kind::Ageing => return Ok(Design::of_life(broker, &releases, seed)?.setup),
             Kind::PowerCut => return power_cut::setup(&releases, seed),
+            Kind::Unattended => return Ok(power_cut::unattended::setup(&releases, seed)),
             Kind::Plans => {
                 return match self.history {
                     Some(Past::Workloads) => Setup::with_workloads(broker, &releases),

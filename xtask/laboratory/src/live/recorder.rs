@@ -128,7 +128,10 @@ impl Recorder<'_> {
             // Retention must not delete the messages that the life has left.
             all.remove("deleteWhen");
         }
-        if self.setup.has(Past::PowerCuts) && self.setup.broker == Broker::RocketMq {
+        if self.setup.has(Past::PowerCuts)
+            && self.setup.broker == Broker::RocketMq
+            && self.setup.nodes() > 1
+        {
             // With a flush every 500 ms, the same node would be the shorter one in every cut.
             all.extend(settings::parse(
                 "flushCommitLogTimed=true\nflushIntervalCommitLog=6000",

@@ -1,4 +1,5 @@
 //! Power-cut trials: all nodes lose power, and one printed command repairs them through ssh.
+//! A single node is left to `guard --repair` instead, in [`unattended`].
 
 mod cut;
 mod equality;
@@ -9,6 +10,7 @@ mod scenario;
 mod ssh;
 mod startup;
 mod survivors;
+pub mod unattended;
 mod verdict;
 
 pub use scenario::{SEEDS_PER_BLOCK, layout, setup};
@@ -50,8 +52,9 @@ pub fn run(
     trials: &[(Setup, u32)],
     jobs: usize,
 ) -> Result<Vec<Row>> {
-    if sandbox::broker_user()?.is_none() || !Path::new(ssh::SERVER).exists() {
-        return Err("--kind power-cut needs root and the package openssh-server".into());
+    let needs_ssh = trials.iter().any(|(setup, _)| setup.nodes() > 1);
+    if sandbox::broker_user()?.is_none() || needs_ssh && !Path::new(ssh::SERVER).exists() {
+        return Err("power cuts need root, and those of clusters also openssh-server".into());
     }
     let installed = |setup: &Setup| &installations[&setup.release_name()];
     let first_seed = |seed: &u32| scenario::seeds_of_cluster(*seed).start;
@@ -75,6 +78,10 @@ pub fn run(
         let cut = Cut::new(work, setup, *seed);
         let folder = cut.folder.with_file_name(format!("trial-{seed}"));
         Row::of(setup, *seed, &folder, |row| {
+            if setup.nodes() == 1 {
+                recorded[&first_seed(seed)].clone()?;
+                return unattended::run_trial(program, &cut, installed(setup), &folder, row);
+            }
             row.cells
                 .extend([setup.topology.name().into(), cut.scenario().describe()]);
             recorded[&first_seed(seed)].clone()?;

@@ -27,7 +27,7 @@ use std::{
     fs::{self, File},
     path::{Path, PathBuf},
     thread,
-    time::Instant,
+    time::{Duration, Instant},
 };
 
 struct Rack<'a> {
@@ -125,10 +125,26 @@ impl<'a> Rack<'a> {
             self.write_back(writeback, &mut random)?;
         }
         thread::sleep(TRAFFIC_TIME.saturating_sub(began.elapsed()));
+        if let Some(delay) = scenario.after_roll {
+            self.await_roll()?;
+            thread::sleep(delay);
+        }
         for process in self.nodes.values_mut().chain([&mut self.client]) {
             if !process.is_running()? {
                 return Err(process.failure("has exited before the power cut"));
             }
+        }
+        Ok(())
+    }
+
+    /// RocketMQ creates a further file whenever it begins to use one.
+    fn await_roll(&self) -> Result<()> {
+        let (files, began) = (self.log_files(0)?.len(), Instant::now());
+        while self.log_files(0)?.len() == files {
+            if began.elapsed() > Duration::from_secs(120) {
+                return Err("the commit log does not roll".into());
+            }
+            thread::sleep(Duration::from_millis(50));
         }
         Ok(())
     }

@@ -18,7 +18,7 @@ const LAYOUTS: [(Broker, Topology); 5] = [
     (Broker::RocketMq, Topology::Replicated),
     (Broker::RocketMq, Topology::DLedger),
 ];
-const CUTS_PER_CLUSTER: u32 = 4;
+pub const CUTS_PER_CLUSTER: u32 = 4;
 pub const SEEDS_PER_BLOCK: u32 = CUTS_PER_CLUSTER * LAYOUTS.len() as u32;
 /// The traffic runs for this long before each cut.
 pub const TRAFFIC_TIME: Duration = Duration::from_secs(5);
@@ -76,12 +76,17 @@ pub struct Scenario {
     pub writebacks: Vec<Writeback>,
     /// Each element is a node and one of its faults.
     pub faults: Vec<(usize, Damage)>,
+    /// The cut waits for the next commit log file, and then for this long.
+    pub after_roll: Option<Duration>,
 }
 
 impl Scenario {
     /// The cuts of a cluster damage no node, one and two. Before the last cut, a node stops.
     pub fn draw(setup: &Setup, seed: u32) -> Self {
         let mut random = Rng::with_seed(seed.into());
+        if setup.nodes() == 1 {
+            return Self::of_single_node(&mut random, seed % 2 == 1);
+        }
         let turn = seed % CUTS_PER_CLUSTER;
         // The clients need Kafka's last node and RocketMQ's first.
         let stopped = (turn == CUTS_PER_CLUSTER - 1).then(|| {
@@ -113,6 +118,22 @@ impl Scenario {
             stopped,
             writebacks,
             faults,
+            after_roll: None,
+        }
+    }
+
+    /// Nothing is damaged, and only the broker and the kernel write the entire disk back.
+    fn of_single_node(random: &mut Rng, follows_roll: bool) -> Self {
+        let writeback = Writeback {
+            at: TRAFFIC_TIME.mul_f64(random.f64()),
+            node: 0,
+            is_partial: true,
+        };
+        Self {
+            stopped: None,
+            writebacks: random.bool().then_some(writeback).into_iter().collect(),
+            faults: Vec::new(),
+            after_roll: follows_roll.then(|| TRAFFIC_TIME.mul_f64(random.f64())),
         }
     }
 
@@ -123,6 +144,10 @@ impl Scenario {
             .map(|node| format!("{node} damaged"))
             .collect();
         parts.extend(self.stopped.map(|node| format!("{node} stopped")));
+        parts.extend(
+            self.after_roll
+                .map(|time| format!("{:.1} s after a roll", time.as_secs_f64())),
+        );
         if parts.is_empty() {
             "-".into()
         } else {

@@ -6,6 +6,6 @@ pub mod guarded;
 pub mod replicated;
 pub mod resend;
 mod scenario;
-mod session;
+pub mod session;
 mod supervisor;
 mod truncation;
