@@ -87,6 +87,17 @@ pub trait StartupImpactAnalyzer {
         None
     }
 
+    /// Returns a deletion that lets the broker start, if its disk is too full for that.
+    #[doc(hidden)]
+    fn release_space(
+        &self,
+        _store: &Store,
+        _started: &RecoveryResult,
+        _options: &RecoveryOptions,
+    ) -> Result<Option<SpaceRelease>, ReadError> {
+        Ok(None)
+    }
+
     /// Counts the rows from `search` by [`Self::destruction_rules`]. Only released programs call
     /// this; see [`crate::Analysis::destruction`].
     #[doc(hidden)]
@@ -133,6 +144,15 @@ pub trait StartupImpactAnalyzer {
     /// Returns the broker's path settings, such as `log.dirs`, that must be changed to start it on
     /// a copy of the store. Each setting comes with its path relative to the copy's root.
     fn path_settings(&self, store: &Store, options: &RecoveryOptions) -> Vec<(String, StorePath)>;
+}
+
+/// A deletion of intact messages that frees a full disk. It is offered, and never advised.
+#[doc(hidden)]
+pub struct SpaceRelease {
+    pub(crate) repair: Repair,
+    pub(crate) bytes: u64,
+    /// Says what is deleted.
+    pub(crate) note: Finding,
 }
 
 /// The part of a [`Basis`](crate::model::result::basis::Basis) that differs from broker to

@@ -4,6 +4,7 @@ pub(crate) use crate::model::ids::*;
 
 pub(crate) const REPAIR_BATCH_EMPTIED: &str = "batch-emptied";
 pub(crate) const REPAIR_CHECKPOINTS_AWAY: &str = "checkpoints-away";
+pub(crate) const REPAIR_CONSUMED_AWAY: &str = "consumed-away";
 pub(crate) const REPAIR_EPOCHS_REBUILT: &str = "epochs-rebuilt";
 pub(crate) const REPAIR_FILLERS_REPLACED: &str = "fillers-replaced";
 pub(crate) const REPAIR_FLAG_AWAY: &str = "flag-away";

@@ -173,6 +173,16 @@ pub(crate) fn assess(
     } = other_versions;
     let mut search = prepare_search(store, recovery, options, scope, startups, progress)?;
     let has_tried_plans_elsewhere = !search.other_versions.is_empty();
+    let space_release = match search.simulator.broker.impact_analyzer() {
+        Some(analyzer) => analyzer.release_space(store, recovery, &search.simulator.options)?,
+        None => None,
+    };
+    let last_resort = match space_release {
+        Some(release) => search.plan_to_release_space(release)?,
+        None => None,
+    };
+    // It is listed last, and must have the same number in every command.
+    search.seeks_faster_plan &= last_resort.is_none();
     let mut newest_loss_ms = None;
     let (mut plans, mut obstacle) = search.find_best_plans(recovery, &mut |loss| {
         if loss.readable {
@@ -223,6 +233,7 @@ pub(crate) fn assess(
         add_finding(outcome, &mut plans, &finding);
     }
     plans.iter_mut().for_each(forget_counts_on_full_disk);
+    plans.extend(last_resort);
     Ok(plans)
 }
 

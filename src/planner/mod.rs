@@ -9,6 +9,7 @@
 //! | `trial` | Simulates one plan. |
 //! | `finishing` | Adds the repairs that depend on the result of the others. |
 //! | `only_copy` | Adds the repair for someone who has nothing to restore from. |
+//! | `full_disk` | Adds the plan that frees a full disk, which is never advised. |
 //! | `ranking` | Orders the plans by their harm, which decides the advised one. |
 //! | `verification` | Assesses the result of the advised plan as a store of its own. |
 //! | `unrepaired` | Lists the problems of a startup without any plan, for `guard`. |
@@ -21,6 +22,7 @@ mod claims;
 mod combinations;
 pub(crate) mod damage;
 mod finishing;
+mod full_disk;
 mod only_copy;
 pub mod plans;
 mod ranking;

@@ -1,6 +1,7 @@
 //! The search for repair plans, and the rules that every plan must obey.
 
 #[cfg(unix)]
+mod full_disk;
 mod plan_search;
 #[cfg(unix)]
 mod plans;

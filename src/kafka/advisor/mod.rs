@@ -2,6 +2,7 @@
 //! twice or get stuck at.
 
 mod claims;
+mod consumed_segments;
 mod destruction;
 mod expiry;
 mod impact;
@@ -20,7 +21,7 @@ use super::analysis::tiered::{self, DamagedRemoteMetadata, HiddenRemoteRecords};
 use super::format::layout;
 use super::{consumer_offsets, repairs};
 use crate::broker::advisor::{
-    BrokerPremises, SimulatedStartup, StartupImpact, StartupImpactAnalyzer,
+    BrokerPremises, SimulatedStartup, SpaceRelease, StartupImpact, StartupImpactAnalyzer,
 };
 use crate::broker::faulted_files::FaultedFiles;
 use crate::broker::{RecoveryOptions, RecoveryResult};
@@ -115,6 +116,15 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
         started: &RecoveryResult,
     ) -> Result<bool, ReadError> {
         Ok(premises::no_space_finding(store, &started.outcome).is_some())
+    }
+
+    fn release_space(
+        &self,
+        store: &Store,
+        started: &RecoveryResult,
+        options: &RecoveryOptions,
+    ) -> Result<Option<SpaceRelease>, ReadError> {
+        consumed_segments::release_space(store, started, options)
     }
 
     fn assess_premises(

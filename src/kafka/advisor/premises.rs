@@ -101,12 +101,17 @@ fn files_premise(outcome: &Outcome) -> Premise {
 /// offline when a write to it fails.
 pub(super) fn no_space_finding(store: &Store, outcome: &Outcome) -> Option<Finding> {
     let disk = store.disk()?;
-    let written = outcome.files.iter();
-    let written = written.filter(|file| matches!(file.fate, Fate::Created | Fate::Changed));
-    let needed = u64_of(written.count())
-        .saturating_mul(BLOCK_BYTES)
-        .saturating_add(outcome.ledger.read_bytes() / LOG_BYTES_PER_INDEX_BYTE)
-        .saturating_add(SPARE_BYTES);
+    let needed = space_for_startup(outcome);
     let facts = facts! { free = disk.free, needed = needed };
     (disk.free < needed).then(|| Finding::new(ids::K_NO_SPACE, Severity::Error, None, facts))
+}
+
+/// Estimates the bytes that the startup writes.
+pub(super) fn space_for_startup(outcome: &Outcome) -> u64 {
+    let written = outcome.files.iter();
+    let written = written.filter(|file| matches!(file.fate, Fate::Created | Fate::Changed));
+    u64_of(written.count())
+        .saturating_mul(BLOCK_BYTES)
+        .saturating_add(outcome.ledger.read_bytes() / LOG_BYTES_PER_INDEX_BYTE)
+        .saturating_add(SPARE_BYTES)
 }

@@ -9,7 +9,7 @@ use super::offset_set::OffsetSet;
 use super::tiered::LostEpochs;
 use crate::kafka::format::batch::{CODEC_MASK, HEADER};
 use crate::kafka::format::compression::Codec;
-use crate::kafka::format::layout::{DirSuffix, PartitionDirName, TRANSACTIONS_TOPIC};
+use crate::kafka::format::layout::{DirSuffix, GROUPS_TOPIC, PartitionDirName, TRANSACTIONS_TOPIC};
 use crate::kafka::format::padded_gzip::OriginalBatch;
 use crate::kafka::format::record::RecordError;
 use crate::kafka::history::History;
@@ -165,6 +165,8 @@ pub(crate) struct LoadedBroker {
     pub is_only_transaction_coordinator: bool,
     /// True if no other node has metadata of remote storage.
     pub has_all_remote_metadata: bool,
+    /// True if no other node has committed offsets.
+    pub has_all_commits: bool,
     /// True if no other node has the state of a share group.
     pub has_all_share_state: bool,
     /// The tiered partitions that lack the leader epochs of remote records.
@@ -223,6 +225,7 @@ impl LoadedBroker {
                 .collect(),
             is_only_transaction_coordinator: has_only_copy(TRANSACTIONS_TOPIC),
             has_all_remote_metadata: has_only_copy(REMOTE_METADATA_TOPIC),
+            has_all_commits: has_only_copy(GROUPS_TOPIC),
             has_all_share_state: has_only_copy(SHARE_STATE_TOPIC),
             lost_epochs: Vec::new(),
             knows_topic_settings: replicas.assigned_partitions().is_some(),

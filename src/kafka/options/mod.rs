@@ -46,6 +46,8 @@ struct TopicSettings {
 pub(crate) struct Retention {
     /// True if `cleanup.policy` includes `delete`.
     pub deletes: bool,
+    /// True if it includes `compact`.
+    pub compacts: bool,
     /// The value of `retention.ms`. A negative value means no limit.
     pub ms: i64,
     /// The value of `retention.bytes`. A negative value means no limit.
@@ -128,6 +130,7 @@ impl TopicSettings {
         is_tiered: false,
         retention: Retention {
             deletes: true,
+            compacts: false,
             ms: 7 * 24 * HOUR,
             bytes: -1,
             is_ms_overridden: false,
@@ -161,6 +164,7 @@ impl TopicSettings {
             "retention.bytes" | "log.retention.bytes" => self.retention.bytes = limit_in(BYTE)?,
             "cleanup.policy" | "log.cleanup.policy" => {
                 self.retention.deletes = value.split(',').any(|policy| policy.trim() == "delete");
+                self.retention.compacts = value.split(',').any(|policy| policy.trim() == "compact");
             }
             MAX_MESSAGE_BYTES | "message.max.bytes" => self.max_message_bytes = size()?,
             PREALLOCATE | "log.preallocate" => self.preallocate = parse_flag(key, value)?,
@@ -312,6 +316,7 @@ impl Settings {
         for topic in topics {
             let mut settings = self.default;
             settings.retention.deletes = false;
+            settings.retention.compacts = true;
             self.topics.entry(topic).or_insert(settings);
         }
     }

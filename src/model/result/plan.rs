@@ -328,6 +328,13 @@ impl Plan {
             .any(|note| note.id == ids::PLAN_UNVERIFIED)
     }
 
+    /// Returns the note that the plan deletes consumed messages to free a disk, if it does.
+    pub(crate) fn space_release(&self) -> Option<&Finding> {
+        self.notes
+            .iter()
+            .find(|note| note.id == ids::PLAN_DELETES_CONSUMED)
+    }
+
     /// Returns true if the plan copies data from another node's files.
     pub(crate) fn copies_from_replica(&self) -> bool {
         self.remedies.iter().any(|repair| repair.id == FROM_REPLICA)

@@ -103,7 +103,13 @@ pub fn describe_result(
     language: Language,
 ) -> Vec<Sentence> {
     let expect = &plan.expect;
-    let mut sentences = vec![describe_user_result(expect, unrepaired, language)];
+    let mut sentences = Vec::new();
+    if plan.space_release().is_some() {
+        sentences.push(language.sentence(keys::PLAN_WHY_FREES_SPACE, &facts! {}));
+    }
+    if sentences.is_empty() || expect.user_lost() != Some(0) {
+        sentences.push(describe_user_result(expect, unrepaired, language));
+    }
     sentences.extend(describe_other_losses(expect, language));
     sentences.extend(describe_worse_releases(plan, language));
     if expect.starts

@@ -79,6 +79,8 @@ fn label_key(context: &SummaryContext<'_>, plan: &Plan) -> &'static str {
     };
     if plan.is_unrepaired() {
         keys::OPTION_AS_IT_IS
+    } else if plan.space_release().is_some() {
+        keys::OPTION_FREE_SPACE
     } else if plan.needs_a_backup() {
         keys::OPTION_RESTORE
     } else if plan.steps().all(|step| matches!(step, Edit::Set { .. })) {

@@ -9,6 +9,7 @@ use crate::advice::{AdvisedStep, StepKind};
 use crate::facts;
 use crate::language::{FindingText, Language, Sentence, keys};
 use crate::model::edit::Edit;
+use crate::model::finding::FindingRole;
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::plan::{FROM_BACKUP, Plan};
 use crate::model::result::problem::Remedy;
@@ -211,6 +212,10 @@ impl StepWords<'_> {
         let context = self.context;
         let language = context.language;
         match remedy {
+            Remedy::First { finding } if finding.is(FindingRole::FullDisk) => {
+                self.add_findings(slice::from_ref(remedy));
+                self.mention_space_release();
+            }
             Remedy::First { .. } | Remedy::ByHand { .. } => {
                 self.add_findings(slice::from_ref(remedy))
             }
@@ -253,6 +258,17 @@ impl StepWords<'_> {
                     self.add_lack_of_repair();
                 }
                 self.add_list_of_losses();
+            }
+        }
+    }
+
+    /// Names the plan that deletes consumed messages. It gets no command, which would be pasted.
+    fn mention_space_release(&mut self) {
+        for (number, plan) in (1usize..).zip(self.context.plans) {
+            if let Some(note) = plan.space_release() {
+                let mut facts = note.facts.clone();
+                facts.extend(facts! { plan = number });
+                self.add(self.context.sentence(keys::FIX_RELEASE_SPACE, &facts));
             }
         }
     }
