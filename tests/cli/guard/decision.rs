@@ -118,7 +118,8 @@ fn a_torn_tail_a_failure_and_an_earlier_truncation_are_not_held() {
         assert_warns(&incident("rocketmq-timermetrics-torn-stops-start"), "")
             .contains("timermetrics")
     );
-    assert_starts(&incident("rocketmq-restarted-after-zeroed-page"), "");
+    let log = assert_warns(&incident("rocketmq-restarted-after-zeroed-page"), "");
+    assert!(log.contains("can still be saved"), "{log}");
 }
 
 #[test]
