@@ -7,7 +7,7 @@ use crate::model::result::advice::AdvisedAction;
 use crate::model::result::claim::ClaimState;
 use crate::model::result::plan::Plan;
 use crate::model::result::problem::{Problem, Remedy};
-use crate::model::{Finding, ids};
+use crate::model::{Facts, Finding, Severity, ids};
 
 /// One thing to do.
 pub struct AdvisedStep {
@@ -60,6 +60,10 @@ pub(crate) enum StepKind {
     WithoutCopy,
     /// There is no copy to restore, and the broker cannot serve without one.
     Salvage,
+    /// The metadata is lost. If the cluster has several brokers, only their records can be saved.
+    ExportEachBroker,
+    /// The metadata is lost, and can be rebuilt if the user says that this is the only node.
+    AnalyseAsOnlyCopy,
     /// Export this many intact messages that stay lost, before the startup destroys them.
     ExportIntact(u64),
     /// Start the broker, and then apply the remedies of each kind.
@@ -140,6 +144,32 @@ impl Grounds<'_> {
             problems: self.indexes_where(Problem::is_log_fault),
         }));
         let restores = self.steps_in(Phase::Restore);
+        if self
+            .note_of_local_plan(ids::PLAN_REBUILD_IF_ALONE)
+            .is_some()
+        {
+            let for_all = |kind| AdvisedStep {
+                kind,
+                problems: self.indexes_where(Problem::is_cause),
+            };
+            // A startup would end the chance of a rebuild, so no step leads to one unless advised.
+            if matches!(
+                self.action,
+                AdvisedAction::Restore | AdvisedAction::Configure
+            ) {
+                steps.extend(restores.into_iter().chain(self.steps_in(Phase::Prepare)));
+                steps
+                    .extend([StepKind::ExportEachBroker, StepKind::AnalyseAsOnlyCopy].map(for_all));
+                return steps;
+            }
+            steps.push(for_all(StepKind::AnalyseAsOnlyCopy));
+        }
+        if let Some(remedy) = self.note_of_local_plan(ids::PLAN_REPLACES_METADATA) {
+            steps.insert(
+                0,
+                follow_up(&self.steps_in(Phase::Repair), StepKind::Apply(vec![remedy])),
+            );
+        }
         if !restores.is_empty() {
             let again = follow_up(&restores, StepKind::AnalyseAgain);
             if !serves_without_copy(self.plans, &self.problems) {
@@ -152,15 +182,43 @@ impl Grounds<'_> {
         }
         steps.extend(self.steps_in(Phase::Prepare));
         let lists = self.steps_in(Phase::ListLosses);
+        let no_rebuild = self.note_of_local_plan(ids::PLAN_NO_REBUILD);
+        steps.extend(no_rebuild.map(|remedy| follow_up(&lists, StepKind::Apply(vec![remedy]))));
         let intact = self.intact_messages_that_stay_lost();
         let export = (intact > 0 && !lists.is_empty() && self.exportable_messages().is_none())
             .then(|| follow_up(&lists, StepKind::ExportIntact(intact)));
         steps.extend(lists.into_iter().chain(export));
         let phases = [Phase::Repair, Phase::Settings, Phase::Precaution];
         steps.extend(phases.into_iter().flat_map(|phase| self.steps_in(phase)));
-        let later = StepKind::Start(self.remedies_by_kind(Phase::AfterStartup));
-        steps.push(follow_up(&self.steps_in(Phase::AfterStartup), later));
+        let mut later = self.remedies_by_kind(Phase::AfterStartup);
+        later.extend(self.remedy_after_rebuild().map(|remedy| vec![remedy]));
+        steps.push(follow_up(
+            &self.steps_in(Phase::AfterStartup),
+            StepKind::Start(later),
+        ));
         steps
+    }
+
+    /// Returns what the note `id` says to do, if the best plan without other files has it.
+    fn note_of_local_plan(&self, id: &str) -> Option<Remedy> {
+        let mut notes = Plan::best_local(self.plans)?.notes.iter();
+        let finding = notes.find(|note| note.id == id)?.clone();
+        Some(Remedy::ByHand { finding })
+    }
+
+    /// Returns what is left to do if a repair or a script rebuilds topics.
+    fn remedy_after_rebuild(&self) -> Option<Remedy> {
+        let mut by_hand = self.remedies().filter_map(Remedy::finding);
+        if by_hand.any(|finding| finding.id == ids::K_ZOOKEEPER_OTHER_CLUSTER) {
+            let finding = Finding::new(
+                ids::PLAN_TOPICS_REBUILT,
+                Severity::Warning,
+                None,
+                Facts::new(),
+            );
+            return Some(Remedy::ByHand { finding });
+        }
+        self.note_of_local_plan(ids::PLAN_TOPICS_REBUILT)
     }
 
     /// Returns true if replicas that were not given may have lost another tail than this node. Its

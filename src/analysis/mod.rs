@@ -396,6 +396,14 @@ impl Analysis {
             store, started, options, selection, write, progress,
         )?)
     }
+
+    /// Returns a shell script that writes the topics of a single Kafka broker into an empty
+    /// ZooKeeper.
+    #[doc(hidden)]
+    pub fn znode_script(&self) -> Result<String, SimulationError> {
+        let (store, options) = (self.baseline(), &self.options);
+        Ok(operations::salvager_for(store, options)?.znode_script(store, options)?)
+    }
 }
 
 #[doc(hidden)]

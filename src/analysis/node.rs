@@ -134,6 +134,7 @@ impl ClusterNode {
         if *revision != self.logs.revision || known.options.replicas != replicas {
             let options = RecoveryOptions {
                 replicas,
+                may_have_other_nodes: true,
                 ..self.original.options.clone()
             };
             let mut analysis = self.original.with_options(&options);

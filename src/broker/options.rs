@@ -51,6 +51,10 @@ pub struct RecoveryOptions {
     /// settings do not show the node's role, and 1 always means that this node has the only copy.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub replicas: Option<u32>,
+    /// True if `replicas` is not the user's word, but only says that no replica will send anything.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub may_have_other_nodes: bool,
     /// How full the broker's own disk is, in percent. It replaces the usage of the disk that holds
     /// the files, which for a copy is another one.
     #[serde(default, skip_serializing_if = "Option::is_none")]

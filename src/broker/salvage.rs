@@ -29,6 +29,27 @@ pub trait Salvager {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<ExportSummary, ReadError>;
 
+    /// Returns a shell script that writes the store's topics into an empty ZooKeeper.
+    #[doc(hidden)]
+    fn znode_script(&self, store: &Store, _options: &RecoveryOptions) -> Result<String, ReadError> {
+        Err(ReadError::of_file(
+            store.name(),
+            "this broker does not use ZooKeeper",
+        ))
+    }
+
+    /// Returns the id of the finding for a startup that failed with the known log line `cause`, if
+    /// the store says more about it than the log does.
+    #[doc(hidden)]
+    fn judge_logged_failure(
+        &self,
+        _store: &Store,
+        _options: &RecoveryOptions,
+        _cause: &str,
+    ) -> Option<&'static str> {
+        None
+    }
+
     /// Returns the log offset of the first record that an earlier startup truncated, if the broker
     /// leaves such records in its files and new messages have not overwritten them all.
     fn start_of_truncated_remains(&self, _store: &Store) -> Result<Option<i64>, ReadError> {

@@ -61,6 +61,7 @@ impl DirectoryIdentity {
             (Ok(ours), Ok(theirs)) => (ours, theirs),
             (Err(why), _) | (_, Err(why)) => return DirectoryRelation::Separate(why.to_string()),
         };
+        let clusters = ours.cluster.as_ref().zip(theirs.cluster.as_ref());
         let shared = ours.parts.intersection(&theirs.parts).next();
         DirectoryRelation::Separate(match (&ours.node, &theirs.node, shared) {
             _ if our_family != their_family => {
@@ -69,7 +70,9 @@ impl DirectoryIdentity {
             (Some(one), Some(other), _) if one != other => {
                 format!("they belong to the nodes {one} and {other}")
             }
-            _ if ours.cluster != theirs.cluster => "they belong to different clusters".to_owned(),
+            _ if clusters.is_some_and(|(ours, theirs)| ours != theirs) => {
+                "they belong to different clusters".to_owned()
+            }
             (_, _, None) => return DirectoryRelation::SameBroker,
             (Some(_), _, Some(_)) => return DirectoryRelation::Overlapping,
             (None, _, Some(part)) => format!("both have {part}"),

@@ -3,7 +3,7 @@
 //! The simulation sees only the store. A broker that failed because of its host or its cluster
 //! fails again, however healthy its files are.
 
-use crate::broker::BrokerModel;
+use crate::broker::{BrokerModel, RecoveryOptions};
 use crate::facts;
 use crate::language::keys;
 use crate::model::effect::Cure;
@@ -22,6 +22,7 @@ const TAIL_BYTES: usize = 8 << 20;
 pub(super) fn last_startup_finding(
     broker: &dyn BrokerModel,
     store: &Store,
+    options: &RecoveryOptions,
     log: &str,
 ) -> Option<Finding> {
     let explanation = explain_tail(broker, log)?;
@@ -40,7 +41,12 @@ pub(super) fn last_startup_finding(
         }
         LoggedStartup::Failed => {
             let cause = node.cause.and_then(|index| explanation.events.get(index));
-            Some(failure_finding(broker, cause))
+            let judged_id = cause.and_then(|cause| {
+                broker
+                    .salvager()?
+                    .judge_logged_failure(store, options, &cause.id)
+            });
+            Some(failure_finding(broker, cause, judged_id))
         }
         LoggedStartup::NotShown | LoggedStartup::Interrupted | LoggedStartup::Unfinished => None,
     }
@@ -58,7 +64,12 @@ fn explain_tail(broker: &dyn BrokerModel, log: &str) -> Option<LogExplanation> {
 }
 
 /// Reports a failed startup. Only a cause that the simulation covers lets an all-clear remain.
-fn failure_finding(broker: &dyn BrokerModel, cause: Option<&ExplainedLine>) -> Finding {
+/// `judged_id` is the finding that the store shows the cause to be.
+fn failure_finding(
+    broker: &dyn BrokerModel,
+    cause: Option<&ExplainedLine>,
+    judged_id: Option<&str>,
+) -> Finding {
     let unexplained = |facts| {
         Finding::new(
             ids::LAST_STARTUP_UNEXPLAINED,
@@ -81,10 +92,18 @@ fn failure_finding(broker: &dyn BrokerModel, cause: Option<&ExplainedLine>) -> F
     if let Some(cure) = &cause.cure {
         facts.insert("cure".into(), Fact::word(cure.clone()));
     }
-    if shows_full_disk(cause) || is_checked_in_store(broker, cause) {
+    if judged_id == Some(ids::LAST_STARTUP_CHECKED)
+        || shows_full_disk(cause)
+        || is_checked_in_store(broker, cause)
+    {
         Finding::new(ids::LAST_STARTUP_CHECKED, Severity::Info, None, facts)
     } else if cause.cure.is_some() {
-        Finding::new(ids::LAST_STARTUP_FAILED, Severity::Warning, None, facts)
+        Finding::new(
+            judged_id.unwrap_or(ids::LAST_STARTUP_FAILED),
+            Severity::Warning,
+            None,
+            facts,
+        )
     } else {
         unexplained(facts)
     }

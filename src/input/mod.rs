@@ -257,7 +257,7 @@ impl<'b> BrokerList<'b> {
         let finding =
             interrupted::interrupted_recovery_finding(broker, &opened.store, options, log);
         opened.findings.extend(finding);
-        let finding = last_startup::last_startup_finding(broker, &opened.store, log);
+        let finding = last_startup::last_startup_finding(broker, &opened.store, options, log);
         opened.findings.extend(finding);
     }
 

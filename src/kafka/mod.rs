@@ -126,7 +126,11 @@ impl broker::StoreDetector for Kafka {
     ) -> (Store, Vec<Finding>) {
         let nested = open::missing_directories::nested_directory_finding(input, folder, options);
         let other = open::cluster::other_cluster_finding(input, folder, |file| {
+            // The simulated startup compares the directories that are joined.
+            let both = [folder.clone(), file.parent()];
             open::ids::is_readable(input, file)
+                && (options.store.is_some()
+                    || self.main_folder_of_split_store(input, &both) != Some(folder))
         });
         let twice = open::cluster::duplicate_partition_finding(input, folder);
         let ids = open::ids::conflicting_dir_ids_finding(input, folder);
@@ -374,7 +378,11 @@ impl broker::RepairProposer for Kafka {
             )
             .ok()?,
         };
-        Some(repairs::keep_intact_checkpoints(store, repair?))
+        if let Some(repair) = repair {
+            return Some(repairs::keep_intact_checkpoints(store, repair));
+        }
+        let read_mode = release_policy(store, options)?.read_mode;
+        repairs::rebuild_of_only_copy(store, options, read_mode, outcome).ok()?
     }
 
     fn repairs_that_save_messages(

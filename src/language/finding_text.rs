@@ -60,6 +60,8 @@ kinds! {
     JointCommand = "command.joint",
     /// What one finding adds to its `JointCommand`.
     CommandPart = "command.part",
+    /// The options of the `storescope export` that precedes the `Command`.
+    ExportOptions = "command.export",
     /// How to obtain a complete result.
     Fix = "fix",
     /// The short form of a plan's condition.

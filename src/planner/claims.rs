@@ -80,6 +80,7 @@ fn broker_log_claim(findings: &[Finding]) -> Claim {
     }
     let failures = [
         ids::DISK_FULL_IN_LOG,
+        ids::K_ZOOKEEPER_OTHER_CLUSTER,
         ids::LAST_STARTUP_FAILED,
         ids::LAST_STARTUP_UNEXPLAINED,
     ];

@@ -25,6 +25,7 @@ impl PlanSearch<'_> {
         }
         let options = RecoveryOptions {
             replicas: Some(1),
+            may_have_other_nodes: true,
             ..self.simulator.options.clone()
         };
         let mut search = self.follow_up_search(store, options.clone());

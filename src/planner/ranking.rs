@@ -2,6 +2,7 @@
 //! another plan matches or beats in every respect.
 
 use crate::model::harm::Harm;
+use crate::model::ids;
 use crate::model::result::plan::{ExpectedPlanResult, Plan, STARTS_ONCE};
 
 /// Returns the sort key of a plan: its amounts of harm, the most serious kind first. Less is better
@@ -59,7 +60,12 @@ fn starts_every_time(plan: &Plan) -> bool {
 pub(super) fn is_worth_offering(plan: &Plan, unrepaired: &Plan) -> bool {
     let does_less_harm = ranking_key(plan) < ranking_key(unrepaired);
     let restores_data = plan.copies_from_replica() || refetches_damage(plan, unrepaired);
-    let helps = does_less_harm || (restores_data && dominates(plan, unrepaired));
+    // The messages that an earlier startup has set aside are not among the losses of this one.
+    let serves_strays = plan
+        .remedies
+        .iter()
+        .any(|repair| repair.id == ids::REPAIR_STRAYS_BACK);
+    let helps = does_less_harm || serves_strays || (restores_data && dominates(plan, unrepaired));
     starts_every_time(plan) && helps && !causes_unacceptable_harm(plan, unrepaired)
 }
 

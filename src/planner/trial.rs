@@ -537,13 +537,32 @@ pub(super) fn permanently_lost(losses: Option<LossCount>) -> Option<u64> {
 /// Returns the input with its misplaced files where `repairs` put them, so that their losses count.
 pub(crate) fn with_folders_moved_back<'s>(input: &'s Store, repairs: &[Repair]) -> Cow<'s, Store> {
     let mut store = Cow::Borrowed(input);
-    let moves = repairs.iter().filter(|it| it.id == ids::REPAIR_FOLDER_BACK);
+    let ids = [ids::REPAIR_FOLDER_BACK, ids::REPAIR_STRAYS_BACK];
+    let moves = repairs
+        .iter()
+        .filter(|repair| ids.contains(&repair.id.as_str()));
     for edit in moves.flat_map(|repair| &repair.edits) {
-        if let Edit::Rename { path, to } = edit
-            && let Some(file) = store.get(path).cloned()
-        {
-            store.to_mut().remove(path);
-            store.to_mut().insert(to.clone(), file);
+        match edit {
+            Edit::Rename { path, to } if let Some(file) = store.get(path).cloned() => {
+                store.to_mut().remove(path);
+                store.to_mut().insert(to.clone(), file);
+            }
+            // An empty log has made way for the moved one.
+            Edit::Delete { path } => {
+                let folder = store.only_folder(path);
+                folder
+                    .files()
+                    .for_each(|(file, _)| store.to_mut().remove(file));
+            }
+            // The checkpoints must describe the moved logs.
+            Edit::Create { path, bytes }
+                if input.get(path).is_some() && path.name().ends_with("checkpoint") =>
+            {
+                store
+                    .to_mut()
+                    .insert(path.clone(), std::rc::Rc::new(bytes.0.clone()));
+            }
+            _ => {}
         }
     }
     store

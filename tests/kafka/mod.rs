@@ -12,6 +12,8 @@ mod filler_commands;
 mod fillers;
 mod ids;
 mod losses;
+#[cfg(unix)]
+mod lost_metadata;
 mod oracle;
 mod partial;
 mod partitions;

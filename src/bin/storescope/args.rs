@@ -49,6 +49,8 @@ pub struct Args {
     pub only_user_messages: bool,
     /// `export`: select only the lost messages.
     pub only_lost: bool,
+    /// `export`: print the script for an empty ZooKeeper instead of messages.
+    pub exports_znodes: bool,
     /// `losses` and `export --lost`: select the messages that stay lost after a plan.
     pub is_after_repair: bool,
     /// `export`: the filter as it was typed.
@@ -408,6 +410,7 @@ fn build_args(spec: &CommandSpec, matches: &ArgMatches) -> Result<Args, String> 
         csv: given.has(flags::CSV) || given.value_for(spec, flags::EXCEL).is_some(),
         excel: given.has(flags::EXCEL),
         only_user_messages: given.has(flags::USER_MESSAGES),
+        exports_znodes: given.has(flags::ZNODES),
         only_lost: given.has(flags::LOST),
         is_after_repair,
         filter: given.value(flags::FILTER).unwrap_or_default().to_owned(),

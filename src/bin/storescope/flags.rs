@@ -47,3 +47,4 @@ pub const USER_MESSAGES: &str = "user-messages";
 pub const VERBOSE: &str = "verbose";
 pub const WITH: &str = "with";
 pub const WORDS: &str = "words";
+pub const ZNODES: &str = "znodes";

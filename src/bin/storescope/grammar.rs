@@ -221,6 +221,7 @@ not be read, or the arguments are wrong.",
         paths: "PATH...",
         options: &[
             flags::LOST,
+            flags::ZNODES,
             flags::AFTER_REPAIR,
             flags::PLAN,
             flags::FULL,
@@ -384,7 +385,7 @@ Examples:
 ];
 
 /// Each option's name, the name of its value if it takes one, and its help.
-pub const OPTIONS: [(&str, Option<&str>, &str); 47] = [
+pub const OPTIONS: [(&str, Option<&str>, &str); 48] = [
     (
         flags::VERBOSE,
         None,
@@ -415,6 +416,11 @@ pub const OPTIONS: [(&str, Option<&str>, &str); 47] = [
         flags::FILTER,
         Some("TEXT"),
         "Only messages that match, such as 'topic:orders offset:100..200'",
+    ),
+    (
+        flags::ZNODES,
+        None,
+        "Print a script that writes Kafka's topics back into an empty ZooKeeper",
     ),
     (flags::CSV, None, "Print CSV"),
     (

@@ -81,6 +81,7 @@ fn run_command(args: Args) -> ExitCode {
         }
         Command::Report => with_store(args, commands::report::run),
         Command::Capsule => with_store(args, commands::capsule::run),
+        Command::Export if args.exports_znodes => with_store(args, commands::export::print_znodes),
         Command::Export => with_store(args, run_export_command),
         Command::Losses => with_store(args, |args, analysis| {
             run_on_losses(args, &analysis, commands::losses::run)

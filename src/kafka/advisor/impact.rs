@@ -99,6 +99,7 @@ pub(super) fn assess_impact(
     notes.extend(scan.problems.notes);
     notes.extend(partitions.replication_notes());
     notes.extend(repairs::padding_notes(trial, loaded)?);
+    notes.extend(repairs::rebuild_notes(trial, loaded)?);
     notes.extend(last_lost.producer_note(trial.found, loaded)?);
     Ok(StartupImpact {
         committed_offsets: offsets.committed_offsets(),

@@ -154,7 +154,7 @@ pub(crate) struct LoadedBroker {
     /// True if another controller can resend any metadata that this node truncates. See
     /// [`NodeReplicationState::has_other_controllers`].
     pub has_other_controllers: bool,
-    /// True if this node is the only controller, and starts without any of its metadata.
+    /// True if this node is the only controller, and starts without any of its topics.
     pub has_lost_metadata: bool,
     /// The number of destroyed metadata records that a repair has replaced with placeholders.
     pub replaced_metadata: u64,

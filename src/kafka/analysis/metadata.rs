@@ -298,6 +298,7 @@ pub(crate) fn end_at_unusable_metadata(outcome: &mut Outcome) {
         ids::K_SNAPSHOT_TORN,
         ids::K_ONLY_SNAPSHOT_TORN,
         ids::K_TOPIC_TWICE,
+        ids::K_METADATA_OTHER_CLUSTER,
     ];
     let mut findings = outcome.findings.iter();
     let first = findings.find(|finding| finding.blocks_startup());

@@ -201,7 +201,11 @@ impl LoadAnalysis {
             metadata.image.as_ref(),
             history,
         );
-        loaded.has_lost_metadata = metadata.is_lost_before_startup();
+        // A truncation of intact metadata is a loss of its own, which stands for these partitions.
+        loaded.has_lost_metadata = metadata.is_lost_before_startup()
+            || metadata.replicas.is_only_controller
+                && metadata::truncated_offsets(&partitions).is_none()
+                && stray::makes_all_partitions_stray(&loaded);
         strays.retain(|dir, _| !loaded.history.retired.contains(dir));
         let mut analysis = Self {
             end,
@@ -499,6 +503,7 @@ fn input_findings(broker: &StartupContext<'_>, inputs: &StartupInputs<'_>) -> Ve
     findings.extend(preflight::provided_setting_findings(options));
     findings.extend(preflight::stored_node_id_note(store, options));
     findings.extend(open::ids::finding(store, options));
+    findings.extend(open::cluster::foreign_metadata_directory_finding(store));
     findings.extend(image.and_then(|image| metadata::unsupported_version_finding(image, release)));
     findings
         .extend(image.and_then(|image| metadata::duplicate_topic_finding(options, image, release)));

@@ -112,15 +112,27 @@ pub(crate) const ALREADY_STRAY: &str = ids::K_STRAYS;
 /// While the only controller is down, no partition can be reassigned or deleted. Its stray
 /// partitions therefore mean that metadata was lost.
 pub(crate) fn has_lost_topic_metadata(store: &Store, loaded: &LoadedBroker) -> bool {
-    let is_served = |log: &ServedPartition| {
-        log.name.mark == DirSuffix::None
-            && log.end > log.start
-            && log.dir.as_str() != layout::METADATA_DIR
-            && !topics::is_internal(&log.name.topic)
-    };
     store.is_dir(&StorePath::new(layout::METADATA_DIR))
         && !loaded.has_other_controllers
-        && !loaded.partitions.iter().any(is_served)
+        && !loaded.partitions.iter().any(has_user_records)
+}
+
+/// Returns true if this startup sets aside every partition that has a user's records.
+pub(crate) fn makes_all_partitions_stray(loaded: &LoadedBroker) -> bool {
+    let mut logs = loaded
+        .partitions
+        .iter()
+        .filter(|log| has_user_records(log))
+        .peekable();
+    logs.peek().is_some() && logs.all(|log| log.is_stray)
+}
+
+/// Returns true for a user's partition with records, unless an earlier startup has set it aside.
+fn has_user_records(log: &ServedPartition) -> bool {
+    log.name.mark == DirSuffix::None
+        && log.end > log.start
+        && log.dir.as_str() != layout::METADATA_DIR
+        && !topics::is_internal(&log.name.topic)
 }
 
 /// Reports the partitions that an earlier startup has renamed to `-stray` and that hold records.

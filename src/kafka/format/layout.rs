@@ -37,6 +37,8 @@ pub(crate) const METADATA_DIR: &str = "__cluster_metadata-0";
 pub(crate) const QUORUM_STATE: &str = "quorum-state";
 pub(crate) const RAFT_SNAPSHOT: &str = ".checkpoint";
 pub(crate) const PART: &str = ".part";
+/// The snapshot that formatting writes.
+pub(crate) const FIRST_RAFT_SNAPSHOT: &str = "00000000000000000000-0000000000.checkpoint";
 pub(crate) const GROUPS_TOPIC: &str = "__consumer_offsets";
 pub(crate) const TRANSACTIONS_TOPIC: &str = "__transaction_state";
 

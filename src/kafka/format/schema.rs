@@ -245,7 +245,7 @@ fn read_tagged_fields(
 }
 
 /// Formats an id as Kafka does: URL-safe base64 without padding.
-fn uuid_text(uuid: [u8; 16]) -> String {
+pub(crate) fn uuid_text(uuid: [u8; 16]) -> String {
     const DIGITS: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
     let bits128 = u128::from_be_bytes(uuid);
     // 22 digits hold 132 bits, so the last digit is padded with four zero bits.

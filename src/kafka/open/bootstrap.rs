@@ -107,8 +107,7 @@ fn metadata_version_levels(batches: &mut BatchReader<'_>) -> StartupResult<Optio
 /// Returns the records with which the controller began its log, or none if their file is absent or
 /// damaged. Newer releases keep them in the snapshot at offset 0.
 pub(crate) fn initial_records(store: &Store) -> Result<Vec<Vec<u8>>, ReadError> {
-    const FIRST_SNAPSHOT: &str = "00000000000000000000-0000000000.checkpoint";
-    let snapshot = StorePath::new(layout::METADATA_DIR).join(FIRST_SNAPSHOT);
+    let snapshot = StorePath::new(layout::METADATA_DIR).join(layout::FIRST_RAFT_SNAPSHOT);
     let paths = [StorePath::new(layout::BOOTSTRAP), snapshot];
     let Some((path, file)) = paths.iter().find_map(|path| Some((path, store.get(path)?))) else {
         return Ok(Vec::new());

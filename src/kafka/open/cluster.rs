@@ -28,6 +28,39 @@ pub fn other_cluster_finding(
     Some(startup_refusal_finding(ids::K_OTHER_CLUSTER, &path, facts))
 }
 
+/// Returns true if the directory at `folder` has a partition other than the metadata log.
+pub(crate) fn has_partitions(input: &Store, folder: &StorePath) -> bool {
+    input.list(folder).into_iter().flatten().any(|entry| {
+        entry.is_dir
+            && entry.name != layout::METADATA_DIR
+            && layout::parse_dir_name(&entry.name, &layout::DirSuffix::ALL).is_some()
+    })
+}
+
+/// Returns the cluster id of the directories that hold the node's partitions.
+pub(crate) fn cluster_id_of_partitions(store: &Store) -> Option<String> {
+    let mut directories = store.directories.iter().map(|(_, directory)| directory);
+    let used = directories.find(|directory| has_partitions(directory, &StorePath::new("")));
+    read_property(
+        used.unwrap_or(store),
+        &StorePath::new(META_PROPERTIES),
+        "cluster.id",
+    )
+}
+
+/// Reports that the metadata directory of a joined store has another cluster id than the rest.
+pub(crate) fn foreign_metadata_directory_finding(store: &Store) -> Option<Finding> {
+    let path = StorePath::new(META_PROPERTIES);
+    let cluster = cluster_id_of_partitions(store)?;
+    let theirs = read_property(store, &path, "cluster.id").filter(|id| *id != cluster)?;
+    let facts = facts! { cluster = cluster, theirs = theirs };
+    Some(startup_refusal_finding(
+        ids::K_METADATA_OTHER_CLUSTER,
+        &path,
+        facts,
+    ))
+}
+
 /// Reports partitions that exist in two log directories of the same broker. The broker does not
 /// start with such duplicates. They arise when a partition is recreated while its disk is offline
 /// (KAFKA-16234). Replicas on other brokers do not count.

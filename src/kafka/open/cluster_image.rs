@@ -127,6 +127,14 @@ impl ClusterImage {
         )
     }
 
+    /// Returns the voters that a dynamic quorum was formatted with.
+    pub(crate) fn formatted_voters(store: &Store) -> Result<Vec<i64>, ReadError> {
+        let mut replay = MetadataReplay::default();
+        let path = StorePath::new(layout::METADATA_DIR).join(layout::FIRST_RAFT_SNAPSHOT);
+        replay.replay_file(store, &path, ReplaySource::Snapshot)?;
+        Ok(replay.image.voters)
+    }
+
     /// Returns the damaged snapshot `newest`, and any damaged ones before it, if the other files
     /// hold all their metadata.
     pub(crate) fn dispensable_snapshots(

@@ -5,11 +5,13 @@
 //! all of them agree on whether the shutdown was clean. A corrupt checkpoint takes its directory
 //! offline, so the joined store has that file in place of the merged one.
 
-use super::cluster::{read_node_id_text, read_property};
+use super::cluster::{has_partitions, read_node_id_text, read_property};
+use crate::broker::RecoveryOptions;
 use crate::facts;
 use crate::kafka::format::checkpoint;
 use crate::kafka::format::layout::{self, DirSuffix, META_PROPERTIES};
 use crate::kafka::ids;
+use crate::kafka::options::file::split_list;
 use crate::kafka::startup::batches::read_small_file;
 use crate::model::{Fact, Finding, Severity};
 use crate::store::{ReadAt, Store, StorePath};
@@ -27,7 +29,8 @@ pub(crate) const CHECKPOINTS: [&str; 4] = [
 /// Returns the main directory if `folders` are several log directories that can be joined: they
 /// belong to one broker, share no partition, and agree on whether the shutdown was clean.
 ///
-/// The main directory is the one with the metadata log, or else the first.
+/// The main directory is the one with the metadata log, or else one that was only formatted, or
+/// else the first. Unless it has partitions, it may have been formatted with another cluster id.
 pub(crate) fn main_directory_if_mergeable<'f>(
     input: &Store,
     folders: &'f [StorePath],
@@ -44,17 +47,25 @@ pub(crate) fn main_directory_if_mergeable<'f>(
     let main = folders
         .iter()
         .find(|folder| input.is_dir(&folder.join(layout::METADATA_DIR)))
+        .or_else(|| {
+            folders
+                .iter()
+                .find(|folder| is_only_formatted(input, folder))
+        })
         .or(folders.first())?;
     let node_and_cluster = |folder: &StorePath| {
         let path = folder.join(META_PROPERTIES);
         let node_id = read_node_id_text(input, &path)?;
         Some((node_id, read_property(input, &path, "cluster.id")))
     };
-    let main_ids = node_and_cluster(main)?;
+    let used = folders.iter().find(|folder| has_partitions(input, folder));
+    let (node, cluster) = node_and_cluster(used.unwrap_or(main))?;
     let mut seen_partitions = BTreeSet::new();
     let mut shutdown_states = BTreeSet::new();
     for folder in folders {
-        if node_and_cluster(folder)? != main_ids {
+        let (own_node, own_cluster) = node_and_cluster(folder)?;
+        let is_for_metadata = folder == main && !has_partitions(input, folder);
+        if own_node != node || own_cluster != cluster && !is_for_metadata {
             return None;
         }
         let partitions = partition_folder_names(input, folder);
@@ -70,6 +81,45 @@ pub(crate) fn main_directory_if_mergeable<'f>(
         }
     }
     (shutdown_states.len() <= 1).then_some(main)
+}
+
+/// Returns true for a KRaft directory that no broker has used for partitions.
+fn is_only_formatted(input: &Store, folder: &StorePath) -> bool {
+    let has = |name| input.get(&folder.join(name)).is_some();
+    has(layout::BOOTSTRAP) && !has(layout::RECOVERY_POINTS) && !has_partitions(input, folder)
+}
+
+/// Returns the index of a joined store's directory that has the metadata log, or else of the one in
+/// which the settings put it.
+pub(crate) fn metadata_directory(store: &Store, options: &RecoveryOptions) -> Option<usize> {
+    let directories = || store.directories.iter();
+    let log = StorePath::new(layout::METADATA_DIR);
+    directories()
+        .position(|(_, files)| files.is_dir(&log))
+        .or_else(|| {
+            let keys = ["metadata.log.dir", "log.dirs", "log.dir"];
+            let configured = keys
+                .into_iter()
+                .find_map(|key| split_list(options.any_setting(key)?).next())?;
+            // The input may be a copy in another place, so only the ends of the paths are compared.
+            let shared_names = |folder: &StorePath| {
+                let names = configured
+                    .rsplit(['/', '\\'])
+                    .filter(|name| !name.is_empty());
+                names
+                    .zip(folder.as_str().rsplit('/'))
+                    .take_while(|(one, other)| one == other)
+                    .count()
+            };
+            let most = directories()
+                .map(|(folder, _)| shared_names(folder))
+                .max()?;
+            let mut best = directories()
+                .enumerate()
+                .filter(|(_, (folder, _))| shared_names(folder) == most);
+            let (index, _) = best.next()?;
+            best.next().is_none().then_some(index)
+        })
 }
 
 /// Merges a broker's log directories into one: the files of `main`, plus the partitions and

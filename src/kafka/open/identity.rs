@@ -1,6 +1,6 @@
 //! Reads which broker a log directory or a settings file belongs to.
 
-use super::cluster::read_property;
+use super::cluster::{has_partitions, read_property};
 use super::server_properties::DIRECTORY_KEYS;
 use crate::broker::identity::{DirectoryEvidence, SettingsEvidence};
 use crate::kafka::format::layout::{self, DirSuffix, META_PROPERTIES};
@@ -22,7 +22,8 @@ pub(crate) fn of_directory(directory: &Store) -> Option<DirectoryEvidence> {
         folders.filter(|dir| layout::parse_dir_name(dir.name(), &DirSuffix::ALL).is_some());
     Some(DirectoryEvidence {
         node: Some(node),
-        cluster: read("cluster.id"),
+        // A metadata directory still belongs to its broker after it was formatted with a new ID.
+        cluster: read("cluster.id").filter(|_| has_partitions(directory, &StorePath::new(""))),
         parts: partitions.map(ToString::to_string).collect(),
     })
 }

@@ -9,13 +9,15 @@
 
 use super::cluster::read_node_id;
 use super::cluster_image::{ClusterImage, PartitionAssignment};
-use super::preflight::configured_voters;
+use super::preflight::{configured_voters, has_role};
+use super::server_properties::{CONTROLLER_LISTENERS, QUORUM_SERVERS};
 use crate::broker::RecoveryOptions;
 use crate::decode::java;
 use crate::facts;
 use crate::kafka::format::layout;
 use crate::kafka::format::quorum_state::QuorumState;
 use crate::kafka::options::REPLICATION_SETTINGS;
+use crate::kafka::options::file::{VOTERS, split_list};
 use crate::kafka::startup::batches::read_small_file;
 use crate::model::ids::node_roles;
 use crate::model::result::basis::{Premise, PremiseState, ROLE_OUTDATED};
@@ -191,7 +193,39 @@ fn read_voters(store: &Store, options: &RecoveryOptions, image: Option<&ClusterI
     if voters.is_empty() {
         voters.extend(configured_voters(options));
     }
+    // The store reports a failed read.
+    if voters.is_empty()
+        && let Ok(formatted) = ClusterImage::formatted_voters(store)
+    {
+        voters = formatted;
+    }
+    // One address can stand for several controllers, so only the user can rule those out.
+    if voters.is_empty() && options.replicas == Some(1) && standalone_endpoint(options).is_some() {
+        voters.extend(read_node_id(store));
+    }
     voters
+}
+
+/// Where a controller listens.
+pub(crate) struct ControllerEndpoint<'o> {
+    pub listener: String,
+    pub host: &'o str,
+    pub port: u16,
+}
+
+/// Returns the quorum's address if the settings are those of a controller in a dynamic quorum, and
+/// name no second one.
+pub(crate) fn standalone_endpoint(options: &RecoveryOptions) -> Option<ControllerEndpoint<'_>> {
+    let list = |key| split_list(options.any_setting(key).map_or("", String::as_str));
+    let mut servers = list(QUORUM_SERVERS);
+    let (host, port) = servers.next()?.rsplit_once(':')?;
+    let endpoint = ControllerEndpoint {
+        listener: list(CONTROLLER_LISTENERS).next()?.to_uppercase(),
+        host: host.rsplit('/').next()?.trim_matches(['[', ']']),
+        port: port.parse().ok()?,
+    };
+    let is_alone = servers.next().is_none() && list(VOTERS).next().is_none();
+    (is_alone && has_role(options, "controller")).then_some(endpoint)
 }
 
 /// Returns the role of node `node_id` for a partition that the metadata lists.

@@ -20,7 +20,9 @@ mod segments;
 pub(super) mod tiered_epochs;
 
 pub(super) use clients::{LastLostOffsets, padding_notes};
-pub(super) use metadata::count_records_in_lost_tail;
+pub(super) use metadata::{
+    count_records_in_lost_tail, rebuild_notes, rebuild_of_only_copy, znode_script,
+};
 pub(super) use refetch::partition_dir_of;
 pub(super) use rejected::repair_for_failed_startup;
 
@@ -136,6 +138,7 @@ pub(super) fn available_repairs(
     if !replicas.has_other_controllers {
         repairs.extend(metadata::repair_metadata_log(
             store,
+            options,
             policy.read_mode,
             &replicas,
         )?);

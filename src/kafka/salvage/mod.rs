@@ -5,6 +5,7 @@ mod export;
 mod inspect;
 mod log_copy;
 mod log_reader;
+mod logged_failure;
 mod membership;
 mod repaired_copy;
 mod skipped;
@@ -44,6 +45,19 @@ impl Salvager for KafkaSalvager {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<ExportSummary, ReadError> {
         export::export(store, started, options, selection, line, progress)
+    }
+
+    fn znode_script(&self, store: &Store, options: &RecoveryOptions) -> Result<String, ReadError> {
+        super::repairs::znode_script(store, options)
+    }
+
+    fn judge_logged_failure(
+        &self,
+        store: &Store,
+        options: &RecoveryOptions,
+        cause: &str,
+    ) -> Option<&'static str> {
+        logged_failure::finding_id(store, options, cause)
     }
 
     fn earlier_truncations(

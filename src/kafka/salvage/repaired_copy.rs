@@ -10,7 +10,7 @@ use crate::kafka::format::checkpoint;
 use crate::kafka::format::layout::{self, DirSuffix};
 use crate::kafka::open::cluster::read_node_id;
 use crate::kafka::open::cluster_image::ClusterImage;
-use crate::kafka::open::directories::{CHECKPOINTS, read_offset_checkpoint};
+use crate::kafka::open::directories::{CHECKPOINTS, metadata_directory, read_offset_checkpoint};
 use crate::kafka::options::file::split_list;
 use crate::kafka::startup::batches::read_small_file;
 use crate::model::edit::{self, Edit};
@@ -32,7 +32,7 @@ pub(super) fn copy_layout<'s>(
     let directories = if store.directories.is_empty() {
         CopyLayout::of_one_directory(store, plan).directories
     } else {
-        divide_steps(store, plan)?
+        divide_steps(store, plan, metadata_directory(store, options))?
     };
     let configured = ConfiguredDirectories::from_options(options);
     let mut settings = match &configured {
@@ -69,8 +69,12 @@ fn copied_metadata_directory(
 }
 
 /// Gives each step of a plan for a joined store to the directories whose files it changes, and
-/// marks the directories that must be copied.
-fn divide_steps<'s>(store: &'s Store, plan: &Plan) -> Result<Vec<PlannedDirectory<'s>>, ReadError> {
+/// marks the directories that must be copied. A new metadata log goes to `metadata_index`.
+fn divide_steps<'s>(
+    store: &'s Store,
+    plan: &Plan,
+    metadata_index: Option<usize>,
+) -> Result<Vec<PlannedDirectory<'s>>, ReadError> {
     let mut directories: Vec<_> = store
         .directories
         .iter()
@@ -97,9 +101,12 @@ fn divide_steps<'s>(store: &'s Store, plan: &Plan) -> Result<Vec<PlannedDirector
             add_shared_file_steps(&mut directories, repaired, path)?;
             continue;
         }
+        let is_metadata =
+            [layout::METADATA_DIR, layout::META_PROPERTIES].contains(&top_name.as_str());
         let owner = owners_after_rename
             .get(&top_name)
             .copied()
+            .or(metadata_index.filter(|_| is_metadata))
             .unwrap_or_else(|| owner_of(&top_name, &directories));
         if let Edit::Rename { to, .. } = step {
             owners_after_rename.insert(top_level_name(to), owner);
@@ -191,11 +198,14 @@ fn entries_of(
     directory: &Store,
     entries: impl IntoIterator<Item = (String, i32, i64)>,
 ) -> BTreeSet<(String, i32, i64)> {
+    // A plan can move a stray partition back.
+    let names = directory
+        .dirs()
+        .filter_map(|dir| layout::parse_dir_name(dir.as_str(), &[DirSuffix::Stray]));
+    let names: BTreeSet<String> = names.map(|name| name.topic_partition()).collect();
     entries
         .into_iter()
-        .filter(|(topic, number, _)| {
-            directory.is_dir(&StorePath::new(&format!("{topic}-{number}")))
-        })
+        .filter(|(topic, number, _)| names.contains(&format!("{topic}-{number}")))
         .collect()
 }
 

@@ -26,6 +26,10 @@ macro_rules! findings {
     };
 }
 
+/// The notes of a plan that the advice shows as steps.
+pub(crate) const NOTES_WITH_STEPS: [&str; 3] =
+    [PLAN_NO_REBUILD, PLAN_REPLACES_METADATA, PLAN_TOPICS_REBUILT];
+
 /// Returns the position of a finding in the table, and its effect. The findings of a broker that
 /// another package implements have neither.
 pub(crate) fn find(id: &str) -> Option<(usize, Effect)> {
@@ -90,12 +94,14 @@ findings! {
         pub(crate) SETTING_ESCAPE = "setting-escape",
         pub(crate) SETTING_INVALID = "setting-invalid",
         pub(crate) SETTING_UNMET = "setting-unmet",
+        pub(crate) K_ZOOKEEPER_OTHER_CLUSTER = "k-zookeeper-other-cluster" in BrokerLog,
         pub(crate) LAST_STARTUP_FAILED = "last-startup-failed" in BrokerLog,
         pub(crate) LAST_STARTUP_UNEXPLAINED = "last-startup-unexplained" in BrokerLog,
     }
     [NextStartup, FailedStartup, Measured, Restore] {
         pub(crate) K_IDS_MISSING = "k-ids-missing",
         pub(crate) K_IDS_UNREADABLE = "k-ids-unreadable",
+        pub(crate) K_METADATA_OTHER_CLUSTER = "k-metadata-other-cluster",
         pub(crate) K_ONLY_SNAPSHOT_TORN = "k-only-snapshot-torn",
         pub(crate) K_TOPIC_TWICE = "k-topic-twice",
         pub(crate) TIMER_LOG_LENGTH = "timer-log-length",
@@ -517,6 +523,16 @@ findings! {
         pub(crate) PLAN_ONLY_WITHOUT_REPLICAS = "plan-only-without-replicas",
         pub(crate) PLAN_POSSIBLY_DELIVERED = "plan-possibly-delivered",
         pub(crate) PLAN_PRODUCER_SEQUENCE = "plan-producer-sequence",
+        pub(crate) PLAN_REBUILD_IF_ALONE = "plan-rebuild-if-alone",
+    }
+
+    // The steps before and after a rebuild of the topics.
+    [Never, Nothing, Measured, Precaution] {
+        pub(crate) PLAN_NO_REBUILD = "plan-no-rebuild",
+        pub(crate) PLAN_REPLACES_METADATA = "plan-replaces-metadata",
+    }
+    [Never, Nothing, Measured, AfterStartup] {
+        pub(crate) PLAN_TOPICS_REBUILT = "plan-topics-rebuilt",
     }
 
     // Conditions of a plan or of the advice.

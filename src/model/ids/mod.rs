@@ -19,6 +19,7 @@ pub(crate) use rule_ids::RuleRole;
 pub(crate) const REPAIR_FILE_AWAY: &str = "file-away";
 pub(crate) const REPAIR_FOLDER_AWAY: &str = "folder-away";
 pub(crate) const REPAIR_FOLDER_BACK: &str = "folder-back";
+pub(crate) const REPAIR_STRAYS_BACK: &str = "strays-back";
 pub(crate) const REPAIR_FROM_LOCAL_COPY: &str = "from-local-copy";
 pub(crate) const REPAIR_FROM_REPLICA: &str = "from-replica";
 pub(crate) const REPAIR_RESTORE: &str = "restore";

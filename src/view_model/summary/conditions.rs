@@ -5,6 +5,7 @@ use crate::facts;
 use crate::language::{FindingText, Language, Sentence, keys};
 use crate::model::effect::Cure;
 use crate::model::harm::Harm;
+use crate::model::ids;
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::plan::Plan;
 use crate::model::{Fact, Finding};
@@ -79,9 +80,10 @@ pub fn plan_conditions(plan: &Plan, language: Language) -> Vec<Sentence> {
     } else {
         plans::describe_consumer_problems(plan, language)
     };
+    let is_step = |note: &Finding| ids::NOTES_WITH_STEPS.contains(&note.id.as_str());
     let notes = plan.notes.iter();
     let mut notes: Vec<&Finding> = notes
-        .filter(|note| !note.has_cure(Cure::ChoosePlan))
+        .filter(|note| !note.has_cure(Cure::ChoosePlan) && !is_step(note))
         .collect();
     notes.dedup_by_key(|note| note.id.clone());
     conditions.extend(notes.into_iter().map(|note| {

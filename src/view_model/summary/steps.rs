@@ -79,6 +79,12 @@ pub(super) fn describe_steps(
             _ => Vec::new(),
         };
         let findings = remedies.into_iter().filter_map(Remedy::finding);
+        let export = findings.clone().find_map(|finding| {
+            Language::English.find(&FindingText::ExportOptions.key(&finding.id))
+        });
+        listed
+            .commands
+            .extend(export.map(|options| context.invocation.command("export", &[options])));
         listed.commands.extend(broker_commands(findings));
         DescribedStep {
             in_prose: prose.sentence,
@@ -190,6 +196,14 @@ impl StepWords<'_> {
                     "export",
                     &["-o messages.jsonl"],
                 );
+            }
+            StepKind::ExportEachBroker => {
+                let key = keys::FIX_EXPORT_SEVERAL_BROKERS;
+                self.add_command(key, facts! {}, "export", &["-o messages.jsonl"]);
+            }
+            StepKind::AnalyseAsOnlyCopy => {
+                let key = keys::FIX_AGAIN_AS_ONLY_COPY;
+                self.add_command(key, facts! {}, "recover", &["--replicas 1"]);
             }
             StepKind::ExportIntact(n) => {
                 let arguments = self.after_applied_plan(&["--lost", "-o lost.jsonl"]);

@@ -53,3 +53,14 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
     }
     output.finish(attention_status(!summary.is_complete()))
 }
+
+/// Prints the script that writes the topics back into an empty ZooKeeper.
+pub fn print_znodes(args: &Args, analysis: Analysis) -> ExitCode {
+    if args.only_lost || !args.filter.is_empty() {
+        return usage_error("--znodes covers every topic, so it takes neither --lost nor --filter");
+    }
+    match analysis.znode_script() {
+        Ok(script) => args.print_result_lines(script.lines(), EXIT_OK),
+        Err(error) => fail(&error.to_string()),
+    }
+}

@@ -1,0 +1,164 @@
+//! Writes what formatting a directory and its first startup would have: the `meta.properties` of the
+//! metadata directory, and the beginning of its log.
+
+use super::encoding::{BatchStamp, ControlRecord, metadata_version_record};
+use crate::broker::RecoveryOptions;
+use crate::kafka::format::{checkpoint, layout, schema};
+use crate::kafka::open::bootstrap;
+use crate::kafka::open::cluster::{cluster_id_of_partitions, read_node_id, read_property};
+use crate::kafka::open::cluster_image::ClusterImage;
+use crate::kafka::open::directories::metadata_directory;
+use crate::kafka::open::replicas::{ControllerEndpoint, standalone_endpoint};
+use crate::kafka::options::file::split_list;
+use crate::model::edit::Edit;
+use crate::store::{ReadError, Store, StorePath};
+
+// A node exits on a `metadata.version` that it does not know, and no tool lowers one. A directory
+// that states none therefore gets the lowest level that its settings allow.
+/// 3.3-IV3, the oldest level that Kafka 4 supports.
+const BASE_LEVEL: i16 = 7;
+/// 3.7-IV4, with which a node may have several log directories.
+const SEVERAL_DIRECTORIES_LEVEL: i16 = 19;
+/// 3.9-IV0, with which a quorum may be dynamic.
+const DYNAMIC_QUORUM_LEVEL: i16 = 21;
+
+/// A cluster's only node, as its partitions and its settings describe it.
+pub(super) struct SoleNode<'s> {
+    store: &'s Store,
+    options: &'s RecoveryOptions,
+    /// The directory that holds the metadata log, or is to.
+    home: &'s Store,
+    pub id: i32,
+    cluster: String,
+}
+
+impl<'s> SoleNode<'s> {
+    /// Returns `None` if an id is missing, or if it is unknown where the metadata log belongs.
+    pub fn read(store: &'s Store, options: &'s RecoveryOptions) -> Option<Self> {
+        let home = if store.has_several_directories() {
+            &store
+                .directories
+                .get(metadata_directory(store, options)?)?
+                .1
+        } else {
+            store
+        };
+        Some(Self {
+            store,
+            options,
+            home,
+            id: i32::try_from(read_node_id(store)?).ok()?,
+            cluster: cluster_id_of_partitions(store)?,
+        })
+    }
+
+    /// Returns an id for `subject` that is the same in every analysis: its 128-bit FNV-1a hash.
+    pub fn derive_id(&self, subject: &str) -> String {
+        const BASIS: u128 = 0x6c62_272e_07bb_0142_62b8_2175_6295_c58d;
+        const PRIME: u128 = (1 << 88) + 0x13b;
+        let text = format!("{subject} {}", self.cluster);
+        let hash = text.bytes().fold(BASIS, |hash, byte| {
+            (hash ^ u128::from(byte)).wrapping_mul(PRIME)
+        });
+        // Kafka avoids ids that begin with a dash, which needs the highest bit.
+        schema::uuid_text(hash.wrapping_shr(1).to_be_bytes())
+    }
+
+    fn directory_id(&self) -> String {
+        let stored = read_property(
+            self.home,
+            &StorePath::new(layout::META_PROPERTIES),
+            "directory.id",
+        );
+        stored.unwrap_or_else(|| self.derive_id(layout::METADATA_DIR))
+    }
+
+    /// Returns the edit that gives the metadata directory the cluster id of the partitions, in
+    /// KRaft's form.
+    pub fn identity_edit(&self) -> Option<Edit> {
+        let path = StorePath::new(layout::META_PROPERTIES);
+        let mut wanted = vec![
+            ("version", "1".to_owned()),
+            ("cluster.id", self.cluster.clone()),
+            ("node.id", self.id.to_string()),
+        ];
+        if read_property(self.home, &path, "directory.id").is_some()
+            || standalone_endpoint(self.options).is_some()
+        {
+            wanted.push(("directory.id", self.directory_id()));
+        }
+        let is_right = |files: &Store| {
+            wanted
+                .iter()
+                .all(|(key, value)| read_property(files, &path, key).as_ref() == Some(value))
+        };
+        if is_right(self.home) && is_right(self.store) {
+            return None;
+        }
+        let lines = wanted.iter().map(|(key, value)| format!("{key}={value}\n"));
+        Some(Edit::create(
+            path,
+            lines.flat_map(String::into_bytes).collect(),
+        ))
+    }
+
+    /// Returns the records that set the cluster's features.
+    pub fn feature_records(&self) -> Result<Vec<Vec<u8>>, ReadError> {
+        let formatted = bootstrap::initial_records(self.home)?;
+        if !formatted.is_empty() {
+            return Ok(formatted);
+        }
+        let log_dirs = self.options.any_setting("log.dirs");
+        let level = if standalone_endpoint(self.options).is_some() {
+            DYNAMIC_QUORUM_LEVEL
+        } else if log_dirs.is_some_and(|list| split_list(list).count() > 1) {
+            SEVERAL_DIRECTORIES_LEVEL
+        } else {
+            BASE_LEVEL
+        };
+        Ok(vec![metadata_version_record(level)])
+    }
+
+    /// Returns the control batches that begin a log, each with one record. A dynamic quorum elects
+    /// nobody unless its log or a snapshot lists the voters.
+    pub fn first_batches(&self, stamp: BatchStamp) -> Result<Option<Vec<Vec<u8>>>, ReadError> {
+        let mut records = vec![ControlRecord::leader_change(self.id)];
+        if let Some(ControllerEndpoint {
+            listener,
+            host,
+            port,
+        }) = standalone_endpoint(self.options)
+            && ClusterImage::formatted_voters(self.store)?.is_empty()
+        {
+            let Some(directory) = checkpoint::decode_uuid(&self.directory_id()) else {
+                return Ok(None);
+            };
+            records.push(ControlRecord::dynamic_quorum());
+            records.push(ControlRecord::sole_voter(
+                self.id, &directory, &listener, host, port,
+            ));
+        }
+        let batches = (0..=i64::MAX).zip(records);
+        Ok(batches
+            .map(|(offset, record)| stamp.encode_control(offset, record))
+            .collect())
+    }
+}
+
+/// Deletes what is left of a log without records. The node's vote and the snapshot from its
+/// formatting stay.
+pub(super) fn delete_empty_log(store: &Store) -> Vec<Edit> {
+    let folder = store.only_folder(&StorePath::new(layout::METADATA_DIR));
+    let describes_records = |path: &&StorePath| {
+        let name = path.name();
+        name == layout::LEADER_EPOCHS
+            || layout::SEGMENT_EXTENSIONS
+                .iter()
+                .any(|ending| name.ends_with(ending))
+    };
+    let paths = folder
+        .files()
+        .map(|(path, _)| path)
+        .filter(describes_records);
+    paths.cloned().map(Edit::delete).collect()
+}
