@@ -68,7 +68,7 @@ pub fn parse(arguments: &[&str]) -> Result<Task> {
 }
 
 const LIVE_USAGE: &str = "\
-cargo xtask live [--kind plans|startup|resend|replicas|guard|power-cut|unattended|fillers|mutations|ageing]
+cargo xtask live [--kind plans|startup|resend|replicas|guard|power-cut|unattended|fillers|metadata|mutations|ageing]
                         [--broker rocketmq|kafka [--release R]…] [--topology NAME]
                         [--power-failures on|off] [--stores new|aged|workloads]
                         [--seeds N] [--seed-base S] [--jobs N] [--work FOLDER]";

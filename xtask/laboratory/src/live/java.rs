@@ -11,7 +11,7 @@ use std::{
 };
 
 /// Runs are short, so startup time matters more than peak speed.
-const FAST_STARTUP: [&str; 3] = [
+pub const FAST_STARTUP: [&str; 3] = [
     "-XX:+UseSerialGC",
     "-XX:TieredStopAtLevel=1",
     "-XX:-UsePerfData",

@@ -2,7 +2,7 @@
 //!
 //! docs/development/live-trials.md describes the trials. The plan trials are in [`trial`] and
 //! [`judge`], and the other kinds are in [`startup`], [`salvage`], [`power_cut`], [`fillers`],
-//! [`mutations`] and [`ageing`].
+//! [`lost_metadata`], [`mutations`] and [`ageing`].
 
 mod admin;
 mod ageing;
@@ -21,6 +21,7 @@ mod in_place;
 mod java;
 mod judge;
 mod layout;
+mod lost_metadata;
 mod moments;
 mod mutations;
 mod operator;
@@ -84,6 +85,10 @@ pub fn run(options: &Options) -> Result<ExitCode> {
         Some(folder) => path::absolute(folder)?,
         None => workspace::target_dir()?.join("live"),
     };
+    if options.kind == Kind::Metadata {
+        let rows = lost_metadata::run(&storescope, &work, &trials, options.jobs)?;
+        return Ok(exit_code(table::report(lost_metadata::HEADER, &rows)));
+    }
 
     let setups: BTreeMap<String, &Setup> = trials
         .iter()
@@ -205,7 +210,7 @@ pub fn lint() -> Result<()> {
     for setup in options::oldest_setups() {
         Installation::prepare(&work, &setup)?;
     }
-    Ok(())
+    lost_metadata::compile_client(&work).map(drop)
 }
 
 /// Runs ruff and mypy on the client that uses kafka-python.

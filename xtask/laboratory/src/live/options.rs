@@ -3,6 +3,7 @@
 use super::{
     ageing::Biography,
     layout::{Past, SEEDS_PER_DRAW, Setup, Topology},
+    lost_metadata,
     mutations::{Design, SEEDS_PER_DESIGN},
     power_cut,
 };
@@ -24,6 +25,7 @@ pub enum Kind {
     PowerCut,
     Unattended,
     Fillers,
+    Metadata,
     Mutations,
     Ageing,
 }
@@ -39,11 +41,12 @@ impl Kind {
             "power-cut" => Self::PowerCut,
             "unattended" => Self::Unattended,
             "fillers" => Self::Fillers,
+            "metadata" => Self::Metadata,
             "mutations" => Self::Mutations,
             "ageing" => Self::Ageing,
             _ => {
                 let kinds = "plans, startup, resend, replicas, guard, power-cut, unattended, \
-                             fillers, mutations or ageing";
+                             fillers, metadata, mutations or ageing";
                 return Err(format!("--kind needs {kinds}").into());
             }
         })
@@ -54,6 +57,7 @@ impl Kind {
         match self {
             Self::Mutations => SEEDS_PER_DESIGN,
             Self::Ageing => 1,
+            Self::Metadata => lost_metadata::SEEDS_PER_BLOCK,
             Self::PowerCut | Self::Unattended => power_cut::SEEDS_PER_BLOCK,
             _ => SEEDS_PER_DRAW,
         }
@@ -65,6 +69,7 @@ impl Kind {
             (Self::Startup, _) => 60,
             (Self::Resend, _) => 10,
             (Self::Fillers, _) => 20,
+            (Self::Metadata, _) => lost_metadata::SEEDS_PER_BLOCK,
             (Self::Mutations, _) => 100,
             (Self::Ageing, _) => 5,
             (Self::PowerCut | Self::Unattended, _) => power_cut::SEEDS_PER_BLOCK,
@@ -193,7 +198,12 @@ impl Options {
             Some(Broker::RocketMq) if self.kind == Kind::Fillers => {
                 return Err("--kind fillers needs --broker kafka".into());
             }
-            _ if self.kind == Kind::Fillers => vec![Broker::Kafka],
+            _ if self.kind == Kind::Metadata
+                && (self.broker == Some(Broker::RocketMq) || !self.releases.is_empty()) =>
+            {
+                return Err("--kind metadata chooses its own releases of Kafka".into());
+            }
+            _ if matches!(self.kind, Kind::Fillers | Kind::Metadata) => vec![Broker::Kafka],
             Some(Broker::Kafka) if self.kind == Kind::Unattended => {
                 return Err("--kind unattended needs --broker rocketmq".into());
             }
@@ -288,6 +298,7 @@ impl Options {
         let topology = match self.kind {
             Kind::Mutations => return Ok(Design::draw(broker, &releases, seed)?.setup),
             Kind::Ageing => return Ok(Design::of_life(broker, &releases, seed)?.setup),
+            Kind::Metadata => return Ok(lost_metadata::Scenario::of(seed).setup()),
             Kind::PowerCut => return power_cut::setup(&releases, seed),
             Kind::Unattended => return Ok(power_cut::unattended::setup(&releases, seed)),
             Kind::Plans => {
