@@ -31,6 +31,8 @@ pub(crate) enum ClusterCause<'c> {
     Unconfirmed,
     Refused(Refusal),
     Interrupted,
+    /// No voter has the metadata, but a broker does.
+    WipedQuorum,
     Fork,
     /// A copy that can come to lead lacks entries, or its startup truncates some.
     Incomplete,
@@ -74,7 +76,11 @@ impl ClusterProblem<'_> {
         match self.cause {
             Cause::MetadataFork(_) | Cause::Unconfirmed | Cause::Refused(_) => Need::Obstacle,
             Cause::Unequal | Cause::Altered | Cause::Recreated | Cause::Absent => Need::Decision,
-            Cause::Interrupted | Cause::Fork | Cause::Incomplete | Cause::Held => Need::Repair,
+            Cause::Interrupted
+            | Cause::WipedQuorum
+            | Cause::Fork
+            | Cause::Incomplete
+            | Cause::Held => Need::Repair,
             Cause::Lagging if copies.any(|copy| copy.fix > ReplicaFix::Fetch) => Need::Repair,
             Cause::Lagging if self.logs.iter().any(|log| log.altered > 0) => Need::Repair,
             Cause::Lagging | Cause::Holes | Cause::LostTail => Need::Nothing,
@@ -95,6 +101,13 @@ impl<'c> ClusterDiagnosis<'c> {
             problems: Vec::new(),
         };
         diagnosis.add_obstacles();
+        if !comparison.wiped_voters.is_empty() {
+            diagnosis.add(
+                ClusterCause::WipedQuorum,
+                Vec::new(),
+                comparison.wiped_voters.clone(),
+            );
+        }
         if !comparison.is_unconfirmed {
             diagnosis.add_problems_of_logs();
         }
@@ -230,7 +243,9 @@ impl<'c> ClusterDiagnosis<'c> {
         let is_repaired = self.needs(Need::Repair);
         let mut own: BTreeMap<_, (&NodeProblem, BTreeSet<usize>)> = BTreeMap::new();
         for (index, node) in self.comparison.nodes.iter().enumerate() {
-            for problem in &node.report.problems {
+            // What a voter lacks besides its metadata shows only once it has that.
+            let is_wiped = self.comparison.wiped_voters.contains(&index);
+            for problem in node.report.problems.iter().filter(|_| !is_wiped) {
                 let is_harmless = problem.action == AdvisedAction::Start;
                 let is_explained = !problem.logs.is_empty()
                     && problem.logs.iter().all(|log| explained.contains(log))
@@ -307,6 +322,7 @@ impl<'c> ClusterDiagnosis<'c> {
                 .nodes
                 .iter()
                 .any(|node| !node.starts || node.interrupted)
+            || self.has(ClusterCause::WipedQuorum)
             || self.is_refused()
     }
 

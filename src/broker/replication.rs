@@ -85,6 +85,21 @@ pub struct Membership {
     /// True if that copy lacks no record, so that a log without an assignment has been deleted.
     pub is_complete: bool,
     pub assignments: BTreeMap<String, Assignment>,
+    pub quorum: QuorumCopy,
+}
+
+/// A node's copy of the log in which a quorum keeps the cluster's metadata.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct QuorumCopy {
+    pub(crate) voters: Vec<String>,
+    /// True if the node is known to have no record of that log, not even a damaged one.
+    pub(crate) is_blank: bool,
+    /// The epoch of the last record, and that of the last election.
+    pub(crate) log_epoch: i64,
+    pub(crate) election_epoch: i64,
+    /// The size of each file that another node would need, by its path.
+    pub(crate) files: BTreeMap<String, u64>,
 }
 
 /// What the cluster's metadata says about one log.

@@ -2,7 +2,8 @@
 //! are compared.
 
 use super::repaired_copy::CopyLayout;
-use super::replication::{LogFiles, Membership};
+use super::replication::{LogFiles, Membership, QuorumCopy};
+use super::staging::Staging;
 use super::{RecoveryOptions, RecoveryResult};
 use crate::contents::filter::Filter;
 use crate::contents::log_records::{LogPoint, LogRecord};
@@ -10,6 +11,7 @@ use crate::model::edit::Edit;
 use crate::model::result::damage::RecordInspection;
 use crate::model::result::plan::Plan;
 use crate::model::{Finding, Location, Progress};
+use crate::store::spliced::SplicedFile;
 use crate::store::{ReadError, Store, StorePath};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -109,6 +111,17 @@ pub trait Salvager {
         _options: &RecoveryOptions,
     ) -> Result<Membership, ReadError> {
         Ok(Membership::default())
+    }
+
+    /// Stages the `files` of another node's `copy` of the metadata, on a voter that has none.
+    #[doc(hidden)]
+    fn adopt_metadata(
+        &self,
+        _copy: &QuorumCopy,
+        _files: BTreeMap<StorePath, SplicedFile>,
+        _staging: &mut Staging,
+    ) -> Result<(), ReadError> {
+        Ok(())
     }
 
     /// Returns the offset at which each log ends after a successful startup.

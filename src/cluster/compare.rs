@@ -6,6 +6,7 @@ use super::local::LocalLogs;
 use super::patches::{Damage, LogPlan};
 use super::peer::{Detail, InProcess, Peer, as_peers};
 use super::survey::Survey;
+use super::wiped_quorum::WipedQuorum;
 use crate::broker::RecoveryOptions;
 use crate::contents::replicas::{ComparedNode, ReplicaComparison, ReplicaFix};
 use crate::contents::rows::Explanation;
@@ -56,7 +57,13 @@ pub fn compare_peers(peers: &mut [&mut dyn Peer]) -> Result<ReplicaComparison, E
 }
 
 pub(super) fn comparison_of(survey: &Survey) -> Result<ReplicaComparison, Explanation> {
-    if survey.recreated.is_empty() && survey.logs.iter().all(|log| log.copies.len() < 2) {
+    let wiped_voters = WipedQuorum::find(survey)
+        .map(|quorum| quorum.voters)
+        .unwrap_or_default();
+    if wiped_voters.is_empty()
+        && survey.recreated.is_empty()
+        && survey.logs.iter().all(|log| log.copies.len() < 2)
+    {
         return Err(Explanation::new("nothing-shared", facts! {}));
     }
     let results: Vec<_> = survey.logs.iter().map(CopiesComparison::of).collect();
@@ -99,6 +106,7 @@ pub(super) fn comparison_of(survey: &Survey) -> Result<ReplicaComparison, Explan
         recreated: survey.recreated.clone(),
         is_unconfirmed,
         metadata_forks_at: results.iter().find_map(CopiesComparison::metadata_fork),
+        wiped_voters,
         absent_nodes: survey.absent_nodes.iter().cloned().collect(),
         unnamed_absent_nodes: survey.unnamed_absent_nodes,
     })

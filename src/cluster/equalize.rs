@@ -10,6 +10,7 @@ use super::history::Base;
 use super::patches::{Damage, LogPlan};
 use super::peer::{Detail, Peer, Reply, Request, Result, ask_each, garbled};
 use super::survey::{SharedLog, Survey};
+use super::wiped_quorum::WipedQuorum;
 use crate::contents::replicas::ReplicaComparison;
 use crate::contents::rows::Explanation;
 use crate::decode::num::u64_of;

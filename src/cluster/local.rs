@@ -5,18 +5,18 @@ use super::identity::unread;
 use super::index::{Block, Cuts, LogIndex};
 use super::peer::{self, Entries, LogPatches, Reply, Request, garbled};
 use super::summary::{LogSummary, NodeSummary, Run};
-use crate::broker::replication::{LogFiles, PieceOrigin, Splice, piece_at};
+use crate::broker::replication::{LogFiles, Membership, PieceOrigin, QuorumCopy, Splice, piece_at};
 use crate::broker::salvage::{LogReplica as _, Salvager};
 use crate::broker::staging::{StagedEdits, Staging};
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::contents::filter::Filter;
 use crate::contents::rows::Explanation;
-use crate::decode::num::usize_of;
+use crate::decode::num::{long_of, u64_of, usize_of};
 use crate::model::edit::{self, Edit};
 use crate::model::result::outcome::EndKind;
 use crate::model::{Fact, Progress};
 use crate::operations::salvager_for;
-use crate::store::spliced::FileSlice;
+use crate::store::spliced::{FileSlice, SplicedFile};
 use crate::store::spool::Spool;
 use crate::store::{ReadError, Store, StorePath};
 use crate::{facts, input};
@@ -139,6 +139,10 @@ impl LocalLogs {
             Request::Donate(ranges) => self.donate(ranges).map(Reply::Entries),
             Request::Accept(entries) => self.accept(entries).map(|()| Reply::Done),
             Request::Patch(logs) => self.patch(&logs).map(|()| Reply::Done),
+            Request::DonateMetadata(name, position) => {
+                self.donate_metadata(name, position).map(Reply::Entries)
+            }
+            Request::AdoptMetadata(copy) => self.adopt_metadata(&copy).map(|()| Reply::Done),
             _ => return Err(garbled(self.store.name())),
         };
         reply.map_err(unread)
@@ -232,6 +236,43 @@ impl LocalLogs {
             entries.pieces.push((name, origin, slice.len()));
         }
         Ok(entries)
+    }
+
+    fn donate_metadata(&self, name: String, position: u64) -> Result<Entries, ReadError> {
+        let is_offered = self.identity.membership.quorum.files.contains_key(&name);
+        let file = self
+            .store
+            .get(&StorePath::new(&name))
+            .filter(|_| is_offered)
+            .ok_or_else(|| no_log(&name))?;
+        let end = position.saturating_add(u64_of(REPLY_BYTES));
+        let part = FileSlice::new(file.clone(), 0..file.size()).slice(position..end);
+        let origin = PieceOrigin {
+            offset: long_of(position),
+            position,
+            file_size: file.size(),
+        };
+        Ok(Entries {
+            bytes: part.read().map_err(|error| error.in_file(&name))?,
+            pieces: vec![(name, origin, part.len())],
+        })
+    }
+
+    fn adopt_metadata(&mut self, copy: &QuorumCopy) -> Result<(), ReadError> {
+        let mut files = BTreeMap::new();
+        for name in copy.files.keys() {
+            let file: &mut SplicedFile = files.entry(StorePath::new(name)).or_default();
+            let parts = self.received.remove(name).unwrap_or_default();
+            parts.into_values().for_each(|(_, part)| file.push(part));
+        }
+        self.salvager
+            .adopt_metadata(copy, files, &mut self.staging)?;
+        self.read_changes()?;
+        self.identity.membership = Membership {
+            node_count: self.identity.membership.node_count,
+            ..self.salvager.membership(&self.store, &self.options)?
+        };
+        Ok(())
     }
 
     fn accept(&mut self, entries: Entries) -> Result<(), ReadError> {

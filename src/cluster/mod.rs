@@ -14,6 +14,7 @@
 //! | `survey` | Collects the copies of each log from all nodes. |
 //! | `alignment` | Divides the copies at the same offsets, until their digests can be compared. |
 //! | `estimate` | Does the same approximately, for summary files. |
+//! | `wiped_quorum` | Gives voters that have lost the metadata a broker's copy. |
 //! | `merge`, `differences`, `compare` | Work out what each copy lacks, and what becomes of it if the nodes start as they are. |
 //! | `history` | Chooses the entries that every copy should have. |
 //! | `patches` | Derives the changes of each copy from them. |
@@ -38,6 +39,7 @@ pub mod peer;
 mod repair;
 pub mod summary;
 mod survey;
+mod wiped_quorum;
 
 pub use compare::{Node, compare, compare_peers};
 pub use identity::ensure_same_group;

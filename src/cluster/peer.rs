@@ -2,7 +2,7 @@
 
 use super::index::Cuts;
 use super::summary::{LogSummary, NodeSummary};
-use crate::broker::replication::{EpochStarts, Patch, PieceOrigin};
+use crate::broker::replication::{EpochStarts, Patch, PieceOrigin, QuorumCopy};
 use crate::contents::rows::Explanation;
 use crate::facts;
 use crate::model::Fact;
@@ -40,6 +40,10 @@ pub enum Request {
     /// Keep these entries for a patch.
     Accept(Entries),
     Patch(BTreeMap<String, LogPatches>),
+    /// Send a part of this file of the metadata, from this position.
+    DonateMetadata(String, u64),
+    /// Stage the accepted files of this copy of the metadata.
+    AdoptMetadata(QuorumCopy),
     /// Say which of these logs the node's own repair would change if it had the only copy.
     Propose(BTreeSet<String>),
     /// Stage that repair for these logs.

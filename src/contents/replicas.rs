@@ -26,6 +26,9 @@ pub struct ReplicaComparison {
     /// cannot reconcile.
     #[serde(default)]
     pub metadata_forks_at: Option<i64>,
+    /// The voters, if all have lost the metadata and another node has a copy.
+    #[serde(default)]
+    pub wiped_voters: BTreeSet<usize>,
     /// The ids of the replicas that the metadata lists, and that were not given.
     #[serde(default)]
     pub absent_nodes: Vec<String>,

@@ -383,3 +383,48 @@ fn the_error_about_the_cluster_id_leads_to_the_cures() {
         "{said}"
     );
 }
+
+/// As it is, the broker truncated the only copy and served nothing.
+#[test]
+fn a_wiped_controller_gets_the_newest_copy_of_a_broker() {
+    let log = "__cluster_metadata-0/00000000000000000000.log";
+    let lagging_broker = format!(
+        "mkdir old; cp -r data/__cluster* old; sed s/node.id=1/node.id=2/ data/meta.properties > old/meta.properties; \
+         head -c 9000 data/{log} > old/{log}"
+    );
+    let mut host = Host::new("kafka-controller-wiped", &lagging_broker);
+    host.0.nodes = ["data", "old", "ctl"].map(str::to_owned).into();
+    let before = files_below(&host.0.path(""));
+    assert_eq!(host.0.comparison()["problems"][0]["id"], "wiped-quorum");
+    host.0
+        .expect("repair --all-nodes --in-place --undo ../undo", 0);
+    assert!(
+        host.shell(&format!("cmp data/{log} ctl/{log}"))
+            .status
+            .success()
+    );
+    host.0.expect("repair --all-nodes --revert ../undo", 0);
+    assert!(files_below(&host.0.path("")) == before);
+    assert!(!host.0.path("ctl/__cluster_metadata-0").exists());
+}
+
+#[test]
+fn a_new_controller_gets_nothing_while_another_voter_may_have_the_log() {
+    let state = "data/__cluster_metadata-0/quorum-state";
+    let second_voter =
+        format!(r#"sed 's/"voterId":9/&}},{{"voterId":8/' {state} > new; mv new {state}"#);
+    let with_log = "; cp -r ctl two; cp -r data/__cluster* two; sed s/node.id=9/node.id=8/ ctl/meta.properties > two/meta.properties";
+    for (more, nodes) in [("", "data ctl"), (with_log, "data ctl two")] {
+        let host = Host::new(
+            "kafka-controller-wiped",
+            &format!("rm -r config; {second_voter}{more}"),
+        );
+        let output = host.0.run_alone(&format!(
+            "repair --all-nodes {nodes} --in-place --undo ../undo"
+        ));
+        assert!(
+            !host.0.path("ctl/__cluster_metadata-0").exists(),
+            "{output:?}"
+        );
+    }
+}

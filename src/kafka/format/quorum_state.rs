@@ -28,6 +28,10 @@ impl QuorumState {
         Some(Self { version, members })
     }
 
+    pub(crate) fn leader_epoch(&self) -> Option<i64> {
+        self.members.get("leaderEpoch")?.as_i64()
+    }
+
     /// Returns the ids of the controllers. The list is empty for a version 1 file, because the ids
     /// are then stored in the metadata log.
     pub(crate) fn voters(&self) -> Vec<i64> {

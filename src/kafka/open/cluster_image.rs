@@ -55,8 +55,10 @@ pub struct ClusterImage {
     pub(crate) voters: Vec<i64>,
     /// True if a `VotersRecord` lists the controllers, so that the settings need not.
     pub(crate) has_dynamic_quorum: bool,
-    /// The id of the metadata directory of a dynamic quorum's only controller.
-    pub(crate) sole_voter_directory: Option<String>,
+    /// The id of the metadata directory of each voter of a dynamic quorum.
+    pub(crate) voter_directories: BTreeMap<i64, String>,
+    /// The leader epoch of the last replayed batch.
+    pub(crate) last_epoch: i32,
     /// The epoch of each registered broker, by its id.
     pub(crate) registered: BTreeMap<i64, i64>,
     /// The id and the epoch in the first change to a registration that no record has created.
@@ -94,14 +96,10 @@ pub(crate) struct PartitionAssignment {
     pub assigned_ms: Option<i64>,
 }
 
-fn sole_voter_directory(voters: &[SchemaValue]) -> Option<String> {
-    let [SchemaValue::Struct(voter)] = voters else {
-        return None;
-    };
-    match schema::get(voter, "voterDirectoryId")? {
-        SchemaValue::Uuid(id) => Some(id.clone()),
-        _ => None,
-    }
+fn voter_directory(voter: &SchemaValue) -> Option<(i64, String)> {
+    let fields = voter.members()?;
+    let directory = schema::uuid(fields, "voterDirectoryId")?;
+    Some((schema::number(fields, "voterId")?, directory.to_owned()))
 }
 
 /// The values of `ConfigResource.Type`.
@@ -499,6 +497,7 @@ impl MetadataReplay {
             self.record_first_gap(batches.path(), batch.position);
         }
         self.image.end = last_offset.saturating_add(1);
+        self.image.last_epoch = batch.header.leader_epoch().unwrap_or(0);
         self.last_control_type = None;
         if source != ReplaySource::Snapshot {
             self.image.time_ms = Some(batch.max_timestamp(batches.path())?);
@@ -558,7 +557,7 @@ impl MetadataReplay {
         {
             self.image.voters = voters.iter().filter_map(id).collect();
             if is_voters_record {
-                self.image.sole_voter_directory = sole_voter_directory(voters);
+                self.image.voter_directories = voters.iter().filter_map(voter_directory).collect();
             }
         }
     }

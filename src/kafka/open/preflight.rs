@@ -180,7 +180,7 @@ pub(crate) fn stored_node_id_note(store: &Store, options: &RecoveryOptions) -> O
 /// knows. It then takes itself for an observer, and waits for a leader until it gives up.
 pub(crate) fn changed_directory_id_finding(store: &Store, image: &ClusterImage) -> Option<Finding> {
     let path = StorePath::new(layout::META_PROPERTIES);
-    let known = image.sole_voter_directory.as_ref()?;
+    let known = image.voter_directories.get(image.voters.first()?)?;
     let own = read_property(store, &path, "directory.id")?;
     (image.voters == [read_node_id(store)?] && own != *known).then(|| {
         let place = Some(Location::whole(&path, 0));

@@ -181,7 +181,11 @@ pub(crate) fn is_broker_only(options: &RecoveryOptions) -> bool {
 
 /// Returns the ids of the controllers from `quorum-state`, the metadata log or the settings,
 /// whichever is the first to have any.
-fn read_voters(store: &Store, options: &RecoveryOptions, image: Option<&ClusterImage>) -> Vec<i64> {
+pub(crate) fn read_voters(
+    store: &Store,
+    options: &RecoveryOptions,
+    image: Option<&ClusterImage>,
+) -> Vec<i64> {
     let path = StorePath::new(layout::METADATA_DIR).join(layout::QUORUM_STATE);
     let state = store
         .get(&path)

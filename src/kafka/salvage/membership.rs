@@ -1,5 +1,6 @@
 //! Reads which nodes have a copy of each partition, and which of them can be elected.
 
+use super::quorum_copy;
 use crate::broker::RecoveryOptions;
 use crate::broker::replication::{Assignment, Membership};
 use crate::decode::java;
@@ -10,13 +11,16 @@ use crate::kafka::options::{REMOTE_STORAGE, REPLICATION_SETTINGS, UNCLEAN_ELECTI
 use crate::store::{ReadError, Store};
 
 pub(super) fn read(store: &Store, options: &RecoveryOptions) -> Result<Membership, ReadError> {
-    let Some(image) = ClusterImage::read_past_damage(store)? else {
+    let image = ClusterImage::read_past_damage(store)?;
+    let quorum = quorum_copy::describe(store, options, image.as_ref())?;
+    let Some(image) = image else {
         // ZooKeeper has the assignments, so only the broker's defaults show the other nodes.
         let settings = REPLICATION_SETTINGS.iter();
         let counts =
             settings.filter_map(|key| java::parse_long(options.settings.get(*key)?.trim()));
         return Ok(Membership {
             node_count: usize_of(pos_of(counts.max().unwrap_or(0))),
+            quorum,
             ..Membership::default()
         });
     };
@@ -46,5 +50,6 @@ pub(super) fn read(store: &Store, options: &RecoveryOptions) -> Result<Membershi
         metadata_end: Some(image.end),
         is_complete: image.first_hole.is_none() && !image.has_dangling_record,
         assignments: assignments.collect(),
+        quorum,
     })
 }

@@ -7,6 +7,7 @@ mod log_copy;
 mod log_reader;
 mod logged_failure;
 mod membership;
+mod quorum_copy;
 mod repaired_copy;
 mod skipped;
 mod splice;
@@ -17,8 +18,9 @@ use super::analysis::history_patterns;
 use super::format::layout::{LOCK, META_PROPERTIES};
 use super::startup::batches::read_small_file;
 use crate::broker::repaired_copy::CopyLayout;
-use crate::broker::replication::Membership;
+use crate::broker::replication::{Membership, QuorumCopy};
 use crate::broker::salvage::{ExportSelection, ExportSummary, GroupIdentity, LogCopies, Salvager};
+use crate::broker::staging::Staging;
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::contents::log_records::{LogPoint, LogRecord};
 use crate::decode::properties::properties;
@@ -29,6 +31,7 @@ use crate::model::result::damage::RecordInspection;
 use crate::model::result::plan::Plan;
 use crate::model::{Facts, Finding, Progress, Severity};
 use crate::server_log;
+use crate::store::spliced::SplicedFile;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeMap;
 
@@ -137,6 +140,15 @@ impl Salvager for KafkaSalvager {
         options: &RecoveryOptions,
     ) -> Result<Membership, ReadError> {
         membership::read(store, options)
+    }
+
+    fn adopt_metadata(
+        &self,
+        copy: &QuorumCopy,
+        files: BTreeMap<StorePath, SplicedFile>,
+        staging: &mut Staging,
+    ) -> Result<(), ReadError> {
+        quorum_copy::adopt(copy, files, staging)
     }
 
     fn lock_file(&self) -> Option<StorePath> {

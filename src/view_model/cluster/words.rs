@@ -55,6 +55,7 @@ impl ClusterWords<'_> {
         let saved = lost.saturating_sub(remaining);
         let key = match diagnosis.action() {
             _ if diagnosis.is_refused() => keys::CLUSTER_HEAD_REFUSED,
+            _ if diagnosis.has(ClusterCause::WipedQuorum) => keys::CLUSTER_HEAD_WIPED_QUORUM,
             _ if self.advises_repair() && saved > 0 => keys::CLUSTER_HEAD_SAVES,
             _ if self.advises_repair() => keys::CLUSTER_HEAD_REPAIR,
             _ if diagnosis.has(ClusterCause::Altered) || diagnosis.has(ClusterCause::Recreated) => {
@@ -443,6 +444,7 @@ fn texts_of(cause: ClusterCause<'_>) -> (&str, &'static str, Option<&'static str
             keys::CLUSTER_ABSENT,
             Some(keys::CLUSTER_STEP_ADD),
         ),
+        Cause::WipedQuorum => ("wiped-quorum", keys::CLUSTER_WIPED_QUORUM, None),
         Cause::Held => ("held", keys::CLUSTER_HELD, None),
         Cause::FailedStartup => ("failed-startup", keys::CLUSTER_FAILS, None),
         Cause::Own(problem) => (&problem.id, keys::CLUSTER_OWN, None),

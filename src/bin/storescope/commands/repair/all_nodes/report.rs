@@ -30,7 +30,10 @@ pub fn preview(args: &Args, comparison: &ReplicaComparison) -> ExitCode {
     for (index, node) in comparison.nodes.iter().enumerate() {
         let logs = comparison.logs.iter();
         if let n @ 1.. = logs
-            .filter(|log| log.repair.receives.contains(&index))
+            .filter(|log| {
+                log.repair.receives.contains(&index)
+                    || log.metadata && comparison.wiped_voters.contains(&index)
+            })
             .count()
         {
             changes.push(language.sentence(

@@ -1,0 +1,120 @@
+//! Describes a node's copy of the metadata log, and puts another node's copy on a wiped controller.
+
+use crate::broker::RecoveryOptions;
+use crate::broker::replication::QuorumCopy;
+use crate::broker::staging::Staging;
+use crate::decode::java;
+use crate::kafka::format::layout::{self, SnapshotState};
+use crate::kafka::format::quorum_state::QuorumState;
+use crate::kafka::open::cluster::{is_kraft_meta_properties, read_node_id, read_property};
+use crate::kafka::open::cluster_image::ClusterImage;
+use crate::kafka::open::missing_directories::missing_directories_finding;
+use crate::kafka::open::replicas::read_voters;
+use crate::kafka::startup::batches::read_small_file;
+use crate::store::spliced::SplicedFile;
+use crate::store::{ReadError, Store, StorePath};
+use serde_json::json;
+use std::collections::BTreeMap;
+
+/// `image` is the content of the node's metadata log.
+pub(super) fn describe(
+    store: &Store,
+    options: &RecoveryOptions,
+    image: Option<&ClusterImage>,
+) -> Result<QuorumCopy, ReadError> {
+    let dir = StorePath::new(layout::METADATA_DIR);
+    let folder = store.only_folder(&dir);
+    let copied = || folder.files().filter(|(path, _)| is_copied(path));
+    let has_records = copied().any(|(path, file)| {
+        file.size() > 0
+            && ![layout::FIRST_RAFT_SNAPSHOT, layout::LEADER_EPOCHS].contains(&path.name())
+    });
+    let state = store
+        .get(&dir.join(layout::QUORUM_STATE))
+        .map(|file| read_small_file(&**file))
+        .transpose()?;
+    let elected = state.and_then(|bytes| QuorumState::read(&bytes)?.leader_epoch());
+    let log_epoch = image.map_or(0, |image| image.last_epoch.into());
+    Ok(QuorumCopy {
+        voters: read_voters(store, options, image)
+            .iter()
+            .map(i64::to_string)
+            .collect(),
+        is_blank: !has_records
+            && is_kraft_meta_properties(store, &StorePath::new(layout::META_PROPERTIES))
+            && missing_directories_finding(store, options, None).is_none(),
+        log_epoch,
+        election_epoch: log_epoch.max(elected.unwrap_or(0)),
+        files: copied()
+            .map(|(path, file)| (path.to_string(), file.size()))
+            .collect(),
+    })
+}
+
+/// Returns true for the log's segments, snapshots and epochs. Every startup rebuilds the rest.
+fn is_copied(path: &StorePath) -> bool {
+    let name = path.name();
+    let is_offset =
+        |digits: &str| digits.len() == 20 && digits.bytes().all(|byte| byte.is_ascii_digit());
+    let is_snapshot = name.len() == layout::FIRST_RAFT_SNAPSHOT.len()
+        && layout::parse_raft_snapshot_name(name)
+            .is_some_and(|name| name.state == SnapshotState::Complete);
+    path.parent().as_str() == layout::METADATA_DIR
+        && (name.strip_suffix(layout::LOG).is_some_and(is_offset)
+            || is_snapshot
+            || name == layout::LEADER_EPOCHS)
+}
+
+/// Replaces a controller's empty metadata log with `files`, which are those of `copy`.
+pub(super) fn adopt(
+    copy: &QuorumCopy,
+    files: BTreeMap<StorePath, SplicedFile>,
+    staging: &mut Staging,
+) -> Result<(), ReadError> {
+    let dir = StorePath::new(layout::METADATA_DIR);
+    for (path, _) in staging.to_store().only_folder(&dir).files() {
+        if is_copied(path)
+            || layout::SEGMENT_EXTENSIONS
+                .iter()
+                .any(|ending| path.name().ends_with(ending))
+        {
+            staging.delete(path);
+        }
+    }
+    for (path, file) in files {
+        if !is_copied(&path) {
+            return Err(ReadError::of_file(
+                path.as_str(),
+                "the metadata log has no such file",
+            ));
+        }
+        staging.put(&path, file);
+    }
+    // Every release reads version 0, and a dynamic quorum ignores its voters.
+    let voters = copy.voters.iter().filter_map(|id| java::parse_int(id));
+    let voters: Vec<_> = voters.map(|id| json!({"voterId": id})).collect();
+    let state = json!({
+        "clusterId": "", "leaderId": -1, "leaderEpoch": copy.election_epoch, "votedId": -1,
+        "appliedOffset": 0, "currentVoters": voters, "data_version": 0,
+    });
+    staging.create(
+        &dir.join(layout::QUORUM_STATE),
+        state.to_string().into_bytes(),
+    );
+    restore_directory_id(staging)
+}
+
+/// A dynamic quorum knows a voter by the id of its directory, which formatting has changed.
+fn restore_directory_id(staging: &mut Staging) -> Result<(), ReadError> {
+    let (store, path) = (staging.to_store(), StorePath::new(layout::META_PROPERTIES));
+    if let Some((image, node)) = ClusterImage::read(&store)?.zip(read_node_id(&store))
+        && let Some(known) = image.voter_directories.get(&node)
+        && read_property(&store, &path, "directory.id").as_ref() != Some(known)
+        && let Some(cluster) = read_property(&store, &path, "cluster.id")
+    {
+        let text =
+            format!("version=1\ncluster.id={cluster}\nnode.id={node}\ndirectory.id={known}\n");
+        staging.create(&path, text.into_bytes());
+    }
+    Ok(())
+}
