@@ -3,6 +3,7 @@
 use super::grounds::{Doubt, Grounds};
 use super::problems::serves_without_copy;
 use crate::model::effect::ClaimSubject;
+use crate::model::finding::FindingRole;
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::claim::ClaimState;
 use crate::model::result::plan::Plan;
@@ -145,7 +146,7 @@ impl Grounds<'_> {
         }));
         let restores = self.steps_in(Phase::Restore);
         if self
-            .note_of_local_plan(ids::PLAN_REBUILD_IF_ALONE)
+            .note_of_local_plan(FindingRole::OffersRebuild)
             .is_some()
         {
             let for_all = |kind| AdvisedStep {
@@ -164,7 +165,7 @@ impl Grounds<'_> {
             }
             steps.push(for_all(StepKind::AnalyseAsOnlyCopy));
         }
-        if let Some(remedy) = self.note_of_local_plan(ids::PLAN_REPLACES_METADATA) {
+        if let Some(remedy) = self.note_of_local_plan(FindingRole::PrecedesRebuild) {
             steps.insert(
                 0,
                 follow_up(&self.steps_in(Phase::Repair), StepKind::Apply(vec![remedy])),
@@ -182,7 +183,7 @@ impl Grounds<'_> {
         }
         steps.extend(self.steps_in(Phase::Prepare));
         let lists = self.steps_in(Phase::ListLosses);
-        let no_rebuild = self.note_of_local_plan(ids::PLAN_NO_REBUILD);
+        let no_rebuild = self.note_of_local_plan(FindingRole::RulesOutRebuild);
         steps.extend(no_rebuild.map(|remedy| follow_up(&lists, StepKind::Apply(vec![remedy]))));
         let intact = self.intact_messages_that_stay_lost();
         let export = (intact > 0 && !lists.is_empty() && self.exportable_messages().is_none())
@@ -199,26 +200,22 @@ impl Grounds<'_> {
         steps
     }
 
-    /// Returns what the note `id` says to do, if the best plan without other files has it.
-    fn note_of_local_plan(&self, id: &str) -> Option<Remedy> {
+    /// Returns what the best plan without other files says to do in its note with `role`.
+    fn note_of_local_plan(&self, role: FindingRole) -> Option<Remedy> {
         let mut notes = Plan::best_local(self.plans)?.notes.iter();
-        let finding = notes.find(|note| note.id == id)?.clone();
+        let finding = notes.find(|note| note.is(role))?.clone();
         Some(Remedy::ByHand { finding })
     }
 
     /// Returns what is left to do if a repair or a script rebuilds topics.
     fn remedy_after_rebuild(&self) -> Option<Remedy> {
         let mut by_hand = self.remedies().filter_map(Remedy::finding);
-        if by_hand.any(|finding| finding.id == ids::K_ZOOKEEPER_OTHER_CLUSTER) {
-            let finding = Finding::new(
-                ids::PLAN_TOPICS_REBUILT,
-                Severity::Warning,
-                None,
-                Facts::new(),
-            );
+        if by_hand.any(|finding| finding.is(FindingRole::RebuiltByScript)) {
+            let id = ids::with_role(FindingRole::FollowsRebuild).next()?;
+            let finding = Finding::new(id, Severity::Warning, None, Facts::new());
             return Some(Remedy::ByHand { finding });
         }
-        self.note_of_local_plan(ids::PLAN_TOPICS_REBUILT)
+        self.note_of_local_plan(FindingRole::FollowsRebuild)
     }
 
     /// Returns true if replicas that were not given may have lost another tail than this node. Its

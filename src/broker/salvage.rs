@@ -40,15 +40,14 @@ pub trait Salvager {
         ))
     }
 
-    /// Returns the id of the finding for a startup that failed with the known log line `cause`, if
-    /// the store says more about it than the log does.
+    /// Returns what the store adds to `cause`, the known log line of a failed startup.
     #[doc(hidden)]
     fn judge_logged_failure(
         &self,
         _store: &Store,
         _options: &RecoveryOptions,
         _cause: &str,
-    ) -> Option<&'static str> {
+    ) -> Option<LoggedFailure> {
         None
     }
 
@@ -147,6 +146,17 @@ pub trait Salvager {
     ) -> Result<CopyLayout<'s>, ReadError> {
         Ok(CopyLayout::of_one_directory(store, plan))
     }
+}
+
+/// What a store shows about the cause of a failed startup in the broker's log.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+#[non_exhaustive]
+pub enum LoggedFailure {
+    /// The simulation finds that cause for as long as it exists.
+    Simulated,
+    /// The finding with this id has the cure for this store.
+    Specific(&'static str),
 }
 
 /// Which messages to export.

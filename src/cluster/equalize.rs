@@ -55,9 +55,11 @@ impl Equalizer {
         peers: &mut [&mut dyn Peer],
         progress: &mut dyn FnMut(Progress),
     ) -> Result<()> {
+        let wiped = WipedQuorum::find(&self.survey);
+        let with_metadata = wiped.map(|quorum| quorum.stage(peers)).transpose()?;
         let copied = copy_and_check(
             peers,
-            &self.survey,
+            with_metadata.as_ref().unwrap_or(&self.survey),
             (&BTreeMap::new(), Damage::Keep),
             progress,
         )?;

@@ -3,6 +3,7 @@
 //! The simulation sees only the store. A broker that failed because of its host or its cluster
 //! fails again, however healthy its files are.
 
+use crate::broker::salvage::LoggedFailure;
 use crate::broker::{BrokerModel, RecoveryOptions};
 use crate::facts;
 use crate::language::keys;
@@ -41,12 +42,12 @@ pub(super) fn last_startup_finding(
         }
         LoggedStartup::Failed => {
             let cause = node.cause.and_then(|index| explanation.events.get(index));
-            let judged_id = cause.and_then(|cause| {
+            let judged = cause.and_then(|cause| {
                 broker
                     .salvager()?
                     .judge_logged_failure(store, options, &cause.id)
             });
-            Some(failure_finding(broker, cause, judged_id))
+            Some(failure_finding(broker, cause, judged))
         }
         LoggedStartup::NotShown | LoggedStartup::Interrupted | LoggedStartup::Unfinished => None,
     }
@@ -64,11 +65,10 @@ fn explain_tail(broker: &dyn BrokerModel, log: &str) -> Option<LogExplanation> {
 }
 
 /// Reports a failed startup. Only a cause that the simulation covers lets an all-clear remain.
-/// `judged_id` is the finding that the store shows the cause to be.
 fn failure_finding(
     broker: &dyn BrokerModel,
     cause: Option<&ExplainedLine>,
-    judged_id: Option<&str>,
+    judged: Option<LoggedFailure>,
 ) -> Finding {
     let unexplained = |facts| {
         Finding::new(
@@ -92,18 +92,15 @@ fn failure_finding(
     if let Some(cure) = &cause.cure {
         facts.insert("cure".into(), Fact::word(cure.clone()));
     }
-    if judged_id == Some(ids::LAST_STARTUP_CHECKED)
+    if let Some(LoggedFailure::Specific(id)) = judged {
+        Finding::new(id, Severity::Warning, None, facts)
+    } else if judged == Some(LoggedFailure::Simulated)
         || shows_full_disk(cause)
         || is_checked_in_store(broker, cause)
     {
         Finding::new(ids::LAST_STARTUP_CHECKED, Severity::Info, None, facts)
     } else if cause.cure.is_some() {
-        Finding::new(
-            judged_id.unwrap_or(ids::LAST_STARTUP_FAILED),
-            Severity::Warning,
-            None,
-            facts,
-        )
+        Finding::new(ids::LAST_STARTUP_FAILED, Severity::Warning, None, facts)
     } else {
         unexplained(facts)
     }

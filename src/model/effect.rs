@@ -130,6 +130,15 @@ pub enum FindingRole {
     MissesDeliveredCopy,
     /// Whatever is wrong with the finding's queue may be history, which only its file would show.
     HidesHistory,
+    /// The lost topics could be rebuilt, if the user said that this is the only node.
+    OffersRebuild,
+    RulesOutRebuild,
+    /// It says what to check before the topics are rebuilt.
+    PrecedesRebuild,
+    /// It says what to do once the broker serves the rebuilt topics.
+    FollowsRebuild,
+    /// The metadata is outside the store, so a script rebuilds the topics.
+    RebuiltByScript,
 }
 
 /// What a claim is about. `docs/advice.md` says which files make each one.

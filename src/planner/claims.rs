@@ -78,12 +78,12 @@ fn broker_log_claim(findings: &[Finding]) -> Claim {
     if has(ids::LAST_STARTUP_CHECKED) {
         return Claim::explained(ClaimSubject::BrokerLog);
     }
-    let failures = [
+    let mut failures = vec![
         ids::DISK_FULL_IN_LOG,
-        ids::K_ZOOKEEPER_OTHER_CLUSTER,
         ids::LAST_STARTUP_FAILED,
         ids::LAST_STARTUP_UNEXPLAINED,
     ];
+    failures.extend(ids::with_role(FindingRole::RebuiltByScript));
     let failure = contradiction(findings, &failures);
     Claim::new(
         ClaimSubject::BrokerLog,

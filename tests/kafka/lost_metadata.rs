@@ -81,7 +81,7 @@ impl Host {
         let rows = json_lines(&self.0.run("export"));
         let strays = rows
             .iter()
-            .filter(|row| row["file"].as_str().unwrap().contains("-stray/"))
+            .filter(|row| row["file"].to_string().contains("-stray/"))
             .count();
         (rows.len() - strays, strays)
     }

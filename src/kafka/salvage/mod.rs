@@ -19,7 +19,9 @@ use super::format::layout::{LOCK, META_PROPERTIES};
 use super::startup::batches::read_small_file;
 use crate::broker::repaired_copy::CopyLayout;
 use crate::broker::replication::{Membership, QuorumCopy};
-use crate::broker::salvage::{ExportSelection, ExportSummary, GroupIdentity, LogCopies, Salvager};
+use crate::broker::salvage::{
+    ExportSelection, ExportSummary, GroupIdentity, LogCopies, LoggedFailure, Salvager,
+};
 use crate::broker::staging::Staging;
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::contents::log_records::{LogPoint, LogRecord};
@@ -59,8 +61,8 @@ impl Salvager for KafkaSalvager {
         store: &Store,
         options: &RecoveryOptions,
         cause: &str,
-    ) -> Option<&'static str> {
-        logged_failure::finding_id(store, options, cause)
+    ) -> Option<LoggedFailure> {
+        logged_failure::judge(store, options, cause)
     }
 
     fn earlier_truncations(

@@ -26,10 +26,6 @@ macro_rules! findings {
     };
 }
 
-/// The notes of a plan that the advice shows as steps.
-pub(crate) const NOTES_WITH_STEPS: [&str; 3] =
-    [PLAN_NO_REBUILD, PLAN_REPLACES_METADATA, PLAN_TOPICS_REBUILT];
-
 /// Returns the position of a finding in the table, and its effect. The findings of a broker that
 /// another package implements have neither.
 pub(crate) fn find(id: &str) -> Option<(usize, Effect)> {
@@ -43,6 +39,13 @@ pub(crate) fn find(id: &str) -> Option<(usize, Effect)> {
 pub(crate) fn role(id: &str) -> Option<FindingRole> {
     let row = ROLES.iter().find(|(known, _)| *known == id);
     row.map(|(_, role)| *role)
+}
+
+/// Yields the ids of the findings that have `role`.
+pub(crate) fn with_role(role: FindingRole) -> impl Iterator<Item = &'static str> {
+    ROLES
+        .iter()
+        .filter_map(move |(id, own)| (*own == role).then_some(*id))
 }
 
 /// Returns the claim that a finding contradicts.
@@ -94,7 +97,7 @@ findings! {
         pub(crate) SETTING_ESCAPE = "setting-escape",
         pub(crate) SETTING_INVALID = "setting-invalid",
         pub(crate) SETTING_UNMET = "setting-unmet",
-        pub(crate) K_ZOOKEEPER_OTHER_CLUSTER = "k-zookeeper-other-cluster" in BrokerLog,
+        pub(crate) K_ZOOKEEPER_OTHER_CLUSTER = "k-zookeeper-other-cluster" as RebuiltByScript in BrokerLog,
         pub(crate) LAST_STARTUP_FAILED = "last-startup-failed" in BrokerLog,
         pub(crate) LAST_STARTUP_UNEXPLAINED = "last-startup-unexplained" in BrokerLog,
     }
@@ -523,16 +526,16 @@ findings! {
         pub(crate) PLAN_ONLY_WITHOUT_REPLICAS = "plan-only-without-replicas",
         pub(crate) PLAN_POSSIBLY_DELIVERED = "plan-possibly-delivered",
         pub(crate) PLAN_PRODUCER_SEQUENCE = "plan-producer-sequence",
-        pub(crate) PLAN_REBUILD_IF_ALONE = "plan-rebuild-if-alone",
+        pub(crate) PLAN_REBUILD_IF_ALONE = "plan-rebuild-if-alone" as OffersRebuild,
     }
 
     // The steps before and after a rebuild of the topics.
     [Never, Nothing, Measured, Precaution] {
-        pub(crate) PLAN_NO_REBUILD = "plan-no-rebuild",
-        pub(crate) PLAN_REPLACES_METADATA = "plan-replaces-metadata",
+        pub(crate) PLAN_NO_REBUILD = "plan-no-rebuild" as RulesOutRebuild,
+        pub(crate) PLAN_REPLACES_METADATA = "plan-replaces-metadata" as PrecedesRebuild,
     }
     [Never, Nothing, Measured, AfterStartup] {
-        pub(crate) PLAN_TOPICS_REBUILT = "plan-topics-rebuilt",
+        pub(crate) PLAN_TOPICS_REBUILT = "plan-topics-rebuilt" as FollowsRebuild,
     }
 
     // Conditions of a plan or of the advice.

@@ -4,8 +4,8 @@ use super::{SummaryContext, basis};
 use crate::facts;
 use crate::language::{FindingText, Language, Sentence, keys};
 use crate::model::effect::Cure;
+use crate::model::finding::FindingRole;
 use crate::model::harm::Harm;
-use crate::model::ids;
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::plan::Plan;
 use crate::model::{Fact, Finding};
@@ -80,7 +80,12 @@ pub fn plan_conditions(plan: &Plan, language: Language) -> Vec<Sentence> {
     } else {
         plans::describe_consumer_problems(plan, language)
     };
-    let is_step = |note: &Finding| ids::NOTES_WITH_STEPS.contains(&note.id.as_str());
+    let steps = [
+        FindingRole::RulesOutRebuild,
+        FindingRole::PrecedesRebuild,
+        FindingRole::FollowsRebuild,
+    ];
+    let is_step = |note: &Finding| steps.iter().any(|role| note.is(*role));
     let notes = plan.notes.iter();
     let mut notes: Vec<&Finding> = notes
         .filter(|note| !note.has_cure(Cure::ChoosePlan) && !is_step(note))

@@ -1,5 +1,5 @@
-//! Writes what formatting a directory and its first startup would have: the `meta.properties` of the
-//! metadata directory, and the beginning of its log.
+//! Writes what formatting a directory and its first startup would have: the `meta.properties` of
+//! the metadata directory, and the beginning of its log.
 
 use super::encoding::{BatchStamp, ControlRecord, metadata_version_record};
 use crate::broker::RecoveryOptions;

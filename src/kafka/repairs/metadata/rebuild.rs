@@ -27,7 +27,7 @@ use crate::kafka::open::replicas::NodeReplicationState;
 use crate::kafka::release::SegmentReadMode;
 use crate::model::edit::{self, Edit};
 use crate::model::result::plan::Repair;
-use crate::model::{Fact, Finding, Outcome, Severity};
+use crate::model::{Fact, Finding, Outcome, Scope, Severity};
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeSet;
 
@@ -202,7 +202,7 @@ impl<'s> Rebuild<'s> {
         edits.push(write);
         edits.extend(self.node.identity_edit());
         let replays = replays_without_errors(&edit::apply(self.store, &edits)?)?;
-        Ok(replays.then(|| Repair::new(id, edits)))
+        Ok(replays.then(|| Repair::new(id, edits).about(Scope::Store)))
     }
 
     /// Writes `partition.metadata` where it is missing.

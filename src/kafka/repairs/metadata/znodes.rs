@@ -9,7 +9,6 @@ use crate::kafka::format::layout::DirSuffix;
 use crate::kafka::open::cluster::{cluster_id_of_partitions, is_zookeeper_directory, read_node_id};
 use crate::kafka::open::missing_directories::missing_directories_finding;
 use crate::kafka::options::file::{PROVIDED, ZOOKEEPER};
-use crate::language::escape::shell_word;
 use crate::store::{ReadError, Store};
 use serde_json::{Map, json};
 use std::collections::BTreeSet;
@@ -47,7 +46,9 @@ pub(crate) fn znode_script(store: &Store, options: &RecoveryOptions) -> Result<S
         )
         .replace(
             "@ADDRESS@",
-            &shell_word(address.map_or("", |address| address.trim())),
+            &address
+                .map_or("", |address| address.trim())
+                .replace('\'', r"'\''"),
         ))
 }
 

@@ -6,7 +6,7 @@
 # Set ZOOKEEPER_SHELL if that program has another name, or is not on the PATH.
 set -u
 
-address=@ADDRESS@
+address='@ADDRESS@'
 cluster_id='@CLUSTER_ID@'
 producer_ids='@PRODUCER_IDS@'
 program=${ZOOKEEPER_SHELL:-zookeeper-shell.sh}

@@ -91,7 +91,7 @@ impl Trial<'_> {
         self.follow_steps()?;
         for _ in 0..2 {
             self.site.start(self.scenario)?;
-            // Retention must have had its turn. Older releases always wait 30 seconds for the first.
+            // Retention must have had its turn. Older releases wait 30 seconds for the first.
             thread::sleep(Duration::from_secs(if release < "3.8" { 33 } else { 3 }));
             self.ask("verify")?;
             let output = self.witness.output()?;
