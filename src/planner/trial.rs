@@ -555,9 +555,7 @@ pub(crate) fn with_folders_moved_back<'s>(input: &'s Store, repairs: &[Repair]) 
                     .for_each(|(file, _)| store.to_mut().remove(file));
             }
             // The checkpoints must describe the moved logs.
-            Edit::Create { path, bytes }
-                if input.get(path).is_some() && path.name().ends_with("checkpoint") =>
-            {
+            Edit::Create { path, bytes } if path.name().ends_with("checkpoint") => {
                 store
                     .to_mut()
                     .insert(path.clone(), std::rc::Rc::new(bytes.0.clone()));

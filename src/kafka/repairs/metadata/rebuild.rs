@@ -58,8 +58,15 @@ pub(super) fn rebuild_emptied_log(
     if image.is_none_or(|image| image.end == 0 || !image.topic_ids().is_empty()) {
         return Ok(None);
     }
-    let rebuild = Rebuild::find(store, options, read_mode, &[DirSuffix::None])?;
-    rebuild.map_or(Ok(None), Rebuild::into_repair)
+    let Some(mut rebuild) = Rebuild::find(store, options, read_mode, &[DirSuffix::None])? else {
+        return Ok(None);
+    };
+    // A topic without an id was never in a metadata log, so ZooKeeper may still have it.
+    rebuild.topics.restored.retain(|topic| topic.id.is_some());
+    if rebuild.topics.restored.is_empty() {
+        return Ok(None);
+    }
+    rebuild.into_repair()
 }
 
 /// Returns what to do before and after a plan's rebuild, or whether there could be one.
@@ -167,16 +174,13 @@ impl<'s> Rebuild<'s> {
         } else {
             marks
         };
-        let mut topics = Selection::new(store, &log.image, marks)?;
+        let topics = Selection::new(store, &log.image, marks)?;
         // The repair of a damaged log itself rebuilds the topics whose folders are in place.
         let is_only_damaged = log.last_batch.is_some()
             && !log.edits.is_empty()
             && topics.stray_partitions().next().is_none();
         if is_only_damaged || topics.restored.is_empty() {
             return Ok(None);
-        }
-        for topic in &mut topics.restored {
-            topic.id.get_or_insert_with(|| node.derive_id(&topic.name));
         }
         Ok(Some(Self {
             store,
@@ -187,7 +191,12 @@ impl<'s> Rebuild<'s> {
         }))
     }
 
-    fn into_repair(self) -> Result<Option<Repair>, ReadError> {
+    fn into_repair(mut self) -> Result<Option<Repair>, ReadError> {
+        for topic in &mut self.topics.restored {
+            topic
+                .id
+                .get_or_insert_with(|| self.node.derive_id(&topic.name));
+        }
         let mut edits = self.topics.moves(self.store)?;
         let id = if edits.is_empty() {
             ids::REPAIR_TOPICS_REBUILT

@@ -53,14 +53,8 @@ impl Selection {
             unknown.clear();
         }
         unknown.retain(|topic| !known_names.contains(topic.name.as_str()));
-        // Beside partitions that were in use, the lost metadata itself has set the strays aside.
-        if unknown.iter().any(|topic| has_user_records(store, topic)) {
-            strays.clear();
-        }
         strays.retain(|topic| !is_known(topic));
-        if current.is_empty() {
-            retain_last_served(store, &mut strays);
-        }
+        drop_earlier_strays(store, &mut strays, &current, &unknown);
 
         let mut selection = Self::of_strays(store, newest_of_each_name(store, strays)?, &current);
         unknown.retain(|topic| !selection.replaced.contains(topic));
@@ -178,16 +172,34 @@ fn has_user_records(store: &Store, topic: &StoredTopic) -> bool {
     !topic.is_internal() && topic.has_records(store)
 }
 
-/// Drops the topics that were stray before the metadata was lost. A broker without partitions
-/// leaves its high watermarks alone, so they list the topics that it served last.
-fn retain_last_served(store: &Store, strays: &mut Vec<StoredTopic>) {
-    let entries = read_offset_checkpoint(store, &StorePath::new(layout::REPLICATION_OFFSETS));
-    let served: BTreeSet<String> = entries
-        .into_iter()
-        .flatten()
-        .map(|(name, ..)| name)
+/// Drops the topics that the lost metadata itself had set aside. `unknown` are the lost ones among
+/// the `current` topics.
+fn drop_earlier_strays(
+    store: &Store,
+    strays: &mut Vec<StoredTopic>,
+    current: &[StoredTopic],
+    unknown: &[StoredTopic],
+) {
+    let [loaded, served] = [layout::RECOVERY_POINTS, layout::REPLICATION_OFFSETS].map(|name| {
+        let entries = read_offset_checkpoint(store, &StorePath::new(name));
+        entries
+            .into_iter()
+            .flatten()
+            .map(|(topic, ..)| topic)
+            .collect::<BTreeSet<_>>()
+    });
+    let in_place: Vec<_> = unknown
+        .iter()
+        .filter(|topic| has_user_records(store, topic))
         .collect();
-    strays.retain(|topic| served.is_empty() || served.contains(&topic.name));
+    if in_place.iter().any(|topic| loaded.contains(&topic.name)) {
+        // A startup without the metadata would have dropped that topic's recovery points.
+        strays.clear();
+    } else if !in_place.is_empty() || current.is_empty() && !served.is_empty() {
+        // A broker without partitions leaves its high watermarks alone, so they list the topics
+        // that it served last. Someone may have renamed a part of those back.
+        strays.retain(|topic| served.contains(&topic.name));
+    }
 }
 
 /// Keeps one topic of each name: that with the newest record.
