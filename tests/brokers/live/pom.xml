@@ -29,6 +29,7 @@
             <sourceDirectory>${project.basedir}</sourceDirectory>
             <sourceDirectory>${project.basedir}/../../../examples/resend</sourceDirectory>
             <sourceDirectory>${project.basedir}/../bench</sourceDirectory>
+            <sourceDirectory>${project.basedir}/../directories</sourceDirectory>
           </sourceDirectories>
           <includeResources>false</includeResources>
           <includeTestResources>false</includeTestResources>
