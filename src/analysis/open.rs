@@ -4,6 +4,7 @@ use super::Analysis;
 use crate::broker::{BadRequest, RecoveryOptions};
 use crate::capsule::NAMES_FILE_SUFFIX;
 use crate::input::NEARBY_SETTINGS;
+use crate::store::host::Host;
 use crate::store::{Store, disk};
 use std::path::{Path, PathBuf};
 use std::{fmt, io};
@@ -53,6 +54,22 @@ impl Analysis {
             [path] if !path.is_dir() => list_file(path, progress),
             directories => disk::open_directories(directories, NEARBY_SETTINGS, progress)
                 .map_err(OpenError::Unlisted),
+        }
+    }
+
+    /// Like [`Self::list_files`]. If `paths` are the directories of `host`, the analysis opens
+    /// exactly what that broker opens.
+    #[doc(hidden)]
+    pub fn list_files_of_host(
+        paths: &[PathBuf],
+        host: Option<&Host>,
+        progress: &mut dyn FnMut(usize),
+    ) -> Result<Store, OpenError> {
+        match host.filter(|host| host.is_at(paths)) {
+            Some(host) => {
+                disk::open_host(host, paths, NEARBY_SETTINGS, progress).map_err(OpenError::Unlisted)
+            }
+            None => Self::list_files(paths, progress),
         }
     }
 }

@@ -76,8 +76,7 @@ impl Analysis {
     /// bytes.
     pub fn with_plan(&self, plan: &Plan) -> Result<Self, SimulationError> {
         let steps: Vec<Edit> = plan.steps().cloned().collect();
-        let mut repaired = edit::apply(self.store(), &steps)?;
-        repaired.directories = self.store().directories.clone();
+        let repaired = edit::apply(self.store(), &steps)?;
         Ok(Self {
             opened: Rc::new(OpenedStore::new(repaired, Vec::new())),
             unedited: None,

@@ -62,6 +62,16 @@ impl BrokerConf {
     }
 }
 
+/// Where a broker's distribution writes its own logs.
+#[derive(Default)]
+#[doc(hidden)]
+pub struct Logging {
+    /// The names of the files with the logging settings, the preferred one first.
+    pub settings_files: &'static [&'static str],
+    /// The appender in lower case and the default path of each log, the one about the store first.
+    pub logs: &'static [(&'static str, &'static str)],
+}
+
 /// The version of an installed broker.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[doc(hidden)]

@@ -23,7 +23,7 @@ pub mod salvage;
 pub mod staging;
 mod user;
 
-pub use config::{BrokerConf, InstalledVersion};
+pub use config::{BrokerConf, InstalledVersion, Logging};
 pub use errors::{BadRequest, BadSetting};
 pub use file_use::{RequiredAccessLookup, RequiredFileAccess};
 pub use jobs::{

@@ -11,6 +11,7 @@ use crate::model::edit::Edit;
 use crate::model::result::damage::RecordInspection;
 use crate::model::result::plan::Plan;
 use crate::model::{Finding, Location, Progress};
+use crate::server_log::explain::ExplainedLine;
 use crate::store::spliced::SplicedFile;
 use crate::store::{ReadError, Store, StorePath};
 use serde::{Deserialize, Serialize};
@@ -46,7 +47,7 @@ pub trait Salvager {
         &self,
         _store: &Store,
         _options: &RecoveryOptions,
-        _cause: &str,
+        _cause: &ExplainedLine,
     ) -> Option<LoggedFailure> {
         None
     }

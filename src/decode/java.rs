@@ -148,6 +148,11 @@ fn unicode_digit(c: char) -> Option<u32> {
 #[doc(hidden)]
 pub use crate::compat::decode::java::*;
 
+/// Reproduces `String#trim`, which removes control characters but no other Unicode space.
+pub(crate) fn trim(text: &str) -> &str {
+    text.trim_matches(|letter| letter <= ' ')
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -20,11 +20,13 @@ const TAIL_BYTES: usize = 8 << 20;
 
 /// Returns a warning if the last startup failed for a reason that may still exist, or a note if it
 /// did not. A log that shows no end of a startup, or several nodes, gives neither.
+/// `is_checked` accepts further causes that the analysis reports if they still exist.
 pub(super) fn last_startup_finding(
     broker: &dyn BrokerModel,
     store: &Store,
     options: &RecoveryOptions,
     log: &str,
+    is_checked: &dyn Fn(&ExplainedLine) -> bool,
 ) -> Option<Finding> {
     let explanation = explain_tail(broker, log)?;
     let [node] = explanation.nodes.as_slice() else {
@@ -43,9 +45,12 @@ pub(super) fn last_startup_finding(
         LoggedStartup::Failed => {
             let cause = node.cause.and_then(|index| explanation.events.get(index));
             let judged = cause.and_then(|cause| {
+                if is_checked(cause) {
+                    return Some(LoggedFailure::Simulated);
+                }
                 broker
                     .salvager()?
-                    .judge_logged_failure(store, options, &cause.id)
+                    .judge_logged_failure(store, options, cause)
             });
             Some(failure_finding(broker, cause, judged))
         }

@@ -13,13 +13,21 @@ const MAX_RERUN_BYTES: u64 = 256 << 20;
 
 /// Adds a finding if parts of the store are missing from the input. If the shutdown marker file is
 /// missing, recovery is simulated again with that file added, and a second finding says whether the
-/// result changes.
+/// result changes. On the broker's host nothing was left out, but a directory may be empty.
 pub(crate) fn report_missing_parts(
     broker: &dyn BrokerModel,
     store: &Store,
     options: &RecoveryOptions,
     outcome: &mut Outcome,
 ) -> Result<(), BadRequest> {
+    if store.host.is_some() {
+        let findings = &mut outcome.findings;
+        findings.retain(|it| ![ids::PARTIAL_COPY, ids::PARTIAL_PERHAPS].contains(&it.id.as_str()));
+        if broker.misplaced_log(store).is_none() {
+            findings.splice(0..0, broker.empty_directories(store, options));
+        }
+        return Ok(());
+    }
     let marker = broker.info().stop_file.map(StorePath::new);
     let mut parts = broker.missing_paths(store);
     parts.retain(|part| !options.has_no_marker || Some(part) != marker.as_ref());

@@ -7,7 +7,9 @@ mod archives;
 mod directories;
 mod explain;
 pub(crate) mod failed_reads;
+mod host;
 mod host_limits;
+mod host_log;
 mod installation;
 mod interrupted;
 mod last_startup;
@@ -20,10 +22,12 @@ mod server_log;
 mod settings_file;
 
 pub use crate::kafka::open::installation::version_in_confluent_platform;
+pub use crate::kafka::options::file::PROVIDED as UNKNOWN_VALUE;
 pub use directories::{DirectoryIdentity, DirectoryRelation};
 pub use explain::{ExplainedInput, LogReader};
 pub(crate) use failed_reads::add_failed_read_findings;
 pub use failed_reads::failed_read_findings;
+pub(crate) use host::hidden_by_settings;
 pub use installation::{JAR_FOLDERS, installed_version, read_conf_with_broker};
 pub use scanners::deserialize_scanner;
 pub use settings_file::NEARBY_SETTINGS;
@@ -40,6 +44,7 @@ use crate::model::{Fact, Finding, Progress, Severity, history, ids};
 use crate::rocketmq::RocketMq;
 use crate::server_log::explain::LogExplanation;
 use crate::store::cache::Cache;
+use crate::store::host::ListedHost;
 use crate::store::{DiskUsage, ReadAt, ReadError, Store, StorePath};
 
 /// A list of brokers in detection order. A store that none of them recognises is assigned to the
@@ -148,10 +153,11 @@ impl<'b> BrokerList<'b> {
 
     fn detect_broker(self, input: &Store, folder: &StorePath) -> &'b dyn BrokerModel {
         let mut all = self.0.iter();
-        match all
-            .find(|broker| broker.is_store(input, folder))
-            .or(self.0.last())
-        {
+        let is_own = |broker: &&&dyn BrokerModel| match &input.host {
+            Some(host) => host.broker == broker.info().name,
+            None => broker.is_store(input, folder),
+        };
+        match all.find(is_own).or(self.0.last()) {
             Some(broker) => *broker,
             None => &RocketMq,
         }
@@ -176,7 +182,12 @@ impl<'b> BrokerList<'b> {
         options: &RecoveryOptions,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<(OpenedStore, Cache), BadRequest> {
-        let (mut input, mut findings) = self.expand_archives(input, progress);
+        let host = input.host.clone();
+        // A broker opens no archive and no capsule.
+        let (mut input, mut findings) = match host {
+            Some(_) => (input, Vec::new()),
+            None => self.expand_archives(input, progress),
+        };
         input.record_failed_reads();
         if let Some(percent) = options.disk_usage {
             input.set_disk_usage(Some(DiskUsage::filled_to(percent)));
@@ -186,7 +197,7 @@ impl<'b> BrokerList<'b> {
         let failed_reads = input.failed_reads.clone();
         let folders = self.store_folders(&input);
         // A saved analysis is opened only if the input has no store.
-        if !folders.is_empty() {
+        if !folders.is_empty() || host.is_some() {
             findings.extend(unused_capsule_finding(&input));
         } else if let Some(capsule) = capsule::open::open(&input) {
             let mut opened = opened_store_from_capsule(capsule, &input, findings);
@@ -201,11 +212,13 @@ impl<'b> BrokerList<'b> {
         let options = options.with_config(conf.as_ref());
         let mut opened = match &options.store {
             Some(name) => self.open_named_store(&input, name, &folders, &options, findings)?,
+            None if let Some(host) = &host => {
+                self.open_on_host(input, host, &folders, &options, findings)
+            }
             None => self.open_default_store(input, &folders, &options, findings),
         };
-        if let Some(log) = &server_log {
-            self.add_server_log_findings(&mut opened, log, &options);
-        }
+        let server_log =
+            self.add_server_log_findings(&mut opened, host.as_deref(), server_log, &options);
         self.explain_lone_log(&mut opened);
         opened.store.mount_point = mount_point;
         opened.store.failed_reads = failed_reads;
@@ -242,23 +255,37 @@ impl<'b> BrokerList<'b> {
         Ok(opened)
     }
 
-    /// Reports the truncations, the interrupted recoveries and the last startup in the server log.
+    /// Reports the truncations, the interrupted recoveries and the last startup in the server log,
+    /// and returns that log. It is the one of the `host`, or else the one `in_input`.
     fn add_server_log_findings(
         self,
         opened: &mut OpenedStore,
-        log: &str,
+        host: Option<&ListedHost>,
+        in_input: Option<String>,
         options: &RecoveryOptions,
-    ) {
+    ) -> Option<String> {
         let broker = self.of(&opened.store, options);
-        opened.store.logged_version = broker.version_in_server_log(log).map(str::to_owned);
+        let of_host = host.and_then(|host| {
+            let logs = host_log::read(broker, host, opened, options);
+            let ending = host_log::last_startup_finding(broker, host, opened, options, &logs);
+            Some((logs.into_iter().next()?.text, ending))
+        });
+        let (log, ending) = of_host.or_else(|| {
+            let log = in_input?;
+            let ending =
+                last_startup::last_startup_finding(broker, &opened.store, options, &log, &|_| {
+                    false
+                });
+            Some((log, ending))
+        })?;
+        opened.store.logged_version = broker.version_in_server_log(&log).map(str::to_owned);
         if let Some(salvager) = broker.salvager() {
-            opened.findings.extend(salvager.logged_truncations(log));
+            opened.findings.extend(salvager.logged_truncations(&log));
         }
         let finding =
-            interrupted::interrupted_recovery_finding(broker, &opened.store, options, log);
-        opened.findings.extend(finding);
-        let finding = last_startup::last_startup_finding(broker, &opened.store, options, log);
-        opened.findings.extend(finding);
+            interrupted::interrupted_recovery_finding(broker, &opened.store, options, &log);
+        opened.findings.extend(finding.into_iter().chain(ending));
+        Some(log)
     }
 
     /// Returns the main folder, if a broker takes `folders` for the parts of one store.

@@ -70,6 +70,17 @@ fn check_each_used_file(
         &required_access,
         &ownership,
     )?;
+    // The broker has to create its files in an empty directory.
+    let top = StorePath::new("");
+    let mut on_host = input.host.iter().flat_map(|host| &host.opened);
+    if used_files.is_empty()
+        && !permissions.may_write(&top)
+        && let Some((directory, _)) = on_host.find(|(_, own)| own.as_ref() == Some(folder))
+    {
+        let mut finding = permissions.warning(ids::OWNERS_MIXED, vec![&top])?;
+        (finding.facts).insert("path".into(), Fact::path(&directory.path));
+        return Some(finding);
+    }
     if options.user.is_some() {
         return permissions.denied_access_finding(&used_files);
     }

@@ -74,6 +74,7 @@ use crate::model::versions::matrix;
 use crate::model::versions::release::ReleaseGroups;
 use crate::model::{Finding, Location, Progress};
 use crate::server_log::{PastEventLogPattern, RecoveryLogMarkers};
+use crate::store::host::{HostDirectory, MisplacedLog};
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 use open::detect_version::detect_release;
 use release::{Release, ReleaseBehavior};
@@ -151,8 +152,34 @@ impl broker::StoreDetector for Kafka {
         open::installation::version_of_jar(name)
     }
 
-    fn directories_in_settings(&self, options: &RecoveryOptions, _home: &str) -> Vec<String> {
+    fn directories_on_host(
+        &self,
+        options: &RecoveryOptions,
+        _home: &str,
+        _top: &Store,
+    ) -> Vec<HostDirectory> {
         open::installation::directories(options)
+    }
+
+    fn misplaced_log<'s>(&self, store: &'s Store) -> Option<MisplacedLog<'s>> {
+        open::host::misplaced_log(store)
+    }
+
+    fn empty_directories(&self, store: &Store, options: &RecoveryOptions) -> Vec<Finding> {
+        open::host::empty_directories(store, options)
+    }
+
+    fn logging(&self) -> broker::Logging {
+        open::installation::LOGGING
+    }
+
+    fn last_run_ms(&self, store: &Store) -> Option<i64> {
+        let flag = StorePath::new(format::layout::CLEAN_SHUTDOWN_FILE);
+        store.get(&flag)?.modified()
+    }
+
+    fn is_log_of_other_node(&self, log: &str, store: &Store, _options: &RecoveryOptions) -> bool {
+        open::host::is_log_of_other_node(log, store)
     }
 
     fn node_names(&self, store: &Store, _options: &RecoveryOptions) -> broker::identity::NodeNames {

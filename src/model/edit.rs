@@ -174,7 +174,11 @@ pub fn apply(store: &Store, edits: &[Edit]) -> Result<Store, ReadError> {
             Edit::Set { .. } | Edit::Restore { .. } => {}
         }
     }
-    Ok(overlay.to_store())
+    let mut edited = overlay.to_store();
+    // The startup and any further repair have to know which directory a file came from.
+    edited.directories.clone_from(&store.directories);
+    edited.host.clone_from(&store.host);
+    Ok(edited)
 }
 
 #[cfg(test)]

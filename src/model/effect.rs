@@ -73,11 +73,9 @@ impl Effect {
 
     /// Returns true if the simulated startup means little until the finding is cured.
     pub fn precedes_startup(self) -> bool {
-        self.harm == Harm::FailedStartup
-            && matches!(
-                self.cure,
-                Cure::FreeSpace | Cure::OtherVersion | Cure::MoveFiles
-            )
+        self.cure == Cure::MoveFiles
+            || self.harm == Harm::FailedStartup
+                && matches!(self.cure, Cure::FreeSpace | Cure::OtherVersion)
     }
 }
 

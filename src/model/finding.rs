@@ -10,6 +10,7 @@ use super::scope::Scope;
 use crate::decode::properties::has_malformed_unicode_escape;
 use crate::facts;
 use crate::model::ids;
+use crate::store::host::HostDirectory;
 use crate::store::{ReadError, StorePath};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -300,6 +301,16 @@ impl Finding {
             }),
             ..Self::new(id, Severity::Warning, place, facts)
         }
+    }
+
+    /// Creates the finding that a directory on the broker's host is absent or has no log.
+    pub(crate) fn empty_directory(directory: &HostDirectory) -> Self {
+        let facts = facts! {
+            key = Fact::word(directory.setting.clone()),
+            folder = Fact::path(&directory.path),
+        };
+        Self::new(ids::DIRECTORY_EMPTY, Severity::Warning, None, facts)
+            .about(Scope::setting(&directory.setting))
     }
 
     /// Creates the finding that the broker exits because the setting `key` has an invalid value.

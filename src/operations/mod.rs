@@ -85,6 +85,7 @@ fn is_verdict_without_store(store: &Store, outcome: &Outcome) -> bool {
     (outcome.end.kind == EndKind::Started || has_no_log)
         && !SUPPORTED.is_store(store, &StorePath::new(""))
         && !is_unformatted
+        && store.host.is_none()
 }
 
 /// Returns a preview to show while the log of a large store is scanned. Returns `None` for a small

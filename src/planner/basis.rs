@@ -66,7 +66,10 @@ impl Assessed<'_> {
         let claims = || self.plans.iter().flat_map(|plan| &plan.claims);
         let state = |subject| Some(claims().find(|claim| claim.subject == subject)?.state);
         let states = [ClaimSubject::LogFiles, ClaimSubject::Partitions].map(state);
-        if own.id != premises::FILES_COMPLETE {
+        let mut findings = self.recovery.outcome.findings.iter();
+        if !own.is_decisive && findings.any(|finding| finding.id == ids::DIRECTORY_EMPTY) {
+            Premise::new(PremiseState::Read, "files.empty")
+        } else if own.id != premises::FILES_COMPLETE {
             own
         } else if states.contains(&Some(ClaimState::Broken))
             || state(ClaimSubject::LogEnds) == Some(ClaimState::Broken)

@@ -20,7 +20,7 @@ use crate::model::result::plan::{
     ExpectedPlanResult, ManualPrerequisite, NEEDS_CONTROLLERS, NEVER_READY, Plan, Repair,
     STARTS_ONCE,
 };
-use crate::model::{Finding, Progress, ids};
+use crate::model::{Finding, Progress, history, ids};
 use crate::operations;
 use crate::store::{ReadError, Store, StorePath};
 use std::borrow::Cow;
@@ -121,9 +121,7 @@ impl PlanSimulator<'_> {
     ) -> Result<(Store, RecoveryOptions), ReadError> {
         let steps = remedies.iter().flat_map(|remedy| &remedy.edits);
         let steps: Vec<Edit> = steps.cloned().collect();
-        let mut edited = edit::apply(self.original, &steps)?;
-        // A further repair may have to know which directory a file came from.
-        edited.directories = self.original.directories.clone();
+        let edited = edit::apply(self.original, &steps)?;
         Ok((edited, options_with_setting_edits(&self.options, &steps)))
     }
 
@@ -215,6 +213,8 @@ impl PlanSimulator<'_> {
             time_ms: self.time_ms,
         };
         let mut cost = self.measure_cost(&startup, visit)?;
+        let empty = (outcome.findings.iter()).filter(|it| it.id == ids::DIRECTORY_EMPTY);
+        history::append_new_findings(&mut cost.impact.findings, &Vec::from_iter(empty.cloned()));
         let next_repair = self.broker.required_repair(edited, options, outcome);
         options.withhold_facts(cost.impact.findings_mut());
         let outcome = &*options.input_for_advice(outcome);
@@ -483,6 +483,7 @@ pub(super) fn destruction_rules(
     {
         rules.remains_from = salvager.start_of_truncated_remains(store)?;
     }
+    (rules.deletions).extend(input::hidden_by_settings(broker, store)?);
     Ok(rules)
 }
 

@@ -90,6 +90,7 @@ use crate::model::versions::matrix;
 use crate::model::versions::release::ReleaseGroups;
 use crate::model::{Finding, Location, Progress};
 use crate::server_log::RecoveryLogMarkers;
+use crate::store::host::{HostDirectory, MisplacedLog};
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 use contents::inspect::settings_of;
 use open::detect_version::detect_version;
@@ -130,9 +131,15 @@ impl broker::StoreDetector for RocketMq {
         folder: &StorePath,
         options: &RecoveryOptions,
     ) -> (Store, Vec<Finding>) {
-        let setting = options.settings.get(options::LOG_FOLDERS);
+        if let Some(host) = input.host.as_ref().filter(|_| !uses_dledger(options)) {
+            let (mut store, findings) =
+                open::log_roots::merge_log_folders_of_host(input, folder, host);
+            open::client_offsets::import_client_offsets(input, &mut store);
+            return (store, findings);
+        }
+        let setting = open::installation::listed_log_folders(options);
         let (mut store, mut findings) =
-            open::log_roots::merge_log_folders(input, folder, setting.map(String::as_str));
+            open::log_roots::merge_log_folders(input, folder, setting.as_deref());
         findings.retain(|finding| {
             finding.id != ids::LOG_ROOT_MISSING || !open::parts::needs_no_log_folder(&store)
         });
@@ -192,8 +199,36 @@ impl broker::StoreDetector for RocketMq {
         open::installation::version_of_jar(name)
     }
 
-    fn directories_in_settings(&self, options: &RecoveryOptions, home: &str) -> Vec<String> {
-        open::installation::directories(options, home)
+    fn directories_on_host(
+        &self,
+        options: &RecoveryOptions,
+        home: &str,
+        top: &Store,
+    ) -> Vec<HostDirectory> {
+        let mut directories = open::installation::directories(options, home, top);
+        directories.retain(|directory| directory.is_opened() || !uses_dledger(options));
+        directories
+    }
+
+    fn misplaced_log<'s>(&self, store: &'s Store) -> Option<MisplacedLog<'s>> {
+        open::misplaced_log::find(store)
+    }
+
+    fn empty_directories(&self, store: &Store, options: &RecoveryOptions) -> Vec<Finding> {
+        let is_known = !uses_dledger(options) || store.is_empty();
+        Vec::from_iter(open::log_roots::empty_log_finding(store).filter(|_| is_known))
+    }
+
+    fn logging(&self) -> broker::Logging {
+        open::installation::LOGGING
+    }
+
+    fn last_run_ms(&self, store: &Store) -> Option<i64> {
+        store.get(&format::layout::lock_file())?.modified()
+    }
+
+    fn is_log_of_other_node(&self, log: &str, _store: &Store, options: &RecoveryOptions) -> bool {
+        open::identity::is_log_of_other_node(log, options)
     }
 
     fn node_names(&self, _store: &Store, options: &RecoveryOptions) -> broker::identity::NodeNames {
@@ -215,6 +250,12 @@ impl broker::StoreDetector for RocketMq {
     fn server_log_file_name(&self) -> &'static str {
         "store.log"
     }
+}
+
+/// DLedger keeps its log in a directory of its own, and not in `storePathCommitLog`.
+fn uses_dledger(options: &RecoveryOptions) -> bool {
+    let setting = options.settings.get("enableDLegerCommitLog");
+    setting.is_some_and(|value| value.eq_ignore_ascii_case("true"))
 }
 
 /// Adds to `recovery` what happens to timer, delayed and transactional messages after startup. A

@@ -15,6 +15,8 @@ pub struct LogCatalog {
     /// The frame that ends the stack trace of an exception on the main thread.
     pub(crate) main_method: &'static str,
     pub(crate) recovery: &'static RecoveryLogMarkers,
+    /// The texts that only a broker with a completed startup logs.
+    pub(crate) serving: &'static [&'static str],
     /// The texts that precede the ID of the node that logged a line.
     pub(crate) before_node_id: &'static [&'static str],
     /// Returns the part of a logged path that is inside the store.

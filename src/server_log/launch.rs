@@ -4,6 +4,9 @@ use super::catalog::Impact::{Degrades, Exit, Fails, Harms, Symptom};
 use super::catalog::{KnownLine, UNKNOWN};
 use super::host::{JVM_GIVES_UP, host_error, note};
 
+/// The id of the lines about a settings file that cannot be opened.
+pub(crate) const SETTINGS_MISSING: &str = "settings-missing";
+
 /// Creates the line with which a node that had data finds its store empty. The broker then starts
 /// as a new one, without a warning.
 pub(crate) fn empty_restart() -> KnownLine {
@@ -102,7 +105,7 @@ pub(crate) fn specific_errors() -> Vec<KnownLine> {
         host_error("classes")
             .matching(&["Could not find or load main class", "找不到或无法加载主类"]),
         host_error("jvm-log").matching(&["Error opening log file", "Invalid -Xlog option"]),
-        host_error("settings-missing").matching(&[
+        host_error(SETTINGS_MISSING).matching(&[
             "NoSuchFileException && Utils.loadProps(",
             "NoSuchFileException: *server.properties",
             "server.properties (No such file",

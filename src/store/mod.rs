@@ -13,6 +13,8 @@ mod compressed_page;
 pub mod disk;
 pub(crate) mod failed_reads;
 pub mod find;
+#[doc(hidden)]
+pub mod host;
 pub mod in_page;
 mod memo;
 pub mod overlay;
@@ -185,6 +187,8 @@ pub struct Store {
     /// The folders that a symbolic link in the input leads to. Their contents are listed twice.
     pub(crate) link_targets: BTreeSet<StorePath>,
     pub(crate) surroundings: Rc<surroundings::Surroundings>,
+    /// What else the broker's host shows. A copy of a store has none.
+    pub(crate) host: Option<Rc<host::ListedHost>>,
     /// True if queue files were provided without their folders, so that the broker can have others.
     pub(crate) has_loose_queues: bool,
     /// The version that the broker's own log names, if the log was provided.

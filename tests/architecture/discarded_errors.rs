@@ -44,6 +44,10 @@ const COMMON_NAMES: [&str; 12] = [
 #[rustfmt::skip]
 const EXCEPTIONS: &[(&str, &[(&str, &str)])] = &[
     (
+        "The directory is only a guess at a misplaced log, and may be another user's. The absent log is reported anyway.",
+        &[("rocketmq/open/misplaced_log", "ends_in_log"), ("store/disk/host", "open")],
+    ),
+    (
         "The error is a failed read of an input file. The store has recorded it, and `input::failed_read_findings` limits the result.",
         &[
             ("analysis/evidence", "checksum_files consumer_offsets damaged_ranges"),

@@ -2,6 +2,8 @@
 
 pub mod bad_input;
 mod forms;
+#[cfg(unix)]
+mod hosts;
 mod loose_files;
 #[cfg(unix)]
 mod paths;

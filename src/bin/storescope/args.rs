@@ -11,7 +11,7 @@ use super::repair_mode::Mode;
 use super::store_options::{RecoveryOptionsBuilder, parse_comparison_options};
 use super::terminal::{self, ResultWriter, queue_note};
 use super::values;
-use crate::flags;
+use crate::{flags, host};
 use clap::ArgMatches;
 use std::ffi::OsString;
 use std::io::{IsTerminal, stdout};
@@ -22,6 +22,7 @@ use storescope::language::Language;
 use storescope::language::escape::escape_control;
 use storescope::report::consequences::AuthorNotes;
 use storescope::store::disk;
+use storescope::store::host::Host;
 use storescope::types::AssessmentScope;
 use storescope::view_model::results::startup_time;
 
@@ -35,6 +36,8 @@ pub struct Args {
     pub path: PathBuf,
     /// All paths of the first store: one path, or the directories of one broker.
     pub paths: Vec<PathBuf>,
+    /// The broker on this host whose own directories those are.
+    pub host: Option<Host>,
     /// The paths of each further store.
     pub other_stores: Vec<Vec<PathBuf>>,
     pub options: RecoveryOptions,
@@ -384,11 +387,17 @@ fn build_args(spec: &CommandSpec, matches: &ArgMatches) -> Result<Args, String> 
     } else {
         spec.command
     };
+    let host = left.host();
     let stores = if all_paths.is_empty() {
         all_paths = left.configured_directories(&repair_mode)?;
         vec![all_paths.clone()]
     } else {
-        group_into_stores(paths_as_for, given.has(flags::WITH), &all_paths)?
+        group_into_stores(
+            paths_as_for,
+            given.has(flags::WITH),
+            &all_paths,
+            host.as_ref(),
+        )?
     };
     // Where the options describe several nodes, one node's installation does not show their
     // version.
@@ -438,6 +447,7 @@ fn build_args(spec: &CommandSpec, matches: &ArgMatches) -> Result<Args, String> 
         open: parse_open_args(&given, &paths)?,
         guard,
         path: paths.first().cloned().unwrap_or_default(),
+        host: host.filter(|it| host::is_certainly_at(it, &paths)),
         paths,
         other_stores,
     })

@@ -4,7 +4,7 @@ use super::args::{Args, Command};
 use super::failed_reads;
 use super::paths::is_stream;
 use super::progress::{with_listing_progress, with_read_progress};
-use super::settings_file::names_the_store;
+use super::store_options::names_the_store;
 use super::stream;
 use super::terminal::{print_error, queue_note};
 use std::path::PathBuf;
@@ -45,7 +45,7 @@ pub fn open_for_command(args: &mut Args) -> Result<Analysis, String> {
 /// Like [`open_for_command`]. If the command can repair from other nodes, it attaches those that
 /// the arguments name, and also returns them.
 pub fn open_with_other_nodes(args: &mut Args) -> Result<(Analysis, OtherNodes), String> {
-    let analysis = open(&args.paths, &args.options)?.with_scope(args.assessment_scope());
+    let analysis = open_first(args)?.with_scope(args.assessment_scope());
     let others = if args.chooses_plan() {
         OtherNodes::open(args)?
     } else {
@@ -83,10 +83,17 @@ fn invocation(args: &Args, opened: &OpenedStore) -> Invocation {
         other_stores: args.other_stores.iter().flatten().map(name).collect(),
         options: options.map(|[option, value]| (option, value)).collect(),
         is_named_by_settings: names_the_store(&args.store_options, &args.paths),
+        may_gain_directories: has_misplaced_log(opened)
+            || (args.host.as_ref()).is_some_and(|host| host.paths().len() > args.paths.len()),
         scans_entire_log: args.scans_entire_log,
         is_archived: opened.capsule.is_none() && args.paths.iter().all(|path| path.is_file()),
         ..Invocation::default()
     }
+}
+
+/// Returns true if the broker's host has the log in a directory that the settings do not name.
+pub fn has_misplaced_log(opened: &OpenedStore) -> bool {
+    (opened.findings.iter()).any(|finding| finding.id == ids::LOG_MISPLACED)
 }
 
 /// The stores of the other nodes, each with its name. They are opened once, because a pipe cannot
@@ -132,6 +139,17 @@ impl OtherNodes {
 /// Opens the store at `paths`, and queues the notes about that input.
 pub fn open(paths: &[PathBuf], options: &RecoveryOptions) -> Result<Analysis, String> {
     open_listed(list_files(paths)?, options)
+}
+
+/// Like [`open`], for the first store of the arguments, which may be on its broker's host.
+pub fn open_first(args: &Args) -> Result<Analysis, String> {
+    let (paths, host) = (&args.paths, args.host.as_ref());
+    if host.is_none() {
+        return open(paths, &args.options);
+    }
+    let files =
+        with_listing_progress(|progress| Analysis::list_files_of_host(paths, host, progress));
+    open_listed(files.map_err(|error| error.to_string())?, &args.options)
 }
 
 /// Like [`open`], for files that are already listed.

@@ -17,6 +17,7 @@ mod failed_reads;
 mod flags;
 mod grammar;
 mod guard_options;
+mod host;
 mod input;
 mod node_address;
 mod nodes;

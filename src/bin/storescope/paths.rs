@@ -6,21 +6,29 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use storescope::input::{DirectoryIdentity, DirectoryRelation};
 use storescope::store::disk;
+use storescope::store::host::Host;
 
 /// Returns the paths of each store, in the order of the arguments. `has_second_startup` is true if
-/// `--with` was given.
+/// `--with` was given. The directories of `host` belong together even if one is empty.
 pub fn group_into_stores(
     command: Command,
     has_second_startup: bool,
     paths: &[PathBuf],
+    host: Option<&Host>,
 ) -> Result<Vec<Vec<PathBuf>>, String> {
     let apart = || paths.iter().map(|path| vec![path.clone()]).collect();
+    let mut splits = (2..=paths.len()).rev().map(|count| paths.split_at(count));
+    let of_host = splits.find(|(own, _)| host.is_some_and(|host| host.is_at(own)));
     match (command, paths.len()) {
         (_, ..=1) | (Command::Replicas, _) => Ok(apart()),
         // `guard` reads its paths only in its child process.
         (Command::Explain | Command::Guard, _) => Ok(vec![paths.to_vec()]),
+        _ if let Some((own, [])) = of_host => Ok(vec![own.to_vec()]),
         (Command::Compare, 2) if !has_second_startup => Ok(apart()),
-        (Command::Plan | Command::Repair | Command::Open, _) => Ok(group_by_broker(paths)),
+        (Command::Plan | Command::Repair | Command::Open, _) => Ok(match of_host {
+            Some((own, others)) => [vec![own.to_vec()], group_by_broker(others)].concat(),
+            None => group_by_broker(paths),
+        }),
         (Command::Compare | Command::Offsets, _) => match group_by_broker(paths) {
             stores if stores.len() == 1 || paths.len() == 2 => Ok(stores),
             _ => Err(

@@ -2,11 +2,12 @@
 
 use super::repair_mode::Mode;
 use super::settings_file::{SettingsFile, apply_version};
-use super::{broker_version, flags, values};
-use std::path::PathBuf;
+use super::{broker_version, flags, host, values};
+use std::path::{Path, PathBuf};
 use storescope::broker::RecoveryOptions;
 use storescope::model::edit::{Edit, HexBytes};
 use storescope::store::StorePath;
+use storescope::store::host::{DirectoryRole, Host};
 
 /// Returns the recovery options for both sides of a comparison: those before `--with`, and those
 /// after it if `--with` is given.
@@ -28,6 +29,18 @@ pub fn parse_comparison_options(
         return Err("--delete and --create are for compare, after --with".to_owned());
     }
     Ok((left, right))
+}
+
+/// Returns true if the file of `--conf` names exactly the directories at `paths`. The
+/// file has been read before, which has reported any error.
+pub fn names_the_store(store_options: &[String], paths: &[PathBuf]) -> bool {
+    let options = store_options.as_chunks().0.iter();
+    let options = options.map(|[name, value]| (name.trim_start_matches('-'), value.as_str()));
+    parse_comparison_options(&Vec::from_iter(options)).is_ok_and(|(given, _)| {
+        given
+            .host()
+            .is_some_and(|it| host::is_certainly_at(&it, paths))
+    })
 }
 
 /// Collects the store options of one side of a comparison.
@@ -76,27 +89,41 @@ impl RecoveryOptionsBuilder {
         Ok(())
     }
 
-    /// Returns the existing directories among those that the settings file names, for a command
+    /// Returns where the broker of the settings file has its files, if this is its host.
+    pub fn host(&self) -> Option<Host> {
+        let file = self.file.as_ref()?;
+        Some(host::locate(file, &self.clone().finish(Some(&[])), None))
+    }
+
+    /// Returns the directories that the settings file names, for a command
     /// without PATH. There are none without that file.
     pub fn configured_directories(&self, mode: &Mode) -> Result<Vec<PathBuf>, String> {
-        let Some(file) = &self.file else {
+        let Some((file, host)) = self.file.as_ref().zip(self.host()) else {
             return Ok(Vec::new());
         };
         // An empty shell variable must not select the live store.
         if matches!(mode, Mode::InPlace(_) | Mode::Revert { .. }) {
             return Err("--in-place and --revert need PATH, even with --conf".to_owned());
         }
-        let named = file.directories(&self.clone().finish(Some(&[])), None);
-        file.require_literal(&named)?;
-        let (existing, absent): (Vec<_>, Vec<_>) =
-            (named.into_iter()).partition(|path| path.try_exists().unwrap_or(true));
-        match absent.first().filter(|_| existing.is_empty()) {
+        host::require_literal(&host)?;
+        let paths = host.input_paths();
+        // Without any directory, only an installation or a misread setting shows that this is the
+        // broker's host. A default and a relative path also depend on who starts it, and where.
+        let is_host = host.directories.iter().any(|directory| {
+            let path = Path::new(&directory.path);
+            let is_fixed = path.is_absolute() && !directory.is_default;
+            directory.role != DirectoryRole::Nearby && path.try_exists().unwrap_or(true)
+                || directory.role == DirectoryRole::Store
+                    && is_fixed
+                    && file.installation().is_some()
+        });
+        match paths.first().filter(|_| !is_host) {
             Some(path) => Err(format!(
                 "a broker with the settings in {} uses {}, which does not exist here; give the store as PATH",
                 file.path.display(),
                 path.display()
             )),
-            None => Ok(existing),
+            None => Ok(paths),
         }
     }
 
@@ -105,7 +132,7 @@ impl RecoveryOptionsBuilder {
     pub fn finish(self, paths: Option<&[PathBuf]>) -> RecoveryOptions {
         let mut options = (self.options).with_config(self.file.as_ref().map(|file| &file.conf));
         if let Some((file, paths)) = self.file.zip(paths) {
-            let installed = file.installed_version(&options, paths);
+            let installed = file.installed_version(&host::locate(&file, &options, None), paths);
             apply_version(&mut options, installed);
         }
         options

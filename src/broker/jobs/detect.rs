@@ -1,11 +1,12 @@
 //! The [`StoreDetector`] trait.
 
 use crate::broker::{
-    BrokerConf, RecoveryOptions, RequiredAccessLookup, RequiredFileAccess, identity,
+    BrokerConf, Logging, RecoveryOptions, RequiredAccessLookup, RequiredFileAccess, identity,
 };
 use crate::model::Finding;
 use crate::model::result::outcome::BrokerInfo;
 use crate::server_log::{LogCatalog, PastEventLogPattern, RecoveryLogMarkers};
+use crate::store::host::{HostDirectory, MisplacedLog};
 use crate::store::{ReadAt, Store, StorePath};
 use std::collections::BTreeMap;
 
@@ -121,11 +122,47 @@ pub trait StoreDetector {
         None
     }
 
-    /// Returns the directories that a broker with these settings uses. `home` is that of the user
-    /// who runs it.
+    /// Returns the directories that a broker with these settings opens, and then those in which a
+    /// wrong setting may leave its log. `home` is that of the user who runs it. Unless the options
+    /// name the version, the `top` level of the first directory suggests it.
     #[doc(hidden)]
-    fn directories_in_settings(&self, _options: &RecoveryOptions, _home: &str) -> Vec<String> {
+    fn directories_on_host(
+        &self,
+        _options: &RecoveryOptions,
+        _home: &str,
+        _top: &Store,
+    ) -> Vec<HostDirectory> {
         Vec::new()
+    }
+
+    /// Returns log files on the host that belong to `store`, but that the broker will not open.
+    #[doc(hidden)]
+    fn misplaced_log<'s>(&self, _store: &'s Store) -> Option<MisplacedLog<'s>> {
+        None
+    }
+
+    /// Reports the directories on the host in which the broker will begin a new log.
+    #[doc(hidden)]
+    fn empty_directories(&self, _store: &Store, _options: &RecoveryOptions) -> Vec<Finding> {
+        Vec::new()
+    }
+
+    /// Returns where the broker writes its own logs.
+    #[doc(hidden)]
+    fn logging(&self) -> Logging {
+        Logging::default()
+    }
+
+    /// Returns the time of a file that only a broker with a loaded store writes.
+    #[doc(hidden)]
+    fn last_run_ms(&self, _store: &Store) -> Option<i64> {
+        None
+    }
+
+    /// Returns true if the last startup in `log` is not that of the node of `store`.
+    #[doc(hidden)]
+    fn is_log_of_other_node(&self, _log: &str, _store: &Store, _options: &RecoveryOptions) -> bool {
+        false
     }
 
     /// Returns how the node of `store` is known to the others.

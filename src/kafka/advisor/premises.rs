@@ -11,6 +11,7 @@ use crate::kafka::analysis::retention;
 use crate::kafka::format::layout;
 use crate::kafka::ids;
 use crate::kafka::open::replicas::NodeReplicationState;
+use crate::kafka::startup::disks;
 use crate::model::ids::node_roles;
 use crate::model::result::basis::{Premise, PremiseState};
 use crate::model::result::claim::contradiction;
@@ -36,9 +37,7 @@ pub(super) fn premises(
     options: &RecoveryOptions,
 ) -> BrokerPremises {
     let replicas = NodeReplicationState::read(store, options);
-    let has_crashed = store
-        .get(&StorePath::new(layout::CLEAN_SHUTDOWN_FILE))
-        .is_none();
+    let has_crashed = disks::has_crashed(store);
     // Kafka acknowledges a record before it is flushed, and relies on replicas to survive the crash
     // of a host.
     let may_lack_records = has_crashed && !replicas.has_only_followers(store);

@@ -4,6 +4,7 @@
 use crate::kafka::format::layout::{self, DirSuffix};
 use crate::kafka::release::ReleaseBehavior;
 use crate::kafka::startup::batches::read_small_file;
+use crate::kafka::startup::disks;
 use crate::kafka::startup::log_dir::parse_offset_checkpoint;
 use crate::kafka::startup::observations::CheckpointOffsets;
 use crate::store::{ReadError, Store, StorePath};
@@ -22,8 +23,7 @@ impl CheckpointedEnds {
         let mut high_watermarks = read_offsets(store, layout::REPLICATION_OFFSETS, policy)?;
         // A running broker writes high watermarks only every few seconds. If it has just deleted a
         // partition or set it aside, the entry may be that of the earlier partition of this name.
-        let flag = StorePath::new(layout::CLEAN_SHUTDOWN_FILE);
-        if store.get(&flag).is_none() {
+        if disks::has_crashed(store) {
             let names = store.dirs();
             let names =
                 names.filter_map(|dir| layout::parse_dir_name(dir.as_str(), &DirSuffix::ALL));

@@ -62,7 +62,7 @@ use super::open::replicas::NodeReplicationState;
 use super::open::{self, bootstrap, preflight};
 use super::release::{BROKER_INFO, Release};
 use super::startup::{
-    BrokerException, ExceptionDetails, StartupContext, StartupResult, observations,
+    BrokerException, ExceptionDetails, StartupContext, StartupResult, disks, observations,
 };
 use super::{options, rules};
 use crate::broker::{BadSetting, RecoveryOptions, RecoveryResult};
@@ -175,6 +175,10 @@ impl LoadAnalysis {
         } = *inputs;
         let store = broker.store;
         let mut end = classify_startup_result(load_result, broker.offline.as_ref());
+        let offline = broker.directories_offline_alone();
+        if load_result.is_ok() && !offline.is_empty() {
+            (end.facts).insert("offline".into(), Fact::path(offline.join(", ")));
+        }
         let totals = ledger::compute_recovery_byte_totals(broker, end.kind == EndKind::Started);
         let totals = value_or_end_unreadable(totals, &mut end);
         let torn_snapshot = metadata.torn_snapshot_finding(store, options, release);
@@ -490,6 +494,7 @@ fn input_findings(broker: &StartupContext<'_>, inputs: &StartupInputs<'_>) -> Ve
     findings.extend(partial::missing_file_findings(broker));
     findings.extend(missing_directories_finding(store, options, image));
     findings.extend(unlisted_directory_finding(store, options));
+    findings.extend(open::host::unformatted_directory_finding(store, options));
     findings.extend(expired_producers_finding(broker));
     findings.extend(held_lock_finding(store));
     findings.extend(tiered::tiered_storage_finding(store));
@@ -727,10 +732,10 @@ impl StartupContext<'_> {
     /// Reports the loaded segments that startup does not validate.
     fn unvalidated_data_finding(&self) -> Option<Finding> {
         let bytes = self.observations.unvalidated_bytes(self);
-        let id = if self.observations.clean_shutdown_file.is_some() {
-            ids::K_NOTHING_CHECKED
-        } else {
+        let id = if disks::has_crashed(self.store) {
             ids::K_NOT_CHECKED
+        } else {
+            ids::K_NOTHING_CHECKED
         };
         (bytes > 0).then(|| Finding::new(id, Severity::Info, None, facts! { bytes = bytes }))
     }

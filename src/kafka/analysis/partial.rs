@@ -10,6 +10,7 @@ use crate::kafka::format::layout;
 use crate::kafka::ids;
 use crate::kafka::startup::StartupContext;
 use crate::kafka::startup::batches::read_small_file;
+use crate::kafka::startup::disks;
 use crate::kafka::startup::observations::OffsetCheckpoint;
 use crate::model::result::partial_log::MissingLogFilesCause;
 use crate::model::{Facts, Finding, Location, Severity};
@@ -198,9 +199,7 @@ impl<'b, 's> PartitionFiles<'b, 's> {
         if self.is_metadata() {
             Some(0)
         } else {
-            observations
-                .clean_shutdown_file
-                .is_none()
+            (!disks::was_closed_cleanly(self.broker.store, self.dir))
                 .then(|| self.checkpointed_offset(&observations.recovery_points))
         }
     }

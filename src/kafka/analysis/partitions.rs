@@ -13,6 +13,7 @@ use crate::kafka::options::file::CLEANER_ENABLED;
 use crate::kafka::release::Release;
 use crate::kafka::startup::StartupContext;
 use crate::kafka::startup::batches;
+use crate::kafka::startup::disks;
 use crate::kafka::startup::load_log::PartitionLog;
 use crate::kafka::startup::log_dir::parse_offset_checkpoint;
 use crate::kafka::startup::observations::CheckpointOffsets;
@@ -138,8 +139,8 @@ impl StartupContext<'_> {
             (None, Some(log)) if log.name.mark == DirSuffix::Delete => PartitionVerdict::ToDelete,
             (None, Some(_)) if totals.truncated_bytes() > 0 => PartitionVerdict::Cut,
             (None, Some(_)) if indexes_rebuilt > 0 => PartitionVerdict::Rebuilt,
-            (None, Some(_))
-                if self.observations.clean_shutdown_file.is_some()
+            (None, Some(log))
+                if disks::was_closed_cleanly(self.store, &log.dir)
                     && totals.validated_bytes == 0 =>
             {
                 PartitionVerdict::NotRead

@@ -80,6 +80,13 @@ pub(super) fn catalog() -> LogCatalog {
     LogCatalog {
         main_method: "kafka.Kafka.main",
         recovery: &RECOVERY_MARKERS,
+        serving: &[
+            "Beginning controlled shutdown",
+            "Starting controlled shutdown",
+            "Rolled new log segment",
+            "Stabilized group",
+            "Created log for partition",
+        ],
         before_node_id: &["Server id=", "Server nodeId="],
         path_in_store,
         essentials: &[
@@ -110,6 +117,7 @@ fn progress_lines() -> Vec<KnownLine> {
             "[KafkaServer id=#] started",
             "[Kafka Server #], started",
         ]),
+        Routine.line().matching(&["KafkaConfig values:"]),
         Routine.line().matching(&server_log::all_templates()),
     ]
 }

@@ -1,9 +1,9 @@
 //! Joins the several log directories of one broker (`log.dirs`) into one store.
 //!
 //! A broker loads each directory by itself, but its metadata and its consumer groups cover all of
-//! them. The joined store gives the same result as long as no partition is in two directories, and
-//! all of them agree on whether the shutdown was clean. A corrupt checkpoint takes its directory
-//! offline, so the joined store has that file in place of the merged one.
+//! them. The joined store gives the same result as long as no partition is in two directories. It
+//! keeps the files of each one, because each has its own clean shutdown file and can go offline
+//! alone. A corrupt checkpoint does that, so the joined store has it in place of the merged one.
 
 use super::cluster::{has_partitions, read_node_id_text, read_property};
 use crate::broker::RecoveryOptions;
@@ -27,7 +27,7 @@ pub(crate) const CHECKPOINTS: [&str; 4] = [
 ];
 
 /// Returns the main directory if `folders` are several log directories that can be joined: they
-/// belong to one broker, share no partition, and agree on whether the shutdown was clean.
+/// belong to one broker and share no partition.
 ///
 /// The main directory is the one with the metadata log, or else one that was only formatted, or
 /// else the first. Unless it has partitions, it may have been formatted with another cluster id.
@@ -61,26 +61,19 @@ pub(crate) fn main_directory_if_mergeable<'f>(
     let used = folders.iter().find(|folder| has_partitions(input, folder));
     let (node, cluster) = node_and_cluster(used.unwrap_or(main))?;
     let mut seen_partitions = BTreeSet::new();
-    let mut shutdown_states = BTreeSet::new();
     for folder in folders {
         let (own_node, own_cluster) = node_and_cluster(folder)?;
         let is_for_metadata = folder == main && !has_partitions(input, folder);
         if own_node != node || own_cluster != cluster && !is_for_metadata {
             return None;
         }
-        let partitions = partition_folder_names(input, folder);
-        // A directory that holds only the metadata log never has a clean shutdown file.
-        if partitions.iter().any(|name| name != layout::METADATA_DIR) {
-            let shutdown_file = folder.join(layout::CLEAN_SHUTDOWN_FILE);
-            shutdown_states.insert(input.get(&shutdown_file).is_some());
-        }
-        for name in partitions {
+        for name in partition_folder_names(input, folder) {
             if !seen_partitions.insert(name) {
                 return None;
             }
         }
     }
-    (shutdown_states.len() <= 1).then_some(main)
+    Some(main)
 }
 
 /// Returns true for a KRaft directory that no broker has used for partitions.

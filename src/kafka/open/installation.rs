@@ -1,11 +1,23 @@
 //! Reads Kafka's version from the name of its jar, and its directories from its settings.
 
-use super::missing_directories::configured_directories;
-use crate::broker::RecoveryOptions;
+use crate::broker::{Logging, RecoveryOptions};
+use crate::decode::java::trim;
+use crate::kafka::options::file::{ZOOKEEPER, has_process_roles};
 use crate::kafka::release::Release;
+use crate::store::host::{DirectoryRole, HostDirectory};
 
 /// The default of `log.dir`.
 const DEFAULT_DIRECTORY: &str = "/tmp/kafka-logs";
+
+pub(crate) const LOGGING: Logging = Logging {
+    settings_files: &[
+        "log4j.properties",
+        "log4j2.yaml",
+        "log4j2.properties",
+        "log4j2.xml",
+    ],
+    logs: &[("kafkaappender", "${kafka.logs.dir}/server.log")],
+};
 
 /// Returns the version in a name such as `kafka_2.13-4.1.1.jar`, if it can be simulated. A vendor
 /// may add a suffix, and Confluent uses its own numbers.
@@ -34,13 +46,25 @@ pub fn version_in_confluent_platform(version: &str) -> Option<String> {
     Some(format!("kafka-{major}.{minor}.0"))
 }
 
-/// Returns the directories of a broker with these settings.
-pub(crate) fn directories(options: &RecoveryOptions) -> Vec<String> {
-    let mut options = options.clone();
-    let default = options.host_settings.entry("log.dir".to_owned());
-    default.or_insert_with(|| DEFAULT_DIRECTORY.to_owned());
-    let directories = configured_directories(&options).into_iter();
-    directories.map(str::to_owned).collect()
+/// Returns the directories of a broker with these settings (`KafkaConfig#logDirs` and
+/// `#metadataLogDir`).
+pub(crate) fn directories(options: &RecoveryOptions) -> Vec<HostDirectory> {
+    let setting = |key| Some((key, options.any_setting(key)?));
+    let directory = |key, path| HostDirectory::new(key, trim(path), DirectoryRole::Store);
+    let mut all = match setting("log.dirs").or_else(|| setting("log.dir")) {
+        Some((key, list)) => Vec::from_iter(list.split(',').map(|path| directory(key, path))),
+        None => vec![HostDirectory {
+            is_default: true,
+            ..directory("log.dirs", DEFAULT_DIRECTORY)
+        }],
+    };
+    let release = options.release.as_deref().map(Release::parse);
+    let lacks_kraft = release.is_some_and(|it| it.is_ok_and(|it| !it.is_since("2.8")))
+        || options.settings.contains_key(ZOOKEEPER) && !has_process_roles(&options.settings);
+    let metadata = setting("metadata.log.dir").filter(|_| !lacks_kraft);
+    all.extend(metadata.map(|(key, path)| directory(key, path)));
+    all.retain(|directory| !directory.path.is_empty());
+    all
 }
 
 #[cfg(test)]

@@ -17,11 +17,15 @@ const RESERVED_ID_PREFIX: &str = "AAAAAAAAAAAAAAAAAAAA";
 
 /// Returns a limiting finding if a directory of the broker is not in the input. The settings decide
 /// if they list the directories. Otherwise the KRaft metadata (`image`) does.
+/// On the broker's host, none is left out.
 pub(crate) fn missing_directories_finding(
     store: &Store,
     options: &RecoveryOptions,
     image: Option<&ClusterImage>,
 ) -> Option<Finding> {
+    if store.host.is_some() {
+        return None;
+    }
     let configured = configured_directories(options);
     let finding = if configured.is_empty() {
         absent_metadata_log(store).or_else(|| absent_replicas_finding(store, image?))

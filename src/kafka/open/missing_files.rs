@@ -26,7 +26,8 @@ pub(crate) fn missing_hidden_files_finding(input: &Store, folder: &StorePath) ->
     let has = |name| input.get(&folder.join(name)).is_some();
     let is_missing =
         has(layout::RECOVERY_POINTS) && !has(layout::LOCK) && !has(layout::CLEAN_SHUTDOWN_FILE);
-    is_missing.then(|| Finding::new(ids::K_HIDDEN_FILES_MISSING, Severity::Info, None, facts! {}))
+    (is_missing && input.host.is_none())
+        .then(|| Finding::new(ids::K_HIDDEN_FILES_MISSING, Severity::Info, None, facts! {}))
 }
 
 #[doc(hidden)]

@@ -9,6 +9,7 @@
 //! | `installation` | the version in a jar's name, and the directories in the settings |
 //! | [`cluster_image`] | partition assignments and configs from the KRaft metadata log |
 //! | `directories` | joins the several log directories of one broker |
+//! | `host` | empty and misplaced directories on the broker's own host |
 //! | `identity` | which broker a directory or a settings file belongs to |
 //! | `file_use` | the permissions that Kafka needs in a log directory |
 //! | [`ids`] | validates `meta.properties` |
@@ -27,6 +28,7 @@ pub mod cluster_image;
 pub mod detect_version;
 pub(crate) mod directories;
 pub(crate) mod file_use;
+pub(crate) mod host;
 pub(crate) mod identity;
 pub mod ids;
 pub(crate) mod installation;

@@ -16,9 +16,9 @@ pub(crate) const VOTERS: &str = "controller.quorum.voters";
 pub(crate) const ZOOKEEPER: &str = "zookeeper.connect";
 /// The setting that can switch compaction off. It does not affect log recovery.
 pub(crate) const CLEANER_ENABLED: &str = "log.cleaner.enable";
-/// Replaces a value that a config provider supplies when the broker starts. It passes every check,
-/// because the real value is unknown.
-pub(crate) const PROVIDED: &str = "${config.providers}";
+/// Replaces a value that a config provider or a shell supplies when the broker starts. It passes
+/// every check, because the real value is unknown.
+pub const PROVIDED: &str = "${config.providers}";
 
 const TYPES: &str = include_str!("types.tsv");
 

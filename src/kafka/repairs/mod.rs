@@ -40,6 +40,7 @@ use super::startup::batches::read_small_file;
 use crate::broker::RecoveryOptions;
 use crate::decode::num::u64_of;
 use crate::kafka::ids;
+use crate::kafka::startup::disks;
 use crate::model::Outcome;
 use crate::model::edit::{Edit, HexBytes};
 use crate::model::ids::file_roles;
@@ -145,12 +146,7 @@ pub(super) fn available_repairs(
     }
 
     let shutdown_file = StorePath::new(layout::CLEAN_SHUTDOWN_FILE);
-    let has_crashed = store.get(&shutdown_file).is_none();
-    let torn_tail = if has_crashed {
-        TornTail::LeaveToRecovery
-    } else {
-        TornTail::Truncate
-    };
+    let torn_tail = TornTail::LeaveToRecovery;
     let partitions = repair_partitions(store, broker, &replicas, damaged, torn_tail)?;
     // This precedes the truncation of a follower, because a later write would extend the file
     // again.
@@ -171,7 +167,7 @@ pub(super) fn available_repairs(
     let served: BTreeSet<StorePath> = served_partitions(store, policy).collect();
     repairs.extend(rename_misnamed_segments(store, policy, &served)?);
     // Without the clean shutdown file, the broker recovers its logs.
-    if !has_crashed {
+    if store.get(&shutdown_file).is_some() {
         repairs.push(Repair::new(
             ids::REPAIR_FLAG_AWAY,
             vec![Edit::delete(shutdown_file)],
@@ -294,7 +290,7 @@ struct PartitionRepairs {
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum TornTail {
     Truncate,
-    /// Recovery after a crash truncates the tail without a repair.
+    /// If the partition's directory has crashed, recovery truncates the tail without a repair.
     LeaveToRecovery,
 }
 
@@ -327,8 +323,9 @@ fn repair_partitions(
         if !repaired.has_segments() {
             continue;
         }
-        let is_repaired_by_startup =
-            torn_tail == TornTail::LeaveToRecovery && repaired.only_truncates_tail();
+        let is_repaired_by_startup = torn_tail == TornTail::LeaveToRecovery
+            && !disks::was_closed_cleanly(store, &dir)
+            && repaired.only_truncates_tail();
         if partition.only_replaces_fillers {
             filler_edits.extend(repaired.edits);
         } else if !is_repaired_by_startup {

@@ -1,21 +1,30 @@
-//! Judges a logged conflict of cluster ids by the files, which show who the broker disagreed with.
+//! Judges a logged failure by the files. They show whether its cause remains, and who the broker
+//! disagreed with about its cluster id.
 
 use crate::broker::RecoveryOptions;
 use crate::broker::salvage::LoggedFailure;
+use crate::kafka::format::layout::META_PROPERTIES;
 use crate::kafka::ids;
-use crate::kafka::open::cluster::is_zookeeper_directory;
+use crate::kafka::open::cluster::{is_zookeeper_directory, read_property};
 use crate::kafka::open::cluster_image::ClusterImage;
 use crate::kafka::open::preflight::runs_kraft;
 use crate::kafka::open::replicas::NodeReplicationState;
-use crate::store::Store;
+use crate::server_log::explain::ExplainedLine;
+use crate::store::{Store, StorePath};
 
-/// `cause` is the id of the log line with which the startup failed.
+/// `cause` is the log line with which the startup failed.
 pub(super) fn judge(
     store: &Store,
     options: &RecoveryOptions,
-    cause: &str,
+    cause: &ExplainedLine,
 ) -> Option<LoggedFailure> {
-    if cause != ids::K_OTHER_CLUSTER {
+    let on_host = [ids::K_LOCK_HELD, ids::K_IDS_NODE, ids::K_PARTITION_TWICE];
+    if store.host.is_some() && on_host.contains(&cause.id.as_str())
+        || has_expected_cluster_id(store, cause)
+    {
+        return Some(LoggedFailure::Simulated);
+    }
+    if cause.id != ids::K_OTHER_CLUSTER {
         return None;
     }
     if is_zookeeper_directory(store) && !runs_kraft(options) {
@@ -29,4 +38,15 @@ pub(super) fn judge(
     let is_checked = NodeReplicationState::read(store, options).is_only_controller
         && (store.has_several_directories() || is_rebuilt());
     is_checked.then_some(LoggedFailure::Simulated)
+}
+
+/// Returns true if the broker failed on its cluster ID, and the store now has the expected one.
+fn has_expected_cluster_id(store: &Store, cause: &ExplainedLine) -> bool {
+    let text = cause.exception.as_ref().unwrap_or(&cause.quote);
+    let is_expected = |id: String| {
+        text.contains(&format!("The Cluster ID {id} ")) || text.contains(&format!("Expected {id},"))
+    };
+    cause.id == ids::K_OTHER_CLUSTER
+        && read_property(store, &StorePath::new(META_PROPERTIES), "cluster.id")
+            .is_some_and(is_expected)
 }

@@ -33,6 +33,7 @@ use crate::model::result::damage::RecordInspection;
 use crate::model::result::plan::Plan;
 use crate::model::{Facts, Finding, Progress, Severity};
 use crate::server_log;
+use crate::server_log::explain::ExplainedLine;
 use crate::store::spliced::SplicedFile;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeMap;
@@ -60,7 +61,7 @@ impl Salvager for KafkaSalvager {
         &self,
         store: &Store,
         options: &RecoveryOptions,
-        cause: &str,
+        cause: &ExplainedLine,
     ) -> Option<LoggedFailure> {
         logged_failure::judge(store, options, cause)
     }

@@ -135,7 +135,7 @@ impl PartitionLog {
             return Ok(None);
         };
         let offset = transaction_start.max(self.log_start);
-        if broker.marked_offline && broker.policy.reads_check_offline {
+        if broker.is_offline(&self.dir) && broker.policy.reads_check_offline {
             let location = Location::whole(&self.dir, 0);
             let facts = facts! { path = &self.dir, offset = offset };
             return Err(ExceptionDetails::new(&rules::ALREADY_OFFLINE, location, facts).into());

@@ -1,11 +1,12 @@
 //! Reproduces `LogManager`: loading a log directory, from the clean shutdown file to the last
 //! partition, and a clean shutdown directly afterwards.
 
+use super::batches::read_small_file;
 use super::load_log::{CheckpointedState, PartitionLog};
 use super::observations::{CheckpointOffsets, LoadFailure, OffsetCheckpoint, PartitionLoadOutcome};
 use super::segment::segment_base_offsets_between;
-use super::server_log;
 use super::{BrokerException, ExceptionDetails, StartupContext, StartupResult};
+use super::{disks, server_log};
 use crate::facts;
 use crate::kafka::format::checkpoint::{self, TextFileError, offset_entry};
 use crate::kafka::format::layout::{self, DirSuffix, PartitionDirName};
@@ -69,7 +70,8 @@ impl StartupContext<'_> {
             let first_step = self.next_step_number();
             let result = name.map_err(BrokerException::Fatal).and_then(|name| {
                 let checkpointed = CheckpointedState {
-                    had_clean_shutdown,
+                    had_clean_shutdown: had_clean_shutdown
+                        && !disks::has_crashed_alone(self.store, &dir),
                     recovery_point: checkpointed_offset(recovery_points, &name),
                     log_start: checkpointed_offset(log_starts, &name),
                     is_tiered: self.settings.is_tiered(&name.topic),
@@ -133,7 +135,8 @@ impl StartupContext<'_> {
             if !has_every_offset_index(&file_names) {
                 return None;
             }
-            if had_clean_shutdown || partition.mark == DirSuffix::Delete {
+            let is_clean = had_clean_shutdown && !disks::has_crashed_alone(self.store, dir);
+            if is_clean || partition.mark == DirSuffix::Delete {
                 continue;
             }
             let recovery_point = checkpointed_offset(recovery_points, partition);
@@ -226,7 +229,9 @@ impl StartupContext<'_> {
             _ => false,
         };
         // A storage exception marks the directory offline even if the release does not catch it.
-        self.marked_offline |= is_caught || matches!(exception, BrokerException::Storage(_));
+        if is_caught || matches!(exception, BrokerException::Storage(_)) {
+            self.mark_offline(dir);
+        }
         let failure = load_failure_details(exception)?;
         let rule = failure.rule;
         if !self.is_rule_enabled(rule) {
@@ -248,6 +253,10 @@ impl StartupContext<'_> {
         let path = StorePath::new(layout::CLEAN_SHUTDOWN_FILE);
         let shutdown_file = self.disk.find(&path);
         self.observations.clean_shutdown_file = shutdown_file.map(|file| self.disk.shared(file));
+        for folder in disks::crashed_alone(self.store).filter(|_| shutdown_file.is_some()) {
+            let facts = facts! { path = &path, folder = folder };
+            self.record_step_at(&rules::FLAG_ABSENT, Location::missing(&path), facts);
+        }
         if let Some(file) = shutdown_file
             && self.is_rule_enabled(&rules::FLAG_PRESENT)
         {
@@ -297,8 +306,9 @@ impl StartupContext<'_> {
             // With `rule` disabled, the simulated broker ignores the file's entries.
             Ok(_) => Some(CheckpointOffsets::new()),
             Err(error) => {
-                self.handle_malformed_checkpoint(location, &error)?;
-                None
+                let (offsets, malformed_in) = self.read_checkpoint_of_each_directory(&path)?;
+                self.handle_malformed_checkpoint(location, &error, malformed_in)?;
+                offsets
             }
         };
         Ok(OffsetCheckpoint {
@@ -307,12 +317,38 @@ impl StartupContext<'_> {
         })
     }
 
+    /// Reads a checkpoint that is malformed in at least one directory. Returns the offsets of the
+    /// others, and the directories to mark offline.
+    fn read_checkpoint_of_each_directory(
+        &self,
+        path: &StorePath,
+    ) -> StartupResult<(Option<CheckpointOffsets>, Vec<Option<StorePath>>)> {
+        let (mut offsets, mut malformed_in) = (CheckpointOffsets::new(), Vec::new());
+        for (name, files) in self.store.directories.iter() {
+            let Some(file) = files.get(path) else {
+                continue;
+            };
+            match parse_offset_checkpoint(&read_small_file(&**file)?, &self.policy) {
+                Ok(mut own) => {
+                    own.retain(|partition, _| files.is_dir(&StorePath::new(partition)));
+                    offsets.append(&mut own);
+                }
+                Err(_) => malformed_in.push(Some(name.clone())),
+            }
+        }
+        if malformed_in.is_empty() {
+            return Ok((None, vec![None]));
+        }
+        Ok((Some(offsets), malformed_in))
+    }
+
     /// Reacts to a malformed offset checkpoint as the release does: fails startup, ignores the
     /// file, or takes the directory offline.
     fn handle_malformed_checkpoint(
         &mut self,
         location: Location,
         error: &TextFileError,
+        directories: Vec<Option<StorePath>>,
     ) -> StartupResult {
         let facts = super::malformed_file_message_args(&location.file, error);
         let is_fatal = self
@@ -325,7 +361,7 @@ impl StartupContext<'_> {
             return Err(BrokerException::Fatal(failure));
         }
         if self.checkpoint_error_takes_directory_offline(error) {
-            self.marked_offline = true;
+            self.marked_offline.extend(directories);
             let failure = ExceptionDetails::new(&rules::CHECKPOINT_UNREADABLE, location, facts);
             self.record_failure(failure.clone());
             self.offline.get_or_insert(failure);

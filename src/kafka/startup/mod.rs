@@ -5,6 +5,7 @@
 //! |---|---|
 //! | `metadata_log` | `KafkaMetadataLog`: the KRaft metadata log, which is opened first |
 //! | `log_dir` | `LogManager`: the clean shutdown file, checkpoints, partition folders and `shutdown` |
+//! | `disks` | `LogManager`: the state of each of several log directories |
 //! | `load_log` | `LogLoader` (2.8: `Log`): opening and recovering a partition's segments |
 //! | `leftovers` | `LogLoader`: files left by an interrupted deletion, compaction or split |
 //! | `rebuild_producers` | `rebuildProducerState`: replaying batches into the producer state |
@@ -22,6 +23,7 @@
 
 pub(crate) mod axis;
 pub(crate) mod batches;
+pub(crate) mod disks;
 pub(crate) mod epochs;
 pub(crate) mod index;
 pub(crate) mod leftovers;
@@ -52,7 +54,7 @@ use crate::store::{ReadError, Store, StorePath};
 use axis::SegmentDiagramLayout;
 use load_log::PartitionLog;
 use observations::StartupObservations;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The details of a simulated broker exception: the branch of the broker's code that threw
 /// (`rule`), the file location, and the values for the error message (`facts`).
@@ -173,8 +175,8 @@ pub(crate) struct StartupContext<'s> {
     pub(crate) counts: EntryCounts,
     /// The files that the broker's scheduler writes after loading, with their contents.
     pub(crate) scheduled_writes: Vec<(StorePath, Vec<u8>)>,
-    /// True if the directory was marked offline (`LogDirFailureChannel`).
-    pub(crate) marked_offline: bool,
+    /// The directories that were marked offline. `None` stands for the entire store.
+    marked_offline: BTreeSet<Option<StorePath>>,
     /// The first failure that took the directory offline.
     pub(crate) offline: Option<ExceptionDetails>,
     pub(crate) observations: StartupObservations,
@@ -210,7 +212,7 @@ impl<'s> StartupContext<'s> {
             metadata_log: None,
             counts: EntryCounts::default(),
             scheduled_writes: Vec::new(),
-            marked_offline: false,
+            marked_offline: BTreeSet::new(),
             offline: None,
             observations: StartupObservations::default(),
         }

@@ -11,6 +11,7 @@
 use crate::kafka::format::checkpoint::{self, offset_entry};
 use crate::kafka::format::layout;
 use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader, read_small_file};
+use crate::kafka::startup::disks;
 use crate::kafka::startup::none_if_thrown;
 use crate::model::Location;
 use crate::model::lab_action::UnflushedRange;
@@ -24,9 +25,7 @@ pub fn unflushed_ranges(
     location: &Location,
 ) -> Result<Vec<UnflushedRange>, ReadError> {
     let is_segment = |path: &StorePath| path.name().ends_with(layout::LOG);
-    let had_clean_shutdown = store
-        .get(&StorePath::new(layout::CLEAN_SHUTDOWN_FILE))
-        .is_some();
+    let had_clean_shutdown = disks::was_closed_cleanly(store, &location.file.parent());
     if had_clean_shutdown || !is_segment(&location.file) {
         return Ok(Vec::new());
     }

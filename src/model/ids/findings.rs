@@ -84,6 +84,7 @@ findings! {
         pub(crate) K_IDS_BESIDE = "k-ids-beside",
         pub(crate) K_IDS_NODE = "k-ids-node" in Identity,
         pub(crate) K_DIRECTORY_NESTED = "k-directory-nested" in Identity,
+        pub(crate) K_DIRECTORY_UNFORMATTED = "k-directory-unformatted",
         pub(crate) MEMBER_NAME_DIFFERS = "member-name-differs",
         pub(crate) K_OTHER_CLUSTER = "k-other-cluster",
         pub(crate) K_PARTITION_TWICE = "k-partition-twice",
@@ -156,6 +157,9 @@ findings! {
     }
 
     // Messages are intact, but not served. The most specific cause comes first.
+    [NextStartup, Unserved, Measured, MoveFiles] {
+        pub LOG_MISPLACED = "log-misplaced" in Identity,
+    }
     [NextStartup, Unserved, Measured, Configure] {
         pub(crate) K_NOT_MIGRATED = "k-not-migrated",
         pub(crate) K_DIRECTORY_UNLISTED = "k-directory-unlisted" in Identity,
@@ -220,6 +224,7 @@ findings! {
         pub(crate) HAZARD_TIMER_PASSED_BY = "hazard-timer-passed-by" as SkipsTimers in Timer,
     }
     [AsMaster, Unserved, Guessed, Nothing] {
+        pub(crate) DIRECTORY_EMPTY = "directory-empty" in LogFiles,
         pub(crate) CONFIG_ABSENT = "config-absent" in Topics,
         pub(crate) QUEUE_POSSIBLY_DELETED = "queue-possibly-deleted" as HidesHistory,
     }
@@ -597,6 +602,8 @@ findings! {
         pub(crate) ARCHIVE_DAMAGED = "archive-damaged",
         pub(crate) ARCHIVE_FOREIGN = "archive-foreign",
         pub(crate) ARCHIVE_HELD = "archive-held",
+        pub(crate) SERVER_LOG_READ = "server-log-read",
+        pub(crate) SERVER_LOG_UNREAD = "server-log-unread" as InputNote,
         pub(crate) LAST_STARTUP_CHECKED = "last-startup-checked",
         pub(crate) LAST_STARTUP_COMPLETED = "last-startup-completed",
         pub(crate) ARCHIVE_LARGE = "archive-large",

@@ -75,6 +75,11 @@ pub(super) fn catalog() -> LogCatalog {
     LogCatalog {
         main_method: "BrokerStartup.main",
         recovery: &RECOVERY_MARKERS,
+        serving: &[
+            "shutdown service thread:PullRequestHoldService started:true",
+            "new consumer connected",
+            "new producer connected",
+        ],
         before_node_id: &[],
         path_in_store,
         essentials: &[

@@ -1,7 +1,7 @@
 //! Finds `broker.conf` among the input files, and parses it as the broker does (`Properties#load`).
 //! It supplies the settings that cannot be inferred from the store.
 
-use super::installation::ROOT_FOLDER;
+use super::installation::{READ_ONLY_FOLDERS, ROOT_FOLDER};
 use crate::broker::BrokerConf;
 use crate::decode::properties::has_malformed_unicode_escape;
 use crate::rocketmq::options::{FLUSH_TYPE, SYNC_FLUSH, UNSIMULATED_SETTINGS, file};
@@ -50,7 +50,14 @@ pub fn read(file: StorePath, bytes: &dyn ReadAt) -> Option<BrokerConf> {
         .any(|key| is_known(key) || TYPICAL_KEYS.contains(&key.as_str()));
     let mut host_settings = all.clone();
     host_settings.retain(|key, _| {
-        [BROKER_NAME, CLUSTER_NAME, DLEDGER_ID, ROOT_FOLDER].contains(&key.as_str())
+        [
+            BROKER_NAME,
+            CLUSTER_NAME,
+            DLEDGER_ID,
+            ROOT_FOLDER,
+            READ_ONLY_FOLDERS,
+        ]
+        .contains(&key.as_str())
     });
     let settings = all
         .into_iter()

@@ -52,3 +52,13 @@ pub(crate) fn node_names(options: &RecoveryOptions) -> NodeNames {
         group: setting(BROKER_NAME),
     }
 }
+
+/// Returns true if the settings that `log` prints last have another name or role.
+pub(crate) fn is_log_of_other_node(log: &str, options: &RecoveryOptions) -> bool {
+    let differs = |key| {
+        let (_, logged) = log.rsplit_once(&format!(" main - {key}="))?;
+        Some(logged.lines().next()?.trim() != options.any_setting(key)?.trim())
+    };
+    let mut keys = [BROKER_NAME, DLEDGER_ID, "brokerRole"].into_iter();
+    keys.any(|key| differs(key) == Some(true))
+}

@@ -1,10 +1,29 @@
 //! Reads RocketMQ's version from the name of its jar, and its directories from its settings.
+//!
+//! Source: `MessageStoreConfig`, the constructor of `CommitLog`, `MultiPathMappedFileQueue`.
 
-use crate::broker::RecoveryOptions;
+use super::detect_version::detect_version;
+use crate::broker::{Logging, RecoveryOptions};
+use crate::decode::java::trim;
+use crate::rocketmq::format::layout;
 use crate::rocketmq::options::LOG_FOLDERS;
 use crate::rocketmq::release::Release;
+use crate::store::Store;
+use crate::store::host::{DirectoryRole, HostDirectory};
 
 pub(super) const ROOT_FOLDER: &str = "storePathRootDir";
+pub(super) const READ_ONLY_FOLDERS: &str = "readOnlyCommitLogStorePaths";
+
+pub(crate) const LOGGING: Logging = Logging {
+    settings_files: &["rmq.broker.logback.xml", "logback_broker.xml"],
+    logs: &[
+        ("rocketmqstore", "${user.home}/logs/rocketmqlogs/store.log"),
+        (
+            "rocketmqbroker",
+            "${user.home}/logs/rocketmqlogs/broker.log",
+        ),
+    ],
+};
 
 /// Returns the version in a name such as `rocketmq-broker-5.3.3.jar`, if it can be simulated.
 pub(crate) fn version_of_jar(name: &str) -> Option<String> {
@@ -15,18 +34,82 @@ pub(crate) fn version_of_jar(name: &str) -> Option<String> {
     Release::parse(&version).is_ok().then_some(version)
 }
 
-/// Returns the store's root, and then the folders of its commit log. `home` is that of the user who
-/// runs the broker.
-pub(crate) fn directories(options: &RecoveryOptions, home: &str) -> Vec<String> {
-    let setting = |key| options.any_setting(key);
-    let default_root = format!("{home}/store");
-    let release = options.release.as_deref().map(Release::parse);
-    // Up to 4.9.3, the default of the commit log does not follow the root.
-    let is_log_at_home = release.is_some_and(|it| it.is_ok_and(|it| !it.is_since("4.9.4")));
-    let logs = match setting(LOG_FOLDERS) {
-        Some(list) => list.split(',').map(|it| it.trim().to_owned()).collect(),
-        None => Vec::from_iter(is_log_at_home.then(|| format!("{default_root}/commitlog"))),
+/// Implements [`crate::broker::StoreDetector::directories_on_host`].
+pub(crate) fn directories(
+    options: &RecoveryOptions,
+    home: &str,
+    top: &Store,
+) -> Vec<HostDirectory> {
+    use DirectoryRole::{Intended, Log, Nearby};
+    let release =
+        Release::choose_or_newest(options.release.as_deref(), &files_at(top), detect_version);
+    let setting = |key| {
+        let value = options.any_setting(key)?.as_str();
+        Some(if release.is_since("5.2.0") {
+            trim(value)
+        } else {
+            value
+        })
     };
-    let root = setting(ROOT_FOLDER).map_or(default_root, |root| root.trim().to_owned());
-    [root].into_iter().chain(logs).collect()
+    let default = |setting, path: &str, role| HostDirectory {
+        is_default: true,
+        ..HostDirectory::new(setting, path, role)
+    };
+    let root = match setting(ROOT_FOLDER) {
+        Some(path) => HostDirectory::new(ROOT_FOLDER, path, DirectoryRole::Store),
+        None => default(ROOT_FOLDER, &format!("{home}/store"), DirectoryRole::Store),
+    };
+    let in_root = format!("{}/commitlog", root.path);
+    let at_home = format!("{home}/store/commitlog");
+    // The top level does not tell the 4.x versions apart, except by where the log is.
+    let follows_root = match options.release {
+        Some(_) => release.is_since("4.9.4"),
+        None => release.is_since("5.0.0") || top.is_dir(&layout::commit_log_dir()),
+    };
+    let log = match setting(LOG_FOLDERS) {
+        Some(value) => HostDirectory::new(LOG_FOLDERS, value, Log),
+        None if follows_root => HostDirectory {
+            is_default: root.is_default,
+            ..HostDirectory::new(LOG_FOLDERS, &in_root, Log)
+        },
+        None => default(LOG_FOLDERS, &at_home, Log),
+    };
+    // A single path is not trimmed, and makes the broker ignore the read-only ones.
+    let is_list = log.path.contains(',') && release.is_since("4.9.2");
+    let (role, key) = if is_list {
+        (Log, READ_ONLY_FOLDERS)
+    } else {
+        (Intended, LOG_FOLDERS)
+    };
+    let mut all = vec![root];
+    all.extend((!is_list).then(|| log.clone()));
+    all.extend(split(&log.path).map(|path| HostDirectory::new(LOG_FOLDERS, path, role)));
+    let read_only = setting(READ_ONLY_FOLDERS).into_iter().flat_map(split);
+    all.extend(read_only.map(|path| HostDirectory::new(key, path, role)));
+    all.push(default(LOG_FOLDERS, &in_root, Intended));
+    all.push(default(LOG_FOLDERS, &at_home, Nearby));
+    all
+}
+
+/// Returns the files directly in `top`. The others are only listed, and cannot be read.
+fn files_at(top: &Store) -> Store {
+    let files = top.files().filter(|(path, _)| !path.as_str().contains('/'));
+    let mut readable = Store::new("");
+    readable.extend(files.map(|(path, file)| (path.clone(), file.clone())));
+    readable
+}
+
+/// Splits a list of paths, which keep the spaces around a comma. An empty one names no directory.
+fn split(list: &str) -> impl Iterator<Item = &str> {
+    trim(list).split(',').filter(|path| !path.is_empty())
+}
+
+/// Returns all directories of the commit log as one list, if the settings name them.
+pub(crate) fn listed_log_folders(options: &RecoveryOptions) -> Option<String> {
+    let writable = options.settings.get(LOG_FOLDERS)?;
+    let read_only = options.any_setting(READ_ONLY_FOLDERS);
+    let read_only = read_only.filter(|_| writable.contains(','));
+    let further = read_only.into_iter().flat_map(|list| split(list));
+    let further = further.filter(|path| !split(writable).any(|other| other == *path));
+    Some(Vec::from_iter([writable.as_str()].into_iter().chain(further)).join(","))
 }

@@ -3,7 +3,8 @@
 //! one sequence, sorted by name (`MultiPathMappedFileQueue#load`, 4.9.2). This module therefore
 //! puts them into one `commitlog/`, and reports where they came from.
 //!
-//! If `storePathCommitLog` is set, it names the folders to merge. Otherwise, if the store has no
+//! On the broker's host, the settings name those folders exactly. A copy has other paths.
+//! If `storePathCommitLog` is set, the most similar ones are merged. Otherwise, if the store has no
 //! `commitlog/`, all folders with log files are merged. If it has one, the other folders are only
 //! reported, because they may hold files that an operator moved away.
 
@@ -14,6 +15,7 @@ use crate::rocketmq::format::auxiliary::AuxiliaryStore;
 use crate::rocketmq::format::layout;
 use crate::rocketmq::format::message;
 use crate::rocketmq::ids;
+use crate::store::host::{DirectoryRole, ListedHost};
 use crate::store::{ReadWindow, Store, StorePath};
 use std::collections::BTreeSet;
 
@@ -70,6 +72,46 @@ pub fn merge_log_folders(
     };
     findings.extend(merge_into_log_dir(&mut store, input, root, &log_folders));
     (store, findings)
+}
+
+/// Returns the store under `root` with exactly the log files that the broker on `host` loads.
+pub(crate) fn merge_log_folders_of_host(
+    input: &Store,
+    root: &StorePath,
+    host: &ListedHost,
+) -> (Store, Vec<Finding>) {
+    let mut store = input.rooted_at(root);
+    let log_dir = layout::commit_log_dir();
+    let paths = host.folders(DirectoryRole::Log);
+    if !paths.contains(&root.join(log_dir.as_str())) {
+        let ignored = store.only_folder(&log_dir);
+        ignored.files().for_each(|(path, _)| store.remove(path));
+    }
+    let mut folders = Vec::new();
+    for path in paths {
+        let folder = input.rooted_at(&path);
+        for (name, error) in folder.unlisted() {
+            store.note_unlisted(
+                StorePath::new(log_dir.join(name.as_str()).as_str()),
+                error.clone(),
+            );
+        }
+        let names = folder.files().map(|(name, _)| name.to_string());
+        let names = BTreeSet::from_iter(names.filter(|name| !name.contains('/')));
+        folders.extend((!names.is_empty()).then_some(CommitLogFolder { path, names }));
+    }
+    let findings = merge_into_log_dir(&mut store, input, root, &Vec::from_iter(&folders));
+    (store, findings)
+}
+
+/// Reports that the broker on the host of `store` finds no commit log file, or that one of the
+/// log's directories is absent. One that is merely empty may not have had its turn yet.
+pub(crate) fn empty_log_finding(store: &Store) -> Option<Finding> {
+    let mut opened = store.host.as_ref()?.opened.iter();
+    let is_empty = log_file_names(store, &layout::log_dir(store)).is_empty();
+    let (log, _) = opened
+        .find(|(it, folder)| it.role == DirectoryRole::Log && (is_empty || folder.is_none()))?;
+    (store.unlisted().next().is_none()).then(|| Finding::empty_directory(log))
 }
 
 /// Reports a log in several folders, for a settings file that names none. `findings` are those of
@@ -169,7 +211,7 @@ fn is_for_other_data(folder: &StorePath, root: &StorePath) -> bool {
             .is_some_and(|kind| kind != AuxiliaryStore::LogElsewhere)
 }
 
-fn log_file_names(input: &Store, folder: &StorePath) -> BTreeSet<String> {
+pub(super) fn log_file_names(input: &Store, folder: &StorePath) -> BTreeSet<String> {
     let listed = input.list(folder).unwrap_or_default();
     let is_offset =
         |name: &String| name.len() == 20 && name.bytes().all(|byte| byte.is_ascii_digit());
@@ -180,7 +222,7 @@ fn log_file_names(input: &Store, folder: &StorePath) -> BTreeSet<String> {
         .collect()
 }
 
-fn begins_with_a_record(input: &Store, path: &StorePath) -> bool {
+pub(super) fn begins_with_a_record(input: &Store, path: &StorePath) -> bool {
     let Some(file) = input.get(path) else {
         return false;
     };

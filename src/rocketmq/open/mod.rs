@@ -6,6 +6,7 @@
 //! | `raw_message` | decodes single messages before the settings are known |
 //! | [`loose_files`] | places files that were provided without their folders |
 //! | [`log_roots`] | merges a commit log that is spread over several folders |
+//! | `misplaced_log` | finds a commit log that is not where the settings say |
 //! | `preflight` | checks the lock file, the ports and other settings that can prevent startup |
 //! | `identity` | which broker a directory or a settings file belongs to |
 //! | `installation` | the version in a jar's name, and the directories in the settings |
@@ -29,6 +30,7 @@ pub(crate) mod identity;
 pub(crate) mod installation;
 pub mod log_roots;
 pub mod loose_files;
+pub(crate) mod misplaced_log;
 pub(crate) mod multi_dispatch;
 pub(crate) mod newer_formats;
 pub mod parts;

@@ -16,7 +16,7 @@ pub fn paths_omitted_from_input(store: &Store) -> Vec<StorePath> {
     let has_log = store
         .list(&layout::log_dir(store))
         .is_some_and(|files| !files.is_empty());
-    if !has_log || store.get(&layout::lock_file()).is_some() {
+    if !has_log || store.host.is_some() || store.get(&layout::lock_file()).is_some() {
         return Vec::new();
     }
     let parts = [
@@ -108,11 +108,12 @@ fn lacks_queue(store: &Store, label: &str) -> bool {
     !store.is_dir(&layout::consume_queue_dir().join(label))
 }
 
-/// Returns true if the input has `lock` and a settings file that names the broker. A selection of
-/// files and an embedded store lack one of them.
+/// Returns true if the input has `lock` and a settings file that names the broker or this very
+/// directory. A selection of files and an embedded store lack one of them.
 pub(crate) fn is_brokers_own_directory(store: &Store) -> bool {
     let is_set = |key| store.host_settings.contains_key(key);
-    store.get(&layout::lock_file()).is_some() && (is_set(BROKER_NAME) || is_set(CLUSTER_NAME))
+    store.get(&layout::lock_file()).is_some()
+        && (store.host.is_some() || is_set(BROKER_NAME) || is_set(CLUSTER_NAME))
 }
 
 /// Reports that only `config/` is absent from a broker's own directory.

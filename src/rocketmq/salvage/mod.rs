@@ -14,7 +14,9 @@ use super::contents::running::BrokerStateAfterStartup;
 use super::format::{broker_identity, layout};
 use super::open::broker_conf::{BROKER_NAME, CLUSTER_NAME};
 use crate::broker::replication::Membership;
-use crate::broker::salvage::{ExportSelection, ExportSummary, GroupIdentity, LogCopies, Salvager};
+use crate::broker::salvage::{
+    ExportSelection, ExportSummary, GroupIdentity, LogCopies, LoggedFailure, Salvager,
+};
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::contents::log_records::{LogPoint, LogRecord};
 use crate::facts;
@@ -23,6 +25,7 @@ use crate::model::result::damage::RecordInspection;
 use crate::model::{Fact, Finding, Progress, Severity};
 use crate::rocketmq::ids;
 use crate::server_log;
+use crate::server_log::explain::ExplainedLine;
 use crate::store::{ReadError, Store, StorePath, read_range};
 use std::collections::BTreeMap;
 use truncation::EarlierLogTruncation;
@@ -46,6 +49,17 @@ impl Salvager for RocketMqSalvager {
 
     fn start_of_truncated_remains(&self, store: &Store) -> Result<Option<i64>, ReadError> {
         Ok(EarlierLogTruncation::find(store)?.map(|truncation| truncation.survivors_from))
+    }
+
+    fn judge_logged_failure(
+        &self,
+        store: &Store,
+        _options: &RecoveryOptions,
+        cause: &ExplainedLine,
+    ) -> Option<LoggedFailure> {
+        let on_host = [ids::LOCK_HELD, ids::LOCK_FOLDER, ids::PORT_NONE];
+        let is_checked = store.host.is_some() && on_host.contains(&cause.id.as_str());
+        is_checked.then_some(LoggedFailure::Simulated)
     }
 
     fn earlier_truncations(

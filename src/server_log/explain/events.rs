@@ -79,6 +79,14 @@ impl Event {
         self
     }
 
+    /// Makes the event a note, for the reason in the text `explain.<reason>`.
+    fn dismiss(&mut self, reason: &str) {
+        self.line.severity = Severity::Info;
+        self.line.texts.push(text_key(reason));
+        self.line.cure = None;
+        self.line.relevance = Relevance::Note;
+    }
+
     /// Returns true if the event explains a failure, so that its symptoms add nothing.
     pub fn is_cause(&self) -> bool {
         let is_known_failure = self.impact == Impact::Fails && !self.line.is_unknown();
@@ -138,10 +146,17 @@ impl Events {
                 _ => continue,
             };
             if event.line.needs_attention() && event.moment.precedes(completed, needs_restart) {
-                event.line.severity = Severity::Info;
-                event.line.texts.push(text_key("overcome"));
-                event.line.cure = None;
-                event.line.relevance = Relevance::Note;
+                event.dismiss("overcome");
+            }
+        }
+    }
+
+    /// Dismisses the failures from the startup `first` up to `exit`, which were not the broker's.
+    pub fn blame_second_process(&mut self, first: u64, exit: &Moment) {
+        for event in &mut self.0 {
+            let is_its = event.moment.startup >= first && event.moment.precedes(exit, false);
+            if is_its && event.impact != Impact::Harms && event.line.needs_attention() {
+                event.dismiss("second-process");
             }
         }
     }

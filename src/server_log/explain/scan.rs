@@ -38,6 +38,7 @@ pub(super) struct NodeScan {
     startup: Startup,
     recovery: RecoveryProgress,
     last_completion: Option<Moment>,
+    last_exit: Option<Moment>,
     /// The amount of data that the store had, and when a line last showed it.
     data: (i64, Moment),
     /// The line with which the current startup or its recovery began.
@@ -78,6 +79,7 @@ impl NodeScan {
             self.recovery = RecoveryProgress::default();
         }
         self.track_beginning(source, is_launch);
+        self.track_second_process(source);
         self.startup.is_launched |= has(Impact::Underway) && self.startup.has_begun_recovery;
         let data_after =
             |found: &LineMatch<'_>| Some(found.known.data_after?(self.data.0, &found.facts));
@@ -121,6 +123,26 @@ impl NodeScan {
         }
     }
 
+    /// A broker that still serves after a failed startup was running all along. The failure was
+    /// that of another process, which writes to the same log.
+    fn track_second_process(&mut self, source: Source<'_>) {
+        let Source { catalog, entry, .. } = source;
+        let startup = &self.startup;
+        let has_failed = startup.has_exited
+            && !startup.is_completed
+            && (startup.is_launched || startup.has_main_frame);
+        if has_failed
+            && catalog.serving.iter().any(|text| entry.text.contains(text))
+            && let Some(exit) = &self.last_exit
+            && exit.precedes(&self.moment(source), false)
+        {
+            let running = self.last_completion.as_ref().map(|it| it.startup);
+            let first = running.map_or(exit.startup, |it| it.saturating_add(1));
+            self.events.blame_second_process(first, exit);
+            self.startup.complete();
+        }
+    }
+
     fn explain(&mut self, source: Source<'_>, mut matches: Vec<LineMatch<'_>>) {
         let Source { catalog, entry, .. } = source;
         let is_recognised = !matches.is_empty();
@@ -129,8 +151,12 @@ impl NodeScan {
         let wrapper = with_impact(Impact::Wrapper).or(exit);
         let operation = wrapper.map(|found| found.known);
         let has_main_frame = entry.text.contains(catalog.main_method);
-        self.startup.has_main_frame |= has_main_frame;
         let exits = exit.is_some() || has_main_frame && entry.level == Level::None;
+        // The main thread works only during a startup, so this is a new process.
+        if exits && has_main_frame && self.startup.is_completed {
+            self.startup.restart();
+        }
+        self.startup.has_main_frame |= has_main_frame;
 
         let mut covered = wrapper.map(|found| found.span.clone());
         if operation.is_some_and(|wrapper| wrapper.cure.is_some()) {
@@ -153,7 +179,7 @@ impl NodeScan {
         }
         if exits {
             self.startup.has_exited = true;
-            self.startup.is_completed &= !has_main_frame;
+            self.last_exit = Some(self.moment(source));
         }
         // Without levels, each line may be a message of its own.
         if let Some(span) = covered.filter(|_| entry.level == Level::None && entry.trace.is_none())

@@ -1,6 +1,7 @@
 //! Groups the lines of one node into entries: a logged line with its stack trace, or a bare trace.
 
 use super::prefix::{Level, level_of, skip_decoration, time_of};
+use super::settings::without_settings;
 use crate::server_log::layout::split_class_suffix;
 use crate::server_log::search::normalize;
 use std::ops::Range;
@@ -143,7 +144,7 @@ pub(super) struct EntryBuilder {
 
 impl EntryBuilder {
     pub fn push(&mut self, raw_line: &str, number: u64, visit: &mut dyn FnMut(&Entry)) {
-        let line = normalize(raw_line);
+        let line = normalize(without_settings(raw_line).as_deref().unwrap_or(raw_line));
         if line.is_empty() {
             return;
         }

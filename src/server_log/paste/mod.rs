@@ -6,12 +6,14 @@
 //! | `lines` | Decodes the bytes, and splits them into lines of limited length. |
 //! | `prefix` | Finds the node, the level and the time in a line. |
 //! | `json` | Converts JSON layouts and the exports of log collectors to plain text. |
+//! | `settings` | Recognises the settings that a broker prints when it starts. |
 //! | `entries` | Groups the lines of one node into entries with their stack traces. |
 
 mod entries;
 mod json;
 mod lines;
 mod prefix;
+mod settings;
 
 pub(super) use entries::Entry;
 pub(super) use prefix::Level;

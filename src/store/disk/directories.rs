@@ -83,7 +83,12 @@ pub fn open_top_level(directory: &Path) -> io::Result<Store> {
     Ok(store)
 }
 
-fn add_file(store: &mut Store, path: StorePath, host_path: &Path, handles: &Arc<FileHandleCache>) {
+pub(super) fn add_file(
+    store: &mut Store,
+    path: StorePath,
+    host_path: &Path,
+    handles: &Arc<FileHandleCache>,
+) {
     match fs::metadata(host_path).and_then(|meta| open_file(host_path, &meta, handles)) {
         Ok(file) => store.insert(path, file),
         Err(error) => record_unlisted(store, path, host_path, &error),
@@ -169,7 +174,7 @@ fn is_writable_by_all(folder: &Path) -> bool {
 
 /// Makes the paths absolute. Symbolic links are kept where possible, because settings files name
 /// the paths that operators use.
-fn absolute_paths(paths: &[PathBuf]) -> io::Result<Vec<PathBuf>> {
+pub(super) fn absolute_paths(paths: &[PathBuf]) -> io::Result<Vec<PathBuf>> {
     let absolute = |path: &PathBuf| {
         if path.components().any(|part| part == Component::ParentDir) {
             return path.canonicalize();

@@ -2,8 +2,10 @@
 //! opens paths. Files are opened read-only and on demand.
 
 mod directories;
+mod host;
 
 pub use directories::{common_folder, open_directories, open_top_level};
+pub(crate) use host::open_host;
 
 use super::stripes::{ScanTask, ScanThreadPool, StripeResults};
 use super::{DiskUsage, ReadAt, ReadError, ScratchFile, Store, StorePath};

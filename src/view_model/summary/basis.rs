@@ -4,19 +4,22 @@
 use super::{SummaryContext, join_sentences};
 use crate::facts;
 use crate::language::{FindingText, Language, Sentence, keys};
-use crate::model::ids::node_roles;
+use crate::model::ids::{self, node_roles};
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::basis::{Basis, Premise, StatedPremise};
 use crate::model::result::premises::FILES_INCOMPLETE;
 
-/// Returns one short sentence for each premise.
+/// Returns one short sentence for each premise, and one for the log that was read on the host.
 pub(super) fn basis_line(context: &SummaryContext<'_>) -> Sentence {
     let language = context.language;
     let premises = context.diagnosis.basis().premises().into_iter();
+    let findings = context.outcome.findings.iter();
+    let log = findings.filter(|finding| finding.id == ids::SERVER_LOG_READ);
     premises
         .map(|(_, premise)| {
             language.sentence(&format!("basis.{}.short", premise.id), &premise.facts)
         })
+        .chain(log.map(|finding| language.finding(finding)))
         .fold(Sentence::default(), Sentence::then)
 }
 

@@ -26,6 +26,8 @@ pub struct Invocation {
     pub undo_file: String,
     /// True if `paths` are the directories that the file of `--conf` names, and not a copy.
     pub is_named_by_settings: bool,
+    /// True if a step may add to those directories, so that `recover` must take them from the file.
+    pub may_gain_directories: bool,
 }
 
 impl Default for Invocation {
@@ -37,6 +39,7 @@ impl Default for Invocation {
             scans_entire_log: false,
             is_archived: false,
             is_named_by_settings: false,
+            may_gain_directories: false,
             undo_file: "undo.zip".to_owned(),
         }
     }
@@ -51,7 +54,14 @@ impl Invocation {
         let plans = ["plan", "repair"].contains(&name) || arguments.contains(&AFTER_REPAIR);
         let others = self.other_stores.iter().filter(|_| plans);
         let mut words = vec![format!("storescope {name}")];
-        words.extend(self.paths.iter().chain(others).map(|it| shell_word(it)));
+        let has_paths = name != "recover" || !self.may_gain_directories;
+        words.extend(
+            self.paths
+                .iter()
+                .filter(|_| has_paths)
+                .chain(others)
+                .map(|it| shell_word(it)),
+        );
         let options = self.options.iter();
         words.extend(options.map(|(option, value)| format!("{option} {}", shell_word(value))));
         if self.scans_entire_log && (plans || ["check", "recover"].contains(&name)) {

@@ -31,7 +31,10 @@ impl Host {
     fn rocketmq() -> Self {
         let host = Self(small_damaged());
         let root = host.0.store.display();
-        host.write("broker.conf", &format!("storePathRootDir={root}\n"));
+        host.write(
+            "broker.conf",
+            &format!("storePathRootDir={root}\nstorePathCommitLog={root}/commitlog\n"),
+        );
         host.write("rocketmq/lib/rocketmq-broker-4.9.3.jar", "");
         host.write_script("rocketmq/bin/mqbroker");
         host.write_script("java");

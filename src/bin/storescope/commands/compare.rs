@@ -21,7 +21,7 @@ use storescope::view_model::compare::side_by_side::{self, DivergentStep};
 
 /// Recovers both sides and prints their differences.
 pub fn run(args: &Args) -> ExitCode {
-    let analysis = match input::open(&args.paths, &args.options) {
+    let analysis = match input::open_first(args) {
         Ok(analysis) => analysis,
         Err(error) => return usage_error(&error),
     };

@@ -39,8 +39,12 @@ pub fn run(args: &Args) -> ExitCode {
     let stores = [&args.paths].into_iter().chain(&args.other_stores);
     let nodes: Vec<Vec<PathBuf>> = stores.filter(|paths| !paths.is_empty()).cloned().collect();
     // Open each store once now, so that an error appears in the terminal before a browser connects.
-    for node in &nodes {
-        if let Err(error) = input::open(node, &args.options) {
+    for (index, node) in nodes.iter().enumerate() {
+        let opened = match index {
+            0 => input::open_first(args),
+            _ => input::open(node, &args.options),
+        };
+        if let Err(error) = opened {
             return usage_error(&error);
         }
     }
@@ -66,7 +70,11 @@ fn serve_page(args: &Args, page: &'static str, nodes: Vec<Vec<PathBuf>>) -> std:
     terminal::print_lines([url, tunnel_hint], 0);
     terminal::print_notes();
     let files = page::PageFiles::new(page, &names);
-    server::serve(listener, &token, files, nodes, &args.options)
+    let host = worker_process::HostSettings {
+        settings: args.options.host_settings.clone(),
+        files: args.host.clone(),
+    };
+    server::serve(listener, &token, files, nodes, &host)
 }
 
 /// Returns the name under which the web page shows each store. A suffix distinguishes served stores

@@ -2,7 +2,7 @@
 //! rejects requests from other origins.
 
 use super::page::{PageFiles, StaticFile};
-use super::worker_process::HOST_SETTINGS_VARIABLE;
+use super::worker_process::{HOST_SETTINGS_VARIABLE, HostSettings};
 use axum::Router;
 use axum::body::{Body, Bytes};
 use axum::extract::ws::{Message, WebSocket, WebSocketUpgrade};
@@ -21,7 +21,6 @@ use std::path::{Path, PathBuf};
 use std::process::Stdio;
 use std::sync::Arc;
 use std::time::Duration;
-use storescope::broker::RecoveryOptions;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::process::{Child, ChildStdin, ChildStdout, Command};
 use tokio::sync::{Mutex, mpsc};
@@ -41,15 +40,15 @@ struct ServerState {
 }
 
 /// Serves the page and its WebSockets below `/{token}/` until the process ends. `nodes` holds the
-/// paths of each store. Of `options`, only the host settings are used, for the first node.
+/// paths of each store. `host` applies to the first node.
 pub fn serve(
     listener: TcpListener,
     token: &str,
     page: PageFiles,
     nodes: Vec<Vec<PathBuf>>,
-    options: &RecoveryOptions,
+    host: &HostSettings,
 ) -> io::Result<()> {
-    let host_settings = serde_json::to_string(&options.host_settings)?;
+    let host_settings = serde_json::to_string(host)?;
     let state = Arc::new(ServerState {
         page,
         nodes,

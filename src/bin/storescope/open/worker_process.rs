@@ -13,29 +13,39 @@ use std::rc::Rc;
 use storescope::Analysis;
 use storescope::protocol::{Request, Response};
 use storescope::store::Store;
+use storescope::store::host::Host;
 use storescope::worker::{RequestHandler, WorkerHost};
 
 /// Gives a worker process the host settings of `--conf`, as JSON. They name paths on this host, so
 /// they are not in the page's address with the other options.
 pub const HOST_SETTINGS_VARIABLE: &str = "STORESCOPE_HOST_SETTINGS";
 
+/// What the page does not know about the broker's host.
+#[derive(Default, serde::Serialize, serde::Deserialize)]
+#[serde(default)]
+pub struct HostSettings {
+    pub settings: BTreeMap<String, String>,
+    pub files: Option<Host>,
+}
+
 /// Answers requests about the store at `paths` until standard input is closed.
 pub fn serve_requests(paths: &[PathBuf]) -> ExitCode {
-    let host = Rc::new(WorkerProcessEnvironment {
-        paths: paths.to_vec(),
-    });
     std::panic::set_hook(Box::new(|info| {
         let why = info.to_string();
         write_response(&Response::Died { why }, None);
     }));
     let json = std::env::var(HOST_SETTINGS_VARIABLE).unwrap_or_else(|_| "{}".to_owned());
-    let host_settings: BTreeMap<String, String> = match serde_json::from_str(&json) {
+    let HostSettings { settings, files } = match serde_json::from_str(&json) {
         Ok(settings) => settings,
         Err(error) => return fail(&format!("{HOST_SETTINGS_VARIABLE}: {error}")),
     };
+    let host = Rc::new(WorkerProcessEnvironment {
+        paths: paths.to_vec(),
+        files,
+    });
     let mut handler = RequestHandler::new(host.clone());
     while let Ok(frame) = read_frame(&mut io::stdin().lock()) {
-        let result = parse_request(&frame, &host_settings)
+        let result = parse_request(&frame, &settings)
             .and_then(|(request, attachment)| handler.answer(request, attachment));
         if let Err(why) = result {
             host.send_response(&Response::Failed { why }, None);
@@ -77,13 +87,14 @@ const FILES_PER_PROGRESS_REPORT: usize = 2000;
 /// Gives the request handler access to the local disk and to standard output.
 struct WorkerProcessEnvironment {
     paths: Vec<PathBuf>,
+    files: Option<Host>,
 }
 
 impl WorkerHost for WorkerProcessEnvironment {
     type File = DownloadBuffer;
 
     fn input_files(&self) -> Result<Store, String> {
-        let listed = Analysis::list_files(&self.paths, &mut |files| {
+        let listed = Analysis::list_files_of_host(&self.paths, self.files.as_ref(), &mut |files| {
             if files % FILES_PER_PROGRESS_REPORT == 0 && files > 0 {
                 self.send_response(&Response::Listing { files }, None);
             }

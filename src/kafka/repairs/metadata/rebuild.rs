@@ -22,6 +22,7 @@ use crate::kafka::history::{first_base_offset, read_topic_id};
 use crate::kafka::ids;
 use crate::kafka::open::cluster::is_kraft_meta_properties;
 use crate::kafka::open::cluster_image::ClusterImage;
+use crate::kafka::open::host::has_unused_directory;
 use crate::kafka::open::missing_directories::missing_directories_finding;
 use crate::kafka::open::replicas::NodeReplicationState;
 use crate::kafka::release::SegmentReadMode;
@@ -141,6 +142,7 @@ impl<'s> Rebuild<'s> {
             || options.may_have_other_nodes
             || !store.replicas.is_empty()
             || missing_directories_finding(store, options, None).is_some()
+            || has_unused_directory(store)
         {
             return Ok(None);
         }

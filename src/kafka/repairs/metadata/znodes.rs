@@ -7,6 +7,7 @@ use super::lost_topics::{FolderEvidence, StoredTopic};
 use crate::broker::RecoveryOptions;
 use crate::kafka::format::layout::DirSuffix;
 use crate::kafka::open::cluster::{cluster_id_of_partitions, is_zookeeper_directory, read_node_id};
+use crate::kafka::open::host::has_unused_directory;
 use crate::kafka::open::missing_directories::missing_directories_finding;
 use crate::kafka::options::file::{PROVIDED, ZOOKEEPER};
 use crate::store::{ReadError, Store};
@@ -64,7 +65,10 @@ fn objection(store: &Store, options: &RecoveryOptions, topics: &[StoredTopic]) -
             "add --replicas 1 if this is the only broker; {SEVERAL_BROKERS}"
         ));
     }
-    if topics.is_empty() || missing_directories_finding(store, options, None).is_some() {
+    if topics.is_empty()
+        || missing_directories_finding(store, options, None).is_some()
+        || has_unused_directory(store)
+    {
         return Some("partitions are missing; give every directory of log.dirs".to_owned());
     }
     let mut names = BTreeSet::new();

@@ -1,6 +1,7 @@
 //! Reads what the broker's command shows: its settings file, and the jars that it runs.
 
-use crate::settings_file::{file_names, jars_of_installation};
+use crate::host::{Launch, has_variable};
+use crate::settings_file::{UNKNOWN_VALUE, file_names, jars_of_installation};
 use std::env;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
@@ -18,9 +19,9 @@ const PROXY_CLASS: &str = "org.apache.rocketmq.proxy.ProxyStartup";
 pub struct BrokerCommand {
     pub settings: Option<PathBuf>,
     /// The values of Kafka's `--override`.
-    pub overrides: Vec<String>,
-    /// Java's `user.home`, if the command sets it.
-    pub home: Option<String>,
+    overrides: Vec<String>,
+    /// True if a shell reads the command, and may do more than run the broker with these words.
+    pub is_scripted: bool,
     /// The words up to the one that names the broker's script or class.
     launcher: Vec<String>,
 }
@@ -29,7 +30,7 @@ impl BrokerCommand {
     /// Finds the broker among the words, which may begin with a wrapper such as `sh` or `nice`. The
     /// result is empty for any other command.
     pub fn parse(command: &[OsString]) -> Self {
-        let words = words_of(command);
+        let (words, is_shell_text) = words_of(command);
         let parse_from = |(index, word): (usize, &String)| {
             let (launcher, arguments) = words.split_at(index + 1);
             let name = Path::new(word).file_name()?.to_str()?;
@@ -41,8 +42,13 @@ impl BrokerCommand {
                 PROXY_SCRIPT | PROXY_CLASS => of_rocketmq(arguments, ["-bc", "--brokerConfigPath"]),
                 _ => return None,
             };
+            let is_plain = |word: &String| ["exec", "sh", "bash"].contains(&word.as_str());
+            let is_expanded = |word: &String| has_variable(word) || word.contains('~');
             Some(Self {
-                home: user_home(launcher),
+                is_scripted: is_shell_text
+                    && (!words[..index].iter().all(is_plain)
+                        || !found.overrides.is_empty()
+                        || arguments.iter().any(is_expanded)),
                 launcher: launcher.to_vec(),
                 ..found
             })
@@ -54,33 +60,56 @@ impl BrokerCommand {
     /// Returns the names of the files on the command's class path.
     pub fn jars(&self) -> Vec<String> {
         let class_path = value_of(&self.launcher, &["-cp", "-classpath", "--class-path"]);
-        let script = self.launcher.iter().rfind(|word| is_script(word));
-        let root = match (class_path, script) {
-            (Some(class_path), _) => return jars_on_class_path(class_path.as_ref()),
-            (None, None) if self.launcher.is_empty() => return Vec::new(),
-            (None, None) => {
-                return jars_on_class_path(&env::var_os("CLASSPATH").unwrap_or_default());
+        match (class_path, self.installation()) {
+            (Some(class_path), _) => jars_on_class_path(class_path.as_ref()),
+            (None, Some(root)) => jars_of_installation(&root),
+            (None, None) if self.launcher.is_empty() => Vec::new(),
+            (None, None) => jars_on_class_path(&env::var_os("CLASSPATH").unwrap_or_default()),
+        }
+    }
+
+    pub fn launch(&self) -> Launch<'_> {
+        Launch {
+            installation: self.installation(),
+            words: &self.launcher,
+        }
+    }
+
+    /// Returns the installation of the command's script.
+    fn installation(&self) -> Option<PathBuf> {
+        let script = self.launcher.iter().rfind(|word| is_script(word))?;
+        // RocketMQ's scripts use their own folder only if this variable is empty.
+        env::var_os("ROCKETMQ_HOME")
+            .filter(|home| !home.is_empty() && !script.contains("kafka-"))
+            .map(PathBuf::from)
+            .or_else(|| Some(find_script(script)?.ancestors().nth(2)?.to_owned()))
+    }
+
+    /// Returns the overrides, with each value that the shell decides marked as unknown. A directory
+    /// keeps its text, which the error about it quotes.
+    pub fn effective_overrides(&self) -> Vec<String> {
+        let mark = |setting: &String| match setting.split_once('=') {
+            Some((key, value))
+                if self.is_scripted && has_variable(value) && !key.contains("log.dir") =>
+            {
+                format!("{key}={UNKNOWN_VALUE}")
             }
-            // RocketMQ's scripts use their own folder only if this variable is empty.
-            (None, Some(script)) => env::var_os("ROCKETMQ_HOME")
-                .filter(|home| !home.is_empty() && !script.contains("kafka-"))
-                .map(PathBuf::from)
-                .or_else(|| Some(find_script(script)?.ancestors().nth(2)?.to_owned())),
+            _ => setting.clone(),
         };
-        root.map(|it| jars_of_installation(&it)).unwrap_or_default()
+        self.overrides.iter().map(mark).collect()
     }
 }
 
-/// Returns the words of the command, and those of a script that it gives to `sh -c`.
-fn words_of(command: &[OsString]) -> Vec<String> {
+/// Returns the words of the command, or those of a script that it gives to `sh -c` and true.
+fn words_of(command: &[OsString]) -> (Vec<String>, bool) {
     let words = Vec::from_iter(command.iter().map(|it| it.to_string_lossy().into_owned()));
     match words.as_slice() {
         [shell, option, script, ..]
             if shell.ends_with("sh") && option.starts_with('-') && option.ends_with('c') =>
         {
-            shlex::split(script).unwrap_or_default()
+            (shlex::split(script).unwrap_or_default(), true)
         }
-        _ => words,
+        _ => (words, false),
     }
 }
 
@@ -113,14 +142,6 @@ fn value_of<'w>(words: &'w [String], names: &[&str]) -> Option<&'w str> {
         Some((name, value)) => names.contains(&name).then_some(value),
         None => next.filter(|_| names.contains(&word.as_str())),
     })
-}
-
-/// RocketMQ's scripts pass two variables on to Java.
-fn user_home(launcher: &[String]) -> Option<String> {
-    let variables = ["JAVA_OPT", "JAVA_OPT_EXT"].map(|name| env::var(name).unwrap_or_default());
-    let options = variables.iter().flat_map(|it| it.split_whitespace());
-    let mut options = options.chain(launcher.iter().map(String::as_str)).rev();
-    options.find_map(|it| Some(it.strip_prefix("-Duser.home=")?.to_owned()))
 }
 
 fn is_script(word: &str) -> bool {

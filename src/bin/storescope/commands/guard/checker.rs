@@ -176,15 +176,16 @@ fn settle_interrupted_repair(args: &Args, directories: &[PathBuf]) -> Option<Rou
 /// Opens the store, or returns `None` if it has no files. A directory that does not exist yet is
 /// left out, because the broker creates it.
 fn open_unless_new(args: &mut Args) -> Result<Option<Analysis>, String> {
-    let may_exist = |path: &PathBuf| path.try_exists().unwrap_or(true);
-    args.paths.retain(may_exist);
+    if args.host.is_none() {
+        args.paths.retain(|path| path.try_exists().unwrap_or(true));
+        paths::require_one_broker(&args.paths)?;
+    }
     let Some(first) = args.paths.first() else {
         return Ok(None);
     };
     args.path = first.clone();
-    paths::require_one_broker(&args.paths)?;
     let analysis = input::open_for_command(args)?;
-    if analysis.store().files().next().is_some() {
+    if analysis.store().files().next().is_some() || input::has_misplaced_log(analysis.opened()) {
         return Ok(Some(analysis));
     }
     failed_reads::require_none(analysis.store(), args.language).map(|()| None)

@@ -5,7 +5,7 @@ use super::{AwaitedLeader, Hold};
 use crate::args::Args;
 use crate::flags;
 use crate::guard_options::ACCEPT_VARIABLE;
-use crate::settings_file::names_the_store;
+use crate::store_options::names_the_store;
 use std::path::Path;
 use std::slice;
 use storescope::Analysis;

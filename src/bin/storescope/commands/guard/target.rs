@@ -3,12 +3,13 @@
 
 use super::broker_command::BrokerCommand;
 use crate::args::Args;
-use crate::flags;
 use crate::settings_file::{SettingsFile, apply_version, version_among};
+use crate::{flags, host};
 use std::path::{Path, PathBuf};
 use storescope::facts;
 use storescope::input::SUPPORTED;
 use storescope::language::keys;
+use storescope::store::host::Host;
 
 /// Fills in `args`, and returns the reasons why the broker may use other files than those at its
 /// paths. The error says why there is nothing to check.
@@ -44,13 +45,13 @@ pub fn complete(args: &mut Args) -> Result<Vec<String>, String> {
 }
 
 /// Applies the settings, and takes the directories from them unless some are given. Returns a
-/// sentence for each directory that they name and that will not be read.
+/// sentence for each directory that they name and that will not be read, or may be the wrong one.
 fn apply_settings(
     args: &mut Args,
     file: &SettingsFile,
     command: &BrokerCommand,
 ) -> Result<Vec<String>, String> {
-    let effective = file.with_overrides(&command.overrides)?;
+    let effective = file.with_overrides(&command.effective_overrides())?;
     if args.guard.settings_file.is_none() {
         repeat_option(args, flags::CONF, file.path.to_string_lossy().into_owned());
     }
@@ -63,21 +64,43 @@ fn apply_settings(
         repeat_option(args, flags::SET, format!("{key}={value}"));
     }
     args.options = args.options.with_config(Some(&effective.conf));
-    let of_settings = effective.installed_version(&args.options, &args.paths);
+    let locate = |args: &Args| host::locate(&effective, &args.options, Some(command.launch()));
+    let of_settings = effective.installed_version(&locate(args), &args.paths);
     apply_version(&mut args.options, of_settings);
 
-    let named = effective.directories(&args.options, command.home.as_deref());
+    // The directories depend on the version.
+    let host = locate(args);
     if args.paths.is_empty() {
-        effective.require_literal(&named)?;
-        args.paths = named;
-        return Ok(Vec::new());
+        host::require_literal(&host)?;
+        args.paths = host.input_paths();
+        let describe =
+            |path| (args.language).plain(keys::GUARD_INFERRED_EMPTY, &facts! { path = path });
+        let doubts = inferred_empty_directories(&host, command)
+            .map(describe)
+            .collect();
+        args.host = Some(host);
+        return Ok(doubts);
     }
+    let named = host.paths();
+    args.host = Some(host).filter(|it| host::is_certainly_at(it, &args.paths));
     let unread = named.iter().filter(|it| is_unread(it, &args.paths));
     let describe = |directory: &PathBuf| {
         let facts = facts! { path = directory.display().to_string() };
         args.language.plain(keys::GUARD_UNREAD_DIRECTORY, &facts)
     };
     Ok(unread.map(describe).collect())
+}
+
+/// Yields the directories that have no files, and that no plain setting names.
+fn inferred_empty_directories(
+    host: &Host,
+    command: &BrokerCommand,
+) -> impl Iterator<Item = String> {
+    let outermost = host.paths();
+    (host.directories.iter())
+        .filter(|it| it.is_opened() && (it.is_default || command.is_scripted))
+        .map(|directory| directory.path.clone())
+        .filter(move |path| outermost.contains(&path.into()) && !host::has_files(path.as_ref()))
 }
 
 /// Returns true if `directory` exists outside all `paths`. If it is absent, they are a copy of it.

@@ -1,0 +1,95 @@
+//! Opens a store on its broker's host, where the settings say which directories belong to it.
+
+use super::{BrokerList, OpenedStore, owners};
+use crate::broker::{BrokerModel, RecoveryOptions};
+use crate::decode::num::long_of;
+use crate::facts;
+use crate::model::result::destruction::{Deletion, Destruction};
+use crate::model::{Fact, Finding, Scope, Severity, ids};
+use crate::store::host::{DirectoryRole, ListedHost, MisplacedLog};
+use crate::store::{ReadError, Store, StorePath};
+
+/// Misplaced messages are counted in this many bytes, so that `guard` decides before its timeout.
+const MAX_COUNTED_BYTES: u64 = 2 << 30;
+
+impl BrokerList<'_> {
+    /// Opens the directories of `host`. `found` are the folders of the input that look like a
+    /// store.
+    pub(super) fn open_on_host(
+        self,
+        input: Store,
+        host: &ListedHost,
+        found: &[StorePath],
+        options: &RecoveryOptions,
+        findings: Vec<Finding>,
+    ) -> OpenedStore {
+        let broker = self.detect_broker(&input, &StorePath::new(""));
+        let mut folders = host.folders(DirectoryRole::Store);
+        let mut used = folders.clone();
+        used.retain(|folder| found.contains(folder));
+        let main = match used.as_slice() {
+            [] => folders.first(),
+            [only] => Some(only),
+            several => broker.main_folder_of_split_store(&input, several),
+        };
+        let logs = host.folders(DirectoryRole::Log);
+        let has_own_log = (host.opened.iter()).any(|(it, _)| it.role == DirectoryRole::Log);
+        // The findings for a copy describe directories that conflict, or that are nested.
+        if main.is_none() && !used.is_empty() || used.len() < found.len() && !has_own_log {
+            return self.open_default_store(input, found, options, findings);
+        }
+        let main = main.cloned().unwrap_or_else(|| StorePath::new("(absent)"));
+        folders.sort();
+        let mut opened = if folders.len() > 1 {
+            self.open_multi_folder_store(&input, &main, &folders, options, findings)
+        } else {
+            self.open_folder(&input, &main, &folders, options, findings)
+        };
+        opened.store.host.clone_from(&input.host);
+
+        let store = &opened.store;
+        let outside = logs.iter().filter(|log| log.below(&main).is_none());
+        let denied = outside
+            .filter_map(|log| owners::check_file_permissions(broker, &input, log, store, options));
+        opened.findings.extend(denied.filter(Finding::is_serious));
+        let misplaced = broker.misplaced_log(store);
+        let misplaced = misplaced.map(|log| misplaced_log_finding(host, &log));
+        opened.findings.extend(misplaced);
+        opened
+    }
+}
+
+fn misplaced_log_finding(host: &ListedHost, log: &MisplacedLog<'_>) -> Finding {
+    let setting = &log.directory.setting;
+    let named = host.opened.iter().filter(|(it, _)| it.setting == *setting);
+    let named = Vec::from_iter(named.map(|(it, _)| it.path.as_str()));
+    let facts = facts! {
+        key = Fact::word(setting.clone()),
+        named = Fact::path(named.join(",")),
+        folder = Fact::path(&log.directory.path),
+    };
+    Finding::new(ids::LOG_MISPLACED, Severity::Warning, None, facts).about(Scope::setting(setting))
+}
+
+/// Returns the messages of a misplaced log. After a startup, new messages take their offsets.
+pub(crate) fn hidden_by_settings(
+    broker: &dyn BrokerModel,
+    store: &Store,
+) -> Result<Option<Deletion>, ReadError> {
+    let Some((host, log)) = store.host.as_ref().zip(broker.misplaced_log(store)) else {
+        return Ok(None);
+    };
+    let (mut messages, mut bytes) = (0u64, 0u64);
+    for (path, file) in log.files.files() {
+        if bytes < MAX_COUNTED_BYTES || messages == 0 {
+            messages = messages.saturating_add(broker.count_intact_messages(&**file, path, 0)?);
+            bytes = bytes.saturating_add(file.size());
+        }
+    }
+    Ok(log.files.files().last().map(|(newest, _)| Deletion {
+        cause: misplaced_log_finding(host, &log),
+        log: newest.clone(),
+        offsets: [messages, log.files.bytes()].map(long_of),
+        destroyed: Destruction::hiding(messages),
+    }))
+}
