@@ -193,6 +193,7 @@ impl<'b> BrokerList<'b> {
             input.set_disk_usage(Some(DiskUsage::filled_to(percent)));
         }
         let mount_point = input.mount_point.clone();
+        let on_other_disks = input.on_other_disks.clone();
         // The opened store shares this record, so that it includes the reads that fail here.
         let failed_reads = input.failed_reads.clone();
         let folders = self.store_folders(&input);
@@ -221,6 +222,7 @@ impl<'b> BrokerList<'b> {
             self.add_server_log_findings(&mut opened, host.as_deref(), server_log, &options);
         self.explain_lone_log(&mut opened);
         opened.store.mount_point = mount_point;
+        opened.store.on_other_disks = on_other_disks;
         opened.store.failed_reads = failed_reads;
         if let Some(conf) = &conf {
             opened.store.host_settings = conf.host_settings.clone().into();

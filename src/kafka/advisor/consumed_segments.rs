@@ -152,19 +152,15 @@ fn is_plain_only_copy(loaded: &LoadedBroker, log: &ServedPartition) -> bool {
         && topics::find(topic).is_none()
 }
 
-/// A store of several directories has the usage and the mount point of its fullest disk.
+/// A store of several directories has the usage of its fullest disk.
 fn is_on_full_disk(store: &Store, log: &ServedPartition) -> bool {
     let mut files = log
         .segments
         .values()
         .filter_map(|segment| store.get(&segment.path()));
     let path = files.find_map(|file| file.host_path());
-    let mount = store
-        .mount_point
-        .as_ref()
-        .filter(|_| store.has_several_directories());
-    path.zip(mount)
-        .is_none_or(|(path, mount)| Path::new(path).starts_with(mount))
+    let mut others = store.on_other_disks.iter();
+    path.is_none_or(|path| !others.any(|directory| Path::new(path).starts_with(directory)))
 }
 
 fn segments_before<'l>(

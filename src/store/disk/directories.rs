@@ -55,7 +55,13 @@ pub fn open_directories(
         .filter_map(|path| Some((disk_usage(path)?, path)));
     if let Some((disk, path)) = disks.max_by_key(|(disk, _)| disk.percent()) {
         store.set_disk_usage(Some(disk));
-        store.mount_point = Some(mount_point(path)?.to_string_lossy().into_owned());
+        let fullest = mount_point(path)?;
+        for directory in &directories {
+            if mount_point(directory)? != fullest {
+                store.on_other_disks.push(directory.clone());
+            }
+        }
+        store.mount_point = Some(fullest.to_string_lossy().into_owned());
     }
     store.surroundings = Rc::new(Surroundings {
         root: root.to_string_lossy().into_owned(),
