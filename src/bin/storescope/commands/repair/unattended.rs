@@ -58,12 +58,14 @@ impl Repairer {
         let promise = Promise::of(analysis, &choice)?;
         let target = Target::locate(args, analysis, choice.plan, promise.release.as_deref())?;
         let location = target.location_on_disk()?.clone();
+        let mut is_marked = false;
         let mut pause = |disk: &mut dyn Disk, stage| match stage {
             Stage::Checked => {
                 before_writing();
                 side_files::create_folder(disk, folder_of(&undo))
             }
             Stage::Saved => {
+                is_marked = true;
                 let content = format!("{}{}\n", marks::describe_repair(&undo), marks::UNATTENDED);
                 side_files::set_mark(disk, &location, marks::INTERRUPTED, Some(&content))
             }
@@ -78,7 +80,13 @@ impl Repairer {
             target,
         };
         let disk = &mut HostDisk::default();
-        let written = chosen.in_place(disk, &self.analysed?, &undo, &mut pause)?;
+        let written = chosen.in_place(disk, &self.analysed?, &undo, &mut pause);
+        if is_marked && written.as_ref().is_err_and(|error| !error.is_store_changed) {
+            // The store is unchanged, so the mark must not hold a later startup.
+            side_files::set_mark(disk, &location, marks::INTERRUPTED, None)
+                .map_err(Error::after_changes)?;
+        }
+        let written = written?;
         verify_and_unmark(args, disk, &location, &written)?;
         Ok(undo)
     }
