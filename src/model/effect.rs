@@ -128,6 +128,8 @@ pub enum FindingRole {
     MissesDeliveredCopy,
     /// Whatever is wrong with the finding's queue may be history, which only its file would show.
     HidesHistory,
+    /// The plan with this note deletes intact messages to free a full disk.
+    ReleasesSpace,
     /// The lost topics could be rebuilt, if the user said that this is the only node.
     OffersRebuild,
     RulesOutRebuild,

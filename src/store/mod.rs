@@ -195,8 +195,8 @@ pub struct Store {
     pub(crate) logged_version: Option<String>,
     /// The mount point of the disk whose usage was measured.
     pub(crate) mount_point: Option<String>,
-    /// The absolute paths of the given directories that are on other disks than that one.
-    pub(crate) on_other_disks: Vec<std::path::PathBuf>,
+    /// The folders of the input that are on other disks than that one.
+    pub(crate) on_other_disks: Vec<StorePath>,
 }
 
 /// The usage of the disk that holds a store, in bytes.

@@ -21,7 +21,6 @@ use crate::model::result::plan::Repair;
 use crate::model::{Finding, Severity};
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::Path;
 
 /// The room to make for new records is this much, or a twentieth of the disk if that is more. The
 /// undo file has to hold it all.
@@ -154,13 +153,9 @@ fn is_plain_only_copy(loaded: &LoadedBroker, log: &ServedPartition) -> bool {
 
 /// A store of several directories has the usage of its fullest disk.
 fn is_on_full_disk(store: &Store, log: &ServedPartition) -> bool {
-    let mut files = log
-        .segments
-        .values()
-        .filter_map(|segment| store.get(&segment.path()));
-    let path = files.find_map(|file| file.host_path());
-    let mut others = store.on_other_disks.iter();
-    path.is_none_or(|path| !others.any(|directory| Path::new(path).starts_with(directory)))
+    let mut directories = store.directories.iter();
+    !directories
+        .any(|(folder, files)| store.on_other_disks.contains(folder) && files.is_dir(&log.dir))
 }
 
 fn segments_before<'l>(

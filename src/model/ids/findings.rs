@@ -527,7 +527,7 @@ findings! {
         pub PLAN_IF_SLAVE = "plan-if-slave",
     }
     [Never, Nothing, Measured, ChoosePlan] {
-        pub(crate) PLAN_DELETES_CONSUMED = "plan-deletes-consumed",
+        pub(crate) PLAN_DELETES_CONSUMED = "plan-deletes-consumed" as ReleasesSpace,
         pub(crate) PLAN_ONLY_WITHOUT_REPLICAS = "plan-only-without-replicas",
         pub(crate) PLAN_POSSIBLY_DELIVERED = "plan-possibly-delivered",
         pub(crate) PLAN_PRODUCER_SEQUENCE = "plan-producer-sequence",

@@ -10,7 +10,7 @@ use super::losses::{Loss, LossCount};
 use super::missed::MissedMessages;
 use super::problem::Problem;
 use crate::model::edit::Edit;
-use crate::model::finding::Finding;
+use crate::model::finding::{Finding, FindingRole};
 use crate::model::harm::Harm;
 use crate::model::ids;
 use crate::model::replay::trace::LogLine;
@@ -332,7 +332,7 @@ impl Plan {
     pub(crate) fn space_release(&self) -> Option<&Finding> {
         self.notes
             .iter()
-            .find(|note| note.id == ids::PLAN_DELETES_CONSUMED)
+            .find(|note| note.is(FindingRole::ReleasesSpace))
     }
 
     /// Returns true if the plan copies data from another node's files.

@@ -58,7 +58,7 @@ pub fn open_directories(
         let fullest = mount_point(path)?;
         for directory in &directories {
             if mount_point(directory)? != fullest {
-                store.on_other_disks.push(directory.clone());
+                store.on_other_disks.push(to_store_path(&root, directory));
             }
         }
         store.mount_point = Some(fullest.to_string_lossy().into_owned());
