@@ -206,6 +206,8 @@ impl LogPlan {
             .filter(|run| is_lost(history, run) && run.end > history.start());
         for run in lost {
             self.result.loses_fork.insert(copy.node);
+            let fork = self.result.fork.get_or_insert(run.offset..run.end);
+            *fork = fork.start.min(run.offset)..fork.end.max(run.end);
             if self.exported.insert((run.offset, run.hash)) {
                 self.result.forked = self.result.forked.saturating_add(run.messages);
                 match changes.exports.last_mut() {

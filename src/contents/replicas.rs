@@ -109,6 +109,9 @@ pub struct LogRepair {
     /// The nodes that give up an older history, and the number of messages that only they have.
     pub loses_fork: BTreeSet<usize>,
     pub forked: u64,
+    /// The offsets from the first to the last of those messages, on any node.
+    #[serde(default)]
+    pub fork: Option<Range<i64>>,
     /// The offsets inside the log whose entries no node has.
     pub holes: Vec<Range<i64>>,
     /// The number of acknowledged offsets after the end of every copy.

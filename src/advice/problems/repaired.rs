@@ -40,7 +40,7 @@ impl RepairedScopes {
         let by_wider_scope = match &problem.scope {
             Scope::Store => true,
             Scope::LogRange { log, .. } => has(&Scope::partition(log)) || has(&Scope::Store),
-            // Another startup leaves a damaged file damaged, but can restore the queues that it hides.
+            // A damaged file stays damaged, but the queues that it hides can be restored.
             Scope::File { .. } if problem.cause.kind == CauseKind::Finding => {
                 has(&Scope::Store)
                     && problem

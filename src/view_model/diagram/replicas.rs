@@ -282,7 +282,15 @@ fn ranges_of(log: &ComparedLog, node: usize) -> Option<Vec<PaintedRange>> {
     {
         paint(copied.offsets.start, copied.offsets.end, COPIED);
     }
-    paint(copy.forks_at.unwrap_or(end), end, FORKED);
+    match &repair.fork {
+        Some(fork) if repair.loses_fork.contains(&node) => paint(
+            copy.forks_at.unwrap_or(fork.start),
+            fork.end.min(end),
+            FORKED,
+        ),
+        Some(_) => {}
+        None => paint(copy.forks_at.unwrap_or(end), end, FORKED),
+    }
     for hole in &repair.holes {
         paint(hole.start, hole.end, NOWHERE);
     }
