@@ -45,7 +45,7 @@ fn a_master_with_nothing_to_restore_from_saves_what_a_filler_can() {
 
 #[test]
 fn intact_records_that_no_repair_saves_are_exported_before_the_start() {
-    let store = operation("kafka-metadata-log-gone", "");
+    let store = operation("kafka-metadata-log-gone", "").with("--backup none");
     let text = screen(&store);
     assert!(text.find("Export the 120 ").unwrap() < text.find("Start the broker.").unwrap());
     run_printed(&store, "export").unwrap();

@@ -16,6 +16,7 @@ use crate::decode::num::{long_of, u64_of};
 use crate::facts;
 use crate::kafka::analysis::consumer::LoadedBroker;
 use crate::kafka::analysis::stray;
+use crate::kafka::contents::walk::requested_release;
 use crate::kafka::format::checkpoint;
 use crate::kafka::format::layout::{self, DirSuffix};
 use crate::kafka::history::{first_base_offset, read_topic_id};
@@ -132,7 +133,8 @@ struct Rebuild<'s> {
 }
 
 impl<'s> Rebuild<'s> {
-    /// Returns `None` if anything shows another node, or a directory that was not given.
+    /// Returns `None` if anything shows another node or a directory that was not given, or if the
+    /// version has no KRaft.
     fn of_only_copy(
         store: &'s Store,
         options: &'s RecoveryOptions,
@@ -140,6 +142,10 @@ impl<'s> Rebuild<'s> {
     ) -> Result<Option<Self>, ReadError> {
         if !NodeReplicationState::read(store, options).is_only_controller
             || options.may_have_other_nodes
+            || requested_release(options)
+                .recovery_behavior()
+                .metadata_topic
+                .is_none()
             || !store.replicas.is_empty()
             || missing_directories_finding(store, options, None).is_some()
             || has_unused_directory(store)
