@@ -1,7 +1,7 @@
 //! The advice states its premises, and changes with them. Each comment says what the real broker
 //! did with the store.
 
-use crate::support::incidents::{action, incident, json, local_plans, problems, steps};
+use crate::support::incidents::{action, incident, json, local_plans, overwrite, problems, steps};
 use crate::support::scratch::{Scratch, stdout};
 use serde_json::{Value, json};
 use std::fs;
@@ -295,6 +295,12 @@ fn damage_in_a_compacted_log_blocks_consumers_and_is_repaired() {
 #[test]
 fn a_dledger_node_restores_damage_that_it_would_not_fetch_again() {
     let store = incident("rocketmq-dledger-bit-flipped").with("--broker rocketmq-4.9.7");
+    assert_eq!(advice(&store)["action"], "repair");
+    // The checksum locates only a single bit.
+    let file = store
+        .store
+        .join("store/dledger-n0/data/00000000000000262144");
+    overwrite(&file, 184_450, &[0]);
     assert_eq!(advice(&store)["action"], "restore");
     assert_eq!(advice(&store.with("--replicas 1"))["action"], "start");
 }

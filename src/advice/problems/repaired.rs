@@ -18,6 +18,8 @@ impl RepairedScopes {
         for scope in plan.remedies.iter().flat_map(Repair::scopes) {
             if let Scope::File { path } = &scope {
                 scopes.insert(scope_of_file(outcome, path));
+                // The checkpoints and flags at the top of a store concern all its logs.
+                scopes.extend((!path.as_str().contains('/')).then_some(Scope::Store));
             }
             scopes.insert(scope);
         }
@@ -38,8 +40,9 @@ impl RepairedScopes {
     pub fn overlaps(&self, problem: &Problem) -> bool {
         let has = |scope: &Scope| self.0.contains(scope);
         let by_wider_scope = match &problem.scope {
-            Scope::Store => true,
-            Scope::LogRange { log, .. } => has(&Scope::partition(log)) || has(&Scope::Store),
+            Scope::LogRange { log, .. } | Scope::Partition { log } => {
+                has(&Scope::partition(log)) || has(&Scope::Store)
+            }
             // A damaged file stays damaged, but the queues that it hides can be restored.
             Scope::File { .. } if problem.cause.kind == CauseKind::Finding => {
                 has(&Scope::Store)
@@ -47,8 +50,11 @@ impl RepairedScopes {
                         .finding_with_role(FindingRole::HidesHistory)
                         .is_some()
             }
-            _ => has(&Scope::Store),
+            // A group, a topic or a queue depends on many files.
+            _ => true,
         };
-        by_wider_scope || has(&problem.scope) || self.contains_cause_of(problem)
+        let of_findings = problem.findings.iter().flat_map(|finding| &finding.place);
+        let mut places = problem.places.iter().chain(of_findings);
+        by_wider_scope || has(&problem.scope) || places.any(|place| self.contains_file(&place.file))
     }
 }
