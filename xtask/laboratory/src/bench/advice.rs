@@ -7,7 +7,7 @@ use crate::{Result, oracle::Broker};
 use std::path::Path;
 
 /// Prints the rows for both sizes of each broker's store.
-pub fn run(storescope: &Path) -> Result<()> {
+pub fn run(storescope: &Path, with_page: bool) -> Result<()> {
     for (broker, log_mib) in [
         (Broker::RocketMq, 1020),
         (Broker::RocketMq, 10_750),
@@ -22,13 +22,18 @@ pub fn run(storescope: &Path) -> Result<()> {
                 partitions,
             },
         )?;
-        measure(storescope, &real, &format!("{}, {log_mib} MiB", real.name))?;
+        measure(
+            storescope,
+            &real,
+            &format!("{}, {log_mib} MiB", real.name),
+            with_page,
+        )?;
     }
     Ok(())
 }
 
 /// The broker recovers only the undamaged store, because it stops reading a log at the damage.
-fn measure(storescope: &Path, real: &RealBroker, name: &str) -> Result<()> {
+fn measure(storescope: &Path, real: &RealBroker, name: &str, with_page: bool) -> Result<()> {
     let crashed = real.crashed_store()?;
     let damaged = stores::with_recent_zeroed_page(&crashed)?;
     let (mut of_broker, mut of_crashed, mut of_damaged) = (Vec::new(), Vec::new(), Vec::new());
@@ -59,7 +64,9 @@ fn measure(storescope: &Path, real: &RealBroker, name: &str) -> Result<()> {
             seconds.as_ref(),
             gib.as_ref(),
         ];
-        in_browser(storescope, "bench", &arguments)?;
+        if with_page {
+            in_browser(storescope, "bench", &arguments)?;
+        }
     }
     Ok(())
 }

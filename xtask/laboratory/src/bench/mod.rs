@@ -48,6 +48,8 @@ pub struct Options {
 pub enum Group {
     /// `recover`, the page and the real brokers, on stores of 1 and 10 GiB that those wrote.
     Advice,
+    /// The same without the page.
+    Recovery,
     /// Each command on stores of 1 GiB, where Kafka has 2,000 partitions.
     Native,
     /// `kafka-dump-log` on the same Kafka store.
@@ -76,8 +78,9 @@ impl Group {
     const PUBLISHED: [Self; 3] = [Self::Advice, Self::Native, Self::Growth];
 
     /// All groups.
-    pub const ALL: [Self; 11] = [
+    pub const ALL: [Self; 12] = [
         Self::Advice,
+        Self::Recovery,
         Self::Native,
         Self::DumpLog,
         Self::Growth,
@@ -94,6 +97,7 @@ impl Group {
     pub fn name(self) -> &'static str {
         match self {
             Self::Advice => "advice",
+            Self::Recovery => "recovery",
             Self::Native => "native",
             Self::DumpLog => "dump-log",
             Self::Growth => "growth",
@@ -109,7 +113,7 @@ impl Group {
 
     fn run(self, storescope: &Path) -> Result<()> {
         match self {
-            Self::Advice => advice::run(storescope),
+            Self::Advice | Self::Recovery => advice::run(storescope, matches!(self, Self::Advice)),
             Self::Native => native::run(storescope),
             Self::DumpLog => native::measure_dump_log(),
             Self::Growth => growth::run(storescope),
