@@ -1,7 +1,8 @@
 //! A full Kafka disk gets a plan that deletes consumed segments, which is never advised.
 
 use crate::support::incidents::{json, operation};
-use crate::support::scratch::{Scratch, run};
+use crate::support::scratch::{Scratch, run, stdout};
+use crate::support::texts::shows;
 use serde_json::Value;
 use std::fs;
 
@@ -23,12 +24,13 @@ fn last_plan(store: &Scratch) -> (usize, Vec<String>) {
     )
 }
 
-/// The plan has the note `plan-deletes-consumed`.
 #[test]
 fn consumed_segments_are_deleted_only_on_request_and_the_group_resumes() {
     let store = full_disk();
     let (number, segments) = last_plan(&store);
     assert_eq!(segments.len(), 6, "{segments:?}");
+    let plans = stdout(&store.run("plan")).to_owned();
+    assert!(shows(&plans, "finding.plan-deletes-consumed"), "{plans}");
     let steps = json(&store, "recover")["advice"]["steps"].to_string();
     assert!(steps.contains(&format!("plan {number} of")), "{steps}");
     assert!(!steps.contains("storescope repair"), "{steps}");

@@ -43,7 +43,7 @@ impl Destruction {
         self.hidden_messages
     }
 
-    /// Returns true if nothing is destroyed. Messages may still be [hidden](Self::hidden_messages).
+    /// Returns true if nothing is destroyed. Messages may still be hidden.
     pub fn is_empty(&self) -> bool {
         self.user_messages == 0
             && self.committed_offsets == 0
