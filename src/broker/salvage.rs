@@ -275,6 +275,9 @@ pub struct LogReplicationInfo {
     /// first file starts later.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lost_from: Option<i64>,
+    /// The number of user topics that this copy of the metadata log has.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub user_topics: Option<usize>,
 }
 
 /// The next item in a scan of a log: an intact entry, or damage.

@@ -91,7 +91,9 @@ pub(super) fn comparison_of(survey: &Survey) -> Result<ReplicaComparison, Explan
         .names
         .iter()
         .zip(&survey.nodes)
-        .map(|(name, node)| ComparedNode {
+        .enumerate()
+        .map(|(index, (name, node))| ComparedNode {
+            topics: user_topics_of(survey, index),
             name: name.clone(),
             starts: node.starts,
             running: node.is_running,
@@ -110,6 +112,13 @@ pub(super) fn comparison_of(survey: &Survey) -> Result<ReplicaComparison, Explan
         absent_nodes: survey.absent_nodes.iter().cloned().collect(),
         unnamed_absent_nodes: survey.unnamed_absent_nodes,
     })
+}
+
+fn user_topics_of(survey: &Survey, node: usize) -> Option<usize> {
+    let copies = survey.logs.iter().flat_map(|log| &log.copies);
+    copies
+        .filter(|copy| copy.node == node)
+        .find_map(|copy| copy.log.info.user_topics)
 }
 
 /// Counts for each node the logs of which another node has a better copy. Among equally good copies

@@ -224,6 +224,9 @@ struct SummaryFile<T> {
 }
 
 impl NodeSummary {
+    /// A summary file names its format within this many bytes.
+    pub const HEAD_BYTES: u64 = 1024;
+
     /// Returns the content of a summary file.
     pub fn to_json(&self) -> String {
         let file = SummaryFile {

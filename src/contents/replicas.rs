@@ -5,6 +5,9 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::ops::Range;
 
+/// How the name of a summary file usually ends.
+pub(crate) const SUMMARY_ENDING: &str = ".summary";
+
 /// The result of comparing several nodes' copies of the same logs by content.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -52,6 +55,9 @@ pub struct ComparedNode {
     /// True if `guard` would hold the node, because the others may have what it has lost.
     #[serde(default)]
     pub held: bool,
+    /// The number of user topics in the node's copy of the metadata, if it has one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub topics: Option<usize>,
     /// The node's own problems, if it was asked for them.
     #[serde(default, skip_serializing_if = "NodeReport::is_empty")]
     pub report: NodeReport,

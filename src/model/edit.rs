@@ -56,6 +56,18 @@ impl Edit {
         Self::Delete { path }
     }
 
+    /// Returns the edits that move every file of the folder `from` into `to`.
+    pub(crate) fn move_files(store: &Store, from: &StorePath, to: &StorePath) -> Vec<Self> {
+        let folder = store.only_folder(from);
+        let renames = folder.files().filter_map(|(path, _)| {
+            Some(Self::Rename {
+                to: to.join(path.below(from)?),
+                path: path.clone(),
+            })
+        });
+        renames.collect()
+    }
+
     /// Returns the edit that creates or replaces a file.
     pub(crate) fn create(path: StorePath, bytes: Vec<u8>) -> Self {
         let bytes = HexBytes(bytes);

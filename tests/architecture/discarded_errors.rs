@@ -54,9 +54,9 @@ const EXCEPTIONS: &[(&str, &[(&str, &str)])] = &[
             ("bin/storescope/commands/dump", "end_of_data"),
             ("broker/config", "read_exact_at"),
             ("input/server_log", "by_content read_text_from"),
-            ("kafka/analysis/absent", "read_exact_at read_small_file"),
+            ("kafka/analysis/absent", "read_exact_at read_leader_epochs"),
             ("kafka/analysis/mod", "end_of_data read read_past_damage"),
-            ("kafka/analysis/partial", "read_small_file"),
+            ("kafka/analysis/partial", "read_leader_epochs"),
             ("kafka/analysis/partitions", "read_small_file"),
             ("kafka/analysis/retention", "read_small_file"),
             ("kafka/analysis/state", "read_small_file"),
@@ -114,9 +114,7 @@ const EXCEPTIONS: &[(&str, &[(&str, &str)])] = &[
     (
         "The file is corrupt, and gives no optional evidence. The code that simulates or checks that file reports the damage.",
         &[
-            ("kafka/analysis/absent", "entries"),
             ("kafka/analysis/log_end", "parse_offset_checkpoint"),
-            ("kafka/analysis/partial", "entries"),
             ("kafka/analysis/partitions", "parse_offset_checkpoint"),
             ("kafka/analysis/retention", "entries"),
             ("kafka/analysis/tiered", "entries"),

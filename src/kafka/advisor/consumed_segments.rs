@@ -195,8 +195,8 @@ fn raise_log_starts(store: &Store, mut starts: BTreeMap<(String, i32), i64>) -> 
     for (topic, partition, start) in read_offset_checkpoint(store, &path)? {
         starts.entry((topic, partition)).or_insert(start);
     }
-    let lines = starts
+    let entries = starts
         .iter()
-        .map(|((topic, partition), start)| format!("{topic} {partition} {start}"));
-    Some(Edit::create(path, checkpoint::write(lines)))
+        .map(|((topic, partition), start)| (topic, *partition, *start));
+    Some(Edit::create(path, checkpoint::write_offsets(entries)))
 }

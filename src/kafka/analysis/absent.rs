@@ -3,14 +3,13 @@
 
 use super::metadata::MetadataLoss;
 use crate::facts;
-use crate::kafka::format::checkpoint::{self, epoch_entry};
 use crate::kafka::format::index::OFFSET_ENTRY;
 use crate::kafka::format::layout::{self, DirSuffix, SnapshotState};
 use crate::kafka::history::{History, checkpointed_partitions};
 use crate::kafka::ids;
 use crate::kafka::open::cluster::{is_kraft_meta_properties, is_zookeeper_directory};
+use crate::kafka::open::leader_epochs::read_leader_epochs;
 use crate::kafka::open::replicas::NodeReplicationState;
-use crate::kafka::startup::batches::read_small_file;
 use crate::kafka::topics;
 use crate::model::result::claim::{Checked, ClaimSubject};
 use crate::model::result::partition::PartitionFate;
@@ -331,7 +330,6 @@ pub(crate) fn lost_start(store: &Store, dir: &StorePath, log_start: i64) -> Opti
 /// Returns the offsets at which the first and the last leader epoch begin. It is `None` for a
 /// corrupt file, which the simulated startup reports.
 fn epoch_starts(store: &Store, dir: &StorePath) -> Option<(i64, i64)> {
-    let file = store.get(&dir.join(layout::LEADER_EPOCHS))?;
-    let epochs = checkpoint::entries(&read_small_file(&**file).ok()?, epoch_entry).ok()?;
+    let epochs = read_leader_epochs(store, dir).ok()?;
     Some((epochs.first()?.1, epochs.last()?.1))
 }

@@ -5,11 +5,10 @@
 //! [`super::absent`] reports what other files show to have existed.
 
 use crate::facts;
-use crate::kafka::format::checkpoint::{self, epoch_entry};
 use crate::kafka::format::layout;
 use crate::kafka::ids;
+use crate::kafka::open::leader_epochs::read_leader_epochs;
 use crate::kafka::startup::StartupContext;
-use crate::kafka::startup::batches::read_small_file;
 use crate::kafka::startup::disks;
 use crate::kafka::startup::observations::OffsetCheckpoint;
 use crate::model::result::partial_log::MissingLogFilesCause;
@@ -213,11 +212,7 @@ impl<'b, 's> PartitionFiles<'b, 's> {
         if checkpointed >= self.first_base_offset {
             return Some(checkpointed);
         }
-        let file = self
-            .broker
-            .store
-            .get(&self.dir.join(layout::LEADER_EPOCHS))?;
-        let epochs = checkpoint::entries(&read_small_file(&**file).ok()?, epoch_entry).ok()?;
+        let epochs = read_leader_epochs(&self.broker.store, &self.dir).ok()?;
         // Ignore a first epoch that begins after the first segment. Legacy messages have no epoch,
         // so the log may start earlier.
         let (_, first) = epochs

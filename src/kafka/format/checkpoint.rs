@@ -8,6 +8,7 @@
 //! | `partition.metadata` | `version: 0`, `topic_id: …` in base64 |
 
 use crate::decode::java;
+use std::fmt::Display;
 
 /// The reason why a text file is malformed.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -153,6 +154,15 @@ pub fn write<'a>(entries: impl ExactSizeIterator<Item = String> + 'a) -> Vec<u8>
         text.push('\n');
     }
     text.into_bytes()
+}
+
+/// Encodes an offset checkpoint from each topic, partition and offset.
+pub(crate) fn write_offsets<T: Display>(
+    entries: impl IntoIterator<Item = (T, i32, i64)>,
+) -> Vec<u8> {
+    let line = |(topic, partition, offset)| format!("{topic} {partition} {offset}");
+    let lines: Vec<_> = entries.into_iter().map(line).collect();
+    write(lines.into_iter())
 }
 
 /// Encodes `leader-epoch-checkpoint` from each epoch and its start offset.

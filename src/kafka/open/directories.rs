@@ -176,13 +176,16 @@ fn merged_checkpoint(store: &Store, path: &StorePath) -> Option<Rc<dyn ReadAt>> 
     if !exists {
         return None;
     }
-    let lines = merged_checkpoint_lines(store, path);
-    Some(Rc::new(checkpoint::write(lines.into_iter())))
+    let entries = merged_checkpoint_entries(store, path);
+    Some(Rc::new(checkpoint::write_offsets(entries)))
 }
 
-/// Returns the lines of the intact checkpoints named `path` in the directories of a joined store.
-pub(crate) fn merged_checkpoint_lines(store: &Store, path: &StorePath) -> Vec<String> {
-    let mut lines = BTreeMap::new();
+/// Returns the entries of the intact checkpoints named `path` in the directories of a joined store.
+pub(crate) fn merged_checkpoint_entries(
+    store: &Store,
+    path: &StorePath,
+) -> Vec<(String, i32, i64)> {
+    let mut entries = BTreeMap::new();
     for (_, directory) in store.directories.iter() {
         for (topic, partition, offset) in
             read_offset_checkpoint(directory, path).unwrap_or_default()
@@ -190,11 +193,11 @@ pub(crate) fn merged_checkpoint_lines(store: &Store, path: &StorePath) -> Vec<St
             // A checkpoint can still list a partition that has moved to another directory.
             let dir = StorePath::new(&format!("{topic}-{partition}"));
             if directory.is_dir(&dir) || !store.is_dir(&dir) {
-                lines.insert(dir, format!("{topic} {partition} {offset}"));
+                entries.insert(dir, (topic, partition, offset));
             }
         }
     }
-    lines.into_values().collect()
+    entries.into_values().collect()
 }
 
 fn partition_folder_names(input: &Store, folder: &StorePath) -> Vec<String> {

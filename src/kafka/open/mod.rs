@@ -13,6 +13,7 @@
 //! | `identity` | which broker a directory or a settings file belongs to |
 //! | `file_use` | the permissions that Kafka needs in a log directory |
 //! | [`ids`] | validates `meta.properties` |
+//! | `leader_epochs` | a partition's leader epochs |
 //! | `loose` | builds a log directory around loose segments |
 //! | [`detect_version`] | infers the Kafka version from the files |
 //! | `newer_formats` | data that the chosen version cannot read |
@@ -32,6 +33,7 @@ pub(crate) mod host;
 pub(crate) mod identity;
 pub mod ids;
 pub(crate) mod installation;
+pub(crate) mod leader_epochs;
 pub(crate) mod loose;
 pub(crate) mod missing_directories;
 pub mod missing_files;

@@ -33,7 +33,7 @@ use super::format::checkpoint::{self, offset_entry};
 use super::format::layout::{self, DirSuffix};
 use super::open::cluster::is_kraft_meta_properties;
 use super::open::cluster_image::ClusterImage;
-use super::open::directories::{CHECKPOINTS, merged_checkpoint_lines};
+use super::open::directories::{CHECKPOINTS, merged_checkpoint_entries};
 use super::open::replicas::NodeReplicationState;
 use super::release::ReleaseBehavior;
 use super::startup::batches::read_small_file;
@@ -86,10 +86,9 @@ pub(super) fn keep_intact_checkpoints(store: &Store, mut repair: Repair) -> Repa
         if let Edit::Delete { path } = edit
             && CHECKPOINTS.contains(&path.as_str())
         {
-            let lines = merged_checkpoint_lines(store, path);
-            if !lines.is_empty() {
-                let (path, bytes) = (path.clone(), HexBytes(checkpoint::write(lines.into_iter())));
-                *edit = Edit::Create { path, bytes };
+            let entries = merged_checkpoint_entries(store, path);
+            if !entries.is_empty() {
+                *edit = Edit::create(path.clone(), checkpoint::write_offsets(entries));
             }
         }
     }
@@ -447,11 +446,7 @@ fn drop_invalid_log_starts(
     if starts.len() == original_count {
         return Ok(None);
     }
-    let lines = starts
-        .iter()
-        .map(|(topic, partition, start)| format!("{topic} {partition} {start}"));
-    let bytes = HexBytes(checkpoint::write(lines));
-    Ok(Some(Edit::Create { path, bytes }))
+    Ok(Some(Edit::create(path, checkpoint::write_offsets(starts))))
 }
 
 fn index_files(store: &Store) -> impl Iterator<Item = &StorePath> {

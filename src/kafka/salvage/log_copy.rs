@@ -24,6 +24,7 @@ use crate::kafka::format::layout;
 use crate::kafka::history::{History, compacted_to, read_topic_id};
 use crate::kafka::open::cluster::read_node_id;
 use crate::kafka::open::cluster_image::ClusterImage;
+use crate::kafka::open::leader_epochs::read_leader_epochs;
 use crate::kafka::open::replicas::NodeReplicationState;
 use crate::kafka::release::SegmentReadMode;
 use crate::kafka::startup::batches::BatchReader;
@@ -71,6 +72,7 @@ pub(super) fn read_partition_replicas(
             ),
         };
         let log_start = log_starts.get(dir.as_str()).copied().unwrap_or(0);
+        let is_metadata = dir.as_str() == layout::METADATA_DIR;
         let info = LogReplicationInfo {
             start: segments
                 .first()
@@ -79,7 +81,11 @@ pub(super) fn read_partition_replicas(
             lost_from: lost_start(store, &dir, log_start),
             is_elected: true,
             is_follower: replicas.partition_replication(&dir) == ReplicationRole::Follower,
-            is_metadata: dir.as_str() == layout::METADATA_DIR,
+            is_metadata,
+            user_topics: image
+                .as_ref()
+                .filter(|_| is_metadata)
+                .map(count_user_topics),
             confirmed_to: high_watermarks.get(dir.as_str()).copied().unwrap_or(0),
             ..LogReplicationInfo::default()
         };
@@ -89,7 +95,8 @@ pub(super) fn read_partition_replicas(
             epochs: if retired.contains(&dir) {
                 Vec::new()
             } else {
-                read_epochs(store, &dir)?
+                let epochs = read_leader_epochs(store, &dir)?.into_iter();
+                epochs.map(|(epoch, at)| (epoch.into(), at)).collect()
             },
             segments,
             read_mode,
@@ -101,16 +108,12 @@ pub(super) fn read_partition_replicas(
     Ok(copies)
 }
 
-/// Reads a partition's `leader-epoch-checkpoint`. A corrupt file shows no epochs, and recovery
-/// reports it.
-fn read_epochs(store: &Store, dir: &StorePath) -> Result<EpochStarts, ReadError> {
-    let bytes = read_if_present(store, &dir.join(layout::LEADER_EPOCHS))?;
-    let Some(Ok(entries)) = bytes.map(|bytes| checkpoint::entries(&bytes, checkpoint::epoch_entry))
-    else {
-        return Ok(Vec::new());
-    };
-    let entries = entries.into_iter();
-    Ok(entries.map(|(epoch, at)| (epoch.into(), at)).collect())
+fn count_user_topics(image: &ClusterImage) -> usize {
+    let names = image.partitions().map(|(topic, ..)| topic);
+    names
+        .filter(|topic| !topics::is_internal(topic))
+        .collect::<BTreeSet<_>>()
+        .len()
 }
 
 /// Returns the `-future` folders under the names of their partitions. A move between the disks of

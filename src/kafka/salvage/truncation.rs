@@ -20,8 +20,9 @@ use crate::kafka::contents::walk::{
 use crate::kafka::format::group_record::{self, GroupValue};
 use crate::kafka::format::layout::{self, GROUPS_TOPIC};
 use crate::kafka::format::record::Record;
-use crate::kafka::format::{checkpoint, schema};
+use crate::kafka::format::schema;
 use crate::kafka::ids;
+use crate::kafka::open::leader_epochs::read_leader_epochs;
 use crate::kafka::release::SegmentReadMode;
 use crate::kafka::startup::batches::BatchReader;
 use crate::model::history::MAX_LISTED;
@@ -43,11 +44,7 @@ struct LeaderEpochs(Vec<(i32, i64)>);
 impl LeaderEpochs {
     /// A missing or corrupt file shows no epochs. Recovery and `check` report the corruption.
     fn read(store: &Store, dir: &StorePath) -> Result<Self, ReadError> {
-        let bytes = super::read_if_present(store, &dir.join(layout::LEADER_EPOCHS))?;
-        match bytes.map(|bytes| checkpoint::entries(&bytes, checkpoint::epoch_entry)) {
-            Some(Ok(epochs)) => Ok(Self(epochs)),
-            Some(Err(_)) | None => Ok(Self(Vec::new())),
-        }
+        read_leader_epochs(store, dir).map(Self)
     }
 
     /// Returns the offset at which an epoch ended, or `None` if it is the current one.

@@ -499,11 +499,11 @@ impl StartupContext<'_> {
                 offsets.insert((log.name.topic.clone(), log.name.partition), offset);
             }
         }
-        let lines = offsets
+        let entries = offsets
             .iter()
-            .map(|((topic, partition), offset)| format!("{topic} {partition} {offset}"));
+            .map(|((topic, partition), offset)| (topic, *partition, *offset));
         let path = StorePath::new(name);
-        self.replace_file(&path, &checkpoint::write(lines))?;
+        self.replace_file(&path, &checkpoint::write_offsets(entries))?;
         let facts = facts! { path = &path, entries = offsets.len() };
         self.record_step_at(&rules::STOP_CHECKPOINT, Location::whole(&path, 0), facts);
         Ok(())

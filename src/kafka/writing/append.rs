@@ -233,9 +233,7 @@ fn advance_recovery_point(
     };
     let mut points: Vec<_> = points.into_iter().filter(is_other).collect();
     points.push((message.topic.clone(), message.queue, end));
-    let lines = points.into_iter();
-    let lines = lines.map(|(topic, partition, offset)| format!("{topic} {partition} {offset}"));
-    Ok(Edit::create(path, checkpoint::write(lines)))
+    Ok(Edit::create(path, checkpoint::write_offsets(points)))
 }
 
 #[doc(hidden)]

@@ -96,15 +96,15 @@ impl Repair {
     /// Returns the repair that moves the files of `folder` into `home`, and deletes the emptied
     /// folder. Returns `None` if it has no files, or if that would replace something.
     pub(crate) fn move_back(store: &Store, folder: &StorePath, home: &StorePath) -> Option<Self> {
-        let mut edits = Vec::new();
-        for (path, _) in store.only_folder(folder).files() {
-            let (path, to) = (path.clone(), home.join(path.below(folder)?));
-            if store.is_dir(&to) || store.get(&to).is_some() {
-                return None;
-            }
-            edits.push(Edit::Rename { path, to });
+        let mut edits = Edit::move_files(store, folder, home);
+        let is_taken = |path| store.is_dir(path) || store.get(path).is_some();
+        if edits.is_empty()
+            || edits
+                .iter()
+                .any(|edit| matches!(edit, Edit::Rename { to, .. } if is_taken(to)))
+        {
+            return None;
         }
-        edits.first()?;
         edits.push(Edit::delete(folder.clone()));
         Some(Self::new(ids::REPAIR_FOLDER_BACK, edits))
     }

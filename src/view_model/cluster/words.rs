@@ -40,6 +40,15 @@ pub fn invocation_for(comparison: &ReplicaComparison) -> Invocation {
     }
 }
 
+/// Returns the invocation that has a placeholder for each node.
+pub fn invocation_for_copies(comparison: &ReplicaComparison) -> Invocation {
+    Invocation {
+        paths: vec![NODE_PLACEHOLDER.to_owned(); comparison.nodes.len()],
+        is_archived: true,
+        ..invocation_for(comparison)
+    }
+}
+
 /// Returns `storescope repair --all-nodes` with `option`, whose value is the undo folder.
 pub fn repair_command(invocation: &Invocation, option: &str) -> ShellCommand {
     let folder = shell_word(&invocation.undo_file);
@@ -174,6 +183,9 @@ impl ClusterWords<'_> {
             .chain(self.with_need(Need::Decision))
         {
             let sentences = match texts_of(problem.cause).2 {
+                _ if matches!(problem.cause, ClusterCause::MetadataFork(_)) => {
+                    vec![self.way_past_metadata_fork()]
+                }
                 Some(key) => vec![self.sentence(key, self.facts_of(problem))],
                 None => problem
                     .logs
@@ -282,6 +294,32 @@ impl ClusterWords<'_> {
             }
         }
         steps
+    }
+
+    /// Names the node whose metadata has the topics. If several have some, it counts them.
+    fn way_past_metadata_fork(&self) -> Sentence {
+        let nodes = &self.diagnosis.comparison.nodes;
+        let counts = nodes
+            .iter()
+            .filter_map(|node| Some((&node.name, node.topics?)));
+        let holders: Vec<_> = counts.clone().filter(|(_, topics)| *topics > 0).collect();
+        let search = self.sentence(keys::NEXT_NODES_FORKED, facts! {});
+        match holders[..] {
+            [] => search,
+            [(node, _)] if counts.clone().count() == nodes.len() => self.sentence(
+                keys::CLUSTER_STEP_METADATA,
+                facts! { node = Fact::path(node) },
+            ),
+            _ => {
+                let counts: Vec<_> = counts
+                    .map(|(node, topics)| format!("{node} ({topics})"))
+                    .collect();
+                search.then(self.sentence(
+                    keys::CLUSTER_STEP_TOPICS,
+                    facts! { nodes = counts.join(", ") },
+                ))
+            }
+        }
     }
 
     /// Says how to get past the refusal of a log, if it has one.
@@ -405,11 +443,7 @@ fn step(sentence: Sentence, problems: Vec<usize>, command: Option<ShellCommand>)
 fn texts_of(cause: ClusterCause<'_>) -> (&str, &'static str, Option<&'static str>) {
     use ClusterCause as Cause;
     match cause {
-        Cause::MetadataFork(_) => (
-            "metadata-fork",
-            keys::REPLICAS_FORKED,
-            Some(keys::NEXT_NODES_FORKED),
-        ),
+        Cause::MetadataFork(_) => ("metadata-fork", keys::REPLICAS_FORKED, None),
         Cause::Unconfirmed => (
             "unconfirmed",
             keys::REPLICAS_UNRELATED,

@@ -9,8 +9,8 @@ use crate::kafka::format::batch::NO_PRODUCER_ID;
 use crate::kafka::format::checkpoint;
 use crate::kafka::format::layout::{self, DirSuffix};
 use crate::kafka::history::read_topic_id;
+use crate::kafka::open::leader_epochs::read_leader_epochs;
 use crate::kafka::options::REMOTE_STORAGE;
-use crate::kafka::startup::batches::read_small_file;
 use crate::kafka::topics::{self, Setting};
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
@@ -220,18 +220,4 @@ impl FolderEvidence {
         }
         records
     }
-}
-
-/// Returns each leader epoch of a partition with its first offset. A corrupt checkpoint has none.
-pub(super) fn read_leader_epochs(
-    store: &Store,
-    dir: &StorePath,
-) -> Result<Vec<(i32, i64)>, ReadError> {
-    let Some(file) = store.get(&dir.join(layout::LEADER_EPOCHS)) else {
-        return Ok(Vec::new());
-    };
-    Ok(
-        checkpoint::entries(&read_small_file(&**file)?, checkpoint::epoch_entry)
-            .unwrap_or_default(),
-    )
 }

@@ -3,7 +3,7 @@
 //! A broker that has run without its metadata may have *successors*: new topics under the old
 //! names, which clients create just by asking for them.
 
-use super::lost_topics::{FolderEvidence, StoredTopic, read_leader_epochs};
+use super::lost_topics::{FolderEvidence, StoredTopic};
 use crate::decode::hex;
 use crate::kafka::analysis::intact_batches::for_each_intact_batch;
 use crate::kafka::format::checkpoint;
@@ -11,6 +11,7 @@ use crate::kafka::format::layout::{self, DirSuffix};
 use crate::kafka::history::first_base_offset;
 use crate::kafka::open::cluster_image::ClusterImage;
 use crate::kafka::open::directories::{CHECKPOINTS, read_offset_checkpoint};
+use crate::kafka::open::leader_epochs::read_leader_epochs;
 use crate::kafka::topics;
 use crate::model::edit::Edit;
 use crate::store::{ReadError, Store, StorePath};
@@ -122,13 +123,13 @@ impl Selection {
                         hex(&id),
                         layout::STRAY_DIR
                     );
-                    edits.extend(move_files(store, dir, &StorePath::new(&aside)));
+                    edits.extend(Edit::move_files(store, dir, &StorePath::new(&aside)));
                 }
                 edits.push(Edit::delete(dir.clone()));
             }
         }
         for (topic, number, dir) in self.stray_partitions() {
-            edits.extend(move_files(store, dir, &topic.home_of(number)));
+            edits.extend(Edit::move_files(store, dir, &topic.home_of(number)));
             edits.push(Edit::delete(dir.clone()));
         }
         if edits.is_empty() {
@@ -161,10 +162,7 @@ impl Selection {
                 }
             }
         }
-        let lines = entries
-            .iter()
-            .map(|(topic, number, offset)| format!("{topic} {number} {offset}"));
-        Ok((entries != old).then(|| Edit::create(path, checkpoint::write(lines))))
+        Ok((entries != old).then(|| Edit::create(path, checkpoint::write_offsets(entries))))
     }
 }
 
@@ -218,17 +216,6 @@ fn newest_of_each_name(
         }
     }
     Ok(by_name.into_values().collect())
-}
-
-fn move_files(store: &Store, from: &StorePath, to: &StorePath) -> Vec<Edit> {
-    let folder = store.only_folder(from);
-    let renames = folder.files().filter_map(|(path, _)| {
-        Some(Edit::Rename {
-            to: to.join(path.below(from)?),
-            path: path.clone(),
-        })
-    });
-    renames.collect()
 }
 
 /// Returns the offset up to which a user has deleted records from the first segment in `dir`.
