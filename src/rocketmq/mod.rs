@@ -131,9 +131,17 @@ impl broker::StoreDetector for RocketMq {
         folder: &StorePath,
         options: &RecoveryOptions,
     ) -> (Store, Vec<Finding>) {
-        if let Some(host) = input.host.as_ref().filter(|_| !uses_dledger(options)) {
-            let (mut store, findings) =
-                open::log_roots::merge_log_folders_of_host(input, folder, host);
+        let on_host = input
+            .host
+            .as_ref()
+            .and_then(|host| match uses_dledger(options) {
+                true => open::log_roots::with_dledger_folder_of_host(input, folder, options)
+                    .zip(Some(Vec::new())),
+                false => Some(open::log_roots::merge_log_folders_of_host(
+                    input, folder, host,
+                )),
+            });
+        if let Some((mut store, findings)) = on_host {
             open::client_offsets::import_client_offsets(input, &mut store);
             return (store, findings);
         }

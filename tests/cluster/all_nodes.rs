@@ -344,3 +344,33 @@ fn a_node_with_two_directories_is_named_by_its_settings() {
     fs::rename(second.join("orders-5"), first.join("orders-5")).unwrap();
     cluster.assert_equal_logs();
 }
+
+#[test]
+fn dledger_logs_outside_their_stores_are_repaired_there() {
+    let [usual, mut moved] = [(); 2].map(|()| Cluster::unpack("rocketmq-dledger-two-damaged"));
+    let names = ["n0", "n1", "n2"];
+    let data = |node| format!("{node}/store/dledger-{node}/data");
+    for node in names {
+        let folder = moved.path(node);
+        fs::rename(moved.path(&data(node)), folder.join("log")).unwrap();
+        let settings = fs::read_to_string(folder.join("broker.conf")).unwrap();
+        let paths = format!(
+            "\nstorePathRootDir={0}/store\nstorePathDLedgerCommitLog={0}/log\n",
+            folder.display()
+        );
+        fs::write(
+            folder.join("broker.conf"),
+            settings + &paths.replace('\\', "/"),
+        )
+        .unwrap();
+    }
+    moved.nodes = names.map(|node| format!("{node}/broker.conf")).into();
+    for cluster in [&usual, &moved] {
+        cluster.expect("repair --all-nodes --in-place --undo undo", 0);
+    }
+    for (index, node) in names.into_iter().enumerate() {
+        assert!(!moved.path(&data(node)).exists());
+        fs::rename(moved.path(node).join("log"), moved.path(&data(node))).unwrap();
+        assert!(moved.logs(index) == usual.logs(index));
+    }
+}

@@ -1,7 +1,7 @@
 //! Finds `broker.conf` among the input files, and parses it as the broker does (`Properties#load`).
 //! It supplies the settings that cannot be inferred from the store.
 
-use super::installation::{READ_ONLY_FOLDERS, ROOT_FOLDER};
+use super::installation::{DLEDGER_FOLDER, READ_ONLY_FOLDERS, ROOT_FOLDER};
 use crate::broker::BrokerConf;
 use crate::decode::properties::has_malformed_unicode_escape;
 use crate::rocketmq::options::{FLUSH_TYPE, SYNC_FLUSH, UNSIMULATED_SETTINGS, file};
@@ -54,6 +54,7 @@ pub fn read(file: StorePath, bytes: &dyn ReadAt) -> Option<BrokerConf> {
             BROKER_NAME,
             CLUSTER_NAME,
             DLEDGER_ID,
+            DLEDGER_FOLDER,
             ROOT_FOLDER,
             READ_ONLY_FOLDERS,
         ]

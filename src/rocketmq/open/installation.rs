@@ -8,10 +8,12 @@ use crate::decode::java::trim;
 use crate::rocketmq::format::layout;
 use crate::rocketmq::options::LOG_FOLDERS;
 use crate::rocketmq::release::Release;
+use crate::rocketmq::uses_dledger;
 use crate::store::Store;
 use crate::store::host::{DirectoryRole, HostDirectory};
 
 pub(super) const ROOT_FOLDER: &str = "storePathRootDir";
+pub(super) const DLEDGER_FOLDER: &str = "storePathDLedgerCommitLog";
 pub(super) const READ_ONLY_FOLDERS: &str = "readOnlyCommitLogStorePaths";
 
 pub(crate) const LOGGING: Logging = Logging {
@@ -86,6 +88,10 @@ pub(crate) fn directories(
     all.extend(split(&log.path).map(|path| HostDirectory::new(LOG_FOLDERS, path, role)));
     let read_only = setting(READ_ONLY_FOLDERS).into_iter().flat_map(split);
     all.extend(read_only.map(|path| HostDirectory::new(key, path, role)));
+    let dledger = setting(DLEDGER_FOLDER).filter(|_| {
+        uses_dledger(options) && (options.release.is_none() || release.is_since("4.9.4"))
+    });
+    all.extend(dledger.map(|path| HostDirectory::new(DLEDGER_FOLDER, path, Log)));
     all.push(default(LOG_FOLDERS, &in_root, Intended));
     all.push(default(LOG_FOLDERS, &at_home, Nearby));
     all

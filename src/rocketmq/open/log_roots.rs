@@ -8,10 +8,14 @@
 //! `commitlog/`, all folders with log files are merged. If it has one, the other folders are only
 //! reported, because they may hold files that an operator moved away.
 
+use super::broker_conf::DLEDGER_ID;
+use super::installation::DLEDGER_FOLDER;
+use crate::broker::RecoveryOptions;
 use crate::decode::Cursor;
 use crate::facts;
 use crate::model::{Fact, Finding, Location, Scope, Severity};
 use crate::rocketmq::format::auxiliary::AuxiliaryStore;
+use crate::rocketmq::format::dledger;
 use crate::rocketmq::format::layout;
 use crate::rocketmq::format::message;
 use crate::rocketmq::ids;
@@ -104,6 +108,41 @@ pub(crate) fn merge_log_folders_of_host(
     (store, findings)
 }
 
+/// Returns the store under `root` with the files of `storePathDLedgerCommitLog` in place of its
+/// node's data directory, if the broker on this host has that setting.
+pub(crate) fn with_dledger_folder_of_host(
+    input: &Store,
+    root: &StorePath,
+    options: &RecoveryOptions,
+) -> Option<Store> {
+    let mut opened = input.host.as_ref()?.opened.iter();
+    let (_, folder) = opened.find(|(it, _)| it.setting == DLEDGER_FOLDER)?;
+    let node = StorePath::new(&format!(
+        "dledger-{}",
+        options.any_setting(DLEDGER_ID)?.trim()
+    ));
+    let data = node.join(dledger::DATA);
+    let mut store = input.rooted_at(root);
+    store
+        .only_folder(&data)
+        .files()
+        .for_each(|(path, _)| store.remove(path));
+    if let Some(folder) = folder {
+        let names = log_file_names(input, folder);
+        move_log_files(
+            &mut store,
+            input,
+            root,
+            &CommitLogFolder {
+                path: folder.clone(),
+                names,
+            },
+            &data,
+        );
+    }
+    Some(store)
+}
+
 /// Reports that the broker on the host of `store` finds no commit log file, or that one of the
 /// log's directories is absent. One that is merely empty may not have had its turn yet.
 pub(crate) fn empty_log_finding(store: &Store) -> Option<Finding> {
@@ -141,7 +180,7 @@ fn merge_into_log_dir(
         if merged_names.is_disjoint(&folder.names) {
             merged_names.extend(folder.names.iter().cloned());
             merged_folders.push(folder.path.as_str());
-            move_into_log_dir(store, input, root, folder);
+            move_log_files(store, input, root, folder, &layout::commit_log_dir());
         } else {
             let finding = folder_finding(ids::LOG_COPY, Severity::Warning, folder, root);
             findings.push(finding);
@@ -161,9 +200,14 @@ fn merge_into_log_dir(
     findings
 }
 
-/// Moves the files of `folder` into the `commitlog/` of `store`, which is the part of `input` under
-/// `root`.
-fn move_into_log_dir(store: &mut Store, input: &Store, root: &StorePath, folder: &CommitLogFolder) {
+/// Moves the files of `folder` to `target` in `store`, which is the part of `input` under `root`.
+fn move_log_files(
+    store: &mut Store,
+    input: &Store,
+    root: &StorePath,
+    folder: &CommitLogFolder,
+    target: &StorePath,
+) {
     for name in &folder.names {
         let path = folder.path.join(name);
         let Some(file) = input.get(&path) else {
@@ -172,7 +216,7 @@ fn move_into_log_dir(store: &mut Store, input: &Store, root: &StorePath, folder:
         if let Some(path_in_store) = path.below(root) {
             store.remove(&StorePath::new(path_in_store));
         }
-        store.insert(layout::commit_log_dir().join(name), file.clone());
+        store.insert(target.join(name), file.clone());
     }
 }
 

@@ -137,19 +137,16 @@ fn lacks_unexpired_files(
     {
         return Ok(false);
     }
+    let first_time = |(_, path): &(i64, StorePath)| {
+        let time = first_store_time_in(&**store.get(path)?);
+        time.map_err(|error| error.in_file(path.as_str()))
+            .transpose()
+    };
     // The first message of a file is the one that closed the file before it.
-    let mut times = Vec::new();
-    for (_, path) in &files {
-        if let Some(file) = store.get(path) {
-            times.extend(
-                first_store_time_in(&**file).map_err(|error| error.in_file(path.as_str()))?,
-            );
-        }
-    }
-    let expiry = times
-        .first()
-        .map(|closed| closed.saturating_add(retention_ms(settings)));
-    Ok(expiry > times.last().copied().max(options.at))
+    let closed = files.iter().find_map(first_time).transpose()?;
+    let newest = files.iter().rev().find_map(first_time).transpose()?;
+    let expiry = closed.map(|closed| closed.saturating_add(retention_ms(settings)));
+    Ok(expiry > newest.max(options.at))
 }
 
 /// Returns the position and the length of the part of `offsets` that is in a file.
