@@ -17,12 +17,12 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
 use std::sync::mpsc::{self, Receiver, RecvTimeoutError, Sender};
 use std::thread;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 const HEARTBEAT_INTERVAL: Duration = Duration::from_millis(500);
 const MAX_BYTES: usize = 512 << 20;
-/// A long frame counts as a sign of life after each part of this size.
-const PART_BYTES: usize = 64 << 10;
+/// A long frame is read in parts of this size, which count as signs of life.
+const PART_BYTES: u64 = 64 << 10;
 
 pub trait Message: Serialize + DeserializeOwned {
     /// Returns the bytes that are sent as they are, and not as JSON.
@@ -200,24 +200,37 @@ fn read_frames(
         {
             return Err(WireError::Garbled);
         }
-        let mut frame = Frame {
-            message: vec![0; message as usize],
-            attachment: vec![0; attachment as usize],
+        let mut alive = || report(Event::Alive(mib_read));
+        let frame = Frame {
+            message: read_in_parts(input, message, &mut alive)?,
+            attachment: read_in_parts(input, attachment, &mut alive)?,
         };
-        for part in frame
-            .message
-            .chunks_mut(PART_BYTES)
-            .chain(frame.attachment.chunks_mut(PART_BYTES))
-        {
-            input.read_exact(part)?;
-            report(Event::Alive(mib_read))?;
-        }
         report(match message {
             _ if frame.checksum() != checksum => return Err(WireError::Garbled),
             0 => Event::Alive(mib_read),
             _ => Event::Frame(frame),
         })?;
     }
+}
+
+/// Reads `length` bytes. Calling `alive` wakes another thread, so it is done only on a slow link.
+fn read_in_parts(
+    input: &mut impl Read,
+    length: u32,
+    alive: &mut impl FnMut() -> Result<(), WireError>,
+) -> Result<Vec<u8>, WireError> {
+    let mut bytes = Vec::with_capacity(length as usize);
+    let (mut rest, mut reported) = (input.take(length.into()), Instant::now());
+    while rest.limit() > 0 {
+        if rest.by_ref().take(PART_BYTES).read_to_end(&mut bytes)? == 0 {
+            return Err(WireError::Closed);
+        }
+        if reported.elapsed() > HEARTBEAT_INTERVAL / 10 {
+            alive()?;
+            reported = Instant::now();
+        }
+    }
+    Ok(bytes)
 }
 
 /// Reads the first line that is not empty, or the start of a long one.

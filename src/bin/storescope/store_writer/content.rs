@@ -72,12 +72,14 @@ impl Input {
     /// not be read.
     pub fn checksum(&self, ranges: &[Range<u64>]) -> Result<u32> {
         let mut hasher = crc32fast::Hasher::new();
+        let mut bytes = Vec::new();
         for range in ranges {
             // A file system with smaller blocks can have a hole that ends inside a page.
             let data = self.data_ranges(range.clone())?.into_iter();
             let data = merged(data.filter_map(|data| overlap(&complete_pages(&data), range)));
             for chunk in data.into_iter().flat_map(chunks) {
-                let bytes = self.read(chunk.clone())?;
+                bytes.resize((chunk.end - chunk.start) as usize, 0);
+                self.read_at(chunk.start, &mut bytes)?;
                 for (page, bytes) in pages(chunk.start, &bytes) {
                     if !is_zeros(bytes) {
                         hasher.update(&page.start.to_le_bytes());
