@@ -200,8 +200,6 @@ pub enum ParseResult {
     Text(String),
     /// A syntax error with its usage lines.
     Usage(String),
-    /// Why the child process of `guard` cannot use its settings file or its broker version.
-    UnusableForGuard(String),
 }
 
 /// Parses a command line. The error is a message about an invalid value.
@@ -219,8 +217,12 @@ pub fn parse(arguments: Vec<OsString>) -> Result<ParseResult, String> {
         if is_checker {
             exit_with_parent();
         }
-        let mut args = match build_args(spec, matches) {
-            Err(reason) if is_checker => return Ok(ParseResult::UnusableForGuard(reason)),
+        let mut args = match build_args(spec, matches, is_checker) {
+            Err(reason) if is_checker => {
+                let mut args = build_args(spec, matches, false)?;
+                args.guard.version_error = Some(reason);
+                args
+            }
             built => built?,
         };
         let is_idle = args.paths.is_empty() && args.guard.settings_file.is_none();
@@ -354,7 +356,11 @@ impl<'a> GivenOptions<'a> {
 
 /// Validates the arguments of one command, reads the files that its options name, and queues a note
 /// for each option that has no effect. The error is a message about an invalid value.
-fn build_args(spec: &CommandSpec, matches: &ArgMatches) -> Result<Args, String> {
+fn build_args(
+    spec: &CommandSpec,
+    matches: &ArgMatches,
+    guard_reads_version: bool,
+) -> Result<Args, String> {
     let mut given = GivenOptions(options_in_argument_order(matches));
     let guard = match spec.command {
         Command::Guard => GuardOptions::parse(|name| given.values(name))?,
@@ -365,7 +371,7 @@ fn build_args(spec: &CommandSpec, matches: &ArgMatches) -> Result<Args, String> 
     let store_options = store_option_arguments(&given.0);
     if spec.command == Command::Guard {
         (given.0).retain(|(name, _)| match *name {
-            flags::BROKER => guard.is_checker,
+            flags::BROKER => guard_reads_version,
             name => name != flags::CONF,
         });
     }
@@ -459,7 +465,7 @@ fn parse_nodes(
     given: &GivenOptions<'_>,
     paths: &mut Vec<PathBuf>,
 ) -> Result<NodeOptions, String> {
-    if command != Command::Replicas {
+    if !matches!(command, Command::Replicas | Command::Open) {
         return Ok(NodeOptions::default());
     }
     let nodes = NodeOptions::parse(paths, |name| given.value(name))?;

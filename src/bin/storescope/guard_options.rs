@@ -29,6 +29,8 @@ pub struct GuardOptions {
     pub checker_arguments: Vec<OsString>,
     /// True in that child process.
     pub is_checker: bool,
+    /// Why the child process cannot use the given broker version.
+    pub version_error: Option<String>,
 }
 
 impl GuardOptions {

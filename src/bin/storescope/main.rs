@@ -64,7 +64,6 @@ fn main() -> ExitCode {
             error.lines().for_each(terminal::print_stderr_line);
             ExitCode::from(EXIT_FAILED)
         }
-        Ok(ParseResult::UnusableForGuard(reason)) => commands::guard::reject_arguments(reason),
         Err(error) => usage_error(&error),
     };
     terminal::print_notes();

@@ -111,3 +111,16 @@ fn a_half_repaired_store_is_held_until_it_is_completed_or_reverted() {
     run_printed_command(&store, &assert_held(&store, "--max-loss 1000"), &[]);
     assert_accepted(&store, "--max-loss 1000");
 }
+
+#[test]
+fn a_half_repaired_store_is_held_even_if_it_cannot_be_analysed() {
+    let mut store = queue_gap();
+    store.options.clear();
+    let mark = store.store.join(MARK);
+    for flags in ["--broker nonsense", "--conf absent.conf"] {
+        assert_eq!(guard(&store, flags).0, STARTED);
+        fs::write(&mark, "undo.zip\n0\n").unwrap();
+        assert_eq!(guard(&store, flags).0, HELD);
+        fs::remove_file(&mark).unwrap();
+    }
+}

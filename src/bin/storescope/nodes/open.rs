@@ -42,9 +42,7 @@ pub fn arguments(path: &Path, options: &[String]) -> Result<Args, String> {
         .chain([before_path.into(), path.into()]);
     match args::parse(words.collect())? {
         ParseResult::Call(args) => Ok(*args),
-        ParseResult::Text(text)
-        | ParseResult::Usage(text)
-        | ParseResult::UnusableForGuard(text) => Err(text),
+        ParseResult::Text(text) | ParseResult::Usage(text) => Err(text),
     }
 }
 
@@ -59,7 +57,9 @@ pub fn is_settings_file(path: &Path) -> bool {
 fn head_of(path: &Path) -> Result<Option<Vec<u8>>, String> {
     let read = || -> io::Result<Vec<u8>> {
         let mut head = Vec::new();
-        File::open(path)?.take(1024).read_to_end(&mut head)?;
+        File::open(path)?
+            .take(NodeSummary::HEAD_BYTES)
+            .read_to_end(&mut head)?;
         Ok(head)
     };
     path.is_file()

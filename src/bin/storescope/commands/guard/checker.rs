@@ -44,12 +44,6 @@ pub fn run(args: &Args) -> ! {
     process::exit(0)
 }
 
-/// Reports why the arguments could not be used, such as an unreadable settings file.
-pub fn reject_arguments(reason: String) -> ! {
-    send(&Report::Failure(reason));
-    process::exit(0)
-}
-
 pub(super) fn send(report: &Report) {
     let mut output = io::stdout().lock();
     let written = serde_json::to_writer(&mut output, report).map_err(io::Error::from);
@@ -60,7 +54,17 @@ pub(super) fn send(report: &Report) {
 
 fn check(mut args: Args) -> Result<Round, String> {
     let language = args.language;
-    let doubts = target::complete(&mut args)?;
+    let completed = target::complete(&mut args);
+    let doubts = args
+        .guard
+        .version_error
+        .take()
+        .map_or(completed, Err)
+        .inspect_err(|_| {
+            // The hold needs no analysis, but completing the repair would.
+            args.guard.repair_folder = None;
+            settle_interrupted_repair(&args, &args.paths);
+        })?;
     let has_doubts = !doubts.is_empty();
     doubts.into_iter().for_each(|it| send(&Report::Doubt(it)));
     let paths = paths_of(&args).join(", ");

@@ -22,8 +22,6 @@ mod replica_check;
 mod saved;
 mod target;
 
-pub use checker::reject_arguments;
-
 use crate::args::Args;
 use crate::flags;
 use crate::guard_options::GuardOptions;
