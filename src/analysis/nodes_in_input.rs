@@ -2,65 +2,101 @@
 
 use super::{Analysis, ClusterNode};
 use crate::broker::RecoveryOptions;
-use crate::cluster::peer::{InProcess, Peer, Result, Saved, as_peers};
+use crate::cluster::peer::{InProcess, Result, Saved, as_peers};
 use crate::cluster::summary::NodeSummary;
 use crate::cluster::{compare_peers, unread};
-use crate::contents::replicas::ReplicaComparison;
+use crate::contents::replicas::{ReplicaComparison, SUMMARY_ENDING};
 use crate::contents::rows::Explanation;
 use crate::facts;
+use crate::input::OpenedStore;
 use crate::model::{Fact, Progress};
-use crate::store::{Store, read_at_most};
+use crate::store::{ReadAt, Store, read_at_most};
+use std::rc::Rc;
 
-/// A summary file names its format within this many bytes.
-const HEAD_BYTES: u64 = 1024;
 /// A summary file is one of the given files, or is in a given folder.
 const MAX_DEPTH: usize = 2;
 
 /// Compares the stores and the summaries among `files`, with each node's own problems.
-pub(crate) fn compare_stores(
+pub(crate) fn compare_nodes_in(
     files: Store,
     options: &RecoveryOptions,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<ReplicaComparison> {
-    let mut summaries = summaries_in(&files)?;
+    let mut analyses = Analysis::nodes_from_files(files.clone(), options, progress);
+    let mut summaries = files_named_as_summaries(&files);
+    if analyses.is_empty() {
+        let analysis = Analysis::from_files(files.clone(), options, progress).map_err(|why| {
+            Explanation::new(
+                "failed",
+                facts! { node = Fact::path(files.name()), why = why.to_string() },
+            )
+        })?;
+        summaries = summary_files(&files, analysis.opened());
+        if !analysis.opened().stores.is_empty() {
+            analyses.push((analysis.store().name().to_owned(), analysis));
+        }
+    }
+    let mut saved = summaries
+        .iter()
+        .map(read_summary)
+        .collect::<Result<Vec<_>>>()?;
+    if let ([only], []) = (&saved[..], &analyses[..]) {
+        return Err(Explanation::new(
+            "one-summary",
+            facts! { path = Fact::path(&only.name) },
+        ));
+    }
     let mut stores = Vec::new();
-    for (name, analysis) in Analysis::nodes_from_files(files, options, progress) {
+    for (name, analysis) in analyses {
         let mut node = ClusterNode::new(&name, analysis, progress)?;
         stores.push(InProcess::new(&name, move |request| {
             node.answer(request, &mut drop)
         }));
     }
     let mut peers = as_peers(&mut stores);
-    peers.extend(as_peers(&mut summaries));
+    peers.extend(as_peers(&mut saved));
     compare_peers(&mut peers)
 }
 
-/// Compares the summaries among `files`, if there are any.
-pub(crate) fn compare_summaries(files: &Store) -> Result<Option<ReplicaComparison>> {
-    match summaries_in(files)?.as_mut_slice() {
-        [] => Ok(None),
-        [only] => Err(Explanation::new(
-            "one-summary",
-            facts! { path = Fact::path(only.name()) },
-        )),
-        summaries => compare_peers(&mut as_peers(summaries)).map(Some),
+type NamedFile = (String, Rc<dyn ReadAt>);
+
+/// Returns the summary files in an input. Beside a store they are known by their names, because a
+/// look into each of its files would be slow.
+pub(crate) fn summary_files(input: &Store, opened: &OpenedStore) -> Vec<NamedFile> {
+    if !opened.stores.is_empty() || opened.capsule.is_some() {
+        return files_named_as_summaries(input);
     }
+    // An unreadable file is kept, so that the comparison reports it and does not leave a node out.
+    let heads = named_files(&opened.store)
+        .filter(|(name, _)| name.split('/').count() <= MAX_DEPTH)
+        .map(|named| (read_at_most(&*named.1, 0, NodeSummary::HEAD_BYTES), named));
+    let is_other = |head: &Vec<u8>| !NodeSummary::is_start_of_file(head);
+    let found: Vec<_> = heads
+        .filter(|(head, _)| !head.as_ref().is_ok_and(is_other))
+        .collect();
+    if found.iter().all(|(head, _)| head.is_err()) {
+        return Vec::new();
+    }
+    found.into_iter().map(|(_, named)| named).collect()
 }
 
-fn summaries_in(files: &Store) -> Result<Vec<Saved>> {
-    let mut summaries = Vec::new();
-    for (path, file) in files.files() {
-        let name = path.as_str();
-        let read =
-            |length| read_at_most(&**file, 0, length).map_err(|error| unread(error.in_file(name)));
-        if name.split('/').count() <= MAX_DEPTH && NodeSummary::is_start_of_file(&read(HEAD_BYTES)?)
-        {
-            let summary = NodeSummary::from_json(name, &read(file.size())?)?;
-            summaries.push(Saved {
-                name: name.to_owned(),
-                summary,
-            });
-        }
-    }
-    Ok(summaries)
+fn named_files(input: &Store) -> impl Iterator<Item = NamedFile> {
+    input
+        .files()
+        .map(|(path, file)| (path.to_string(), file.clone()))
+}
+
+fn files_named_as_summaries(input: &Store) -> Vec<NamedFile> {
+    named_files(input)
+        .filter(|(name, _)| name.ends_with(SUMMARY_ENDING))
+        .collect()
+}
+
+fn read_summary((name, file): &NamedFile) -> Result<Saved> {
+    let bytes =
+        read_at_most(&**file, 0, file.size()).map_err(|error| unread(error.in_file(name)))?;
+    Ok(Saved {
+        name: name.clone(),
+        summary: NodeSummary::from_json(name, &bytes)?,
+    })
 }

@@ -3,8 +3,6 @@
 use super::{Answer, OutcomeChunk, Question};
 use crate::broker::{BrokerConf, RecoveryOptions};
 use crate::contents::loss_map::LossMap;
-use crate::contents::replicas::ReplicaComparison;
-use crate::contents::rows::Explanation;
 use crate::course::lesson::Lesson;
 use crate::model::result::losses::LossCount;
 use crate::model::result::preview::StartupPreview;
@@ -186,9 +184,9 @@ pub struct StoreSummary {
     /// The explanation of the broker's logs, if the input has logs but no store.
     #[serde(default)]
     pub explained_log: Option<crate::server_log::explain::LogExplanation>,
-    /// The comparison of the nodes, if the input has their summary files but no store.
+    /// The paths of the nodes' summary files in the input.
     #[serde(default)]
-    pub cluster: Option<Result<Box<ReplicaComparison>, Explanation>>,
+    pub node_summaries: Vec<String>,
 }
 
 /// What the page shows about an opened capsule (a saved analysis).

@@ -17,7 +17,7 @@ mod error;
 mod session;
 mod verify;
 
-use crate::analysis::nodes_in_input::{compare_stores, compare_summaries};
+use crate::analysis::nodes_in_input::{compare_nodes_in, summary_files};
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::course::simulation::simulate_figure;
 use crate::input::OpenedStore;
@@ -318,7 +318,7 @@ impl<H: WorkerHost> RequestHandler<H> {
             at: asked.at.or(Some(self.host.now_ms())),
             ..RecoveryOptions::default()
         };
-        let comparison = compare_stores(self.input_files()?, &options, progress);
+        let comparison = compare_nodes_in(self.input_files()?, &options, progress);
         Ok(Answer::Replicas(comparison.map(Box::new)))
     }
 
@@ -376,12 +376,13 @@ impl<H: WorkerHost> RequestHandler<H> {
             }
             OpenPurpose::Query => Box::new(|_| {}),
         };
+        let files = self.input_files()?;
         let (mut opened, cache) =
-            input::SUPPORTED.open_with_read_cache(self.input_files()?, options, &mut *progress)?;
+            input::SUPPORTED.open_with_read_cache(files.clone(), options, &mut *progress)?;
         let (edited, loss_baseline) = apply_edits(&opened.store, options)?;
         let input = std::mem::replace(&mut opened.store, edited);
         opened.findings.extend(edit_findings(options));
-        self.send(&Response::Opened(Box::new(store_summary(&opened))));
+        self.send(&Response::Opened(Box::new(store_summary(&files, &opened))));
         let mut analysis = Analysis::new(opened, options, AssessmentScope::default());
         if let Some(baseline) = loss_baseline {
             analysis = analysis.with_unedited_store(baseline);
@@ -552,14 +553,12 @@ fn is_export(question: &Question) -> bool {
     )
 }
 
-fn store_summary(opened: &OpenedStore) -> StoreSummary {
+fn store_summary(input: &Store, opened: &OpenedStore) -> StoreSummary {
     let directories = opened.store.directories.iter();
     let directories = Vec::from_iter(directories.map(|(path, _)| path.name()));
-    let without_store =
-        Some(&opened.store).filter(|_| opened.stores.is_empty() && opened.capsule.is_none());
-    let cluster = without_store.and_then(|files| compare_summaries(files).transpose());
+    let summaries = summary_files(input, opened).into_iter();
     StoreSummary {
-        cluster: cluster.map(|comparison| comparison.map(Box::new)),
+        node_summaries: summaries.map(|(name, _)| name).collect(),
         name: match directories.is_empty() {
             true => opened.store.name().to_owned(),
             false => directories.join(", "),

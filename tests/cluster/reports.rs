@@ -62,3 +62,13 @@ fn a_report_is_written_into_no_node() {
     cluster.expect("report -o n3/data/report.html", 3);
     assert!(!cluster.path("n3/data/report.html").exists());
 }
+
+#[test]
+fn the_report_of_a_folder_covers_its_nodes_unless_one_is_chosen() {
+    let mut cluster = Cluster::unpack("kafka-all-short");
+    cluster.nodes = vec![".".to_owned()];
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("report.md").display().to_string();
+    assert!(report(&cluster, &file, "").contains("saves 512 records"));
+    assert!(!report(&cluster, &file, " --store n1/data").contains("node-3"));
+}

@@ -376,11 +376,14 @@ The names behind the aliases are written to case.names.json. The exit status is 
         name: "open",
         about: "Serve the page on this machine, for one store or several nodes",
         paths: "[PATH]...",
-        options: &[flags::PORT, flags::READER],
+        options: &[flags::PORT, flags::RSH, flags::REMOTE_PROGRAM, flags::TIMEOUT, flags::READER],
         details: "\
 Examples:
   storescope open /data/store
-  storescope open",
+  storescope open k1:/data k2:/data k3:/data
+  storescope open
+
+Several nodes are named as for `replicas`.",
     },
 ];
 

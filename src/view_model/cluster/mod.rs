@@ -8,8 +8,11 @@
 //! | [`words`] | The headline, the problems, the steps and the notes. |
 //! | [`advice`] | The same as a paragraph, and as JSON. |
 //! | [`summary`] | The same for the Result screen and the report. |
+//! | `nodes` | The nodes that the page offers. |
 
 pub mod advice;
 pub(crate) mod node_report;
+#[doc(hidden)]
+pub mod nodes;
 pub mod summary;
 pub mod words;

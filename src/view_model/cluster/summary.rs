@@ -2,7 +2,7 @@
 //! steps with titles.
 
 use super::advice::{ReplicaAdvice, advice_in};
-use super::words::{ClusterWords, NODE_PLACEHOLDER, invocation_for};
+use super::words::{ClusterWords, invocation_for_copies};
 use crate::advice::ClusterDiagnosis;
 use crate::advice::replicas::{ClusterCause, ClusterProblem, Need};
 use crate::contents::replicas::ReplicaComparison;
@@ -16,7 +16,6 @@ use crate::view_model::summary::{CostLabels, DescribedStep, Invocation, ListedCa
 pub struct ClusterSummary {
     pub advice: ReplicaAdvice,
     pub causes: Vec<ListedCause>,
-    /// Their commands have a placeholder for each node, because the files were copies.
     pub steps: Vec<DescribedStep>,
     pub notes: Vec<Sentence>,
     /// The main cause, the worst harm and the remedy.
@@ -24,15 +23,20 @@ pub struct ClusterSummary {
 }
 
 impl ClusterSummary {
+    /// Describes nodes whose files were copies, so its commands have a placeholder for each.
     pub fn new(comparison: &ReplicaComparison, language: Language) -> Self {
+        Self::with_commands(comparison, language, &invocation_for_copies(comparison))
+    }
+
+    pub fn with_commands(
+        comparison: &ReplicaComparison,
+        language: Language,
+        invocation: &Invocation,
+    ) -> Self {
         let words = ClusterWords {
             diagnosis: &ClusterDiagnosis::new(comparison),
             language,
-            invocation: &Invocation {
-                paths: vec![NODE_PLACEHOLDER.to_owned(); comparison.nodes.len()],
-                is_archived: true,
-                ..invocation_for(comparison)
-            },
+            invocation,
             is_repaired: false,
         };
         let problems = words.diagnosis.problems.iter().zip(words.causes());

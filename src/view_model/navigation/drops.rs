@@ -4,13 +4,21 @@
 //! Only names are known at this point, so the decision is a default. The page always offers the
 //! other action too.
 
+use crate::contents::replicas::SUMMARY_ENDING;
 use crate::server_log::PASTED_FILE;
 use std::collections::HashSet;
 
 /// The folders of a store that users drop one at a time.
 const PART_FOLDERS: [&str; 4] = ["commitlog", "consumequeue", "index", "config"];
 const ARCHIVE_ENDINGS: [&str; 6] = [".zip", ".tar", ".gz", ".tgz", ".xz", ".zst"];
-const SETTINGS_ENDINGS: [&str; 2] = [".conf", ".properties"];
+/// The files that are given beside a store.
+const COMPANION_ENDINGS: [&str; 3] = [".conf", ".properties", SUMMARY_ENDING];
+/// The files of which a store has one, so that a second one belongs to another store.
+const UNIQUE_FILES: [&str; 3] = [
+    "checkpoint",
+    "meta.properties",
+    "recovery-point-offset-checkpoint",
+];
 
 /// What a drop does to the open store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -32,6 +40,16 @@ impl Listing<'_> {
     fn prefix(&self) -> String {
         self.folder
             .map_or_else(String::new, |folder| format!("{folder}/"))
+    }
+
+    fn has_file(&self, name: &str) -> bool {
+        self.files
+            .iter()
+            .any(|path| path.rsplit('/').next() == Some(name))
+    }
+
+    fn has_only(&self, endings: &[&str]) -> bool {
+        self.files.iter().all(|path| has_ending(path, endings))
     }
 
     fn has_archive(&self) -> bool {
@@ -64,14 +82,15 @@ fn is_number(name: &str) -> bool {
 }
 
 /// Returns what a drop most likely means. Parts of a store are added, and another store replaces
-/// the open one. Nothing can be put into an archive, so only settings are added to one. A pasted
-/// log is kept as evidence.
+/// the open one. Nothing can be put into an archive, so only settings and summaries are added to
+/// one. A pasted log is kept as evidence.
 pub fn default_action(open: Listing<'_>, dropped: Listing<'_>) -> DropAction {
-    let is_settings = || {
-        let mut files = dropped.files.iter();
-        files.all(|path| has_ending(path, &SETTINGS_ENDINGS))
-    };
-    let replaces = dropped.is_store() || open.has_archive() && !is_settings();
+    let repeats_file = UNIQUE_FILES
+        .iter()
+        .any(|name| open.has_file(name) && dropped.has_file(name));
+    let replaces = dropped.is_store()
+        || repeats_file
+        || open.has_archive() && !dropped.has_only(&COMPANION_ENDINGS);
     if replaces && open.files != [PASTED_FILE] {
         DropAction::Replace
     } else {
@@ -184,6 +203,22 @@ mod tests {
         ] {
             let action = default_action(listing("", &open), listing(folder, &paths(files)));
             assert_eq!(action, expected, "{folder} {files}");
+        }
+    }
+
+    #[test]
+    fn the_items_of_a_second_store_replace_those_of_the_first() {
+        for items in [
+            "abort,checkpoint,commitlog/000,config/topics.json",
+            "meta.properties,orders-0/000.log",
+        ] {
+            let items = paths(items);
+            for folder in ["", "store"] {
+                assert_eq!(
+                    default_action(listing(folder, &items), listing("", &items)),
+                    DropAction::Replace
+                );
+            }
         }
     }
 

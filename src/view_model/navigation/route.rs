@@ -156,6 +156,8 @@ pub struct Route {
     pub course: Option<CourseRoute>,
     /// The requested release and settings, and the selected store if the input has several.
     pub asked: RecoveryOptions,
+    /// The chosen node of a cluster, unless that is a folder of the input.
+    pub node: Option<String>,
     pub view: View,
     /// The selected step. `None` shows the final state, and explains the decisive step.
     pub step: Option<u32>,
@@ -224,6 +226,7 @@ impl Route {
         Self {
             source: self.source.clone(),
             asked: options,
+            node: self.node.clone(),
             view: self.view,
             filters: if is_same_store {
                 self.filters.clone()
@@ -363,6 +366,7 @@ impl Route {
             CAPSULE => self.source = Some(StoreSource::Capsule(value.to_owned())),
             DESIGNS => self.designs = Some(FaultScenario::from_id(value).unwrap_or_default()),
             FOLDER => options.store = Some(value.to_owned()),
+            NODE => self.node = Some(value.to_owned()),
             RELEASE => options.release = Some(value.to_owned()),
             STARTUP_TIME => options.at = value.parse().ok(),
             REPLICAS => options.replicas = value.parse().ok().filter(|copies| *copies > 0),
@@ -400,6 +404,7 @@ impl Route {
             fragment.add(&key, &value);
         }
         fragment.add_recovery_options(&self.asked);
+        fragment.add_optional(NODE, self.node.as_ref());
         fragment.add_list(UNDONE, &self.undone);
         if self.view != View::default() {
             fragment.add(VIEW, self.view.id());
@@ -477,6 +482,7 @@ const STORE: &str = "store";
 const CAPSULE: &str = "capsule";
 const DESIGNS: &str = "designs";
 const FOLDER: &str = "folder";
+const NODE: &str = "node";
 const RELEASE: &str = "release";
 const SETTING: &str = "set.";
 /// The URL parameter that lists the settings which come from the broker's settings file.

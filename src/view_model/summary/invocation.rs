@@ -12,7 +12,7 @@ const OTHER_NODES: &str = "HOST:PATH...";
 const OPTIONS_OF_ALL_NODES: [&str; 3] = ["--broker", "--at", "--disk-usage"];
 
 /// How a command names the store. By default it has the placeholder `STORE`, and no options.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Invocation {
     pub paths: Vec<String>,
     /// The stores of other nodes, from which a repair copies.

@@ -2,7 +2,7 @@
 
 pub mod capsule;
 pub mod check;
-mod cluster_screen;
+pub mod cluster_screen;
 pub mod compare;
 pub mod dump;
 pub mod explain;

@@ -46,23 +46,26 @@ pub fn with_comparison(
 }
 
 fn open_node(args: &Args, address: &Address) -> Result<Box<dyn Peer>, String> {
-    let Address { name, host, path } = address;
-    if host.is_some() {
-        return Ok(Box::new(
-            Link::connect(args, address).map_err(|why| explain(args, &why))?,
-        ));
+    if let Some(node) = node_elsewhere(args, address)? {
+        return Ok(node);
     }
-    if let Some(summary) = open::saved_summary(args, path)? {
-        return Ok(Box::new(Saved {
-            name: name.clone(),
-            summary,
-        }));
-    }
-    let mut own = open::arguments(path, &open::shared_options(args))?;
-    in_process(args, name, input::open_for_command(&mut own)?)
+    let mut own = open::arguments(&address.path, &open::shared_options(args))?;
+    in_process(args, &address.name, input::open_for_command(&mut own)?)
 }
 
-fn find_nodes(args: &Args) -> Result<Vec<Box<dyn Peer>>, String> {
+/// Opens a node on another host, or a summary file. Returns `None` for a store on this host.
+pub fn node_elsewhere(args: &Args, address: &Address) -> Result<Option<Box<dyn Peer>>, String> {
+    if address.host.is_some() {
+        let link = Link::connect(args, address).map_err(|why| explain(args, &why))?;
+        return Ok(Some(Box::new(link)));
+    }
+    let name = address.name.clone();
+    let summary = open::saved_summary(args, &address.path)?;
+    Ok(summary.map(|summary| Box::new(Saved { name, summary }) as Box<dyn Peer>))
+}
+
+/// Opens the nodes whose stores are all below the first path.
+pub fn find_nodes(args: &Args) -> Result<Vec<Box<dyn Peer>>, String> {
     let files = input::list_files(slice::from_ref(&args.path))?;
     let options = args.startup_options();
     let nodes =

@@ -1,17 +1,19 @@
 //! The `report` command writes an incident report as HTML, Markdown, JSON or SVG.
 
-use super::replicas::with_comparison;
+use super::replicas::{compare, find_nodes, with_comparison};
 use crate::args::Args;
 use crate::clock::now_ms;
 use crate::exit::{fail, usage_error};
 use crate::input::{note_ignored_input, report_unreadable};
 use crate::output_file::OutputFile;
+use crate::paths::is_stream;
 use crate::progress::with_read_progress;
-use crate::terminal::{EXIT_FAILED, print_error};
+use crate::terminal::{EXIT_FAILED, print_error, queue_note};
 use std::path::Path;
 use std::process::ExitCode;
 use storescope::Analysis;
 use storescope::advice::Status;
+use storescope::contents::replicas::ReplicaComparison;
 use storescope::evidence::Evidence;
 use storescope::model::Outcome;
 use storescope::report::{self, Format, ReportOptions};
@@ -33,8 +35,28 @@ pub fn run(args: &Args, mut analysis: Analysis) -> ExitCode {
         } else {
             analysis.with_diagnosis(&outcome, |diagnosed| diagnosed.diagnosis.status().code())
         };
-        files.write(evidence, report::report, status)
+        match nodes_in_folder(args, &analysis, files.options.format) {
+            Some(nodes) => {
+                queue_note("the report covers all nodes, unless --store chooses one");
+                let status = status.max(Status::of_replicas(&nodes).code());
+                files.write(nodes, report::cluster_report, status)
+            }
+            None => files.write(evidence, report::report, status),
+        }
     })
+}
+
+/// Compares the stores below the path, if they are replicas and none is chosen. JSON always
+/// describes one store there, because programs rely on its members.
+fn nodes_in_folder(args: &Args, analysis: &Analysis, format: Format) -> Option<ReplicaComparison> {
+    let is_one_store = analysis.opened().stores.len() < 2 || args.options.store.is_some();
+    if is_one_store || format == Format::Json || is_stream(&args.path) {
+        return None;
+    }
+    let compared = find_nodes(args)
+        .and_then(|nodes| (nodes.len() > 1).then(|| compare(args, nodes)).transpose());
+    let comparison = compared.inspect_err(|why| queue_note(why)).ok()??;
+    (!comparison.is_unconfirmed).then_some(comparison)
 }
 
 /// Writes one report for all nodes that the arguments name.

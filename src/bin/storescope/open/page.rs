@@ -1,8 +1,10 @@
 //! Extracts the page's files from the single-file build (`build/site/standalone.rs`), which embeds
 //! each of them as gzip in base64.
 
+use super::nodes::ServedNodes;
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
+use serde_json::Value;
 use std::collections::BTreeMap;
 
 /// The URL prefix under which the unmodified `boot.js` and `worker.js` are served. Their usual URLs
@@ -26,22 +28,31 @@ pub struct StaticFile<'p> {
 }
 
 impl PageFiles {
-    /// Prepares the page's files for serving. `nodes` names the served stores, which the page opens
-    /// as if the user had dropped them onto it.
-    pub fn new(html: &'static str, nodes: &[String]) -> Self {
-        let nodes = serde_json::Value::from(nodes);
-        Self {
+    /// Prepares the page's files for serving. The page opens the served stores as if the user had
+    /// dropped them onto it.
+    pub fn new(html: &'static str, served: &ServedNodes) -> serde_json::Result<Self> {
+        let nodes: Value = served.stores.iter().map(|store| &*store.name).collect();
+        // As a string, because JavaScript would round large numbers.
+        let cluster = Value::from(
+            served
+                .cluster
+                .as_ref()
+                .map(serde_json::to_string)
+                .transpose()?,
+        );
+        Ok(Self {
             html,
             parts: parse_embedded_files(html).collect(),
             boot: format!(
                 "self[\"storescope-private\"] = true;\nself[\"storescope-nodes\"] = {nodes}.map((name) => new File([], name));\n\
+                 self[\"storescope-cluster\"] = {cluster};\n\
                  await import(\"./{ORIGINAL_PREFIX}boot.js\");\n"
             ),
             worker: format!(
                 "const NODES = {nodes};\nconst ORIGINAL = \"./{ORIGINAL_PREFIX}worker.js\";\n{}",
                 include_str!("worker.js")
             ),
-        }
+        })
     }
 
     /// Returns the file for a URL path. The empty name stands for `index.html`.

@@ -1,8 +1,9 @@
 //! The HTTP server of `open`. It listens only on loopback, requires the token in every URL, and
 //! rejects requests from other origins.
 
+use super::nodes::ServedStore;
 use super::page::{PageFiles, StaticFile};
-use super::worker_process::{HOST_SETTINGS_VARIABLE, HostSettings};
+use super::worker_process::HOST_SETTINGS_VARIABLE;
 use axum::Router;
 use axum::body::{Body, Bytes};
 use axum::extract::ws::{Message, WebSocket, WebSocketUpgrade};
@@ -33,27 +34,17 @@ pub fn bind_loopback(port: u16) -> io::Result<TcpListener> {
 
 struct ServerState {
     page: PageFiles,
-    /// The paths of each node's store.
-    nodes: Vec<Vec<PathBuf>>,
-    /// The [`HOST_SETTINGS_VARIABLE`] of the first node, to which the options apply.
-    host_settings: String,
+    stores: Vec<ServedStore>,
 }
 
-/// Serves the page and its WebSockets below `/{token}/` until the process ends. `nodes` holds the
-/// paths of each store. `host` applies to the first node.
+/// Serves the page and its WebSockets below `/{token}/` until the process ends.
 pub fn serve(
     listener: TcpListener,
     token: &str,
     page: PageFiles,
-    nodes: Vec<Vec<PathBuf>>,
-    host: &HostSettings,
+    stores: Vec<ServedStore>,
 ) -> io::Result<()> {
-    let host_settings = serde_json::to_string(host)?;
-    let state = Arc::new(ServerState {
-        page,
-        nodes,
-        host_settings,
-    });
+    let state = Arc::new(ServerState { page, stores });
     let app = router(token, state);
     listener.set_nonblocking(true)?;
     let runtime = tokio::runtime::Builder::new_current_thread()
@@ -171,19 +162,14 @@ async fn upgrade_worker_socket(
     UrlPath(node): UrlPath<usize>,
     socket: WebSocketUpgrade,
 ) -> Response {
-    let Some(store) = served.nodes.get(node).cloned() else {
+    if node >= served.stores.len() {
         return StatusCode::NOT_FOUND.into_response();
-    };
+    }
     socket
         .max_message_size(MAX_MESSAGE_BYTES)
         .max_frame_size(MAX_MESSAGE_BYTES)
         .on_upgrade(async move |socket| {
-            let host_settings = if node == 0 {
-                &served.host_settings
-            } else {
-                "{}"
-            };
-            if let Err(error) = relay_to_worker_process(socket, &store, host_settings).await {
+            if let Err(error) = relay_to_worker_process(socket, &served.stores[node]).await {
                 crate::terminal::print_error(&format!("a worker process failed: {error}"));
             }
         })
@@ -215,12 +201,12 @@ async fn send_pings(socket: &Mutex<impl Sink<Message> + Unpin>, interval: Durati
     }
 }
 
-/// Starts a child that answers requests about the store at `paths`. It is killed on drop.
-fn spawn_worker_process(paths: &[PathBuf], host_settings: &str) -> io::Result<Child> {
+/// Starts a child that answers requests about `store`. It is killed on drop.
+fn spawn_worker_process(store: &ServedStore) -> io::Result<Child> {
     Command::new(own_executable())
         .args(["open", "--reader", "--"])
-        .args(paths)
-        .env(HOST_SETTINGS_VARIABLE, host_settings)
+        .args(&store.paths)
+        .env(HOST_SETTINGS_VARIABLE, serde_json::to_string(&store.host)?)
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
         .kill_on_drop(true)
@@ -229,12 +215,8 @@ fn spawn_worker_process(paths: &[PathBuf], host_settings: &str) -> io::Result<Ch
 
 /// Relays frames between a worker's WebSocket and a new child process. When either side ends, so
 /// does the other.
-async fn relay_to_worker_process(
-    socket: WebSocket,
-    paths: &[PathBuf],
-    host_settings: &str,
-) -> io::Result<()> {
-    let mut process = spawn_worker_process(paths, host_settings)?;
+async fn relay_to_worker_process(socket: WebSocket, store: &ServedStore) -> io::Result<()> {
+    let mut process = spawn_worker_process(store)?;
     let (Some(mut requests), Some(mut responses)) = (process.stdin.take(), process.stdout.take())
     else {
         unreachable!("the child was spawned with both pipes");

@@ -1,21 +1,23 @@
-//! The application. [`App`] holds the state and talks to the workers, and the views render what
-//! `storescope::view_model` computes.
+//! The application. [`App`] passes each event to the [`Router`], the [`Loader`] or its dispatcher
+//! of queries. The views render what `storescope::view_model` computes.
 //!
 //! Workers read the files. Nothing here may run for long, so that the page stays responsive.
 
+mod cluster;
 mod crash_reason;
-mod drops;
 mod history;
 mod input;
 mod loading;
 mod outbox;
+mod outcome_json;
 mod pending;
 mod query;
+mod query_dispatcher;
 mod query_sender;
+mod routing;
 mod state;
 mod takeover;
 mod views;
-mod worker_events;
 mod worker_link;
 mod workers;
 
@@ -23,35 +25,34 @@ use crate::landing::drag_drop::{self, DropEvent, DroppedOrPickedFiles};
 use crate::landing::preferences::Theme;
 use crate::landing::samples::Sample;
 use crate::landing::{self, RootProps, load_language_or_english, preferences, samples};
+use cluster::Cluster;
 use gloo::events::EventListener;
-use gloo::timers::callback::Timeout;
 use input::{FolderWalkProgress, InputFiles};
+use loading::Loader;
+use outcome_json::fetch_outcome_json;
 use pending::PendingWork;
-use query_sender::{
-    ComparisonWorkerCommand, ComparisonWorkerEvent, ComparisonWorkerHandle, QuerySender,
-    QueryWithReplyCallback,
-};
-use state::{FailureCause, LoadJob, LoadStage, LoadedStore, PartialOutcome, PtrEqRc, Screen};
-use std::cell::{Cell, RefCell};
-use std::collections::BTreeMap;
+use query_sender::{ComparisonWorkerCommand, ComparisonWorkerHandle, QueryWithReplyCallback};
+use routing::Router;
+use state::{FailureCause, LoadStage, LoadedStore, PtrEqRc, Screen};
 use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
+use storescope::contents::replicas::ReplicaComparison;
+use storescope::contents::rows::Explanation;
 use storescope::language::Language;
 use storescope::model::result::preview::StartupPreview;
-use storescope::protocol::{Answer, StoreSummary};
+use storescope::view_model::cluster::nodes::NodePlace;
 use storescope::view_model::navigation::drops::DropAction;
 use storescope::view_model::navigation::route::{Navigation, Route, StoreSource, View};
 use views::course::CourseView;
 use views::lab::designs::BrokerDesignComparisonView;
 use views::shell::inventory::FileActions;
 use views::shell::landing_example::LandingPageRecoveryDemo;
+use views::shell::nodes_screen::NodesScreen;
 use views::shell::workbench::{Dialog, OpenStoreScreen};
 use views::shell::{explained_log, header, no_store, progress};
 use views::widgets::failure;
-use wasm_bindgen::prelude::*;
-use worker_link::{WorkerConnection, WorkerEvent};
-use workers::{WorkerRole, Workers};
-use yew::platform::pinned::oneshot;
+use worker_link::WorkerEvent;
+use workers::WorkerRole;
 use yew::prelude::*;
 
 /// Mounts the application in the `#app` element.
@@ -72,8 +73,6 @@ pub enum AppMsg {
     /// Opens the sample with this id.
     OpenSample(String),
     OpenExample,
-    /// Opens one of several stores in the input.
-    OpenStore(Option<String>),
     /// Recovers the same store with another release, or with the detected release for `None`.
     OpenRelease(Option<String>),
     Navigate(Navigation),
@@ -93,6 +92,10 @@ pub enum AppMsg {
     Render,
     Samples(Vec<Sample>),
     Worker(WorkerRole, WorkerEvent),
+    NodesCompared(
+        PtrEqRc<Cluster>,
+        Result<Box<ReplicaComparison>, Explanation>,
+    ),
     SendQuery(QueryWithReplyCallback),
     /// The query with this id has been running long enough for its progress to be shown.
     QuerySlow(u32),
@@ -104,75 +107,22 @@ pub enum AppMsg {
     DismissError,
     /// The user navigated with the browser's history or address bar.
     HistoryChanged(Route),
-    /// Writes the current route to the address bar.
-    UpdateAddressBar,
 }
 
-/// The root component, which owns the workers, the route and the open store.
+/// The root component.
 struct App {
+    router: Router,
+    loader: Loader,
     language: Language,
     theme: Theme,
-    screen: Screen,
-    load: Option<LoadJob>,
-    /// The input files that the workers have.
-    files: Rc<InputFiles>,
-    /// The input that was open before the drop that is being read.
-    input_before_drop: Option<drops::EarlierInput>,
-    latest_drop: Option<drops::LatestDrop>,
-    summary: Option<StoreSummary>,
     /// `None` until the list of samples has been fetched.
     samples: Option<Vec<Sample>>,
-    /// The recovered sample that the landing page shows as an example.
-    example: Option<PtrEqRc<LoadedStore>>,
-    /// The recovery of the store that the workers have open.
-    current: Option<PtrEqRc<LoadedStore>>,
-    /// The progress of checking that the files' unused space holds only zeros, as (checked, total)
-    /// bytes. Until that check ends, the result is provisional.
-    verification_progress: Option<(u64, u64)>,
-    /// True if file space that was assumed to hold only zeros turned out to hold data. The worker's
-    /// next outcome then replaces the shown one.
-    awaits_revised_outcome: bool,
-    /// The recovery of the unmodified store, while an edited copy is open.
-    unmodified: Option<PtrEqRc<LoadedStore>>,
-    /// Earlier inputs and the stores that `storescope open` serves, by name, so that links and the
-    /// back button can return to them.
-    inputs_by_name: BTreeMap<String, Rc<InputFiles>>,
-    /// The unanswered queries, by id.
-    pending_queries: BTreeMap<u32, worker_events::PendingQuery>,
-    /// The error of a failed query, until the user dismisses it.
-    query_error: Option<FailureCause>,
-    /// A counter that is part of the views' Yew key. Incrementing it recreates the views, so that
-    /// they repeat their queries.
-    view_generation: u32,
-    /// The receiver of the comparison worker's next reply.
-    on_comparison_reply: Option<Callback<ComparisonWorkerEvent<Answer>>>,
-    workers: Workers,
-    /// The worker that computes a preview from a large folder's listing, while the browser is still
-    /// opening the files.
-    preview_worker: Option<WorkerConnection>,
-    is_dragging: bool,
-    last_load_token: u32,
-    route: Route,
-    /// The timer that delays the update of the address bar. Browsers rate-limit history changes,
-    /// and dragging a slider causes many.
-    address_bar_timer: Option<Timeout>,
-    _listeners: Vec<EventListener>,
-    /// The timer that shows the progress of a slow load, or renders the result of a finished one.
-    render_timer: Option<Timeout>,
-    partial_outcome: Rc<RefCell<PartialOutcome>>,
-    /// Sends queries that do not come from a view.
-    queries: QuerySender,
-    /// True if the user cancelled a slow query and thereby terminated the worker that recovered the
-    /// open store.
-    is_cancelled: bool,
     /// The open dialog. The root component holds it, because the header opens dialogs and a sibling
     /// component renders them.
     dialog: Option<Dialog>,
+    is_dragging: bool,
+    _listeners: Vec<EventListener>,
 }
-
-/// The delay before the progress screen appears. For a shorter load, the screen would only flash.
-const PROGRESS_DELAY_MS: u32 = 300;
-const ADDRESS_BAR_DELAY_MS: u32 = 250;
 
 impl Component for App {
     type Message = AppMsg;
@@ -181,90 +131,69 @@ impl Component for App {
     /// Starts fetching the samples, and opens the initial store if there is one.
     fn create(ctx: &Context<Self>) -> Self {
         let link = ctx.link();
-        let partial_outcome = Rc::default();
-        let workers = Workers::new(worker_events::worker_event_callback(
-            ctx,
-            Rc::clone(&partial_outcome),
-        ));
-        let route = history::current_route();
+        let router = Router::from_address_bar();
         link.send_future(async {
             let _work = PendingWork::begin();
             // The page works without samples, so a failed fetch leaves the list empty.
             AppMsg::Samples(samples::fetch_sample_list().await.unwrap_or_default())
         });
-        let served_stores: Vec<InputFiles> = input::stores_served_by_cli().collect();
-        if let Some(source) = initial_store(&route, &served_stores) {
-            link.send_message(AppMsg::Open(source, route.asked.clone()));
+        let served = input::inputs_served_by_cli();
+        if let Some(source) = initial_store(router.route(), &served) {
+            link.send_message(AppMsg::Open(source, router.route().asked.clone()));
         }
         Self {
+            router,
+            loader: Loader::new(link, served),
             language: ctx.props().language,
             theme: Theme::current(),
-            screen: Screen::Landing,
-            load: None,
-            files: Rc::default(),
-            input_before_drop: None,
-            latest_drop: None,
-            summary: None,
             samples: None,
-            example: None,
-            current: None,
-            verification_progress: None,
-            awaits_revised_outcome: false,
-            unmodified: None,
-            inputs_by_name: served_stores
-                .into_iter()
-                .map(|files| (files.names.name.clone(), files.into()))
-                .collect(),
-            pending_queries: BTreeMap::new(),
-            query_error: None,
-            view_generation: 0,
-            on_comparison_reply: None,
-            workers,
-            preview_worker: None,
-            is_dragging: false,
-            last_load_token: 0,
-            route,
-            address_bar_timer: None,
-            _listeners: Self::listen_to_window(ctx),
-            render_timer: None,
-            partial_outcome,
-            queries: QuerySender(link.callback(AppMsg::SendQuery)),
-            is_cancelled: false,
             dialog: None,
+            is_dragging: false,
+            _listeners: Self::listen_to_window(ctx),
         }
     }
 
     /// Applies a message, and returns true if the page must be rendered again.
     fn update(&mut self, ctx: &Context<Self>, msg: AppMsg) -> bool {
+        let Self { loader, router, .. } = self;
         match msg {
             AppMsg::Dragged(DropEvent::Over) if self.is_dragging => return false,
             AppMsg::Dragged(DropEvent::Over) => self.is_dragging = true,
             AppMsg::Dragged(DropEvent::Left) => self.is_dragging = false,
             AppMsg::Dragged(DropEvent::Dropped(entries)) | AppMsg::FilesPicked(entries) => {
                 self.is_dragging = false;
-                self.load_dropped_files(ctx, entries, None);
+                loader.load_dropped_files(entries, None);
             }
-            AppMsg::AddFiles(entries) => {
-                self.load_dropped_files(ctx, entries, Some(DropAction::Add))
+            AppMsg::AddFiles(entries) => loader.load_dropped_files(entries, Some(DropAction::Add)),
+            AppMsg::ReverseDrop => loader.reverse_latest_drop(router),
+            AppMsg::Open(source, options) => loader.open_store_source(router, source, options),
+            AppMsg::OpenSample(id) => return self.open_sample(&id),
+            AppMsg::OpenExample => {
+                if let Some(example) = loader.example.clone() {
+                    loader.open_store_source(
+                        router,
+                        example.source.clone(),
+                        example.options.clone(),
+                    );
+                }
             }
-            AppMsg::ReverseDrop => self.reverse_latest_drop(ctx),
-            AppMsg::Open(source, options) => self.open_store_source(ctx, source, options),
-            AppMsg::OpenSample(id) => return self.open_sample(ctx, &id),
-            AppMsg::OpenExample => self.open_example(ctx),
-            AppMsg::OpenStore(folder) => return self.switch_store(ctx, folder),
-            AppMsg::OpenRelease(release) => return self.switch_release(ctx, release),
-            AppMsg::Navigate(navigation) => return self.navigate(ctx, navigation),
-            AppMsg::HistoryChanged(route) => self.apply_route(ctx, route),
-            AppMsg::UpdateAddressBar => {
-                self.update_address_bar();
-                return false;
+            AppMsg::OpenRelease(release) => return self.switch_release(release),
+            AppMsg::Navigate(navigation) => return self.navigate(navigation),
+            AppMsg::HistoryChanged(route) => {
+                let old = router.follow(route);
+                loader.follow_route(router, &old);
             }
             // Cancelling a load returns to the previous screen, if that is the landing page or the
             // workers still hold the previous store.
-            AppMsg::Cancel if self.workers.has_outcome() || self.screen == Screen::Landing => {
-                self.return_to_previous_screen();
+            AppMsg::Cancel
+                if loader.queries.workers.has_outcome() || loader.screen == Screen::Landing =>
+            {
+                loader.return_to_previous_screen();
             }
-            AppMsg::Cancel | AppMsg::StartOver => self.start_over(ctx),
+            AppMsg::Cancel | AppMsg::StartOver => {
+                loader.show_landing_page();
+                self.navigate_to(Route::default());
+            }
             AppMsg::SetLanguage(language) => {
                 ctx.link().send_future(async move {
                     let _work = PendingWork::begin();
@@ -281,37 +210,45 @@ impl Component for App {
             }
             AppMsg::SetDialog(dialog) => self.dialog = dialog,
             AppMsg::WalkProgress(token, progress) => {
-                return self.set_load_stage(token, LoadStage::Walking(progress));
+                return loader.set_load_stage(token, LoadStage::Walking(progress));
             }
-            AppMsg::Listed(token, files) => self.start_listing_preview(ctx, token, &files),
-            AppMsg::PreviewReady(token, preview) => self.on_listing_preview(token, preview),
+            AppMsg::Listed(token, files) => loader.start_listing_preview(router, token, &files),
+            AppMsg::PreviewReady(token, preview) => loader.on_listing_preview(token, preview),
             AppMsg::FilesReady(token, files) => {
-                let files = files.map(|files| self.apply_drop(token, files));
-                self.on_files_ready(token, files);
+                let files = files.map(|files| loader.apply_drop(router, token, files));
+                loader.on_files_ready(router, token, files);
             }
-            AppMsg::LoadSlow(token) => return self.show_load_progress(token),
-            AppMsg::Samples(samples) => {
-                self.samples = Some(samples);
-                self.load_landing_example(ctx);
+            AppMsg::LoadSlow(token) => return loader.show_load_progress(token),
+            AppMsg::Samples(samples) => loader.load_landing_example(self.samples.insert(samples)),
+            // The view that waits for the comparison worker renders itself.
+            AppMsg::Worker(WorkerRole::Compare, event) => {
+                loader.queries.on_comparison_event(event, self.language);
+                return false;
             }
-            AppMsg::Worker(role, event) => return self.on_worker_event(ctx, role, event),
+            AppMsg::Worker(role, event) => return loader.on_worker_event(router, role, event),
+            AppMsg::NodesCompared(cluster, reply) => loader.on_nodes_compared(&cluster, reply),
             // The state has already changed, and only the render was deferred.
             AppMsg::Render => {}
             AppMsg::SendQuery(query) => {
-                self.send_query(ctx, query);
-                return self.query_error.is_some();
+                loader.queries.send(query, loader.is_input_shown());
+                return loader.queries.error.is_some();
             }
-            AppMsg::QuerySlow(id) => return self.mark_query_slow(id),
+            AppMsg::QuerySlow(id) => {
+                loader.queries.mark_slow(id);
+                return loader.visible_slow_query(router).is_some();
+            }
             AppMsg::Compare(command) => {
-                self.send_comparison_worker_command(command);
+                loader
+                    .queries
+                    .command_comparison(command, loader.current.is_some());
                 return false;
             }
             AppMsg::RetryQueries => {
-                self.query_error = None;
-                self.view_generation = self.view_generation.wrapping_add(1);
+                loader.queries.error = None;
+                loader.repeat_queries();
             }
-            AppMsg::CancelQueries => self.cancel_queries_and_leave_view(ctx),
-            AppMsg::DismissError => self.query_error = None,
+            AppMsg::CancelQueries => self.cancel_queries_and_leave_view(),
+            AppMsg::DismissError => loader.queries.error = None,
         }
         true
     }
@@ -320,20 +257,28 @@ impl Component for App {
     fn view(&self, ctx: &Context<Self>) -> Html {
         let link = ctx.link();
         let language = self.language;
-        let loaded = match &self.screen {
-            Screen::Recovery(loaded) => Some(loaded),
+        let loaded = match &self.loader.screen {
+            Screen::Recovery(loaded) if !self.shows_node_without_store() => Some(loaded),
             _ => None,
         };
-        let class = classes!("app", loaded.is_some().then_some("app-recovery"));
-        let is_busy = self.load.as_ref().is_some_and(|load| !load.is_example);
+        let cluster = self.shown_cluster();
+        let class = classes!(
+            "app",
+            (loaded.is_some() || cluster.is_some()).then_some("app-recovery")
+        );
+        let is_busy = self
+            .loader
+            .load
+            .as_ref()
+            .is_some_and(|load| !load.is_example);
         html! {
             <div {class} aria-busy={is_busy.to_string()}>
-                { header::render_header(loaded, &self.route, self.theme, language, link) }
+                { header::render_header(loaded, cluster, self.router.route(), self.theme, language, link) }
                 { views::widgets::legend::render_pattern_defs() }
                 { self.view_screen(ctx) }
-                if let Some(error) = &self.query_error {
+                if let Some(error) = &self.loader.queries.error {
                     { failure::render_query_error(error, language, link) }
-                } else if let Some(slow_query) = self.visible_slow_query() {
+                } else if let Some(slow_query) = self.loader.visible_slow_query(&self.router) {
                     { progress::render_query_progress(slow_query.progress, language, link) }
                 }
                 if self.is_dragging { { landing::render_drop_overlay(language) } }
@@ -342,7 +287,7 @@ impl Component for App {
     }
 
     fn rendered(&mut self, _: &Context<Self>, _: bool) {
-        let has_something_to_show = match (&self.screen, &self.load) {
+        let has_something_to_show = match (&self.loader.screen, &self.loader.load) {
             (Screen::Landing, Some(load)) if !load.is_example => load.shows_progress,
             (Screen::Landing, _) => self.samples.is_some(),
             _ => true,
@@ -369,111 +314,63 @@ impl App {
         listeners
     }
 
-    fn cancel_load(&mut self) {
-        self.cancel_recovery();
-        self.load = None;
-    }
-
-    /// Cancels the load, and reopens the store that it had closed.
-    fn return_to_previous_screen(&mut self) {
-        self.cancel_load();
-        if let Screen::Recovery(loaded) = &self.screen {
-            self.current = Some(loaded.clone());
-            self.unmodified
-                .take_if(|unmodified| !loaded.is_edited_copy_of(unmodified));
-        }
-    }
-
-    /// Cancels any load and returns to the landing page.
-    fn start_over(&mut self, ctx: &Context<Self>) {
-        self.cancel_load();
-        self.screen = Screen::Landing;
-        self.navigate_to(ctx, Route::default());
-    }
-
-    /// Shows the progress of the load with this token. Returns false if that load has ended, or is
-    /// the landing page's example.
-    fn show_load_progress(&mut self, token: u32) -> bool {
-        match &mut self.load {
-            Some(load) if load.token == token && !load.is_example => {
-                load.shows_progress = true;
-                true
-            }
-            _ => false,
-        }
-    }
-
     /// Navigates to a sample. Returns true if the route changed.
-    fn open_sample(&mut self, ctx: &Context<Self>, id: &str) -> bool {
+    fn open_sample(&mut self, id: &str) -> bool {
         let Some(sample) = self.samples.iter().flatten().find(|sample| sample.id == id) else {
             return false;
         };
-        self.navigate_to(ctx, Route::parse(&sample.url_fragment()))
-    }
-
-    fn open_example(&mut self, ctx: &Context<Self>) {
-        if let Some(example) = &self.example {
-            self.open_store_source(ctx, example.source.clone(), example.options.clone());
-        }
-    }
-
-    /// Navigates to another store of the same input. Returns true if the route changed.
-    fn switch_store(&mut self, ctx: &Context<Self>, store: Option<String>) -> bool {
-        // Only Result shows all nodes together.
-        let view = if store.is_some() {
-            self.route.view
-        } else {
-            View::Result
-        };
-        let options = RecoveryOptions {
-            store,
-            edits: Vec::new(),
-            ..self.route.asked.clone()
-        };
-        self.navigate_to(ctx, self.route.with_options(options).in_view(view))
+        self.navigate_to(Route::parse(&sample.url_fragment()))
     }
 
     /// Navigates to the same store with another release. Returns true if the route changed.
-    fn switch_release(&mut self, ctx: &Context<Self>, release: Option<String>) -> bool {
+    fn switch_release(&mut self, release: Option<String>) -> bool {
         let options = RecoveryOptions {
             release,
-            ..self.route.asked.clone()
+            ..self.router.route().asked.clone()
         };
-        self.navigate_to(ctx, self.route.with_options(options))
+        self.navigate_to(self.router.route().with_options(options))
     }
 
     /// Cancels the slow queries, and leaves the view that was waiting for the reply, because it
     /// would send its query again.
-    fn cancel_queries_and_leave_view(&mut self, ctx: &Context<Self>) {
-        self.cancel_slow_queries();
-        self.is_cancelled = !self.workers.is_running(WorkerRole::Recover);
-        let view = match self.route.view {
-            View::Recovery => View::Recovery,
-            _ => View::Result,
-        };
-        self.navigate_to(
-            ctx,
-            Route {
-                view,
-                ..self.route.clone()
-            },
-        );
-        self.view_generation = self.view_generation.wrapping_add(1);
+    fn cancel_queries_and_leave_view(&mut self) {
+        self.loader.cancel_queries();
+        if self.router.route().view != View::Recovery {
+            self.navigate_to(self.router.route().in_view(View::Result));
+        }
+    }
+
+    /// Navigates to a route as a new history entry. Returns true if the route changed.
+    fn navigate_to(&mut self, route: Route) -> bool {
+        self.navigate(Navigation::To(Box::new(route)))
+    }
+
+    /// Navigates within the application. Returns true if the route changed.
+    fn navigate(&mut self, navigation: Navigation) -> bool {
+        let is_new_history_entry = matches!(navigation, Navigation::To(_));
+        let next = self.router.route().navigate(navigation);
+        if next == *self.router.route() {
+            return false;
+        }
+        if is_new_history_entry {
+            let old = self.router.push(next);
+            self.loader.follow_route(&mut self.router, &old);
+        } else {
+            self.router.replace_soon(next);
+        }
+        true
     }
 
     /// Renders the progress of a slow load, or else the current screen.
     fn view_screen(&self, ctx: &Context<Self>) -> Html {
         let link = ctx.link();
         let language = self.language;
-        if let Some(load) = self.load.as_ref().filter(|load| load.shows_progress) {
+        if let Some(load) = self.loader.load.as_ref().filter(|load| load.shows_progress) {
             return progress::render_load_progress(load, language, link);
         }
-        match &self.screen {
+        match &self.loader.screen {
             Screen::Landing => self.view_landing_screen(ctx),
             Screen::NoStore(input) => {
-                if let Some(Ok(comparison)) = &input.summary.cluster {
-                    return views::result::cluster::render_summaries(comparison, language);
-                }
                 let samples = self.samples.as_deref().unwrap_or_default();
                 if let Some(screen) =
                     explained_log::render_log_screen(input, samples, language, link)
@@ -483,8 +380,28 @@ impl App {
                 no_store::render_no_store_screen(input, &self.file_actions(ctx), language, link)
             }
             Screen::Failed(failure) => failure::render_failure_screen(failure, language, link),
-            Screen::Recovery(loaded) => self.view_open_store(loaded, ctx),
+            Screen::Recovery(loaded) if !self.shows_node_without_store() => {
+                self.view_open_store(loaded, ctx)
+            }
+            Screen::Recovery(_) | Screen::Nodes => html! {
+                if let Some(cluster) = self.shown_cluster() {
+                    <NodesScreen cluster={cluster.clone()} route={self.router.route().clone()} {language}
+                        queries={self.loader.queries.sender()} on_navigate={link.callback(AppMsg::Navigate)} />
+                }
+            },
         }
+    }
+
+    fn shown_cluster(&self) -> Option<&PtrEqRc<Cluster>> {
+        let is_shown = matches!(self.loader.screen, Screen::Recovery(_) | Screen::Nodes);
+        self.loader.cluster.as_ref().filter(|_| is_shown)
+    }
+
+    fn shows_node_without_store(&self) -> bool {
+        let node = self
+            .shown_cluster()
+            .and_then(|cluster| cluster.shown_node(self.router.route()));
+        node.is_some_and(|node| node.place == NodePlace::Elsewhere)
     }
 
     /// Renders the landing page, or the course or the comparison of designs if the route names one.
@@ -493,25 +410,25 @@ impl App {
         let language = self.language;
         let on_sample = link.callback(AppMsg::OpenSample);
         let samples = self.samples.as_deref().unwrap_or_default();
-        if let Some(route) = self.route.course.clone() {
+        if let Some(route) = self.router.route().course.clone() {
             let on_navigate = link.callback(AppMsg::Navigate);
             return html! {
                 <CourseView {route} {language} samples={samples.to_vec()} {on_navigate} {on_sample} />
             };
         }
-        if let Some(scene) = self.route.designs {
-            let step = self.route.step;
+        if let Some(scene) = self.router.route().designs {
+            let step = self.router.route().step;
             let on_navigate = link.callback(AppMsg::Navigate);
             return html! {
                 <BrokerDesignComparisonView key={scene.id()} {scene} {step} {language}
                     {on_navigate} />
             };
         }
-        let awaited_store = match &self.route.source {
+        let awaited_store = match &self.router.route().source {
             Some(StoreSource::Own(name)) => Some(name.as_str()),
             _ => None,
         };
-        let example = self.example.clone().map(|loaded| {
+        let example = self.loader.example.clone().map(|loaded| {
             let on_open = link.callback(|()| AppMsg::OpenExample);
             html! { <LandingPageRecoveryDemo {loaded} {language} {on_open} /> }
         });
@@ -529,18 +446,19 @@ impl App {
         let link = ctx.link();
         let view = yew::props!(views::ViewProps {
             loaded: loaded.clone(),
-            unmodified: self.unmodified.clone(),
+            unmodified: self.loader.unmodified.clone(),
             language: self.language,
-            route: self.route.clone(),
-            queries: QuerySender(link.callback(AppMsg::SendQuery)),
+            route: self.router.route().clone(),
+            queries: self.loader.queries.sender(),
+            cluster: self.loader.cluster.clone(),
             comparison_worker: ComparisonWorkerHandle(link.callback(AppMsg::Compare)),
             on_navigate: link.callback(AppMsg::Navigate),
             course: self.course_place(&loaded.source),
         });
         html! {
-            <OpenStoreScreen key={format!("{}.{}", loaded.token, self.view_generation)} {view}
-                files={self.file_actions(ctx)} verification_progress={self.verification_progress}
-                is_cancelled={self.is_cancelled} dialog={self.dialog}
+            <OpenStoreScreen key={format!("{}.{}", loaded.token, self.loader.queries.view_generation)} {view}
+                files={self.file_actions(ctx)} verification_progress={self.loader.verification_progress}
+                is_cancelled={self.loader.queries.is_cancelled} dialog={self.dialog}
                 set_dialog={link.callback(AppMsg::SetDialog)} />
         }
     }
@@ -556,101 +474,12 @@ impl App {
     }
 
     fn file_actions(&self, ctx: &Context<Self>) -> FileActions {
-        let can_add = self.earlier_input(None).is_some();
+        let can_add = self.loader.earlier_input(None).is_some();
         FileActions {
             add: can_add.then(|| ctx.link().callback(AppMsg::AddFiles)),
-            latest_drop: self.latest_drop.as_ref().map(|latest| latest.action),
+            latest_drop: self.loader.latest_drop.as_ref().map(|latest| latest.action),
             reverse: ctx.link().callback(|()| AppMsg::ReverseDrop),
         }
-    }
-
-    /// Navigates to a route as a new history entry. Returns true if the route changed.
-    fn navigate_to(&mut self, ctx: &Context<Self>, route: Route) -> bool {
-        self.navigate(ctx, Navigation::To(Box::new(route)))
-    }
-
-    /// Navigates within the application and updates the address bar. Returns true if the route
-    /// changed.
-    fn navigate(&mut self, ctx: &Context<Self>, navigation: Navigation) -> bool {
-        let is_new_history_entry = matches!(navigation, Navigation::To(_));
-        let next = self.route.navigate(navigation);
-        if next == self.route {
-            return false;
-        }
-        if !is_new_history_entry {
-            self.route = next;
-            let link = ctx.link().clone();
-            self.address_bar_timer = Some(Timeout::new(ADDRESS_BAR_DELAY_MS, move || {
-                link.send_message(AppMsg::UpdateAddressBar)
-            }));
-            return true;
-        }
-        if self.address_bar_timer.is_some() {
-            self.update_address_bar();
-        }
-        history::push_history_entry(&next);
-        self.apply_route(ctx, next);
-        true
-    }
-
-    /// Makes `route` the current route, and opens its store if the source or the options changed.
-    fn apply_route(&mut self, ctx: &Context<Self>, route: Route) {
-        self.address_bar_timer = None;
-        let old = std::mem::replace(&mut self.route, route);
-        if old.source == self.route.source && old.asked == self.route.asked {
-            // The course also replaces the screen of a drop that failed.
-            if self.route.course.is_some() && self.route.source.is_none() {
-                self.screen = Screen::Landing;
-            }
-            return;
-        }
-        match self.route.source.clone() {
-            Some(source) => self.open_store_source(ctx, source, self.route.asked.clone()),
-            None => {
-                self.cancel_load();
-                self.screen = Screen::Landing;
-            }
-        }
-        // The start page would otherwise appear until the store has loaded.
-        if let Some(load) = self.load.as_mut().filter(|_| old.course.is_some()) {
-            load.shows_progress = true;
-        }
-    }
-
-    fn update_address_bar(&mut self) {
-        self.address_bar_timer = None;
-        history::replace_history_entry(&self.route);
-    }
-}
-
-/// Fetches the outcome's JSON as the command line prints it. It can be a gigabyte long, so it is
-/// built on demand. Returns `None` if the worker ends or another outcome arrives first.
-async fn fetch_outcome_json(queries: QuerySender) -> Option<String> {
-    let (sender, receiver) = oneshot::channel();
-    let sender = Cell::new(Some(sender));
-    queries.send(query::ExportJson, move |json| {
-        if let Some(sender) = sender.take() {
-            // Sending fails only if the caller has stopped waiting.
-            let _ = sender.send(json);
-        }
-    });
-    receiver.await.ok()
-}
-
-/// Defines `window.storescope`, which gives tests and the browser console the outcome's JSON and
-/// the worker's memory use.
-fn expose_outcome_to_js(queries: QuerySender, memory: f64) {
-    let get_json = Closure::<dyn Fn() -> js_sys::Promise>::new(move || {
-        let json = fetch_outcome_json(queries.clone());
-        wasm_bindgen_futures::future_to_promise(async { Ok(json.await.into()) })
-    });
-    let object = js_sys::Object::new();
-    let set = js_sys::Reflect::set(&object, &"outcomeJson".into(), &get_json.into_js_value());
-    let bytes = Closure::<dyn Fn() -> f64>::new(move || memory);
-    let _ = js_sys::Reflect::set(&object, &"wasmBytes".into(), &bytes.into_js_value());
-    if set.is_ok() {
-        // The application does not depend on this property, so a failure is ignored.
-        let _ = js_sys::Reflect::set(&js_sys::global(), &"storescope".into(), &object);
     }
 }
 

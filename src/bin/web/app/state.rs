@@ -30,6 +30,8 @@ pub enum Screen {
     Landing,
     /// The input is empty or contains no store.
     NoStore(Rc<InputWithoutStore>),
+    /// The input has only the summaries of several nodes.
+    Nodes,
     Failed(Rc<LoadFailure>),
     Recovery(PtrEqRc<LoadedStore>),
 }

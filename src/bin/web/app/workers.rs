@@ -49,6 +49,8 @@ pub struct Workers {
     recover: Option<WorkerConnection>,
     inspect: Option<WorkerConnection>,
     compare: Option<WorkerConnection>,
+    /// The input that the workers have.
+    files: Rc<InputFiles>,
     /// The latest recovery of the open files. The other workers receive it with their first query.
     loaded: Option<PtrEqRc<LoadedStore>>,
     zero_tails: Option<Rc<TrailingZeroOffsets>>,
@@ -65,6 +67,7 @@ impl Workers {
             recover: None,
             inspect: None,
             compare: None,
+            files: Rc::default(),
             loaded: None,
             zero_tails: None,
             busy: false,
@@ -93,6 +96,7 @@ impl Workers {
     /// Sends a new store to the recovery and inspection workers.
     pub fn open_store(&mut self, files: &Rc<InputFiles>) -> Result<(), String> {
         self.cancel_recovery();
+        self.files = files.clone();
         self.loaded = None;
         self.zero_tails = None;
         for role in [WorkerRole::Recover, WorkerRole::Inspect] {
@@ -158,21 +162,24 @@ impl Workers {
     }
 
     /// Starts a worker that is not running, and sends it the files of the open store.
-    pub fn restart_if_needed(
-        &mut self,
-        role: WorkerRole,
-        files: &Rc<InputFiles>,
-    ) -> Result<(), String> {
-        let Some(loaded) = self.loaded.clone().filter(|_| !self.is_running(role)) else {
+    fn restart_if_needed(&mut self, role: WorkerRole) -> Result<(), String> {
+        if self.is_running(role) {
             return Ok(());
-        };
-        self.get_or_start(role)?.open_store(files);
-        match role {
+        }
+        let files = self.files.clone();
+        self.get_or_start(role)?.open_store(&files);
+        match (role, &self.loaded) {
             // The recovered state of the files was lost with the old worker, so the new worker
             // repeats the recovery before it answers.
-            WorkerRole::Recover => self.recover(loaded.options_with_startup_time(), false),
-            WorkerRole::Inspect | WorkerRole::Compare => Ok(()),
+            (WorkerRole::Recover, Some(loaded)) => {
+                self.recover(loaded.options_with_startup_time(), false)
+            }
+            _ => Ok(()),
         }
+    }
+
+    pub fn files(&self) -> &Rc<InputFiles> {
+        &self.files
     }
 
     /// Returns true if the worker is running.
@@ -186,6 +193,7 @@ impl Workers {
 
     /// Sends a query and returns the id that its reply will carry.
     pub fn send_query(&mut self, role: WorkerRole, question: Question) -> Result<u32, String> {
+        self.restart_if_needed(role)?;
         if let Some(loaded) = self.loaded.clone().filter(|_| role != WorkerRole::Recover) {
             self.get_or_start(role)?
                 .send_outcome(&loaded, &loaded.options, question.needs());

@@ -2,7 +2,8 @@
 
 use crate::salvage::start_page;
 use crate::stores;
-use e2e::{Browser, Result, TempDir, command_line};
+use crate::texts::has_text;
+use e2e::{Browser, Page, Result, TempDir, command_line};
 use std::path::Path;
 use std::process::Command;
 
@@ -43,27 +44,107 @@ fn result_the_timeline_and_the_report_agree_on_a_cluster() -> Result<()> {
     browser.click("[data-section='timeline']")?;
     browser.wait_for_element("#happened")?;
     assert_eq!(browser.text("#verdict")?, headline);
+
+    browser.fill("#stores", "n3/data")?;
+    browser.wait_for_hash("folder=n3")?;
+    browser.wait_until_idle()?;
+    assert_eq!(browser.text("#verdict")?, headline);
+    browser.show("result")?;
+    assert!(browser.text("#one-node")?.contains("n3"));
+    assert_eq!(browser.text("#verdict")?, headline);
+    assert!(browser.text("#fix .commands")?.contains("--all-nodes"));
     assert_eq!(browser.console_errors()?, Vec::<String>::new());
     Ok(())
 }
 
-#[test]
-fn summary_files_open_like_their_nodes() -> Result<()> {
-    let nodes = stores::recorded("cluster", "kafka-all-short")?;
-    let summaries = TempDir::new("summaries", |_| {})?;
-    for node in ["n1", "n2", "n3"] {
+/// Replaces the folders of `names` with their summary files.
+fn summarise(nodes: &TempDir, names: &[&str]) -> Result<()> {
+    for folder in names.iter().map(|name| nodes.0.join(name)) {
         let mut command = Command::new(command_line()?);
-        command.arg("summary").arg(nodes.0.join(node).join("data"));
-        let output = command.arg("-o").arg(summaries.0.join(node)).output()?;
+        command.arg("summary").arg(folder.join("data"));
+        let output = command
+            .arg("-o")
+            .arg(folder.with_extension("summary"))
+            .output()?;
         assert!(output.status.success(), "{output:?}");
+        std::fs::remove_dir_all(folder)?;
     }
-    let browser = open(&summaries.0)?;
+    Ok(())
+}
+
+fn assert_way_to_node(browser: &Browser, node: &str) -> Result<()> {
     assert_eq!(browser.data("#advice", "action")?, "repair");
+    assert_eq!(browser.count("#replicas [data-store]")?, 3);
+    browser.click(&format!("#replicas [data-store='{node}']"))?;
+    let hint = browser.text("#node-elsewhere")?;
     assert!(
-        browser
-            .text("#replicas .result-links")?
-            .contains("storescope open")
+        hint.contains(node) && hint.contains("storescope open"),
+        "{hint}"
     );
+    browser.click("#all-nodes")?;
+    browser.wait_for_element("#replica-map")?;
     assert_eq!(browser.console_errors()?, Vec::<String>::new());
+    Ok(())
+}
+
+fn save_report(browser: &Browser) -> Result<()> {
+    browser.click("#report-save")?;
+    browser.wait_for("the report", |browser| {
+        Ok(has_text(
+            &browser.text("#report-said")?,
+            "report.saved",
+            &[],
+        ))
+    })
+}
+
+#[test]
+fn summary_files_open_like_their_nodes_with_or_without_a_store() -> Result<()> {
+    let nodes = stores::recorded("cluster", "kafka-all-short")?;
+    summarise(&nodes, &["n2", "n3"])?;
+    assert_way_to_node(&open(&nodes.0)?, "n2.summary")?;
+    summarise(&nodes, &["n1"])?;
+    let browser = open(&nodes.0)?;
+    assert_way_to_node(&browser, "n1.summary")?;
+    save_report(&browser)
+}
+
+#[test]
+fn open_compares_nodes_on_other_hosts_and_names_them_in_the_repair() -> Result<()> {
+    let nodes = stores::recorded("cluster", "kafka-all-short")?;
+    Page::shared()?;
+    for first in ["n1:data", "n1/data"] {
+        let mut command = Command::new(command_line()?);
+        command
+            .current_dir(&nodes.0)
+            .args(["open", first, "n2:data", "n3:data"]);
+        command
+            .args([
+                "--rsh",
+                r#"sh -c 'cd {} && exec "$0" "$@"'"#,
+                "--remote-program",
+            ])
+            .arg(command_line()?);
+        let page = Page::served_by(command)?;
+        let browser = Browser::start()?;
+        browser.goto(page.url())?;
+        browser.wait_for_element("#replica-map")?;
+        let repair = browser.text("#fix .commands")?;
+        assert!(
+            [first, "n3:data", "--rsh"]
+                .iter()
+                .all(|word| repair.contains(word)),
+            "{repair}"
+        );
+        assert_way_to_node(&browser, "n2:data")?;
+        if first.contains(':') {
+            save_report(&browser)?;
+        } else {
+            let headline = browser.text("#verdict")?;
+            browser.click("[data-section='timeline']")?;
+            browser.wait_for_element("#happened")?;
+            assert_eq!(browser.text("#verdict")?, headline);
+        }
+    }
     Ok(())
 }

@@ -116,6 +116,8 @@ fn two_nodes_are_compared_and_each_can_be_opened() -> Result<()> {
         let (this, other) = lost.split_once(' ').ok_or("two numbers")?;
         Ok((this.to_owned(), other.to_owned()))
     };
+    browser.wait_for_element("#replicas")?;
+    browser.show("positions")?;
     let (nothing, cut) = lost(&browser)?;
     assert_eq!(nothing, "0");
     assert_ne!(cut, "0");

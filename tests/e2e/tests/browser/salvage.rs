@@ -71,6 +71,9 @@ fn three_dropped_nodes_are_compared_and_each_can_be_analysed() -> Result<()> {
     browser.wait_for_element("#replica-map [data-row='orders-2'] [data-node]")?;
     assert_eq!(browser.count("h1")?, 1);
     browser.click(&format!("#replicas [data-store='{}']", nodes[2].name()))?;
+    browser.wait_for_element("#node-alone")?;
+    assert_eq!(browser.data("#advice", "action")?, "restore");
+    browser.click("#node-alone")?;
     browser.wait_data("#advice", "action", "repair")?;
     browser.click("#all-nodes")?;
     browser.wait_data("#advice", "action", "restore")?;

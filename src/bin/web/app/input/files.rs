@@ -2,6 +2,7 @@
 
 use crate::js;
 use js_sys::{Array, Reflect};
+use storescope::view_model::compare::nodes::SERVED_STORE_SUFFIX;
 use storescope::view_model::navigation::drops::{self, Listing};
 use wasm_bindgen::prelude::*;
 use web_sys::File;
@@ -154,4 +155,26 @@ pub fn stores_served_by_cli() -> impl Iterator<Item = InputFiles> {
         is_served: true,
         ..files_from_picker(&[file.unchecked_into()])
     })
+}
+
+/// Returns the JSON of the nodes that `storescope open` has compared.
+pub fn cluster_served_by_cli() -> Option<String> {
+    js::get_property(&js_sys::global(), "storescope-cluster")?.as_string()
+}
+
+/// Returns the served stores. If all nodes are elsewhere, an empty input stands for them.
+pub fn inputs_served_by_cli() -> Vec<InputFiles> {
+    let mut inputs: Vec<_> = stores_served_by_cli().collect();
+    if inputs.is_empty() && cluster_served_by_cli().is_some() {
+        let names = InputPaths {
+            name: format!("nodes{SERVED_STORE_SUFFIX}"),
+            ..InputPaths::default()
+        };
+        inputs.push(InputFiles {
+            names,
+            is_served: true,
+            ..InputFiles::default()
+        });
+    }
+    inputs
 }

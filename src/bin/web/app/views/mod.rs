@@ -15,6 +15,7 @@ pub mod shell;
 mod timeline;
 pub mod widgets;
 
+use crate::app::cluster::Cluster;
 use crate::app::query::Query;
 use crate::app::query_sender::{ComparisonWorkerHandle, QuerySender};
 use crate::app::state::{LoadedStore, PtrEqRc};
@@ -26,7 +27,6 @@ use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
 use storescope::contents::consumer_offsets::ConsumerOffsets;
 use storescope::contents::replicas::ReplicaComparison;
-use storescope::contents::rows::Explanation;
 use storescope::language::Language;
 use storescope::model::Location;
 use storescope::model::result::plan::Plan;
@@ -55,9 +55,9 @@ pub struct ViewProps {
     pub comparison_worker: ComparisonWorkerHandle,
     #[prop_or_default]
     pub background: BackgroundSimulationQueue,
-    /// The comparison of the nodes while no single one is chosen, once the worker has replied.
+    /// The nodes of the input, unless the advice is for one store alone.
     #[prop_or_default]
-    pub cluster: Option<Result<PtrEqRc<ReplicaComparison>, Explanation>>,
+    pub cluster: Option<PtrEqRc<Cluster>>,
     /// The consumer offsets, once a view has requested them and the worker has replied.
     #[prop_or_default]
     pub consumer_offsets: Option<Result<PtrEqRc<ConsumerOffsets>, String>>,
@@ -85,15 +85,25 @@ pub struct CoursePlace {
 impl ViewProps {
     /// Returns true if the input has several nodes, and the user has not chosen one.
     pub fn shows_all_nodes(&self) -> bool {
-        self.loaded.summary.stores.len() > 1 && self.loaded.options.store.is_none()
+        self.cluster
+            .as_ref()
+            .is_some_and(|cluster| cluster.chosen_node(&self.route).is_none())
     }
 
-    /// Returns the comparison of the nodes, if there is one. Result explains why it has failed.
+    /// Returns the comparison from which the advice comes. A chosen store keeps its own advice if
+    /// nothing shows that the others are its replicas.
     pub fn comparison(&self) -> Option<&PtrEqRc<ReplicaComparison>> {
-        match &self.cluster {
-            Some(Ok(comparison)) => Some(comparison),
+        match &self.cluster.as_ref()?.comparison {
+            Some(Ok(nodes)) if !nodes.is_unconfirmed || self.shows_all_nodes() => Some(nodes),
             _ => None,
         }
+    }
+
+    /// Returns true while the advice waits for the comparison of the nodes.
+    pub fn awaits_comparison(&self) -> bool {
+        self.cluster
+            .as_ref()
+            .is_some_and(|cluster| cluster.comparison.is_none())
     }
 
     /// Returns the step that the route names, if the recovery has it.

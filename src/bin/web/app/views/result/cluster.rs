@@ -5,96 +5,112 @@ use super::super::widgets::width_observer::use_width;
 use super::super::{ViewProps, sentence};
 use super::problems::Problems;
 use super::{assumptions, steps};
+use crate::app::cluster::Cluster;
 use crate::app::state::PtrEqRc;
-use storescope::broker::RecoveryOptions;
 use storescope::contents::replicas::ReplicaComparison;
 use storescope::facts;
 use storescope::language::{Language, keys};
 use storescope::model::result::advice::AdvisedAction;
 use storescope::view_model::cluster::summary::ClusterSummary;
-use storescope::view_model::compare::{nodes, replicas};
+use storescope::view_model::compare::replicas;
 use storescope::view_model::diagram;
+use storescope::view_model::navigation::route::{Navigation, Route};
+use storescope::view_model::summary::Summary;
 use yew::prelude::*;
 
 /// The maximum number of rows in the table. The `storescope replicas` command prints them all.
 const MAX_ROWS: usize = 60;
 
-/// Shows the comparison of the replicas, or the first node if they cannot be compared.
-pub(super) fn render_stores(view: &ViewProps) -> Html {
-    match &view.cluster {
-        Some(Ok(comparison)) => html! {
-            <ClusterResult comparison={comparison.clone()} language={view.language} view={Some(view.clone())} />
-        },
-        Some(Err(error)) => {
-            let why = nodes::explain_why_not_comparable(error, view.language);
-            super::render_store(view, Some(html! { { why } }))
-        }
-        None => html! {
-            <div class="result" id="result">
-                <header class="headline">
-                    <h1 id="verdict">{ view.language.text(keys::REPLICAS_WORKING) }</h1>
-                    <progress aria-labelledby="verdict" />
-                </header>
-            </div>
-        },
+/// Shows all nodes. Returns `None` if one is chosen, or if they cannot be compared.
+pub(super) fn render_all_nodes(view: &ViewProps) -> Option<Html> {
+    if view.awaits_comparison() {
+        return Some(render_progress(view.language));
+    }
+    let props = ClusterProps::of(view).filter(|_| view.shows_all_nodes())?;
+    Some(html! { <ClusterResult ..props /> })
+}
+
+pub fn render_progress(language: Language) -> Html {
+    html! {
+        <div class="result" id="result">
+            <header class="headline">
+                <h1 id="verdict">{ language.text(keys::REPLICAS_WORKING) }</h1>
+                <progress aria-labelledby="verdict" />
+            </header>
+        </div>
     }
 }
 
-/// Shows the comparison of summary files, which have no other screen.
-pub fn render_summaries(comparison: &ReplicaComparison, language: Language) -> Html {
-    let comparison = PtrEqRc::new(comparison.clone());
-    html! { <main class="summaries"><ClusterResult {comparison} {language} /></main> }
-}
-
-/// Says that the result is that of one among several nodes, and leads back to their common verdict.
-pub fn render_node_notice(view: &ViewProps, note: Option<Html>) -> Option<Html> {
-    let name = (view.route.asked.store.as_ref()).or(view.loaded.summary.stores.first())?;
-    view.loaded.summary.stores.get(1)?;
-    let all = view.route.with_options(RecoveryOptions {
-        store: None,
-        ..view.route.asked.clone()
-    });
-    let is_comparable = note.is_none();
-    Some(html! {
-        <div class="notice" id="one-node" role="note">
-            <p>{ note }{ " " }{ view.language.plain(keys::RESULT_ONE_NODE, &facts! { name = name }) }</p>
-            if is_comparable {
-                <button id="all-nodes" class="small" onclick={view.navigate_on_click(all)}>
-                    { view.language.text(keys::RESULT_ALL_NODES) }
-                </button>
-            }
-        </div>
-    })
-}
-
-/// Renders a button for each store of the input, which opens that store.
-fn render_store_buttons(view: &ViewProps) -> Html {
-    let buttons = view.loaded.summary.stores.iter().map(|store| {
-        let options = RecoveryOptions {
-            store: Some(store.clone()),
-            ..view.route.asked.clone()
-        };
-        html! {
-            <button class="small" data-store={store.clone()}
-                    onclick={view.navigate_on_click(view.route.with_options(options))}>
-                { store }
-            </button>
+/// Returns the cluster's headline and steps, which replace those of one node. The costs after that
+/// node's `own` steps then no longer apply.
+pub(super) fn replace_advice(view: &ViewProps, own: Option<&mut Summary>) -> Option<(Html, Html)> {
+    let props = ClusterProps::of(view)?;
+    if let Some(own) = own {
+        let costs = own.causes.iter_mut().map(|cause| &mut cause.costs);
+        for costs in costs.chain(&mut own.other_costs) {
+            costs.after_steps = vec![view.language.text(keys::CLUSTER_COST_SEE_ALL).to_owned()];
         }
+    }
+    let mut summary = props.cluster.describe(&props.comparison, view.language);
+    // The steps' pins would be taken for the numbers of the node's problems.
+    summary.causes.clear();
+    Some((render_headline(&summary), render_steps(&summary, &props)))
+}
+
+fn render_headline(ClusterSummary { advice, .. }: &ClusterSummary) -> Html {
+    html! {
+        <header id="advice" class={format!("headline of-cluster verdict-{}", advice.tone.id())} data-action={advice.action.as_str()}>
+            <h1 id="verdict">{ sentence::render_sentence(&advice.headline) }</h1>
+        </header>
+    }
+}
+
+/// Renders a button for each node, which opens it.
+fn render_node_buttons(props: &ClusterProps) -> Html {
+    let buttons = props.cluster.nodes.iter().map(|node| {
+        let route = node.route_from(&props.route);
+        let onclick = props.on_navigate.reform(move |_| Navigation::To(Box::new(route.clone())));
+        html! { <button class="plain link" data-store={node.name.clone()} {onclick}>{ &node.name }</button> }
     });
-    html! { <p class="result-links">{ view.language.text(keys::REPLICAS_ANALYSE) }{ for buttons }</p> }
+    html! { <p class="result-links">{ props.language.text(keys::REPLICAS_ANALYSE) }{ for buttons }</p> }
 }
 
 #[derive(PartialEq, Properties)]
-struct ClusterProps {
-    comparison: PtrEqRc<ReplicaComparison>,
-    language: Language,
-    /// The open store, unless the nodes are summary files.
+pub struct ClusterProps {
+    pub cluster: PtrEqRc<Cluster>,
+    pub comparison: PtrEqRc<ReplicaComparison>,
+    pub route: Route,
+    pub language: Language,
+    pub on_navigate: Callback<Navigation>,
+    pub copy: Callback<String>,
+    /// The last section of the steps, which leads to the report.
+    pub write_up: Html,
+    /// The menu of versions, if the page can compare the nodes again.
     #[prop_or_default]
-    view: Option<ViewProps>,
+    pub version: Option<Html>,
+}
+
+impl ClusterProps {
+    fn of(view: &ViewProps) -> Option<Self> {
+        let cluster = view.cluster.clone()?;
+        Some(Self {
+            comparison: view.comparison()?.clone(),
+            route: view.route.clone(),
+            language: view.language,
+            on_navigate: view.on_navigate.clone(),
+            copy: view.copy.clone(),
+            write_up: steps::render_way_to_report(view),
+            version: cluster
+                .invocation
+                .is_none()
+                .then(|| assumptions::render_version(view, false)),
+            cluster,
+        })
+    }
 }
 
 #[component]
-fn ClusterResult(props: &ClusterProps) -> Html {
+pub fn ClusterResult(props: &ClusterProps) -> Html {
     let (comparison, language) = (&props.comparison, props.language);
     let selection = use_state(|| None);
     let selected = *selection;
@@ -102,29 +118,19 @@ fn ClusterResult(props: &ClusterProps) -> Html {
     let area = use_node_ref();
     let width = use_width(area.clone());
     let drawing = (width > 0.0).then(|| diagram::replicas::draw(comparison, language, width));
-    let summary = ClusterSummary::new(comparison, language);
+    let summary = props.cluster.describe(comparison, language);
     let advice = &summary.advice;
     let leader = advice
         .leader
         .and_then(|leader| Some(comparison.nodes.get(leader)?.name.clone()));
     let action = advice.action.as_str();
-    let links = props
-        .view
-        .as_ref()
-        .map(render_store_buttons)
-        .unwrap_or_else(|| {
-            let hint = language.sentence(keys::CLUSTER_SUMMARIES, &facts! {});
-            html! { <div class="result-links"><p>{ sentence::render_sentence(&hint) }</p></div> }
-        });
     html! {
         <div class="result" id="replicas" data-action={action} data-leader={leader}>
             <div class="result-main">
-                <header id="advice" class={format!("headline verdict-{}", advice.tone.id())} data-action={action}>
-                    <h1 id="verdict">{ sentence::render_sentence(&advice.headline) }</h1>
-                </header>
+                { render_headline(&summary) }
                 <div class="assumptions">
                     <span class="quiet">{ language.text(keys::ASSUMES_LABEL) }</span>
-                    { props.view.as_ref().map(|view| assumptions::render_version(view, false)) }
+                    { props.version.clone() }
                     <span class="quiet">{ language.text(keys::ASSUMES_NODES) }</span>
                 </div>
                 <Problems causes={summary.causes.clone()} {language} {selected} {on_select} />
@@ -136,15 +142,15 @@ fn ClusterResult(props: &ClusterProps) -> Html {
                     </div>
                 </section>
                 { render_replica_table(comparison, language) }
-                { links }
+                { render_node_buttons(props) }
             </div>
-            { steps::render_panel(language, keys::TO_DO_HEAD, render_steps(&summary, props)) }
+            { render_steps(&summary, props) }
         </div>
     }
 }
 
 fn render_steps(summary: &ClusterSummary, props: &ClusterProps) -> Html {
-    let (language, view) = (props.language, props.view.as_ref());
+    let language = props.language;
     let items = summary.steps.iter().map(|step| {
         let causes = summary.causes.iter().enumerate();
         let own = causes.filter(|(index, _)| summary.causes.len() > 1 && step.problems.contains(index));
@@ -153,11 +159,11 @@ fn render_steps(summary: &ClusterSummary, props: &ClusterProps) -> Html {
             <li>
                 { steps::render_title(step, own.map(|(index, cause)| (index + 1, cause.costs.tone))) }
                 { steps::render_commands(language, &commands) }
-                { view.and_then(|view| steps::render_copy_button(view, &commands)) }
+                { steps::render_copy_button(language, &props.copy, &commands) }
             </li>
         }
     });
-    html! {
+    let content = html! {
         <>
             <ol id="fix">
                 if summary.advice.action != AdvisedAction::Start {
@@ -169,9 +175,10 @@ fn render_steps(summary: &ClusterSummary, props: &ClusterProps) -> Html {
                 { for items }
             </ol>
             { steps::render_conditions(&summary.notes) }
-            { view.map(steps::render_way_to_report) }
+            { props.write_up.clone() }
         </>
-    }
+    };
+    steps::render_panel(language, keys::TO_DO_HEAD, content)
 }
 
 /// Renders the first `MAX_ROWS` rows of the comparison, if it has any, and the number of the rest.

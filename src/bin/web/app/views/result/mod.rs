@@ -26,25 +26,26 @@ use yew::prelude::*;
 /// The component of the Result view. Several nodes get one verdict until the user chooses a node.
 #[component]
 pub fn ResultScreen(view: &ViewProps) -> Html {
-    if view.shows_all_nodes() {
-        cluster::render_stores(view)
-    } else {
-        render_store(view, None)
-    }
+    cluster::render_all_nodes(view).unwrap_or_else(|| render_store(view))
 }
 
-/// Renders the result of the open store. `note` says why the nodes have no common verdict.
-fn render_store(view: &ViewProps, note: Option<Html>) -> Html {
-    let summary = verdict::summary_with_recommendation(view);
+fn render_store(view: &ViewProps) -> Html {
+    let mut summary = verdict::summary_with_recommendation(view);
+    let of_cluster = cluster::replace_advice(view, summary.as_mut());
     let summary = summary.as_ref();
+    let (headline, steps) = of_cluster.unwrap_or_else(|| {
+        (
+            verdict::render_verdict(view, summary),
+            steps::render_steps(view, summary),
+        )
+    });
     let selected = selected_problem(view, summary);
     let pins = summary.map(|it| it.pins.clone()).unwrap_or_default();
     html! {
         <div class="result" id="result">
             <div class="result-main">
                 <div class="result-first">
-                    { cluster::render_node_notice(view, note) }
-                    { verdict::render_verdict(view, summary) }
+                    { headline }
                     { assumptions::render_assumptions(view, summary) }
                     if let Some(summary) = summary {
                         <problems::Problems causes={summary.causes.clone()} other_costs={summary.other_costs.clone()}
@@ -57,7 +58,7 @@ fn render_store(view: &ViewProps, note: Option<Html>) -> Html {
                 <skipped_check::SkippedValidationCard ..view.clone() />
                 { findings::render_findings(&view.loaded.outcome.findings, view.language) }
             </div>
-            { steps::render_steps(view, summary) }
+            { steps }
         </div>
     }
 }

@@ -133,7 +133,7 @@ fn render_each_step(view: &ViewProps, summary: &Summary) -> Html {
                 }
                 { render_commands(view.language, &commands) }
                 <div class="row">
-                    { render_copy_button(view, &commands) }
+                    { render_copy_button(view.language, &view.copy, &commands) }
                     if index == of_plan { { render_plan_button(view, summary) } }
                     { render_list_button(view, step) }
                 </div>
@@ -174,12 +174,16 @@ pub fn render_commands(language: Language, commands: &[&ShellCommand]) -> Option
     })
 }
 
-pub fn render_copy_button(view: &ViewProps, commands: &[impl ToString]) -> Option<Html> {
+pub fn render_copy_button(
+    language: Language,
+    copy: &Callback<String>,
+    commands: &[impl ToString],
+) -> Option<Html> {
     commands.first()?;
     let text = Vec::from_iter(commands.iter().map(ToString::to_string)).join("\n");
-    let onclick = view.copy.reform(move |_: MouseEvent| text.clone());
+    let onclick = copy.reform(move |_: MouseEvent| text.clone());
     Some(
-        html! { <button class="primary copy" {onclick}>{ view.language.text(keys::TO_DO_COPY) }</button> },
+        html! { <button class="primary copy" {onclick}>{ language.text(keys::TO_DO_COPY) }</button> },
     )
 }
 

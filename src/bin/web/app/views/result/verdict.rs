@@ -18,7 +18,7 @@ pub fn summary_with_recommendation(view: &ViewProps) -> Option<Summary> {
     } = view;
     let is_known =
         background.plans.is_some() || background.is_stopped || !recovery_reached_verdict(loaded);
-    if !is_known || !loaded.options.has_no_store_edits() {
+    if !is_known || view.awaits_comparison() || !loaded.options.has_no_store_edits() {
         return None;
     }
     let (outcome, plans) = (&loaded.outcome, view.repair_plans());

@@ -1,11 +1,12 @@
 //! The bar at the top: the store, the sections, the broker version, Export, and the page's own
 //! settings.
 
+use super::node_menu::NodeMenu;
 use super::workbench::Dialog;
+use crate::app::cluster::Cluster;
 use crate::app::state::{LoadedStore, PtrEqRc};
 use crate::app::views::widgets::focus;
 use crate::app::views::widgets::focus::{close_menu, close_menu_on_escape};
-use crate::app::views::widgets::form::{select_value, use_select_value};
 use crate::app::views::widgets::release_picker::ReleasePicker;
 use crate::app::{App, AppMsg};
 use crate::landing::preferences::Theme;
@@ -22,6 +23,7 @@ use yew::prelude::*;
 /// Renders the header. The controls for a store appear only when one is open.
 pub fn render_header(
     loaded: Option<&PtrEqRc<LoadedStore>>,
+    cluster: Option<&PtrEqRc<Cluster>>,
     route: &Route,
     theme: Theme,
     language: Language,
@@ -47,10 +49,12 @@ pub fn render_header(
                 { icons::logo() }
                 <span>{ "storescope" }</span>
             </button>
+            if let Some(cluster) = cluster {
+                <NodeMenu cluster={cluster.clone()} route={route.clone()} {language} on_navigate={link.callback(AppMsg::Navigate)} />
+            }
             if let Some(loaded) = loaded {
                 { render_store_name(loaded, language) }
-                { render_store_selector(loaded, route, language, link) }
-                { render_section_tabs(loaded, route, language, link) }
+                { render_section_tabs(Some(loaded), route, language, link) }
                 if loaded.requested_view_or_fallback(route.view) == View::Recovery {
                     <button class="skip" id="skip-to-tracks" onclick={|_| focus::focus_content()}>
                         { text(keys::TRACKS_SKIP_TO_PICTURE) }
@@ -65,6 +69,11 @@ pub fn render_header(
                     { text(keys::ACTION_OPEN) }
                 </button>
                 { render_menu(loaded, preference_buttons, language, link) }
+            } else if cluster.is_some() {
+                { render_section_tabs(None, route, language, link) }
+                <div class="grow"></div>
+                { preference_buttons }
+                <button id="open-other" onclick={start_over}>{ text(keys::ACTION_OPEN) }</button>
             } else if let Some(course) = &route.course {
                 { render_course_tabs(course, language, link) }
                 <div class="grow"></div>
@@ -107,14 +116,19 @@ fn view_click_handler(route: &Route, view: View, link: &Scope<App>) -> Callback<
 }
 
 fn render_section_tabs(
-    loaded: &LoadedStore,
+    loaded: Option<&PtrEqRc<LoadedStore>>,
     route: &Route,
     language: Language,
     link: &Scope<App>,
 ) -> Html {
-    let current = PageSection::containing(loaded.requested_view_or_fallback(route.view));
+    let current = PageSection::containing(
+        loaded.map_or(route.view, |it| it.requested_view_or_fallback(route.view)),
+    );
     let tab = |section: PageSection| {
-        let view = loaded.available_views_in_section(section).next()?;
+        let view = match loaded {
+            Some(loaded) => loaded.available_views_in_section(section).next()?,
+            None => *section.views().first()?,
+        };
         Some(html! {
             <button data-section={section.id()}
                     aria-current={(current == Some(section)).then_some("page")}
@@ -187,52 +201,5 @@ fn render_menu(
                 <div class="switches">{ preference_buttons }</div>
             </div>
         </details>
-    }
-}
-
-/// Renders the store selector, if the input contains several stores.
-fn render_store_selector(
-    loaded: &LoadedStore,
-    route: &Route,
-    language: Language,
-    link: &Scope<App>,
-) -> Html {
-    let stores = &loaded.summary.stores;
-    if stores.len() < 2 {
-        return html! {};
-    }
-    let shows_all = loaded.options.store.is_none()
-        && loaded.requested_view_or_fallback(route.view) == View::Result;
-    let chosen = (loaded.options.store.as_ref().or(stores.first())).filter(|_| !shows_all);
-    html! {
-        <StoreSelector stores={stores.clone()} chosen={chosen.cloned()} {language}
-            on_choose={link.callback(AppMsg::OpenStore)} />
-    }
-}
-
-#[derive(PartialEq, Properties)]
-struct StoreSelectorProps {
-    stores: Vec<String>,
-    /// `None` while the page shows all stores together.
-    chosen: Option<String>,
-    language: Language,
-    on_choose: Callback<Option<String>>,
-}
-
-#[component]
-fn StoreSelector(props: &StoreSelectorProps) -> Html {
-    /// No folder has this name.
-    const ALL: &str = "/";
-    let (stores, language) = (&props.stores, props.language);
-    let node = use_select_value(props.chosen.as_deref().unwrap_or(ALL).to_owned());
-    let onchange = props
-        .on_choose
-        .reform(|event| Some(select_value(&event)).filter(|store| store != ALL));
-    let label = language.plain(keys::HEADER_STORES, &facts! { n = stores.len() });
-    html! {
-        <select id="stores" ref={node} aria-label={label.clone()} title={label} {onchange}>
-            <option value={ALL}>{ language.text(keys::RESULT_EVERY_NODE) }</option>
-            { for stores.iter().map(|store| html! { <option value={store.clone()}>{ store }</option> }) }
-        </select>
     }
 }

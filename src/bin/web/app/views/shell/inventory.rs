@@ -34,7 +34,8 @@ pub fn render_inventory_notice(view: &ViewProps, actions: &FileActions) -> Html 
     let outcome = &view.loaded.outcome;
     let language = view.language;
     let is_selection = Inventory::is_partial(outcome) || view.loaded.options.has_no_marker;
-    let needs_files = || Basis::of(outcome, view.repair_plans()).lacks_input();
+    let needs_files =
+        || view.cluster.is_none() && Basis::of(outcome, view.repair_plans()).lacks_input();
     let can_be_completed = actions.add.is_some() && (is_selection || needs_files());
     if !can_be_completed && actions.latest_drop.is_none() {
         return html! {};

@@ -10,6 +10,8 @@ mod help;
 pub mod inventory;
 pub mod landing_example;
 pub mod no_store;
+mod node_menu;
+pub mod nodes_screen;
 mod notices;
 mod palette;
 pub mod progress;

@@ -12,7 +12,6 @@ use storescope::model::finding::FindingRole;
 use storescope::model::ids;
 use storescope::model::{Finding, Severity};
 use storescope::view_model::browse::inventory::Inventory;
-use storescope::view_model::compare::nodes::explain_why_not_comparable;
 use yew::html::Scope;
 use yew::prelude::*;
 
@@ -34,11 +33,7 @@ pub fn render_no_store_screen(
     html! {
         <main class="alone">
             <section id="problem" class="card work" role="alert">
-                if let Some(Err(why)) = &input.summary.cluster {
-                    <p class="problem">{ explain_why_not_comparable(why, language) }</p>
-                } else {
-                    { for findings.iter().map(|finding| render_finding(finding, language)) }
-                }
+                { for findings.iter().map(|finding| render_finding(finding, language)) }
                 if let Some(inventory) = &inventory {
                     <p class="problem">{ language.text(keys::INVENTORY_NEEDS_LOG) }</p>
                     { render_inventory_table(inventory, language, |key| {

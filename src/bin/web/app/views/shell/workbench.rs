@@ -5,6 +5,7 @@ use super::export::{self, ExportDialog};
 use super::export_messages;
 use super::help::{self, render_shortcuts_dialog};
 use super::inventory::{self, FileActions};
+use super::node_menu::render_node_notice;
 use super::notices::render_notices;
 use super::palette::{self, CommandPalette};
 use super::settings::SettingsDialog;
@@ -38,8 +39,6 @@ use crate::app::views::widgets::term_tooltips::TermTooltip;
 use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
 use storescope::contents::consumer_offsets::ConsumerOffsets;
-use storescope::contents::replicas::ReplicaComparison;
-use storescope::contents::rows::Explanation;
 use storescope::facts;
 use storescope::language::{Language, keys};
 use storescope::view_model::diagram::tracks::axis;
@@ -72,7 +71,7 @@ pub enum Msg {
     ShowView(View),
     ToggleDialog(Dialog),
     CloseDialog,
-    NodesCompared(Result<Box<ReplicaComparison>, Explanation>),
+    ToggleAlone,
     RunAction(PaletteAction),
     Copy(String),
     ReportCopy(CopyOutcome),
@@ -133,7 +132,8 @@ impl Dialog {
 
 /// The component that owns the state which the views of one store share.
 pub struct OpenStoreScreen {
-    cluster: Option<Result<PtrEqRc<ReplicaComparison>, Explanation>>,
+    /// True if the user wants the advice for the open store without the other nodes.
+    is_alone: bool,
     /// True if a dialog has just opened and must take the focus.
     dialog_needs_focus: bool,
     focus_before_dialog: Option<HtmlElement>,
@@ -161,16 +161,8 @@ impl Component for OpenStoreScreen {
     type Properties = OpenStoreScreenProps;
 
     fn create(ctx: &Context<Self>) -> Self {
-        let (view, link) = (&ctx.props().view, ctx.link().clone());
-        if view.shows_all_nodes() {
-            let options = Box::new(view.loaded.options.clone());
-            view.queries
-                .send(query::CompareReplicas { options }, move |reply| {
-                    link.send_message(Msg::NodesCompared(reply))
-                });
-        }
         Self {
-            cluster: None,
+            is_alone: false,
             dialog_needs_focus: false,
             focus_before_dialog: None,
             action_after_dialog: None,
@@ -196,6 +188,7 @@ impl Component for OpenStoreScreen {
             }
             _ => {}
         }
+        self.is_alone &= old.view.route.node == ctx.props().view.route.node;
         self.dialog_needs_focus |= old.dialog != ctx.props().dialog;
         true
     }
@@ -230,8 +223,8 @@ impl Component for OpenStoreScreen {
                 props.set_dialog.emit((!is_open).then_some(dialog));
                 false
             }
-            Msg::NodesCompared(reply) => {
-                self.cluster = Some(reply.map(|comparison| PtrEqRc(comparison.into())));
+            Msg::ToggleAlone => {
+                self.is_alone = !self.is_alone;
                 true
             }
             Msg::CloseDialog => {
@@ -298,6 +291,7 @@ impl Component for OpenStoreScreen {
                 <main class="workbench" data-shown={current_view.id()}>
                     { render_notices(&props, *verification_progress) }
                     { inventory::render_inventory_notice(&props, files) }
+                    { render_node_notice(&ctx.props().view, self.is_alone, ctx.link().callback(|_| Msg::ToggleAlone)) }
                     { render_view_tabs(&props, current_view) }
                     { self.render_current_view(ctx, props.clone(), current_view) }
                 </main>
@@ -389,9 +383,11 @@ impl OpenStoreScreen {
     }
 
     fn view_props(&self, ctx: &Context<Self>) -> ViewProps {
+        let view = &ctx.props().view;
+        let is_alone = self.is_alone || !view.loaded.options.has_no_store_edits();
         ViewProps {
             copy: self.copy.clone(),
-            cluster: self.cluster.clone(),
+            cluster: view.cluster.clone().filter(|_| !is_alone),
             background: self.background.clone(),
             consumer_offsets: self.consumer_offsets.clone(),
             open_dialog: ctx.props().set_dialog.reform(Some),

@@ -1,16 +1,16 @@
 //! Adds dropped files to the open store, or lets them replace it.
 
-use super::input::InputFiles;
-use super::state::{LoadStage, Screen};
-use super::{App, history};
+use super::Loader;
+use crate::app::input::InputFiles;
+use crate::app::routing::Router;
+use crate::app::state::{LoadStage, Screen};
 use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
 use storescope::view_model::navigation::drops::{self, DropAction};
 use storescope::view_model::navigation::route::{Route, StoreSource};
-use yew::Context;
 
 /// The input that was open when files were dropped.
-pub(super) struct EarlierInput {
+pub struct EarlierInput {
     files: Rc<InputFiles>,
     /// The path of the open store within the input.
     store: String,
@@ -19,15 +19,15 @@ pub(super) struct EarlierInput {
 }
 
 /// The action that the latest drop took, with the input that the other action gives.
-pub(super) struct LatestDrop {
+pub struct LatestDrop {
     pub action: DropAction,
     alternative: Rc<InputFiles>,
 }
 
-impl App {
+impl Loader {
     /// Returns the user's own files that the page shows or is loading, if files can be added to
     /// them.
-    pub(super) fn earlier_input(&self, action: Option<DropAction>) -> Option<EarlierInput> {
+    pub fn earlier_input(&self, action: Option<DropAction>) -> Option<EarlierInput> {
         let store = match (
             self.load.as_ref().filter(|load| !load.is_example),
             &self.screen,
@@ -36,7 +36,7 @@ impl App {
                 let has_files = !matches!(load.stage, LoadStage::Walking(_));
                 (has_files && matches!(load.source, StoreSource::Own(_))).then(String::new)
             }
-            (None, Screen::NoStore(_)) => Some(String::new()),
+            (None, Screen::NoStore(_) | Screen::Nodes) => Some(String::new()),
             (None, Screen::Recovery(loaded)) if loaded.is_users_live_store() => {
                 let chosen = loaded.options.store.as_ref();
                 let store = chosen.or(loaded.summary.stores.first());
@@ -44,8 +44,8 @@ impl App {
             }
             (None, _) => None,
         };
-        (!self.files.is_served).then_some(EarlierInput {
-            files: self.files.clone(),
+        (!self.files().is_served).then_some(EarlierInput {
+            files: self.files().clone(),
             store: store?,
             action,
         })
@@ -53,7 +53,12 @@ impl App {
 
     /// Returns the input to open after a drop: the dropped files alone, or together with the
     /// earlier ones.
-    pub(super) fn apply_drop(&mut self, token: u32, dropped: Rc<InputFiles>) -> Rc<InputFiles> {
+    pub fn apply_drop(
+        &mut self,
+        router: &mut Router,
+        token: u32,
+        dropped: Rc<InputFiles>,
+    ) -> Rc<InputFiles> {
         let is_current = self.load.as_ref().is_some_and(|load| load.token == token);
         let earlier = self.input_before_drop.take_if(|_| is_current);
         let Some(earlier) = earlier.filter(|_| !dropped.is_empty()) else {
@@ -67,7 +72,7 @@ impl App {
             DropAction::Replace => (dropped, both),
         };
         if action == DropAction::Add {
-            self.keep_view_for(&files);
+            self.keep_view_for(router, &files);
         }
         self.latest_drop = Some(LatestDrop {
             action,
@@ -77,33 +82,33 @@ impl App {
     }
 
     /// Takes the other action for the latest drop.
-    pub(super) fn reverse_latest_drop(&mut self, ctx: &Context<Self>) {
+    pub fn reverse_latest_drop(&mut self, router: &Router) {
         let Some(latest) = self.latest_drop.take() else {
             return;
         };
         let source = StoreSource::Own(String::new());
-        let token = self.begin_load(ctx, source, RecoveryOptions::default());
+        let token = self.begin_load(source, RecoveryOptions::default());
         self.latest_drop = Some(LatestDrop {
             action: match latest.action {
                 DropAction::Add => DropAction::Replace,
                 DropAction::Replace => DropAction::Add,
             },
-            alternative: self.files.clone(),
+            alternative: self.files().clone(),
         });
-        self.on_files_ready(token, Ok(latest.alternative));
+        self.on_files_ready(router, token, Ok(latest.alternative));
     }
 
     /// Keeps the view, the version and the settings when files are added. Steps and edits refer to
     /// the earlier files, so they are reset.
-    fn keep_view_for(&mut self, files: &InputFiles) {
+    fn keep_view_for(&self, router: &mut Router, files: &InputFiles) {
         if !matches!(self.screen, Screen::Recovery(_)) {
             return;
         }
         let source = StoreSource::Own(files.names.name.clone());
         let is_same_folder = files.names.is_folder;
-        let options = self.route.asked.clone();
-        self.route = Route {
-            view: self.route.view,
+        let options = router.route().asked.clone();
+        router.replace(Route {
+            view: router.route().view,
             asked: RecoveryOptions {
                 store: options.store.filter(|_| is_same_folder),
                 edits: Vec::new(),
@@ -111,7 +116,6 @@ impl App {
                 ..options
             },
             ..Route::new(source)
-        };
-        history::replace_history_entry(&self.route);
+        });
     }
 }

@@ -1,38 +1,171 @@
 //! Loads a store: collects its files, sends them to the workers, and starts or repeats the
 //! recovery.
 
-use super::crash_reason::CrashReason;
-use super::input::{self, FolderWalkProgress, InputFiles};
-use super::pending::PendingWork;
-use super::query_sender::ComparisonWorkerCommand;
-use super::state::{FailureCause, LoadFailure, LoadJob, LoadStage, LoadedStore, PtrEqRc, Screen};
-use super::worker_link::{WorkerConnection, WorkerEvent};
-use super::workers::WorkerRole;
-use super::{App, AppMsg, PROGRESS_DELAY_MS};
+mod drops;
+mod nodes;
+mod results;
+
+use crate::app::cluster::Cluster;
+use crate::app::crash_reason::CrashReason;
+use crate::app::input::{self, FolderWalkProgress, InputFiles};
+use crate::app::pending::PendingWork;
+use crate::app::query_dispatcher::QueryDispatcher;
+use crate::app::routing::Router;
+use crate::app::state::{
+    FailureCause, LoadFailure, LoadJob, LoadStage, LoadedStore, PartialOutcome, PtrEqRc, Screen,
+};
+use crate::app::worker_link::{WorkerConnection, WorkerEvent};
+use crate::app::workers::{WorkerRole, Workers};
+use crate::app::{App, AppMsg};
 use crate::landing::drag_drop::DroppedOrPickedFiles;
 use crate::landing::fetch;
+use crate::landing::samples::Sample;
 use gloo::timers::callback::Timeout;
+use std::cell::RefCell;
+use std::collections::BTreeMap;
 use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
 use storescope::language::Language;
 use storescope::model::result::preview::StartupPreview;
-use storescope::protocol::{Request, Response};
+use storescope::protocol::{Request, Response, StoreSummary};
 use storescope::view_model::navigation::drops::DropAction;
 use storescope::view_model::navigation::route::{Route, StoreSource};
+use yew::html::Scope;
 use yew::prelude::*;
 
-impl App {
+/// The delay before the progress screen appears. For a shorter load, the screen would only flash.
+const PROGRESS_DELAY_MS: u32 = 300;
+
+/// The input that is open or being opened, and the screen that results from it.
+pub struct Loader {
+    link: Scope<App>,
+    pub queries: QueryDispatcher,
+    pub screen: Screen,
+    pub load: Option<LoadJob>,
+    /// The recovery of the store that the workers have open.
+    pub current: Option<PtrEqRc<LoadedStore>>,
+    /// The recovery of the unmodified store, while an edited copy is open.
+    pub unmodified: Option<PtrEqRc<LoadedStore>>,
+    /// The recovered sample that the landing page shows as an example.
+    pub example: Option<PtrEqRc<LoadedStore>>,
+    /// The progress of checking that the files' unused space holds only zeros, as (checked, total)
+    /// bytes. Until that check ends, the result is provisional.
+    pub verification_progress: Option<(u64, u64)>,
+    pub latest_drop: Option<drops::LatestDrop>,
+    /// The nodes of the open input, if it has several.
+    pub cluster: Option<PtrEqRc<Cluster>>,
+    /// The input that was open before the drop that is being read.
+    input_before_drop: Option<drops::EarlierInput>,
+    /// Earlier inputs and the stores that `storescope open` serves, by name, so that links and the
+    /// back button can return to them.
+    inputs_by_name: BTreeMap<String, Rc<InputFiles>>,
+    summary: Option<StoreSummary>,
+    partial_outcome: Rc<RefCell<PartialOutcome>>,
+    /// True if file space that was assumed to hold only zeros turned out to hold data. The worker's
+    /// next outcome then replaces the shown one.
+    awaits_revised_outcome: bool,
+    /// The worker that computes a preview from a large folder's listing, while the browser is still
+    /// opening the files.
+    preview_worker: Option<WorkerConnection>,
+    /// The timer that shows the progress of a slow load, or renders the result of a finished one.
+    render_timer: Option<Timeout>,
+    last_load_token: u32,
+}
+
+impl Loader {
+    pub fn new(link: &Scope<App>, served_inputs: Vec<InputFiles>) -> Self {
+        let partial_outcome = Rc::default();
+        let on_event = results::worker_event_callback(link.clone(), Rc::clone(&partial_outcome));
+        let by_name = |files: InputFiles| (files.names.name.clone(), files.into());
+        Self {
+            link: link.clone(),
+            queries: QueryDispatcher::new(link.clone(), Workers::new(on_event)),
+            screen: Screen::Landing,
+            load: None,
+            current: None,
+            unmodified: None,
+            example: None,
+            verification_progress: None,
+            latest_drop: None,
+            cluster: None,
+            input_before_drop: None,
+            inputs_by_name: served_inputs.into_iter().map(by_name).collect(),
+            summary: None,
+            partial_outcome,
+            awaits_revised_outcome: false,
+            preview_worker: None,
+            render_timer: None,
+            last_load_token: 0,
+        }
+    }
+
+    fn files(&self) -> &Rc<InputFiles> {
+        self.queries.workers.files()
+    }
+
+    /// Returns true if the views' queries are about the input that the workers have.
+    pub fn is_input_shown(&self) -> bool {
+        self.load.is_none() && (self.queries.workers.has_outcome() || self.screen == Screen::Nodes)
+    }
+
+    /// Opens the store of the current route, unless the `old` one had the same store and options.
+    pub fn follow_route(&mut self, router: &mut Router, old: &Route) {
+        let route = router.route().clone();
+        if old.source == route.source && old.asked == route.asked {
+            // The course also replaces the screen of a drop that failed.
+            if route.course.is_some() && route.source.is_none() {
+                self.screen = Screen::Landing;
+            }
+            return;
+        }
+        match route.source {
+            Some(source) => self.open_store_source(router, source, route.asked),
+            None => self.show_landing_page(),
+        }
+        // The start page would otherwise appear until the store has loaded.
+        if let Some(load) = self.load.as_mut().filter(|_| old.course.is_some()) {
+            load.shows_progress = true;
+        }
+    }
+
+    pub fn show_landing_page(&mut self) {
+        self.cancel_load();
+        self.screen = Screen::Landing;
+    }
+
+    /// Cancels the load, and reopens the store that it had closed.
+    pub fn return_to_previous_screen(&mut self) {
+        self.cancel_load();
+        if let Screen::Recovery(loaded) = &self.screen {
+            self.current = Some(loaded.clone());
+            self.unmodified
+                .take_if(|unmodified| !loaded.is_edited_copy_of(unmodified));
+        }
+    }
+
+    /// Shows the progress of the load with this token. Returns false if that load has ended, or is
+    /// the landing page's example.
+    pub fn show_load_progress(&mut self, token: u32) -> bool {
+        match &mut self.load {
+            Some(load) if load.token == token && !load.is_example => {
+                load.shows_progress = true;
+                true
+            }
+            _ => false,
+        }
+    }
+
+    fn cancel_load(&mut self) {
+        self.preview_worker = None;
+        self.queries.cancel_recovery();
+        self.load = None;
+    }
+
     /// Cancels slow queries, the recovery and the comparison, closes the open store, and starts a
     /// new load. Returns the token that identifies it.
-    pub(super) fn begin_load(
-        &mut self,
-        ctx: &Context<Self>,
-        source: StoreSource,
-        options: RecoveryOptions,
-    ) -> u32 {
-        self.cancel_slow_queries();
-        self.cancel_recovery();
-        self.send_comparison_worker_command(ComparisonWorkerCommand::Stop);
+    fn begin_load(&mut self, source: StoreSource, options: RecoveryOptions) -> u32 {
+        self.preview_worker = None;
+        self.queries.reset();
         self.close_current_store();
         let token = self.next_load_token();
         self.load = Some(LoadJob {
@@ -47,7 +180,7 @@ impl App {
             _work: PendingWork::begin(),
         });
         // Progress appears only after a delay, so that it does not flash during a fast load.
-        let link = ctx.link().clone();
+        let link = self.link.clone();
         self.render_timer = Some(Timeout::new(PROGRESS_DELAY_MS, move || {
             link.send_message(AppMsg::LoadSlow(token))
         }));
@@ -63,13 +196,11 @@ impl App {
         {
             self.unmodified = Some(current);
         }
-        self.query_error = None;
         self.input_before_drop = None;
         self.latest_drop = None;
         self.verification_progress = None;
         self.awaits_revised_outcome = false;
-        self.dialog = None;
-        self.is_cancelled = false;
+        self.link.send_message(AppMsg::SetDialog(None));
     }
 
     /// Returns a token that no recent load has used.
@@ -80,21 +211,17 @@ impl App {
 
     /// Loads the files and folders that the user dropped or picked. Without an `action`, their
     /// names decide whether they are added to the open store.
-    pub(super) fn load_dropped_files(
+    pub fn load_dropped_files(
         &mut self,
-        ctx: &Context<Self>,
+
         entries: DroppedOrPickedFiles,
         action: Option<DropAction>,
     ) {
         let earlier = self.earlier_input(action);
-        let token = self.begin_load(
-            ctx,
-            StoreSource::Own(String::new()),
-            RecoveryOptions::default(),
-        );
+        let token = self.begin_load(StoreSource::Own(String::new()), RecoveryOptions::default());
         self.input_before_drop = earlier;
-        let link = ctx.link().clone();
-        self.await_input_files(ctx, token, async move {
+        let link = self.link.clone();
+        self.await_input_files(token, async move {
             let counted = link.callback(move |walked| AppMsg::WalkProgress(token, walked));
             let on_listed = link.callback(move |files| AppMsg::Listed(token, Rc::new(files)));
             let files = input::collect_files(entries, counted, on_listed).await;
@@ -104,22 +231,17 @@ impl App {
 
     /// Starts computing a preview of the result from the file listing. A separate worker does this,
     /// so that the regular workers still have the previous store if the user cancels the load.
-    pub(super) fn start_listing_preview(
-        &mut self,
-        ctx: &Context<Self>,
-        token: u32,
-        files: &Rc<InputFiles>,
-    ) {
+    pub fn start_listing_preview(&mut self, router: &Router, token: u32, files: &Rc<InputFiles>) {
         // A preview of files that are added to the open store would describe only a part of it.
         let adds_to_open_store = self.input_before_drop.is_some() && !files.listing().is_store();
         let is_stale = self.load.as_ref().is_none_or(|load| load.token != token);
         if adds_to_open_store || is_stale {
             return;
         }
-        let on_event = forward_preview(ctx, token);
+        let on_event = forward_preview(self.link.clone(), token);
         let source = StoreSource::Own(files.names.name.clone());
-        let options = self
-            .route
+        let options = router
+            .route()
             .recovery_options_for_store(&source)
             .cloned()
             .unwrap_or_default();
@@ -133,7 +255,7 @@ impl App {
 
     /// Stores the preview of the result that was computed from the file listing, unless the
     /// recovery worker has already sent a better one.
-    pub(super) fn on_listing_preview(&mut self, token: u32, preview: Option<Box<StartupPreview>>) {
+    pub fn on_listing_preview(&mut self, token: u32, preview: Option<Box<StartupPreview>>) {
         if let Some(load) = self.load.as_mut().filter(|load| load.token == token) {
             self.preview_worker = None;
             load.preview = load.preview.take().or(preview);
@@ -141,13 +263,13 @@ impl App {
     }
 
     /// Waits for the input files and for the English texts, and then continues the load.
-    pub(super) fn await_input_files<F: Into<Rc<InputFiles>> + 'static>(
+    fn await_input_files<F: Into<Rc<InputFiles>> + 'static>(
         &self,
-        ctx: &Context<Self>,
+
         token: u32,
         files: impl Future<Output = Result<F, FailureCause>> + 'static,
     ) {
-        ctx.link().send_future(async move {
+        self.link.send_future(async move {
             let files = match files.await {
                 Ok(files) => fetch::load_localized_texts(Language::English)
                     .await
@@ -160,7 +282,7 @@ impl App {
     }
 
     /// Records the progress of the load with this token. Returns true if that progress is visible.
-    pub(super) fn set_load_stage(&mut self, token: u32, stage: LoadStage) -> bool {
+    pub fn set_load_stage(&mut self, token: u32, stage: LoadStage) -> bool {
         match &mut self.load {
             Some(load) if load.token == token => {
                 load.stage = stage;
@@ -172,8 +294,9 @@ impl App {
 
     /// Sends the collected files to the workers and starts the recovery, or ends the load if they
     /// could not be collected. Does nothing if another load has replaced the one with this token.
-    pub(super) fn on_files_ready(
+    pub fn on_files_ready(
         &mut self,
+        router: &Router,
         token: u32,
         files: Result<Rc<InputFiles>, FailureCause>,
     ) {
@@ -197,7 +320,7 @@ impl App {
             self.inputs_by_name.insert(name.clone(), files.clone());
         }
         // If the URL names this store, its options apply.
-        if let Some(options) = self.route.recovery_options_for_store(&load.source) {
+        if let Some(options) = router.route().recovery_options_for_store(&load.source) {
             load.options.clone_from(options);
         }
         load.stage = LoadStage::Starting;
@@ -215,14 +338,13 @@ impl App {
         starts_now: bool,
     ) -> Result<(), String> {
         self.preview_worker = None;
-        self.files = files;
         self.summary = None;
-        self.workers.open_store(&self.files)?;
-        self.workers.recover(options, starts_now)
+        self.queries.workers.open_store(&files)?;
+        self.queries.workers.recover(options, starts_now)
     }
 
     /// Ends the current load and shows the failure screen.
-    pub(super) fn fail_load(&mut self, error: FailureCause) {
+    fn fail_load(&mut self, error: FailureCause) {
         self.preview_worker = None;
         let load = self.load.take();
         let progress = match load.as_ref().map(|load| load.stage) {
@@ -238,12 +360,11 @@ impl App {
 
     /// Recovers the first small sample in the background, as the example on the landing page. A
     /// sample that a full broker wrote with its default settings does not count as small.
-    pub(super) fn load_landing_example(&mut self, ctx: &Context<Self>) {
+    pub fn load_landing_example(&mut self, samples: &[Sample]) {
         if self.load.is_some() || self.screen != Screen::Landing {
             return;
         }
-        let mut samples = self.samples.iter().flatten();
-        let Some(sample) = samples.find(|sample| !sample.default_settings) else {
+        let Some(sample) = samples.iter().find(|sample| !sample.default_settings) else {
             return;
         };
         let id = sample.id.clone();
@@ -261,29 +382,30 @@ impl App {
             _work: PendingWork::begin(),
         });
         self.current = None;
-        self.await_input_files(ctx, token, fetch_sample(id));
+        self.await_input_files(token, fetch_sample(id));
     }
 
     /// Opens a sample, an exported analysis or a local store with the given options. Reuses the
     /// current recovery or its files where possible.
-    pub(super) fn open_store_source(
+    pub fn open_store_source(
         &mut self,
-        ctx: &Context<Self>,
+        router: &mut Router,
+
         source: StoreSource,
         options: RecoveryOptions,
     ) {
         if let Some(current) = self.current.clone()
             && current.source == source
         {
-            return self.reopen_current_store(ctx, current, options);
+            return self.reopen_current_store(router, current, options);
         }
         match source.clone() {
-            StoreSource::Sample(id) => self.load_files(ctx, source, options, fetch_sample(id)),
+            StoreSource::Sample(id) => self.load_files(source, options, fetch_sample(id)),
             StoreSource::Capsule(address) => {
-                self.load_files(ctx, source, options, fetch_capsule(address))
+                self.load_files(source, options, fetch_capsule(address))
             }
             StoreSource::Own(name) => match self.inputs_by_name.get(&name).cloned() {
-                Some(files) => self.load_files(ctx, source, options, async { Ok(files) }),
+                Some(files) => self.load_files(source, options, async { Ok(files) }),
                 // The page does not have the files of this local store, so the landing page asks
                 // the user to drop them again.
                 None => self.screen = Screen::Landing,
@@ -294,53 +416,48 @@ impl App {
     /// Starts a load that continues when `files` arrive.
     fn load_files<F: Into<Rc<InputFiles>> + 'static>(
         &mut self,
-        ctx: &Context<Self>,
+
         source: StoreSource,
         options: RecoveryOptions,
         files: impl Future<Output = Result<F, FailureCause>> + 'static,
     ) {
-        let token = self.begin_load(ctx, source, options);
-        self.await_input_files(ctx, token, files);
+        let token = self.begin_load(source, options);
+        self.await_input_files(token, files);
     }
 
     /// Shows the store that the workers have open, and recovers it again if the options differ.
     fn reopen_current_store(
         &mut self,
-        ctx: &Context<Self>,
+        router: &mut Router,
+
         current: PtrEqRc<LoadedStore>,
         options: RecoveryOptions,
     ) {
         if current.options != options {
-            return self.recover_again(ctx, current, options);
+            return self.recover_again(router, current, options);
         }
         let source = current.source.clone();
         let view = current.initial_view();
         self.screen = Screen::Recovery(current);
-        if !self.route_has_source_and_options(&source, &options) {
-            let route = Route {
-                view,
-                asked: options,
-                ..Route::new(source)
-            };
-            self.navigate_to(ctx, route);
-        }
+        router.show(source, options, view);
     }
 
     /// Repeats the recovery with another release, other settings or another store folder. The
     /// workers reuse the files that they have.
-    pub(super) fn recover_again(
+    fn recover_again(
         &mut self,
-        ctx: &Context<Self>,
+        router: &Router,
+
         current: PtrEqRc<LoadedStore>,
         options: RecoveryOptions,
     ) {
-        let files = self.files.clone();
-        let token = self.begin_load(ctx, current.source.clone(), options.clone());
-        if !self.workers.is_running(WorkerRole::Recover)
-            || !self.workers.is_running(WorkerRole::Inspect)
+        let files = self.files().clone();
+        let token = self.begin_load(current.source.clone(), options.clone());
+        if !self.queries.workers.is_running(WorkerRole::Recover)
+            || !self.queries.workers.is_running(WorkerRole::Inspect)
         {
             // A worker was terminated, so the files must be sent again.
-            return self.on_files_ready(token, Ok(files));
+            return self.on_files_ready(router, token, Ok(files));
         }
         if let Some(load) = &mut self.load {
             load.stage = LoadStage::Starting;
@@ -348,18 +465,13 @@ impl App {
         // Start with the summary of the current store. The worker sends a new summary only if it
         // opens a different store.
         self.summary = Some(current.summary.clone());
-        if let Err(error) = self.workers.recover(options, is_own(&current.source)) {
+        if let Err(error) = self
+            .queries
+            .workers
+            .recover(options, is_own(&current.source))
+        {
             self.fail_load(FailureCause::WorkerCrash(CrashReason::Error(error)));
         }
-    }
-
-    /// Returns true if the current route has this source and these options.
-    pub(super) fn route_has_source_and_options(
-        &self,
-        source: &StoreSource,
-        options: &RecoveryOptions,
-    ) -> bool {
-        self.route.recovery_options_for_store(source) == Some(options)
     }
 }
 
@@ -375,8 +487,7 @@ async fn fetch_capsule(address: String) -> Result<InputFiles, FailureCause> {
 
 /// Returns the handler for the preview worker's events. It forwards only the preview, once the
 /// texts that describe it are loaded. The recovery worker will send the other responses again.
-fn forward_preview(ctx: &Context<App>, token: u32) -> Callback<WorkerEvent> {
-    let link = ctx.link().clone();
+fn forward_preview(link: Scope<App>, token: u32) -> Callback<WorkerEvent> {
     Callback::from(move |event| {
         if let WorkerEvent::Response(response) = event
             && let Response::Foreseen(preview) = *response

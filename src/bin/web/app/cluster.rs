@@ -1,0 +1,107 @@
+//! The nodes of an input that has several, and their comparison.
+
+use super::input::{self, InputFiles};
+use super::state::PtrEqRc;
+use std::rc::Rc;
+use storescope::broker::RecoveryOptions;
+use storescope::contents::replicas::ReplicaComparison;
+use storescope::contents::rows::Explanation;
+use storescope::facts;
+use storescope::language::Language;
+use storescope::protocol::StoreSummary;
+use storescope::view_model::cluster::nodes::{Node, NodePlace, ServedCluster};
+use storescope::view_model::cluster::summary::ClusterSummary;
+use storescope::view_model::cluster::words::invocation_for_copies;
+use storescope::view_model::navigation::route::Route;
+use storescope::view_model::summary::Invocation;
+
+#[derive(Clone)]
+pub struct Cluster {
+    pub nodes: Vec<Node>,
+    /// `None` while a worker compares the nodes.
+    pub comparison: Option<Result<PtrEqRc<ReplicaComparison>, Explanation>>,
+    pub options: RecoveryOptions,
+    /// How `storescope open` named the nodes, if it has compared them.
+    pub invocation: Option<Invocation>,
+    files: Rc<InputFiles>,
+}
+
+impl Cluster {
+    /// Returns `None` for the input of a single node.
+    pub fn of(
+        files: &Rc<InputFiles>,
+        summary: &StoreSummary,
+        options: &RecoveryOptions,
+    ) -> Option<Self> {
+        let stores = summary.stores.iter().map(|folder| Node {
+            name: if folder == "." { &summary.name } else { folder }.clone(),
+            place: NodePlace::Folder(folder.clone()),
+        });
+        let summaries = summary.node_summaries.iter().map(|name| Node {
+            name: name.clone(),
+            place: NodePlace::Elsewhere,
+        });
+        let cluster = Self {
+            nodes: stores.chain(summaries).collect(),
+            comparison: None,
+            options: options.clone(),
+            invocation: None,
+            files: files.clone(),
+        };
+        match input::cluster_served_by_cli().filter(|_| files.is_served) {
+            Some(json) => Some(cluster.served(&json)),
+            None => {
+                (summary.stores.len() > 1 || !summary.node_summaries.is_empty()).then_some(cluster)
+            }
+        }
+    }
+
+    fn served(mut self, json: &str) -> Self {
+        let served = serde_json::from_str(json).map_err(|error| error.to_string());
+        let comparison = served.and_then(|served: ServedCluster| {
+            (self.nodes, self.invocation) = (served.nodes, Some(served.invocation));
+            served.comparison.map(PtrEqRc::new)
+        });
+        let explain = |why| Explanation::new("not-compared", facts! { why = why });
+        self.comparison = Some(comparison.map_err(explain));
+        self
+    }
+
+    /// Returns true if another comparison would have the same result, or would not be shown.
+    pub fn applies_to(&self, files: &Rc<InputFiles>, options: &RecoveryOptions) -> bool {
+        let is_same_startup =
+            options.release == self.options.release && options.at == self.options.at;
+        Rc::ptr_eq(files, &self.files) && (is_same_startup || !options.has_no_store_edits())
+    }
+
+    pub fn has_store(&self) -> bool {
+        self.nodes
+            .iter()
+            .any(|node| node.place != NodePlace::Elsewhere)
+    }
+
+    pub fn chosen_node(&self, route: &Route) -> Option<&Node> {
+        self.nodes.iter().find(|node| node.is_chosen_by(route))
+    }
+
+    /// Returns the node that the views of one node show: the chosen one, or else the open one.
+    pub fn shown_node(&self, route: &Route) -> Option<&Node> {
+        let is_open = |node: &&Node| {
+            node.place != NodePlace::Elsewhere && node.route_from(route).source == route.source
+        };
+        self.chosen_node(route)
+            .or_else(|| self.nodes.iter().find(is_open))
+            .or(self.nodes.first())
+    }
+
+    pub fn describe(&self, comparison: &ReplicaComparison, language: Language) -> ClusterSummary {
+        let invocation = self.invocation.clone().unwrap_or_else(|| {
+            let release = self.options.release.clone();
+            Invocation {
+                options: Vec::from_iter(release.map(|release| ("--broker".to_owned(), release))),
+                ..invocation_for_copies(comparison)
+            }
+        });
+        ClusterSummary::with_commands(comparison, language, &invocation)
+    }
+}

@@ -1,0 +1,90 @@
+//! Has the nodes of an input compared, once for all of them.
+
+use super::Loader;
+use crate::app::cluster::Cluster;
+use crate::app::routing::Router;
+use crate::app::state::{PtrEqRc, Screen};
+use crate::app::workers::WorkerRole;
+use crate::app::{AppMsg, query};
+use storescope::broker::RecoveryOptions;
+use storescope::contents::replicas::ReplicaComparison;
+use storescope::contents::rows::Explanation;
+use storescope::facts;
+use storescope::protocol::StoreSummary;
+use storescope::view_model::navigation::route::View;
+
+impl Loader {
+    /// Finds the nodes of the open input. Their comparison is kept if only the chosen one changes.
+    pub(super) fn update_cluster(&mut self, summary: &StoreSummary, options: &RecoveryOptions) {
+        let earlier = self
+            .cluster
+            .take()
+            .filter(|cluster| cluster.applies_to(self.files(), options));
+        self.cluster =
+            earlier.or_else(|| Cluster::of(self.files(), summary, options).map(PtrEqRc::new));
+        self.request_comparison();
+    }
+
+    /// Ends the load of an input without a store, if it has summaries. Returns false otherwise.
+    pub(super) fn show_nodes_without_store(
+        &mut self,
+        router: &mut Router,
+        summary: &StoreSummary,
+    ) -> bool {
+        let Some(load) = &self.load else {
+            return false;
+        };
+        let cluster = Cluster::of(self.files(), summary, &load.options);
+        let Some(cluster) =
+            cluster.filter(|cluster| summary.capsule.is_none() && !cluster.has_store())
+        else {
+            return false;
+        };
+        router.show(load.source.clone(), load.options.clone(), View::Result);
+        self.cancel_load();
+        self.cluster = Some(PtrEqRc::new(cluster));
+        self.screen = Screen::Nodes;
+        self.request_comparison();
+        true
+    }
+
+    fn request_comparison(&self) {
+        if let Some(cluster) = self.cluster.clone().filter(|it| it.comparison.is_none()) {
+            let (link, options) = (self.link.clone(), Box::new(cluster.options.clone()));
+            let on_reply =
+                move |reply| link.send_message(AppMsg::NodesCompared(cluster.clone(), reply));
+            self.queries
+                .sender()
+                .send(query::CompareReplicas { options }, on_reply);
+        }
+    }
+
+    /// Keeps the comparison of `cluster`, unless that has been closed.
+    pub fn on_nodes_compared(
+        &mut self,
+        cluster: &PtrEqRc<Cluster>,
+        reply: Result<Box<ReplicaComparison>, Explanation>,
+    ) {
+        if self.cluster.as_ref() == Some(cluster) {
+            let mut compared = Cluster::clone(cluster);
+            compared.comparison = Some(reply.map(|comparison| PtrEqRc(comparison.into())));
+            self.cluster = Some(PtrEqRc::new(compared));
+        }
+    }
+
+    /// Repeats the queries of the views, and an unfinished comparison.
+    pub fn repeat_queries(&mut self) {
+        self.queries.recreate_views();
+        self.request_comparison();
+    }
+
+    /// Cancels the slow queries, and with them an unfinished comparison.
+    pub fn cancel_queries(&mut self) {
+        self.queries.cancel_slow_queries();
+        self.queries.is_cancelled = !self.queries.workers.is_running(WorkerRole::Recover);
+        self.queries.recreate_views();
+        if let Some(cluster) = self.cluster.clone().filter(|it| it.comparison.is_none()) {
+            self.on_nodes_compared(&cluster, Err(Explanation::new("cancelled", facts! {})));
+        }
+    }
+}

@@ -1,0 +1,151 @@
+//! The screens of a cluster while no store is open, because only summaries are here.
+
+use crate::app::cluster::Cluster;
+use crate::app::query;
+use crate::app::query_sender::QuerySender;
+use crate::app::state::PtrEqRc;
+use crate::app::views::result::cluster::{self, ClusterResult};
+use crate::app::views::sentence::render_sentence;
+use crate::app::views::widgets::{clipboard, download};
+use crate::js;
+use storescope::contents::replicas::ReplicaComparison;
+use storescope::facts;
+use storescope::language::{Language, keys};
+use storescope::report::consequences::AuthorNotes;
+use storescope::report::{Format, ReportOptions};
+use storescope::view_model::cluster::nodes::route_to_all_nodes;
+use storescope::view_model::compare::nodes::explain_why_not_comparable;
+use storescope::view_model::navigation::route::{Navigation, Route, View};
+use yew::prelude::*;
+
+#[derive(Clone, PartialEq, Properties)]
+pub struct NodesScreenProps {
+    pub cluster: PtrEqRc<Cluster>,
+    pub route: Route,
+    pub language: Language,
+    pub queries: QuerySender,
+    pub on_navigate: Callback<Navigation>,
+}
+
+#[component]
+pub fn NodesScreen(props: &NodesScreenProps) -> Html {
+    let NodesScreenProps {
+        cluster,
+        route,
+        language,
+        on_navigate,
+        ..
+    } = props.clone();
+    let (status, with_names) = (use_state(String::new), use_state(|| false));
+    if route.view != View::Result || cluster.chosen_node(&route).is_some() {
+        return render_way_to_node(props).unwrap_or_default();
+    }
+    let comparison = match &cluster.comparison {
+        None => {
+            return html! { <main class="summaries">{ cluster::render_progress(language) }</main> };
+        }
+        Some(Err(why)) => {
+            return html! {
+                <main class="alone">
+                    <section id="problem" class="card work" role="alert">
+                        <p class="problem">{ explain_why_not_comparable(why, language) }</p>
+                    </section>
+                </main>
+            };
+        }
+        Some(Ok(comparison)) => comparison.clone(),
+    };
+    let write_up = render_downloads(props, &comparison, with_names, &status);
+    let copy = Callback::from(move |text: String| {
+        let status = status.clone();
+        wasm_bindgen_futures::spawn_local(async move {
+            let key = if clipboard::copy_to_clipboard(&text).await {
+                keys::CLUSTER_COPIED
+            } else {
+                keys::COPIED_REFUSED
+            };
+            status.set(language.text(key).to_owned());
+        });
+    });
+    html! {
+        <main class="summaries">
+            <ClusterResult {cluster} {comparison} {route} {language} {on_navigate} {copy} {write_up} />
+        </main>
+    }
+}
+
+fn render_way_to_node(props: &NodesScreenProps) -> Option<Html> {
+    let language = props.language;
+    let facts = facts! { name = &props.cluster.shown_node(&props.route)?.name };
+    let all = route_to_all_nodes(&props.route);
+    let onclick = props
+        .on_navigate
+        .reform(move |_| Navigation::To(Box::new(all.clone())));
+    Some(html! {
+        <main class="alone">
+            <section id="node-elsewhere" class="card work">
+                <h1>{ language.plain(keys::CLUSTER_ELSEWHERE, &facts) }</h1>
+                <p>{ render_sentence(&language.sentence(keys::CLUSTER_ELSEWHERE_HOW, &facts)) }</p>
+                <p><button id="all-nodes" {onclick}>{ language.text(keys::RESULT_ALL_NODES) }</button></p>
+            </section>
+        </main>
+    })
+}
+
+/// Renders the buttons that save the report and the picture.
+fn render_downloads(
+    props: &NodesScreenProps,
+    comparison: &PtrEqRc<ReplicaComparison>,
+    names_switch: UseStateHandle<bool>,
+    status: &UseStateHandle<String>,
+) -> Html {
+    let (language, with_names) = (props.language, *names_switch);
+    let save = |format, file_name: &'static str| {
+        let (queries, comparison, status) =
+            (props.queries.clone(), comparison.clone(), status.setter());
+        move |_: MouseEvent| {
+            let made_ms = Some(js_sys::Date::now() as i64);
+            let options = ReportOptions {
+                format,
+                language,
+                made_ms,
+                with_names,
+                words: AuthorNotes::default(),
+                picture: None,
+            };
+            let (comparison, status) = (
+                Box::new(ReplicaComparison::clone(&comparison)),
+                status.clone(),
+            );
+            queries.send(
+                query::ExportClusterReport {
+                    comparison,
+                    options,
+                },
+                move |report| {
+                    status.set(match download::download_text(&report, file_name) {
+                        Ok(()) => language.text(keys::REPORT_SAVED).to_owned(),
+                        Err(error) => language.plain(
+                            keys::REPORT_FAILED,
+                            &facts! { why = js::error_message(&error) },
+                        ),
+                    });
+                },
+            );
+        }
+    };
+    html! {
+        <section>
+            <h3>{ language.text(keys::TO_DO_WRITE_UP) }</h3>
+            <label>
+                <input id="with-names" type="checkbox" checked={with_names} onchange={move |_| names_switch.set(!with_names)} />
+                { " " }{ language.text(keys::CLUSTER_WITH_NAMES) }
+            </label>
+            <div class="row">
+                <button id="report-save" onclick={save(Format::Html, "storescope-report.html")}>{ language.text(keys::CLUSTER_SAVE_REPORT) }</button>
+                <button id="picture-save" onclick={save(Format::Svg, "storescope-picture.svg")}>{ language.text(keys::PICTURE_SAVE) }</button>
+            </div>
+            <p id="report-said" class="quiet" role="status">{ status.as_str() }</p>
+        </section>
+    }
+}
