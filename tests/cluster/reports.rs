@@ -22,6 +22,10 @@ fn a_report_of_other_hosts_opens_with_the_cause_the_harm_and_the_remedy() {
         opening.contains("lose 672 records") && opening.contains("saves 512 records"),
         "{text}"
     );
+    assert!(
+        opening.contains("on n1:data") && text.contains("producers send again"),
+        "{text}"
+    );
     let picture = fs::read_to_string(cluster.path("report.md.svg")).unwrap();
     for part in [
         "n1:data",

@@ -225,6 +225,18 @@ impl ClusterWords<'_> {
             ));
         }
         steps.extend(self.startup_steps());
+        let gone = self.with_need(Need::Nothing).filter(|(_, problem)| {
+            matches!(problem.cause, ClusterCause::LostTail | ClusterCause::Holes)
+                && problem.lost.advised != Some(0)
+        });
+        let gone: Vec<_> = gone.map(|(index, _)| index).collect();
+        if !gone.is_empty() {
+            steps.push(step(
+                self.sentence(keys::CLUSTER_STEP_PRODUCERS, facts! {}),
+                gone,
+                None,
+            ));
+        }
         steps
     }
 
@@ -237,6 +249,9 @@ impl ClusterWords<'_> {
             .fold(0, u64::saturating_add)
         {
             detail = self.sentence(keys::CLUSTER_STEP_MOVES, facts! { bytes = bytes });
+        }
+        if self.diagnosis.has(ClusterCause::Fork) {
+            detail = detail.then(self.sentence(keys::CLUSTER_STEP_EXPORTS, facts! {}));
         }
         if self.invocation.is_archived {
             detail = detail.then(self.sentence(keys::CLUSTER_STEP_NAME_NODES, facts! {}));
