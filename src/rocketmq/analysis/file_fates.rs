@@ -185,7 +185,12 @@ fn is_read_at_startup(
         | FileRole::Beside(AuxiliaryStore::QueueExtension) => is_loaded,
         FileRole::Index => broker.index.files.iter().any(|index| index.file == file),
         FileRole::Checkpoint | FileRole::Abort | FileRole::Lock => true,
-        FileRole::Config => *path == layout::delay_offset_file(),
+        FileRole::Config => {
+            let mut read = broker.observations.config_files_read.iter();
+            // A table in RocksDB is a folder.
+            *path == layout::delay_offset_file()
+                || read.any(|read| path == read || path.parent() == *read)
+        }
         FileRole::Beside(AuxiliaryStore::DLedger) => broker.dledger.is_some(),
         FileRole::Beside(_) | FileRole::Other => false,
     }

@@ -434,6 +434,9 @@ impl StartupContext<'_> {
 
         let backup_path = StorePath::new(&format!("{path}.bak"));
         let backup = config::read_text(self.store, &backup_path)?;
+        self.observations
+            .config_files_read
+            .push(backup_path.clone());
         // A new store has neither file, and so has lost nothing.
         let has_either_file = backup.is_some() || self.disk.find(path).is_some();
         if has_either_file {

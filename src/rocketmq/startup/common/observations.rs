@@ -7,6 +7,7 @@ use crate::model::replay::trace::Mark;
 use crate::model::result::outcome::BeforeAfter;
 use crate::model::{Facts, Finding, Location};
 use crate::rocketmq::format::checkpoint::Checkpoint;
+use crate::store::StorePath;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
@@ -31,6 +32,8 @@ pub(crate) struct StartupObservations {
     /// The minimum and maximum queue offsets of the topic for scheduled messages
     /// (`rmq_sys_wheel_timer`) after `load()`.
     pub timer_queue: Option<LogEnds>,
+    /// The files in `config/` that the broker has read, including backups.
+    pub config_files_read: Vec<StorePath>,
     pub abort_after: bool,
     pub findings: Vec<Finding>,
     pub marks: BTreeMap<Mark, BeforeAfter>,

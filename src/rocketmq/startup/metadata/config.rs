@@ -39,6 +39,9 @@ impl StartupContext<'_> {
             ..finding
         });
         self.observations.findings.extend(findings);
+        self.observations
+            .config_files_read
+            .extend(loaded.iter().flat_map(LoadedConfig::files_read));
         self.fail_if_config_unreadable(loaded.last())
     }
 
@@ -49,6 +52,9 @@ impl StartupContext<'_> {
             return Ok(());
         }
         let metrics = load_one(self.store, self.settings.release, layout::TIMER_METRICS)?;
+        self.observations
+            .config_files_read
+            .extend(metrics.files_read());
         self.fail_if_config_unreadable(Some(&metrics))
     }
 
@@ -200,6 +206,12 @@ impl LoadedConfig {
             ))
         });
         queues.collect()
+    }
+
+    /// Yields the file, and its backup if the broker has tried that too.
+    fn files_read(&self) -> impl Iterator<Item = StorePath> {
+        let corrupt = self.unreadable.iter().map(|place| &place.file);
+        corrupt.chain(&self.empty).chain(&self.taken).cloned()
     }
 
     fn without_content(name: &'static str) -> Self {
