@@ -50,8 +50,6 @@ pub struct Aliases {
     /// True when undoing a redaction. No new placeholders are then assigned, and a name that is not
     /// in the table stays unchanged.
     is_restoring: bool,
-    /// True if the alias of an internal topic begins like its name.
-    keeps_internal_prefix: bool,
     keeps_numbers: bool,
 }
 
@@ -90,27 +88,25 @@ impl Aliases {
         outcome.apply(self);
     }
 
-    /// Returns aliases with which the Timeline folds the same topics as with the real names.
     /// The page's copy of an outcome does not say which numbers are user data. A picture draws only
     /// offsets, counts and times, so all numbers stay.
     pub(super) fn for_picture() -> Self {
         Self {
             keeps_numbers: true,
-            keeps_internal_prefix: true,
             ..Self::default()
         }
     }
 
     /// Returns the name that replaces a topic in a redacted report, such as `topic-1`. The broker's
-    /// internal topics keep their names.
+    /// internal topics keep their names, or the prefix by which views and counts recognise them.
     pub fn topic_alias(&mut self, name: &str) -> String {
         // An empty name is that of a message whose topic is destroyed.
-        if name.is_empty() || reserved_names::TOPICS.contains(&name) {
+        if name.is_empty() || reserved_names::is_reserved_topic(name) {
             return name.to_owned();
         }
         self.get_or_assign(name, |aliases| {
             aliases.topics = aliases.topics.saturating_add(1);
-            let prefix = internal_prefix(name).filter(|_| aliases.keeps_internal_prefix);
+            let prefix = internal_prefix(name);
             format!("{}topic-{}", prefix.unwrap_or_default(), aliases.topics)
         })
     }
@@ -191,6 +187,7 @@ impl Aliases {
             .map(|(part, origin)| match origin {
                 NameOrigin::Brokers => part.to_owned(),
                 NameOrigin::Topics => self.topic_alias(part),
+                NameOrigin::Somebodys if reserved_names::is_reserved_topic(part) => part.to_owned(),
                 NameOrigin::Somebodys => self.name_alias(part),
             })
             .collect();

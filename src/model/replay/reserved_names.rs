@@ -84,6 +84,16 @@ pub const TOPICS: [&str; 11] = [
     "rmq_sys_wheel_timer",
 ];
 
+/// Returns true for one of the brokers' own topics, or for a partition of one.
+pub(crate) fn is_reserved_topic(name: &str) -> bool {
+    const OF_OPTIONAL_FEATURES: [&str; 2] = ["__remote_log_metadata", "__share_group_state"];
+    let partition = name
+        .rsplit_once('-')
+        .filter(|(_, number)| number.len() <= 3 && is_digits(number));
+    let topic = partition.map_or(name, |(topic, _)| topic);
+    TOPICS.contains(&topic) || OF_OPTIONAL_FEATURES.contains(&topic)
+}
+
 /// The extensions of files that are named after an offset.
 const EXTENSIONS: [&str; 10] = [
     "*",
@@ -133,6 +143,7 @@ fn classify_component(name: &str, parent: &str, grandparent: &str) -> NameOrigin
     let is_broker_defined = name.is_empty()
         || NAMES.contains(&name)
         || is_offset_name(name)
+        || is_snapshot_name(name)
         || (matches!(parent, "" | "index") && is_timestamp_name(name))
         || (is_queue_root(grandparent) && is_queue_id(name))
         || is_new_file_placeholder(name);
@@ -172,6 +183,16 @@ fn is_offset_name(part: &str) -> bool {
         && dotted.all(|end| EXTENSIONS.contains(&end))
 }
 
+/// Returns true for a snapshot of Kafka's metadata, which is named after an offset and an epoch.
+fn is_snapshot_name(part: &str) -> bool {
+    let numbers = part
+        .strip_suffix(".checkpoint")
+        .and_then(|stem| stem.split_once('-'));
+    numbers.is_some_and(|(offset, epoch)| {
+        is_offset_name(offset) && epoch.len() == 10 && epoch.starts_with("00") && is_digits(epoch)
+    })
+}
+
 /// Returns true for a timestamp such as `20231114221320000`, which is how RocketMQ names an index
 /// file.
 fn is_timestamp_name(part: &str) -> bool {
@@ -204,6 +225,7 @@ mod tests {
             "index/20231114221320000",
             "config/delayOffset.json.bak",
             "index/<new-1>",
+            "00000000000000000088-0000000001.checkpoint",
             "00000000000000000000.timeindex",
             "checkpoint",
         ] {
