@@ -106,7 +106,11 @@ impl<'p> PartitionLog<'p> {
             let bytes_end = file.start.saturating_add(long_of(file.size));
             let verified = self.input.last.log.within(file.start, bytes_end);
             let verified_to = verified.fold(from, |to, it| to.saturating_add_unsigned(it.messages));
-            let to = end.map_or(verified_to, |end| end.max(from));
+            let to = match end {
+                Some(end) => end.max(from),
+                None if verified_to == from && file.size > 0 => self.least_end(from),
+                None => verified_to,
+            };
             segments.push(Segment {
                 index,
                 file,
@@ -115,6 +119,14 @@ impl<'p> PartitionLog<'p> {
             });
         }
         segments
+    }
+
+    /// Returns how far a last segment reaches at least, if it has data that recovery never reads.
+    fn least_end(&self, base_offset: i64) -> i64 {
+        let stored = self
+            .fate
+            .and_then(|fate| fate.high_watermark.before.max(fate.recovery_point.before));
+        stored.unwrap_or(0).max(base_offset.saturating_add(1))
     }
 
     /// Returns true if recovery has finished loading the partition.

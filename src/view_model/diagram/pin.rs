@@ -81,9 +81,11 @@ impl<'p> Pins<'p> {
         (self.all.iter()).find(|pin| Some(pin.number) == self.selected)
     }
 
-    /// Returns the log to show: that of the selected problem, or else of the first that has one.
+    /// Returns the log to show: that of the selected problem, or else of the first that is in a
+    /// log's bytes, or else of the first that has a log.
     pub fn log(self, input: &DiagramInput<'_>) -> Option<&'p str> {
-        let mut pins = self.selection().into_iter().chain(self.all);
+        let in_bytes = self.all.iter().filter(|pin| pin.window(input).is_some());
+        let mut pins = self.selection().into_iter().chain(in_bytes).chain(self.all);
         pins.find_map(|pin| pin.log(input))
     }
 

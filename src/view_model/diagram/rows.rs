@@ -70,6 +70,16 @@ impl<'d> DiagramRow<'d> {
     ) -> Vec<Self> {
         let (user, internal) =
             filtered.map_or((&data.user[..], &data.internal[..]), |rows| (rows, &[]));
+        Self::folding(user, internal, expanded, capacity)
+    }
+
+    /// Like [`Self::rows_of`], for these members.
+    pub fn folding(
+        user: &'d [TopicOrPartition],
+        internal: &'d [TopicOrPartition],
+        expanded: ExpandedRowGroups,
+        capacity: usize,
+    ) -> Vec<Self> {
         let row_for_member = |member| Self {
             members: std::slice::from_ref(member),
             group: None,
@@ -338,10 +348,12 @@ fn merge_touching_losses(
     merged
 }
 
-/// Returns the width that the names of the first `count` rows need.
-pub(super) fn names_width(data: &DiagramData, count: usize) -> f64 {
+/// Returns the width that the names of the first `count` rows and of the shown `log` need.
+pub(super) fn names_width(data: &DiagramData, count: usize, log: &str) -> f64 {
     let names = data.user.iter().take(count);
-    let longest = names.map(|it| text_width(&it.name)).fold(0.0, f64::max);
+    let longest = names
+        .map(|it| text_width(&it.name))
+        .fold(text_width(log), f64::max);
     longest + 2.0 * INDENT + 1.0
 }
 

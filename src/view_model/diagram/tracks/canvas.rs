@@ -57,7 +57,7 @@ impl<'c> Canvas<'c> {
         let (left, counts_width) = match width {
             ..600.0 => (120.0, 44.0),
             ..1300.0 if is_summary => {
-                let needed = names_width(input.data, NAMED_ROWS);
+                let needed = names_width(input.data, NAMED_ROWS, log);
                 (needed.min(width / 4.0).max(super::NAMES_WIDTH), 64.0)
             }
             ..1300.0 => (super::NAMES_WIDTH, 64.0),

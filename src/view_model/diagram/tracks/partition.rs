@@ -2,7 +2,7 @@
 
 use super::canvas::{Canvas, LINE};
 use super::queues::ROW_HEIGHT;
-use super::{Subject, partition_list};
+use super::{Subject, partition_list, problems};
 use crate::facts;
 use crate::language::keys;
 use crate::model::Fact;
@@ -10,7 +10,7 @@ use crate::model::ids::RuleRole;
 use crate::view_model::diagram::log_row::{LabelledRange, PaintedRange, RowGeometry, row_name};
 use crate::view_model::diagram::paint::Paint;
 use crate::view_model::diagram::partition_log::{PartitionLog, Segment};
-use crate::view_model::diagram::svg::{group, path, shorten_to_width, text, text_width};
+use crate::view_model::diagram::svg::{Element, group, path, shorten_to_width, text, text_width};
 use std::collections::BTreeMap;
 
 /// Draws the tracks, and returns the partition's end offset once recovery has loaded it.
@@ -83,7 +83,7 @@ fn segment_ranges(
     let (input, state) = (&canvas.input, canvas.options.state);
     let files_end = segments.last().map_or(i64::MIN, |segment| segment.to);
     let mut labelled = Vec::new();
-    for range in log.painted_ranges(state, canvas.options.is_final) {
+    for range in problems::ranges_with_damage(canvas, log) {
         let what = input.state_name(range.paint);
         for segment in segments {
             let Some(part) = range.within(segment.from, segment.to) else {
@@ -253,15 +253,123 @@ fn groups(canvas: &Canvas<'_>, end: Option<i64>) -> Vec<Marker> {
     markers
 }
 
-/// Draws a row of triangles. Each label takes the first place next to its triangle that is free of
-/// other labels and of the line at `end_line`. The readout has those for which there is none.
+/// Half the width of a marker's triangle.
+const HALF_MARKER: f64 = 6.0;
+
+/// The parts of a row of markers that are in use, each with its x coordinates and its baseline.
+#[derive(Clone)]
+struct LabelSpace {
+    taken: Vec<(f64, f64, f64)>,
+    /// The baseline below the triangles.
+    below: f64,
+    bounds: (f64, f64),
+}
+
+impl LabelSpace {
+    /// Places labels, each given by its triangle's x coordinate and its width. An early label can
+    /// take the only place of a later one, so the reverse order is used if it fits all.
+    fn place_all(mut self, labels: &[(f64, f64)]) -> Vec<Option<(f64, f64)>> {
+        let mut other = self.clone();
+        let places: Vec<_> = labels
+            .iter()
+            .map(|&(x, width)| self.reserve(x, width))
+            .collect();
+        if !places.contains(&None) {
+            return places;
+        }
+        let reversed: Option<Vec<_>> = labels
+            .iter()
+            .rev()
+            .map(|&(x, width)| other.reserve(x, width))
+            .collect();
+        reversed.map_or(places, |all| all.into_iter().rev().map(Some).collect())
+    }
+
+    /// Reserves the free place nearest to the triangle at `x`, and returns where the label begins.
+    fn reserve(&mut self, x: f64, width: f64) -> Option<(f64, f64)> {
+        const GAP: f64 = 3.0;
+        const MAX_DISTANCE: f64 = 30.0;
+        let (left, right) = self.bounds;
+        let centred = ((x - width / 2.0).min(right - width).max(left), self.below);
+        let adjacent = self
+            .taken
+            .iter()
+            .flat_map(|&(from, to, y)| [(to + GAP, y), (from - GAP - width, y)]);
+        let distance = |from: f64| (from - x).max(x - from - width).max(0.0);
+        let is_free = |&(from, y): &(f64, f64)| {
+            let collides =
+                |other: &(f64, f64, f64)| other.2 == y && other.0 < from + width && from < other.1;
+            distance(from) <= MAX_DISTANCE
+                && from >= left
+                && from + width <= right
+                && !self.taken.iter().any(collides)
+        };
+        let free = [centred].into_iter().chain(adjacent).filter(is_free);
+        let (from, y) = free.min_by(|one, other| distance(one.0).total_cmp(&distance(other.0)))?;
+        self.taken.push((from, from + width, y));
+        Some((from, y))
+    }
+}
+
+/// Draws a triangle with its tip at the top of the row. One that would hide another is drawn inside
+/// it.
+fn triangle(class: &str, x: f64, top: f64, is_inner: bool) -> Element {
+    if is_inner {
+        path(class, format_args!("M{x:.1} {}l3.3 5.5h-6.6z", top + 3.5))
+    } else {
+        path(class, format_args!("M{x:.1} {top}l6 10h-12z"))
+    }
+}
+
+/// Draws the markers. Their labels avoid each other, the triangles and the line at `end_line`, and
+/// end before `right`.
+fn labelled_triangles(
+    markers: &[Marker],
+    row: &RowGeometry,
+    end_line: Option<i64>,
+    right: f64,
+) -> Vec<Element> {
+    const MAX_MARKERS: usize = 100;
+    let baselines @ [beside, below] = [row.band.y + 10.0, row.band.y + 24.0];
+    let shown = markers.iter().take(MAX_MARKERS);
+    let labels: Vec<_> = shown
+        .map(|marker| (row.x(marker.offset), text_width(&marker.label)))
+        .collect();
+    let triangles = labels
+        .iter()
+        .map(|(x, _)| (x - HALF_MARKER, x + HALF_MARKER, beside));
+    let line = end_line.map(|end| baselines.map(|y| (row.x(end) - 1.0, row.x(end) + 1.0, y)));
+    let space = LabelSpace {
+        taken: triangles.chain(line.into_iter().flatten()).collect(),
+        below,
+        bounds: (row.left - 8.0, right),
+    };
+    let mut elements = Vec::new();
+    for ((marker, &(x, width)), place) in markers.iter().zip(&labels).zip(space.place_all(&labels))
+    {
+        let is_inner = labels
+            .iter()
+            .take(elements.len())
+            .any(|(other, _)| (other - x).abs() < 2.0);
+        let label = place.map(|(from, y)| {
+            text("", from + width / 2.0, y, &marker.label).with_attribute("text-anchor", "middle")
+        });
+        elements.push(
+            group("marker", [triangle(marker.class, x, row.band.y, is_inner)])
+                .with_attribute("data-offset", marker.offset)
+                .with_children(label),
+        );
+    }
+    elements
+}
+
+/// Draws a row of triangles. The readout has the labels for which there is no room.
 fn draw_markers(
     canvas: &mut Canvas<'_>,
     name_key: &'static str,
     mut markers: Vec<Marker>,
     end_line: Option<i64>,
 ) {
-    const MAX_MARKERS: usize = 100;
     canvas.next_row(12.0, 0.0);
     let row: RowGeometry = canvas.next_line(LINE + 12.0);
     let name = canvas.input.language.text(name_key);
@@ -275,43 +383,12 @@ fn draw_markers(
         let none = canvas.input.language.text(keys::TRACKS_NO_MARKER);
         elements.push(text("count", row.left, row.band.baseline(), none));
     }
-    let line_x = end_line.map(|end| row.x(end));
-    let mut taken: Vec<(f64, f64, f64)> = Vec::new();
-    for Marker {
-        offset,
-        class,
-        label,
-    } in markers.iter().take(MAX_MARKERS)
-    {
-        let (x, width, top) = (row.x(*offset), text_width(label), row.band.y);
-        let centred = (x - width / 2.0)
-            .min(canvas.options.width - width)
-            .max(row.left - 8.0);
-        let places = [
-            (centred, top + 24.0),
-            (x + 8.0, top + 10.0),
-            (x - 8.0 - width, top + 10.0),
-            (line_x.unwrap_or(x).min(x + width) - 4.0 - width, top + 24.0),
-        ];
-        let place = places.into_iter().find(|&(from, y)| {
-            let collides =
-                |other: &(f64, f64, f64)| other.2 == y && other.0 < from + width && from < other.1;
-            from >= row.left - 8.0
-                && from + width <= canvas.options.width
-                && !taken.iter().any(collides)
-                && line_x.is_none_or(|line| !(from..from + width).contains(&line))
-        });
-        taken.extend(place.map(|(from, y)| (from, from + width, y)));
-        let triangle = path(class, format_args!("M{x:.1} {top}l6 10h-12z"));
-        let label = place.map(|(from, y)| {
-            text("", from + width / 2.0, y, label).with_attribute("text-anchor", "middle")
-        });
-        elements.push(
-            group("marker", [triangle])
-                .with_attribute("data-offset", offset)
-                .with_children(label),
-        );
-    }
+    elements.extend(labelled_triangles(
+        &markers,
+        &row,
+        end_line,
+        canvas.options.width,
+    ));
     canvas.add([group("markers", elements)]);
     let ranges = markers.into_iter().map(|marker| {
         (

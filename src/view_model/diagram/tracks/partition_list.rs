@@ -10,6 +10,7 @@ use crate::language::keys;
 use crate::model::replay::map::StoreStateAtStep;
 use crate::view_model::common::scale::{Scale, to_float};
 use crate::view_model::diagram::DiagramInput;
+use crate::view_model::diagram::data::TopicOrPartition;
 use crate::view_model::diagram::log_row::{PaintedRange, RowGeometry, row_name};
 use crate::view_model::diagram::paint::Paint;
 use crate::view_model::diagram::partition_log::PartitionLog;
@@ -25,12 +26,12 @@ pub(super) fn draw(canvas: &mut Canvas<'_>) {
     let filtered = options
         .filter
         .and_then(|filter| input.data.filtered(&input, filter));
-    let rows = DiagramRow::rows_of(
-        input.data,
-        filtered.as_deref(),
-        options.expanded,
-        row_capacity(&options, 0.9),
-    );
+    let capacity = row_capacity(&options, 0.9);
+    let ranked = canvas.is_summary.then(|| faulty_first(canvas));
+    let rows = match &ranked {
+        Some([user, internal]) => DiagramRow::folding(user, internal, options.expanded, capacity),
+        None => DiagramRow::rows_of(input.data, filtered.as_deref(), options.expanded, capacity),
+    };
     let rows_height = to_float(long_len(rows.len())) * (ROW_GAP + ROW_HEIGHT);
     let close_up = if canvas.is_summary {
         0.0
@@ -66,6 +67,18 @@ pub(super) fn draw(canvas: &mut Canvas<'_>) {
     canvas.add([path("line", format_args!("M0 {rule}H{}", options.width))]);
 }
 
+/// Returns the user's and the internal partitions. A damaged one is not folded in favour of a
+/// healthy one, even if it loses no known record.
+fn faulty_first(canvas: &Canvas<'_>) -> [Vec<TopicOrPartition>; 2] {
+    let data = canvas.input.data;
+    let is_faulty =
+        |member: &TopicOrPartition| problems::faults_in(canvas, &member.name).next().is_some();
+    let (faulty, internal): (Vec<_>, _) = data.internal.iter().cloned().partition(is_faulty);
+    let mut user: Vec<_> = data.user.iter().cloned().chain(faulty).collect();
+    user.sort_by_cached_key(|member| member.lost == 0 && !is_faulty(member));
+    [user, internal]
+}
+
 fn draw_list_row(canvas: &mut Canvas<'_>, row: &DiagramRow<'_>) {
     let (input, options) = (canvas.input, canvas.options);
     let TrackOptions {
@@ -83,7 +96,10 @@ fn draw_list_row(canvas: &mut Canvas<'_>, row: &DiagramRow<'_>) {
             let log = PartitionLog::new(&input, member);
             let (from, to) = log.extent();
             track.scale = Scale::new(from, to, track.scale.width);
-            let mut shapes = bars(&track, log.painted_ranges(state, is_final).into_iter());
+            let mut shapes = bars(
+                &track,
+                problems::ranges_with_damage(canvas, &log).into_iter(),
+            );
             let expiry = Expiry::of(&input, log.name).filter(|_| is_final);
             shapes.extend(expiry.and_then(|it| it.draw(&track)));
             shapes
@@ -107,10 +123,7 @@ fn draw_list_row(canvas: &mut Canvas<'_>, row: &DiagramRow<'_>) {
         .with_attribute("data-row", row.name(&input))
         .with_children(row.lost_count_label(width, track.band).filter(|_| is_final));
     canvas.add([element]);
-    problems::draw_on_row(canvas, &track, |site| {
-        let offset = row.single_member().and_then(|it| site.offset_in(&it.name));
-        row.has(site).then_some(offset)
-    });
+    problems::draw_on_members(canvas, row, &track);
     if is_chosen && options.window.is_some() {
         canvas.draw_window_frame(track);
     }

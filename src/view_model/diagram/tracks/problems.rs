@@ -1,10 +1,15 @@
 //! Puts the problems' pins on the tracks. A problem that no visible row has is named in a last row,
 //! so every one of them is in the picture.
 
+use super::axis;
 use super::canvas::Canvas;
 use crate::language::keys;
-use crate::view_model::diagram::log_row::{RowGeometry, row_name};
+use crate::view_model::common::scale::Scale;
+use crate::view_model::diagram::damage::DESTROYED;
+use crate::view_model::diagram::log_row::{PaintedRange, RowGeometry, paint_over, row_name};
+use crate::view_model::diagram::partition_log::PartitionLog;
 use crate::view_model::diagram::pin::{Pin, RADIUS, Site, SiteKind};
+use crate::view_model::diagram::rows::{DiagramRow, INDENT};
 use crate::view_model::diagram::svg::{
     VerticalExtent, group, path, rect, shorten_to_width, text, text_width,
 };
@@ -52,11 +57,64 @@ pub(super) fn draw_above_log(canvas: &mut Canvas<'_>) {
     }
 }
 
-/// Draws the pins of the sites that `belongs` to a row, on that row.
+/// Returns the coloured ranges of a partition. They include the damage that loses no known record,
+/// as in a compacted log, which only its problem shows.
+pub(super) fn ranges_with_damage(canvas: &Canvas<'_>, log: &PartitionLog<'_>) -> Vec<PaintedRange> {
+    let mut ranges = log.painted_ranges(canvas.options.state, canvas.options.is_final);
+    for offset in faults_in(canvas, log.name).filter(|_| canvas.options.is_final) {
+        let is_shown = |range: &PaintedRange| {
+            range.paint.is_loss() && (range.from..=range.to).contains(&offset)
+        };
+        if !ranges.iter().any(is_shown) {
+            paint_over(
+                &mut ranges,
+                PaintedRange::new(offset, offset.saturating_add(1), DESTROYED),
+            );
+        }
+    }
+    ranges
+}
+
+/// Yields the offsets at which a partition is damaged or lacks data.
+pub(super) fn faults_in(canvas: &Canvas<'_>, partition: &str) -> impl Iterator<Item = i64> {
+    let sites = canvas.pins.sites().map(|(_, site)| site);
+    sites
+        .filter(|site| matches!(site.kind, SiteKind::Offset(_)))
+        .filter_map(move |site| site.offset_in(partition))
+}
+
+/// Draws the pins of a row's topics or partitions. A folded row has no axis, so a pin without an
+/// offset stands beside its label, or else in the row of other files.
+pub(super) fn draw_on_members(canvas: &mut Canvas<'_>, row: &DiagramRow<'_>, track: &RowGeometry) {
+    let input = canvas.input;
+    // Each partition spans the row from its first offset to its last.
+    let x_of = |site: &Site| {
+        let name = site.log.as_deref()?;
+        let offset = site.offset_in(name)?;
+        let (from, to) = axis::extent(&input, name);
+        let scale = Scale::new(from, to, track.scale.width);
+        Some(RowGeometry { scale, ..*track }.x(offset))
+    };
+    let otherwise = row.single_member().map(|_| track.left);
+    draw_on_row(canvas, track, |site| {
+        row.has(site).then(|| x_of(site).or(otherwise))?
+    });
+    let label_end = INDENT + text_width(&row.name(&input));
+    let mut x = track.left - RADIUS - 2.0;
+    for pin in canvas.pins.all.iter().filter(|_| row.group.is_some()) {
+        let belongs = |site: &Site| matches!(site.kind, SiteKind::Row(_)) && row.has(site);
+        if x - RADIUS >= label_end && pin.sites.iter().any(belongs) {
+            canvas.place_pin(pin, (x, track.band.y.midpoint(track.band.bottom())));
+            x -= PITCH;
+        }
+    }
+}
+
+/// Draws the pins of the sites for which `x_of` has a place on a row.
 pub(super) fn draw_on_row(
     canvas: &mut Canvas<'_>,
     row: &RowGeometry,
-    belongs: impl Fn(&Site) -> Option<Option<i64>>,
+    x_of: impl Fn(&Site) -> Option<f64>,
 ) {
     let sites = canvas.pins.sites();
     let mut pins = Vec::from_iter(sites.filter_map(|(pin, site)| {
@@ -64,8 +122,7 @@ pub(super) fn draw_on_row(
         if offset.is_some_and(|offset| canvas.tracks.scale.contains(offset)) {
             return None;
         }
-        let x = belongs(site)?.map_or(row.left, |offset| row.x(offset));
-        Some((x.max(row.left + RADIUS), pin))
+        Some((x_of(site)?.max(row.left + RADIUS), pin))
     }));
     pins.sort_by(|(left, _), (right, _)| left.total_cmp(right));
     let y = row.band.y.midpoint(row.band.bottom());

@@ -161,7 +161,7 @@ fn draw_index(canvas: &mut Canvas<'_>) {
     .with_children(count_label(canvas, &row, track.band));
     canvas.add([index]);
     problems::draw_on_row(canvas, &track, |it| {
-        (it.kind == SiteKind::KeyIndex).then_some(None)
+        (it.kind == SiteKind::KeyIndex).then_some(track.left)
     });
 }
 
@@ -272,7 +272,7 @@ fn draw_topic(canvas: &mut Canvas<'_>, row: &DiagramRow<'_>, gap: f64, readers: 
         .with_children(resume_markers(canvas, row, &track, readers))
         .with_children(count_label(canvas, row, track.band));
     canvas.add([element]);
-    problems::draw_on_row(canvas, &track, |site| row.has(site).then_some(None));
+    problems::draw_on_members(canvas, row, &track);
 }
 
 /// Draws a triangle at each visible offset at which groups resume in a row's queues.
