@@ -24,6 +24,19 @@ impl Analysis {
         self.evidence_for_output(shows_checksums, progress)
     }
 
+    /// Like [`Self::evidence`], for a capsule. A large store gets checksums only if the scope is
+    /// the entire log, because even an almost empty one can have gigabytes of preallocated space.
+    #[doc(hidden)]
+    pub fn evidence_for_capsule(
+        &mut self,
+        with_names: bool,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<Evidence, SimulationError> {
+        const MAX_HASHED_BYTES: u64 = 256 << 20;
+        let is_affordable = self.scope.whole_log || self.store().bytes() <= MAX_HASHED_BYTES;
+        self.evidence_for_output(with_names && is_affordable, progress)
+    }
+
     /// Like [`Self::evidence`], but computes the files' checksums only for an output that shows
     /// them. They take most of the time, because they cover preallocated space too.
     pub fn evidence_for_output(

@@ -2,12 +2,12 @@
 //! called a capsule. Topic and group names are replaced by aliases, and the real names are written
 //! to a second file.
 
-use super::report::evidence_and_outcome;
 use crate::args::Args;
 use crate::clock::now_ms;
 use crate::exit::{fail, usage_error};
 use crate::input::report_unreadable;
 use crate::output_file::OutputFile;
+use crate::progress::with_read_progress;
 use std::ffi::OsStr;
 use std::path::Path;
 use std::process::ExitCode;
@@ -15,6 +15,7 @@ use storescope::Analysis;
 use storescope::analysis::names_file_path;
 use storescope::capsule::pack::{PackedCapsule, pack};
 use storescope::model::result::outcome::EndKind;
+use storescope::types::SimulationError;
 
 /// Returns the web page as one HTML file, into which a saved analysis (a capsule) can be embedded.
 /// `build.rs` builds the file.
@@ -72,8 +73,11 @@ pub fn pack_and_write(
     let capsule_file = OutputFile::new_outside_stores(&args.paths, output)?;
     let names_file = OutputFile::new_outside_stores(&args.paths, &names_file_path(output))?;
     let now = now_ms().ok_or("the system clock is set to a time before 1970")?;
-    let (evidence, outcome) =
-        evidence_and_outcome(args, analysis).map_err(|error| error.to_string())?;
+    let (evidence, outcome) = with_read_progress(|progress| {
+        let evidence = analysis.evidence_for_capsule(args.unredacted, progress)?;
+        Ok((evidence, analysis.outcome(progress)?))
+    })
+    .map_err(|error: SimulationError| error.to_string())?;
     if evidence.outcome.end.kind == EndKind::Unreadable {
         return Err("cannot write a capsule, because the store could not be analysed".to_owned());
     }
