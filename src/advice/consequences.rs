@@ -1,9 +1,9 @@
 //! Says what some problems lead to as it is, and after the steps. That includes the harms that
 //! their findings state, but that no simulation counts.
 
-use super::{Diagnosis, Problem};
+use super::{Diagnosis, Headline, Problem, WaitReason};
 use crate::model::effect::{Effect, When};
-use crate::model::harm::Harm;
+use crate::model::harm::{Harm, HarmClass};
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::outcome::EndKind;
 use crate::model::result::problem::{CauseKind, Cost, Origin, Remedy, total_costs};
@@ -126,6 +126,55 @@ impl Diagnosis {
         let has_harms =
             |consequence: &Consequence| matches!(consequence, Consequence::Harms { .. });
         consequences.iter().any(has_harms).then_some(consequences)
+    }
+
+    /// Returns the two worst harms of starting the store as it is, and the one that is the reason
+    /// to wait.
+    pub(crate) fn worst_harms(&self) -> Harms {
+        let mut all = counted(self.as_it_is().map(|ledger| &ledger.total));
+        for problem in self.problems.iter().filter(|problem| problem.is_cause()) {
+            if let [Consequence::Harms { harms, .. }, _] = self.consequences(&[problem]) {
+                for (harm, _) in harms.into_iter().filter(|(_, amount)| amount.is_none()) {
+                    all.entry(harm).or_default();
+                }
+            }
+        }
+        if self.has_uncounted_redeliveries() {
+            all.insert(Harm::Redelivery, None);
+        }
+        // These are named only if nothing is worse.
+        let minor = [
+            Harm::LostInternal,
+            Harm::RefetchInternal,
+            Harm::Redelivery,
+            Harm::LostIndex,
+        ];
+        if all.keys().any(|harm| harm.class() < HarmClass::Minor) {
+            all.retain(|harm, _| !minor.contains(harm));
+        }
+        let mut worst: Harms = match self.end {
+            EndKind::Refused => [(Harm::FailedStartup, None)].into(),
+            EndKind::Hangs => [(Harm::Hang, None)].into(),
+            EndKind::Unreadable => Harms::new(),
+            EndKind::Started => all.into_iter().take(2).collect(),
+        };
+        let (harm, amount) = match self.headline() {
+            Headline::Wait {
+                reason: WaitReason::Harm(harm, amount),
+                ..
+            } => (Some(*harm), Some(*amount)),
+            Headline::Wait {
+                reason: WaitReason::Uncounted(harm),
+                ..
+            } => (Some(*harm), None),
+            Headline::Wait { findings, .. } => (findings.first().and_then(Finding::harm), None),
+            Headline::Precondition(finding) if worst.is_empty() => (finding.harm(), None),
+            _ => (self.harm_without_steps(), None),
+        };
+        if let Some(harm) = harm {
+            worst.entry(harm).or_insert(amount);
+        }
+        worst
     }
 
     /// Returns true if a problem makes consumers receive messages again, and the files do not show

@@ -11,6 +11,8 @@
 //! | `{n:time}`, `{n:clock}` | `2026-03-02 14:02:11.902 UTC`; `14:02:11.902`, with the full time as the title |
 //! | `{n:count message\|messages}` | `1 message`, `2 messages`; a single form, as in Chinese, is used for every number |
 //! | `{n:plural is\|are}` | the singular or plural form without the number |
+//! | `{time:duration}` | a text from [`numbers::format_duration`], in the language's own words |
+//! | `{ids:list}` | a set such as `{0, 1}` without its braces |
 //! | `{path:file}` | the short name of a file, `…134217728`, with the path as the title |
 //! | `{key:text}` | the text with that key, without emphasis; nothing if there is no such text |
 //! | `[[ at {n:time}]]`, `[[at {n:time}\|\|never]]` | the first part; but nothing, or the second part, if a value in it is absent, a time is not set or a text is empty |
@@ -91,6 +93,24 @@ impl Sentence {
             self.push(TextStyle::Plain, stop, None);
         }
         self
+    }
+
+    /// Returns the text up to its first full stop outside code.
+    pub(crate) fn first_sentence(self) -> Self {
+        let mut first = Self::default();
+        for span in self.0 {
+            let stops = [(". ", "."), ("。", "。")]
+                .into_iter()
+                .filter(|_| span.look != TextStyle::Mono);
+            let mut ends =
+                stops.filter_map(|(end, stop)| Some((span.text.split_once(end)?.0, stop)));
+            if let Some((text, stop)) = ends.next() {
+                first.push(span.look, text, span.title);
+                return first.ended(stop);
+            }
+            first.0.push(span);
+        }
+        first
     }
 
     fn push(&mut self, style: TextStyle, text: &str, title: Option<String>) {
@@ -207,6 +227,8 @@ pub fn unknown_formats(template: &str) -> Vec<&str> {
                     | "count"
                     | "plural"
                     | "file"
+                    | "duration"
+                    | "list"
                     | "text"
             );
             (!known).then_some(format)
@@ -262,12 +284,36 @@ fn split_markup_token(markup: &str) -> Option<(TemplateToken<'_>, &str)> {
     Some((TemplateToken::Text(literal), after))
 }
 
+/// A finding stores its duration as a text, which therefore has English symbols.
+fn translate_duration(duration: &str, language: Language) -> String {
+    let translate = |part: &str| {
+        let (number, symbol) = part.rsplit_once('\u{a0}')?;
+        let key = match symbol {
+            "s" => keys::TIME_SECONDS,
+            "min" => keys::TIME_MINUTES,
+            "h" => keys::TIME_HOURS,
+            _ => return None,
+        };
+        Some(format!("{number}\u{a0}{}", language.text(key)))
+    };
+    let parts = duration
+        .split(' ')
+        .map(|part| translate(part).unwrap_or_else(|| part.to_owned()));
+    parts.collect::<Vec<_>>().join(" ")
+}
+
 /// Formats a fact as the table at the top of this file describes. Returns the text and its
 /// tooltip.
 fn format_slot_value(fact: &Fact, format: &str, language: Language) -> (String, Option<String>) {
     let number = match fact.value() {
         FactValue::Number(number) => number,
         FactValue::Text(text) if format == "file" => return short_file_name(text),
+        FactValue::Text(text) if format == "duration" => {
+            return (translate_duration(text, language), None);
+        }
+        FactValue::Text(text) if format == "list" => {
+            return (text.trim_matches(['{', '}']).to_owned(), None);
+        }
         // A redacted checksum has an alias, which would read as a garbled value.
         FactValue::Text(_) if format == "hex" => {
             return (language.text(keys::REPORT_HIDDEN).to_owned(), None);

@@ -139,6 +139,8 @@ pub enum FindingRole {
     FollowsRebuild,
     /// The metadata is outside the store, so a script rebuilds the topics.
     RebuiltByScript,
+    /// The store consists of `count` directories, all of which a command needs.
+    JoinsDirectories,
 }
 
 /// What a claim is about. `docs/advice.md` says which files make each one.

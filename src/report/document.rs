@@ -27,12 +27,12 @@ pub(super) enum Block {
     /// layout.
     Prose(String),
     List(Vec<Sentence>),
+    /// A numbered list.
+    Steps(Vec<Sentence>),
     Table(Vec<Column>, Vec<Vec<Sentence>>),
     Picture(Diagram),
     /// A view of the Timeline with the author's caption.
     Figure(Diagram, String),
-    /// A paragraph with a heading, which HTML puts beside it.
-    Labelled(&'static str, Sentence),
     /// Starts the appendix, on a new page.
     Appendix(&'static str),
 }

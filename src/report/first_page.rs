@@ -1,11 +1,8 @@
-//! The first page of a report, written for any reader: when, what and how much. It gives no orders.
+//! The first page of a report, written for any reader: what happened, what it costs and what to do.
 
-use super::document::{
-    Block, ColumnKey, Document, count_cell, join_sentences, optional_count_cell,
-};
-use super::picture::{figure_diagram, result_diagram};
+use super::document::{Block, ColumnKey, Document, count_cell, join_sentences};
+use super::picture::{figure_tracks, result_diagram};
 use super::{ReportContext, ReportOptions};
-use crate::advice::Ledger;
 use crate::contents::loss_table::LostTopic;
 use crate::facts;
 use crate::language::{Sentence, keys, numbers};
@@ -16,8 +13,7 @@ use crate::model::result::outcome::EndKind;
 use crate::model::versions::release::VersionSource;
 use crate::view_model::Tone;
 use crate::view_model::results::{consumer_offsets, losses, reconcile, startup_time};
-use crate::view_model::summary::happened::what_happened;
-use crate::view_model::summary::{ListedCause, Summary, amount, edited_notice};
+use crate::view_model::summary::{ListedCause, Summary, edited_notice};
 
 /// The first page shows at most this many warnings and topics. The appendix has the rest.
 const MAX_WARNINGS: usize = 6;
@@ -38,35 +34,29 @@ pub(super) fn write_first_page(
     document.push(Block::Title(title(report, summary)));
     document.blocks.extend(notice.map(Block::Notice));
     document.push(Block::Metadata(metadata_lines(report)));
-    document.push(Block::SmallPrint(redaction_notice(report.options)));
-    let has_result = outcome.end.kind != EndKind::Unreadable;
-    if has_result {
-        document.paragraph(incident(report, summary));
-        document.paragraph(what_happened(outcome, language));
+    let incident = &report.incident;
+    let opening = [
+        &incident.cause,
+        &incident.harm,
+        &incident.remedy,
+        &incident.assumptions,
+    ];
+    document.paragraph(opening.map(Sentence::clone));
+    if outcome.end.kind != EndKind::Unreadable {
         document.push(Block::Picture(result_diagram(report)));
     }
     write_problems(&summary.causes, document);
-    let facts = [
-        (
-            keys::REPORT_IMPACT,
-            has_result.then(|| impact(report, summary)),
-        ),
-        (
-            keys::REPORT_RECOMMENDATION,
-            Some(recommendation(report, summary)),
-        ),
-    ];
-    for (label, text) in facts {
-        let label = report.translate(label);
-        document
-            .blocks
-            .extend(text.map(|text| Block::Labelled(label, text)));
+    if let Some(impact) = impact(report, summary) {
+        document.heading(keys::REPORT_IMPACT);
+        document.paragraph([impact]);
     }
-    write_options(summary, document);
+    write_recommendation(summary, document);
     write_author_notes(report.options, document);
-    for figure in report.figures {
+    for (figure, records) in report.figures {
         document.push(Block::Figure(
-            figure_diagram(report, figure),
+            figure_tracks(report, figure, records.as_ref())
+                .diagram
+                .with_legend(language),
             figure.caption.clone(),
         ));
     }
@@ -75,55 +65,8 @@ pub(super) fn write_first_page(
         .into_iter()
         .chain(outcome.follows_crash().then_some(keys::REPORT_COPIED));
     let notes = notes.map(|key| report.sentence(key, &facts! {}));
+    let notes = notes.chain([redaction_notice(report.options)]);
     document.push(Block::SmallPrint(join_sentences(notes)));
-}
-
-/// Tells the incident in three sentences: what happened, what a startup costs, and what is left of
-/// that after the recommended steps.
-fn incident(report: &ReportContext<'_>, summary: &Summary) -> [Sentence; 3] {
-    let (outcome, language) = (report.outcome, report.language);
-    let diagnosis = &report.diagnosis;
-    let amount = |ledger: Option<&Ledger>, n| {
-        amount(n, ledger.is_some_and(Ledger::is_lower_bound), language)
-    };
-    let stop = match (outcome.follows_crash(), summary.causes.len()) {
-        (true, 0) => keys::INCIDENT_CRASH,
-        (true, _) => keys::INCIDENT_CRASH_PROBLEMS,
-        (false, 0) => keys::INCIDENT_STOP,
-        (false, _) => keys::INCIDENT_STOP_PROBLEMS,
-    };
-    let time = last_write(report).map(|ms| language.time_in_seconds(ms));
-    let facts = facts! {
-        family = &outcome.broker.family,
-        time = time.unwrap_or_default(),
-        n = summary.causes.len(),
-    };
-    let as_it_is = match summary.lost {
-        _ if outcome.end.kind != EndKind::Started => keys::INCIDENT_FAILS,
-        0 if summary.action == AdvisedAction::Unknown => keys::INCIDENT_UNKNOWN,
-        0 => keys::INCIDENT_LOSES_NONE,
-        n if diagnosis
-            .as_it_is()
-            .is_some_and(|ledger| ledger.altered() == n) =>
-        {
-            keys::INCIDENT_ALTERS
-        }
-        _ => keys::INCIDENT_LOSES,
-    };
-    let advised = diagnosis.advised().map(|ledger| ledger.total.lost());
-    let after = match summary.action {
-        AdvisedAction::Unknown => keys::INCIDENT_NO_ADVICE,
-        _ if summary.is_fix_export => keys::INCIDENT_EXPORT,
-        _ if summary.fix.is_none() => keys::INCIDENT_NO_STEP,
-        _ if advised.is_none() => keys::INCIDENT_AFTER_UNKNOWN,
-        _ if advised == Some(0) => keys::INCIDENT_AFTER_NONE,
-        _ => keys::INCIDENT_AFTER,
-    };
-    [
-        report.sentence(stop, &facts),
-        report.sentence(as_it_is, &amount(diagnosis.as_it_is(), summary.lost)),
-        report.sentence(after, &amount(diagnosis.advised(), advised.unwrap_or(0))),
-    ]
 }
 
 /// Adds the problems with the numbers of their pins, and with both costs.
@@ -176,10 +119,14 @@ fn title(report: &ReportContext<'_>, summary: &Summary) -> String {
         (_, 0, 1..) => keys::REPORT_COST_AT_RISK,
         _ if summary.is_fix_export => keys::REPORT_COST_TRUNCATED_EARLIER,
         _ if summary.action == AdvisedAction::Unknown => keys::REPORT_COST_UNKNOWN,
-        _ if matches!(summary.tone, Tone::Verified | Tone::Trusted) => keys::REPORT_COST_NONE,
+        _ if summary.tone == Tone::Verified => keys::REPORT_COST_NONE,
         _ => keys::REPORT_COST_ATTENTION,
     };
-    let cost = report.sentence(cost, &facts! { destroyed = destroyed, intact = intact });
+    let harm = report.incident.worst_harm.clone().unwrap_or_default();
+    let cost = report.sentence(
+        cost,
+        &facts! { destroyed = destroyed, intact = intact, harm = harm },
+    );
     let day = last_write(report).map(|time| report.language.day(time, true));
     let key = match outcome.follows_crash() {
         true => keys::REPORT_TITLE_CRASH,
@@ -193,22 +140,22 @@ fn title(report: &ReportContext<'_>, summary: &Summary) -> String {
     report.language.plain(key, &facts)
 }
 
-/// States what is recommended. The appendix says how to do it.
-fn recommendation(report: &ReportContext<'_>, summary: &Summary) -> Sentence {
-    let key = match summary.action {
-        _ if summary.is_fix_export => keys::REPORT_ADVISES_EXPORT,
-        AdvisedAction::Start if summary.tone == Tone::Verified => keys::REPORT_START,
-        AdvisedAction::Start => keys::REPORT_ADVISES_CAUTION,
-        AdvisedAction::Repair => keys::REPORT_ADVISES_REPAIR,
-        AdvisedAction::Restore => keys::REPORT_ADVISES_RESTORE,
-        AdvisedAction::Configure => keys::REPORT_ADVISES_CONFIGURE,
-        AdvisedAction::Unknown => keys::REPORT_ADVISES_NOTHING,
-    };
-    let is_conditional = summary.branches.is_some() && summary.action != AdvisedAction::Start;
-    let keys = [key]
-        .into_iter()
-        .chain(is_conditional.then_some(keys::REPORT_ADVISES_ON_PREMISE));
-    join_sentences(keys.map(|key| report.sentence(key, &facts! {})))
+/// Adds the advice in words. The appendix has the commands.
+fn write_recommendation(summary: &Summary, document: &mut Document) {
+    document.heading(keys::REPORT_RECOMMENDATION);
+    document.push(Block::Headline(summary.tone, summary.headline.clone()));
+    document.paragraph(summary.branches.clone());
+    if summary.steps.iter().any(|step| !step.in_prose.is_empty()) {
+        let steps = summary.steps.iter().map(|step| {
+            if step.in_prose.is_empty() {
+                step.sentence.clone()
+            } else {
+                step.in_prose.clone()
+            }
+        });
+        document.push(Block::Steps(steps.collect()));
+    }
+    document.paragraph(summary.conditions_beside_steps());
 }
 
 /// Says whether the report contains the real names.
@@ -238,6 +185,11 @@ fn metadata_lines(report: &ReportContext<'_>) -> Vec<(&'static str, String)> {
     }
     let made = report.options.made_ms.map(numbers::time);
     let at = report.evidence.asked.at.map(numbers::time);
+    let names = if report.options.with_names {
+        keys::REPORT_NAMES_REAL
+    } else {
+        keys::REPORT_NAMES_ALIASES
+    };
     let lines = [
         (keys::REPORT_RELEASE, Some(release)),
         (
@@ -246,6 +198,7 @@ fn metadata_lines(report: &ReportContext<'_>) -> Vec<(&'static str, String)> {
         ),
         (keys::REPORT_STARTUP_TIME, at),
         (keys::REPORT_MADE, made),
+        (keys::REPORT_NAMES, Some(report.translate(names).to_owned())),
         (
             keys::REPORT_TOOL,
             Some(format!("storescope {}", report.outcome.tool)),
@@ -258,40 +211,21 @@ fn metadata_lines(report: &ReportContext<'_>) -> Vec<(&'static str, String)> {
 }
 
 /// Says how many messages are lost, when they were stored, and in which topics.
-fn impact(report: &ReportContext<'_>, summary: &Summary) -> Sentence {
+fn impact(report: &ReportContext<'_>, summary: &Summary) -> Option<Sentence> {
     let outcome = report.outcome;
-    let is_down = outcome.end.kind != EndKind::Started;
-    let mut sentences =
-        Vec::from_iter(is_down.then(|| report.sentence(keys::REPORT_IMPACT_DOWN, &facts! {})));
-    if !is_down || outcome.truncates_before_failing() {
-        let plans = report.evidence.plans.as_deref().unwrap_or_default();
-        sentences.push(describe_impact(report, summary.lost));
-        sentences.extend(reconcile::describe_unlisted_losses(plans, report.language));
-        sentences.extend(describe_affected_topics(report, &report.lost_topics));
-    }
-    join_sentences(sentences)
-}
-
-/// Names the most serious effect of the startup. `lost` is the number of lost user messages.
-fn describe_impact(report: &ReportContext<'_>, lost: u64) -> Sentence {
-    let outcome = report.outcome;
-    let losses = outcome.losses.unwrap_or_default();
-    let refetched = losses.refetched_user_messages();
-    let key = if outcome.losses.is_none() {
-        keys::REPORT_IMPACT_UNKNOWN
-    } else if lost > 0 && losses.intact_lost_user_messages() == 0 {
-        keys::REPORT_IMPACT_MISSING
-    } else if lost > 0 {
-        keys::REPORT_IMPACT_LOSES
-    } else if refetched > 0 {
-        keys::REPORT_IMPACT_REFETCHES
-    } else if losses.torn_bytes > 0 {
-        keys::REPORT_IMPACT_TORN
-    } else {
-        keys::REPORT_IMPACT_NONE
+    let reaches_losses = outcome.end.kind == EndKind::Started || outcome.truncates_before_failing();
+    let losses = outcome
+        .losses
+        .filter(|_| reaches_losses && summary.lost > 0)?;
+    let key = match losses.intact_lost_user_messages() {
+        0 => keys::REPORT_IMPACT_MISSING,
+        _ => keys::REPORT_IMPACT_LOSES,
     };
-    let facts = facts! { n = lost, refetched = refetched, bytes = losses.torn_bytes };
-    report.sentence(key, &facts)
+    let plans = report.evidence.plans.as_deref().unwrap_or_default();
+    let mut sentences = vec![report.sentence(key, &facts! { n = summary.lost })];
+    sentences.extend(reconcile::describe_unlisted_losses(plans, report.language));
+    sentences.extend(describe_affected_topics(report, &report.lost_topics));
+    Some(join_sentences(sentences))
 }
 
 /// Lists the first warnings, the serious consumer incidents, and how many warnings are left out.
@@ -347,25 +281,4 @@ fn describe_affected_topics(report: &ReportContext<'_>, topics: &[LostTopic]) ->
     let names = Fact::text(names.join(report.translate(keys::LOSSES_AND)));
     let which = report.sentence(key, &facts! { n = topics.len(), names = names });
     when.into_iter().chain([which]).collect()
-}
-
-fn write_options(summary: &Summary, document: &mut Document) {
-    let language = document.language;
-    let rows = summary.options.iter().map(|option| {
-        let label = option.explained_label(language);
-        [
-            label,
-            optional_count_cell(option.lost),
-            optional_count_cell(option.redelivered),
-        ]
-    });
-    document.table(
-        [
-            ColumnKey::Text(keys::REPORT_OPTION),
-            ColumnKey::Number(keys::SCREEN_LOST),
-            ColumnKey::Number(keys::SCREEN_REDELIVERED),
-        ],
-        rows,
-        usize::MAX,
-    );
 }

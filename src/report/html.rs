@@ -38,7 +38,8 @@ fn render_block(block: &Block) -> String {
         Block::Heading(text) => format!("<h2>{}</h2>", escape_html(text)),
         Block::Paragraph(text) => format!("<p>{}</p>", render_sentence(text)),
         Block::Prose(text) => render_prose(text),
-        Block::List(items) => render_list(items),
+        Block::List(items) => render_list("ul", items),
+        Block::Steps(items) => render_list("ol", items),
         Block::Table(columns, rows) => render_table(columns, rows),
         Block::Picture(diagram) => format!(
             "<figure class=\"picture\">{}</figure>",
@@ -51,11 +52,6 @@ fn render_block(block: &Block) -> String {
         ),
         Block::Appendix(text) => format!("<h2 class=\"appendix\">{}</h2>", escape_html(text)),
         Block::SmallPrint(text) => format!("<p class=\"names\">{}</p>", render_sentence(text)),
-        Block::Labelled(label, text) => format!(
-            "<section class=\"labelled\"><h2>{}</h2><p>{}</p></section>",
-            escape_html(label),
-            render_sentence(text)
-        ),
     }
 }
 
@@ -71,12 +67,12 @@ fn render_metadata(lines: &[(&str, String)]) -> String {
     format!("<dl class=\"about\">{body}</dl>")
 }
 
-fn render_list(items: &[Sentence]) -> String {
+fn render_list(tag: &str, items: &[Sentence]) -> String {
     let body: String = items
         .iter()
         .map(|item| format!("<li>{}</li>", render_sentence(item)))
         .collect();
-    format!("<ul>{body}</ul>")
+    format!("<{tag}>{body}</{tag}>")
 }
 
 /// Renders the author's text, in which an empty line separates paragraphs.

@@ -57,6 +57,11 @@ fn render_block(options: &ReportOptions, block: &Block) -> Option<String> {
                 .iter()
                 .map(|item| format!("- {}", render_sentence(item))),
         ),
+        Block::Steps(items) => join_lines(
+            (1..)
+                .zip(items)
+                .map(|(number, item)| format!("{number}. {}", render_sentence(item))),
+        ),
         Block::Table(columns, rows) => render_table(columns, rows),
         Block::Picture(_) => {
             let file = options.picture.as_ref()?;
@@ -75,7 +80,6 @@ fn render_block(options: &ReportOptions, block: &Block) -> Option<String> {
                 None => caption,
             }
         }
-        Block::Labelled(label, text) => format!("## {label}\n\n{}", render_sentence(text)),
         Block::Appendix(heading) => format!("# {heading}"),
     })
 }

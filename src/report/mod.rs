@@ -2,8 +2,8 @@
 //!
 //! | module | job |
 //! |---|---|
-//! | `first_page` | when, what and how much, for any reader |
-//! | `operator` | what the operator should do |
+//! | `first_page` | what happened, what it costs and what to do, for any reader |
+//! | `operator` | the commands, the plan and the basis |
 //! | `appendix`, [`consequences`] | losses, consumers, plans, findings, steps, files and settings |
 //! | `cluster` | the report of several nodes |
 //! | `document` | the blocks that the first page and the appendix consist of |
@@ -39,16 +39,18 @@ pub use picture::Figure;
 pub use saved_picture::{PictureOptions, saved_picture, timeline_svg};
 
 use crate::advice::Diagnosis;
+use crate::contents::log_records::{LogWindow, WindowRequest};
 use crate::contents::loss_table::{LostTopic, LostTopics};
 use crate::evidence::Evidence;
 use crate::evidence::aliases::Aliases;
+use crate::evidence::redact::Redact;
 use crate::language::escape::escape_control_keeping_lines;
 use crate::language::{Language, Sentence, keys};
 use crate::model::replay::map::StoreStateAtStep;
 use crate::model::{Facts, Outcome};
-use crate::store::StorePath;
+use crate::store::{ReadError, StorePath};
 use crate::view_model::common::broker_terms::broker_specific_text_key;
-use crate::view_model::summary::{Diagnosed, Invocation, Summary, edited_notice};
+use crate::view_model::summary::{Diagnosed, Incident, Invocation, Summary, edited_notice};
 use crate::view_model::{advice, text};
 use consequences::AuthorNotes;
 use document::{Block, Document};
@@ -103,12 +105,41 @@ pub fn report(evidence: Evidence, options: &ReportOptions) -> String {
 
 /// Like [`report`]. HTML and Markdown show the `figures` after the author's notes.
 pub fn report_with_figures(
-    mut evidence: Evidence,
+    evidence: Evidence,
     options: &ReportOptions,
     figures: &[Figure],
 ) -> String {
-    prepare_evidence(&mut evidence, options);
-    let context = || ReportContext::new(&evidence, options, figures);
+    let figures = figures.iter().map(|figure| (figure.clone(), None));
+    render(evidence, options, figures.collect())
+}
+
+/// Like [`report_with_figures`]. It has `read` fetch the records in view, so that a figure shows
+/// single messages where the Timeline does.
+pub(crate) fn report_with_records(
+    evidence: Evidence,
+    options: &ReportOptions,
+    figures: &[Figure],
+    read: impl Fn(WindowRequest) -> Result<LogWindow, ReadError>,
+) -> Result<String, ReadError> {
+    let context = ReportContext::new(&evidence, options, &[]);
+    let figures = figures.iter().map(|figure| {
+        let records = read(picture::figure_tracks(&context, figure, None).request)?;
+        Ok((figure.clone(), Some(records)))
+    });
+    let figures = figures.collect::<Result<_, ReadError>>()?;
+    Ok(render(evidence, options, figures))
+}
+
+/// A figure with the records in its view, if they were read.
+type FigureRecords = (Figure, Option<LogWindow>);
+
+fn render(
+    mut evidence: Evidence,
+    options: &ReportOptions,
+    mut figures: Vec<FigureRecords>,
+) -> String {
+    prepare_evidence(&mut evidence, &mut figures, options);
+    let context = || ReportContext::new(&evidence, options, &figures);
     match options.format {
         Format::Html => html::render(&context().build_document_blocks(), options),
         Format::Markdown => markdown::render(&context().build_document_blocks(), options),
@@ -118,7 +149,11 @@ pub fn report_with_figures(
 }
 
 /// Reduces the evidence to what a report may show, and adds the advice.
-fn prepare_evidence(evidence: &mut Evidence, options: &ReportOptions) {
+fn prepare_evidence(
+    evidence: &mut Evidence,
+    figures: &mut [FigureRecords],
+    options: &ReportOptions,
+) {
     // A report does not include the broker's in-memory state.
     evidence.outcome.state = None;
     // The findings from opening the store come before those of its recovery.
@@ -126,7 +161,11 @@ fn prepare_evidence(evidence: &mut Evidence, options: &ReportOptions) {
     evidence.outcome.findings.splice(0..0, open_findings);
     remove_unused_inputs(evidence);
     if !options.with_names {
-        evidence.redact(&mut Aliases::default());
+        let aliases = &mut Aliases::default();
+        evidence.redact(aliases);
+        for (_, records) in figures {
+            records.apply(aliases);
+        }
     }
     // Redaction removes the advice, so it is rendered afterwards.
     evidence.outcome.advice = Some(advice::advice_for_json(
@@ -191,8 +230,8 @@ struct ReportContext<'r> {
     evidence: &'r Evidence,
     outcome: &'r Outcome,
     options: &'r ReportOptions,
-    figures: &'r [Figure],
-    diagnosis: Diagnosis,
+    figures: &'r [FigureRecords],
+    incident: Incident,
     summary: Summary,
     /// The state of the store's files and queues after the last recovery step.
     last: StoreStateAtStep,
@@ -201,7 +240,11 @@ struct ReportContext<'r> {
 }
 
 impl<'r> ReportContext<'r> {
-    fn new(evidence: &'r Evidence, options: &'r ReportOptions, figures: &'r [Figure]) -> Self {
+    fn new(
+        evidence: &'r Evidence,
+        options: &'r ReportOptions,
+        figures: &'r [FigureRecords],
+    ) -> Self {
         let outcome = &evidence.outcome;
         let from_rows = || {
             let mut topics = LostTopics::default();
@@ -233,7 +276,7 @@ impl<'r> ReportContext<'r> {
                 options.language,
                 &Invocation::default(),
             ),
-            diagnosis,
+            incident: diagnosed.incident(options.language),
             last: outcome.map.at(&outcome.trace, u32::MAX),
             lost_topics: evidence.lost_topics.clone().unwrap_or_else(from_rows),
         }

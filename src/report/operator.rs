@@ -1,30 +1,20 @@
-//! The section of a report that tells the operator what to do.
+//! The section of a report with the commands, the plan and the basis of the recommendation.
 
 use super::ReportContext;
-use super::document::{Block, ColumnKey, Document, count_cell};
+use super::document::{ColumnKey, Document, count_cell, monospace, optional_count_cell};
 use crate::facts;
-use crate::language::{Sentence, TextSpan, TextStyle, keys};
+use crate::language::keys;
 use crate::model::result::advice::AdvisedAction;
 use crate::view_model::results::plans;
-use crate::view_model::summary::Summary;
+use crate::view_model::summary::happened::what_happened;
+use crate::view_model::summary::{Summary, store_placeholders};
 
-/// Adds the summary as the command line gives it, with the steps of the advised repair.
+/// Adds the parts of the summary that the first page leaves out.
 pub(super) fn write_advice(report: &ReportContext<'_>, summary: &Summary, document: &mut Document) {
     let language = report.language;
     document.heading(keys::REPORT_ACTION);
-    document.push(Block::Headline(summary.tone, summary.headline.clone()));
-    document.paragraph(summary.branches.clone());
-    let start = (summary.action == AdvisedAction::Start)
-        .then(|| report.sentence(keys::REPORT_START, &facts! {}));
-    document.paragraph(start.into_iter().chain(summary.fix.clone()));
-    let as_code = |text| {
-        Sentence(vec![TextSpan {
-            look: TextStyle::Mono,
-            text,
-            title: None,
-        }])
-    };
-    document.list(summary.broker_commands().map(as_code));
+    document.paragraph(what_happened(report.outcome, language));
+    document.list(summary.broker_commands().map(|command| monospace(&command)));
     let best = report
         .evidence
         .plans
@@ -33,10 +23,11 @@ pub(super) fn write_advice(report: &ReportContext<'_>, summary: &Summary, docume
     if let Some(best) = best
         && summary.action == AdvisedAction::Repair
     {
-        let how = report.sentence(keys::REPORT_HOW, &facts! {});
+        let store = store_placeholders(&report.outcome.findings).join(" ");
+        let how = report.sentence(keys::REPORT_HOW, &facts! { store = store });
         document.paragraph(plans::instructions(best, language).into_iter().chain([how]));
     }
-    document.list(summary.conditions.clone());
+    write_options(summary, document);
     write_counts_and_basis(summary, document);
 }
 
@@ -55,4 +46,25 @@ fn write_counts_and_basis(summary: &Summary, document: &mut Document) {
     );
     let label = document.language.sentence(keys::REPORT_BASIS, &facts! {});
     document.paragraph([label, summary.basis.clone()]);
+}
+
+fn write_options(summary: &Summary, document: &mut Document) {
+    let language = document.language;
+    let rows = summary.options.iter().map(|option| {
+        let label = option.explained_label(language);
+        [
+            label,
+            optional_count_cell(option.lost),
+            optional_count_cell(option.redelivered),
+        ]
+    });
+    document.table(
+        [
+            ColumnKey::Text(keys::REPORT_OPTION),
+            ColumnKey::Number(keys::SCREEN_LOST),
+            ColumnKey::Number(keys::SCREEN_REDELIVERED),
+        ],
+        rows,
+        usize::MAX,
+    );
 }

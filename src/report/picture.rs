@@ -3,11 +3,12 @@
 use super::markup::{STYLE, escape_html};
 use super::saved_picture::heading_lines;
 use super::{PictureOptions, ReportContext};
+use crate::contents::log_records::LogWindow;
 use crate::contents::loss_map::LossMap;
 use crate::view_model::diagram::data::DiagramData;
 use crate::view_model::diagram::pin::Pins;
 use crate::view_model::diagram::svg::{Element, text_width};
-use crate::view_model::diagram::tracks::{self, TrackOptions};
+use crate::view_model::diagram::tracks::{self, TrackOptions, Tracks};
 use crate::view_model::diagram::{Diagram, DiagramInput, paint};
 use crate::view_model::layout::timeline::TimelineLayout;
 use serde::{Deserialize, Serialize};
@@ -56,11 +57,17 @@ pub(super) fn result_diagram(report: &ReportContext<'_>) -> Diagram {
         let mut options = TrackOptions::compact(input, input.last, WIDTH);
         options.is_final = true;
         options.log = pins.log(input).unwrap_or(options.log);
-        tracks::draw_summary(input, &options, pins).diagram
+        tracks::draw_summary(input, &options, pins)
     })
+    .diagram
+    .with_legend(report.language)
 }
 
-pub(super) fn figure_diagram(report: &ReportContext<'_>, figure: &Figure) -> Diagram {
+pub(super) fn figure_tracks(
+    report: &ReportContext<'_>,
+    figure: &Figure,
+    records: Option<&LogWindow>,
+) -> Tracks {
     let outcome = report.outcome;
     let state = figure.step.map(|step| outcome.map.at(&outcome.trace, step));
     let partition = figure
@@ -71,14 +78,15 @@ pub(super) fn figure_diagram(report: &ReportContext<'_>, figure: &Figure) -> Dia
         options.is_final = state.is_none();
         options.log = partition.map_or(options.log, |fate| &fate.name);
         options.window = figure.window.filter(|(from, to)| from < to);
-        tracks::draw_with_pins(input, &options, pins).diagram
+        options.records = records;
+        tracks::draw_with_pins(input, &options, pins)
     })
 }
 
 fn draw(
     report: &ReportContext<'_>,
-    tracks: impl FnOnce(&DiagramInput<'_>, Pins<'_>) -> Diagram,
-) -> Diagram {
+    tracks: impl FnOnce(&DiagramInput<'_>, Pins<'_>) -> Tracks,
+) -> Tracks {
     let timeline_layout = TimelineLayout::new(report.outcome, &report.last);
     let losses = LossMap {
         damage: report.evidence.damage.clone(),
@@ -95,7 +103,7 @@ fn draw(
         all: &report.summary.pins,
         selected: None,
     };
-    tracks(&input, pins).with_legend(report.language)
+    tracks(&input, pins)
 }
 
 /// Returns an SVG file with a background. Each of the `heading` has a class and a text, which is

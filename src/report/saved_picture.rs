@@ -3,7 +3,7 @@
 use super::picture::svg_file;
 use crate::evidence::PictureEvidence;
 use crate::facts;
-use crate::language::{Language, keys};
+use crate::language::{Language, Sentence, keys};
 use crate::model::Outcome;
 use crate::model::result::plan::Plan;
 use crate::view_model::common::broker_terms::release_label;
@@ -104,6 +104,12 @@ fn draw(
     } else if picture.is_past {
         summary = summary.in_the_past(outcome, picture.plans, language);
     }
+    // The page's copy of a cause does not say which values are user data, so only its place stays.
+    if !picture.with_names {
+        for (cause, pin) in summary.causes.iter_mut().zip(&summary.pins) {
+            cause.brief = Sentence::plain(pin.sites.first().map_or("", |site| &site.label));
+        }
+    }
     let pins = Pins {
         all: &summary.pins,
         selected: None,
@@ -113,7 +119,7 @@ fn draw(
     svg_file(&diagram.with_legend(language), &heading)
 }
 
-/// Returns the title, the verdict, and the version with the dates, each with its class.
+/// Returns the title, the verdict, the version and the key to the pins, each with its class.
 pub(super) fn heading_lines(
     outcome: &Outcome,
     summary: &Summary,
@@ -136,5 +142,17 @@ pub(super) fn heading_lines(
         ("name", summary.headline.to_string()),
         ("count", language.plain(keys::PICTURE_ABOUT, &facts)),
     ];
-    edited.into_iter().chain(lines).collect()
+    let key = summary
+        .pins
+        .iter()
+        .zip(&summary.causes)
+        .map(|(pin, cause)| {
+            let facts = facts! {
+                n = pin.number,
+                cause = cause.brief.clone().first_sentence().to_string(),
+                cost = cause.costs.as_it_is.join(language.text(keys::HAPPENED_COMMA)),
+            };
+            ("key", language.plain(keys::PICTURE_KEY, &facts))
+        });
+    edited.into_iter().chain(lines).chain(key).collect()
 }

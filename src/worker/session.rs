@@ -459,7 +459,13 @@ impl StoreSession {
         let evidence = self
             .analysis
             .evidence_for_output(options.with_names, progress)?;
-        Ok(report::report_with_figures(evidence, options, figures))
+        if figures.is_empty() || !self.analysis.opened().has_all_bytes() {
+            return Ok(report::report_with_figures(evidence, options, figures));
+        }
+        let read = |request| self.analysis.log_window(self.loss_table()?, request);
+        Ok(report::report_with_records(
+            evidence, options, figures, read,
+        )?)
     }
 
     fn playback_steps(&self, range: SubStepRange) -> Answer {
@@ -626,7 +632,7 @@ impl StoreSession {
         let answers = self
             .analysis
             .starting_now()
-            .evidence_for_output(with_names, progress)?;
+            .evidence_for_capsule(with_names, progress)?;
         let packed = pack(self.analysis.store(), answers, now_ms, with_names)?;
         let written = match page {
             Some(page) => packed.write_page(page, capsule),

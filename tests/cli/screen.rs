@@ -88,7 +88,7 @@ fn a_report_has_a_summary_the_times_of_all_losses_the_source_and_the_errors_of_c
     let words = words
         .filter(|it| it.contains(char::is_alphanumeric))
         .count();
-    assert!(words < 450, "{words} words: {summary}");
+    assert!(words < 500, "{words} words: {summary}");
     let mut folded = appendix.split("</details>").map(str::trim).skip(1);
     assert!(folded.all(|part| part.is_empty() || part.starts_with("<details>\n<summary>")));
     assert!(
@@ -131,9 +131,9 @@ fn a_report_warns_of_retention() {
         file.display()
     ));
     let report = fs::read_to_string(file).unwrap();
-    let (summary, appendix) = report.split_once("\n# Appendix").unwrap();
+    let (summary, _) = report.split_once("\n# Appendix").unwrap();
     assert!(summary.to_lowercase().contains("retention"), "{summary}");
-    assert!(appendix.contains("log.retention.ms=-1"), "{appendix}");
+    assert!(summary.contains("log.retention.ms=-1"), "{summary}");
     assert!(!report.contains('{'), "a slot is empty: {report}");
 }
 

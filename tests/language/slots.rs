@@ -3,7 +3,7 @@
 use crate::support::case::Case;
 use crate::support::{cases_of_all_layouts, parallel_map, recover, recovery_options, store_of};
 use std::collections::BTreeSet;
-use storescope::language::{Language, Sentence, sentence};
+use storescope::language::{Language, Sentence, numbers, sentence};
 use storescope::model::Facts;
 use storescope::model::result::outcome::Outcome;
 use storescope::view_model::common::steps;
@@ -81,4 +81,16 @@ fn an_empty_slot_is_detected() {
     let gap = sentence::fill("{queue} ends", &Facts::new(), Language::English);
     assert!(has_empty_slot(&gap));
     assert!(!has_empty_slot(&Sentence::plain("a { b } and {}")));
+}
+
+#[test]
+fn durations_and_sets_are_written_as_prose() {
+    let facts = storescope::facts! { span = numbers::format_duration(15_240), stored = "{1}" };
+    let text = |language: Language, key| language.plain(key, &facts).replace('\u{a0}', " ");
+    assert_eq!(
+        text(Language::English, "assumes.startup-now"),
+        "Startup now (down for 4 h 14 min)"
+    );
+    assert!(text(Language::Chinese, "assumes.startup-now").contains("4 小时 14 分钟"));
+    assert!(text(Language::English, "next.k-voters-changed").contains("the node list 1."));
 }

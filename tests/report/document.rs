@@ -92,7 +92,7 @@ fn assessed(name: &str) -> Evidence {
 }
 
 #[test]
-fn page_one_has_the_facts_and_the_appendix_has_the_orders_and_the_source() {
+fn page_one_has_the_facts_and_the_steps_and_the_appendix_has_the_source() {
     let html = |name| {
         clean(&report(
             assessed(name),
@@ -107,17 +107,10 @@ fn page_one_has_the_facts_and_the_appendix_has_the_orders_and_the_source() {
         "RocketMQ 4.9.3",
         "2026-03-02 14:02:11.902 UTC",
         "<svg viewBox=",
-    ] {
-        assert!(front.contains(words), "page one lacks {words}");
-    }
-    for order in [
         "Do not start the broker yet: it would discard 4 messages.",
         "storescope repair",
     ] {
-        assert!(
-            !front.contains(order) && appendix.contains(order),
-            "{order}"
-        );
+        assert!(front.contains(words), "page one lacks {words}");
     }
     let unstyled = front.replace("<b>", "").replace("</b>", "");
     assert!(shows_with(
@@ -460,7 +453,8 @@ fn the_note_on_aliases_comes_first_and_no_alias_poses_as_a_checksum() {
     for format in [Format::Html, Format::Markdown] {
         let options = report_options(format, Language::English);
         let text = report(evidence.clone(), &options);
-        let note = text.find("This report is redacted").unwrap();
+        let note = text.find("aliases such as topic-1").unwrap();
+        assert!(text.contains("This report is redacted"));
         assert!(!text[..note].contains("topic-") && !text.contains("number-"));
         assert!(text.contains("stored (hidden), computed (hidden)"));
         let with_names = ReportOptions {

@@ -13,7 +13,7 @@ use storescope::language::Language;
 use storescope::model::edit::Edit;
 use storescope::protocol::{Answer, Question, Request, Response};
 use storescope::report::loss_export::ExportFormat;
-use storescope::report::{Format, ReportOptions};
+use storescope::report::{Figure, Format, ReportOptions};
 use storescope::store::{Store, StorePath};
 use storescope::view_model::summary::edited_notice_from_findings;
 use storescope::worker::{Host, RequestHandler};
@@ -162,4 +162,29 @@ fn the_page_saves_a_report_with_or_without_names() {
             with_names
         );
     }
+}
+
+#[test]
+fn a_view_of_the_timeline_keeps_its_single_messages_in_a_report() {
+    let mut ask = opened(Vec::new());
+    let [named, aliased] = [true, false].map(|with_names| {
+        let html = text(ask(Question::ReportWithFigures {
+            options: ReportOptions {
+                with_names,
+                ..report_options(Format::Html, Language::English)
+            },
+            figures: vec![Figure {
+                window: Some((65_536, 69_000)),
+                ..Figure::default()
+            }],
+        }));
+        assert_eq!(html.contains("TopicA"), with_names);
+        let counts = html.split("data-messages=\"").skip(1);
+        counts
+            .map(|rest| rest.split('"').next().unwrap().to_owned())
+            .collect::<Vec<_>>()
+    });
+    // The log and its topics each have a row of messages.
+    assert!(named.len() > 2, "{named:?}");
+    assert_eq!(named, aliased);
 }

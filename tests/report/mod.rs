@@ -2,6 +2,10 @@
 
 pub mod document;
 mod exports;
+#[cfg(unix)]
+mod opening;
 mod redaction;
 #[cfg(unix)]
 mod script;
+#[cfg(unix)]
+mod sharing;

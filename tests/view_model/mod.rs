@@ -19,3 +19,4 @@ mod summary;
 mod timeline;
 pub mod tracks;
 mod unread_data;
+mod versions;

@@ -19,6 +19,7 @@ use storescope::model::result::plan::Plan;
 use storescope::planner::assessment::AssessmentScope;
 use storescope::report::{PictureOptions, saved_picture};
 use storescope::view_model::diagram::pin::Pins;
+use storescope::view_model::diagram::svg::{Element, text_width};
 use storescope::view_model::diagram::tracks::{self, TrackOptions};
 use storescope::view_model::diagram::{Diagram, DiagramInput};
 use storescope::view_model::results::groups::consumer_groups_under_plans;
@@ -122,6 +123,13 @@ fn check_redaction(page: &Page<'_>, shown: &Summary, plans: &[Plan]) -> Result<(
         };
         saved_picture(&input, &options, &picture)
     });
+    for number in 1..=shown.pins.len() {
+        let line = format!("class=\"key\">{number}. ");
+        ensure!(
+            named.contains(&line) && aliased.contains(&line),
+            "pin {number} has no key"
+        );
+    }
     let [named, aliased] = [&named, &aliased].map(|svg| figures_in(svg));
     ensure!(
         named == aliased,
@@ -249,6 +257,86 @@ fn result_picture(store: &Scratch) -> Diagram {
 
 fn has_class(diagram: &Diagram, class: &str) -> bool {
     elements(diagram).any(|it| it.attribute("class") == Some(class))
+}
+
+fn number(element: &Element, name: &str) -> f64 {
+    element.attribute(name).unwrap().parse().unwrap()
+}
+
+fn with_class<'d>(diagram: &'d Diagram, class: &str) -> impl Iterator<Item = &'d Element> {
+    elements(diagram).filter(move |element| element.attribute("class") == Some(class))
+}
+
+fn paints(element: &Element) -> Vec<&str> {
+    element
+        .descendants()
+        .filter_map(|part| part.attribute("data-paint"))
+        .collect()
+}
+
+#[test]
+fn a_pin_on_a_folded_row_is_at_its_offset_or_beside_the_label() {
+    let picture = result_picture(&incident("kafka-powercut-jbod"));
+    let x_of = |problem| {
+        let pin = elements(&picture).find(|pin| pin.attribute("data-problem") == Some(problem));
+        number(&pin.unwrap().children[0], "cx")
+    };
+    // The zeros are near the end of `payments-1`, and its hanging transaction is no damage.
+    assert!(x_of("5") > 700.0 && x_of("7") < tracks::NAMES_WIDTH);
+}
+
+#[test]
+fn damage_that_loses_no_known_record_is_drawn_in_a_row_of_its_own() {
+    for name in ["kafka-offsets-closed-bit", "kafka-changelog-closed-page"] {
+        let picture = result_picture(&site(name));
+        for class in ["log", "queue chosen"] {
+            let row = with_class(&picture, class).next().unwrap();
+            assert!(paints(row).contains(&"destroyed"), "{name}: {class}");
+        }
+    }
+}
+
+#[test]
+fn partitions_that_a_failed_startup_never_reads_are_not_blank() {
+    let store = Scratch::unpack("advice/all_clear/kafka-3.5.1-newest-snapshot-zeroed");
+    let picture = result_picture(&store);
+    let rows: Vec<_> = with_class(&picture, "queue").map(paints).collect();
+    assert!(
+        rows.len() > 2 && rows.iter().all(|row| row == &["unread"]),
+        "{rows:?}"
+    );
+}
+
+#[test]
+fn the_high_watermark_and_the_recovery_point_do_not_hide_each_other() {
+    for name in [
+        "kafka-txn-page",
+        "kafka-txn-closed-bit",
+        "kafka-offsets-closed-bit",
+    ] {
+        let picture = result_picture(&site(name));
+        let markers: Vec<_> = with_class(&picture, "marker")
+            .map(|marker| &marker.children)
+            .collect();
+        let outlines: BTreeSet<_> = markers
+            .iter()
+            .map(|parts| parts[0].attribute("d").unwrap())
+            .collect();
+        assert_eq!(outlines.len(), 2, "{name}");
+        for outline in outlines {
+            let tip = outline[1..].split([' ', 'l']).take(2);
+            let tip: Vec<f64> = tip.map(|value| value.parse().unwrap()).collect();
+            for label in markers.iter().map(|parts| &parts[1]) {
+                let is_beside =
+                    (number(label, "x") - tip[0]).abs() >= text_width(&label.text) / 2.0 + 6.0;
+                assert!(
+                    is_beside || number(label, "y") > tip[1] + 20.0,
+                    "{name}: {}",
+                    label.text
+                );
+            }
+        }
+    }
 }
 
 #[test]

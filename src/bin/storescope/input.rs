@@ -16,7 +16,7 @@ use storescope::model::finding::FindingRole;
 use storescope::model::{Finding, Outcome, Severity, ids};
 use storescope::types::{OpenedStore, Store};
 use storescope::view_model::compare::nodes::explain_why_not_comparable;
-use storescope::view_model::summary::Invocation;
+use storescope::view_model::summary::{Invocation, store_placeholders};
 
 /// The findings that say why a file of redacted names was not used.
 const UNUSED_NAMES_FINDINGS: [&str; 3] = [
@@ -78,8 +78,12 @@ fn invocation(args: &Args, opened: &OpenedStore) -> Invocation {
         false => path.to_string_lossy().into_owned(),
     };
     let options = args.store_options.as_chunks().0.iter().cloned();
+    let mut paths: Vec<_> = args.paths.iter().map(name).collect();
+    if paths == [Invocation::PLACEHOLDER] {
+        paths = store_placeholders(&opened.findings);
+    }
     Invocation {
-        paths: args.paths.iter().map(name).collect(),
+        paths,
         other_stores: args.other_stores.iter().flatten().map(name).collect(),
         options: options.map(|[option, value]| (option, value)).collect(),
         is_named_by_settings: names_the_store(&args.store_options, &args.paths),

@@ -646,7 +646,7 @@ findings! {
         pub(crate) FILE_UNKNOWN = "file-unknown",
         pub(crate) INDEX_EMPTY = "index-empty",
         pub(crate) INDEX_NONE = "index-none",
-        pub(crate) K_DIRECTORIES_JOINED = "k-directories-joined",
+        pub(crate) K_DIRECTORIES_JOINED = "k-directories-joined" as JoinsDirectories,
         pub(crate) K_GROUPS_ELSEWHERE = "k-groups-elsewhere",
         pub(crate) K_FIRST_STARTUP = "k-first-startup",
         pub(crate) K_DIRECTORY_EMPTY = "k-directory-empty",

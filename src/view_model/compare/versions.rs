@@ -4,6 +4,8 @@ use super::release_chips::format_version_ranges;
 use super::side_by_side::RecoveryComparison;
 use crate::facts;
 use crate::language::{Language, Sentence, keys};
+use crate::model::harm::Harm;
+use crate::model::ids::{self, totals};
 use crate::model::result::difference::ComparedVerdictField;
 
 /// Versions whose recoveries have the same result.
@@ -46,11 +48,33 @@ pub fn distinct_results<'c>(
 
 /// Says whether the version matters. `is_complete` is true once all versions were simulated.
 pub fn headline(results: &[VersionResult<'_>], is_complete: bool, language: Language) -> Sentence {
+    let comparisons = results.iter().filter_map(|result| result.comparison);
+    let are_details = comparisons
+        .flat_map(|comparison| &comparison.differs)
+        .all(is_detail);
     let key = match (results.len(), is_complete) {
-        (..=1, false) => keys::VERSIONS_NOT_COMPARED,
+        (_, false) if are_details => keys::VERSIONS_NOT_COMPARED,
         (..=1, true) => keys::VERSIONS_AGREE,
+        (_, true) if are_details => keys::VERSIONS_DIFFER_IN_DETAILS,
         (_, false) => keys::VERSIONS_DIFFER_AT_LEAST,
         (_, true) => keys::VERSIONS_DIFFER,
     };
     language.sentence(key, &facts! { n = results.len() })
+}
+
+/// Returns true if a difference changes nothing for producers and consumers.
+fn is_detail(field: &ComparedVerdictField) -> bool {
+    match field {
+        ComparedVerdictField::End { .. } => false,
+        ComparedVerdictField::Mark { mark, .. } => mark.0.ends_with("Timestamp"),
+        ComparedVerdictField::Ledger { part, .. } => {
+            ![totals::CUT_READABLE, totals::CUT_UNREADABLE].contains(&part.as_str())
+        }
+        ComparedVerdictField::Count { count, .. } => {
+            [totals::INDEX_ENTRIES_REBUILT, totals::INDEX_ENTRIES_LOST].contains(&count.as_str())
+        }
+        ComparedVerdictField::Hazard { hazard, .. } => {
+            ids::find(hazard).is_some_and(|(_, effect)| effect.harm == Harm::LostIndex)
+        }
+    }
 }

@@ -6,7 +6,7 @@ use crate::facts;
 use crate::language::{FindingText, Language, Sentence, keys};
 use crate::model::ids::{self, node_roles};
 use crate::model::result::advice::AdvisedAction;
-use crate::model::result::basis::{Basis, Premise, StatedPremise};
+use crate::model::result::basis::{Basis, Premise, StatedPremise, Subject};
 use crate::model::result::premises::FILES_INCOMPLETE;
 
 /// Returns one short sentence for each premise, and one for the log that was read on the host.
@@ -68,6 +68,33 @@ pub(super) fn branches(context: &SummaryContext<'_>) -> Option<Sentence> {
         .is_decisive
         .then(|| context.sentence(version_key, &version.facts));
     join_sentences(of_premises.chain(of_version))
+}
+
+/// Names the value that the advice takes for each premise that [`branches`] has.
+pub(super) fn assumptions(context: &SummaryContext<'_>) -> Sentence {
+    let premises = context.diagnosis.basis().premises().into_iter();
+    let clauses: Vec<_> = premises
+        .filter(|(_, premise)| premise.is_decisive)
+        .filter_map(|(subject, premise)| {
+            let key = match subject {
+                Subject::Version => keys::INCIDENT_ASSUMES_VERSION.to_owned(),
+                _ => format!("incident.assumes.{}", premise.id),
+            };
+            Some(
+                context
+                    .language
+                    .find_sentence(&key, &premise.facts)?
+                    .to_string(),
+            )
+        })
+        .collect();
+    if clauses.is_empty() || context.diagnosis.action() == AdvisedAction::Unknown {
+        return Sentence::default();
+    }
+    context.sentence(
+        keys::INCIDENT_ASSUMES,
+        &facts! { premises = context.join_clauses(clauses) },
+    )
 }
 
 /// Names another version whose result differs, although its action is the same.

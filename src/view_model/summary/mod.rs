@@ -11,9 +11,11 @@ mod drawback;
 mod further_costs;
 pub mod happened;
 mod headline;
+mod incident;
 mod invocation;
 mod options;
 mod past;
+mod placeholders;
 mod problems;
 mod sites;
 mod steps;
@@ -24,7 +26,9 @@ pub use conditions::plan_conditions;
 pub use consequence::consequence;
 pub(crate) use consequence::startup_result;
 pub use cost_labels::CostLabels;
+pub(crate) use incident::Incident;
 pub use invocation::{Invocation, ShellCommand};
+pub use placeholders::{describe_placeholders, store_placeholders};
 pub use problems::ListedCause;
 pub use steps::DescribedStep;
 
@@ -419,6 +423,17 @@ impl<'r> SummaryContext<'r> {
             0 => names,
             _ => (self.language).plain(keys::CAUSE_MORE_NAMES, &facts! { names = names, n = more }),
         }
+    }
+
+    /// Joins clauses with commas, and the last one with a conjunction.
+    fn join_clauses(&self, mut clauses: Vec<String>) -> String {
+        let last = clauses.pop().unwrap_or_default();
+        if clauses.is_empty() {
+            return last;
+        }
+        let first = clauses.join(self.language.text(keys::HAPPENED_COMMA));
+        self.language
+            .plain(keys::INCIDENT_AND, &facts! { first = first, last = last })
     }
 
     /// Lists the first few different `names`.

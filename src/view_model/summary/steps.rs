@@ -60,40 +60,48 @@ pub(super) fn describe_steps(
     context: &SummaryContext<'_>,
     causes: &[ListedCause],
 ) -> Vec<DescribedStep> {
-    let describe = |step: &AdvisedStep| {
-        let [mut listed, prose] = [StepForm::Listed(causes), StepForm::Prose].map(|form| {
-            let mut words = StepWords {
-                context,
-                form,
-                step: DescribedStep {
-                    problems: step.problems.clone(),
-                    ..DescribedStep::default()
-                },
-            };
-            words.add_step(&step.kind);
-            words.step
-        });
-        let remedies = match &step.kind {
-            StepKind::Apply(remedies) => Vec::from_iter(remedies),
-            StepKind::Start(later) => Vec::from_iter(later.iter().flatten()),
-            _ => Vec::new(),
+    let steps = context.diagnosis.steps().iter();
+    steps
+        .map(|step| describe_step(context, causes, step))
+        .filter(|step| !step.sentence.is_empty())
+        .collect()
+}
+
+pub(super) fn describe_step(
+    context: &SummaryContext<'_>,
+    causes: &[ListedCause],
+    step: &AdvisedStep,
+) -> DescribedStep {
+    let [mut listed, prose] = [StepForm::Listed(causes), StepForm::Prose].map(|form| {
+        let mut words = StepWords {
+            context,
+            form,
+            step: DescribedStep {
+                problems: step.problems.clone(),
+                ..DescribedStep::default()
+            },
         };
-        let findings = remedies.into_iter().filter_map(Remedy::finding);
-        let export = findings.clone().find_map(|finding| {
-            Language::English.find(&FindingText::ExportOptions.key(&finding.id))
-        });
-        listed
-            .commands
-            .extend(export.map(|options| context.invocation.command("export", &[options])));
-        listed.commands.extend(broker_commands(findings));
-        DescribedStep {
-            in_prose: prose.sentence,
-            starts_broker: step.starts_broker(),
-            ..listed
-        }
+        words.add_step(&step.kind);
+        words.step
+    });
+    let remedies = match &step.kind {
+        StepKind::Apply(remedies) => Vec::from_iter(remedies),
+        StepKind::Start(later) => Vec::from_iter(later.iter().flatten()),
+        _ => Vec::new(),
     };
-    let steps = context.diagnosis.steps().iter().map(describe);
-    steps.filter(|step| !step.sentence.is_empty()).collect()
+    let findings = remedies.into_iter().filter_map(Remedy::finding);
+    let export = findings
+        .clone()
+        .find_map(|finding| Language::English.find(&FindingText::ExportOptions.key(&finding.id)));
+    listed
+        .commands
+        .extend(export.map(|options| context.invocation.command("export", &[options])));
+    listed.commands.extend(broker_commands(findings));
+    DescribedStep {
+        in_prose: prose.sentence,
+        starts_broker: step.starts_broker(),
+        ..listed
+    }
 }
 
 /// Returns how many more messages a repair would save that is not advised, because it failed its

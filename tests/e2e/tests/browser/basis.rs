@@ -54,6 +54,21 @@ fn a_dropped_store_gets_the_advice_and_basis_of_the_command_line() -> Result<()>
 }
 
 #[test]
+fn the_command_names_each_directory_of_the_broker() -> Result<()> {
+    let store = stores::incident("kafka-powercut-jbod")?;
+    let browser = e2e::Browser::on_start_page()?;
+    browser.drop_store(&store.0)?;
+    browser.advice()?;
+    let text = browser.text("body")?;
+    let words = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(
+        words.contains("repair DIR1 DIR2 DIR3") && !words.contains("STORE"),
+        "{words}"
+    );
+    Ok(())
+}
+
+#[test]
 fn a_button_settles_the_role_and_the_link_keeps_it() -> Result<()> {
     let store = stores::incident("kafka-zookeeper-rf3-follower")?;
     let browser = stores::open_at_startup_time(&store.0)?;

@@ -7,13 +7,14 @@ use super::remaining_losses::RemainingLossesButton;
 use crate::app::views::shell::workbench::Dialog;
 use crate::app::views::{ViewProps, sentence};
 use storescope::broker::RecoveryOptions;
-use storescope::facts;
 use storescope::language::{Language, Sentence, keys};
 use storescope::model::result::advice::AdvisedAction;
 use storescope::view_model::Tone;
 use storescope::view_model::diagram::svg::text_width;
 use storescope::view_model::navigation::route::View;
-use storescope::view_model::summary::{DescribedStep, Invocation, ShellCommand, Summary};
+use storescope::view_model::summary::{
+    DescribedStep, ShellCommand, Summary, describe_placeholders,
+};
 use yew::prelude::*;
 
 /// A title of more than two lines is not set in bold.
@@ -124,12 +125,11 @@ fn render_each_step(view: &ViewProps, summary: &Summary) -> Html {
         // Nobody should run a command that was worked out for the past.
         let commands = Vec::from_iter(commands.filter(|_| !view.loaded.starts_in_the_past()));
         let has_placeholder = commands.iter().any(|it| it.subcommand.is_some());
-        let facts = facts! { store = Invocation::PLACEHOLDER };
         html! {
             <li>
                 { render_title(step, pins.map(|pin| (pin.number, pin.tone))) }
                 if has_placeholder {
-                    <p>{ sentence::render_sentence(&view.language.sentence(keys::TO_DO_ON_HOST, &facts)) }</p>
+                    <p>{ sentence::render_sentence(&describe_placeholders(&view.loaded.outcome.findings, view.language)) }</p>
                 }
                 { render_commands(view.language, &commands) }
                 <div class="row">

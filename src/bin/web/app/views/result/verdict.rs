@@ -51,6 +51,7 @@ fn invocation(view: &ViewProps) -> Invocation {
         .filter_map(|(name, value)| Some((name, value?)));
     let settings = (asked.settings.iter()).map(|(key, value)| ("--set", format!("{key}={value}")));
     Invocation {
+        paths: summary::store_placeholders(&view.loaded.outcome.findings),
         options: (options
             .chain(settings)
             .map(|(name, value)| (name.to_owned(), value)))

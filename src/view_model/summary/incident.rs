@@ -1,0 +1,239 @@
+//! Tells an incident to a reader who was not there: its cause, its worst harms and its remedy, in
+//! one sentence each.
+
+use super::cause::describe_cause;
+use super::steps::describe_step;
+use super::{Diagnosed, Invocation, SummaryContext, basis};
+use crate::advice::{AdvisedStep, Headline, Objection, Problem, StepKind};
+use crate::facts;
+use crate::language::{Language, Sentence, keys};
+use crate::model::finding::FindingRole;
+use crate::model::harm::Harm;
+use crate::model::result::advice::AdvisedAction;
+use crate::model::result::outcome::EndKind;
+use crate::model::result::problem::{Origin, Remedy};
+
+/// The opening of a report.
+pub(crate) struct Incident {
+    pub cause: Sentence,
+    pub harm: Sentence,
+    pub remedy: Sentence,
+    /// The unsettled premises on which the remedy rests. It may be empty.
+    pub assumptions: Sentence,
+    /// The worst harm as a clause, for a title.
+    pub worst_harm: Option<String>,
+}
+
+impl Diagnosed<'_> {
+    pub(crate) fn incident(self, language: Language) -> Incident {
+        let invocation = Invocation::default();
+        let context = &SummaryContext::new(self, language, &invocation);
+        let harms = harm_clauses(context);
+        Incident {
+            cause: cause(context),
+            harm: harm(context, &harms),
+            remedy: remedy(context),
+            assumptions: basis::assumptions(context),
+            worst_harm: harms.into_iter().next().map(|(_, clause)| clause),
+        }
+    }
+}
+
+/// Says how the broker stopped, and what its most serious problem is.
+fn cause(context: &SummaryContext<'_>) -> Sentence {
+    let outcome = context.outcome;
+    let stop = if outcome.follows_crash() {
+        keys::INCIDENT_CRASH
+    } else {
+        keys::INCIDENT_STOP
+    };
+    let stop = context.sentence(stop, &facts! { family = &outcome.broker.family });
+    let facts = facts! { stop = stop.to_string() };
+    let mut problems = context.diagnosis.problems().iter();
+    match problems.find(|problem| problem.is_cause()) {
+        Some(problem) => context
+            .sentence(kind_of_cause(problem), &facts)
+            .then(describe_cause(context, problem).first_sentence()),
+        None if context.diagnosis.action() == AdvisedAction::Unknown => {
+            context.sentence(keys::INCIDENT_CAUSE_UNKNOWN, &facts)
+        }
+        None => context.sentence(keys::INCIDENT_CAUSE_NONE, &facts),
+    }
+}
+
+fn kind_of_cause(problem: &Problem) -> &'static str {
+    let kind = problem.cause.kind;
+    let expires = problem.findings.first().is_some_and(|finding| {
+        finding.harm() == Some(Harm::Retention) || finding.is(FindingRole::UnreadExpires)
+    });
+    let needs_input =
+        |remedy: &Remedy| matches!(remedy, Remedy::OtherInput | Remedy::CompleteInput);
+    if problem.remedies.iter().any(needs_input) {
+        keys::INCIDENT_CAUSE_INPUT
+    } else if kind.is_damage() {
+        keys::INCIDENT_CAUSE_DAMAGE
+    } else if kind.lacks_data() {
+        keys::INCIDENT_CAUSE_MISSING
+    } else if problem.origin == Origin::Downtime || expires && problem.origin != Origin::Fault {
+        keys::INCIDENT_CAUSE_EXPIRY
+    } else {
+        keys::INCIDENT_CAUSE_OTHER
+    }
+}
+
+/// Words the worst harms of starting the store as it is.
+fn harm_clauses(context: &SummaryContext<'_>) -> Vec<(Harm, String)> {
+    let outcome = context.outcome;
+    let mut harms = context.diagnosis.worst_harms();
+    // This count includes the messages that the user's edit of the store has destroyed.
+    let lost = (context.lost_user_message_count()).saturating_sub(context.altered_message_count());
+    if lost > 0 && (outcome.end.kind == EndKind::Started || outcome.truncates_before_failing()) {
+        harms.insert(Harm::LostMessages, Some(lost));
+    }
+    let describe = |(harm, amount): (Harm, Option<u64>)| {
+        let facts = amount.map(|n| context.amount(n, context.is_lower_bound()));
+        let key = harm_key(context, harm, amount.is_some())?;
+        Some((
+            harm,
+            context
+                .sentence(key, &facts.unwrap_or_default())
+                .to_string(),
+        ))
+    };
+    let mut clauses: Vec<_> = harms.into_iter().filter_map(describe).collect();
+    clauses.dedup_by(|(_, next), (_, last)| next == last);
+    clauses
+}
+
+fn harm_key(context: &SummaryContext<'_>, harm: Harm, is_counted: bool) -> Option<&'static str> {
+    let end = &context.outcome.end;
+    Some(match harm {
+        Harm::FailedStartup if end.facts.contains_key("offline") => keys::WOULD_GO_OFFLINE,
+        Harm::FailedStartup if end.kind == EndKind::Refused => keys::WOULD_FAIL,
+        Harm::FailedStartup => keys::WOULD_RISK_FAILURE,
+        Harm::Hang if end.kind == EndKind::Hangs => keys::WOULD_NEVER_START,
+        Harm::Hang => keys::WOULD_STALL,
+        Harm::Unserved => keys::WOULD_NOT_SERVE,
+        Harm::LostMessages if is_counted => keys::WOULD_LOSE,
+        Harm::LostMessages | Harm::LostRecords => keys::WOULD_RISK_LOSS,
+        Harm::Altered => keys::WOULD_ALTER,
+        Harm::FailedWrites => keys::WOULD_REJECT_SENDS,
+        Harm::AbortedDelivered => keys::WOULD_DELIVER_ABORTED,
+        Harm::BlockedConsumers | Harm::StuckTransactions => keys::WOULD_GET_STUCK,
+        Harm::LostMetadata => keys::WOULD_LOSE_METADATA,
+        Harm::ChangedTransactions => keys::WOULD_CHANGE_TRANSACTIONS,
+        Harm::Skipped => keys::WOULD_SKIP,
+        Harm::EarlyDelivery => keys::WOULD_DELIVER_EARLY,
+        Harm::ShiftedInternalOffsets | Harm::ShiftedOffsets => keys::WOULD_SHIFT,
+        Harm::LostByCrash => keys::WOULD_LOSE_AT_CRASH,
+        Harm::Refetch | Harm::RefetchInternal => keys::WOULD_REFETCH,
+        Harm::LostInternal => keys::WOULD_LOSE_INTERNAL,
+        Harm::Retention => keys::WOULD_EXPIRE,
+        Harm::Redelivery => keys::WOULD_REDELIVER,
+        Harm::LostIndex => keys::WOULD_LOSE_INDEX,
+        Harm::IncompleteRepair | Harm::Nothing => return None,
+    })
+}
+
+fn harm(context: &SummaryContext<'_>, harms: &[(Harm, String)]) -> Sentence {
+    let diagnosis = context.diagnosis;
+    let is_uncertain = diagnosis.action() == AdvisedAction::Unknown;
+    let torn_bytes = diagnosis
+        .as_it_is()
+        .map_or(0, |ledger| ledger.total.torn_bytes);
+    let key = match (diagnosis.headline(), harms.first()) {
+        (Headline::CopyNow(n), _) => return context.count_sentence(keys::INCIDENT_OVERWRITES, *n),
+        (Headline::StartAfterTruncation, _) => keys::INCIDENT_LOST_EARLIER,
+        (Headline::NoResult, _) => keys::INCIDENT_UNKNOWN,
+        (_, Some(_)) if is_uncertain => keys::INCIDENT_HARMS_UNCERTAIN,
+        (_, Some((worst, _))) if *worst >= Harm::Redelivery && torn_bytes == 0 => {
+            keys::INCIDENT_HARMS_MINOR
+        }
+        (_, Some(_)) => keys::INCIDENT_HARMS,
+        _ if is_uncertain || diagnosis.as_it_is().is_none() => keys::INCIDENT_UNKNOWN,
+        _ if torn_bytes > 0 => keys::INCIDENT_TORN,
+        _ if diagnosis.action() != AdvisedAction::Start => keys::INCIDENT_UNKNOWN,
+        _ => keys::INCIDENT_LOSES_NONE,
+    };
+    let clauses = harms.iter().map(|(_, clause)| clause.clone());
+    let harms = context.join_clauses(clauses.collect());
+    context.sentence(key, &facts! { harms = harms, bytes = torn_bytes })
+}
+
+fn remedy(context: &SummaryContext<'_>) -> Sentence {
+    let diagnosis = context.diagnosis;
+    let action = diagnosis.action();
+    let with_step = |key, is_wanted: &dyn Fn(&AdvisedStep) -> bool| {
+        let steps = diagnosis.steps().iter().filter(|step| is_wanted(step));
+        let mut sentences = steps.map(|step| describe_step(context, &[], step).in_prose);
+        let first = sentences.find(|sentence| !sentence.is_empty())?;
+        Some(context.text(key).then(first.first_sentence()))
+    };
+    let decides = |step: &AdvisedStep| applies(step, |remedy| remedy.action() == action);
+    let is_by_hand = |step: &AdvisedStep| applies(step, |remedy| remedy.finding().is_some());
+    match (action, diagnosis.headline()) {
+        (AdvisedAction::Unknown, _) => with_step(keys::INCIDENT_COMPLETE, &|_| true)
+            .unwrap_or_else(|| context.text(keys::INCIDENT_NO_ADVICE)),
+        (_, Headline::CopyNow(_)) => context.text(keys::INCIDENT_EXPORT),
+        (AdvisedAction::Restore | AdvisedAction::Configure, _) => {
+            with_step(keys::INCIDENT_WAIT, &decides)
+                .unwrap_or_else(|| context.text(keys::INCIDENT_WAIT_FOR_STEPS))
+        }
+        (_, Headline::CheckOtherNodes | Headline::StartInOrder(_)) => {
+            context.text(keys::INCIDENT_COMPARE)
+        }
+        _ if action == AdvisedAction::Repair || context.applied_plan().is_some() => repair(context),
+        (_, Headline::Start(Objection::Harm(Harm::Refetch, _))) => {
+            context.text(keys::INCIDENT_REFETCH)
+        }
+        (_, Headline::StartAfterTruncation) => context.text(keys::INCIDENT_RESEND),
+        _ if context.lost_user_message_count() > 0 => context.text(keys::INCIDENT_RESEND),
+        (_, Headline::AllClear(_)) if diagnosis.steps().iter().all(AdvisedStep::starts_broker) => {
+            context.text(keys::INCIDENT_NO_STEP)
+        }
+        _ => with_step(keys::INCIDENT_PRECAUTION, &is_by_hand)
+            .or_else(|| with_step(keys::INCIDENT_PRECAUTION, &compares_nodes))
+            .unwrap_or_else(|| context.text(keys::INCIDENT_START_WITH_CARE)),
+    }
+}
+
+fn applies(step: &AdvisedStep, matches: impl Fn(&Remedy) -> bool) -> bool {
+    matches!(&step.kind, StepKind::Apply(remedies) if remedies.iter().any(matches))
+}
+
+fn compares_nodes(step: &AdvisedStep) -> bool {
+    matches!(step.kind, StepKind::CompareNodes)
+}
+
+/// Recommends the repair, with what it saves and what stays lost.
+fn repair(context: &SummaryContext<'_>) -> Sentence {
+    let diagnosis = context.diagnosis;
+    let saved = diagnosis.saved_messages();
+    let mut facts = facts! {};
+    facts.extend((saved > 0).then(|| ("saved".into(), saved.into())));
+    let is_manual =
+        |remedy: &Remedy| remedy.finding().is_some() || matches!(remedy, Remedy::Settings { .. });
+    if diagnosis
+        .steps()
+        .iter()
+        .any(|step| applies(step, is_manual))
+    {
+        facts.extend(facts! { more = context.language.text(keys::INCIDENT_OTHER_STEPS) });
+    }
+    let after = diagnosis.advised().map(|ledger| {
+        // The plans of an edited store do not count the messages that the edit has destroyed.
+        let unsaved = context.lost_user_message_count().saturating_sub(saved);
+        (ledger.total.lost().max(unsaved), ledger.is_lower_bound())
+    });
+    let key = match after {
+        None => keys::INCIDENT_AFTER_UNKNOWN,
+        Some((0, _)) => keys::INCIDENT_AFTER_NONE,
+        Some((lost, is_lower_bound)) => {
+            facts.extend(context.amount(lost, is_lower_bound));
+            keys::INCIDENT_AFTER
+        }
+    };
+    let result = context.sentence(key, &facts).to_string();
+    facts.extend(facts! { result = result });
+    context.sentence(keys::INCIDENT_REPAIR, &facts)
+}

@@ -1,0 +1,120 @@
+//! A report opens with the cause, the worst harms and the remedy.
+
+use crate::support::incidents::{incident, site};
+use crate::support::scratch::Scratch;
+use std::fs;
+
+/// Writes a file with `command`, and returns its text with plain spaces and without Markdown.
+pub fn written(store: &Scratch, command: &str, name: &str) -> String {
+    let file = store.folder.path().join(name);
+    store.run(&format!("{command} -o {}", file.display()));
+    let text = fs::read_to_string(file).unwrap();
+    text.replace(['\u{202f}', '\u{a0}'], " ")
+        .replace(['*', '`', '\\'], "")
+}
+
+/// Asserts that each sentence after the title and the metadata has its words, and that the Chinese
+/// opening has as many sentences.
+fn assert_opening(store: &Scratch, expected: &[&str]) {
+    let [english, chinese] = ["en", "zh"].map(|language| {
+        let report = written(store, &format!("report --language {language}"), "report.md");
+        assert!(!report.contains('{'), "{report}");
+        report.split("\n\n").nth(2).unwrap().to_owned()
+    });
+    let sentences: Vec<_> = english.split(". ").collect();
+    assert_eq!(sentences.len(), expected.len(), "{english}");
+    for (sentence, words) in sentences.iter().zip(expected) {
+        assert!(sentence.contains(words), "{words}: {english}");
+    }
+    assert_eq!(chinese.matches('。').count(), expected.len(), "{chinese}");
+}
+
+#[test]
+fn stuck_consumers_are_named_although_no_message_is_lost() {
+    assert_opening(
+        &site("kafka-txn-page"),
+        &[
+            "__transaction_state-1/00000000000000000178.log has 4 KiB of zeros",
+            "consumers would get stuck",
+            "repair the store before startup",
+        ],
+    );
+}
+
+#[test]
+fn the_assumption_that_decides_the_remedy_is_named() {
+    assert_opening(
+        &Scratch::unpack("advice/all_clear/rocketmq-several-damages"),
+        &[
+            "its log is damaged",
+            "369 messages would be lost",
+            "saves 351 and leaves 18 messages lost",
+            "this node has the only copy",
+        ],
+    );
+}
+
+#[test]
+fn a_failed_startup_does_not_hide_the_losses() {
+    assert_opening(
+        &incident("kafka-powercut-jbod"),
+        &[
+            "partition.metadata",
+            "startup would fail, and at least 493 records would be lost",
+            "saves 323 and leaves at least 170 records lost",
+        ],
+    );
+}
+
+#[test]
+fn a_remedy_by_hand_is_spelled_out() {
+    assert_opening(
+        &site("kafka-kraft-meta-properties-removed"),
+        &[
+            "meta.properties is missing",
+            "startup would fail",
+            "Restore meta.properties from a backup",
+        ],
+    );
+}
+
+#[test]
+fn a_harm_that_no_startup_counts_is_no_all_clear() {
+    assert_opening(
+        &site("kafka-follower-time-index"),
+        &[
+            ".timeindex",
+            "consumers could miss records",
+            "repair the store",
+        ],
+    );
+}
+
+#[test]
+fn a_healthy_store_needs_nothing() {
+    assert_opening(
+        &incident("kafka-healthy"),
+        &[
+            "no problem was found",
+            "would lose no record",
+            "can be started without a repair",
+        ],
+    );
+}
+
+#[test]
+fn every_premise_that_can_decide_has_an_assumption() {
+    let english = storescope::language::Language::English;
+    let texts = english.texts();
+    let premises: Vec<_> = texts
+        .filter_map(|(key, _)| key.strip_prefix("branches."))
+        .filter(|id| id.matches('.').count() == 1 && !id.starts_with("version"))
+        .collect();
+    assert!(premises.len() >= 9);
+    for id in premises {
+        assert!(
+            english.find(&format!("incident.assumes.{id}")).is_some(),
+            "{id}"
+        );
+    }
+}

@@ -1,0 +1,26 @@
+//! The headline of the comparison of versions.
+
+use crate::support::{case, recover, recovery_options, store_of};
+use storescope::language::Language;
+use storescope::model::Outcome;
+use storescope::view_model::compare::side_by_side::RecoveryComparison;
+use storescope::view_model::compare::versions::{distinct_results, headline};
+
+#[test]
+fn the_version_matters_for_queues_but_not_for_an_index_count() {
+    let case = case("crash-intact");
+    let shown = recover(&store_of(case.store()), &recovery_options(&case)).outcome;
+    let matters = |change: fn(&mut Outcome)| {
+        let mut other = shown.clone();
+        change(&mut other);
+        let comparison = RecoveryComparison::new(&shown, other);
+        let simulated = [(&[][..], None), (&[][..], Some(&comparison))];
+        let results = distinct_results(simulated.into_iter(), &[]);
+        assert_eq!(results.len(), 2);
+        headline(&results, true, Language::English)
+            .to_string()
+            .starts_with("The version matters")
+    };
+    assert!(!matters(|other| other.counts.index_entries_rebuilt += 1));
+    assert!(matters(|other| other.counts.queue_entries_cut += 1));
+}
