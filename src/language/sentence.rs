@@ -12,6 +12,7 @@
 //! | `{n:count message\|messages}` | `1 message`, `2 messages`; a single form, as in Chinese, is used for every number |
 //! | `{n:plural is\|are}` | the singular or plural form without the number |
 //! | `{time:duration}` | a text from [`numbers::format_duration`], in the language's own words |
+//! | `{why:exception}` | the translation of a stored reason, or else the reason itself |
 //! | `{ids:list}` | a set such as `{0, 1}` without its braces |
 //! | `{path:file}` | the short name of a file, `…134217728`, with the path as the title |
 //! | `{key:text}` | the text with that key, without emphasis; nothing if there is no such text |
@@ -229,6 +230,7 @@ pub fn unknown_formats(template: &str) -> Vec<&str> {
                     | "file"
                     | "duration"
                     | "list"
+                    | "exception"
                     | "text"
             );
             (!known).then_some(format)
@@ -313,6 +315,13 @@ fn format_slot_value(fact: &Fact, format: &str, language: Language) -> (String, 
         }
         FactValue::Text(text) if format == "list" => {
             return (text.trim_matches(['{', '}']).to_owned(), None);
+        }
+        FactValue::Text(text) if format == "exception" => {
+            let key = format!(
+                "exception.{}",
+                text.replace([' ', '\''], "-").to_ascii_lowercase()
+            );
+            return (language.find(&key).unwrap_or(text).to_owned(), None);
         }
         // A redacted checksum has an alias, which would read as a garbled value.
         FactValue::Text(_) if format == "hex" => {

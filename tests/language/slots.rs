@@ -94,3 +94,12 @@ fn durations_and_sets_are_written_as_prose() {
     assert!(text(Language::Chinese, "assumes.startup-now").contains("4 小时 14 分钟"));
     assert!(text(Language::English, "next.k-voters-changed").contains("the node list 1."));
 }
+
+#[test]
+fn the_reason_for_an_exception_is_translated_if_it_is_known() {
+    for (why, shown) in [("an invalid topic id", "topic ID 无效"), ("other", "other")] {
+        let facts = storescope::facts! { why = why };
+        let text = sentence::fill("{why:exception}", &facts, Language::Chinese);
+        assert_eq!(text.to_string(), shown);
+    }
+}
