@@ -212,7 +212,7 @@ impl<'b, 's> PartitionFiles<'b, 's> {
         if checkpointed >= self.first_base_offset {
             return Some(checkpointed);
         }
-        let epochs = read_leader_epochs(&self.broker.store, &self.dir).ok()?;
+        let epochs = read_leader_epochs(self.broker.store, self.dir).ok()?;
         // Ignore a first epoch that begins after the first segment. Legacy messages have no epoch,
         // so the log may start earlier.
         let (_, first) = epochs

@@ -132,8 +132,8 @@ impl ReportFiles {
     }
 }
 
-/// Returns the evidence for a report or a capsule, and the outcome that decides the exit status.
-pub fn evidence_and_outcome(
+/// Returns the evidence for a report, and the outcome that decides the exit status.
+fn evidence_and_outcome(
     args: &Args,
     analysis: &mut Analysis,
 ) -> Result<(Evidence, Outcome), SimulationError> {
