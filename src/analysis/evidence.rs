@@ -24,8 +24,8 @@ impl Analysis {
         self.evidence_for_output(shows_checksums, progress)
     }
 
-    /// Like [`Self::evidence`], for a capsule. A large store gets checksums only if the scope is
-    /// the entire log, because even an almost empty one can have gigabytes of preallocated space.
+    /// Like [`Self::evidence`], for a capsule. Unless the scope is the entire log, the files of a
+    /// large store are left to the capsule, which hashes them without their preallocated space.
     #[doc(hidden)]
     pub fn evidence_for_capsule(
         &mut self,

@@ -139,6 +139,9 @@ pub struct ManifestFile {
     /// The checksum of the entire file in hex, if the file was read to its end.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sha256: Option<String>,
+    /// In place of that: the length and the checksum of the file without its trailing zeros.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub data: Option<(u64, String)>,
     /// The offset and length of each included range.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub pieces: Vec<(u64, u64)>,

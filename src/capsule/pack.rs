@@ -7,6 +7,7 @@ use super::{
 
 use crate::evidence::Evidence;
 use crate::evidence::aliases::{AliasTable, Aliases};
+use crate::evidence::inputs::checksum_of_data;
 use crate::language::Language;
 use crate::model::Location;
 use crate::model::replay::trace::StoreSnapshotPoint;
@@ -93,6 +94,7 @@ impl Contents {
             length: file.size(),
             // The checksum of a short file would let a name in it be found by brute force.
             sha256: None,
+            data: None,
             pieces: Vec::new(),
         });
         Self {
@@ -151,20 +153,32 @@ fn manifest_files(store: &Store, evidence: &Evidence, ranges: &RangesByFile) -> 
     let checksums: BTreeMap<_, _> = inputs.map(|input| (&input.path, &input.sha256)).collect();
     let start_and_length =
         |range: &Range<u64>| (range.start, range.end.saturating_sub(range.start));
-    store
-        .files()
-        .map(|(path, file)| ManifestFile {
+    // The files of another capsule lack most of their bytes.
+    let hashes_data = evidence.inputs.is_none()
+        && !evidence.outcome.has_large_log()
+        && store.precomputed_results::<Evidence>().is_none();
+    let mut files = Vec::new();
+    for (path, file) in store.files() {
+        // A file that cannot be read to its end gets no checksum.
+        let data = if hashes_data {
+            checksum_of_data(file).ok()
+        } else {
+            None
+        };
+        files.push(ManifestFile {
             path: path.clone(),
             length: file.size(),
             sha256: checksums.get(path).copied().cloned(),
+            data,
             pieces: ranges
                 .get(path)
                 .into_iter()
                 .flatten()
                 .map(start_and_length)
                 .collect(),
-        })
-        .collect()
+        });
+    }
+    files
 }
 
 impl PackedCapsule {

@@ -8,11 +8,13 @@ use crate::decode::hex;
 use crate::decode::num::{u64_of, usize_of};
 use crate::model::Progress;
 use crate::model::result::outcome::{Fate, FileFate};
-use crate::store::find::is_zeros;
-use crate::store::{ReadError, Store, StorePath};
+use crate::store::find::{end_of_data, is_zeros};
+use crate::store::spliced::FileSlice;
+use crate::store::{ReadAt, ReadError, Store, StorePath};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 use std::collections::BTreeMap;
+use std::rc::Rc;
 
 /// An input file with its length and checksum.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -61,6 +63,17 @@ pub fn checksum_files(
         });
     }
     Ok(inputs)
+}
+
+/// Returns the length and the checksum of a file without its trailing zeros. With the file's
+/// length, they identify all of it.
+pub(crate) fn checksum_of_data(file: &Rc<dyn ReadAt>) -> Result<(u64, String), ReadError> {
+    let length = end_of_data(&**file, 0)?;
+    let mut hash = Sha256::new();
+    for chunk in FileSlice::new(file.clone(), 0..length).chunks() {
+        hash.update(chunk.read()?);
+    }
+    Ok((length, hex(&hash.finalize())))
 }
 
 /// Computes the SHA-256 of one file after another. Small files of only zeros are hashed once for

@@ -48,6 +48,10 @@ const EXCEPTIONS: &[(&str, &[(&str, &str)])] = &[
         &[("rocketmq/open/misplaced_log", "ends_in_log"), ("store/disk/host", "open")],
     ),
     (
+        "A failing disk must not prevent a capsule. The file gets no checksum, and the store has recorded the failed read.",
+        &[("capsule/pack", "checksum_of_data")],
+    ),
+    (
         "The error is a failed read of an input file. The store has recorded it, and `input::failed_read_findings` limits the result.",
         &[
             ("analysis/evidence", "checksum_files consumer_offsets damaged_ranges"),

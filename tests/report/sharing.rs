@@ -3,6 +3,7 @@
 use super::opening::written;
 use crate::support::incidents::{incident, json};
 use crate::support::scratch::{Scratch, run, stdout};
+use sha2::{Digest, Sha256};
 use std::fs;
 use std::path::{Path, PathBuf};
 use storescope::input;
@@ -109,7 +110,7 @@ fn a_command_has_a_placeholder_for_each_directory() {
 }
 
 #[test]
-fn a_capsule_of_a_large_store_has_checksums_only_on_request() {
+fn a_capsule_of_a_large_store_hashes_trailing_zeros_only_on_request() {
     let store = Scratch::unpack("advice/all_clear/rocketmq-several-damages");
     let has_checksums = |command| {
         let manifest = open(&capsule(&store, command)).capsule.unwrap();
@@ -128,6 +129,26 @@ fn a_capsule_of_a_large_store_has_checksums_only_on_request() {
             .with_file_name(format!("zeros-{number}"));
         fs::File::create(path).unwrap().set_len(8 << 20).unwrap();
     }
-    assert!(!has_checksums("capsule --no-redact"));
+    let manifest = open(&capsule(&store, "capsule --no-redact"))
+        .capsule
+        .unwrap();
+    for file in manifest.files {
+        let bytes = fs::read(
+            store
+                .store
+                .join(log.parent().as_str())
+                .join(file.path.as_str()),
+        )
+        .unwrap();
+        let length = bytes
+            .iter()
+            .rposition(|byte| *byte != 0)
+            .map_or(0, |last| last + 1);
+        let checksum = storescope::decode::hex(&Sha256::digest(&bytes[..length]));
+        assert_eq!(
+            (file.sha256, file.data),
+            (None, Some((length as u64, checksum)))
+        );
+    }
     assert!(has_checksums("capsule --no-redact --full"));
 }
