@@ -193,8 +193,9 @@ pub enum Question {
         filter: Box<LossFilter>,
         lines: ExportFormat,
     },
-    /// Exports the user messages that stay lost after the advised repair, as CSV.
-    LossLinesAfterRepair,
+    /// Asks `Losses`, `LostTopics` or `LossLines` about the user messages that stay lost after the
+    /// advised repair. The answer is that of the inner question.
+    AfterRepair(Box<Question>),
     /// Searches the file of `place` for `needle`, starting at `place`.
     Seek {
         place: Location,
@@ -262,7 +263,7 @@ impl Question {
             | Self::LostTopics
             | Self::LogWindow(_)
             | Self::SliceTotals(_)
-            | Self::LossLinesAfterRepair
+            | Self::AfterRepair(_)
             | Self::LossLines { .. } => StoreSnapshotPoint::AfterReput,
             Self::Look { place, .. }
             | Self::Open { place }

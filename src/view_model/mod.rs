@@ -20,7 +20,8 @@
 //! | [`summary`] | The summary of a result: action, cause, fix and numbers. |
 //! | [`cluster`] | The same for several nodes. |
 //! | [`costs`] | The last chapters of the Timeline's story: the cause and the losses. |
-//! | [`problems`] | The findings of a check, grouped by cause and by effect on the startup. |
+//! | [`problems`] | Every finding under its problem, and what has been checked. |
+//! | [`wanted_input`] | What the user can add to change the answer. |
 //! | [`advice`] | The summary as one paragraph. |
 //! | [`prediction`] | The question about a sample whose result is hidden. |
 //! | [`explained_log`] | The explanation of a log without its store. |
@@ -43,6 +44,7 @@ pub mod problems;
 pub mod results;
 pub mod summary;
 pub mod text;
+pub mod wanted_input;
 
 /// The meaning of a colour. Views always add a pattern or a label, so that colour is never the only
 /// cue.

@@ -1,6 +1,7 @@
-//! Words the findings of a check under their problems, for the page's table.
+//! Sorts every finding under its problem, and says what has been checked.
 
 use super::diagram::{DiagramInput, damage};
+use super::summary::{Summary, Warning};
 use crate::advice::Diagnosis;
 pub use crate::advice::check::ProblemClass;
 use crate::decode::num::pos_of;
@@ -8,8 +9,10 @@ use crate::facts;
 use crate::language::{FindingText, Language, Sentence, keys};
 use crate::model::finding::FindingRole;
 use crate::model::result::check_report::CheckReport;
+use crate::model::result::claim::{ClaimState, ClaimSubject};
 use crate::model::result::plan::Plan;
 use crate::model::{Fact, Finding, Outcome, Severity, ids};
+use std::collections::BTreeSet;
 
 impl ProblemClass {
     /// Returns the text key of the heading.
@@ -45,46 +48,121 @@ pub struct ListedProblem {
     pub consequences: Vec<SimilarFindings>,
 }
 
-/// Lists the same findings as `storescope check`. `plans` are empty until they have been assessed.
-pub fn list_problems(
-    report: &CheckReport,
-    plans: &[Plan],
-    input: &DiagramInput<'_>,
-) -> Vec<ListedProblem> {
-    let mut findings = report.findings.clone();
-    let diagnosis = Diagnosis::new(input.outcome, Some(plans));
-    if !plans.is_empty() {
-        diagnosis.add_reasons_to(input.outcome, plans, &mut findings);
-    }
-    let mut problems = Vec::new();
-    for (_, indexes) in diagnosis.problems_with(input.outcome, plans, &findings) {
-        let members = indexes.iter().filter_map(|index| findings.get(*index));
-        let mut kinds = by_kind(members, input.language).into_iter();
-        let cause = kinds.next();
-        problems.extend(cause.and_then(|cause| problem(cause, kinds.collect(), input)));
-    }
-    let notes = findings.iter().filter(|it| it.severity == Severity::Info);
-    let notes = by_kind(notes, input.language).into_iter();
-    problems.extend(notes.filter_map(|kind| problem(kind, Vec::new(), input)));
-    problems.sort_by_key(|problem| problem.class);
-    problems
+/// Everything that is known to be wrong with a store. Each finding appears once.
+#[derive(Clone, Debug, PartialEq)]
+pub struct FindingsByProblem {
+    /// The findings of each of [`Summary::causes`].
+    pub of_causes: Vec<Vec<SimilarFindings>>,
+    /// What calls for no step, the most serious first.
+    pub others: Vec<ListedProblem>,
 }
 
-/// Says how many problems there are, and how many of them affect the startup.
-pub fn headline<'p>(
-    problems: impl Iterator<Item = &'p ListedProblem> + Clone,
-    language: Language,
-) -> Sentence {
-    let serious = problems.filter(|problem| problem.class.is_serious());
-    let at_startup = (serious.clone()).filter(|it| it.class == ProblemClass::AffectsStartup);
-    let (n, startup) = (serious.count(), at_startup.count());
-    let key = match (n, startup) {
-        (0, _) => keys::PROBLEMS_NONE,
-        (_, 0) => keys::PROBLEMS_COUNT,
-        _ if n == startup => keys::PROBLEMS_COUNT_ALL_AT_STARTUP,
-        _ => keys::PROBLEMS_COUNT_AT_STARTUP,
-    };
-    language.sentence(key, &facts! { n = n, startup = startup })
+impl FindingsByProblem {
+    /// Sorts the findings of the startup, and the `checked` ones of a full check, under the causes
+    /// of the `summary` that was made from `plans`.
+    pub fn new(
+        summary: Option<&Summary>,
+        plans: Option<&[Plan]>,
+        checked: &[Finding],
+        input: &DiagramInput<'_>,
+    ) -> Self {
+        let (outcome, language) = (input.outcome, input.language);
+        let diagnosis = Diagnosis::new(outcome, plans);
+        let plans = plans.unwrap_or_default();
+        let causes = summary.map_or(&[][..], |summary| &summary.causes);
+        let warnings = summary.map_or(&[][..], |summary| &summary.warnings);
+        let findings = checked
+            .iter()
+            .chain(&outcome.findings)
+            .chain(warnings.iter().map(|warning| &warning.finding));
+        let history = plans.iter().flat_map(|plan| &plan.history);
+        let findings: Vec<_> = findings.chain(history).cloned().collect();
+        let problems = diagnosis.problems_with(outcome, plans, &findings);
+
+        let mut seen = BTreeSet::new();
+        let mut is_new = |finding: &&Finding| {
+            let place = finding
+                .place
+                .as_ref()
+                .map(|place| (place.file.clone(), place.offset));
+            seen.insert((language.finding(finding).to_string(), place))
+        };
+        let members = |index: usize| {
+            problems
+                .get(index)
+                .into_iter()
+                .flat_map(|(problem, indexes)| {
+                    let own = problem.findings.iter().filter(|finding| !finding.is_item());
+                    own.chain(indexes.iter().filter_map(|index| findings.get(*index)))
+                })
+        };
+        let mut of_causes = Vec::new();
+        let mut unexplained: BTreeSet<usize> = (0..problems.len()).collect();
+        for cause in causes {
+            let own = cause
+                .problems
+                .iter()
+                .filter(|index| unexplained.remove(index));
+            of_causes.push(by_kind(
+                own.copied().flat_map(members).filter(&mut is_new),
+                language,
+            ));
+        }
+        let mut others = Vec::new();
+        for index in unexplained {
+            let kinds = by_kind(members(index).filter(&mut is_new), language);
+            let mut kinds = kinds
+                .into_iter()
+                .map(|kind| titled_as_warning(kind, warnings));
+            let cause = kinds.next();
+            others.extend(cause.and_then(|cause| problem(cause, kinds.collect(), input)));
+        }
+        let notes = findings
+            .iter()
+            .filter(|finding| finding.severity == Severity::Info);
+        let notes = by_kind(notes.filter(is_new), language).into_iter();
+        others.extend(notes.filter_map(|kind| problem(kind, Vec::new(), input)));
+        others.sort_by_key(|problem| problem.class);
+        Self { of_causes, others }
+    }
+}
+
+/// Uses the words of the terminal and the report for a finding that they warn of.
+fn titled_as_warning(mut kind: SimilarFindings, warnings: &[Warning]) -> SimilarFindings {
+    if let Some(warning) = warnings
+        .iter()
+        .find(|warning| kind.listed.first() == Some(&warning.finding))
+    {
+        kind.title = warning.short.clone();
+    }
+    kind
+}
+
+/// Returns the state of each claim that the unrepaired startup has assessed, with its text.
+pub fn describe_claims(plans: &[Plan], language: Language) -> Vec<(ClaimState, &'static str)> {
+    let unrepaired = plans.iter().find(|plan| plan.is_unrepaired());
+    let claims = unrepaired.into_iter().flat_map(|plan| &plan.claims);
+    claims
+        .map(|claim| (claim.state, language.text(claim_key(claim.subject))))
+        .collect()
+}
+
+fn claim_key(subject: ClaimSubject) -> &'static str {
+    match subject {
+        ClaimSubject::Partitions => keys::CLAIM_PARTITIONS,
+        ClaimSubject::LogFiles => keys::CLAIM_LOG_FILES,
+        ClaimSubject::LogEnds => keys::CLAIM_LOG_ENDS,
+        ClaimSubject::MetadataLog => keys::CLAIM_METADATA_LOG,
+        ClaimSubject::Timer => keys::CLAIM_TIMER,
+        ClaimSubject::Topics => keys::CLAIM_TOPICS,
+        ClaimSubject::CommittedOffsets => keys::CLAIM_COMMITTED_OFFSETS,
+        ClaimSubject::Identity => keys::CLAIM_IDENTITY,
+        ClaimSubject::Version => keys::CLAIM_VERSION,
+        ClaimSubject::Features => keys::CLAIM_FEATURES,
+        ClaimSubject::SecondStartup => keys::CLAIM_SECOND_STARTUP,
+        ClaimSubject::BrokerLog => keys::CLAIM_BROKER_LOG,
+        ClaimSubject::OtherNodes => keys::CLAIM_OTHER_NODES,
+    }
 }
 
 /// Says how much the check has read.
@@ -107,7 +185,7 @@ pub fn related_step(finding: &Finding, outcome: &Outcome) -> Option<u32> {
 }
 
 /// Groups findings by id, in the order of their first appearance.
-fn by_kind<'f>(
+pub(crate) fn by_kind<'f>(
     findings: impl Iterator<Item = &'f Finding>,
     language: Language,
 ) -> Vec<SimilarFindings> {
@@ -147,7 +225,7 @@ fn by_kind<'f>(
     kinds
 }
 
-fn problem(
+pub(crate) fn problem(
     mut cause: SimilarFindings,
     consequences: Vec<SimilarFindings>,
     input: &DiagramInput<'_>,
@@ -174,3 +252,6 @@ fn problem(
         consequences,
     })
 }
+
+#[doc(hidden)]
+pub use crate::compat::view_model::problems::*;

@@ -14,6 +14,10 @@ pub(super) enum WorkerError {
     NoOutcome,
     #[error("not a browsing query")]
     NotBrowsing,
+    #[error("not a query about losses")]
+    NotAboutLosses,
+    #[error("no repair lets the broker start")]
+    NoRepair,
     /// The host could not supply the input files, for this reason.
     #[error("{0}")]
     Input(String),

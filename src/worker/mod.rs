@@ -5,6 +5,7 @@
 //! | module | responsibility |
 //! |---|---|
 //! | `error` | Lists the reasons why a request fails. |
+//! | `losses` | Lists and exports the lost messages, as it is or after the repair. |
 //! | `session` | Holds the state of the open store, and answers questions about it. |
 //! | `browse` | Answers the browsing queries, and resumes message searches. |
 //! | `verify` | Reads the unused space of the files after a provisional result. |
@@ -14,6 +15,7 @@
 
 mod browse;
 mod error;
+mod losses;
 mod session;
 mod verify;
 
@@ -538,6 +540,9 @@ fn edit_findings(options: &RecoveryOptions) -> impl Iterator<Item = Finding> {
 
 /// Returns true if the user takes the answer away, as a file or a link.
 fn is_export(question: &Question) -> bool {
+    if let Question::AfterRepair(inner) = question {
+        return is_export(inner);
+    }
     matches!(
         question,
         Question::Json
@@ -549,7 +554,6 @@ fn is_export(question: &Question) -> bool {
             | Question::Script { .. }
             | Question::Archive { .. }
             | Question::LossLines { .. }
-            | Question::LossLinesAfterRepair
     )
 }
 

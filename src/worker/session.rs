@@ -2,12 +2,13 @@
 
 use super::browse::BrowseState;
 use super::error::WorkerError;
+use super::losses::{LossList, RemainingLosses};
 use super::verify::TrailingZerosCheckProgress;
 use crate::broker::salvage::{ExportSelection, ExportSummary};
 use crate::broker::{BrokerModel, RecoveryOptions, RecoveryResult};
 use crate::capsule::pack::pack;
 use crate::contents::InspectedBytes;
-use crate::contents::loss_table::{LossFilter, LossTable, RereadLossesCallback};
+use crate::contents::loss_table::LossTable;
 use crate::decode::num::usize_of;
 use crate::lab::{OutcomeSummary, WhatIf};
 use crate::language::{Language, Sentence};
@@ -15,14 +16,13 @@ use crate::model::edit::{self, Edit};
 use crate::model::lab_action::PowerLossRisk;
 use crate::model::replay::sub_steps::SubStepRange;
 use crate::model::replay::trace::StoreSnapshotPoint;
-use crate::model::result::losses::{Loss, LossCount};
+use crate::model::result::losses::LossCount;
 use crate::model::result::outcome::StageName;
 use crate::model::result::plan::{ExpectedPlanResult, Plan};
 use crate::model::{Location, Outcome, Progress};
 use crate::planner;
 use crate::planner::assessment::{AssessmentScope, visit_losses};
 use crate::protocol::{Answer, Question};
-use crate::report::loss_export::ExportFormat;
 use crate::report::script::{self, Script};
 use crate::report::{self, Figure, ReportOptions};
 use crate::server_log::compare_server_log;
@@ -49,6 +49,8 @@ pub struct StoreSession {
     /// Whether the losses have been counted in the entire log.
     pub is_counted: bool,
     pub lost: Result<LossTable, ReadError>,
+    /// What stays lost after the advised repair, once the page has asked.
+    remaining: Option<RemainingLosses>,
     pub browse_state: BrowseState,
     pub cache: Cache,
     /// The progress of verifying preallocated file space that was assumed to be zeros. `None` if
@@ -61,8 +63,6 @@ pub struct StoreSession {
 /// The maximum number of intermediate states to record for animating one recovery step. The
 /// timeline cannot show more than one per pixel.
 const MAX_SUB_STEPS: u32 = 1000;
-/// The number of topics in the summary above the table of lost messages.
-const MAX_LOST_TOPICS: usize = 50;
 /// The URL of a download in an answer. The page fills it in when it receives the file.
 const PENDING_URL: String = String::new();
 
@@ -80,6 +80,7 @@ impl StoreSession {
             after_reput: None,
             is_counted: false,
             lost: Ok(LossTable::default()),
+            remaining: None,
             browse_state: BrowseState::default(),
         }
     }
@@ -120,6 +121,7 @@ impl StoreSession {
         self.browse_state = BrowseState::new(&outcome, self.analysis.options());
         self.outcome = Some(outcome);
         self.is_counted = false;
+        self.remaining = None;
     }
 
     /// Stores the result of a recovery that another worker ran, so that this worker can answer
@@ -291,19 +293,15 @@ impl StoreSession {
             Question::Moments { stretch } => self.playback_steps(stretch),
             Question::Courses => Answer::Courses(self.release_groups()),
             Question::Matrix => Answer::Matrix(self.broker().all_releases_with_test_status()),
-            Question::Losses {
-                filter,
-                from,
-                count,
-            } => {
-                let rows = from..from.saturating_add(count);
-                Answer::Losses(
-                    self.query_losses(progress, |table, reread| table.rows(&filter, rows, reread)),
-                )
+            Question::Losses { .. } | Question::LostTopics | Question::LossLines { .. } => {
+                let table = self.lost.as_mut().map_err(|error| error.clone());
+                let list = table.map(|table| LossList::as_it_is(&self.analysis, table));
+                answer_about_losses(list, question, download, progress)?
             }
-            Question::LostTopics => Answer::LostTopics(self.query_losses(progress, |table, _| {
-                Ok(table.topics.top_by_losses(MAX_LOST_TOPICS))
-            })),
+            Question::AfterRepair(question) => {
+                let list = self.remaining_losses(progress);
+                answer_about_losses(list, *question, download, progress)?
+            }
             Question::StepsOf { file } => {
                 Answer::StepsOf(file_rows::steps_affecting(self.outcome()?, &file))
             }
@@ -330,17 +328,6 @@ impl StoreSession {
             Question::ReportWithFigures { options, figures } => {
                 Answer::Report(self.render_report(&options, &figures, progress)?)
             }
-            Question::LossLines {
-                filter,
-                lines: format,
-            } => Answer::LossLines(write_download(download, |out| {
-                self.export_losses(&filter, format, out, progress)?;
-                Ok(PENDING_URL)
-            })),
-            Question::LossLinesAfterRepair => Answer::LossLines(write_download(download, |out| {
-                self.export_losses_after_repair(out, progress)?;
-                Ok(PENDING_URL)
-            })),
             Question::Script {
                 plan,
                 as_it_is: unrepaired,
@@ -516,68 +503,15 @@ impl StoreSession {
         Ok(script)
     }
 
-    /// Runs the query `ask` on the table of lost messages. For rows that are not in memory, `ask`
-    /// gets a callback that reads the log again.
-    fn query_losses<T>(
+    fn remaining_losses(
         &mut self,
         progress: &mut dyn FnMut(Progress),
-        ask: impl FnOnce(&mut LossTable, RereadLossesCallback<'_>) -> Result<T, ReadError>,
-    ) -> Result<T, ReadError> {
-        let lost = self.lost.as_mut().map_err(|error| error.clone())?;
-        ask(lost, &mut |visit| match self.analysis.known_startup() {
-            Some(started) => operations::losses(
-                self.analysis.baseline(),
-                started,
-                self.analysis.options(),
-                visit,
-                progress,
-            )
-            .map(drop),
-            None => Ok(()),
-        })
-    }
-
-    fn export_losses(
-        &mut self,
-        filter: &LossFilter,
-        lines: ExportFormat,
-        text: &mut impl Write,
-        progress: &mut dyn FnMut(Progress),
-    ) -> Result<(), WorkerError> {
-        let notice = self.edited_notice(Language::English);
-        let notice = notice.map(|notice| lines.format_notice_line(&notice.to_string()));
-        let mut top = notice.as_deref().into_iter().chain(lines.head());
-        let mut written = top.try_for_each(|line| writeln!(text, "{line}"));
-        let write = &mut |run: Loss| {
-            // The file is for the producers. Like `losses --user-messages`, it omits the broker's
-            // own records and aborted ones.
-            if written.is_ok() && run.is_user_message() {
-                written = write_rows(text, lines, run);
-            }
+    ) -> Result<LossList<'_>, ReadError> {
+        let remaining = match self.remaining.take() {
+            Some(remaining) => remaining,
+            None => RemainingLosses::count(&self.analysis, progress)?,
         };
-        self.query_losses(progress, |lost, again| lost.each(filter, again, write))?;
-        Ok(written?)
-    }
-
-    /// Writes what `losses --after-repair --user-messages --csv` prints.
-    fn export_losses_after_repair(
-        &self,
-        text: &mut impl Write,
-        progress: &mut dyn FnMut(Progress),
-    ) -> Result<(), WorkerError> {
-        let format = ExportFormat::Csv;
-        let mut written = format
-            .head()
-            .map_or(Ok(()), |head| writeln!(text, "{head}"));
-        let write = &mut |run: Loss| {
-            if written.is_ok() && run.is_lost_user_message() {
-                written = write_rows(text, format, run);
-            }
-        };
-        self.analysis
-            .after_repair(progress)?
-            .losses(write, progress)?;
-        Ok(written?)
+        Ok(self.remaining.insert(remaining).list())
     }
 
     /// Writes the selected messages as JSON Lines. They are read from the files as they were before
@@ -712,8 +646,28 @@ fn for_page<T>(result: Result<T, WorkerError>) -> Result<T, String> {
     result.map_err(|error| error.to_string())
 }
 
-/// Writes one row for each message of a run of losses.
-fn write_rows(text: &mut impl Write, format: ExportFormat, run: Loss) -> std::io::Result<()> {
-    run.each()
-        .try_for_each(|loss| writeln!(text, "{}", format.row(&loss)))
+fn answer_about_losses<F: Write + Default>(
+    list: Result<LossList<'_>, ReadError>,
+    question: Question,
+    download: &mut Option<F>,
+    progress: &mut dyn FnMut(Progress),
+) -> Result<Answer, WorkerError> {
+    Ok(match question {
+        Question::Losses {
+            filter,
+            from,
+            count,
+        } => {
+            let rows = from..from.saturating_add(count);
+            Answer::Losses(list.and_then(|list| list.rows(&filter, rows, progress)))
+        }
+        Question::LostTopics => Answer::LostTopics(list.map(LossList::topics)),
+        Question::LossLines { filter, lines } => {
+            Answer::LossLines(write_download(download, |out| {
+                list?.export(&filter, lines, out, progress)?;
+                Ok(PENDING_URL)
+            }))
+        }
+        _ => return Err(WorkerError::NotAboutLosses),
+    })
 }

@@ -14,7 +14,7 @@ use storescope::report::timeline_svg;
 use storescope::view_model::costs::{CostChapter, cost_chapters};
 use storescope::view_model::diagram::tracks::{TrackOptions, axis};
 use storescope::view_model::layout::story::{Chapter, chapters, main_chapter};
-use storescope::view_model::problems::{ProblemClass, list_problems};
+use storescope::view_model::problems::{FindingsByProblem, ProblemClass};
 use storescope::view_model::results::groups::{ConsumerState, consumer_groups};
 use storescope::view_model::summary::summary;
 
@@ -177,7 +177,7 @@ fn a_saved_picture_has_real_names_only_on_request() {
 }
 
 #[test]
-fn the_check_view_lists_the_problems_of_the_command_and_counts_every_finding() {
+fn the_list_of_problems_has_every_finding_of_the_check_once() {
     let store = Scratch::unpack("advice/all_clear/rocketmq-several-damages");
     let analysis = analyse(&store);
     let page = Page::open(&analysis);
@@ -185,40 +185,44 @@ fn the_check_view_lists_the_problems_of_the_command_and_counts_every_finding() {
         analysis.damage(&mut drop).unwrap(),
         analysis.plans(&mut drop).unwrap(),
     );
-    let mut problems = list_problems(damage, plans, &page.input(Language::English));
-    problems.retain(|problem| problem.class <= ProblemClass::Corrected);
-    let report = analysis.check(&mut drop).unwrap();
-    // The command prints no entry for a cause that only the startup shows.
-    let printed = report.problems.iter().flatten();
-    assert_eq!(
-        problems.len(),
-        printed.filter(|it| !it.findings.is_empty()).count()
-    );
+    let input = page.input(Language::English);
+    let summary =
+        storescope::view_model::summary::summary(input.outcome, Some(plans), &[], input.language);
+    let list = FindingsByProblem::new(Some(&summary), Some(plans), &damage.findings, &input);
+    assert_eq!(list.of_causes.len(), summary.causes.len());
+    assert!(list.of_causes.iter().all(|kinds| !kinds.is_empty()));
+    let corrected = list
+        .others
+        .iter()
+        .filter(|it| it.class == ProblemClass::Corrected);
+    let titles: Vec<_> = corrected.map(|it| it.cause.title.to_string()).collect();
+    assert_eq!(titles, ["A queue lags behind the log"]);
 
-    let titles = |class| {
-        let of_class = problems.iter().filter(|problem| problem.class == class);
-        Vec::from_iter(of_class.map(|problem| problem.cause.title.to_string()))
-    };
-    let at_startup = titles(ProblemClass::AffectsStartup);
-    assert_eq!(
-        at_startup
-            .iter()
-            .filter(|it| it.ends_with("of zeros"))
-            .count(),
-        2,
-        "{at_startup:?}"
-    );
-    assert_eq!(
-        titles(ProblemClass::Corrected),
-        ["A queue lags behind the log"]
-    );
-    let kinds = problems
+    let others = list
+        .others
         .iter()
         .flat_map(|it| [&it.cause].into_iter().chain(&it.consequences));
-    let (listed, counted) = kinds.fold((0, 0), |(listed, counted), kind| {
-        (listed + kind.listed.len() as u64, counted + kind.count)
-    });
-    assert_eq!(counted - listed, 250);
+    let kinds: Vec<_> = list.of_causes.iter().flatten().chain(others).collect();
+    let describe = |it: &storescope::model::Finding| (input.language.finding(it), it.place.clone());
+    let listed: Vec<_> = kinds
+        .iter()
+        .flat_map(|kind| &kind.listed)
+        .map(describe)
+        .collect();
+    for finding in damage
+        .findings
+        .iter()
+        .filter(|it| it.id != "not-listed")
+        .map(describe)
+    {
+        assert_eq!(
+            listed.iter().filter(|it| **it == finding).count(),
+            1,
+            "{finding:?}"
+        );
+    }
+    let counted: u64 = kinds.iter().map(|kind| kind.count).sum();
+    assert_eq!(counted - listed.len() as u64, 250);
 }
 
 #[test]

@@ -10,6 +10,7 @@ pub mod magnifier;
 pub mod overview;
 pub mod partition_steps;
 pub mod phase_strip;
+pub(crate) mod problems;
 pub mod readout;
 mod results;
 pub(crate) mod selection;

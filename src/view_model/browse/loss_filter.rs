@@ -1,7 +1,7 @@
 //! Parses and edits the filter that the user types above the lost messages:
 //! `topic:Order* fate:cut is:readable time:2026-03-02`.
 
-use super::message_filter::{self, FilterFields};
+use super::message_filter::{self, FilterFields, MESSAGE_FIELDS, RECORD_FIELDS};
 use crate::contents::loss_table::LossFilter;
 use crate::language::numbers;
 use crate::model::result::losses::{LossCount, LossFate};
@@ -10,6 +10,11 @@ use crate::model::result::losses::{LossCount, LossFate};
 pub const LOSS_FIELDS: FilterFields = &[
     "topic", "queue", "offset", "key", "id", "uniq", "tag", "time", "fate", "is",
 ];
+
+/// The term that makes the list of messages show the lost ones.
+pub const LOST: &str = "is:lost";
+/// The term that selects what stays lost after the advised steps.
+pub const AFTER_STEPS: &str = "after:steps";
 
 /// A parsed filter, with the terms that could not be parsed.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -24,13 +29,20 @@ pub fn parse(text: &str) -> ParsedLossFilter {
     let mut of_messages = Vec::new();
     for word in message_filter::split_terms(text) {
         match word.split_once(':') {
+            // These choose the list, and no rows in it.
+            _ if [LOST, AFTER_STEPS].contains(&word.as_str()) => {}
             Some(("is", "readable")) => parsed.filter.readable = true,
             Some(("is", "user")) => parsed.filter.user = Some(true),
             Some(("is", "internal")) => parsed.filter.user = Some(false),
             Some(("fate", name)) if parse_fate(name).is_some() => {
                 parsed.filter.fate = parse_fate(name)
             }
-            Some(("fate" | "is", _)) => parsed.unknown.push(word),
+            Some(("fate" | "is" | "after", _)) => parsed.unknown.push(word),
+            Some(("partition", value)) => {
+                of_messages.push(message_filter::format_term("queue", value))
+            }
+            // These need the bytes of a message, which a lost one may not have.
+            Some((name, _)) if is_of_stored_only(name) => parsed.unknown.push(word),
             Some((name, value)) => of_messages.push(message_filter::format_term(name, value)),
             None => of_messages.push(word),
         }
@@ -41,13 +53,18 @@ pub fn parse(text: &str) -> ParsedLossFilter {
     parsed
 }
 
-/// Parses the filter of the Losses view. If user messages and other records are both lost, the view
+/// Parses the filter of the page's list. If user messages and other records are both lost, the page
 /// lists the user messages until the filter asks for the others.
 pub fn parse_for_view(text: &str, count: &LossCount) -> ParsedLossFilter {
     let mut parsed = parse(text);
     let is_mixed = (1..count.lost()).contains(&count.lost_user_messages());
     parsed.filter.user = parsed.filter.user.or(is_mixed.then_some(true));
     parsed
+}
+
+fn is_of_stored_only(field: &str) -> bool {
+    !LOSS_FIELDS.contains(&field)
+        && (MESSAGE_FIELDS.contains(&field) || RECORD_FIELDS.contains(&field))
 }
 
 fn parse_fate(word: &str) -> Option<LossFate> {

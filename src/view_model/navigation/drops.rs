@@ -52,7 +52,8 @@ impl Listing<'_> {
         self.files.iter().all(|path| has_ending(path, endings))
     }
 
-    fn has_archive(&self) -> bool {
+    /// Returns true if a file is an archive, into which nothing can be put.
+    pub fn has_archive(&self) -> bool {
         let mut files = self.files.iter();
         self.folder.is_none() && files.any(|path| has_ending(path, &ARCHIVE_ENDINGS))
     }

@@ -18,6 +18,19 @@ pub enum PageSection {
     Lab,
 }
 
+impl View {
+    /// Returns the screen on which the view is shown. Each view keeps its own links and filter.
+    pub fn screen(self) -> Self {
+        match self {
+            Self::Check => Self::Result,
+            Self::Losses => Self::Messages,
+            Self::Index => Self::Queues,
+            Self::Bytes => Self::Files,
+            screen => screen,
+        }
+    }
+}
+
 impl PageSection {
     pub const ALL: [Self; 5] = [
         Self::Result,
@@ -35,15 +48,16 @@ impl PageSection {
             .find(|section| section.views().contains(&view))
     }
 
-    /// Returns the views in the order of their tabs.
+    /// Returns the views in the order of their tabs. The views of one screen share a tab.
     pub fn views(self) -> &'static [View] {
         match self {
-            Self::Result => &[View::Result, View::Losses, View::Plans, View::Check],
+            Self::Result => &[View::Result, View::Plans, View::Check],
             Self::Timeline => &[View::Recovery],
             Self::Browse => &[
                 View::Files,
                 View::Partitions,
                 View::Messages,
+                View::Losses,
                 View::Queues,
                 View::Index,
                 View::Bytes,

@@ -11,9 +11,11 @@ pub(crate) const IDLE: &str = "html:not([data-pending]):not(:has(#first))";
 /// Returns the section that contains a view. The comparison of versions belongs to no section.
 pub fn section_of(view: &str) -> Option<&'static str> {
     match view {
-        "result" | "losses" | "plans" | "check" => Some("result"),
+        "result" | "plans" | "check" => Some("result"),
         "recovery" => Some("timeline"),
-        "files" | "partitions" | "messages" | "queues" | "index" | "bytes" => Some("browse"),
+        "files" | "partitions" | "messages" | "losses" | "queues" | "index" | "bytes" => {
+            Some("browse")
+        }
         "positions" => Some("consumers"),
         "lesson" | "lab" => Some("lab"),
         _ => None,
@@ -90,20 +92,68 @@ impl Browser {
         Ok(self.js(script, &json!([IDLE]))? == true)
     }
 
-    /// Opens a view as a user does: first its section, then its tab.
+    /// Opens a view as a user does: its section, its screen, and then its own control.
     pub fn show(&self, view: &str) -> Result<()> {
         let shown = format!(".workbench[data-shown='{view}']");
-        let tab = format!("[data-view='{view}']");
         self.wait_for_element(".workbench")?;
-        if let Some(section) = section_of(view).filter(|_| !self.exists(&tab).unwrap_or(false)) {
+        match view {
+            _ if self.exists(&shown)? => {}
+            "releases" => {
+                self.wait_for_element("#release-switch")?;
+                self.fill("#release-switch", "compare")?;
+            }
+            "plans" => {
+                self.show("result")?;
+                self.wait_until_idle()?;
+                if !self.exists("[data-view=plans]")? {
+                    self.click("#cause button")?;
+                }
+                self.click("[data-view=plans]")?;
+            }
+            "losses" => {
+                self.show("files")?;
+                self.click(".view-tabs :is([data-view=messages], [data-view=losses])")?;
+                self.wait_for_element("#messages-view")?;
+                if !self.exists(&shown)? {
+                    self.click("[data-only=lost]")?;
+                }
+            }
+            "index" => {
+                self.show("queues")?;
+                self.click("[data-lists=index] button")?;
+            }
+            "bytes" => {
+                self.show("files")?;
+                if !self.exists("[data-door=bytes]")? {
+                    self.click("#files [data-file*='000'] button")?;
+                }
+                self.click("[data-door=bytes]")?;
+            }
+            _ => self.click_tab(view, &shown)?,
+        }
+        self.wait_for_element(&shown)
+    }
+
+    fn click_tab(&self, view: &str, shown: &str) -> Result<()> {
+        let tab = format!("[data-view='{view}']");
+        if let Some(section) = section_of(view)
+            && !self.exists(&tab)?
+        {
             self.click(&format!("[data-section='{section}']"))?;
             // The header can change before the view does.
             self.wait_for_element(&format!("{shown}, {tab}"))?;
         }
-        if !self.exists(&shown)? {
+        if !self.exists(shown)? {
             self.click(&tab)?;
         }
-        self.wait_for(view, |browser| browser.exists(&shown))
+        Ok(())
+    }
+
+    /// Chooses a format in a row of the open Export dialog, and clicks the row's button.
+    pub fn export(&self, row: &str, format: &str) -> Result<()> {
+        self.wait_for_element(&format!("#{row}-format [value='{format}']"))?;
+        self.fill(&format!("#{row}-format"), format)?;
+        self.click(&format!("#{row}-save:enabled"))
     }
 
     /// Clicks an item in the menu of an open store.
@@ -112,16 +162,19 @@ impl Browser {
         self.click(css)
     }
 
-    /// Selects the row of a finding in the Check view, and unfolds other rows to reach it.
-    pub fn select_problem(&self, id: &str) -> Result<()> {
-        let row = format!("#problems :is([data-row^='{id}'], [data-row$='/{id}'])");
-        let script = "(document.querySelector(arguments[0]) ?? document.querySelector(arguments[1]))?.click()";
+    /// Opens a finding in Result's list. It opens one problem after another to find it.
+    pub fn open_finding(&self, id: &str) -> Result<()> {
+        let script = "const line = document.querySelector(`[data-findings-of='${arguments[0]}'] > button`);
+            line?.closest('details')?.setAttribute('open', '');
+            const next = ['#more-problems[aria-expanded=false]', '#cause .on ~ [data-problem]', '#cause [data-problem]'];
+            (line ?? next.map(css => document.querySelector(css)).find(Boolean))?.click()";
         self.wait_for(id, |browser| {
-            if browser.exists(&format!("#row-panel [data-finding='{id}']"))? {
-                return Ok(true);
+            browser.wait_until_idle()?;
+            let is_open = browser.exists(&format!("#result [data-finding='{id}']"))?;
+            if !is_open {
+                browser.js(script, &json!([id]))?;
             }
-            browser.js(script, &json!([row, "#problems [aria-expanded='false']"]))?;
-            Ok(false)
+            Ok(is_open)
         })
     }
 

@@ -51,6 +51,30 @@ pub trait Query: PartialEq + 'static {
     fn reply_from(answer: Answer) -> Option<Self::Reply>;
 }
 
+/// A query about the lost messages, as it is or after the advised repair.
+#[derive(PartialEq)]
+pub struct OfLosses<Q> {
+    pub query: Q,
+    pub is_after_repair: bool,
+}
+
+impl<Q: Query> Query for OfLosses<Q> {
+    type Reply = Q::Reply;
+
+    fn into_question(self) -> Question {
+        let question = self.query.into_question();
+        if self.is_after_repair {
+            Question::AfterRepair(Box::new(question))
+        } else {
+            question
+        }
+    }
+
+    fn reply_from(answer: Answer) -> Option<Self::Reply> {
+        Q::reply_from(answer)
+    }
+}
+
 /// Defines a type and its [`Query`] implementation for each row:
 /// `Name { fields } = question => answer variant(reply type);`.
 macro_rules! queries {
@@ -180,8 +204,6 @@ queries! {
     ExportMessages { selection: ExportSelection } = Question::Messages(Box::new(selection))
         => Answer::Messages(Result<(String, ExportSummary), String>);
     ExportLosses { filter: Box<LossFilter>, format: ExportFormat } = Question::LossLines { filter, lines: format }
-        => Answer::LossLines(Result<String, String>);
-    ExportLossesAfterRepair = Question::LossLinesAfterRepair
         => Answer::LossLines(Result<String, String>);
     ExportScript { plan: Box<Plan>, unrepaired: ExpectedPlanResult, language: Language } = Question::Script { plan, as_it_is: unrepaired, language }
         => Answer::Script(Result<(Script, String), String>);

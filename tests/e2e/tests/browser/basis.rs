@@ -35,7 +35,7 @@ fn a_dropped_store_gets_the_advice_and_basis_of_the_command_line() -> Result<()>
             expected["advice"]["action"],
             "{name}"
         );
-        browser.click("#basis summary")?;
+        browser.show("check")?;
         assert!(
             browser
                 .text("#basis")?
@@ -77,7 +77,7 @@ fn a_button_settles_the_role_and_the_link_keeps_it() -> Result<()> {
     browser.fill("#replicas-switch", "1")?;
     browser.wait_data("#advice", "action", "repair")?;
     browser.wait_for_hash("replicas=1")?;
-    browser.click("#basis summary")?;
+    browser.show("check")?;
     assert!(
         browser
             .text("#basis")?

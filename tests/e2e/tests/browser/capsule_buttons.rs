@@ -31,7 +31,8 @@ fn no_button_of_a_redacted_capsule_leads_to_an_error() -> Result<()> {
         |browser| browser.exists("#capsule"),
     )?;
     assert_eq!(browser.advice()?, advice);
-    assert!(!browser.exists("[data-section=lab], #settings-open, #release-switch:enabled")?);
+    assert!(!browser.exists("[data-section=lab], #settings-open")?);
+    assert!(!browser.exists("#release-switch [value^=rocketmq]:not(:checked)")?);
 
     let outcome = browser.outcome_json()?;
     let mut clicks = 0;

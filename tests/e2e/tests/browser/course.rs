@@ -70,7 +70,7 @@ fn a_sample_hides_its_result_until_it_is_predicted() -> Result<()> {
 
     browser.show("result")?;
     browser.advice()?;
-    browser.click("#basis summary")?;
+    browser.show("check")?;
     let advice = browser.text("#branches")? + &browser.text("#basis")?;
     assert!(
         browser.exists("#branches")? && !advice.contains("--"),

@@ -158,6 +158,12 @@ fn the_five_items_of_a_healthy_store_give_its_timeline_and_no_alarm() -> Result<
             browser.text("#verdict")?.contains("config/"),
             action == "unknown"
         );
+        assert!(browser.text("#wanted")?.contains("config/"));
+        if action == "unknown" {
+            browser.drop_paths("#wanted", &[store.join("config")])?;
+            browser.wait_for_element("#advice:not([data-action=unknown])")?;
+            assert!(!browser.exists("#wanted")? || !browser.text("#wanted")?.contains("config/"));
+        }
         browser.show("recovery")?;
         browser.wait_for_element("#timeline")?;
     }

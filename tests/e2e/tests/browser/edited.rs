@@ -33,7 +33,7 @@ fn every_section_and_the_report_say_that_the_store_was_edited() -> Result<()> {
     let capture = "navigator.clipboard.writeText = text => { window.copied = text; return Promise.resolve() }";
     browser.js(capture, &json!([]))?;
     browser.click("#export")?;
-    browser.click("#report-copy")?;
+    browser.export("report", "text")?;
     assert_text(&browser.text("#export-dialog .notice")?, NOTICE, &[]);
     let mut report = String::new();
     browser.wait_for("the report", |browser| {

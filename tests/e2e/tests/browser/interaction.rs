@@ -162,6 +162,12 @@ fn every_view_can_be_reached_by_keyboard() -> Result<()> {
     browser.wait_for_element("#message h2")?;
 
     press_view(&browser, "check")?;
+    browser.wait_for_element("#check-view[data-findings]")?;
+    for fold in ["#cause button", "[data-findings-of=record-crc] > button"] {
+        browser.wait_for_element(fold)?;
+        tab_to(&browser, fold)?;
+        browser.press("Enter")?;
+    }
     browser.wait_for_element("[data-finding] button")?;
     tab_to(&browser, "[data-finding] button")?;
     browser.press("Enter")?;
@@ -176,7 +182,7 @@ fn every_view_can_be_reached_by_keyboard() -> Result<()> {
     })?;
     browser.type_in(&english("nav.check").to_lowercase())?;
     browser.press("Enter")?;
-    browser.wait_for_element("[data-view='check'][aria-current]")?;
+    browser.wait_for_element("#check-view")?;
     browser.press("Control+k")?;
     browser.wait_for("the palette", |browser| {
         is_focused(browser, "#palette-query")

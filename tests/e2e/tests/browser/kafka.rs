@@ -159,11 +159,11 @@ fn a_clean_shutdown_shows_both_verdicts_and_the_cost_of_deleting_its_marker() ->
     let outcome = browser.outcome()?;
     assert_eq!(outcome["end"]["kind"], "started");
     assert_eq!(outcome["ledger"]["cutUnreadable"]["bytes"], 0);
-    browser.show("result")?;
-    browser.wait_for_element("#verdict-of-audit")?;
+    browser.show("check")?;
+    browser.wait_for_element("#check-view[data-findings]")?;
     assert!(browser.exists("#verdict-of-start")?);
     assert!(browser.exists("#no-file-checksum")?);
-    assert!(browser.exists("#verdict-of-audit [data-finding=k-checksum]")?);
+    browser.open_finding("k-checksum")?;
 
     // The advice moves the button down when it arrives.
     browser.advice()?;

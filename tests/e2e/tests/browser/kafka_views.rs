@@ -50,7 +50,7 @@ fn records_are_opened_from_a_step_a_file_a_finding_and_a_link() -> Result<()> {
     // A finding leads to its record.
     browser.show("check")?;
     let corrupt = "[data-finding='k-checksum'] [data-door='messages']";
-    browser.select_problem("k-checksum")?;
+    browser.open_finding("k-checksum")?;
     browser.click(corrupt)?;
     browser.wait_for("the record of the finding", |browser| {
         Ok(browser.exists(on)? && browser.text("#message h2")? == heading)
@@ -126,7 +126,7 @@ fn records_are_listed_filtered_and_opened_by_keyboard() -> Result<()> {
 fn index_entries_are_opened_from_a_finding_a_file_and_a_link() -> Result<()> {
     let browser = Browser::at_sample("kafka-partitions", "&view=check")?;
     let entry = "[data-finding='k-index-entry'] [data-door='queues']";
-    browser.select_problem("k-index-entry")?;
+    browser.open_finding("k-index-entry")?;
     browser.click(entry)?;
     let on = "#entries tr.on.wrong";
     browser.wait_for_element(on)?;

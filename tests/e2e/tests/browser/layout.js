@@ -1,6 +1,6 @@
 // Returns a description of each control or label that overlaps another, and of each one that is clipped at its side.
 const dialog = document.querySelector("[role=dialog]");
-const isShown = element => element.checkVisibility() && !element.closest(".visually-hidden, details:not([open]) > :not(summary)");
+const isShown = element => element.checkVisibility({ visibilityProperty: true }) && !element.closest(".visually-hidden, details:not([open]) > :not(summary)");
 const all = css => [...(dialog ?? document).querySelectorAll(css)].filter(isShown);
 const box = element => element.getBoundingClientRect();
 const name = element => `${element.tagName} ${element.id || element.getAttribute("class") || ""} "${element.textContent.slice(0, 30)}"`;
@@ -30,8 +30,8 @@ const isOutside = (element, parent) => box(element).left < box(parent).left - 1 
 for (const label of all(".map svg text, .strip svg text")) {
     if (isOutside(label, label.closest(".map, .strip"))) problems.push(`${name(label)} is clipped`);
 }
-// On a phone, a table or a row of tabs scrolls sideways in its own area.
-const mayScroll = area => innerWidth <= 860 && area.matches(".grid-area, .list-area, .table-area, .wide-table, .view-tabs, .hex");
+// On a phone, a hex dump or a table of figures scrolls sideways in its own area.
+const mayScroll = area => innerWidth <= 860 && area.matches(".table-area, .wide-table, .hex");
 for (const part of parts) {
     const area = ancestors(part).find(parent => style(parent).overflowX != "visible") ?? document.body;
     if (!mayScroll(area) && style(area).textOverflow != "ellipsis" && isOutside(part, area)) problems.push(`${name(part)} is outside ${name(area)}`);

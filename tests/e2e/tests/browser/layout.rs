@@ -63,15 +63,9 @@ fn assert_every_view_fits(browser: &Browser, more_views: &[(&str, &str)]) -> Res
             // list of messages always opens with it, at the damage.
             if *view == "messages" {
                 browser.wait_for_hash("&place=")?;
-            } else {
+            } else if *view != "bytes" {
                 let forget = "location.hash = location.hash.replace(/&place=[^&]*/, '')";
                 browser.js(forget, &json!([]))?;
-            }
-            if *view == "bytes" {
-                browser.wait_for_element("#bytes-file")?;
-                let first = "return document.querySelector('#bytes-file option:enabled').value";
-                let file = browser.js(first, &json!([]))?;
-                browser.fill("#bytes-file", file.as_str().ok_or("there is no file")?)?;
             }
             assert_fits_every_width(browser, content)?;
         }

@@ -14,7 +14,7 @@ fn copied_link(browser: &Browser) -> Result<String> {
     let capture = "navigator.clipboard.writeText = text => { window.copied = text; return Promise.resolve() }";
     browser.js(capture, &json!([]))?;
     browser.click("#export")?;
-    browser.click("#capsule-link")?;
+    browser.export("capsule", "link")?;
     let mut link = String::new();
     browser.wait_for("the link", |browser| {
         let copied = browser.js("return window.copied ?? ''", &json!([]))?;

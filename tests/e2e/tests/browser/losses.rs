@@ -14,7 +14,8 @@ fn lost_messages_are_counted_listed_filtered_and_saved_with_their_names() -> Res
     assert!(lost.parse::<u64>()? > 0, "{lost}");
     assert_text(&browser.advice()?, "summary.wait.discards", &[("n", &lost)]);
 
-    browser.show("losses")?;
+    browser.show("messages")?;
+    browser.fill("#messages-filter", "is:lost")?;
     browser.wait_data("#losses", "rows", &lost)?;
     browser.fill("#lost-kinds", "is:readable")?;
     let readable = browser.outcome()?["losses"]["readable"].to_string();
@@ -22,6 +23,7 @@ fn lost_messages_are_counted_listed_filtered_and_saved_with_their_names() -> Res
     browser.click("#losses tbody tr[data-loss]")?;
     let name = browser.data("#loss", "loss")?;
     assert!(browser.exists("#loss [data-door='messages']")?);
+    browser.wait_for_element("#message h2")?;
 
     // Capture the download.
     browser.js(

@@ -35,6 +35,7 @@ mod releases;
 mod report;
 mod result;
 mod salvage;
+mod screens;
 mod standalone;
 mod stores;
 mod table_screens;

@@ -5,8 +5,8 @@ use e2e::{Browser, Page, Result, TempDir};
 use serde_json::json;
 use std::path::Path;
 
-/// Each fragment as the first release wrote it, and an element that only its content has.
-const LINKS: [(&str, &str); 22] = [
+/// Each fragment as a release wrote it, and an element that only its content has.
+const LINKS: [(&str, &str); 26] = [
     ("sample=flipped-byte", "#story"),
     ("sample=flipped-byte&step=3", "#timeline[data-step='3']"),
     (
@@ -32,7 +32,7 @@ const LINKS: [(&str, &str); 22] = [
         "sample=flipped-byte&view=queues",
         ".lane-button[data-lane='TopicA/0']",
     ),
-    ("sample=flipped-byte&view=index", ".lane-list"),
+    ("sample=flipped-byte&view=index", "[data-lists=index] .on"),
     (
         "sample=flipped-byte&view=bytes&place=commitlog/00000000000000000000@0,64",
         "#byte-view .hex",
@@ -40,6 +40,22 @@ const LINKS: [(&str, &str); 22] = [
     (
         "sample=flipped-byte&view=check",
         "#check-view[data-findings]",
+    ),
+    (
+        "sample=flipped-byte&view=check&filter.check=record-crc@commitlog/00000000000000000000@7074/entry-dangling",
+        "#problem-details [data-finding=entry-dangling]",
+    ),
+    (
+        "sample=flipped-byte&view=plans&filter.plans=script",
+        "#script-save",
+    ),
+    (
+        "sample=flipped-byte&view=bytes",
+        ".with-bytes #files tbody tr",
+    ),
+    (
+        "sample=flipped-byte&view=losses&filter.losses=topic:TopicA",
+        "#lost-topics [value='topic:TopicA']:checked",
     ),
     ("sample=flipped-byte&view=releases", "#releases-view"),
     ("sample=flipped-byte&view=lab", "#lab-view"),

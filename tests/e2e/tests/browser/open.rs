@@ -85,7 +85,10 @@ fn a_store_read_in_place_gives_the_same_result_as_a_dropped_one() -> Result<()> 
             .iter()
             .any(|key| has_text(&status, key, &[])))
     })?;
-    assert!(!browser.exists("#capsule-link")?, "the address is a secret");
+    assert!(
+        !browser.exists("#capsule-format [value=link]")?,
+        "the address is a secret"
+    );
     browser.click("#export-close")?;
 
     // A dropped store is still read in the browser.

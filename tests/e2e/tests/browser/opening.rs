@@ -202,14 +202,14 @@ fn every_way_of_opening_a_store_gives_the_same_outcome() -> Result<()> {
             archive.display()
         );
     }
-    browser.click("#open-other")?;
+    browser.click_in_menu("#open-other")?;
     browser.wait_for_element("#drop")?;
     let picked = outcome_of(&browser, |browser| {
         browser.set_files("#pick-folder", &[&inner])
     })?;
     // A browser's folder picker gives no empty folders.
     assert_eq!(picked["ledger"], by_folder[2], "the folder picker");
-    browser.click("#open-other")?;
+    browser.click_in_menu("#open-other")?;
     browser.wait_for_element("#drop")?;
     let picked = outcome_of(&browser, |browser| {
         browser.set_files("#pick-files", &[&archives[3]])

@@ -21,13 +21,7 @@ fn an_html_capsule_and_the_single_file_open_from_disk_in_webkit() -> Result<()> 
     let folder = TempDir::new("webkit-disk", |_| {})?;
     let served = Browser::at_sample("torn-tail", "&view=result")?;
     let headline = served.advice()?;
-    let capsule = download(
-        &served,
-        "#capsule-page",
-        false,
-        &folder.0,
-        "storescope-capsule.html",
-    )?;
+    let capsule = download(&served, "html", false, &folder.0, "storescope-capsule.html")?;
     let page = served.js(
         "return (await fetch('alone.html')).text()",
         &serde_json::json!([]),
@@ -59,8 +53,8 @@ fn follow_main_path(browser: &mut impl OtherEngine, url: &str) -> Result<()> {
     );
     browser.wait_for("#result-map [data-row='orders-1'] [data-lost='473']")?;
 
-    browser.click("#to-plans")?;
-    browser.wait_for("#script-save[href^='blob:']")?;
+    browser.click("#get-script")?;
+    browser.wait_for("#script-usage")?;
 
     browser.click("[data-section='timeline']")?;
     browser.wait_for("#map .chosen[data-row='orders-1']")?;

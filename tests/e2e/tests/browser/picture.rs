@@ -5,7 +5,7 @@ use serde_json::json;
 use std::fs;
 
 /// Clicks the buttons in turn, and returns the content of the file that the last one downloads.
-fn download(browser: &Browser, buttons: &[&str], name: &str) -> Result<Vec<u8>> {
+pub fn download(browser: &Browser, buttons: &[&str], name: &str) -> Result<Vec<u8>> {
     let folder = TempDir::new("picture", |_| {})?;
     let behaviour = json!({ "behavior": "allow", "downloadPath": folder.0 });
     browser.cdp("Browser.setDownloadBehavior", &behaviour)?;
@@ -48,14 +48,34 @@ fn the_timeline_is_saved_with_aliases_unless_the_user_chooses_real_names() -> Re
 }
 
 #[test]
+fn export_has_four_rows_with_one_button_each_and_saves_a_redacted_picture() -> Result<()> {
+    let browser = Browser::at_sample("flipped-byte", "&view=result")?;
+    let png = download(
+        &browser,
+        &["#export", "#picture-save"],
+        "storescope-timeline.png",
+    )?;
+    assert!(png.starts_with(b"\x89PNG"));
+    assert_eq!(browser.count(".export-row")?, 4);
+    assert_eq!(browser.count(".export-row > button")?, 4);
+    browser.fill("#picture-format", "svg")?;
+    let svg = String::from_utf8(download(
+        &browser,
+        &["#picture-save"],
+        "storescope-timeline.svg",
+    )?)?;
+    assert!(svg.contains(">topic-") && !svg.contains("TopicA"));
+    Ok(())
+}
+
+#[test]
 fn a_markdown_download_contains_its_picture() -> Result<()> {
     let browser = Browser::at_sample("flipped-byte", "")?;
     browser.advice()?;
-    let report = download(
-        &browser,
-        &["#export", "#report-markdown"],
-        "storescope-report.md",
-    )?;
+    browser.click("#export")?;
+    browser.wait_for_element("#report-format")?;
+    browser.fill("#report-format", "markdown")?;
+    let report = download(&browser, &["#report-save"], "storescope-report.md")?;
     assert!(String::from_utf8(report)?.contains("](data:image/svg+xml;base64,PHN2Zy"));
     Ok(())
 }

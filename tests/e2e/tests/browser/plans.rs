@@ -18,8 +18,10 @@ fn the_best_plan_can_be_opened_exported_and_played_next_to_the_plain_recovery() 
     let store = TempDir::new("plans", |folder| damaged().store().write_to(folder))?;
     let browser = Browser::on_start_page()?;
     browser.drop_store(&store.0)?;
-    browser.wait_for_element("#to-plans")?;
-    browser.click("#to-plans")?;
+    let saved = crate::picture::download(&browser, &["#get-script"], "storescope-plan.sh")?;
+    browser.wait_for_element("#result #script-usage")?;
+    browser.show("plans")?;
+    browser.click("[data-script='0']")?;
     browser.wait_for_element("#plans .plan")?;
     let best = "#plans .plan.best";
     assert_eq!(browser.data(best, "lost")?, "0");
@@ -36,6 +38,7 @@ fn the_best_plan_can_be_opened_exported_and_played_next_to_the_plain_recovery() 
     browser.click("#script-copy")?;
     let script = browser.js("return window.copied", &json!([]))?;
     let script = script.as_str().ok_or("nothing was copied")?;
+    assert_eq!(script.as_bytes(), saved);
     assert!(script.starts_with("#!/bin/sh\n"), "{script}");
     assert!(script.contains("same ") && script.contains("commitlog/00000000000000000000"));
 

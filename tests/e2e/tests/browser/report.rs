@@ -89,7 +89,7 @@ fn a_report_is_saved_and_copied_and_opens_from_disk() -> Result<()> {
     browser.wait_for("the confirmation", |browser| {
         Ok(browser.text("#report-said")? == english("report.saved"))
     })?;
-    browser.click("#report-copy")?;
+    browser.export("report", "text")?;
     browser.wait_for("the copied report", |browser| {
         Ok(!text_of(browser, "copied")?.is_empty())
     })?;
@@ -203,11 +203,11 @@ fn a_refused_copy_of_the_report_is_not_copied_by_the_link_button() -> Result<()>
         &json!([]),
     )?;
     browser.click("#export")?;
-    for (button, status) in [
-        ("#report-copy", "report.press-again"),
-        ("#capsule-link", "report.on-clipboard"),
+    for (row, format, status) in [
+        ("report", "text", "report.press-again"),
+        ("capsule", "link", "report.on-clipboard"),
     ] {
-        browser.click(button)?;
+        browser.export(row, format)?;
         browser.wait_for(status, |browser| {
             Ok(browser.text("#report-said")? == english(status))
         })?;

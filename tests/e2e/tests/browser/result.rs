@@ -8,9 +8,8 @@ use serde_json::{Value, json};
 use std::path::Path;
 use std::process::Command;
 
-/// About a third of the words are the steps. Each problem has two controls, which are its pins.
-const MAX_WORDS: u64 = 360;
-const MAX_CONTROLS: u64 = 36;
+const MAX_WORDS: u64 = 275;
+const MAX_CONTROLS: u64 = 25;
 
 /// Measures what is on the screen. Numbers count as words, and so do the labels of the diagram.
 const MEASURE: &str = r"
@@ -40,11 +39,10 @@ fn assert_clear(browser: &Browser, file: &str) -> Result<Vec<String>> {
     for part in [
         "#verdict",
         "#cause",
-        "#to-plans",
+        "#get-script",
         "#result-map",
         "#result-map [data-problem='1']",
         "#assumptions",
-        "#to-timeline",
     ] {
         assert!(
             is_in_viewport(browser, part)?,
@@ -87,8 +85,8 @@ fn assert_same_action_as_the_command_line(browser: &Browser, store: &Path) -> Re
     Ok(())
 }
 
-/// Losses and Consumers open on the user's topics, and each number of the summary is that of the
-/// rows that it selects.
+/// The lost messages and Consumers open on the user's topics, and each number of the summary is
+/// that of the rows that it selects.
 fn assert_internal_topics_are_folded(browser: &Browser) -> Result<()> {
     let digits = |css: &str| -> Result<String> {
         Ok(browser
@@ -97,8 +95,10 @@ fn assert_internal_topics_are_folded(browser: &Browser) -> Result<()> {
             .filter(char::is_ascii_digit)
             .collect())
     };
+    browser.show("result")?;
+    let lost = digits("#cause .as-is p")?;
     browser.show("losses")?;
-    browser.wait_data("#losses", "rows", &digits("[data-view=losses]")?)?;
+    browser.wait_data("#losses", "rows", &lost)?;
     for (menu, only) in [
         ("#lost-topics", "topic:Orders"),
         ("#lost-kinds", "is:internal"),
@@ -108,7 +108,7 @@ fn assert_internal_topics_are_folded(browser: &Browser) -> Result<()> {
         let count = digits(&choice)?;
         browser.fill(menu, only)?;
         browser.wait_data("#losses", "rows", &count)?;
-        browser.fill("#losses-filter", "")?;
+        browser.fill("#messages-filter", "is:lost")?;
     }
     browser.show("positions")?;
     browser.wait_for_element("#positions-groups [data-row^='group:']")?;
@@ -147,7 +147,7 @@ fn a_young_rocketmq_store_shows_its_data_and_leads_to_the_command() -> Result<()
     assert_internal_topics_are_folded(&browser)?;
 
     browser.show("result")?;
-    browser.click("#to-plans")?;
+    browser.click("#get-script")?;
     browser.wait_for("the command", |browser| {
         let usage = browser.text("#script-usage")?;
         Ok(has_text(&usage, "plans.script.use", &[]) && usage.contains("sh "))
@@ -192,7 +192,7 @@ fn a_kafka_directory_shows_the_damaged_partition_first() -> Result<()> {
 fn a_killed_broker_that_loses_nothing_does_not_look_like_a_loss() -> Result<()> {
     let store = stores::incident("kafka-killed")?;
     let browser = stores::open_at_startup_time(&store.0)?;
-    assert!(!browser.exists("#advice.verdict-lost, #result-map .loss, #to-plans")?);
+    assert!(!browser.exists("#advice.verdict-lost, #result-map .loss, #to-plans, #get-script")?);
     assert_same_action_as_the_command_line(&browser, &store.0)
 }
 
@@ -249,15 +249,17 @@ fn the_preview_shows_the_report_with_the_timeline_view_that_the_author_adds() ->
         let script = "return document.querySelector('#report-preview')?.shadowRoot?.querySelector(arguments[0])?.textContent ?? ''";
         Ok::<_, Box<dyn std::error::Error>>(browser.js(script, &json!([css]))?.to_string())
     };
-    browser.click("#to-preview")?;
+    browser.click("#export")?;
+    browser.click("#report-edit")?;
     browser.wait_for("the first page", |_| {
         Ok(preview("main")?.contains("broker crashed"))
     })?;
     assert_eq!(preview(".problem-pin")?, "\"1\"");
     browser.click("#add-figure")?;
     browser.fill(".figure input", "<b>At the damage</b>")?;
-    browser.wait_for_element("#report-show:enabled")?;
-    browser.click("#report-show")?;
+    browser.wait_until_idle()?;
+    // The preview follows when the field is left.
+    browser.js("document.querySelector('.figure input').dispatchEvent(new Event('change', { bubbles: true }))", &json!([]))?;
     browser.wait_for("the caption", |_| {
         Ok(preview("figcaption")?.contains("<b>At the damage</b>"))
     })?;
@@ -280,5 +282,18 @@ fn the_list_for_producers_omits_what_the_repair_saves() -> Result<()> {
         Ok(list.metadata().is_ok_and(|file| file.len() > 0))
     })?;
     assert_eq!(std::fs::read_to_string(list)?.lines().skip(1).count(), 5);
+
+    browser.show("losses")?;
+    browser.wait_for_element("#lost-after-steps")?;
+    crate::interaction::tab_to(&browser, "#lost-after-steps")?;
+    browser.press("Enter")?;
+    browser.wait_data("#losses", "rows", "5")?;
+    browser.wait_for_hash("after:steps")?;
+    browser.click("#lost-as-it-is")?;
+    browser.wait_for_element("#lost-as-it-is[aria-pressed=true]")?;
+    browser.wait_for(
+        "the other list",
+        |it| Ok(it.data("#losses", "rows")? != "5"),
+    )?;
     Ok(())
 }

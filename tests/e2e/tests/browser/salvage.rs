@@ -33,7 +33,7 @@ fn the_page_exports_the_same_lost_messages_as_the_command_line() -> Result<()> {
         &json!({ "behavior": "allow", "downloadPath": downloads.0 }),
     )?;
     browser.click("#export")?;
-    browser.click("#messages-lost")?;
+    browser.click("#messages-save")?;
     let file = downloads.0.join("storescope-messages.jsonl");
     browser.wait_for("the exported messages", |_| Ok(file.exists()))?;
     assert!(fs::read(file)? == expected);
@@ -89,7 +89,7 @@ fn a_link_is_copied_without_the_clipboard_api() -> Result<()> {
     let browser = Browser::at_sample("torn-tail", "")?;
     browser.js(WITHOUT_HTTPS, &json!([]))?;
     browser.click("#export")?;
-    browser.click("#copy-link")?;
+    browser.export("capsule", "view")?;
     browser.wait_for_element("body[data-copied*='sample=torn-tail']")?;
     assert_eq!(browser.console_errors()?, Vec::<String>::new());
     Ok(())
@@ -106,5 +106,5 @@ fn the_main_button_leads_to_the_export_if_that_is_the_fix() -> Result<()> {
         "{advice}"
     );
     browser.click("#to-export")?;
-    browser.wait_for_element("#messages-lost:focus")
+    browser.wait_for_element("#messages-save:focus")
 }

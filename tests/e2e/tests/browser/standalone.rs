@@ -7,10 +7,10 @@ use serde_json::json;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// Clicks a button in the Export dialog, and returns the path of the downloaded file.
+/// Saves a capsule, and returns the path of the downloaded file.
 pub fn download(
     browser: &Browser,
-    button: &str,
+    format: &str,
     is_unredacted: bool,
     folder: &Path,
     name: &str,
@@ -23,7 +23,7 @@ pub fn download(
     if is_unredacted != browser.exists("#with-names:checked")? {
         browser.click("#with-names")?;
     }
-    browser.click(button)?;
+    browser.export("capsule", format)?;
     let file = folder.join(name);
     browser.wait_for(name, |_| Ok(file.exists()))?;
     Ok(file)
@@ -46,13 +46,7 @@ fn open_from_disk(file: &Path) -> Result<Browser> {
 fn an_html_capsule_opens_from_disk_without_network_requests() -> Result<()> {
     let folder = TempDir::new("standalone", |_| {})?;
     let served = Browser::at_sample("torn-tail", "&view=result")?;
-    let page = download(
-        &served,
-        "#capsule-page",
-        true,
-        &folder.0,
-        "storescope-capsule.html",
-    )?;
+    let page = download(&served, "html", true, &folder.0, "storescope-capsule.html")?;
     // Some services reject attachments over 25 MB, and base64 adds a third. This page is an
     // unoptimised build.
     assert!(fs::metadata(&page)?.len() < 16 << 20);
@@ -79,18 +73,12 @@ fn an_html_capsule_opens_from_disk_without_network_requests() -> Result<()> {
     fs::remove_file(&page)?;
     let page = download(
         &browser,
-        "#capsule-page",
+        "html",
         false,
         &folder.0,
         "storescope-capsule.html",
     )?;
-    download(
-        &browser,
-        "#capsule-save",
-        false,
-        &folder.0,
-        "storescope-capsule.zip",
-    )?;
+    download(&browser, "zip", false, &folder.0, "storescope-capsule.zip")?;
     let browser = open_from_disk(&page)?;
     let redacted = browser.outcome_json()?;
     assert!(redacted.contains("topic-1") && !redacted.contains("TopicA"));
@@ -117,7 +105,7 @@ fn a_page_opened_from_disk_reads_a_dropped_archive_and_a_picked_folder() -> Resu
     )?;
     let ledger = browser.outcome()?["ledger"].clone();
 
-    browser.click("#open-other")?;
+    browser.click_in_menu("#open-other")?;
     wait_for("#drop")?;
     browser.wait_for("the remedy for a dropped folder", |browser| {
         if browser.exists("#failure")? && browser.text("#failure")?.contains("Choose a folder") {

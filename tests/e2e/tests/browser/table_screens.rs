@@ -1,4 +1,4 @@
-//! Tests Check, Consumers and Compare, which share one layout, and the way through the page by
+//! Tests Consumers and Compare, which share one layout, and the way through the page by
 //! keyboard.
 
 use crate::interaction::{is_focused, tab_to};
@@ -13,7 +13,6 @@ fn each_screen_fits_a_laptop_before_anything_is_unfolded_and_works_by_keyboard()
     for (view, content) in [
         ("releases", "#releases-view[data-complete=true]"),
         ("positions", "#positions-groups"),
-        ("check", "#problems"),
     ] {
         browser.show(view)?;
         browser.wait_for_element(content)?;
@@ -22,20 +21,15 @@ fn each_screen_fits_a_laptop_before_anything_is_unfolded_and_works_by_keyboard()
         assert_eq!(browser.js(hidden, &json!([]))?, 0, "{view}");
     }
 
-    tab_to(&browser, "#problems tr.on button")?;
-    let damage = browser.text("#row-panel h2")?;
-    assert!(damage.ends_with("of zeros"), "{damage}");
+    tab_to(&browser, ".grouped tr.on button")?;
+    let group = browser.text("#row-panel h2")?;
     browser.press("ArrowRight")?;
-    browser.wait_for_element("#problems tr.on + tr.child")?;
+    browser.wait_for_element(".grouped tr.on + tr.child")?;
     browser.press("ArrowDown")?;
     browser.press("Enter")?;
-    browser.wait_for_element("#problems tr.child.on")?;
-    assert_ne!(browser.text("#row-panel h2")?, damage);
-    let selected = "return document.querySelector('#problems tr.child.on').dataset.row";
-    let key = browser.js(selected, &json!([]))?;
-    browser.wait_for_hash(&format!("filter.check={}", key.as_str().unwrap()))?;
-    browser.click("#row-panel [data-door='bytes']")?;
-    browser.wait_for_element("#byte-view .hex")?;
+    browser.wait_for_element(".grouped tr.child.on")?;
+    assert_ne!(browser.text("#row-panel h2")?, group);
+    browser.wait_for_hash("filter.positions=")?;
     assert_eq!(browser.console_errors()?, [""; 0]);
     Ok(())
 }

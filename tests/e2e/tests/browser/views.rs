@@ -46,12 +46,12 @@ fn each_view_is_opened_from_a_step_a_file_a_finding_and_a_link() -> Result<()> {
     // Findings lead to a message and to an index entry.
     browser.show("check")?;
     let corrupt = "[data-finding='record-crc'] [data-door='messages']";
-    browser.select_problem("record-crc")?;
+    browser.open_finding("record-crc")?;
     browser.click(corrupt)?;
     browser.wait_for_element(&on)?;
     browser.show("check")?;
     let entry = "[data-finding='entry-dangling'] [data-door='index']";
-    browser.select_problem("entry-dangling")?;
+    browser.open_finding("entry-dangling")?;
     browser.click(entry)?;
     browser.wait_for_element("#entries tr.on.wrong")?;
 
@@ -219,11 +219,9 @@ fn a_hazard_leads_to_its_step_and_its_bytes() -> Result<()> {
         .ok_or("no hazard")?;
     assert_eq!(hazard["hazard"]["messages"], 1);
     browser.show("result")?;
-    assert!(browser.exists("#findings [data-finding='hazard-delivery-time']")?);
 
-    browser.show("check")?;
     let finding_row = "[data-finding='hazard-delivery-time']";
-    browser.select_problem("hazard-delivery-time")?;
+    browser.open_finding("hazard-delivery-time")?;
     let step = browser.data(&format!("{finding_row} [data-step]"), "step")?;
     assert_eq!(step, hazard["dependsOn"]["step"].to_string());
     browser.click(&format!("{finding_row} [data-door='bytes']"))?;
@@ -233,7 +231,7 @@ fn a_hazard_leads_to_its_step_and_its_bytes() -> Result<()> {
     browser.wait_for_element("#byte-fields tr[data-field='queueOffset']")?;
 
     browser.js("history.back()", &json!([]))?;
-    browser.select_problem("hazard-delivery-time")?;
+    browser.open_finding("hazard-delivery-time")?;
     browser.click(&format!("{finding_row} [data-step]"))?;
     browser.wait_for("the step in which it happens", |browser| {
         Ok(browser.exists("#steps")?

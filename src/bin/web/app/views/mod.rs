@@ -19,6 +19,7 @@ use crate::app::cluster::Cluster;
 use crate::app::query::Query;
 use crate::app::query_sender::{ComparisonWorkerHandle, QuerySender};
 use crate::app::state::{LoadedStore, PtrEqRc};
+use crate::landing::drag_drop::DroppedOrPickedFiles;
 use crate::landing::samples::Sample;
 use crate::landing::sentence;
 use compare::background_runs::BackgroundSimulationQueue;
@@ -65,6 +66,9 @@ pub struct ViewProps {
     pub request_offsets: Callback<()>,
     #[prop_or_default]
     pub open_dialog: Callback<Dialog>,
+    /// Adds files to the input, if it is made of dropped files.
+    #[prop_or_default]
+    pub add_files: Option<Callback<DroppedOrPickedFiles>>,
     /// Copies a text to the clipboard and shows a confirmation.
     #[prop_or_default]
     pub copy: Callback<String>,

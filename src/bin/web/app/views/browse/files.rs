@@ -1,7 +1,8 @@
 //! The Files view lists every file with its role, its size before and after recovery, what recovery
-//! does to it, and the effect of deleting it.
+//! does to it, and the effect of deleting it. The selected file opens to show its bytes.
 
 use super::first_times::use_first_times;
+use super::hex_view::HexView;
 use crate::app::query;
 use crate::app::views::widgets::form::input_value;
 use crate::app::views::widgets::list_notes::{render_hidden_count, render_read_error};
@@ -69,8 +70,9 @@ pub fn FilesView(props: &ViewProps) -> Html {
         .take(row_limit)
         .map(|file| render_file_row(file, first_time(file), props));
     let hidden_count = match_count.saturating_sub(row_limit);
+    let shows_bytes = props.route.view == View::Bytes;
     html! {
-        <div class="view two-panes files-view" id="files-view">
+        <div class={classes!("view", "two-panes", "files-view", shows_bytes.then_some("with-bytes"))} id="files-view">
             <section class="pane">
                 { render_toolbar(filter, *match_count, props) }
                 if let Err(error) = &first_times { { render_read_error(error, language) } }
@@ -82,9 +84,13 @@ pub fn FilesView(props: &ViewProps) -> Html {
                     { render_hidden_count(keys::FILES_MORE, hidden_count, language) }
                 </div>
             </section>
-            <aside class="pane detail" aria-label={language.text(keys::FILES_DETAIL)}>
-                { render_selected_file(props) }
-            </aside>
+            if shows_bytes {
+                <HexView ..props.clone() />
+            } else {
+                <aside class="pane detail" aria-label={language.text(keys::FILES_DETAIL)}>
+                    { render_selected_file(props) }
+                </aside>
+            }
         </div>
     }
 }

@@ -6,11 +6,11 @@
 use super::message_panel;
 use crate::app::query;
 use crate::app::views::widgets::byte_fields::{
-    AdjacentPages, byte_location, bytes_to_copy, decoded_fields, field_colour_class, field_name,
+    AdjacentPages, bytes_to_copy, decoded_fields, field_colour_class, field_name,
     format_field_value, invalid_value_class, page_range, render_decode_error, run_classes,
 };
 use crate::app::views::widgets::clipboard;
-use crate::app::views::widgets::form::{input_value, select_value};
+use crate::app::views::widgets::form::input_value;
 use crate::app::views::widgets::view_links::render_show_in_view_buttons;
 use crate::app::views::{ViewProps, send_query};
 use std::ops::Range;
@@ -23,7 +23,7 @@ use storescope::model::Location;
 use storescope::model::replay::trace::StoreSnapshotPoint;
 use storescope::store::find::{self, SearchResult};
 use storescope::store::{ReadError, StorePath};
-use storescope::view_model::browse::{byte_rows, field_gaps, file_rows};
+use storescope::view_model::browse::{byte_rows, field_gaps};
 use storescope::view_model::navigation::route::View;
 use yew::prelude::*;
 
@@ -45,7 +45,6 @@ pub enum Msg {
     JumpToTypedOffset(String),
     SelectByte(u64),
     SelectSnapshot(StoreSnapshotPoint),
-    SelectFile(String),
     NeedleTyped(String),
     Search,
     SearchResult(u32, Result<SearchResult, ReadError>),
@@ -136,10 +135,6 @@ impl Component for HexView {
                 }
                 return false;
             }
-            Msg::SelectFile(path) => {
-                props.select(byte_location(&StorePath::new(&path), 0));
-                return false;
-            }
             Msg::NeedleTyped(text) => {
                 self.needle = text;
                 self.abandon_search();
@@ -151,11 +146,11 @@ impl Component for HexView {
         true
     }
 
-    /// Renders the bytes at the selected location, or a list of files if nothing is selected.
+    /// Renders the bytes at the selected location.
     fn view(&self, ctx: &Context<Self>) -> Html {
         let language = ctx.props().language;
         let Some(location) = &ctx.props().route.place else {
-            return self.render_file_picker(ctx);
+            return html! { <p class="waiting">{ language.text(keys::BYTES_CHOOSE) }</p> };
         };
         let content = match &self.inspected {
             None => html! { <p class="quiet say">{ language.text(keys::BYTES_WAITING) }</p> },
@@ -276,29 +271,6 @@ impl HexView {
         send_query(ctx, query, move |result| {
             Msg::SearchResult(search_id, result)
         });
-    }
-
-    /// Renders the drop-down list of input files that is shown until a location is selected.
-    fn render_file_picker(&self, ctx: &Context<Self>) -> Html {
-        let language = ctx.props().language;
-        let onchange = ctx
-            .link()
-            .callback(|event: Event| Msg::SelectFile(select_value(&event)));
-        let files = file_rows::input_paths(&ctx.props().loaded.outcome);
-        let options =
-            super::files::render_file_options(&files, None, ToString::to_string, language);
-        html! {
-            <div class="byte-view view" id="byte-view">
-                <div class="toolbar">
-                    <label for="bytes-file">{ language.text(keys::BYTES_WHICH_FILE) }</label>
-                    <select id="bytes-file" {onchange}>
-                        <option value="" selected=true disabled=true></option>
-                        { options }
-                    </select>
-                </div>
-                <p class="quiet say">{ language.text(keys::BYTES_CHOOSE) }</p>
-            </div>
-        }
     }
 
     /// Renders the offset field, the search field and the switch between snapshots.

@@ -4,7 +4,7 @@
 mod consumed_by;
 pub mod files;
 mod first_times;
-pub mod hex_view;
+mod hex_view;
 pub mod lists;
 mod message_panel;
 pub mod messages;

@@ -348,7 +348,7 @@ impl BackgroundSimulationQueue {
 
 /// Returns the query for the script of the plan at `plan_index`, or `None` if that plan or the
 /// unrepaired startup is not among `plans`.
-fn script_query(
+pub fn script_query(
     plans: &[Plan],
     plan_index: usize,
     language: Language,

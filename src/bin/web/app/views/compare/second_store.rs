@@ -6,8 +6,8 @@ use crate::app::query::Query;
 use crate::app::state::{FailureCause, LoadedStore, PtrEqRc};
 use crate::app::views::sentence;
 use crate::app::views::widgets::failure::failure_message;
+use crate::app::views::widgets::form::drop_handler;
 use crate::app::worker_link::{WorkerConnection, WorkerEvent};
-use crate::landing::drag_drop::DroppedOrPickedFiles;
 use crate::landing::picker::render_file_pickers;
 use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
@@ -241,17 +241,6 @@ impl<Q: Query> SecondStoreComparison<Q> {
         worker.send_single_query(query);
         Ok(())
     }
-}
-
-/// Returns a handler that passes dropped files to `on_files`. It marks the drop as handled, so that
-/// the window's listener does not open the files as the main store.
-fn drop_handler(on_files: Callback<DroppedOrPickedFiles>) -> Callback<DragEvent> {
-    Callback::from(move |event: DragEvent| {
-        event.prevent_default();
-        if let Some(transfer) = event.data_transfer() {
-            on_files.emit(DroppedOrPickedFiles::from_drop(&transfer));
-        }
-    })
 }
 
 /// Returns the name of a served store without the suffix that marks it as served.

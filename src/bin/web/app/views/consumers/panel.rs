@@ -34,7 +34,7 @@ pub fn render_panel(
         Subject::Incident(incident) => html! {
             <>
                 <h2>{ &incident.title }</h2>
-                { render_findings(incident.findings.iter().copied(), view) }
+                { render_findings(incident.findings.iter().copied(), render_finding, view) }
             </>
         },
         Subject::Queue(ends) => render_paragraphs(

@@ -1,14 +1,14 @@
 //! The strip below the headline. It shows what the advice assumes, and lets the user change that.
 
+use crate::app::views::ViewProps;
 use crate::app::views::shell::workbench::Dialog;
-use crate::app::views::widgets::focus::close_menu_on_escape;
 use crate::app::views::widgets::form::{select_value, use_select_value};
 use crate::app::views::widgets::release_picker::ReleasePicker;
-use crate::app::views::{ViewProps, sentence};
 use storescope::broker::RecoveryOptions;
 use storescope::facts;
 use storescope::language::{Language, keys, numbers};
 use storescope::model::result::basis::{Basis, PremiseState};
+use storescope::view_model::navigation::route::View;
 use storescope::view_model::results::startup_time::last_known_write;
 use storescope::view_model::summary::{Summary, role_label};
 use yew::prelude::*;
@@ -19,21 +19,23 @@ pub fn render_assumptions(view: &ViewProps, summary: Option<&Summary>) -> Html {
         <div class="assumptions" id="assumptions">
             <span class="quiet">{ view.language.text(keys::ASSUMES_LABEL) }</span>
             { render_version(view, basis.version.is_decisive) }
-            if let Some(summary) = summary {
+            if summary.is_some() {
                 { render_replicas(view, &basis) }
                 { render_startup_time(view, &basis) }
-                { render_unchecked(view, summary, &basis) }
             }
+            { render_unchecked(view, &basis) }
         </div>
     }
 }
 
 pub fn render_version(view: &ViewProps, is_decisive: bool) -> Html {
     let choose = change_options(view, |options, release| options.release = release);
+    let from = view.clone();
+    let compare = Callback::from(move |()| from.navigate_to(from.route.in_view(View::Releases)));
     html! {
         <span class={classes!("assumption", is_decisive.then_some("decisive"))}>
             <ReleasePicker id="release-switch" loaded={view.loaded.clone()}
-                chosen={view.loaded.options.release.clone()} language={view.language} {choose} />
+                chosen={view.loaded.options.release.clone()} language={view.language} {choose} {compare} />
         </span>
     }
 }
@@ -144,8 +146,8 @@ fn span(ms: i64, language: Language) -> String {
     }
 }
 
-/// Names what was not checked, and unfolds to all premises.
-fn render_unchecked(view: &ViewProps, summary: &Summary, basis: &Basis) -> Html {
+/// Names what was not checked, and opens or closes Check.
+fn render_unchecked(view: &ViewProps, basis: &Basis) -> Html {
     let language = view.language;
     let is_unknown = |state| state == PremiseState::Unknown;
     let advised = view.repair_plans().and_then(<[_]>::first);
@@ -162,11 +164,18 @@ fn render_unchecked(view: &ViewProps, summary: &Summary, basis: &Basis) -> Html 
         .filter(|(_, is_unchecked)| *is_unchecked);
     let names = Vec::from_iter(unchecked.map(|(key, _)| language.text(key)));
     let facts = facts! { names = names.join(language.text(keys::LOSSES_AND)) };
+    let is_open = view.route.view == View::Check;
+    let other = if is_open { View::Result } else { View::Check };
     html! {
-        <details id="basis" class="menu" onkeydown={close_menu_on_escape}>
-            <summary>{ language.plain(keys::ASSUMES_UNCHECKED, &facts) }</summary>
-            <div class="card"><p>{ sentence::render_sentence(&summary.basis) }</p></div>
-        </details>
+        <>
+            if !names.is_empty() {
+                <span class="quiet">{ language.plain(keys::ASSUMES_UNCHECKED, &facts) }</span>
+            }
+            <button class="plain link" data-view={View::Check.id()} aria-expanded={is_open.to_string()}
+                    onclick={view.navigate_on_click(view.route.in_view(other))}>
+                { language.text(keys::NAV_CHECK) }
+            </button>
+        </>
     }
 }
 

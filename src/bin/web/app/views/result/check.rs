@@ -1,174 +1,135 @@
-//! The Check view lists everything that is wrong with the store, including what recovery ignores.
+//! Check says what was verified and what was not, and compares the simulation with a real log. What
+//! it finds goes into Result's list.
 
 use super::server_log::ServerLogComparison;
+use super::skipped_check::{SkippedValidationCard, skips_validation};
 use crate::app::query;
 use crate::app::state::PtrEqRc;
 use crate::app::views::ViewProps;
 use crate::app::views::sentence::render_sentence;
-use crate::app::views::widgets::finding::render_findings;
-use crate::app::views::widgets::grouped_table::{Column, GroupedTable, Row, Rows, use_folding};
-use crate::app::views::widgets::table_screen::TableScreen;
-use storescope::decode::num::long_of;
 use storescope::facts;
-use storescope::language::{Language, Sentence, keys, numbers};
-use storescope::model::Severity;
+use storescope::language::keys;
+use storescope::model::result::basis::{Basis, PremiseState};
 use storescope::model::result::check_report::CheckReport;
+use storescope::model::result::claim::ClaimState;
+use storescope::model::result::outcome::LARGE_LOG_BYTES;
 use storescope::view_model::navigation::route::View;
-use storescope::view_model::problems::{self, ListedProblem, SimilarFindings};
+use storescope::view_model::problems::{describe_claims, describe_extent};
+use storescope::view_model::summary::Summary;
 use yew::prelude::*;
 
-/// The number of problems that a section shows before the user asks for more.
-const FIRST_ROWS: usize = 30;
+/// The check that reads every byte of the store.
+pub struct FullCheck {
+    pub report: Option<PtrEqRc<CheckReport>>,
+    is_started: UseStateHandle<bool>,
+}
 
-/// The component of the Check view.
-#[component]
-pub fn IntegrityCheckView(props: &ViewProps) -> Html {
-    let report = use_state(|| None::<PtrEqRc<CheckReport>>);
-    let (queries, setter) = (props.queries.clone(), report.setter());
-    use_effect_with((), move |()| {
-        queries.send(query::Check, move |report| {
-            setter.set(Some(PtrEqRc::new(*report)))
-        })
+/// Checks the store once that `is_wanted`, or if the startup itself verifies nothing. A large log
+/// waits for its button.
+#[hook]
+pub fn use_full_check(view: &ViewProps, is_wanted: bool) -> FullCheck {
+    let (report, is_started) = (use_state(|| None), use_state_eq(|| false));
+    let outcome = &view.loaded.outcome;
+    let starts_itself =
+        (is_wanted || skips_validation(outcome)) && outcome.ledger.total.bytes <= LARGE_LOG_BYTES;
+    let (queries, set_report, set_started) =
+        (view.queries.clone(), report.setter(), is_started.setter());
+    use_effect_with(*is_started || starts_itself, move |&starts| {
+        if starts {
+            set_started.set(true);
+            queries.send(query::Check, move |report| {
+                set_report.set(Some(PtrEqRc::new(*report)))
+            });
+        }
     });
-    match &*report {
-        Some(report) => html! { <Problems report={report.clone()} view={props.clone()} /> },
-        None => html! {
-            <div class="view" id="check-view">
-                <p class="waiting" role="status">{ props.language.text(keys::CHECK_RUNNING) }</p>
-            </div>
-        },
+    FullCheck {
+        report: (*report).clone(),
+        is_started,
     }
 }
 
-#[derive(PartialEq, Properties)]
-struct ProblemsProps {
-    report: PtrEqRc<CheckReport>,
-    view: ViewProps,
-}
-
-#[component]
-fn Problems(ProblemsProps { report, view }: &ProblemsProps) -> Html {
+pub fn render_check(view: &ViewProps, summary: Option<&Summary>, check: &FullCheck) -> Html {
     let language = view.language;
-    let input = view.loaded.diagram_input(language);
-    let problems = problems::list_problems(report, view.repair_plans().unwrap_or_default(), &input);
-    let problems: Vec<_> = problems.iter().map(|it| (key_of(it), it)).collect();
-    let (selected, findings) = selection(&problems, view.route.filter(View::Check)).unzip();
-    let table = GroupedTable {
-        id: "problems",
-        columns: vec![
-            Column(language.text(keys::PROBLEMS_COLUMN_PROBLEM), "third"),
-            Column(language.text(keys::PROBLEMS_COLUMN_COUNT), "number"),
-            Column(
-                language.text(keys::PROBLEMS_COLUMN_PLACE),
-                "fifth wide-only",
-            ),
-            Column(language.text(keys::PROBLEMS_COLUMN_EFFECT), "wide-only"),
-        ],
-        language,
-        folding: use_folding(),
-        selected: selected.unwrap_or_default(),
-        on_select: view.select_row(),
-    };
-    let rows = table.render(|rows| {
-        for section in problems.chunk_by(|(_, one), (_, next)| one.class == next.class) {
-            let class = section[0].1.class;
-            let key = class.heading_key();
-            let has_selected = section
-                .iter()
-                .any(|(key, _)| table.selected.starts_with(key));
-            let starts_open = class.is_serious() || has_selected;
-            if rows.section(key, language.text(key), section.len(), starts_open) {
-                rows.some(key, section, FIRST_ROWS, |rows, (key, problem)| {
-                    add_problem(rows, key, problem, view)
-                });
-            }
-        }
-    });
-    let lead = html! {
-        <>
-            <p>{ problems::describe_extent(report, &input) }</p>
-            if let Some(error) = &report.unread {
-                <p class="problem-inline" role="alert">{ error.to_string() }</p>
-            }
-        </>
-    };
-    let panel = html! {
-        if let Some(findings) = findings {
-            <h2>{ render_sentence(&findings.title) }</h2>
-            { render_findings(findings.listed.iter(), view) }
-        }
-    };
-    let headline = problems::headline(problems.iter().map(|(_, it)| *it), language);
+    let found = check
+        .report
+        .as_ref()
+        .map(|report| report.findings.len().to_string());
+    let close = view.navigate_on_click(view.route.in_view(View::Result));
     html! {
-        <div class="view table-screen" id="check-view"
-             data-findings={report.findings.len().to_string()}>
-            <TableScreen {language} {headline} {lead} {panel}>
-                { rows }
-                <ServerLogComparison ..view.clone() />
-            </TableScreen>
+        <section id="check-view" aria-labelledby="check-head" data-findings={found}>
+            <header>
+                <h2 id="check-head">{ language.text(keys::NAV_CHECK) }</h2>
+                <button class="small" onclick={close}>{ language.text(keys::CHECK_CLOSE) }</button>
+            </header>
+            { render_extent(view, check) }
+            { render_claims(view) }
+            if let Some(summary) = summary {
+                <p id="basis" class="quiet">{ render_sentence(&summary.basis) }</p>
+            }
+            <SkippedValidationCard ..view.clone() />
+            <ServerLogComparison ..view.clone() />
+        </section>
+    }
+}
+
+/// Says how much the full check has read, or offers to start it.
+fn render_extent(view: &ViewProps, check: &FullCheck) -> Html {
+    let language = view.language;
+    let start = check.is_started.setter();
+    let size = facts! { bytes = view.loaded.outcome.ledger.total.bytes };
+    html! {
+        <p role="status">
+            if let Some(report) = &check.report {
+                { describe_extent(report, &view.loaded.diagram_input(language)) }{ " " }
+                { language.text(keys::CHECK_LISTED_ABOVE) }
+                if let Some(error) = &report.unread {
+                    { " " }<span class="problem-inline" role="alert">{ error.to_string() }</span>
+                }
+            } else if *check.is_started {
+                { language.text(keys::CHECK_RUNNING) }
+            } else {
+                <button id="check-all" onclick={move |_| start.set(true)}>
+                    { language.plain(keys::SELF_CHECK_CHECK, &size) }
+                </button>
+            }
+        </p>
+    }
+}
+
+/// Lists the subjects of the claims by their state, and the premises that nothing settles.
+fn render_claims(view: &ViewProps) -> Html {
+    let language = view.language;
+    let basis = Basis::of(&view.loaded.outcome, view.repair_plans());
+    let mut claims = describe_claims(view.repair_plans().unwrap_or_default(), language);
+    for (premise, key) in [
+        (&basis.files, keys::CHECK_UNCHECKED_FILES),
+        (&basis.settings, keys::CHECK_UNCHECKED_SETTINGS),
+        (&basis.space, keys::CHECK_UNCHECKED_SPACE),
+        (&basis.owners, keys::CHECK_UNCHECKED_OWNERS),
+    ] {
+        if premise.state == PremiseState::Unknown {
+            claims.push((ClaimState::Unchecked, language.text(key)));
+        }
+    }
+    let column = |id: &'static str, heading, wanted: ClaimState| {
+        let mut own = claims
+            .iter()
+            .filter(|(state, _)| *state == wanted)
+            .peekable();
+        own.peek()?;
+        Some(html! {
+            <div {id}>
+                <h3>{ language.text(heading) }</h3>
+                <ul>{ for own.map(|(_, subject)| html! { <li>{ *subject }</li> }) }</ul>
+            </div>
+        })
+    };
+    html! {
+        <div class="claims">
+            { column("verified", keys::CHECK_VERIFIED, ClaimState::Holds) }
+            { column("explained", keys::CHECK_EXPLAINED, ClaimState::Explained) }
+            { column("found-wrong", keys::CHECK_BROKEN, ClaimState::Broken) }
+            { column("not-verified", keys::CHECK_NOT_VERIFIED, ClaimState::Unchecked) }
         </div>
-    }
-}
-
-/// Returns a key that stays the same when the advice adds further problems.
-fn key_of(problem: &ListedProblem) -> String {
-    let cause = problem.cause.listed.first();
-    let place = cause.and_then(|cause| cause.place.as_ref());
-    let place = place.map(|place| format!("@{}@{}", place.file, place.offset));
-    format!("{}{}", id_of(&problem.cause), place.unwrap_or_default())
-}
-
-fn id_of(findings: &SimilarFindings) -> &str {
-    findings.listed.first().map_or("", |finding| &finding.id)
-}
-
-/// Returns the key and the findings of the row that the route names, or else of the first problem.
-fn selection<'p>(
-    problems: &[(String, &'p ListedProblem)],
-    wanted: &str,
-) -> Option<(String, &'p SimilarFindings)> {
-    let mut rows = problems.iter().flat_map(|(key, problem)| {
-        let consequences = problem.consequences.iter();
-        let children = consequences.map(move |kind| (format!("{key}/{}", id_of(kind)), kind));
-        [(key.clone(), &problem.cause)].into_iter().chain(children)
-    });
-    let first = problems.first().filter(|(_, it)| it.class.is_serious());
-    rows.find(|(key, _)| key == wanted)
-        .or(first.map(|(key, problem)| (key.clone(), &problem.cause)))
-}
-
-fn add_problem(rows: &mut Rows<'_>, key: &str, problem: &ListedProblem, view: &ViewProps) {
-    let severity = problem.cause.listed.first().map(|cause| cause.severity);
-    let is_open = rows.row(Row {
-        key: key.to_owned(),
-        class: match severity.filter(|_| problem.class.is_serious()) {
-            Some(Severity::Error) => Some("error"),
-            Some(Severity::Warning) => Some("warning"),
-            _ => None,
-        },
-        has_children: !problem.consequences.is_empty(),
-        ..row_of(&problem.cause, &problem.effect, view.language)
-    });
-    for kind in problem.consequences.iter().filter(|_| is_open) {
-        let text = kind.listed.first().map(|it| view.language.finding(it));
-        rows.row(Row {
-            key: format!("{key}/{}", id_of(kind)),
-            is_child: true,
-            ..row_of(kind, &text.unwrap_or_default(), view.language)
-        });
-    }
-}
-
-fn row_of(findings: &SimilarFindings, details: &Sentence, language: Language) -> Row {
-    let place = findings.listed.first().and_then(|it| it.place.as_ref());
-    let file = place.map(|it| language.sentence(keys::PROBLEMS_FILE, &facts! { path = &it.file }));
-    Row {
-        name: render_sentence(&findings.title),
-        cells: vec![
-            numbers::grouped(long_of(findings.count)).into(),
-            render_sentence(&file.unwrap_or_default()),
-            details.to_string().into(),
-        ],
-        ..Row::default()
     }
 }

@@ -1,91 +1,147 @@
-//! The warnings that call for no step, and the folded list of everything that the simulation has
-//! noted.
+//! The findings in the list of what is wrong: those of an open problem, and those that call for no
+//! step.
 
-use crate::app::views::{ViewProps, sentence};
+use crate::app::views::ViewProps;
+use crate::app::views::sentence::render_sentence;
+use crate::app::views::widgets::finding::{render_evidence, render_finding, render_findings};
+use storescope::decode::num::long_of;
 use storescope::facts;
-use storescope::language::{Language, keys};
-use storescope::model::{Finding, Severity};
+use storescope::language::{keys, numbers};
+use storescope::model::Finding;
 use storescope::view_model::navigation::route::View;
-use storescope::view_model::results::consumer_offsets::serious_incident_labels;
-use storescope::view_model::summary::Warning;
+use storescope::view_model::problems::{FindingsByProblem, ListedProblem, SimilarFindings};
 use yew::prelude::*;
 
-/// The maximum number of findings shown. There may be thousands, because every unknown file
-/// produces one.
-const MAX_FINDINGS: usize = 40;
+/// The maximum number of findings shown of one kind. There may be thousands, because every unknown
+/// file produces one.
+const MAX_OF_KIND: usize = 200;
 
-/// Renders the list, or nothing if it is empty.
-pub fn render_findings(findings: &[Finding], language: Language) -> Html {
-    if findings.is_empty() {
-        return html! {};
-    }
-    let more = findings.len().saturating_sub(MAX_FINDINGS);
-    html! {
-        <details id="findings" class="findings">
-            <summary>{ language.plain(keys::FINDINGS_HEAD, &facts! { n = findings.len() }) }</summary>
-            <ul tabindex="0">
-                { for findings.iter().take(MAX_FINDINGS).map(|finding| html! {
-                    <li class={severity_class(finding.severity)} data-finding={finding.id.clone()}>
-                        { sentence::render_sentence(&language.finding(finding)) }
-                    </li>
-                }) }
-                if more > 0 {
-                    <li class="quiet">{ language.plain(keys::FINDINGS_MORE, &facts! { n = more }) }</li>
-                }
-            </ul>
-        </details>
-    }
+/// Renders one line for each kind of finding of a problem.
+pub fn render_kinds(kinds: &[SimilarFindings], view: &ViewProps) -> Html {
+    let linked = linked_kind(kinds.iter(), view);
+    let lines = kinds.iter().map(|kind| html! {
+        <FindingKind kind={kind.clone()} is_linked={has_id(kind, linked)} has_steps=true view={view.clone()} />
+    });
+    html! { <ul class="findings">{ for lines }</ul> }
 }
 
-/// Renders the first warnings as summaries that unfold, the others folded together, and a link to
-/// the Consumers view if it shows serious incidents.
-pub fn render_warnings(view: &ViewProps, warnings: &[Warning]) -> Html {
-    const MAX_WARNINGS: usize = 2;
-    let language = view.language;
-    let has_consumer_incidents = (view.loaded_consumer_offsets())
-        .is_some_and(|offsets| !serious_incident_labels(offsets, language).is_empty());
-    if warnings.is_empty() && !has_consumer_incidents {
-        return html! {};
-    }
-    let full_text = |warning: &Warning| {
-        html! {
-            <p data-finding={warning.finding.id.clone()}>
-                { sentence::render_sentence(&language.finding(&warning.finding)) }
-            </p>
+/// Renders the end of the list. Notes wait for Check, and warnings are folded below any problems.
+pub fn render_others(findings: &FindingsByProblem, view: &ViewProps) -> Html {
+    let shows_check = view.route.view == View::Check;
+    let is_same_group =
+        |one: &ListedProblem, next: &ListedProblem| heading_key(one) == heading_key(next);
+    let groups = findings.others.chunk_by(is_same_group).filter_map(|group| {
+        let first = group.first()?;
+        let is_serious = first.class.is_serious();
+        if !is_serious && !shows_check {
+            return None;
         }
-    };
-    let (visible, folded) = warnings.split_at(warnings.len().min(MAX_WARNINGS));
-    html! {
-        <section id="warnings">
-            <h3>{ language.text(keys::RESULT_WARNINGS) }</h3>
-            { for visible.iter().map(|warning| html! {
-                <details>
-                    <summary>{ sentence::render_sentence(&warning.short) }</summary>
-                    { full_text(warning) }
-                </details>
-            }) }
-            if !folded.is_empty() {
-                <details>
-                    <summary>
-                        { language.plain(keys::RESULT_MORE_WARNINGS, &facts! { n = folded.len() }) }
-                    </summary>
-                    { for folded.iter().map(full_text) }
-                </details>
-            }
-            if has_consumer_incidents {
-                <button id="to-positions" class="plain link"
-                        onclick={view.navigate_on_click(view.route.in_view(View::Positions))}>
-                    { language.text(keys::RESULT_CONSUMERS) }
-                </button>
-            }
-        </section>
+        let is_linked = |problem| linked_kind(kinds_of(problem), view).is_some();
+        let open = is_serious && findings.of_causes.is_empty()
+            || group.iter().any(is_linked);
+        let lines = group.iter().flat_map(|problem| {
+            let linked = linked_kind(kinds_of(problem), view);
+            kinds_of(problem).map(move |kind| html! {
+                <FindingKind kind={kind.clone()} is_linked={has_id(kind, linked)} view={view.clone()} />
+            })
+        });
+        let key = heading_key(first);
+        Some(html! {
+            <details {key} class="other-findings" id={is_serious.then_some("warnings")} {open}>
+                <summary>{ view.language.text(key) }</summary>
+                <ul class="findings">{ for lines }</ul>
+            </details>
+        })
+    });
+    groups.collect()
+}
+
+fn heading_key(problem: &ListedProblem) -> &'static str {
+    if problem.class.is_serious() {
+        keys::RESULT_WARNINGS
+    } else {
+        problem.class.heading_key()
     }
 }
 
-fn severity_class(severity: Severity) -> &'static str {
-    match severity {
-        Severity::Error => "error",
-        Severity::Warning => "warning",
-        Severity::Info => "info",
+fn kinds_of(problem: &ListedProblem) -> impl Iterator<Item = &SimilarFindings> {
+    [&problem.cause].into_iter().chain(&problem.consequences)
+}
+
+/// Returns the number of the problem that has the finding which the route names.
+pub fn linked_problem(findings: &FindingsByProblem, view: &ViewProps) -> Option<usize> {
+    let mut problems = findings.of_causes.iter();
+    Some(problems.position(|kinds| linked_kind(kinds.iter(), view).is_some())? + 1)
+}
+
+/// Returns the id of the kind that the route names, if that belongs to this problem. Links name a
+/// finding as `ID@FILE@OFFSET`, and may add `/ID` for another kind of the same problem.
+fn linked_kind<'f>(
+    kinds: impl Iterator<Item = &'f SimilarFindings>,
+    view: &'f ViewProps,
+) -> Option<&'f str> {
+    let link = view.route.filter(View::Check);
+    kinds
+        .flat_map(|kind| &kind.listed)
+        .find_map(|finding: &Finding| {
+            let mut rest = link.strip_prefix(finding.id.as_str())?;
+            if let Some(place) = &finding.place {
+                rest = rest.strip_prefix(&format!("@{}@{}", place.file, place.offset))?;
+            }
+            rest.strip_prefix('/')
+                .or(rest.is_empty().then_some(finding.id.as_str()))
+        })
+}
+
+fn has_id(kind: &SimilarFindings, id: Option<&str>) -> bool {
+    kind.listed
+        .first()
+        .is_some_and(|first| id == Some(&first.id))
+}
+
+#[derive(PartialEq, Properties)]
+struct KindProps {
+    kind: SimilarFindings,
+    is_linked: bool,
+    #[prop_or_default]
+    has_steps: bool,
+    view: ViewProps,
+}
+
+/// A line that opens to show its findings. They are rendered only then, because each searches the
+/// recovery for its step.
+#[component]
+fn FindingKind(props: &KindProps) -> Html {
+    let KindProps { kind, view, .. } = props;
+    // The full check can put another kind on this line, so the choice names its own.
+    let toggled = use_state(|| None);
+    let is_toggled = toggled.as_ref() == Some(&kind.title);
+    let is_open = is_toggled != props.is_linked;
+    let next = (!is_toggled).then(|| kind.title.clone());
+    let render = if props.has_steps {
+        render_evidence
+    } else {
+        render_finding
+    };
+    let shown = kind.listed.iter().take(MAX_OF_KIND);
+    let more = kind.count.saturating_sub(shown.len() as u64);
+    html! {
+        <li data-findings-of={kind.listed.first().map(|first| first.id.clone())}>
+            <button class="plain" aria-expanded={is_open.to_string()}
+                    onclick={move |_| toggled.set(next.clone())}>
+                { render_sentence(&kind.title) }
+                if kind.count > 1 {
+                    <span class="quiet">{ format!(" ({})", numbers::grouped(long_of(kind.count))) }</span>
+                }
+            </button>
+            if is_open {
+                <div>
+                    { render_findings(shown, render, view) }
+                    if more > 0 {
+                        <p class="quiet">{ view.language.plain(keys::FINDINGS_MORE, &facts! { n = more }) }</p>
+                    }
+                </div>
+            }
+        </li>
     }
 }

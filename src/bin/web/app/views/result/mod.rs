@@ -1,35 +1,39 @@
 //! The Result section. Its first view has the verdict, what that assumes, the problems, the picture
-//! and the steps.
+//! or the checks, and the steps.
 
 mod assumptions;
-pub mod check;
+mod check;
 pub mod cluster;
 mod findings;
-mod loss_menus;
-pub mod losses;
 mod manual_edits;
 mod picture;
 pub mod plans;
 mod problems;
 mod remaining_losses;
+mod script_button;
 mod server_log;
 mod skipped_check;
 mod steps;
 pub mod verdict;
+mod wanted_input;
 
 use super::ViewProps;
 use storescope::language::keys;
-use storescope::view_model::navigation::route::View;
+use storescope::view_model::navigation::route::{Navigation, Route, View};
+use storescope::view_model::problems::FindingsByProblem;
 use storescope::view_model::summary::Summary;
 use yew::prelude::*;
 
 /// The component of the Result view. Several nodes get one verdict until the user chooses a node.
 #[component]
 pub fn ResultScreen(view: &ViewProps) -> Html {
-    cluster::render_all_nodes(view).unwrap_or_else(|| render_store(view))
+    // Check is always about one node.
+    let of_all = cluster::render_all_nodes(view).filter(|_| view.route.view != View::Check);
+    of_all.unwrap_or_else(|| html! { <StoreResult ..view.clone() /> })
 }
 
-fn render_store(view: &ViewProps) -> Html {
+#[component]
+fn StoreResult(view: &ViewProps) -> Html {
     let mut summary = verdict::summary_with_recommendation(view);
     let of_cluster = cluster::replace_advice(view, summary.as_mut());
     let summary = summary.as_ref();
@@ -39,24 +43,53 @@ fn render_store(view: &ViewProps) -> Html {
             steps::render_steps(view, summary),
         )
     });
+    let shows_check = view.route.view == View::Check;
     let selected = selected_problem(view, summary);
+    let check = check::use_full_check(view, shows_check || selected.is_some());
+    let sources = (
+        view.loaded.clone(),
+        view.background.plans.clone(),
+        check.report.clone(),
+    );
+    let findings = use_memo((sources, summary.is_some(), view.language), |_| {
+        let checked = check
+            .report
+            .as_ref()
+            .map_or(&[][..], |report| &report.findings);
+        let input = view.loaded.diagram_input(view.language);
+        FindingsByProblem::new(summary, view.repair_plans(), checked, &input)
+    });
+    let selected = selected.or_else(|| findings::linked_problem(&findings, view));
     let pins = summary.map(|it| it.pins.clone()).unwrap_or_default();
+    let details = html! {
+        if let Some(kinds) = selected.and_then(|number| findings.of_causes.get(number - 1)) {
+            { render_links(view) }
+            { findings::render_kinds(kinds, view) }
+        }
+    };
     html! {
         <div class="result" id="result">
             <div class="result-main">
                 <div class="result-first">
                     { headline }
+                    { summary.and_then(|summary| wanted_input::render_request(view, summary)) }
                     { assumptions::render_assumptions(view, summary) }
                     if let Some(summary) = summary {
-                        <problems::Problems causes={summary.causes.clone()} other_costs={summary.other_costs.clone()}
-                            language={view.language} is_past={view.loaded.starts_in_the_past()}
-                            {selected} on_select={select_problem(view, selected)} />
+                        <problems::Problems causes={summary.causes.clone()}
+                            other_costs={summary.other_costs.clone()} language={view.language}
+                            is_past={view.loaded.starts_in_the_past()} {selected} details={Some(details)}
+                            on_select={select_problem(view, selected)} />
                     }
-                    <picture::ResultPicture view={view.clone()} {pins} {selected} />
-                    { render_links(view) }
+                    if summary.is_some() || shows_check || !view.loaded.options.has_no_store_edits() {
+                        { findings::render_others(&findings, view) }
+                    }
+                    if shows_check {
+                        { check::render_check(view, summary, &check) }
+                    } else {
+                        <picture::ResultPicture view={view.clone()} {pins} {selected} />
+                    }
+                    if findings.of_causes.is_empty() { { render_links(view) } }
                 </div>
-                <skipped_check::SkippedValidationCard ..view.clone() />
-                { findings::render_findings(&view.loaded.outcome.findings, view.language) }
             </div>
             { steps }
         </div>
@@ -73,37 +106,39 @@ fn selected_problem(view: &ViewProps, summary: Option<&Summary>) -> Option<usize
 
 /// Returns the handler that selects a problem by its number, or deselects the `selected` one.
 fn select_problem(view: &ViewProps, selected: Option<usize>) -> Callback<usize> {
-    view.select_row()
-        .reform(move |number| match selected == Some(number) {
-            true => String::new(),
-            false => format!("{number}"),
-        })
+    let on_navigate = view.on_navigate.clone();
+    Callback::from(move |number: usize| {
+        let next = (selected != Some(number)).then(|| number.to_string());
+        // A link to a finding selects its problem too.
+        on_navigate.emit(Navigation::Filter(View::Check, String::new()));
+        on_navigate.emit(Navigation::Filter(View::Result, next.unwrap_or_default()));
+    })
 }
 
+/// Renders the ways from a problem to its evidence, and to other plans.
 fn render_links(view: &ViewProps) -> Html {
     let loses = (view.loaded.outcome.losses).is_some_and(|it| it.lost_user_messages() > 0);
     let links = [
+        (View::Losses, keys::RESULT_TO_LOSSES, loses),
         (
-            View::Losses,
-            if loses {
-                keys::RESULT_TO_LOSSES
-            } else {
-                keys::NAV_LOSSES
-            },
+            View::Plans,
+            keys::RESULT_TO_PLANS,
+            view.loaded.has_view(View::Plans),
         ),
-        (View::Plans, keys::RESULT_TO_PLANS),
-        (View::Check, keys::RESULT_TO_CHECK),
     ];
-    let open = |target| view.navigate_on_click(view.route.in_view(target));
-    let links = links
-        .into_iter()
-        .filter(|(it, _)| view.loaded.has_view(*it));
+    let links = links.into_iter().filter(|(.., applies)| *applies);
+    let open = |target| {
+        view.navigate_on_click(Route {
+            place: None,
+            ..view.route.in_view(target)
+        })
+    };
     html! {
         <nav class="result-links" aria-label={view.language.text(keys::NAV_LABEL)}>
             <button id="to-timeline" onclick={open(View::Recovery)}>
                 { super::icons::play() }{ view.language.text(keys::RESULT_TO_TIMELINE) }
             </button>
-            { for links.map(|(target, key)| html! {
+            { for links.map(|(target, key, _)| html! {
                 <button class="plain link" data-view={target.id()} onclick={open(target)}>
                     { view.broker_specific_text(key) }
                 </button>

@@ -22,7 +22,7 @@ use yew::prelude::*;
 
 /// The filter value in the route that makes the Plans view open with the script of the best plan
 /// expanded.
-pub const SCRIPT_FILTER: &str = "script";
+const SCRIPT_FILTER: &str = "script";
 
 /// The index of the best plan, because the plans are sorted best first.
 const BEST_PLAN: usize = 0;
@@ -427,7 +427,7 @@ fn render_repair_command(view: &ViewProps) -> Html {
     html! { <p id="repair-command">{ sentence::render_sentence(&usage) }</p> }
 }
 
-fn render_script_usage(view: &ViewProps) -> Html {
+pub(super) fn render_script_usage(view: &ViewProps) -> Html {
     html! {
         <p id="script-usage">
             { sentence::render_sentence(

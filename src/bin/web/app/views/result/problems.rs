@@ -20,6 +20,9 @@ pub struct ProblemsProps {
     #[prop_or_default]
     pub is_past: bool,
     pub selected: Option<usize>,
+    /// What the selected problem opens to show.
+    #[prop_or_default]
+    pub details: Option<Html>,
     pub on_select: Callback<usize>,
 }
 
@@ -90,15 +93,20 @@ fn render_problem(props: &ProblemsProps, number: usize, cause: &ListedCause) -> 
         .language
         .plain(keys::TRACKS_PROBLEM, &facts! { n = number });
     html! {
-        <tr data-problem={number.to_string()} class={classes!(is_selected.then_some("on"))}
-            onclick={props.on_select.reform(move |_| number)}>
-            <td>
-                <button class={pin_class(cause.costs.tone)} aria-label={name}
-                        aria-pressed={is_selected.to_string()}>{ number }</button>
-            </td>
-            <th scope="row"><p>{ sentence::render_sentence(words) }</p></th>
-            { render_costs(props.language, &cause.costs) }
-        </tr>
+        <>
+            <tr data-problem={number.to_string()} class={classes!(is_selected.then_some("on"))}
+                onclick={props.on_select.reform(move |_| number)}>
+                <td>
+                    <button class={pin_class(cause.costs.tone)} aria-label={name}
+                            aria-expanded={is_selected.to_string()}>{ number }</button>
+                </td>
+                <th scope="row"><p>{ sentence::render_sentence(words) }</p></th>
+                { render_costs(props.language, &cause.costs) }
+            </tr>
+            if let Some(details) = props.details.clone().filter(|_| is_selected) {
+                <tr id="problem-details"><td></td><td colspan="3">{ details }</td></tr>
+            }
+        </>
     }
 }
 

@@ -1,8 +1,8 @@
 //! The button that saves the list of messages that stay lost after the advised repair.
 
-use super::losses::{DownloadState, download_losses};
 use crate::app::query;
 use crate::app::views::ViewProps;
+use crate::app::views::browse::messages::lost::{DownloadState, download_losses};
 use storescope::language::keys;
 use storescope::report::loss_export::ExportFormat;
 use yew::prelude::*;
@@ -16,7 +16,14 @@ pub fn RemainingLossesButton(view: &ViewProps) -> Html {
         Callback::from(move |_: MouseEvent| {
             let state = state.clone();
             state.set(None);
-            queries.send(query::ExportLossesAfterRepair, move |reply| {
+            let query = query::OfLosses {
+                query: query::ExportLosses {
+                    filter: Box::default(),
+                    format: ExportFormat::Csv,
+                },
+                is_after_repair: true,
+            };
+            queries.send(query, move |reply| {
                 state.set(Some(match reply {
                     Ok(url) => download_losses(&url, ExportFormat::Csv),
                     Err(error) => DownloadState::Failed(error),

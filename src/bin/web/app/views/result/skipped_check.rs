@@ -1,6 +1,5 @@
 //! The card for a startup that skips the broker's own validation, as Kafka does after a clean
-//! shutdown. It shows the startup's verdict next to a full check of the same files. It can also
-//! simulate deleting the files that make the broker skip validation.
+//! shutdown. It can simulate deleting the files that make the broker skip validation.
 
 use crate::app::query;
 use crate::app::views::widgets::table_head::render_table_head;
@@ -9,16 +8,11 @@ use storescope::facts;
 use storescope::lab::{OutcomeSummary, WhatIf};
 use storescope::language::{Language, Sentence, keys, numbers};
 use storescope::model::edit::Edit;
-use storescope::model::result::check_report::CheckReport;
-use storescope::model::result::outcome::{EndKind, LARGE_LOG_BYTES};
-use storescope::model::{Facts, Outcome, Severity};
+use storescope::model::result::outcome::EndKind;
+use storescope::model::{Facts, Outcome};
 use storescope::store::StorePath;
-use storescope::view_model::navigation::route::View;
 use storescope::view_model::summary::consequence;
 use yew::prelude::*;
-
-/// The maximum number of findings on the card. The Check view has them all.
-const MAX_FINDINGS: usize = 3;
 
 /// The text keys of the headings of the table that compares startups.
 const WHAT_IF_COLUMNS: [&str; 5] = [
@@ -31,8 +25,6 @@ const WHAT_IF_COLUMNS: [&str; 5] = [
 
 /// A button press or a worker reply for the card.
 pub enum SkippedValidationMsg {
-    Check,
-    Checked(Box<CheckReport>),
     WhatIf,
     /// The result of simulating startup without one set of files. The `usize` is the index of that
     /// set.
@@ -42,8 +34,6 @@ pub enum SkippedValidationMsg {
 /// The card that warns when startup skips validation.
 #[derive(Default)]
 pub struct SkippedValidationCard {
-    is_checking: bool,
-    report: Option<Box<CheckReport>>,
     is_what_if_requested: bool,
     summaries: Vec<Option<Result<Box<OutcomeSummary>, String>>>,
 }
@@ -52,23 +42,14 @@ impl Component for SkippedValidationCard {
     type Message = SkippedValidationMsg;
     type Properties = ViewProps;
 
-    /// Creates the card, and starts the full check at once if the store is small.
-    fn create(ctx: &Context<Self>) -> Self {
-        let (props, on_msg) = (ctx.props(), &ctx.link().callback(|msg| msg));
-        let mut card = Self::default();
-        let outcome = &props.loaded.outcome;
-        if skips_validation(outcome) && outcome.ledger.total.bytes <= LARGE_LOG_BYTES {
-            card.start_full_check(props, on_msg);
-        }
-        card
+    fn create(_: &Context<Self>) -> Self {
+        Self::default()
     }
 
     /// Handles a button press or a worker reply.
     fn update(&mut self, ctx: &Context<Self>, msg: SkippedValidationMsg) -> bool {
         let (props, on_msg) = (ctx.props(), &ctx.link().callback(|msg| msg));
         match msg {
-            SkippedValidationMsg::Check => self.start_full_check(props, on_msg),
-            SkippedValidationMsg::Checked(checked) => self.report = Some(checked),
             SkippedValidationMsg::WhatIf => self.simulate_deletions(props, on_msg),
             SkippedValidationMsg::WhatIfResult(number, summary) => {
                 if let Some(slot) = self.summaries.get_mut(number) {
@@ -90,18 +71,7 @@ impl Component for SkippedValidationCard {
         html! {
             <section class="card self-check" id="self-check"
                      aria-label={language.text(keys::SELF_CHECK_HEAD)}>
-                <div class="two-verdicts">
-                    <div>
-                        <h2>{ language.text(keys::SELF_CHECK_START) }</h2>
-                        <p id="verdict-of-start">
-                            { sentence::render_sentence(&startup_verdict(props)) }
-                        </p>
-                    </div>
-                    <div>
-                        <h2>{ language.text(keys::SELF_CHECK_AUDIT) }</h2>
-                        { self.render_full_check(props, on_msg) }
-                    </div>
-                </div>
+                <p id="verdict-of-start">{ sentence::render_sentence(&startup_verdict(props)) }</p>
                 <p class="quiet" id="no-file-checksum">
                     { sentence::render_sentence(&checksum_note) }
                 </p>
@@ -121,39 +91,6 @@ impl Component for SkippedValidationCard {
 }
 
 impl SkippedValidationCard {
-    /// Renders the result of the full check, and until then its progress or the button that starts
-    /// it.
-    fn render_full_check(
-        &self,
-        props: &ViewProps,
-        on_msg: &Callback<SkippedValidationMsg>,
-    ) -> Html {
-        let language = props.language;
-        if let Some(report) = &self.report {
-            return render_check_result(report, props);
-        }
-        if self.is_checking {
-            return html! { <p class="quiet" role="status">{ language.text(keys::CHECK_RUNNING) }</p> };
-        }
-        let size = facts! { bytes = props.loaded.outcome.ledger.total.bytes };
-        let onclick = on_msg.reform(|_| SkippedValidationMsg::Check);
-        html! {
-            <p>
-                <button class="small" id="check-all" {onclick}>
-                    { language.plain(keys::SELF_CHECK_CHECK, &size) }
-                </button>
-            </p>
-        }
-    }
-
-    fn start_full_check(&mut self, props: &ViewProps, on_msg: &Callback<SkippedValidationMsg>) {
-        self.is_checking = true;
-        let on_msg = on_msg.clone();
-        props.queries.send(query::Check, move |report| {
-            on_msg.emit(SkippedValidationMsg::Checked(report))
-        });
-    }
-
     /// Simulates startup once for each set of files that lets the broker skip validation (such as a
     /// clean-shutdown marker), with that set deleted.
     fn simulate_deletions(&mut self, props: &ViewProps, on_msg: &Callback<SkippedValidationMsg>) {
@@ -201,7 +138,7 @@ impl SkippedValidationCard {
 }
 
 /// Returns true if the store has files that make startup skip validating the log.
-fn skips_validation(outcome: &Outcome) -> bool {
+pub fn skips_validation(outcome: &Outcome) -> bool {
     !outcome.spared.is_empty()
 }
 
@@ -263,65 +200,5 @@ fn render_outcome_row(label: String, summary: &OutcomeSummary, language: Languag
             <td class={classes!("number", loss_class)}>{ numbers::grouped(truncated_records) }</td>
             <td class={classes!("number", loss_class)}>{ numbers::bytes(truncated_bytes) }</td>
         </tr>
-    }
-}
-
-/// Returns the number of problems that startup does not encounter. They stay in the files, and
-/// consumers will run into them.
-fn unhandled_problem_count(report: &CheckReport) -> usize {
-    let handled = report.startup_affecting_problem_count();
-    report.problem_count().saturating_sub(handled)
-}
-
-/// Says how many problems stay in the files and how many startup handles, or that there are none.
-fn check_verdict(report: &CheckReport, language: Language) -> Sentence {
-    let handled = report.startup_affecting_problem_count();
-    let unhandled = unhandled_problem_count(report);
-    let totals = facts! { records = report.seen.messages, n = unhandled };
-    if report.problem_count() == 0 {
-        return language.sentence(keys::SELF_CHECK_AUDIT_SOUND, &totals);
-    }
-    let mut verdict = Sentence::default();
-    if unhandled > 0 {
-        verdict = language.sentence(keys::SELF_CHECK_AUDIT_WRONG, &totals);
-    }
-    if report.losses.is_some_and(|losses| losses.blocking > 0) {
-        verdict = verdict.then(language.sentence(keys::SELF_CHECK_AUDIT_BLOCKS, &totals));
-    }
-    if handled > 0 {
-        verdict =
-            verdict.then(language.sentence(keys::SELF_CHECK_AUDIT_MET, &facts! { n = handled }));
-    }
-    verdict
-}
-
-/// Renders the verdict of the full check and its first [`MAX_FINDINGS`] problems, including those
-/// that startup handles. If there are any, a button opens the Check view.
-fn render_check_result(report: &CheckReport, props: &ViewProps) -> Html {
-    let language = props.language;
-    let unhandled = unhandled_problem_count(report);
-    let verdict = check_verdict(report, language);
-    let open_check = props.navigate_on_click(props.route.in_view(View::Check));
-    // Severities are ordered worst first, so this keeps the errors and warnings.
-    let problems = report
-        .findings
-        .iter()
-        .filter(|finding| finding.severity < Severity::Info);
-    html! {
-        <div id="verdict-of-audit" data-findings={unhandled.to_string()}>
-            <p class={(unhandled > 0).then_some("tone-lost")}>
-                { sentence::render_sentence(&verdict) }
-            </p>
-            <ul>
-                { for problems.take(MAX_FINDINGS).map(|finding| html! {
-                    <li data-finding={finding.id.clone()}>
-                        { sentence::render_sentence(&language.finding(finding)) }
-                    </li>
-                }) }
-            </ul>
-            if report.problem_count() > 0 {
-                <button class="small" onclick={open_check}>{ language.text(keys::NAV_CHECK) }</button>
-            }
-        </div>
     }
 }

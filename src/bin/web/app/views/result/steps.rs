@@ -1,9 +1,8 @@
-//! The panel that says what to do: the steps with their commands, the conditions and the warnings.
+//! The panel that says what to do: the steps with their commands, and the conditions.
 
-use super::findings::render_warnings;
-use super::plans::SCRIPT_FILTER;
 use super::problems::pin_class;
 use super::remaining_losses::RemainingLossesButton;
+use super::script_button::ScriptButton;
 use crate::app::views::shell::workbench::Dialog;
 use crate::app::views::{ViewProps, sentence};
 use storescope::broker::RecoveryOptions;
@@ -12,6 +11,7 @@ use storescope::model::result::advice::AdvisedAction;
 use storescope::view_model::Tone;
 use storescope::view_model::diagram::svg::text_width;
 use storescope::view_model::navigation::route::View;
+use storescope::view_model::results::consumer_offsets::serious_incident_labels;
 use storescope::view_model::summary::{
     DescribedStep, ShellCommand, Summary, describe_placeholders,
 };
@@ -49,8 +49,7 @@ pub fn render_steps(view: &ViewProps, summary: Option<&Summary>) -> Html {
                     { render_each_step(view, summary) }
                 </ol>
                 if !starts_at_once { { render_conditions(&summary.conditions_beside_steps()) } }
-                { render_warnings(view, &summary.warnings) }
-                { render_way_to_report(view) }
+                { render_way_to_consumers(view) }
             </>
         }
     });
@@ -79,6 +78,19 @@ pub fn render_way_to_report(view: &ViewProps) -> Html {
             </button>
         </section>
     }
+}
+
+/// Leads to the Consumers section, if that shows serious incidents.
+fn render_way_to_consumers(view: &ViewProps) -> Option<Html> {
+    serious_incident_labels(view.loaded_consumer_offsets()?, view.language).first()?;
+    let onclick = view.navigate_on_click(view.route.in_view(View::Positions));
+    Some(html! {
+        <section>
+            <button id="to-positions" class="plain link" {onclick}>
+                { view.language.text(keys::RESULT_CONSUMERS) }
+            </button>
+        </section>
+    })
 }
 
 fn render_way_back(view: &ViewProps) -> Html {
@@ -167,8 +179,10 @@ pub fn render_commands(language: Language, commands: &[&ShellCommand]) -> Option
             .map(|word| html! { <><span>{ word }</span>{ " " }</> });
         html! { <code>{ for words }</code> }
     };
+    // Several commands scroll in their box, which the keyboard must then reach.
+    let tabindex = (commands.len() > 1).then_some("0");
     Some(html! {
-        <div class="commands" role="group" tabindex="0" aria-label={language.text(keys::TO_DO_COMMANDS)}>
+        <div class="commands" role="group" {tabindex} aria-label={language.text(keys::TO_DO_COMMANDS)}>
             { for commands.iter().map(line) }
         </div>
     })
@@ -187,23 +201,21 @@ pub fn render_copy_button(
     )
 }
 
-/// Renders a button that opens the best repair plan, and its script if it has one.
+/// Renders the button that downloads the best plan's script, or opens the plans if it has none.
 fn render_plan_button(view: &ViewProps, summary: &Summary) -> Option<Html> {
     let best = view.repair_plans()?.first()?;
     // No plan is recommended if the analysis is incomplete.
     if best.is_unrepaired() || summary.action == AdvisedAction::Unknown {
         return None;
     }
-    let (route, label) = if best.needs_a_backup() || !view.loaded.has_file_contents() {
-        (view.route.in_view(View::Plans), keys::PLANS_SEE)
-    } else {
-        let route = view
-            .route
-            .in_filtered(View::Plans, SCRIPT_FILTER.to_owned());
-        (route, keys::TO_DO_SCRIPT)
-    };
-    let onclick = view.navigate_on_click(route);
-    Some(html! { <button id="to-plans" {onclick}>{ view.language.text(label) }</button> })
+    let onclick = view.navigate_on_click(view.route.in_view(View::Plans));
+    Some(html! {
+        if best.needs_a_backup() || !view.loaded.has_file_contents() {
+            <button id="to-plans" {onclick}>{ view.language.text(keys::PLANS_SEE) }</button>
+        } else {
+            <ScriptButton ..view.clone() />
+        }
+    })
 }
 
 /// Renders the button that does the work of `storescope losses` or `storescope export`.

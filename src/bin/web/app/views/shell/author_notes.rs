@@ -1,4 +1,4 @@
-//! A collapsible form with four fields for the report author's own notes.
+//! A form with four fields for the report author's own notes.
 
 use storescope::language::{Language, keys};
 use storescope::report::consequences::AuthorNotes;
@@ -33,10 +33,5 @@ pub fn render_author_notes(notes: &UseStateHandle<AuthorNotes>, language: Langua
             </label>
         }
     };
-    html! {
-        <details id="authors-words">
-            <summary>{ language.text(keys::REPORT_WORDS) }</summary>
-            { for FIELDS.into_iter().map(field) }
-        </details>
-    }
+    html! { <div id="authors-words">{ for FIELDS.into_iter().map(field) }</div> }
 }

@@ -1,8 +1,9 @@
 //! The Export dialog. It offers the report, the capsule (a small export of the analysis that can be
-//! reopened), a link and the JSON.
+//! reopened), the messages and the picture.
 
 use super::author_notes::render_author_notes;
 use super::export_messages::MessageExportForm;
+use super::export_row::{ExportChoice, ExportRow};
 use super::notices;
 use super::report_figures::render_figures;
 use super::report_preview::ReportPreview;
@@ -11,6 +12,7 @@ use crate::app::history::is_page_opened_from_disk;
 use crate::app::query;
 use crate::app::query_sender::QuerySender;
 use crate::app::state::PtrEqRc;
+use crate::app::views::widgets::tracks::picture::{self, PictureFormat};
 use crate::app::views::widgets::{clipboard, download};
 use crate::app::views::{ViewProps, sentence};
 use crate::js;
@@ -95,7 +97,7 @@ pub fn ExportDialog(props: &ExportProps) -> Html {
     let notes = use_state(AuthorNotes::default);
     let with_names = use_state(|| false);
     let figures = use_state(Vec::new);
-    let preview = use_state(|| None);
+    let preview = use_state(AttrValue::default);
     let view = &props.view;
     let language = view.language;
     let exporter = Exporter {
@@ -107,20 +109,19 @@ pub fn ExportDialog(props: &ExportProps) -> Html {
         preview: preview.clone(),
         cluster: view.comparison().cloned(),
     };
-    // An open preview follows the names and the figures. Typed text waits for the button, because
-    // the worker renders the entire report.
+    // An open preview follows the names and the figures. Typed text waits until its field is left,
+    // because the worker renders the entire report.
     let (previewer, written) = (exporter.clone(), notes.clone());
-    let shown = (
-        props.is_open,
-        props.opens_preview,
-        *with_names,
-        figures.len(),
+    let is_editing = use_state_eq(|| false);
+    let set_editing = is_editing.setter();
+    use_effect_with(
+        (props.is_open, props.opens_preview),
+        move |&(_, opens_preview)| set_editing.set(opens_preview),
     );
-    use_effect_with(shown, move |&(is_open, opens_preview, ..)| {
-        if is_open && (opens_preview || previewer.preview.is_some()) {
+    let shown = (*is_editing, *with_names, figures.len());
+    use_effect_with(shown, move |&(is_editing, ..)| {
+        if is_editing {
             previewer.show_preview(&written);
-        } else if previewer.preview.is_some() {
-            previewer.preview.set(None);
         }
     });
     if !props.is_open {
@@ -130,6 +131,7 @@ pub fn ExportDialog(props: &ExportProps) -> Html {
         .comparison()
         .is_none()
         .then(|| render_figures(&figures, view));
+    let editor = render_report_editor(&exporter, &is_editing, &notes, added_views);
     html! {
         <div class="veil">
             <section id="export-dialog" class="card dialog export" role="dialog" aria-modal="true"
@@ -140,10 +142,10 @@ pub fn ExportDialog(props: &ExportProps) -> Html {
                         <p class="notice edited">{ sentence::render_sentence(&edits) }</p>
                     }
                     { render_names_checkbox(with_names, &exporter) }
-                    { render_report_section(&exporter, &notes, added_views.unwrap_or_default()) }
-                    { render_capsule_section(&exporter) }
+                    { render_report_row(&exporter, &notes, view, editor) }
+                    { render_capsule_row(&exporter, view) }
                     if view.loaded.has_file_contents() { <MessageExportForm ..view.clone() /> }
-                    { render_raw_section(view) }
+                    { render_picture_row(&exporter) }
                     <div class="dialog-buttons">
                         <p id="report-said" class="quiet grow" aria-live="polite">
                             { status_text(&status, language) }
@@ -153,7 +155,7 @@ pub fn ExportDialog(props: &ExportProps) -> Html {
                         </button>
                     </div>
                 </div>
-                if let Some(report) = &*preview { <ReportPreview report={report.clone()} {language} /> }
+                if *is_editing { <ReportPreview report={(*preview).clone()} {language} /> }
             </section>
         </div>
     }
@@ -177,101 +179,92 @@ fn render_names_checkbox(with_names: UseStateHandle<bool>, exporter: &Exporter) 
     }
 }
 
-/// Renders the author's notes, and the buttons that save and copy the report.
-fn render_report_section(
+/// Renders the fold that shows the preview, with the fields for the author's notes and figures.
+fn render_report_editor(
+    exporter: &Exporter,
+    is_editing: &UseStateHandle<bool>,
+    notes: &UseStateHandle<AuthorNotes>,
+    figures: Option<Html>,
+) -> Html {
+    let (is_open, set_open) = (**is_editing, is_editing.setter());
+    let (previewer, written) = (exporter.clone(), notes.clone());
+    html! {
+        <>
+            <button id="report-edit" class="plain link" aria-expanded={is_open.to_string()}
+                    onclick={move |_| set_open.set(!is_open)}>
+                { exporter.language.text(keys::EXPORT_EDIT) }
+            </button>
+            if is_open {
+                <div onchange={move |_| previewer.show_preview(&written)}>
+                    { render_author_notes(notes, exporter.language) }
+                    { figures }
+                </div>
+            }
+        </>
+    }
+}
+
+fn render_report_row(
     exporter: &Exporter,
     notes: &UseStateHandle<AuthorNotes>,
-    figures: Html,
+    view: &ViewProps,
+    editor: Html,
 ) -> Html {
-    let language = exporter.language;
-    let disabled = exporter.is_waiting();
-    let export_as = |format| {
+    let with_notes = |export: fn(&Exporter, &AuthorNotes)| {
         let notes = notes.clone();
-        exporter.on_click(move |exporter| exporter.export_report(format, &notes))
+        exporter.on_click(move |exporter| export(exporter, &notes))
     };
-    let save_markdown = {
-        let notes = notes.clone();
-        exporter.on_click(move |exporter| exporter.save_markdown(&notes))
-    };
-    let preview = {
-        let notes = notes.clone();
-        exporter.on_click(move |exporter| exporter.show_preview(&notes))
-    };
+    let save_html = with_notes(|exporter, notes| exporter.export_report(Format::Html, notes));
+    let save_markdown = with_notes(Exporter::save_markdown);
+    let copy_text = with_notes(|exporter, notes| exporter.export_report(Format::Markdown, notes));
+    let view = view.clone();
+    let copy_json = Callback::from(move |_| copy_outcome_json(&view));
+    let choices = vec![
+        ExportChoice::file("html", keys::EXPORT_AS_HTML, save_html),
+        ExportChoice::file("markdown", keys::EXPORT_AS_MARKDOWN, save_markdown),
+        ExportChoice::clipboard("text", keys::EXPORT_AS_TEXT, copy_text),
+        ExportChoice::clipboard("json", keys::EXPORT_AS_JSON, copy_json),
+    ];
     html! {
-        <section>
-            <h3>{ language.text(keys::EXPORT_REPORT) }</h3>
-            <p>{ language.text(keys::EXPORT_REPORT_HOLDS) }</p>
-            { render_author_notes(notes, language) }
-            { figures }
-            <div class="row">
-                <button id="report-save" class="primary" {disabled}
-                        onclick={export_as(Format::Html)}>
-                    { language.text(keys::REPORT_SAVE) }
-                </button>
-                <button id="report-show" {disabled} onclick={preview}>
-                    { language.text(keys::EXPORT_PREVIEW) }
-                </button>
-                <button id="report-markdown" {disabled} onclick={save_markdown}>
-                    { language.text(keys::REPORT_SAVE_MARKDOWN) }
-                </button>
-                <button id="report-copy" {disabled} onclick={export_as(Format::Markdown)}>
-                    { language.text(keys::REPORT_COPY) }
-                </button>
-            </div>
-        </section>
+        <ExportRow name="report" title_key={keys::EXPORT_REPORT} about_key={keys::EXPORT_REPORT_HOLDS}
+                   {choices} is_busy={exporter.is_waiting()} language={exporter.language}>
+            { editor }
+        </ExportRow>
     }
 }
 
-/// Renders the buttons that export the analysis as a file, as a page, or inside a link. After a
-/// redacted export, another button saves the table of the replaced names.
-fn render_capsule_section(exporter: &Exporter) -> Html {
-    let language = exporter.language;
-    let disabled = exporter.is_waiting();
+/// After a redacted export, this row also offers the table of the replaced names.
+fn render_capsule_row(exporter: &Exporter, view: &ViewProps) -> Html {
     let save_as = |format| exporter.on_click(move |exporter| exporter.save_capsule(format));
-    let copy_link = exporter.on_click(Exporter::copy_capsule_link);
+    let mut choices = vec![
+        ExportChoice::file("zip", keys::EXPORT_AS_ZIP, save_as(CapsuleFormat::Zip)),
+        ExportChoice::file("html", keys::EXPORT_AS_HTML, save_as(CapsuleFormat::Html)),
+    ];
+    // A link always holds a capsule with redacted names.
+    if is_page_shareable() && !exporter.with_names {
+        let copy = exporter.on_click(Exporter::copy_capsule_link);
+        choices.push(ExportChoice::clipboard("link", keys::EXPORT_AS_LINK, copy));
+    }
+    let view = view.clone();
+    let copy = Callback::from(move |_| copy_current_page_link(&view));
+    choices.push(ExportChoice::clipboard("view", keys::EXPORT_AS_VIEW, copy));
     html! {
-        <section>
-            <h3>{ language.text(keys::EXPORT_CAPSULE) }</h3>
-            <p>{ language.text(keys::EXPORT_CAPSULE_HOLDS) }</p>
-            <div class="row">
-                <button id="capsule-save" {disabled} onclick={save_as(CapsuleFormat::Zip)}>
-                    { language.text(keys::CAPSULE_SAVE) }
-                </button>
-                <button id="capsule-page" {disabled} onclick={save_as(CapsuleFormat::Html)}>
-                    { language.text(keys::CAPSULE_PAGE) }
-                </button>
-                // A link always holds a capsule with redacted names.
-                if is_page_shareable() && !exporter.with_names {
-                    <button id="capsule-link" {disabled} onclick={copy_link}>
-                        { language.text(keys::CAPSULE_LINK) }
-                    </button>
-                }
-                { render_save_name_mapping_button(&exporter.status, language) }
-            </div>
-        </section>
+        <ExportRow name="capsule" title_key={keys::EXPORT_CAPSULE} about_key={keys::EXPORT_CAPSULE_HOLDS}
+                   {choices} is_busy={exporter.is_waiting()} language={exporter.language}>
+            { render_save_name_mapping_button(&exporter.status, exporter.language) }
+        </ExportRow>
     }
 }
 
-/// Renders the buttons that copy the page's link and the outcome's JSON.
-fn render_raw_section(view: &ViewProps) -> Html {
-    let language = view.language;
-    let on_click = |action: fn(&ViewProps)| {
-        let view = view.clone();
-        move |_: MouseEvent| action(&view)
-    };
+fn render_picture_row(exporter: &Exporter) -> Html {
+    let save_as = |format| exporter.on_click(move |exporter| exporter.save_picture(format));
+    let choices = vec![
+        ExportChoice::file("png", keys::EXPORT_AS_PNG, save_as(PictureFormat::Png)),
+        ExportChoice::file("svg", keys::EXPORT_AS_SVG, save_as(PictureFormat::Svg)),
+    ];
     html! {
-        <section>
-            <h3>{ language.text(keys::EXPORT_RAW) }</h3>
-            <p>{ language.text(keys::EXPORT_RAW_HOLDS) }</p>
-            <div class="row">
-                <button id="copy-link" onclick={on_click(copy_current_page_link)}>
-                    { language.text(keys::ACTION_COPY_LINK) }
-                </button>
-                <button id="copy-json" onclick={on_click(copy_outcome_json)}>
-                    { language.text(keys::ACTION_COPY_JSON) }
-                </button>
-            </div>
-        </section>
+        <ExportRow name="picture" title_key={keys::EXPORT_PICTURE} about_key={keys::EXPORT_PICTURE_HOLDS}
+                   {choices} is_busy={exporter.is_waiting()} language={exporter.language} />
     }
 }
 
@@ -283,7 +276,7 @@ struct Exporter {
     language: Language,
     with_names: bool,
     figures: Vec<Figure>,
-    preview: UseStateHandle<Option<AttrValue>>,
+    preview: UseStateHandle<AttrValue>,
     cluster: Option<PtrEqRc<ReplicaComparison>>,
 }
 
@@ -316,15 +309,11 @@ impl Exporter {
     }
 
     fn show_preview(&self, notes: &AuthorNotes) {
-        let (status, preview) = (self.status.clone(), self.preview.clone());
-        status.set(ExportStatus::Waiting);
+        let preview = self.preview.setter();
         // The former preview may differ in its names from the report that would be saved now.
-        preview.set(Some(AttrValue::default()));
+        preview.set(AttrValue::default());
         let options = report_options(Format::Html, self.language, self.with_names, notes);
-        self.request_report(options, move |report| {
-            preview.set(Some(report.into()));
-            status.set(ExportStatus::Idle);
-        });
+        self.request_report(options, move |report| preview.set(report.into()));
     }
 
     /// Downloads the report, or copies it if the format is Markdown.
@@ -362,6 +351,20 @@ impl Exporter {
             let status = status.clone();
             exporter.request_report(options, move |report| {
                 status.set(download_report(&report, MARKDOWN_FILE))
+            });
+        });
+    }
+
+    fn save_picture(&self, format: PictureFormat) {
+        let status = self.status.setter();
+        status.set(ExportStatus::Waiting);
+        let notes = AuthorNotes::default();
+        let options = report_options(Format::Svg, self.language, self.with_names, &notes);
+        self.request_report(options, move |svg| {
+            let status = status.clone();
+            wasm_bindgen_futures::spawn_local(async move {
+                let saved = picture::save(svg, format).await;
+                status.set(saved.map_or_else(ExportStatus::Failed, |()| ExportStatus::Saved));
             });
         });
     }

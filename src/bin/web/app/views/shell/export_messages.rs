@@ -1,5 +1,6 @@
 //! The part of the Export dialog that saves messages with their bodies.
 
+use super::export_row::{ExportChoice, ExportRow};
 use crate::app::query;
 use crate::app::views::widgets::download;
 use crate::app::views::{ViewProps, sentence};
@@ -11,7 +12,7 @@ use storescope::view_model::results::export;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-pub const SAVE_LOST_BUTTON_ID: &str = "messages-lost";
+pub const SAVE_BUTTON_ID: &str = "messages-save";
 const FILE_NAME: &str = "storescope-messages.jsonl";
 
 #[derive(PartialEq)]
@@ -46,25 +47,24 @@ pub fn MessageExportForm(view: &ViewProps) -> Html {
         })
     };
     let is_busy = *status == MessageExportStatus::Exporting;
+    let export = |scope| on_export.reform(move |_| scope);
+    let choices = vec![
+        ExportChoice::file(
+            "lost",
+            keys::EXPORT_MESSAGES_LOST,
+            export(ExportScope::Lost),
+        ),
+        ExportChoice::file("all", keys::EXPORT_MESSAGES_ALL, export(ExportScope::All)),
+    ];
     html! {
-        <section>
-            <h3>{ language.text(keys::EXPORT_MESSAGES) }</h3>
-            <p>{ language.text(keys::EXPORT_MESSAGES_HOLDS) }</p>
-            <div class="row">
-                <button id={SAVE_LOST_BUTTON_ID} disabled={is_busy}
-                        onclick={on_export.reform(|_| ExportScope::Lost)}>
-                    { language.text(keys::EXPORT_MESSAGES_LOST) }
-                </button>
-                <button id="messages-all" disabled={is_busy}
-                        onclick={on_export.reform(|_| ExportScope::All)}>
-                    { language.text(keys::EXPORT_MESSAGES_ALL) }
-                </button>
-                <input id="export-messages-filter" ref={filter_input} type="text"
-                       placeholder="topic:orders"
-                       aria-label={language.text(keys::EXPORT_MESSAGES_FILTER)} />
-            </div>
-            <p class="quiet" aria-live="polite">{ render_status(&status, language) }</p>
-        </section>
+        <ExportRow name="messages" title_key={keys::EXPORT_MESSAGES}
+                   about_key={keys::EXPORT_MESSAGES_HOLDS} {choices} {is_busy} {language}>
+            <label class="row">
+                { language.text(keys::EXPORT_MESSAGES_FILTER) }
+                <input id="export-messages-filter" ref={filter_input} type="text" placeholder="topic:orders" />
+            </label>
+            <p aria-live="polite">{ render_status(&status, language) }</p>
+        </ExportRow>
     }
 }
 

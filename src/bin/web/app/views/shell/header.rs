@@ -65,15 +65,12 @@ pub fn render_header(
                 <button id="export" aria-haspopup="dialog" onclick={open_export}>
                     { text(keys::EXPORT_OPEN) }
                 </button>
-                <button id="open-other" onclick={start_over} title={text(keys::ACTION_OPEN_TITLE)}>
-                    { text(keys::ACTION_OPEN) }
-                </button>
                 { render_menu(loaded, preference_buttons, language, link) }
             } else if cluster.is_some() {
                 { render_section_tabs(None, route, language, link) }
                 <div class="grow"></div>
                 { preference_buttons }
-                <button id="open-other" onclick={start_over}>{ text(keys::ACTION_OPEN) }</button>
+                <button id="open-other" onclick={start_over}>{ text(keys::ACTION_OPEN_TITLE) }</button>
             } else if let Some(course) = &route.course {
                 { render_course_tabs(course, language, link) }
                 <div class="grow"></div>
@@ -110,7 +107,7 @@ fn render_store_name(loaded: &LoadedStore, language: Language) -> Html {
     html! { <div class="crumb" {title}>{ name.to_owned() }</div> }
 }
 
-fn view_click_handler(route: &Route, view: View, link: &Scope<App>) -> Callback<MouseEvent> {
+fn view_click_handler<E: 'static>(route: &Route, view: View, link: &Scope<App>) -> Callback<E> {
     let route = route.in_view(view);
     link.callback(move |_| AppMsg::Navigate(Navigation::To(Box::new(route.clone()))))
 }
@@ -132,7 +129,7 @@ fn render_section_tabs(
         Some(html! {
             <button data-section={section.id()}
                     aria-current={(current == Some(section)).then_some("page")}
-                    onclick={view_click_handler(route, view, link)}>
+                    onclick={view_click_handler::<MouseEvent>(route, view, link)}>
                 { language.text(section.title()) }
             </button>
         })
@@ -153,17 +150,12 @@ fn render_version_picker(
     html! {
         <div class="version-picker">
             // The Result view has the version among its assumptions.
-            if route.view != View::Result {
+            if route.view.screen() != View::Result {
                 <ReleasePicker id="release-switch" loaded={loaded.clone()}
                     chosen={loaded.options.release.clone()} {language}
-                    choose={link.callback(AppMsg::OpenRelease)} />
+                    choose={link.callback(AppMsg::OpenRelease)}
+                               compare={view_click_handler::<()>(route, View::Releases, link)} />
             }
-            <button data-view="releases"
-                    aria-current={(route.view == View::Releases).then_some("page")}
-                    title={language.text(keys::NAV_RELEASES)}
-                    onclick={view_click_handler(route, View::Releases, link)}>
-                { language.text(keys::HEADER_COMPARE) }
-            </button>
         </div>
     }
 }
@@ -192,6 +184,9 @@ fn render_menu(
                 { "⋯" }
             </summary>
             <div class="card" onclick={|event: MouseEvent| close_menu(&event)}>
+                <button id="open-other" onclick={link.callback(|_| AppMsg::StartOver)}>
+                    { language.text(keys::ACTION_OPEN_TITLE) }
+                </button>
                 { item("inventory-open", keys::INVENTORY_OPEN, None, Dialog::Files) }
                 if loaded.has_file_contents() {
                     { item("settings-open", keys::SETTINGS_OPEN, Some("S"), Dialog::Settings) }

@@ -5,6 +5,7 @@ mod author_notes;
 pub mod explained_log;
 mod export;
 pub mod export_messages;
+mod export_row;
 pub mod header;
 mod help;
 pub mod inventory;

@@ -15,7 +15,6 @@ use crate::app::query_sender::ComparisonWorkerEvent;
 use crate::app::state::PtrEqRc;
 use crate::app::views::ViewProps;
 use crate::app::views::browse::files::FilesView;
-use crate::app::views::browse::hex_view::HexView;
 use crate::app::views::browse::lists::QueueOrIndexView;
 use crate::app::views::browse::messages::MessagesView;
 use crate::app::views::browse::partitions::PartitionsView;
@@ -28,8 +27,6 @@ use crate::app::views::consumers::ConsumerOffsetsView;
 use crate::app::views::lab::crash_lab::DamageSimulatorView;
 use crate::app::views::lab::lesson::LessonView;
 use crate::app::views::result::ResultScreen;
-use crate::app::views::result::check::IntegrityCheckView;
-use crate::app::views::result::losses::LossesView;
 use crate::app::views::result::plans::PlansView;
 use crate::app::views::timeline::TimelineView;
 use crate::app::views::widgets::clipboard;
@@ -121,7 +118,7 @@ impl Dialog {
     fn initial_focus_id(self) -> &'static str {
         match self {
             Self::Export | Self::ReportPreview => export::INITIAL_FOCUS_ID,
-            Self::ExportLostMessages => export_messages::SAVE_LOST_BUTTON_ID,
+            Self::ExportLostMessages => export_messages::SAVE_BUTTON_ID,
             Self::Files => inventory::CLOSE_BUTTON_ID,
             Self::Help => help::CLOSE_BUTTON_ID,
             Self::Palette => palette::QUERY_FIELD_ID,
@@ -387,6 +384,7 @@ impl OpenStoreScreen {
         let is_alone = self.is_alone || !view.loaded.options.has_no_store_edits();
         ViewProps {
             copy: self.copy.clone(),
+            add_files: ctx.props().files.add.clone(),
             cluster: view.cluster.clone().filter(|_| !is_alone),
             background: self.background.clone(),
             consumer_offsets: self.consumer_offsets.clone(),
@@ -405,24 +403,19 @@ impl OpenStoreScreen {
         };
         // Add a heading for screen readers, except in the Timeline and Result views, whose verdict
         // serves as the heading.
-        let heading = (!matches!(view, View::Recovery | View::Result))
+        let heading = (!matches!(view.screen(), View::Recovery | View::Result))
             .then(|| props.broker_specific_text(view.title()));
         let content = match view {
             View::Recovery | View::Report => html! { <TimelineView ..props /> },
-            View::Result => html! { <ResultScreen ..props /> },
+            View::Result | View::Check => html! { <ResultScreen ..props /> },
             // The edited copy stays open until the lesson's own store has been recovered again.
             View::Lesson if !props.loaded.options.has_no_store_edits() => html! {},
             View::Lesson => html! { <LessonView ..props /> },
             View::Lab => html! { <DamageSimulatorView ..props /> },
             View::Partitions => html! { <PartitionsView ..props /> },
-            View::Files => html! { <FilesView ..props /> },
-            View::Losses => html! { <LossesView ..props /> },
-            View::Messages => html! { <MessagesView ..props /> },
-            // These two views share a component. The keys keep them from sharing its state.
-            View::Queues => html! { <QueueOrIndexView key="queues" ..props /> },
-            View::Index => html! { <QueueOrIndexView key="index" ..props /> },
-            View::Bytes => html! { <HexView ..props /> },
-            View::Check => html! { <IntegrityCheckView ..props /> },
+            View::Files | View::Bytes => html! { <FilesView ..props /> },
+            View::Messages | View::Losses => html! { <MessagesView ..props /> },
+            View::Queues | View::Index => html! { <QueueOrIndexView ..props /> },
             View::Positions => html! { <ConsumerOffsetsView ..props /> },
             View::Plans => html! { <PlansView ..run_props() /> },
             View::Releases => html! { <ReleaseComparison ..run_props() /> },
@@ -529,7 +522,7 @@ fn run_palette_action(props: &ViewProps, action: PaletteAction) {
     match action {
         PaletteAction::View(view) => props.navigate_to(route.in_view(view)),
         PaletteAction::Key(key) => dispatch_synthetic_key_press(key),
-        // These two buttons exist only while the Export dialog is open, so they cannot be clicked.
+        // These two are formats in the Export dialog, so they have no button to click.
         PaletteAction::Button(COPY_JSON_BUTTON) => export::copy_outcome_json(props),
         PaletteAction::Button(COPY_LINK_BUTTON) => export::copy_current_page_link(props),
         PaletteAction::Button(id) => {

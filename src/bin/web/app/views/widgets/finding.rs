@@ -4,18 +4,22 @@ use super::view_links::{render_show_in_view_buttons, render_step_button};
 use crate::app::views::ViewProps;
 use crate::app::views::sentence::render_sentence;
 use storescope::facts;
-use storescope::language::keys;
+use storescope::language::{Sentence, keys};
 use storescope::model::{Finding, Location};
 use storescope::view_model::problems::related_step;
 use storescope::view_model::results::groups::remedy;
 use yew::prelude::*;
 
+/// Renders one finding.
+pub type FindingRenderer = fn(&Finding, &ViewProps) -> Html;
+
 /// Renders the first finding, and folds the others below it.
 pub fn render_findings<'f>(
     mut findings: impl ExactSizeIterator<Item = &'f Finding>,
+    render: FindingRenderer,
     props: &ViewProps,
 ) -> Html {
-    let first = findings.next().map(|it| render_finding(it, props));
+    let first = findings.next().map(|it| render(it, props));
     let others = facts! { n = findings.len() };
     html! {
         <>
@@ -23,7 +27,7 @@ pub fn render_findings<'f>(
             if findings.len() > 0 {
                 <details>
                     <summary>{ props.language.plain(keys::POSITIONS_MORE_LIKE_IT, &others) }</summary>
-                    { for findings.map(|finding| render_finding(finding, props)) }
+                    { for findings.map(|finding| render(finding, props)) }
                 </details>
             }
         </>
@@ -32,6 +36,15 @@ pub fn render_findings<'f>(
 
 /// Renders a finding, with what to do about it if that is known.
 pub fn render_finding(finding: &Finding, props: &ViewProps) -> Html {
+    render_with_remedy(finding, remedy(finding, props.language), props)
+}
+
+/// Renders a finding whose problem has steps. Its own remedy can be wrong after those.
+pub fn render_evidence(finding: &Finding, props: &ViewProps) -> Html {
+    render_with_remedy(finding, None, props)
+}
+
+fn render_with_remedy(finding: &Finding, remedy: Option<Sentence>, props: &ViewProps) -> Html {
     let language = props.language;
     // The first of a hazard's messages is the finding's own place.
     let other_places = (finding.hazard.as_ref()).and_then(|hazard| hazard.places.get(1..));
@@ -40,7 +53,7 @@ pub fn render_finding(finding: &Finding, props: &ViewProps) -> Html {
     html! {
         <section data-finding={finding.id.clone()}>
             <p>{ render_sentence(&language.finding(finding)) }</p>
-            if let Some(remedy) = remedy(finding, language) {
+            if let Some(remedy) = remedy {
                 <h3>{ language.text(keys::GROUPS_REMEDY) }</h3>
                 <p>{ render_sentence(&remedy) }</p>
             }

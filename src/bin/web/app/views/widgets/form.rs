@@ -1,5 +1,6 @@
 //! Reads the values of form controls in event handlers, and reports invalid input.
 
+use crate::landing::drag_drop::DroppedOrPickedFiles;
 use storescope::facts;
 use storescope::language::{Language, keys};
 use web_sys::{Event, HtmlInputElement, HtmlSelectElement};
@@ -50,4 +51,15 @@ pub fn use_select_value(value: String) -> NodeRef {
         }
     });
     node
+}
+
+/// Returns a handler that passes dropped files to `on_files`. It marks the drop as handled, so that
+/// the window's listener does not open the files as the main store.
+pub fn drop_handler(on_files: Callback<DroppedOrPickedFiles>) -> Callback<DragEvent> {
+    Callback::from(move |event: DragEvent| {
+        event.prevent_default();
+        if let Some(transfer) = event.data_transfer() {
+            on_files.emit(DroppedOrPickedFiles::from_drop(&transfer));
+        }
+    })
 }

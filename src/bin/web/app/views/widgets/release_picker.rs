@@ -10,6 +10,9 @@ use storescope::view_model::common::broker_terms;
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
+/// The value of the option that opens the comparison. No release has this name.
+const COMPARE: &str = "compare";
+
 /// The properties of the release picker.
 #[derive(PartialEq, Properties)]
 pub struct ReleasePickerProps {
@@ -18,6 +21,9 @@ pub struct ReleasePickerProps {
     /// The full name of the selected release, or `None` for the detected one.
     pub chosen: Option<String>,
     pub choose: Callback<Option<String>>,
+    /// Opens the comparison of versions, if the list offers it.
+    #[prop_or_default]
+    pub compare: Option<Callback<()>>,
     pub language: Language,
 }
 
@@ -33,12 +39,28 @@ pub fn ReleasePicker(props: &ReleasePickerProps) -> Html {
         .clone()
         .map(|name| expand_short_name(name, &releases, loaded));
     include_chosen(&mut releases, chosen.as_deref());
-    let node = use_select_value(chosen.unwrap_or_default());
+    let chosen = chosen.unwrap_or_default();
+    // Without the files, no other release can be simulated.
+    releases.retain(|release| loaded.has_file_contents() || *release == chosen);
+    let node = use_select_value(chosen.clone());
+    let (choose, compare) = (props.choose.clone(), props.compare.clone());
+    let onchange = move |event: Event| {
+        let select: HtmlSelectElement = event.target_unchecked_into();
+        match &compare {
+            Some(compare) if select.value() == COMPARE => {
+                select.set_value(&chosen);
+                compare.emit(());
+            }
+            _ => choose.emit(selected_release(&event)),
+        }
+    };
     let label = language.text(keys::HEADER_RELEASE);
     html! {
-        <select ref={node} id={props.id} aria-label={label} title={label}
-                disabled={!loaded.has_file_contents()}
-                onchange={props.choose.reform(|event| selected_release(&event))}>
+        <select ref={node} id={props.id} aria-label={label} title={label} {onchange}>
+            // It comes first, so that the arrow keys reach every release without passing it.
+            if props.compare.is_some() {
+                <option value={COMPARE}>{ language.text(keys::HEADER_COMPARE) }</option>
+            }
             <option value="">{ default_option_label(loaded, *language) }</option>
             { for releases.iter().map(|release| html! {
                 <option value={release.clone()}>

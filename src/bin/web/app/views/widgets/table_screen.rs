@@ -1,4 +1,4 @@
-//! The layout that Check, Consumers and Compare share: one sentence, one table, and a panel for the
+//! The layout that Consumers and Compare share: one sentence, one table, and a panel for the
 //! selected row.
 
 use super::super::sentence::render_sentence;

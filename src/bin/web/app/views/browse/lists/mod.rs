@@ -1,6 +1,5 @@
-//! The Queues and Index views list the entries of a queue or an index, each checked against the
-//! message that it points to. They can also read the store as the broker does, by looking up a key
-//! or consuming a queue.
+//! Lists the entries of a queue or an index, each checked against the message that it points to.
+//! The screen can also read the store as the broker does, by looking up a key or consuming a queue.
 
 mod render;
 
@@ -35,7 +34,7 @@ const MAX_PULLED_MESSAGES: u32 = 32;
 /// A user action or a worker reply. The `u32` in a reply identifies the list or the read that it
 /// belongs to, so that stale replies are ignored.
 pub enum Msg {
-    SelectList(String),
+    SelectList(View, String),
     FilterNames(String),
     SelectSnapshot(StoreSnapshotPoint),
     ListLoaded(u32, Result<QueueOrIndexEntryList, ReadError>),
@@ -120,11 +119,12 @@ impl Component for QueueOrIndexView {
         let filter = route.filter(route.view);
         let settings = ListRoute::parse(filter);
         // Keep text that is typed but not yet submitted, unless this view's own filter changed.
-        if filter != old.route.filter(route.view) && settings != self.settings {
+        let is_other_kind = route.view != old.route.view;
+        if is_other_kind || filter != old.route.filter(route.view) && settings != self.settings {
             let is_other_list =
                 (&settings.list, settings.image()) != (&self.settings.list, self.settings.image());
             self.settings = settings;
-            if is_other_list {
+            if is_other_kind || is_other_list {
                 self.reload_list(ctx);
             }
             self.run_key_lookup_or_read(ctx);
@@ -150,7 +150,10 @@ impl Component for QueueOrIndexView {
             return false;
         }
         match msg {
-            Msg::SelectList(name) => {
+            Msg::SelectList(view, name) if view != ctx.props().route.view => {
+                open_other_kind(view, name, ctx.props())
+            }
+            Msg::SelectList(_, name) => {
                 // Clear the selection. An entry selected in the previous queue or index file would
                 // make the view switch back to that one.
                 ctx.props().on_navigate.emit(Navigation::Choose(None));
@@ -237,6 +240,16 @@ impl Component for QueueOrIndexView {
     }
 }
 
+/// Goes from a queue to an index file, or back. Each kind keeps its own form.
+fn open_other_kind(view: View, name: String, props: &ViewProps) {
+    let settings = ListRoute {
+        list: Some(name),
+        ..ListRoute::parse(props.route.filter(view))
+    };
+    let route = props.route.in_filtered(view, settings.text());
+    props.navigate_to(route.navigate(Navigation::Choose(None)));
+}
+
 /// Returns whether this view shows queues or indexes.
 fn queue_or_index_kind(props: &ViewProps) -> LaneKind {
     if props.route.view == View::Index {
@@ -246,14 +259,10 @@ fn queue_or_index_kind(props: &ViewProps) -> LaneKind {
     }
 }
 
-/// Returns the store's queues or its index files, depending on which of the two views is shown.
-fn available_queues_or_indexes(props: &ViewProps) -> Vec<QueueOrIndexSummary<'_>> {
+/// Returns the store's queues or its index files.
+fn available_queues_or_indexes(props: &ViewProps, kind: LaneKind) -> Vec<QueueOrIndexSummary<'_>> {
     let loaded = &props.loaded;
-    list_names::queue_or_index_summaries(
-        &loaded.outcome,
-        &loaded.replay.last,
-        queue_or_index_kind(props),
-    )
+    list_names::queue_or_index_summaries(&loaded.outcome, &loaded.replay.last, kind)
 }
 
 impl QueueOrIndexView {
@@ -320,7 +329,7 @@ impl QueueOrIndexView {
             if let Some(location) = props.route.place.clone() {
                 self.request_list_containing_location(ctx, location);
             }
-            self.settings.list = available_queues_or_indexes(props)
+            self.settings.list = available_queues_or_indexes(props, kind)
                 .first()
                 .map(|list| list.name.to_owned());
         }

@@ -20,6 +20,7 @@ use storescope::model::replay::trace::StoreSnapshotPoint;
 use storescope::view_model::browse::list_names::QueueOrIndexSummary;
 use storescope::view_model::browse::list_route::{ListRoute, SNAPSHOT_IDS};
 use storescope::view_model::browse::{byte_rows, time_range};
+use storescope::view_model::navigation::route::View;
 use yew::prelude::*;
 
 /// The maximum number of queues or index files in the selector. The user filters by name to reach
@@ -100,48 +101,66 @@ const FETCH_BY_OFFSET: FetchForm = FetchForm {
 };
 
 impl QueueOrIndexView {
-    /// Renders the selector of queues or index files, with the numbers of truncated and rebuilt
+    /// Renders the selector of queues and index files, with the numbers of truncated and rebuilt
     /// entries.
     pub(super) fn render_list_selector(&self, ctx: &Context<Self>) -> Html {
         let props = ctx.props();
-        let language = props.language;
-        let name_filter = self.name_filter.to_lowercase();
-        let mut lists = available_queues_or_indexes(props);
-        if !name_filter.is_empty() {
-            lists.retain(|list| list.name.to_lowercase().contains(&name_filter));
-        }
-        let hidden_count = lists.len().saturating_sub(MAX_LISTS);
-        let buttons = lists
-            .iter()
-            .take(MAX_LISTS)
-            .map(|list| self.render_list_button(list, ctx));
+        let label = props.language.text(keys::LISTS_NAMED);
         let oninput = ctx
             .link()
             .callback(|event: InputEvent| Msg::FilterNames(input_value(&event)));
-        let label_key = if queue_or_index_kind(props) == LaneKind::Index {
-            keys::NAV_INDEX
-        } else {
-            keys::NAV_QUEUES
-        };
         html! {
-            <section class="pane lane-list" aria-label={props.broker_specific_text(label_key)}>
+            <section class="pane lane-list" aria-label={props.broker_specific_text(keys::NAV_LISTS)}>
                 <div class="toolbar">
                     <input type="search" {oninput} value={self.name_filter.clone()}
-                           placeholder={language.text(keys::LISTS_NAMED)}
-                           aria-label={language.text(keys::LISTS_NAMED)} />
+                           placeholder={label} aria-label={label} />
                 </div>
-                <ul tabindex="0" data-own-keys="true">{ for buttons }</ul>
-                { render_hidden_count(keys::LISTS_NOT_SHOWN, hidden_count, language) }
+                { self.render_lists_of_kind(View::Queues, LaneKind::Queue, ctx) }
+                { self.render_lists_of_kind(View::Index, LaneKind::Index, ctx) }
             </section>
         }
     }
 
+    fn render_lists_of_kind(
+        &self,
+        view: View,
+        kind: LaneKind,
+        ctx: &Context<Self>,
+    ) -> Option<Html> {
+        let props = ctx.props();
+        let name_filter = self.name_filter.to_lowercase();
+        let mut lists = available_queues_or_indexes(props, kind);
+        if !name_filter.is_empty() {
+            lists.retain(|list| list.name.to_lowercase().contains(&name_filter));
+        }
+        lists.first()?;
+        let hidden_count = lists.len().saturating_sub(MAX_LISTS);
+        let buttons = lists
+            .iter()
+            .take(MAX_LISTS)
+            .map(|list| self.render_list_button(list, view, ctx));
+        Some(html! {
+            <>
+                <h2>{ props.broker_specific_text(view.title()) }</h2>
+                <ul data-lists={view.id()} tabindex="0" data-own-keys="true">{ for buttons }</ul>
+                { render_hidden_count(keys::LISTS_NOT_SHOWN, hidden_count, props.language) }
+            </>
+        })
+    }
+
     /// Renders the button that selects a queue or index file, with its entry counts.
-    fn render_list_button(&self, list: &QueueOrIndexSummary<'_>, ctx: &Context<Self>) -> Html {
+    fn render_list_button(
+        &self,
+        list: &QueueOrIndexSummary<'_>,
+        view: View,
+        ctx: &Context<Self>,
+    ) -> Html {
         let language = ctx.props().language;
         let is_selected = self.settings.list.as_deref() == Some(list.name);
         let name = list.name.to_owned();
-        let onclick = ctx.link().callback(move |_| Msg::SelectList(name.clone()));
+        let onclick = ctx
+            .link()
+            .callback(move |_| Msg::SelectList(view, name.clone()));
         let (prefix, suffix) = split_name_for_shortening(list.name);
         let truncated = list.cut;
         html! {

@@ -2,8 +2,12 @@
 //! and shows the selected one.
 //!
 //! A worker searches the log in chunks, and the view fetches only the visible rows. [`table`]
-//! renders them.
+//! renders them. The filter `is:lost` takes its rows from [`lost`] instead, because a lost message
+//! need not be in the log.
 
+mod filter;
+mod loss_menus;
+pub mod lost;
 mod table;
 
 use super::consumed_by::ConsumedBy;
@@ -29,6 +33,7 @@ use storescope::model::replay::map::LaneKind;
 use storescope::model::replay::rule::StepKind;
 use storescope::store::ReadError;
 use storescope::view_model::browse::file_rows::lane_kind;
+use storescope::view_model::browse::loss_filter::LOST;
 use storescope::view_model::browse::message_filter::{self, ParsedMessageFilter};
 use storescope::view_model::common::scroll::RowCache;
 use storescope::view_model::common::steps;
@@ -91,7 +96,7 @@ impl Component for MessagesView {
 
     fn create(ctx: &Context<Self>) -> Self {
         let mut view = Self {
-            filter_text: ctx.props().route.filter(View::Messages).to_owned(),
+            filter_text: filter::text(ctx.props()),
             debounce: None,
             parsed_filter: ParsedMessageFilter::default(),
             search_id: 0,
@@ -115,9 +120,9 @@ impl Component for MessagesView {
     }
 
     fn changed(&mut self, ctx: &Context<Self>, old: &ViewProps) -> bool {
-        let now = ctx.props().route.filter(View::Messages);
-        if now != old.route.filter(View::Messages) {
-            now.clone_into(&mut self.filter_text);
+        let now = filter::text(ctx.props());
+        if now != filter::text(old) {
+            self.filter_text = now;
             self.restart_search(ctx);
         }
         if ctx.props().route.place != old.route.place {
@@ -144,9 +149,7 @@ impl Component for MessagesView {
             Msg::FilterTyped(text) => self.debounce_filter(ctx, text),
             Msg::ApplyFilter(text) => {
                 self.debounce = None;
-                ctx.props()
-                    .on_navigate
-                    .emit(Navigation::Filter(View::Messages, text));
+                filter::apply(ctx.props(), text);
                 return false;
             }
             Msg::ChunkSearched(_, Ok((row_count, progress))) => {
@@ -193,12 +196,17 @@ impl Component for MessagesView {
                      "view",
                      "two-panes",
                      "messages-view",
-                     ctx.props().route.place.is_none().then_some("no-detail")
+                     selected_place(ctx.props()).is_none().then_some("no-detail")
                  )}
                  id="messages-view">
                 <section class="pane">
                     { self.render_toolbar(ctx) }
-                    { self.render_table(ctx) }
+                    if filter::lists_lost(ctx.props()) {
+                        <lost::LostMessages ..ctx.props().clone() />
+                    } else {
+                        { self.render_search_status(ctx) }
+                        { self.render_table(ctx) }
+                    }
                 </section>
                 <aside class="pane detail"
                        aria-label={ctx.props().broker_specific_text(keys::MESSAGES_DETAIL)}>
@@ -209,6 +217,15 @@ impl Component for MessagesView {
     }
 }
 
+/// Returns the location of the message to show, if the input has its bytes.
+fn selected_place(props: &ViewProps) -> Option<&Location> {
+    props
+        .route
+        .place
+        .as_ref()
+        .filter(|_| props.loaded.has_any_bytes())
+}
+
 /// Selects the record at which recovery stops, unless the route already says what to show.
 fn select_damage(props: &ViewProps) {
     let ViewProps { loaded, route, .. } = props;
@@ -217,7 +234,7 @@ fn select_damage(props: &ViewProps) {
     if let Some(place) = damage.and_then(|step| step.place.clone())
         && lane_kind(&loaded.outcome, &place.file) == Some(LaneKind::Log)
         && route.place.is_none()
-        && route.filter(View::Messages).is_empty()
+        && filter::text(props).is_empty()
     {
         props.select(place);
     }
@@ -329,7 +346,9 @@ impl MessagesView {
             element.set_scroll_top(0);
         }
         self.scroll.top = 0.0;
-        self.search_next_chunk(ctx);
+        if !filter::lists_lost(ctx.props()) {
+            self.search_next_chunk(ctx);
+        }
     }
 
     fn filter(&self) -> Box<Filter> {
@@ -390,12 +409,12 @@ impl MessagesView {
     }
 
     fn open_selected_message(&mut self, ctx: &Context<Self>) {
-        let Some(location) = ctx.props().route.place.clone() else {
+        let Some(location) = selected_place(ctx.props()).cloned() else {
             self.details = None;
             return;
         };
         let cached = self.selected_row.and_then(|at| self.cached_rows.row(at));
-        if cached.is_none_or(|row| row.place != location) {
+        if !filter::lists_lost(ctx.props()) && cached.is_none_or(|row| row.place != location) {
             self.selected_row = None;
             begin_list_near(&location, &self.parsed_filter, ctx.props());
             self.request_row_number_of_selection(ctx);
@@ -406,7 +425,7 @@ impl MessagesView {
         });
     }
 
-    /// Renders the filter field with its shortcuts and help, and the status of the search.
+    /// Renders the filter field with its shortcuts and help.
     fn render_toolbar(&self, ctx: &Context<Self>) -> Html {
         let props = ctx.props();
         let link = ctx.link();
@@ -423,22 +442,26 @@ impl MessagesView {
             }
         });
         html! {
-            <>
-                <div class="toolbar">
-                    <input id="messages-filter" type="search" value={self.filter_text.clone()}
-                           {oninput} {onchange} spellcheck="false"
-                           placeholder={props.broker_specific_text(keys::MESSAGES_FILTER_EXAMPLE)}
-                           aria-label={language.text(keys::MESSAGES_FILTER)}
-                           aria-describedby="messages-help" />
+            <div class="toolbar">
+                <input id="messages-filter" type="search" value={self.filter_text.clone()}
+                       {oninput} {onchange} spellcheck="false"
+                       placeholder={props.broker_specific_text(keys::MESSAGES_FILTER_EXAMPLE)}
+                       aria-label={language.text(keys::MESSAGES_FILTER)}
+                       aria-describedby="messages-help" />
+                if props.loaded.has_view(View::Messages) {
+                    { self.render_state_toggle("lost", keys::MESSAGES_ONLY_LOST, ctx) }
                     { self.render_state_toggle("cut", keys::MESSAGES_ONLY_CUT, ctx) }
                     { self.render_state_toggle("wrong", keys::MESSAGES_ONLY_WRONG, ctx) }
-                    <details class="filter-help">
-                        <summary>{ language.text(keys::MESSAGES_FILTER_HELP) }</summary>
-                        <dl class="card" id="messages-help">{ for help_entries }</dl>
-                    </details>
-                </div>
-                { self.render_search_status(ctx) }
-            </>
+                }
+                <details class="filter-help">
+                    <summary>{ language.text(keys::MESSAGES_FILTER_HELP) }</summary>
+                    <dl class="card" id="messages-help">
+                        { for help_entries }
+                        <dt><code>{ LOST }</code></dt>
+                        <dd>{ language.text(keys::MESSAGES_FILTER_LOST) }</dd>
+                    </dl>
+                </details>
+            </div>
         }
     }
 
@@ -449,13 +472,9 @@ impl MessagesView {
         label_key: &'static str,
         ctx: &Context<Self>,
     ) -> Html {
-        let terms = message_filter::split_terms(&self.filter_text);
-        let state_term = format!("is:{state}");
-        let is_active = terms.contains(&state_term);
-        let mut filter = join_terms_without_states(terms);
-        if !is_active {
-            filter = format!("{filter} {state_term}").trim().to_owned();
-        }
+        let term = format!("is:{state}");
+        let is_active = filter::has_term(&self.filter_text, &term);
+        let filter = filter::with_state_toggled(&self.filter_text, &term);
         let onclick = ctx
             .link()
             .callback(move |_| Msg::ApplyFilter(filter.clone()));
@@ -576,19 +595,6 @@ impl MessagesView {
         (row.place.file == location.file && (row.begins()..end).contains(&location.offset))
             .then_some(row)
     }
-}
-
-/// Formats filter terms as the text of a filter, leaving out the `is:` terms.
-fn join_terms_without_states(terms: Vec<String>) -> String {
-    let terms: Vec<String> = terms
-        .into_iter()
-        .filter(|term| !term.starts_with("is:"))
-        .map(|term| match term.split_once(':') {
-            Some((name, value)) => message_filter::format_term(name, value),
-            None => term,
-        })
-        .collect();
-    terms.join(" ")
 }
 
 /// Renders whether recovery keeps a message, and what is wrong with it.

@@ -1,7 +1,7 @@
 //! Shows the library's tracks, and fetches the messages that they need. Result, the Timeline, the
 //! lessons, the lab and the start page all use this component.
 
-mod picture;
+pub mod picture;
 mod pointer;
 
 pub use picture::{PictureFormat, PictureRequest};

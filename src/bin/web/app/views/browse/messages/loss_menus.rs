@@ -1,5 +1,6 @@
-//! The menus that filter the table of the Losses view. Their choices show the number of losses.
+//! The menus that filter the lost messages. Their choices show the number of losses.
 
+use super::filter;
 use crate::app::views::ViewProps;
 use crate::app::views::widgets::form::select_value;
 use storescope::contents::loss_table::LostTopic;
@@ -8,7 +9,6 @@ use storescope::facts;
 use storescope::language::{keys, numbers};
 use storescope::model::result::losses::{LossCount, LossFate};
 use storescope::view_model::browse::{loss_filter, message_filter};
-use storescope::view_model::navigation::route::{Navigation, View};
 use storescope::view_model::results::losses;
 use yew::prelude::*;
 
@@ -22,11 +22,21 @@ type Choice = (String, String);
 /// Renders the menus for the topic, its hours, the reason and the kind of record.
 ///
 /// The counts match the table: they are of user messages if `lists_user_messages` is true, and
-/// otherwise of all other records. `topics` counts both kinds together.
-pub fn render_menus(view: &ViewProps, topics: &[LostTopic], lists_user_messages: bool) -> Html {
+/// otherwise of all other records. `topics` counts both kinds together. After the steps, only user
+/// messages are listed.
+pub fn render_menus(
+    view: &ViewProps,
+    topics: &[LostTopic],
+    totals: LossCount,
+    lists_user_messages: bool,
+) -> Html {
     let (loaded, language) = (&view.loaded, view.language);
     let user_counts = loaded.diagram.user_losses_by_topic(&loaded.outcome);
     let counts = match lists_user_messages {
+        _ if filter::is_after_steps(view) => topics
+            .iter()
+            .map(|it| (it.topic.as_str(), it.lost))
+            .collect(),
         true => user_counts,
         false => other_losses_by_topic(topics, &user_counts),
     };
@@ -37,7 +47,6 @@ pub fn render_menus(view: &ViewProps, topics: &[LostTopic], lists_user_messages:
             format!("{name} ({})", numbers::grouped(long_of(lost))),
         )
     });
-    let totals = loaded.outcome.losses.unwrap_or_default();
     let fates = LossFate::ALL
         .into_iter()
         .filter(|fate| totals.count_for_fate(*fate) > 0);
@@ -66,7 +75,7 @@ fn kinds(totals: &LossCount, view: &ViewProps) -> Vec<Choice> {
             language.text(keys::LOSSES_WHOLE).to_owned(),
         ));
     }
-    if internal > 0 && totals.lost_user_messages() > 0 {
+    if !filter::is_after_steps(view) && internal > 0 && totals.lost_user_messages() > 0 {
         let label = language.plain(keys::LOSSES_INTERNAL, &facts! { n = internal });
         choices.push(("is:internal".to_owned(), label));
     }
@@ -94,7 +103,7 @@ fn other_losses_by_topic<'t>(
 /// Offers the hours of the topic that the filter selects. Their counts include every kind of
 /// record, so they are shown only if the table lists all of the topic's losses.
 fn hours(counts: &[(&str, u64)], topics: &[LostTopic], view: &ViewProps) -> Vec<Choice> {
-    let filter = view.route.filter(View::Losses);
+    let filter = &filter::text(view);
     let is_selected =
         |(name, _): &&(&str, u64)| loss_filter::has_terms(filter, &[topic_term(name)]);
     let Some(&(name, listed)) = counts.iter().find(is_selected) else {
@@ -134,7 +143,7 @@ fn render_menu(
     if choices.is_empty() {
         return Html::default();
     }
-    let filter = view.route.filter(View::Losses).to_owned();
+    let filter = filter::text(view);
     let mut terms = choices.iter().map(|(term, _)| term);
     let chosen = terms
         .find(|term| loss_filter::has_terms(&filter, &[(*term).clone()]))
@@ -143,13 +152,14 @@ fn render_menu(
         html! { <option value={term.clone()} selected={chosen.as_ref() == Some(term)}>{ label }</option> }
     });
     let previous = chosen.clone();
-    let onchange = view.on_navigate.reform(move |event: Event| {
+    let props = view.clone();
+    let onchange = Callback::from(move |event: Event| {
         let next = Some(select_value(&event)).filter(|term| !term.is_empty());
         let toggled = previous.iter().cloned().chain(next);
         let filter = toggled.fold(filter.clone(), |text, term| {
             loss_filter::toggle_terms(&text, &[term])
         });
-        Navigation::Filter(View::Losses, filter)
+        filter::apply(&props, filter);
     });
     let all = view.language.text(all_key);
     // A new key makes the browser show the choice of a filter that was typed.

@@ -1,12 +1,12 @@
-//! The Losses view lists every message that consumers will not receive, with the reason and whether
-//! it can still be read. The list can be downloaded, unredacted, for resending the messages.
+//! The messages that consumers will not receive, as it is or after the steps. Each has its reason,
+//! and says whether it can still be read. The list can be downloaded, unredacted, for resending.
 
+use super::filter;
 use super::loss_menus::render_menus;
 use crate::app::query;
 use crate::app::views::widgets::download;
-use crate::app::views::widgets::form::{input_value, render_unknown_filter_terms};
+use crate::app::views::widgets::form::render_unknown_filter_terms;
 use crate::app::views::widgets::list_notes::render_read_error;
-use crate::app::views::widgets::term_tooltips::render_with_glossary_tooltips;
 use crate::app::views::widgets::view_links::render_show_in_view_buttons;
 use crate::app::views::widgets::virtual_table::{
     self, ScrollState, TableColumn, VirtualTable, aria_row_index, render_placeholder_row,
@@ -18,13 +18,14 @@ use storescope::capsule::describe_read_error;
 use storescope::contents::loss_table::{LossFilter, LostRows, LostTopic};
 use storescope::facts;
 use storescope::language::{Language, keys, numbers};
-use storescope::model::result::losses::Loss;
+use storescope::model::result::losses::{Loss, LossCount};
 use storescope::model::result::outcome::LARGE_LOG_BYTES;
+use storescope::model::result::plan::Plan;
 use storescope::report::loss_export::ExportFormat;
 use storescope::store::ReadError;
 use storescope::view_model::browse::loss_filter::{self, ParsedLossFilter};
 use storescope::view_model::common::scroll::RowCache;
-use storescope::view_model::navigation::route::{Navigation, View};
+use storescope::view_model::navigation::route::Navigation;
 use storescope::view_model::results::losses;
 use storescope::view_model::results::reconcile::describe_unlisted_losses;
 use web_sys::Url;
@@ -32,7 +33,6 @@ use yew::prelude::*;
 
 /// A user action or a worker reply.
 pub enum Msg {
-    Filter(String),
     /// The user has asked to scan a log that is too large to scan automatically.
     StartScan,
     RowsLoaded {
@@ -42,7 +42,7 @@ pub enum Msg {
         from: u64,
         page: Result<LostRows, ReadError>,
     },
-    TopicsLoaded(Vec<LostTopic>),
+    TopicsLoaded(u32, Vec<LostTopic>),
     Scrolled(ScrollState),
     MoveSelection(virtual_table::RowMove),
     SelectRow(u64),
@@ -60,8 +60,8 @@ pub enum DownloadState {
     Failed(String),
 }
 
-/// The component of the Losses view.
-pub struct LossesView {
+/// The rows of the list of messages while its filter has `is:lost`.
+pub struct LostMessages {
     parsed_filter: ParsedLossFilter,
     /// True if the log is scanned for lost messages, either automatically or on request.
     is_scan_enabled: bool,
@@ -92,7 +92,7 @@ const COLUMNS: [(&str, &str); 7] = [
     ("c-keys", keys::MESSAGES_KEYS),
 ];
 
-impl Component for LossesView {
+impl Component for LostMessages {
     type Message = Msg;
     type Properties = ViewProps;
 
@@ -112,15 +112,13 @@ impl Component for LossesView {
             download: DownloadState::Idle,
             node: NodeRef::default(),
         };
-        view.request_losses(ctx);
+        view.apply_filter(ctx);
         view
     }
 
     fn changed(&mut self, ctx: &Context<Self>, old: &ViewProps) -> bool {
         let now = ctx.props();
-        if now.route.filter(View::Losses) != old.route.filter(View::Losses)
-            || now.loaded.outcome.losses != old.loaded.outcome.losses
-        {
+        if filter::text(now) != filter::text(old) || totals(now) != totals(old) {
             self.apply_filter(ctx);
         }
         true
@@ -135,18 +133,16 @@ impl Component for LossesView {
     /// Applies a message, and returns true if the view must be rendered again.
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         match msg {
-            Msg::Filter(text) => {
-                ctx.props()
-                    .on_navigate
-                    .emit(Navigation::Filter(View::Losses, text));
-                return false;
-            }
             Msg::StartScan => {
                 self.is_scan_enabled = true;
-                self.request_losses(ctx);
+                self.apply_filter(ctx);
             }
-            Msg::TopicsLoaded(topics) => self.topics = topics,
-            Msg::RowsLoaded { search_id, .. } if search_id != self.search_id => return false,
+            Msg::RowsLoaded { search_id, .. } | Msg::TopicsLoaded(search_id, _)
+                if search_id != self.search_id =>
+            {
+                return false;
+            }
+            Msg::TopicsLoaded(_, topics) => self.topics = topics,
             Msg::RowsLoaded { from, page, .. } => match page {
                 Ok(page) => return self.on_rows_loaded(ctx, from, page),
                 Err(read_error) => self.on_read_error(read_error),
@@ -156,12 +152,12 @@ impl Component for LossesView {
                 self.request_visible_rows(ctx);
             }
             Msg::MoveSelection(row_move) => {
-                self.selected_row = row_move.target_row(self.selected_row, self.row_count);
-                if let Some(row) = self.selected_row {
+                if let Some(row) = row_move.target_row(self.selected_row, self.row_count) {
                     virtual_table::scroll_to_row(&self.node, row, self.row_count);
+                    self.select_row(row, ctx.props());
                 }
             }
-            Msg::SelectRow(row) => self.selected_row = Some(row),
+            Msg::SelectRow(row) => self.select_row(row, ctx.props()),
             Msg::SetDownloadState(state) => self.download = state,
             Msg::Save(format) => {
                 self.export_losses(ctx, format);
@@ -174,36 +170,40 @@ impl Component for LossesView {
     /// Renders the totals and the table of lost messages, or the scan's status until they are
     /// counted.
     fn view(&self, ctx: &Context<Self>) -> Html {
-        let ViewProps {
-            loaded, language, ..
-        } = ctx.props();
-        let Some(count) = &loaded.outcome.losses else {
-            return html! {
-                <div class="view losses-view" id="losses-view">
-                    <p class="say">{ self.render_scan_status(ctx) }</p>
-                </div>
-            };
-        };
-        let totals = losses::describe_totals(Some(count), &loaded.outcome.broker, *language);
+        let props = ctx.props();
+        let count = totals(props);
         html! {
-            <div class="view losses-view" id="losses-view" data-lost={count.lost().to_string()}>
-                <p class="say" id="losses-sum">{ sentence::render_sentence(&totals) }</p>
-                { render_unlisted_losses(ctx.props()) }
-                { render_side_effects(ctx.props()) }
-                { self.render_toolbar(ctx) }
-                if let Some(error) = &self.read_error {
-                    <p class="say problem-inline" role="alert">
-                        { describe_read_error(error, *language) }
-                    </p>
+            <div class="losses-view" id="losses-view" data-lost={count.map(|it| it.lost().to_string())}>
+                <div class="found">
+                    { render_steps_switch(props) }
+                    { count.map(|count| render_totals(&count, props)) }
+                </div>
+                if let Some(count) = count.filter(|_| self.is_scan_enabled) {
+                    { self.render_toolbar(count, ctx) }
+                    if let Some(error) = &self.read_error {
+                        <p class="say problem-inline" role="alert">
+                            { describe_read_error(error, props.language) }
+                        </p>
+                    }
+                    { self.render_table(ctx) }
+                    { self.render_selected_loss(ctx) }
+                } else {
+                    <p class="say">{ self.render_scan_status(ctx) }</p>
                 }
-                { self.render_table(ctx) }
-                { self.render_selected_loss(ctx) }
             </div>
         }
     }
 }
 
-impl LossesView {
+impl LostMessages {
+    /// Selects a row, and opens its message if that can be read.
+    fn select_row(&mut self, row: u64, props: &ViewProps) {
+        self.selected_row = Some(row);
+        let loss = self.cached_rows.row(row).filter(|loss| loss.readable);
+        let place = loss.and_then(|loss| loss.place.clone());
+        props.on_navigate.emit(Navigation::Choose(place));
+    }
+
     /// Caches fetched rows. Returns true if that may change what the table shows.
     fn on_rows_loaded(&mut self, ctx: &Context<Self>, from: u64, page: LostRows) -> bool {
         let had_error = self.read_error.take().is_some();
@@ -211,7 +211,13 @@ impl LossesView {
         let visible_rows = self.scroll.visible_rows(self.row_count);
         let shows_placeholders = !self.cached_rows.has(visible_rows);
         self.row_count = page.total;
+        let awaited = self
+            .selected_row
+            .filter(|row| self.cached_rows.row(*row).is_none());
         self.cached_rows.put(from, page.rows);
+        if let Some(row) = awaited {
+            self.select_row(row, ctx.props());
+        }
         self.request_visible_rows(ctx);
         had_error || has_new_total || shows_placeholders
     }
@@ -232,7 +238,7 @@ impl LossesView {
         if let Some(error) = &self.read_error {
             return render_read_error(error, *language);
         }
-        if !outcome.end.is_loaded() {
+        if !outcome.end.is_loaded() && !filter::is_after_steps(ctx.props()) {
             // The broker does not load the store, so there is no count.
             let reason = losses::describe_totals(None, &outcome.broker, *language);
             return sentence::render_sentence(&reason);
@@ -250,32 +256,29 @@ impl LossesView {
         }
     }
 
-    fn request_losses(&mut self, ctx: &Context<Self>) {
-        self.apply_filter(ctx);
-        if self.is_scan_enabled {
-            // An error is ignored here, because the query for the rows reports it too.
-            send_query(ctx, query::LostTopics, |topics| {
-                topics.ok().map(Msg::TopicsLoaded)
-            });
-        }
-    }
-
     fn apply_filter(&mut self, ctx: &Context<Self>) {
-        let ViewProps { loaded, route, .. } = ctx.props();
-        let count = loaded.outcome.losses.unwrap_or_default();
-        self.parsed_filter = loss_filter::parse_for_view(route.filter(View::Losses), &count);
+        let props = ctx.props();
+        self.parsed_filter =
+            loss_filter::parse_for_view(&filter::text(props), &totals(props).unwrap_or_default());
         self.search_id = self.search_id.wrapping_add(1);
         self.selected_row = None;
         self.cached_rows = RowCache::default();
         if self.is_scan_enabled {
             let count = self.scroll.visible_rows(ASSUMED_ROWS).count;
             self.request_rows(ctx, 0, count);
+            let search_id = self.search_id;
+            // An error is ignored here, because the query for the rows reports it too.
+            send_query(ctx, of_list(query::LostTopics, props), move |topics| {
+                topics
+                    .ok()
+                    .map(|topics| Msg::TopicsLoaded(search_id, topics))
+            });
         }
     }
 
     /// Returns false if the table lists only internal and aborted records.
     fn lists_user_messages(&self, ctx: &Context<Self>) -> bool {
-        let count = ctx.props().loaded.outcome.losses.unwrap_or_default();
+        let count = totals(ctx.props()).unwrap_or_default();
         self.parsed_filter.filter.user != Some(false) && count.lost_user_messages() > 0
     }
 
@@ -300,17 +303,20 @@ impl LossesView {
             from,
             count,
         };
-        send_query(ctx, query, move |page| Msg::RowsLoaded {
-            search_id,
-            from,
-            page,
+        send_query(ctx, of_list(query, ctx.props()), move |page| {
+            Msg::RowsLoaded {
+                search_id,
+                from,
+                page,
+            }
         });
     }
 
     /// Asks the worker for a file of the losses that match the filter, and downloads it.
     fn export_losses(&self, ctx: &Context<Self>, format: ExportFormat) {
         let filter = self.filter();
-        send_query(ctx, query::ExportLosses { filter, format }, move |reply| {
+        let query = of_list(query::ExportLosses { filter, format }, ctx.props());
+        send_query(ctx, query, move |reply| {
             Msg::SetDownloadState(match reply {
                 Ok(url) => download_losses(&url, format),
                 Err(error) => DownloadState::Failed(error),
@@ -318,20 +324,13 @@ impl LossesView {
         });
     }
 
-    /// Renders the filter field and its menus, the number of matches, and the download button.
-    fn render_toolbar(&self, ctx: &Context<Self>) -> Html {
+    /// Renders the menus of the filter, the number of matches, and the download button.
+    fn render_toolbar(&self, count: LossCount, ctx: &Context<Self>) -> Html {
         let view = ctx.props();
         let language = view.language;
-        let filter = view.route.filter(View::Losses).to_owned();
-        let onchange = ctx
-            .link()
-            .callback(|event: Event| Msg::Filter(input_value(&event)));
         html! {
             <div class="toolbar">
-                { render_menus(view, &self.topics, self.lists_user_messages(ctx)) }
-                <input id="losses-filter" type="search" value={filter} {onchange}
-                       spellcheck="false" placeholder={language.text(keys::LOSSES_FILTER_EXAMPLE)}
-                       aria-label={language.text(keys::MESSAGES_FILTER)} />
+                { render_menus(view, &self.topics, count, self.lists_user_messages(ctx)) }
                 <span id="losses-count" class="quiet" aria-live="polite"
                       data-rows={self.row_count.to_string()}>
                     { language.plain(keys::MESSAGES_FOUND, &facts! { n = self.row_count }) }
@@ -494,7 +493,7 @@ fn render_loss_cells(loss: &Loss, has_tags: bool, language: Language) -> Html {
 }
 
 /// Warns that the download contains real names, and offers its formats.
-fn render_download_confirmation(ctx: &Context<LossesView>) -> Html {
+fn render_download_confirmation(ctx: &Context<LostMessages>) -> Html {
     let link = ctx.link();
     let language = ctx.props().language;
     let save = |format: ExportFormat| link.callback(move |_: MouseEvent| Msg::Save(format));
@@ -513,37 +512,74 @@ fn render_download_confirmation(ctx: &Context<LossesView>) -> Html {
     }
 }
 
-/// Renders a note on the losses that the table cannot list, if there are any.
-fn render_unlisted_losses(view: &ViewProps) -> Option<Html> {
-    let note = describe_unlisted_losses(view.repair_plans().unwrap_or_default(), view.language)?;
-    Some(html! { <p class="say">{ sentence::render_sentence(&note) }</p> })
+/// Returns the plan that the steps apply: the best one that needs no backup.
+fn applied_plan(view: &ViewProps) -> Option<&Plan> {
+    view.repair_plans()?
+        .iter()
+        .find(|plan| !plan.needs_a_backup())
 }
 
-/// Renders the side effects of startup that the broker does not report.
-fn render_side_effects(view: &ViewProps) -> Html {
-    let language = view.language;
-    let glossary = view.broker_glossary();
-    let hazards = view.loaded.outcome.hazards();
-    let items: Vec<Html> = hazards
-        .filter(|hazard| !hazard.blocks_startup())
-        .map(|hazard| {
-            let text = render_with_glossary_tooltips(&language.finding(hazard), &glossary);
-            html! { <li data-finding={hazard.id.clone()}>{ text }</li> }
-        })
-        .collect();
+/// Returns the counts of the list that the filter chooses, once they are known.
+fn totals(view: &ViewProps) -> Option<LossCount> {
+    if filter::is_after_steps(view) {
+        Some(
+            applied_plan(view)
+                .and_then(|plan| plan.expect.losses)
+                .unwrap_or_default(),
+        )
+    } else {
+        view.loaded.outcome.losses
+    }
+}
+
+/// Directs a query at the list that the filter chooses.
+fn of_list<Q>(query: Q, view: &ViewProps) -> query::OfLosses<Q> {
+    query::OfLosses {
+        query,
+        is_after_repair: filter::is_after_steps(view),
+    }
+}
+
+/// Renders the switch between "as it is" and "after the steps", if the steps have a repair.
+fn render_steps_switch(view: &ViewProps) -> Html {
+    let has_repair =
+        applied_plan(view).is_some_and(|plan| !plan.is_unrepaired() && !plan.is_optional);
+    let is_after = filter::is_after_steps(view);
+    let side = |id: &'static str, key, is_on: bool| {
+        let props = view.clone();
+        let onclick = move |_| {
+            if !is_on {
+                filter::apply(&props, filter::with_steps_toggled(&props));
+            }
+        };
+        html! {
+            <button {id} class="small" aria-pressed={is_on.to_string()} {onclick}>
+                { view.language.text(key) }
+            </button>
+        }
+    };
     html! {
-        if !items.is_empty() {
-            <details id="besides" class="say">
-                <summary>
-                    { language.plain(keys::LOSSES_SIDE_EFFECTS, &facts! { n = items.len() }) }
-                </summary>
-                <ul>{ for items }</ul>
-            </details>
+        if is_after || has_repair && view.loaded.has_file_contents() {
+            <span class="buttons">
+                { side("lost-as-it-is", keys::MESSAGES_AS_IT_IS, !is_after) }
+                { side("lost-after-steps", keys::RESULT_AFTER_STEPS, is_after) }
+            </span>
         }
     }
 }
 
-pub(super) fn download_losses(url: &str, format: ExportFormat) -> DownloadState {
+/// Says what the table lists, and which losses it cannot list.
+fn render_totals(count: &LossCount, view: &ViewProps) -> Html {
+    if filter::is_after_steps(view) {
+        return html! { <p id="losses-sum">{ view.broker_specific_text(keys::MESSAGES_STAY_LOST) }</p> };
+    }
+    let unlisted = describe_unlisted_losses(view.repair_plans().unwrap_or_default(), view.language);
+    let totals = losses::describe_totals(Some(count), &view.loaded.outcome.broker, view.language)
+        .then(unlisted.unwrap_or_default());
+    html! { <p id="losses-sum">{ sentence::render_sentence(&totals) }</p> }
+}
+
+pub fn download_losses(url: &str, format: ExportFormat) -> DownloadState {
     let name = match format {
         ExportFormat::Json => "lost-messages.jsonl",
         ExportFormat::Csv => "lost-messages.csv",

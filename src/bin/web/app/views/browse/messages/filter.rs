@@ -1,0 +1,69 @@
+//! The filter of the list of messages, and its place in the route.
+//!
+//! A filter with `is:lost` belongs to [`View::Losses`], so that a link to a stored message never
+//! opens in a list that omits it.
+
+use crate::app::views::ViewProps;
+use storescope::view_model::browse::loss_filter::{AFTER_STEPS, LOST, toggle_terms};
+use storescope::view_model::browse::message_filter::{format_term, split_terms};
+use storescope::view_model::navigation::route::{Navigation, View};
+
+/// Returns the filter that the route gives.
+pub fn text(props: &ViewProps) -> String {
+    let text = props.route.filter(props.route.view);
+    if props.route.view == View::Losses && !has_term(text, LOST) {
+        format!("{LOST} {text}")
+    } else {
+        text.to_owned()
+    }
+}
+
+/// Puts a filter into the route. A redacted capsule has only the lost messages.
+pub fn apply(props: &ViewProps, text: String) {
+    let is_lost = has_term(&text, LOST) || !props.loaded.has_view(View::Messages);
+    let view = if is_lost {
+        View::Losses
+    } else {
+        View::Messages
+    };
+    if view == props.route.view {
+        if is_lost && text != self::text(props) {
+            // The selected message may not be lost under the new filter.
+            props.on_navigate.emit(Navigation::Choose(None));
+        }
+        props.on_navigate.emit(Navigation::Filter(view, text));
+    } else {
+        let route = props.route.in_filtered(view, text);
+        props.navigate_to(route.navigate(Navigation::Choose(None)));
+    }
+}
+
+pub fn has_term(text: &str, term: &str) -> bool {
+    split_terms(text).iter().any(|other| other == term)
+}
+
+pub fn lists_lost(props: &ViewProps) -> bool {
+    has_term(&text(props), LOST)
+}
+
+pub fn is_after_steps(props: &ViewProps) -> bool {
+    has_term(&text(props), AFTER_STEPS)
+}
+
+/// Returns the filter for the other side of the switch between "as it is" and "after the steps".
+pub fn with_steps_toggled(props: &ViewProps) -> String {
+    toggle_terms(&text(props), &[AFTER_STEPS.to_owned()])
+}
+
+/// Adds or removes a term such as `is:cut`, and removes the terms about any other state.
+pub fn with_state_toggled(text: &str, state: &str) -> String {
+    let others = split_terms(text)
+        .into_iter()
+        .filter_map(|term| match term.split_once(':') {
+            Some(("is" | "fate" | "after", _)) => None,
+            Some((name, value)) => Some(format_term(name, value)),
+            None => Some(term),
+        });
+    let added = (!has_term(text, state)).then(|| state.to_owned());
+    others.chain(added).collect::<Vec<_>>().join(" ")
+}

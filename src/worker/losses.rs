@@ -1,0 +1,155 @@
+//! Lists and exports the lost messages, as it is or after the advised repair.
+
+use super::error::WorkerError;
+use crate::contents::loss_table::{LossFilter, LossTable, LostRows, LostTopic};
+use crate::language::Language;
+use crate::model::Progress;
+use crate::model::result::losses::Loss;
+use crate::report::loss_export::ExportFormat;
+use crate::store::ReadError;
+use crate::view_model::summary::edited_notice_from_findings;
+use crate::{Analysis, operations};
+use std::io::Write;
+use std::ops::Range;
+
+/// The number of topics in the menu above the table of lost messages.
+const MAX_TOPICS: usize = 50;
+
+/// The messages that `losses --after-repair --user-messages` prints.
+pub(super) struct RemainingLosses {
+    repaired: Analysis,
+    table: LossTable,
+}
+
+impl RemainingLosses {
+    pub fn count(
+        analysis: &Analysis,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<Self, ReadError> {
+        Self::simulate(analysis, progress)
+            .map_err(|error| ReadError::of_file(analysis.store().name(), error.to_string()))
+    }
+
+    fn simulate(
+        analysis: &Analysis,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<Self, WorkerError> {
+        let repaired = analysis.after_repair(progress)?;
+        let clock = &repaired.startup(progress)?.outcome.map.clock;
+        let mut table = LossTable::default();
+        let add = &mut |loss: Loss| {
+            if loss.is_user_message() {
+                table.add(&loss, clock);
+            }
+        };
+        repaired
+            .losses(add, progress)?
+            .ok_or(WorkerError::NoRepair)?;
+        Ok(Self { repaired, table })
+    }
+
+    pub fn list(&mut self) -> LossList<'_> {
+        LossList {
+            source: LossSource {
+                analysis: &self.repaired,
+                has_only_user_messages: true,
+            },
+            table: &mut self.table,
+        }
+    }
+}
+
+/// Reads the log again, for the rows that a table does not keep in memory.
+struct LossSource<'s> {
+    analysis: &'s Analysis,
+    has_only_user_messages: bool,
+}
+
+impl LossSource<'_> {
+    fn read(
+        &self,
+        visit: &mut dyn FnMut(Loss),
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<(), ReadError> {
+        let analysis = self.analysis;
+        let Some(started) = analysis.known_startup() else {
+            return Ok(());
+        };
+        let visit = &mut |loss: Loss| {
+            if loss.is_user_message() || !self.has_only_user_messages {
+                visit(loss);
+            }
+        };
+        operations::losses(
+            analysis.baseline(),
+            started,
+            analysis.options(),
+            visit,
+            progress,
+        )
+        .map(drop)
+    }
+}
+
+/// The lost messages of one startup.
+pub(super) struct LossList<'s> {
+    source: LossSource<'s>,
+    table: &'s mut LossTable,
+}
+
+impl<'s> LossList<'s> {
+    pub fn as_it_is(analysis: &'s Analysis, table: &'s mut LossTable) -> Self {
+        let source = LossSource {
+            analysis,
+            has_only_user_messages: false,
+        };
+        Self { source, table }
+    }
+
+    pub fn rows(
+        self,
+        filter: &LossFilter,
+        rows: Range<u64>,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<LostRows, ReadError> {
+        self.table
+            .rows(filter, rows, &mut |visit| self.source.read(visit, progress))
+    }
+
+    pub fn topics(self) -> Vec<LostTopic> {
+        self.table.topics.top_by_losses(MAX_TOPICS)
+    }
+
+    /// Writes the list for the producers. Like `losses --user-messages`, it omits the broker's own
+    /// records and aborted ones.
+    pub fn export(
+        self,
+        filter: &LossFilter,
+        format: ExportFormat,
+        text: &mut impl Write,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<(), WorkerError> {
+        let findings = &self.source.analysis.opened().findings;
+        let notice = edited_notice_from_findings(findings, Language::English);
+        let notice = notice.map(|notice| format.format_notice_line(&notice.to_string()));
+        let mut top = notice.as_deref().into_iter().chain(format.head());
+        let mut written = top.try_for_each(|line| writeln!(text, "{line}"));
+        let write = &mut |run: Loss| {
+            if written.is_ok() && run.is_user_message() {
+                written = write_rows(text, format, run);
+            }
+        };
+        self.table.each(
+            filter,
+            &mut |visit| self.source.read(visit, progress),
+            write,
+        )?;
+        Ok(written?)
+    }
+}
+
+/// Writes one row for each message of a run of losses.
+fn write_rows(text: &mut impl Write, format: ExportFormat, run: Loss) -> std::io::Result<()> {
+    run.each()
+        .try_for_each(|loss| writeln!(text, "{}", format.row(&loss)))
+}
