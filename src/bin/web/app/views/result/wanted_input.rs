@@ -19,7 +19,7 @@ pub fn render_request(view: &ViewProps, summary: &Summary) -> Option<Html> {
         .repair_plans()
         .filter(|_| loaded.is_users_live_store())?;
     let mut wanted = wanted_inputs(&loaded.outcome, plans, summary);
-    wanted.retain(|input| *input != WantedInput::OtherNode || loaded.summary.stores.len() < 2);
+    wanted.retain(|input| *input != WantedInput::OtherNode || view.cluster.is_none());
     wanted.first()?;
     let names: Vec<_> = wanted
         .iter()

@@ -540,7 +540,8 @@ fn of_list<Q>(query: Q, view: &ViewProps) -> query::OfLosses<Q> {
     }
 }
 
-/// Renders the switch between "as it is" and "after the steps", if the steps have a repair.
+/// Renders the switch between "as it is" and "after the steps", if the steps repair this store
+/// alone.
 fn render_steps_switch(view: &ViewProps) -> Html {
     let has_repair =
         applied_plan(view).is_some_and(|plan| !plan.is_unrepaired() && !plan.is_optional);
@@ -559,7 +560,7 @@ fn render_steps_switch(view: &ViewProps) -> Html {
         }
     };
     html! {
-        if is_after || has_repair && view.loaded.has_file_contents() {
+        if is_after || has_repair && view.loaded.has_file_contents() && view.comparison().is_none() {
             <span class="buttons">
                 { side("lost-as-it-is", keys::MESSAGES_AS_IT_IS, !is_after) }
                 { side("lost-after-steps", keys::RESULT_AFTER_STEPS, is_after) }
