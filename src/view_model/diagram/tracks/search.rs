@@ -41,10 +41,13 @@ fn visits(canvas: &Canvas<'_>) -> Vec<Visit> {
                 true => keys::TRACKS_SEARCH_TOO_NEW,
                 false => keys::TRACKS_SEARCH_OLD_ENOUGH,
             };
-            let label = input.phrase(
-                key,
-                &facts! { time = numbers::time_of_day_in_seconds(time) },
-            );
+            // Within the second of the limit, only the milliseconds explain the verdict.
+            let time = if time / 1000 == number("limit")? / 1000 {
+                numbers::time_of_day(time)
+            } else {
+                numbers::time_of_day_in_seconds(time)
+            };
+            let label = input.phrase(key, &facts! { time = time });
             let (fits, centre) = (text_width(&label) < to - from, from.midpoint(to));
             (from < to).then(|| fits.then_some(Visit { centre, label }))
         });
