@@ -225,10 +225,13 @@ pub fn headline(groups: &[ConsumerGroup<'_>], language: Language) -> Sentence {
         .clone()
         .filter(|it| it.state.needs_attention())
         .count();
+    let mut queues = active.clone().flat_map(|group| &group.queues);
+    let has_broadcast = queues.any(|queue| queue.progress.is_clients_own);
     let active = active.count();
     let key = match (active, urgent) {
         _ if groups.is_empty() => keys::POSITIONS_NONE,
         (0, _) => keys::GROUPS_NONE_ACTIVE,
+        (_, 0) if has_broadcast => keys::GROUPS_ALL_RESUME_BROADCAST,
         (_, 0) => keys::GROUPS_ALL_RESUME,
         _ => keys::GROUPS_ATTENTION,
     };
