@@ -35,6 +35,14 @@ pub(crate) mod keys {
         REPAIR_NEXT_KEEP_UNDO as REPAIR_NEXT_START,
     };
 
+    // The figures of the essays name messages by their bodies, and draw their consumers.
+    pub use crate::language::keys::{
+        ESSAY_BYTES_CHECKSUM as ESSAY_BYTES_SIZE, ESSAY_BYTES_CHECKSUM as ESSAY_BYTES_SIZE_KAFKA,
+        ESSAY_ROW_BYTES as ESSAY_NOUN, ESSAY_ROW_BYTES_KAFKA as ESSAY_NOUN_KAFKA,
+        ESSAY_ROW_CONSUMER as ESSAY_RESUMES, ESSAY_RUNNING as ESSAY_FLUSH_SAFE,
+        ESSAY_RUNNING as ESSAY_FLUSH_UNSAFE,
+    };
+
     // The diagnosis of a cluster has replaced the advice for each of its nodes.
     pub use crate::language::keys::{
         CLUSTER_FAILS as REPLICAS_FAILS, CLUSTER_FORK as REPLICAS_EXPORT,

@@ -5,10 +5,16 @@ use std::ops::RangeInclusive;
 
 /// The time between two RocketMQ messages, and before the first.
 pub const SECONDS_PER_MESSAGE: u32 = 5;
+/// The lowest time of the index stands for none, as before the first index file is full.
+pub(crate) const NEVER_INDEXED: u32 = SECONDS_PER_MESSAGE;
 /// The length of every message's body.
 pub const LETTERS: u32 = 7;
 /// The number of records in each Kafka batch, by segment.
 pub(crate) const BATCHES: [[u32; 2]; 3] = [[2, 1], [1, 2], [2, 1]];
+/// The number of records that have reached the disk of each Kafka node.
+pub(crate) const ON_NODES: [u32; 3] = [8, 6, 4];
+/// The hardest level of the exercises.
+pub const LEVELS: u32 = 3;
 
 /// One number of a figure's state. A switch is 0 or 1.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -20,6 +26,7 @@ pub enum Control {
     Sent,
     Flushed,
     Synchronous,
+    /// The broker has stopped, in the way that `Crash` says, and starts again.
     Unplugged,
     /// A time of RocketMQ's checkpoint, in seconds.
     LogTime,
@@ -36,6 +43,7 @@ pub enum Control {
     /// The number of queue entries that reached the disk.
     Queued,
     WithoutQueues,
+    /// The number of messages in the log before the committed offset of `billing`.
     Committed,
     /// The seed of an exercise's random crash.
     Seed,
@@ -46,6 +54,21 @@ pub enum Control {
     Checked,
     /// The step that is shown, from 1. With 0, it is the last.
     Step,
+    /// The dispatcher has stopped after `Queued` messages.
+    Stalled,
+    /// The number of days for which `billing` has been down.
+    Days,
+    Returned,
+    /// The broadcast client runs in a new container.
+    Replaced,
+    FromFirst,
+    /// The elected node, from 1. With 0, there is none yet.
+    Leader,
+    Equalized,
+    /// The reader's answer to the section's question, from 1.
+    Guess,
+    /// The difficulty of an exercise, from 1. With 0, the crash has no particular trap.
+    Level,
 }
 
 impl Control {
@@ -75,6 +98,15 @@ impl Control {
             Self::GuessLost => "guess-lost",
             Self::Checked => "checked",
             Self::Step => "step",
+            Self::Stalled => "stalled",
+            Self::Days => "days",
+            Self::Returned => "returned",
+            Self::Replaced => "replaced",
+            Self::FromFirst => "from-first",
+            Self::Leader => "leader",
+            Self::Equalized => "equalized",
+            Self::Guess => "guess",
+            Self::Level => "level",
         }
     }
 
@@ -88,7 +120,14 @@ impl Control {
             | Self::Synchronous
             | Self::Unplugged
             | Self::WithoutQueues
-            | Self::Checked => 0..=1,
+            | Self::Checked
+            | Self::Stalled
+            | Self::Returned
+            | Self::Replaced
+            | Self::FromFirst
+            | Self::Equalized => 0..=1,
+            Self::Days | Self::Leader | Self::Guess => 0..=3,
+            Self::Level => 0..=LEVELS,
             Self::Sent if essay == Essay::Kafka => {
                 1..=last_index(BATCHES.as_flattened().len()).saturating_add(1)
             }
@@ -116,7 +155,7 @@ impl Control {
             Self::Crash
             | Self::Sent
             | Self::Flushed
-            | Self::IndexTime
+            | Self::Unplugged
             | Self::Watermark
             | Self::OnDisk
             | Self::Queued => *range.end(),
@@ -128,7 +167,12 @@ impl Control {
     pub(super) fn affects_recovery(self) -> bool {
         !matches!(
             self,
-            Self::GuessStart | Self::GuessEnd | Self::GuessLost | Self::Checked | Self::Step
+            Self::GuessStart
+                | Self::GuessEnd
+                | Self::GuessLost
+                | Self::Checked
+                | Self::Step
+                | Self::Guess
         )
     }
 

@@ -2,7 +2,7 @@
 //! figure, and the lessons that practise it.
 //!
 //! The texts of a section are `essay.ID.title`, `.text` and `.try` before its figure, and `.more`
-//! after it.
+//! and `.ask` after it.
 
 use super::control::Control;
 use crate::language::{Language, Sentence};
@@ -83,6 +83,14 @@ impl Essay {
         }
     }
 
+    /// Returns the name of the essay's own page in the site.
+    pub fn page(self, language: Language) -> String {
+        match language {
+            Language::English => format!("{}.html", self.id()),
+            Language::Chinese => format!("{}.zh.html", self.id()),
+        }
+    }
+
     /// Fills the text `key`, or its variant in this broker's terms if it has one.
     pub fn sentence(self, key: &str, facts: &Facts, language: Language) -> Sentence {
         let own = language.find_sentence(&format!("{key}.{}", self.id()), facts);
@@ -99,7 +107,8 @@ pub struct Section {
     /// From the top of the figure to its bottom.
     pub rows: &'static [Row],
     pub controls: &'static [Control],
-    /// The values that differ from the controls' defaults when the figure first appears.
+    /// The values that differ from the controls' defaults in the section's typical failure. Links
+    /// hold only their differences from these, so they must not change.
     pub preset: &'static [(Control, u32)],
     /// What the steps and the caption tell, in the caption's order.
     pub topics: &'static [Topic],
@@ -121,7 +130,15 @@ impl Section {
 
     /// Returns true if the reader predicts the result, and cannot change the store.
     pub fn is_exercise(&self) -> bool {
-        self.controls.contains(&Control::Seed)
+        self.has(Control::Seed)
+    }
+
+    pub(crate) fn has(&self, control: Control) -> bool {
+        self.controls.contains(&control)
+    }
+
+    pub(crate) fn tells(&self, topic: Topic) -> bool {
+        self.topics.contains(&topic)
     }
 }
 
@@ -144,6 +161,7 @@ pub enum Row {
     Marker,
     /// A control, on the same axis as the messages.
     Slider(Control),
+    /// Kafka's second partition, with its consumer.
     Partition,
     Files,
     /// What the search for the first file has found.
@@ -153,11 +171,19 @@ pub enum Row {
     /// The offset at which the log ends after recovery.
     End,
     Log,
+    /// Both of RocketMQ's queues, with their consumers.
     Queue,
     Index,
     Consumer,
     /// The fields and the body of the selected message.
     Bytes,
+    Producer,
+    Dispatcher,
+    DiskUsage,
+    /// The offset file of a broadcast client.
+    Container,
+    /// Each node's copy of the log.
+    Replicas,
 }
 
 /// A part of recovery that a figure tells.
@@ -177,18 +203,22 @@ pub enum Topic {
     Index,
     Watermark,
     Consumer,
+    Dispatch,
+    Retention,
+    Broadcast,
+    Replicas,
 }
 
 use {Control as C, Row as R, Topic as T};
 
 #[rustfmt::skip]
-static ROCKETMQ: [Section; 8] = [
+static ROCKETMQ: [Section; 12] = [
     Section {
         id: "flush",
         essay: Essay::RocketMq,
-        rows: &[R::Memory, R::Log],
+        rows: &[R::Memory, R::Log, R::Consumer],
         controls: &[C::Sent, C::Flushed, C::Unplugged, C::Synchronous],
-        preset: &[(C::Sent, 4), (C::Flushed, 2)],
+        preset: &[(C::Sent, 4), (C::Flushed, 2), (C::Unplugged, 0)],
         topics: &[T::Flush],
         lessons: &[],
     },
@@ -202,9 +232,18 @@ static ROCKETMQ: [Section; 8] = [
         lessons: &["00-basics"],
     },
     Section {
+        id: "dispatch",
+        essay: Essay::RocketMq,
+        rows: &[R::Producer, R::Log, R::Dispatcher, R::Queue],
+        controls: &[C::Sent, C::Stalled, C::Queued, C::Unplugged],
+        preset: &[(C::Sent, 4), (C::Queued, 4)],
+        topics: &[T::Dispatch, T::Queue, T::Loss],
+        lessons: &[],
+    },
+    Section {
         id: "abort",
         essay: Essay::RocketMq,
-        rows: &[R::Marker, R::Files, R::Log],
+        rows: &[R::Marker, R::Files, R::Log, R::Consumer],
         controls: &[C::Crash, C::Version],
         preset: &[(C::LogTime, 30), (C::QueueTime, 30)],
         topics: &[T::Shutdown, T::Start],
@@ -215,9 +254,9 @@ static ROCKETMQ: [Section; 8] = [
         essay: Essay::RocketMq,
         rows: &[
             R::Slider(C::LogTime), R::Slider(C::QueueTime), R::Files, R::Search,
-            R::Slider(C::IndexTime), R::Index,
+            R::Slider(C::IndexTime), R::Index, R::Consumer,
         ],
-        controls: &[C::LogTime, C::QueueTime, C::IndexTime],
+        controls: &[C::LogTime, C::QueueTime, C::IndexTime, C::Unplugged],
         preset: &[(C::LogTime, 40), (C::QueueTime, 33)],
         topics: &[T::Search, T::Index],
         lessons: &["02-checkpoint", "03-start-file", "08-index"],
@@ -225,7 +264,7 @@ static ROCKETMQ: [Section; 8] = [
     Section {
         id: "scan",
         essay: Essay::RocketMq,
-        rows: &[R::End, R::Log, R::Queue, R::Bytes],
+        rows: &[R::Bytes, R::End, R::Log, R::Queue],
         controls: &[C::Message, C::Letter],
         preset: &[(C::Message, 5), (C::Letter, 4)],
         topics: &[T::Scan, T::Loss, T::Queue],
@@ -235,10 +274,19 @@ static ROCKETMQ: [Section; 8] = [
         ],
     },
     Section {
+        id: "unscanned",
+        essay: Essay::RocketMq,
+        rows: &[R::Bytes, R::Slider(C::LogTime), R::Files, R::Log, R::Consumer],
+        controls: &[C::Message, C::Letter, C::LogTime],
+        preset: &[(C::LogTime, 30), (C::QueueTime, 40), (C::Letter, 5)],
+        topics: &[T::Search, T::Scan],
+        lessons: &[],
+    },
+    Section {
         id: "replay",
         essay: Essay::RocketMq,
-        rows: &[R::Slider(C::OnDisk), R::End, R::Log, R::Queue, R::Slider(C::Queued)],
-        controls: &[C::OnDisk, C::Queued],
+        rows: &[R::Slider(C::OnDisk), R::Slider(C::Queued), R::End, R::Log, R::Queue],
+        controls: &[C::OnDisk, C::Queued, C::Unplugged],
         preset: &[(C::OnDisk, 7), (C::Queued, 4)],
         topics: &[T::Scan, T::Queue, T::Loss],
         lessons: &["07-queues-ahead", "15-dispatch-behind", "06-queues-behind"],
@@ -246,48 +294,66 @@ static ROCKETMQ: [Section; 8] = [
     Section {
         id: "resume",
         essay: Essay::RocketMq,
-        rows: &[R::Slider(C::OnDisk), R::Log, R::Queue, R::Consumer, R::Slider(C::Committed)],
-        controls: &[C::OnDisk, C::Committed, C::Version],
+        rows: &[R::Slider(C::OnDisk), R::Log, R::Slider(C::Committed), R::Queue],
+        controls: &[C::OnDisk, C::Committed, C::Unplugged, C::Version],
         preset: &[(C::OnDisk, 6), (C::Committed, 4)],
         topics: &[T::Queue, T::Consumer],
-        lessons: &["16-cleaned", "17-broadcast"],
+        lessons: &[],
+    },
+    Section {
+        id: "retention",
+        essay: Essay::RocketMq,
+        rows: &[R::DiskUsage, R::Files, R::Log, R::Queue],
+        controls: &[C::Days, C::Returned],
+        preset: &[(C::Crash, 0), (C::Unplugged, 0), (C::Committed, 2)],
+        topics: &[T::Retention, T::Consumer],
+        lessons: &["16-cleaned"],
+    },
+    Section {
+        id: "broadcast",
+        essay: Essay::RocketMq,
+        rows: &[R::Log, R::Queue, R::Container],
+        controls: &[C::Replaced, C::FromFirst],
+        preset: &[(C::Crash, 0), (C::Unplugged, 0), (C::Committed, 4)],
+        topics: &[T::Broadcast, T::Consumer],
+        lessons: &["17-broadcast"],
     },
     Section {
         id: "rocketmq-all",
         essay: Essay::RocketMq,
         rows: &[
-            R::Marker, R::Slider(C::LogTime), R::Slider(C::QueueTime), R::Files, R::Search,
-            R::Slider(C::OnDisk), R::Slider(C::Queued), R::End, R::Log, R::Queue, R::Consumer,
-            R::Slider(C::Committed), R::Slider(C::IndexTime), R::Index, R::Bytes,
+            R::Bytes, R::Slider(C::LogTime), R::Slider(C::QueueTime), R::Files,
+            R::Slider(C::OnDisk), R::Slider(C::Queued), R::End, R::Log, R::Slider(C::Committed),
+            R::Queue,
         ],
         controls: &[
-            C::Crash, C::Version, C::LogTime, C::QueueTime, C::IndexTime, C::OnDisk, C::Queued,
-            C::Committed, C::Message, C::Letter,
+            C::Crash, C::Version, C::LogTime, C::QueueTime, C::OnDisk, C::Queued, C::Committed,
+            C::Message, C::Letter,
         ],
         preset: &[
             (C::LogTime, 32), (C::QueueTime, 24), (C::Queued, 4), (C::Committed, 3),
             (C::Message, 6), (C::Letter, 2),
         ],
-        topics: &[T::Shutdown, T::Search, T::Scan, T::Loss, T::Queue, T::Index, T::Consumer],
+        topics: &[T::Shutdown, T::Search, T::Scan, T::Loss, T::Queue, T::Consumer],
         lessons: &[],
     },
 ];
 
 #[rustfmt::skip]
-static KAFKA: [Section; 7] = [
+static KAFKA: [Section; 8] = [
     Section {
         id: "segments",
         essay: Essay::Kafka,
-        rows: &[R::Partition, R::Files, R::Batches, R::Log],
+        rows: &[R::Files, R::Batches, R::Log, R::Consumer, R::Partition],
         controls: &[C::Sent, C::Message],
-        preset: &[(C::Crash, 0), (C::Sent, 3), (C::Message, 2)],
+        preset: &[(C::Crash, 0), (C::Unplugged, 0), (C::Sent, 3), (C::Message, 2)],
         topics: &[T::Address],
         lessons: &[],
     },
     Section {
         id: "marker",
         essay: Essay::Kafka,
-        rows: &[R::Marker, R::Files, R::Batches, R::Log],
+        rows: &[R::Marker, R::Files, R::Log, R::Consumer],
         controls: &[C::Crash],
         preset: &[],
         topics: &[T::Shutdown, T::Start, T::Scan],
@@ -297,10 +363,10 @@ static KAFKA: [Section; 7] = [
         id: "recovery-point",
         essay: Essay::Kafka,
         rows: &[
-            R::Slider(C::RecoveryPoint), R::Slider(C::Watermark), R::Files, R::Search, R::Batches,
-            R::Log,
+            R::Slider(C::RecoveryPoint), R::Slider(C::Watermark), R::Files, R::Search, R::Log,
+            R::Consumer,
         ],
-        controls: &[C::RecoveryPoint, C::Watermark],
+        controls: &[C::RecoveryPoint, C::Watermark, C::Unplugged],
         preset: &[(C::RecoveryPoint, 4), (C::Watermark, 7)],
         topics: &[T::Search, T::Scan, T::Watermark],
         lessons: &["20-kafka-high-watermark"],
@@ -308,8 +374,11 @@ static KAFKA: [Section; 7] = [
     Section {
         id: "checksum",
         essay: Essay::Kafka,
-        rows: &[R::Files, R::Batches, R::End, R::Log, R::Slider(C::OnDisk), R::Bytes],
-        controls: &[C::Message, C::Letter, C::OnDisk],
+        rows: &[
+            R::Bytes, R::Slider(C::OnDisk), R::Files, R::Batches, R::End, R::Log, R::Consumer,
+            R::Partition,
+        ],
+        controls: &[C::Message, C::Letter, C::OnDisk, C::Unplugged],
         preset: &[(C::Message, 5), (C::Letter, 3)],
         topics: &[T::Scan, T::Loss],
         lessons: &["19-kafka-torn-batch", "13-kafka-later-segments"],
@@ -318,7 +387,8 @@ static KAFKA: [Section; 7] = [
         id: "hidden",
         essay: Essay::Kafka,
         rows: &[
-            R::Marker, R::Slider(C::RecoveryPoint), R::Files, R::Batches, R::End, R::Log, R::Bytes,
+            R::Bytes, R::Slider(C::RecoveryPoint), R::Files, R::Batches, R::Log, R::Consumer,
+            R::Partition,
         ],
         controls: &[C::Crash, C::RecoveryPoint, C::Message, C::Letter],
         preset: &[(C::Crash, 0), (C::RecoveryPoint, 3), (C::Message, 3), (C::Letter, 3)],
@@ -329,20 +399,28 @@ static KAFKA: [Section; 7] = [
         id: "kafka-resume",
         essay: Essay::Kafka,
         rows: &[
-            R::Slider(C::OnDisk), R::Batches, R::End, R::Log, R::Consumer, R::Slider(C::Committed),
+            R::Slider(C::OnDisk), R::Batches, R::End, R::Log, R::Slider(C::Committed), R::Consumer,
         ],
-        controls: &[C::OnDisk, C::Committed],
+        controls: &[C::OnDisk, C::Committed, C::Unplugged],
         preset: &[(C::OnDisk, 6), (C::Committed, 4)],
         topics: &[T::Loss, T::Consumer],
+        lessons: &[],
+    },
+    Section {
+        id: "replicas",
+        essay: Essay::Kafka,
+        rows: &[R::Producer, R::Replicas, R::Consumer],
+        controls: &[C::Unplugged, C::Leader, C::Equalized],
+        preset: &[],
+        topics: &[T::Replicas],
         lessons: &[],
     },
     Section {
         id: "kafka-all",
         essay: Essay::Kafka,
         rows: &[
-            R::Marker, R::Slider(C::RecoveryPoint), R::Slider(C::Watermark), R::Files, R::Search,
-            R::Slider(C::OnDisk), R::Batches, R::End, R::Log, R::Consumer, R::Slider(C::Committed),
-            R::Bytes,
+            R::Bytes, R::Slider(C::RecoveryPoint), R::Slider(C::Watermark), R::Slider(C::OnDisk),
+            R::Files, R::Batches, R::End, R::Log, R::Slider(C::Committed), R::Consumer,
         ],
         controls: &[
             C::Crash, C::RecoveryPoint, C::Watermark, C::OnDisk, C::Committed, C::Message,
@@ -359,6 +437,7 @@ static KAFKA: [Section; 7] = [
 
 const GUESSES: &[Control] = &[
     C::Seed,
+    C::Level,
     C::GuessStart,
     C::GuessEnd,
     C::GuessLost,
@@ -385,7 +464,7 @@ static KAFKA_EXERCISE: Section = Section {
     essay: Essay::Kafka,
     rows: &[
         R::Marker, R::Slider(C::RecoveryPoint), R::Slider(C::Watermark), R::Files, R::Search,
-        R::Batches, R::End, R::Log,
+        R::Batches, R::End, R::Log, R::Consumer,
     ],
     controls: GUESSES,
     preset: &[(C::Seed, 3)],

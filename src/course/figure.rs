@@ -15,10 +15,67 @@ pub struct Figure {
     pub files: Vec<LogFile>,
     /// The selected message, if it is on the disk.
     pub bytes: Option<MessageBytes>,
-    /// The first frame shows the files that the broker finds, and the last shows the result.
+    /// The steps from the failure to its result. A healthy broker has only one.
     pub frames: Vec<Frame>,
     pub answers: Answers,
+    /// The bodies in Kafka's second partition.
+    pub other_partition: Vec<String>,
 }
+
+impl Figure {
+    /// Counts the messages that the consumer of a stream receives in the end.
+    pub fn received(&self, stream: Stream) -> usize {
+        let delivery = self.frames.last().and_then(|last| last.delivery(stream));
+        delivery.map_or(0, |delivery| delivery.bodies.len())
+    }
+}
+
+/// One of the two topics, with the group that consumes it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum Stream {
+    Pay,
+    Ship,
+}
+
+impl Stream {
+    pub const ALL: [Self; 2] = [Self::Pay, Self::Ship];
+
+    pub fn topic(self) -> &'static str {
+        match self {
+            Self::Pay => "pay",
+            Self::Ship => "ship",
+        }
+    }
+
+    pub(crate) fn group(self) -> &'static str {
+        match self {
+            Self::Pay => "billing",
+            Self::Ship => "warehouse",
+        }
+    }
+}
+
+/// What a consumer receives.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Delivery {
+    pub stream: Stream,
+    pub bodies: Vec<String>,
+    pub end: DeliveryEnd,
+}
+
+/// Why a consumer receives no more.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum DeliveryEnd {
+    Waits,
+    /// It fails at this offset.
+    Stuck(i64),
+    Down,
+}
+
+/// The usage in percent above which RocketMQ deletes files that have not expired.
+pub const DISK_LIMIT: u8 = 85;
 
 /// A RocketMQ message or a Kafka record.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -29,6 +86,18 @@ pub struct Message {
     pub offset: i64,
     /// The indexes of the messages that share one checksum with it.
     pub batch: Range<usize>,
+    pub stream: Stream,
+    /// The offset in its queue or partition.
+    pub entry: i64,
+    /// The body as it was sent, and as the disk has it if that differs.
+    pub body: String,
+    pub altered: Option<String>,
+}
+
+impl Message {
+    pub(crate) fn stored_body(&self) -> &str {
+        self.altered.as_ref().unwrap_or(&self.body)
+    }
 }
 
 /// A commit log file or a segment.
@@ -71,6 +140,21 @@ pub struct Frame {
     /// The index of the message that the consumer receives next.
     pub resumes: Option<usize>,
     pub caption: Vec<Phrase>,
+    /// It is empty while the broker serves nobody.
+    pub deliveries: Vec<Delivery>,
+    pub disk_percent: Option<u8>,
+    /// Each node's copy of the log.
+    pub replicas: Vec<Vec<Look>>,
+    /// The index of the node that leads.
+    pub leader: Option<usize>,
+}
+
+impl Frame {
+    pub fn delivery(&self, stream: Stream) -> Option<&Delivery> {
+        self.deliveries
+            .iter()
+            .find(|delivery| delivery.stream == stream)
+    }
 }
 
 /// The state of a file, a message or an entry.
@@ -89,6 +173,8 @@ pub enum Look {
     Rebuilt,
     /// It is intact and stays in the log, but no consumer receives it.
     Unreachable,
+    /// A running broker has it only in the page cache.
+    Cached,
 }
 
 impl Look {
@@ -104,6 +190,7 @@ impl Look {
             Self::Truncated => "truncated",
             Self::Rebuilt => "rebuilt",
             Self::Unreachable => "unreachable",
+            Self::Cached => "cached",
         }
     }
 }
@@ -122,7 +209,7 @@ impl Phrase {
     }
 }
 
-/// What an exercise asks the reader to predict.
+/// What an exercise asks the reader to predict. It is empty unless one broker has restarted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Answers {
     /// The index of the file at which the scan begins, if anything is scanned.

@@ -94,6 +94,16 @@ impl Lesson {
         (self.answer.split(" + ")).any(|part| part.starts_with(CONSUMER_OFFSETS_PREFIX))
     }
 
+    /// Returns the index of the row of the consumer offsets that the lesson asks about.
+    #[doc(hidden)]
+    pub fn group_in_question(&self) -> Option<usize> {
+        let below = self
+            .answer
+            .strip_prefix(CONSUMER_OFFSETS_PREFIX)?
+            .strip_prefix("/groups/")?;
+        below.split('/').next()?.parse().ok()
+    }
+
     /// Looks up an answer that is a single pointer, in the JSON of the outcome or of the consumer
     /// offsets.
     pub fn answer<'v>(&self, outcome: &'v Value, positions: &'v Value) -> Option<&'v Value> {

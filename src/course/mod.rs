@@ -5,13 +5,19 @@
 //! | [`lesson`] | Parses `lesson.toml`: a story and a question about a store. |
 //! | [`essay`] | Outlines the essays and their sections. |
 //! | [`control`] | The controls with which a reader changes a figure. |
+//! | `traps` | Draws the store of an exercise from its seed. |
 //! | [`scene`] | The state of a figure's controls. |
 //! | [`figure`] | What a figure shows. |
+//! | [`question`] | The questions of the sections and the exercises, and the score. |
+//! | `sources` | The broker code that each section describes. |
 //! | [`simulation`] | Builds a scene's store and recovers it. It alone runs the analysis. |
 
 pub mod control;
 pub mod essay;
 pub mod figure;
 pub mod lesson;
+pub mod question;
 pub mod scene;
 pub mod simulation;
+pub(crate) mod sources;
+mod traps;

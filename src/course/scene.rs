@@ -1,8 +1,8 @@
 //! The state of one figure, and its form in a link: `message:5,letter:4`.
 
-use super::control::{Control, SECONDS_PER_MESSAGE, store_time};
+use super::control::{Control, store_time};
 use super::essay::{Essay, Section};
-use crate::model::lab_action::Xorshift;
+use super::traps;
 use std::collections::BTreeMap;
 
 /// A figure with the values of its controls.
@@ -20,16 +20,26 @@ impl Scene {
             section,
             changes: BTreeMap::new(),
         };
+        let implied: &[_] = if section.is_exercise() {
+            &[Control::Step]
+        } else {
+            &[Control::Step, Control::Guess, Control::Unplugged]
+        };
         for (id, value) in state.split(',').filter_map(|part| part.split_once(':')) {
-            let mut controls = section.controls.iter().chain([&Control::Step]);
+            let mut controls = section.controls.iter().chain(implied);
             if let (Some(control), Ok(value)) = (controls.find(|it| it.id() == id), value.parse()) {
                 scene.set(*control, value);
             }
         }
-        scene.with_synchronous_flush()
+        scene.with_background_work()
     }
 
-    /// Returns the state for a link. It is empty until the reader changes something.
+    /// Returns the figure as the reader first sees it: a healthy broker, or an easy exercise.
+    pub fn opening(section: &'static Section) -> Self {
+        Self::parse(section, "unplugged:0,letter:0,level:1")
+    }
+
+    /// Returns the state for a link, which is its difference from the section's preset.
     pub fn state(&self) -> String {
         self.format(|_| true)
     }
@@ -47,8 +57,52 @@ impl Scene {
 
     /// Returns the value of any control, also of one that the figure does not show.
     pub fn value(&self, control: Control) -> u32 {
-        let changed = self.changes.get(&control).copied();
-        changed.unwrap_or_else(|| self.initial_value(control))
+        let all = self.section.essay.messages();
+        match control {
+            Control::Letter | Control::WithoutQueues | Control::Leader | Control::Equalized
+                if self.is_running() =>
+            {
+                0
+            }
+            // Each day fills one file.
+            Control::Sent if self.section.has(Control::Days) => self
+                .value(Control::Days)
+                .saturating_add(1)
+                .saturating_mul(2),
+            Control::LogTime | Control::QueueTime if self.is_set_by_shutdown(control) => {
+                store_time(all.saturating_sub(1))
+            }
+            _ if self.is_set_by_shutdown(control) => all,
+            _ => {
+                let changed = self.changes.get(&control).copied();
+                changed.unwrap_or_else(|| self.initial_value(control))
+            }
+        }
+    }
+
+    /// Returns true until the reader has stopped the broker.
+    pub fn is_running(&self) -> bool {
+        !self.is_on(Control::Unplugged)
+    }
+
+    /// Returns true if the control has no effect, because a clean shutdown flushes everything.
+    pub(crate) fn is_set_by_shutdown(&self, control: Control) -> bool {
+        use Control::{LogTime, OnDisk, QueueTime, Queued, RecoveryPoint};
+        matches!(
+            control,
+            LogTime | QueueTime | OnDisk | Queued | RecoveryPoint
+        ) && !self.is_running()
+            && !self.is_on(Control::Crash)
+    }
+
+    /// Returns the committed offset of `billing`. In RocketMQ's log, every other message is its
+    /// own.
+    pub fn committed_offset(&self) -> i64 {
+        let messages = self.value(Control::Committed);
+        i64::from(match self.section.essay {
+            Essay::RocketMq => messages.div_ceil(2),
+            Essay::Kafka => messages,
+        })
     }
 
     /// Returns true if a switch is on.
@@ -67,7 +121,7 @@ impl Scene {
         let essay = self.section.essay;
         let is_drawn = self.section.is_exercise() && !self.section.controls.contains(&control);
         let preset = match is_drawn {
-            true => random_crash(essay, self.value(Control::Seed)),
+            true => traps::draw(essay, self.value(Control::Level), self.value(Control::Seed)),
             false => self.section.preset.to_vec(),
         };
         let found = preset.into_iter().find(|(it, _)| *it == control);
@@ -87,75 +141,33 @@ impl Scene {
     pub fn with(&self, control: Control, value: u32) -> Self {
         let mut next = self.clone();
         match control {
-            Control::Seed => next.changes.clear(),
-            _ => next.set(Control::Step, 0),
+            Control::Seed => next.changes.retain(|kept, _| *kept == Control::Level),
+            Control::Step => {}
+            _ => next
+                .changes
+                .retain(|kept, _| !matches!(kept, Control::Step | Control::Guess)),
+        }
+        // These faults take effect at a startup.
+        if matches!(
+            control,
+            Control::Crash | Control::Letter | Control::WithoutQueues
+        ) {
+            next.set(Control::Unplugged, 1);
         }
         next.set(control, value);
-        next.with_synchronous_flush()
+        next.with_background_work()
     }
 
-    /// A synchronous flush comes before each acknowledgement.
-    fn with_synchronous_flush(mut self) -> Self {
+    /// A synchronous flush comes before each acknowledgement, and a running dispatcher keeps up.
+    fn with_background_work(mut self) -> Self {
         if self.is_on(Control::Synchronous) {
             self.set(Control::Flushed, self.value(Control::Sent));
         }
+        if self.section.has(Control::Stalled) && !self.is_on(Control::Stalled) {
+            self.set(Control::Queued, self.value(Control::Sent));
+        }
         self
     }
-}
-
-/// Draws a store that a real failure could leave: a checkpoint never claims more than is on the
-/// disk. Links contain only the seed, so the draws and their order must not change.
-fn random_crash(essay: Essay, seed: u32) -> Vec<(Control, u32)> {
-    let mut random = Xorshift::of(seed);
-    let mut between = |low: u32, high: u32| {
-        let count = high.saturating_sub(low).saturating_add(1);
-        low.saturating_add(u32::from(random.draw()).checked_rem(count).unwrap_or(0))
-    };
-    let all = essay.messages();
-    let is_crash = between(0, 3) > 0;
-    let on_disk = match is_crash && between(0, 1) == 1 {
-        true => between(all.saturating_sub(3), all.saturating_sub(1)),
-        false => all,
-    };
-    let is_damaged = !is_crash || between(0, 3) > 0;
-    let mut values = vec![
-        (Control::Crash, is_crash.into()),
-        (Control::OnDisk, on_disk),
-        (Control::Message, between(0, on_disk.saturating_sub(1))),
-        (Control::Letter, is_damaged.into()),
-    ];
-    let mut time_before = |index| between(store_time(0), store_time(index).saturating_sub(1));
-    match (essay, is_crash) {
-        (Essay::RocketMq, true) => {
-            let (log_time, queue_time) = (time_before(on_disk), time_before(all));
-            values.extend([
-                (Control::LogTime, log_time),
-                (Control::QueueTime, queue_time),
-                (
-                    Control::Queued,
-                    between(queue_time / SECONDS_PER_MESSAGE, all),
-                ),
-                (Control::Version, between(0, 1)),
-            ]);
-        }
-        (Essay::RocketMq, false) => {
-            let last = store_time(all.saturating_sub(1));
-            values.extend([
-                (Control::LogTime, last),
-                (Control::QueueTime, last),
-                (Control::Version, between(0, 1)),
-            ]);
-        }
-        (Essay::Kafka, true) => values.extend([
-            (
-                Control::RecoveryPoint,
-                between(0, on_disk.saturating_sub(1)),
-            ),
-            (Control::Watermark, between(1, all)),
-        ]),
-        (Essay::Kafka, false) => values.push((Control::RecoveryPoint, all)),
-    }
-    values
 }
 
 #[cfg(test)]

@@ -4,6 +4,7 @@
 //! it is applied, so one action can be removed from a list and the others stay valid.
 //! [`crate::lab::faults`] translates each action into byte-level [`super::edit::Edit`]s.
 
+use crate::decode::num::usize_of;
 use crate::store::StorePath;
 use serde::{Deserialize, Serialize};
 
@@ -100,10 +101,14 @@ fn is_zero(delay: &u8) -> bool {
 
 impl SimulatedMessageSpec {
     /// Returns the body of the message with this zero-based number. If there are several, each body
-    /// ends with its own number.
+    /// ends with its own number, unless `body` has one line for each message.
     pub fn body_of(&self, number: u32) -> String {
+        let mut lines = self.body.lines();
         match self.count {
             0 | 1 => self.body.clone(),
+            count if lines.clone().count() == usize_of(count.into()) => {
+                lines.nth(usize_of(number.into())).unwrap_or("").to_owned()
+            }
             _ => format!("{} {}", self.body, number.saturating_add(1)),
         }
     }

@@ -17,6 +17,7 @@
 //! | [`compare`] | Comparisons of recoveries, releases, replicas and designs. |
 //! | [`diagram`] | The diagrams as SVG element trees. |
 //! | [`navigation`] | Routes, sections, the command palette and the crash lab. |
+//! | [`essay`] | The pages of the course as HTML element trees. |
 //! | [`summary`] | The summary of a result: action, cause, fix and numbers. |
 //! | [`cluster`] | The same for several nodes. |
 //! | [`costs`] | The last chapters of the Timeline's story: the cause and the losses. |
@@ -34,6 +35,7 @@ pub mod common;
 pub mod compare;
 pub mod costs;
 pub mod diagram;
+pub mod essay;
 pub mod explained_log;
 #[cfg(test)]
 pub(crate) mod fixture;

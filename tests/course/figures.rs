@@ -1,14 +1,15 @@
 //! Runs each figure of the essays over the range of its controls, and compares every number in its
 //! captions with the outcome of the store that its link opens.
 
-use super::scenes::{contents, open_link, scenes};
+use super::scenes::{contents, open_link, scene, scenes, values_of};
 use crate::support::{parallel_map, root};
 use fixtures::sampling::sample;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use storescope::course::control::{Control, clock};
 use storescope::course::essay::{Essay, Section, Topic, lesson_order};
-use storescope::course::figure::{Figure, Look, Phrase};
+use storescope::course::figure::{Figure, Look, Phrase, Stream};
+use storescope::course::question::Question;
 use storescope::course::scene::Scene;
 use storescope::course::simulation::simulate_figure;
 use storescope::language::{Language, sentence};
@@ -63,12 +64,13 @@ impl<'t> Truth<'t> {
 
     fn partition(&self) -> &Value {
         let all = self.outcome["partitions"].as_array().unwrap();
-        all.iter().find(|it| it["name"] == "orders-0").unwrap()
+        all.iter().find(|it| it["name"] == "pay-0").unwrap()
     }
 
     fn steps(&self, rule: &'static str) -> impl Iterator<Item = &Value> {
         let steps = self.outcome["trace"].as_array().unwrap().iter();
-        let is_own = |step: &&Value| !step["place"].to_string().contains("__consumer_offsets");
+        let is_own =
+            |step: &&Value| !self.is_kafka() || step["place"].to_string().contains("pay-0");
         steps
             .filter(move |step| step["rule"] == rule)
             .filter(is_own)
@@ -93,13 +95,39 @@ impl<'t> Truth<'t> {
             .as_array()
             .unwrap()
             .iter();
-        all.find(|it| it["dir"] == "orders-0").unwrap()["recoveredSegments"][0].as_i64()
+        all.find(|it| it["dir"] == "pay-0").unwrap()["recoveredSegments"][0].as_i64()
     }
 
     fn log_end(&self) -> Value {
         match self.is_kafka() {
             true => self.partition()["logEnd"]["after"].clone(),
             false => self.outcome["marks"]["processOffset"]["after"].clone(),
+        }
+    }
+
+    /// Returns the place of a lost message in the figure's log.
+    fn index(&self, loss: &Loss) -> i64 {
+        if self.is_kafka() {
+            loss.slot.offset()
+        } else {
+            2 * loss.slot.offset() + i64::from(loss.topic == "ship")
+        }
+    }
+
+    fn body(&self, index: i64) -> String {
+        match index % 2 {
+            _ if self.is_kafka() => format!("pay 1{index}0"),
+            0 => format!("pay 1{}0", index / 2),
+            _ => format!("ship #{}", index / 2 + 1),
+        }
+    }
+
+    fn sent(&self) -> i64 {
+        let sent = self.value(Control::Sent);
+        if self.is_kafka() {
+            BATCHES[sent as usize - 1].1 + 1
+        } else {
+            sent
         }
     }
 
@@ -110,15 +138,15 @@ impl<'t> Truth<'t> {
             .find(|(_, last)| index <= *last)
             .unwrap()
         {
-            _ if !self.is_kafka() => json!({ "first": index + 1 }),
-            (first, last) if first == last => json!({ "first": first }),
-            (first, last) => json!({ "first": first, "last": last }),
+            _ if !self.is_kafka() => json!({ "first": index + 1, "body": self.body(index) }),
+            (first, last) if first == last => json!({ "first": first, "body": self.body(first) }),
+            (first, last) => json!({ "first": first, "last": last, "body": self.body(first) }),
         }
     }
 
     /// Counts the lost messages that are on the disk, and match.
     fn lost(&self, matches: impl Fn(&Loss) -> bool) -> usize {
-        let on_disk = |loss: &&Loss| loss.slot.offset() < self.value(Control::OnDisk);
+        let on_disk = |loss: &&Loss| self.index(loss) < self.value(Control::OnDisk);
         self.losses
             .iter()
             .filter(on_disk)
@@ -139,14 +167,14 @@ impl<'t> Truth<'t> {
         let position = told["position"].as_u64().unwrap() as usize;
         let name = told["name"].as_str().unwrap();
         if self.is_kafka() {
-            let segment = contents(&self.store, &StorePath::new("orders-0").join(name));
+            let segment = contents(&self.store, &StorePath::new("pay-0").join(name));
             let base = i64::from_be_bytes(segment[position..][..8].try_into().unwrap());
             assert_eq!(values["first"], base);
             values["position"] = position.into();
-            values["entry"] = base.into();
+            values["entry"] = index.into();
         } else {
             values["position"] = (index * MESSAGE_BYTES).into();
-            values["entry"] = index.into();
+            values["entry"] = (index / 2).into();
         }
         values["number"] = (index + i64::from(!self.is_kafka())).into();
         values["name"] = name.into();
@@ -162,7 +190,7 @@ impl<'t> Truth<'t> {
             0 => self.batch(self.value(Control::Message)),
             _ => self.batch(self.value(Control::OnDisk)),
         };
-        let is_rejected = |loss: &Loss| self.batch(loss.slot.offset()) == rejected;
+        let is_rejected = |loss: &Loss| self.batch(self.index(loss)) == rejected;
         let stays = |loss: &Loss| loss.fate != LossFate::Cut;
         let is_damaged = |loss: &Loss| {
             let flipped = self
@@ -171,7 +199,7 @@ impl<'t> Truth<'t> {
                 .then(|| self.value(Control::Message));
             let torn = Some(self.value(Control::OnDisk)).filter(|it| *it < self.messages());
             let mut damaged = flipped.into_iter().chain(torn);
-            damaged.any(|index| self.batch(index) == self.batch(loss.slot.offset()))
+            damaged.any(|index| self.batch(index) == self.batch(self.index(loss)))
         };
         let is_crash = self.scene.is_on(Control::Crash);
         match key.strip_prefix("essay.").unwrap_or(key) {
@@ -182,7 +210,40 @@ impl<'t> Truth<'t> {
             "start.none" if self.start_file().is_none() || self.log_end() == 0 => json!({}),
             "loss.none" if self.losses.is_empty() => json!({}),
             "address" => self.address(told),
-            "flush.safe" | "flush.unsafe" | "flush.kept" | "flush.lost" => {
+            "running" => {
+                let on_disk = self
+                    .value(Control::OnDisk)
+                    .min(self.value(Control::Flushed));
+                with_count(json!({ "sent": self.sent() }), self.sent() - on_disk)
+            }
+            "lag" => with_count(json!({}), counts["queueEntriesRebuilt"].as_i64().unwrap()),
+            "altered" => {
+                let body = self.body(
+                    self.index(
+                        self.losses
+                            .iter()
+                            .find(|loss| loss.fate == LossFate::Damaged)
+                            .unwrap(),
+                    ),
+                );
+                let mut altered = body.clone().into_bytes();
+                altered[self.value(Control::Letter) as usize - 1] ^= 8;
+                json!({ "body": body, "altered": String::from_utf8(altered).unwrap() })
+            }
+            "stuck" => {
+                let batch = self.batch(self.value(Control::Message));
+                let [first, last] = [
+                    &batch["first"],
+                    batch.get("last").unwrap_or(&batch["first"]),
+                ]
+                .map(|offset| offset.as_i64().unwrap());
+                let offset = first.max(self.scene.committed_offset());
+                with_count(
+                    json!({ "offset": offset }),
+                    self.log_end().as_i64().unwrap() - last - 1,
+                )
+            }
+            "flush.kept" | "flush.lost" => {
                 json!({ "sent": self.value(Control::Sent), "n": self.losses.len() })
             }
             "limit" => {
@@ -236,8 +297,8 @@ impl<'t> Truth<'t> {
             "watermark.below" | "watermark.lowered" => self.partition()["highWatermark"].clone(),
             consumer if consumer.starts_with("consumer.") => json!({
                 "offset": self.group["next"]["offset"],
-                "committed": self.value(Control::Committed),
-                "n": self.group["next"]["again"]["messages"].as_i64().unwrap_or(0),
+                "committed": self.group["consumerOffset"],
+                "n": self.group["next"]["again"]["messages"].as_i64().or(self.group["next"]["skipped"]["messages"].as_i64()).unwrap_or(0),
             }),
             next if next.starts_with("next.") => self.group["next"]["why"]["facts"].clone(),
             other => json!({ "unexpected": other }),
@@ -256,6 +317,14 @@ impl<'t> Truth<'t> {
     }
 }
 
+/// Adds the count of an optional part of a sentence.
+fn with_count(mut values: Value, n: i64) -> Value {
+    if n > 0 {
+        values["n"] = n.into();
+    }
+    values
+}
+
 /// Returns what is wrong with a figure.
 fn faults(scene: &Scene) -> Vec<String> {
     let figure = simulate_figure(scene).unwrap();
@@ -270,8 +339,8 @@ fn faults(scene: &Scene) -> Vec<String> {
             ));
         }
     };
-    for Phrase { key, facts } in figure.frames.iter().flat_map(|frame| &frame.caption) {
-        let told = Value::from_iter(facts.iter().map(|(name, it)| (name.to_string(), json!(it))));
+    for phrase @ Phrase { key, facts } in figure.frames.iter().flat_map(|frame| &frame.caption) {
+        let told = values_of(phrase);
         compare(key, told.clone(), truth.values(key, &told));
         for language in Language::ALL {
             let text = scene
@@ -281,12 +350,33 @@ fn faults(scene: &Scene) -> Vec<String> {
                 .to_string();
             compare(
                 &text,
-                json!(text == *key || text.contains('{')),
+                json!(text == *key || text.contains('}')),
                 json!(false),
             );
         }
     }
+    if scene.is_running() {
+        return faults;
+    }
     let last = figure.frames.last().unwrap();
+    // A RocketMQ consumer without an offset receives all but the lost messages, and altered ones.
+    for stream in Stream::ALL {
+        if !truth.is_kafka() && (stream == Stream::Ship || truth.group.is_null()) {
+            let missed = |index| {
+                truth.losses.iter().any(|loss| {
+                    truth.index(loss) == index
+                        && (loss.fate != LossFate::Damaged || index >= truth.value(Control::OnDisk))
+                })
+            };
+            let own =
+                (0..truth.sent()).filter(|index| truth.body(*index).starts_with(stream.topic()));
+            compare(
+                stream.topic(),
+                json!(figure.received(stream)),
+                json!(own.filter(|index| !missed(*index)).count()),
+            );
+        }
+    }
     let count = |looks: &[Look], look| looks.iter().filter(|it| **it == look).count();
     let scanned = figure
         .frames
@@ -322,44 +412,61 @@ fn faults(scene: &Scene) -> Vec<String> {
 
 #[test]
 fn every_number_of_every_figure_is_that_of_the_outcome() {
-    let all = Vec::from_iter(Section::all().flat_map(|it| sample(scenes(it), 3)));
+    // `incidents.rs` checks the figures that are not about one startup.
+    let sections =
+        Section::all().filter(|it| !["retention", "broadcast", "replicas"].contains(&it.id));
+    let all = Vec::from_iter(sections.flat_map(|it| sample(scenes(it), 3)));
     let faults = parallel_map(&all, faults).concat();
     let first = &faults[..faults.len().min(40)];
     assert!(faults.is_empty(), "{} faults: {first:#?}", faults.len());
 }
 
-fn caption(section: &str, state: &str) -> String {
-    let scene = Scene::parse(Section::find(section).unwrap(), state);
-    let frames = simulate_figure(&scene).unwrap().frames;
-    let phrases = frames.last().unwrap().caption.iter();
-    let essay = scene.section.essay;
-    let sentences = phrases.map(|it| essay.sentence(&it.key, &it.facts, Language::English));
-    Vec::from_iter(sentences.map(|it| it.to_string().replace('\u{a0}', " "))).join(" ")
+/// Returns the last caption of a figure, and what its consumers receive.
+fn ending(scene: &Scene) -> String {
+    let last = simulate_figure(scene).unwrap().frames.pop().unwrap();
+    let mut text = format!("{} {}:", scene.section.id, scene.state());
+    for Phrase { key, facts } in &last.caption {
+        text += &format!(
+            " {}",
+            scene.section.essay.sentence(key, facts, Language::English)
+        );
+    }
+    for delivery in last.deliveries {
+        text += &format!(" [{}; {:?}]", delivery.bodies.join(", "), delivery.end);
+    }
+    text.replace('\u{a0}', " ") + "\n"
 }
 
 /// These are the experiments that the texts propose, and the results that they promise.
 #[test]
 fn the_figures_show_what_the_essays_say() {
     let mut shown = String::new();
-    for section in Section::all() {
-        shown += &format!("{}: {}\n", section.id, caption(section.id, ""));
+    for question in Section::all().filter_map(Question::of) {
+        let answer = question
+            .answer(&simulate_figure(&question.scene).unwrap())
+            .unwrap();
+        assert!(
+            question.choices.contains(&answer),
+            "{}",
+            ending(&question.scene)
+        );
+        shown += &format!("Answer {answer}. {}", ending(&question.scene));
     }
     for (section, state) in [
-        ("flush", "unplugged:1"),
         ("flush", "flushed:4,synchronous:1,unplugged:1"),
-        ("queues", "without-queues:1"),
-        ("abort", "crash:0"),
         ("abort", "crash:0,version:1"),
         ("checkpoint", "log-time:18"),
         ("checkpoint", "log-time:7"),
-        ("checkpoint", "index-time:20"),
+        ("checkpoint", "index-time:45"),
+        ("dispatch", "sent:7,stalled:1,unplugged:0"),
+        ("unscanned", ""),
+        ("unscanned", "log-time:10"),
+        ("broadcast", "replaced:1,from-first:1"),
+        ("replicas", "leader:3,equalized:1"),
         ("replay", "on-disk:3,queued:6"),
-        ("resume", "committed:8"),
         ("resume", "committed:8,version:1"),
         ("rocketmq-all", "message:2,queued:8"),
         ("rocketmq-all", "message:2,queued:8,queue-time:32"),
-        ("rocketmq-all", "letter:0,queued:2,queue-time:32"),
-        ("marker", "crash:0"),
         ("recovery-point", "recovery-point:9,watermark:2"),
         ("checksum", "letter:0,on-disk:7"),
         ("hidden", "crash:1"),
@@ -368,59 +475,61 @@ fn the_figures_show_what_the_essays_say() {
         ("kafka-all", "message:0"),
         ("kafka-all", "message:0,recovery-point:0"),
     ] {
-        shown += &format!("{section} {state}: {}\n", caption(section, state));
+        shown += &ending(&scene(section, state));
     }
     insta::assert_snapshot!(shown);
 }
 
-/// The rules are those that the essays state, so a reader can answer every exercise from them.
 #[test]
-fn the_essays_suffice_for_the_random_exercises() {
-    let all = Vec::from_iter(
-        Essay::ALL
-            .into_iter()
-            .flat_map(|it| scenes(it.random_exercise())),
-    );
-    parallel_map(&all, |scene| {
-        let (figure, value) = (simulate_figure(scene).unwrap(), |it| {
-            scene.value(it) as usize
-        });
-        let on_disk = value(Control::OnDisk);
-        let files = figure
-            .files
-            .iter()
-            .filter(|file| file.messages.start < on_disk);
-        let last_file = |is_early: &dyn Fn(i64, i64) -> bool| {
-            let early = files
-                .clone()
-                .filter(|file| is_early(file.number, file.first_time));
-            Some(early.count().saturating_sub(1))
+fn every_figure_begins_healthy_and_serves_its_consumer() {
+    for section in Essay::ALL.into_iter().flat_map(Essay::sections) {
+        let figure = simulate_figure(&CourseRoute::default().scene(section)).unwrap();
+        let [frame] = figure.frames.as_slice() else {
+            panic!("{} has steps", section.id);
         };
-        let limit = value(Control::LogTime).min(value(Control::QueueTime)) as i64 - 3;
-        let start = match (scene.section.essay, scene.is_on(Control::Crash)) {
-            (Essay::RocketMq, true) => last_file(&|_, time| time <= limit),
-            (Essay::RocketMq, false) => Some(if scene.is_on(Control::Version) { 3 } else { 1 }),
-            (Essay::Kafka, true) => {
-                last_file(&|base, _| base <= value(Control::RecoveryPoint) as i64)
-            }
-            (Essay::Kafka, false) => None,
-        };
-        let batch = |index: usize| figure.messages.get(index).map(|it| it.batch.clone());
-        let complete = batch(on_disk).map_or(on_disk, |torn| torn.start);
-        let damaged = batch(value(Control::Message)).filter(|_| scene.is_on(Control::Letter));
-        let first_scanned = start.map_or(usize::MAX, |file| figure.files[file].messages.start);
-        let (kept, hidden) = match damaged {
-            Some(batch) if batch.start >= first_scanned => (batch.start.min(complete), 0),
-            damaged => (complete, damaged.map_or(0, |batch| batch.len())),
-        };
-        let answers = (start, kept, figure.messages.len() - kept + hidden);
-        let simulated = (
-            figure.answers.start,
-            figure.answers.kept,
-            figure.answers.lost,
+        let mut looks = frame.log.iter().chain(frame.replicas.iter().flatten());
+        assert!(
+            looks.all(|look| matches!(look, Look::Stored | Look::Cached)),
+            "{}",
+            section.id
         );
-        assert_eq!(simulated, answers, "{} {}", scene.section.id, scene.state());
-    });
+        assert!(figure.received(Stream::Pay) > 0, "{}", section.id);
+    }
+}
+
+#[test]
+fn an_emptied_file_is_not_drawn_as_verified() {
+    let figure = simulate_figure(&scene("rocketmq-all", "message:6")).unwrap();
+    assert_eq!(
+        figure.frames.last().unwrap().files[2..],
+        [Look::Verified, Look::Truncated]
+    );
+}
+
+#[test]
+fn a_clean_shutdown_moves_the_recovery_point_to_the_end() {
+    let scene = scene("hidden", "recovery-point:1");
+    let truth = Truth::new(&scene, &simulate_figure(&scene).unwrap());
+    assert_eq!(truth.partition()["recoveryPoint"]["before"], 9);
+}
+
+/// The ends are those that release 1200638b showed for these links.
+#[test]
+fn a_released_link_shows_the_same_failure() {
+    for (id, state, end) in [
+        ("scan", "message:2", 300),
+        ("replay", "on-disk:3,queued:6", 450),
+        ("checksum", "letter:0,on-disk:7", 6),
+        ("hidden", "crash:1", 3),
+        ("rocketmq-exercise", "checked:1", 950),
+        ("kafka-exercise", "checked:1", 6),
+    ] {
+        let route = Route::parse(&format!("course&figure.{id}={state}"))
+            .course
+            .unwrap();
+        let figure = simulate_figure(&route.scene(Section::find(id).unwrap())).unwrap();
+        assert_eq!(figure.frames.last().unwrap().end.unwrap().1, end, "{id}");
+    }
 }
 
 #[test]
@@ -435,7 +544,7 @@ fn every_lesson_belongs_to_one_section() {
 #[test]
 fn every_section_has_its_texts() {
     for section in Essay::ALL.into_iter().flat_map(Essay::sections) {
-        for part in ["title", "text", "try"] {
+        for part in ["title", "text", "try", "ask"] {
             let text = Language::English.find(&format!("essay.{}.{part}", section.id));
             assert!(
                 text.is_some_and(|it| sentence::slots(it).is_empty()),
@@ -454,6 +563,15 @@ fn a_link_holds_the_state_of_every_figure() {
     let link = "course=rocketmq&figure=abort&figure.abort=crash:0&figure.scan=message:2,step:4";
     assert_eq!(route.fragment(), link);
     assert_eq!(Route::parse(link), route);
+
+    let preset = Route::parse(&route.navigate(scene("scan", "")).fragment());
+    assert!(
+        !preset
+            .course
+            .unwrap()
+            .scene(Section::find("scan").unwrap())
+            .is_running()
+    );
 
     let exercise = Scene::parse(Essay::Kafka.random_exercise(), "seed:7");
     let link = "course=exercises&figure=kafka-exercise&figure.kafka-exercise=seed:7";

@@ -1,6 +1,8 @@
 //! The essays, the built-in lessons and the samples.
 
+mod exercises;
 mod figures;
+mod incidents;
 mod lessons;
 mod real_brokers;
 mod samples;

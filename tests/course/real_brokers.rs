@@ -11,6 +11,7 @@ use std::fs::{self, File};
 use std::process::Command;
 use storescope::broker::RecoveryOptions;
 use storescope::course::essay::Essay;
+use storescope::course::question::Question;
 use storescope::course::scene::Scene;
 use storescope::course::simulation::simulate_figure;
 use storescope::operations;
@@ -18,9 +19,12 @@ use storescope::store::Store;
 
 const STORES: usize = 20;
 
-/// Returns each figure as it first appears, and then random states and exercises in turn.
+/// Returns each figure after its question, and then random states and exercises in turn.
 fn scenes(essay: Essay) -> Vec<Scene> {
-    let first = essay.sections().iter().map(|it| Scene::parse(it, ""));
+    let first = essay
+        .sections()
+        .iter()
+        .map(|it| Question::of(it).unwrap().scene);
     let varied = [essay.sections().last().unwrap(), essay.random_exercise()];
     let random = (1..).flat_map(|seed| varied.map(|section| random_scene(section, seed)));
     first.chain(random).take(STORES).collect()

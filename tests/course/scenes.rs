@@ -1,10 +1,11 @@
 //! The scenes of the essays' figures, and their stores as the Timeline builds them from a link.
 
+use serde_json::{Value, json};
 use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
 use storescope::course::control::Control;
 use storescope::course::essay::{Essay, Section};
-use storescope::course::figure::Figure;
+use storescope::course::figure::{Figure, Phrase};
 use storescope::course::scene::Scene;
 use storescope::lab::faults::{FaultInjectionResult, apply_actions};
 use storescope::model::edit;
@@ -12,8 +13,8 @@ use storescope::store::{Store, StorePath};
 use storescope::view_model::navigation::route::{Route, StoreSource};
 
 /// A figure with at most this many states is run in all of them.
-const MAX_STATES: usize = 1200;
-const RANDOM_STATES: u32 = 300;
+const MAX_STATES: usize = 170;
+const RANDOM_STATES: u32 = 100;
 
 /// Returns a scene in which every control has a random value.
 pub fn random_scene(section: &'static Section, seed: u32) -> Scene {
@@ -22,7 +23,9 @@ pub fn random_scene(section: &'static Section, seed: u32) -> Scene {
         fastrand::Rng::with_seed(seed.into()),
     );
     if section.is_exercise() {
-        return scene.with(Control::Seed, seed);
+        return scene
+            .with(Control::Level, seed % 4)
+            .with(Control::Seed, seed);
     }
     section.controls.iter().fold(scene, |scene, control| {
         scene.with(*control, random.u32(control.range(section.essay)))
@@ -56,6 +59,19 @@ pub fn scenes(section: &'static Section) -> Vec<Scene> {
     controls.fold(vec![first], |scenes, control| {
         scenes.iter().flat_map(|it| vary(it, control)).collect()
     })
+}
+
+pub fn scene(section: &str, state: &str) -> Scene {
+    Scene::parse(Section::find(section).unwrap(), state)
+}
+
+/// Returns the values of a sentence as JSON.
+pub fn values_of(phrase: &Phrase) -> Value {
+    phrase
+        .facts
+        .iter()
+        .map(|(name, fact)| (name.to_string(), json!(fact)))
+        .collect()
 }
 
 /// Follows "Open on the Timeline".

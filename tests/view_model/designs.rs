@@ -107,3 +107,10 @@ fn as_many_orders_are_left_as_after_the_real_startup() {
     }
     assert_eq!(left, [119, 114, 50, 114]);
 }
+
+#[test]
+fn kafkas_consumers_stop_at_a_damaged_batch() {
+    let delivered = each()
+        .map(|(scene, release)| side(scene, release).delivered_order_count(DesignQuestion::After));
+    assert_eq!(delivered.collect::<Vec<_>>(), [119, 114, 50, 48]);
+}

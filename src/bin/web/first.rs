@@ -50,8 +50,8 @@ struct LandingPage {
     theme: Theme,
     samples: Vec<Sample>,
     is_dragging: bool,
-    /// True if the user has chosen a store or sample, and the full application that will open it is
-    /// still loading.
+    /// True if the user has chosen a store, a sample or the course, and the full application that
+    /// will open it is still loading.
     is_opening_store: bool,
     _listeners: Vec<EventListener>,
 }
@@ -82,8 +82,13 @@ impl Component for LandingPage {
             theme: Theme::current(),
             samples: Vec::new(),
             is_dragging: false,
-            is_opening_store: web_sys::window()
-                .is_some_and(|window| handoff::queued_files_for_main_app(&window).length() > 0),
+            is_opening_store: web_sys::window().is_some_and(|window| {
+                let opens_course = window
+                    .location()
+                    .hash()
+                    .is_ok_and(|hash| hash.starts_with("#course"));
+                opens_course || handoff::queued_files_for_main_app(&window).length() > 0
+            }),
             _listeners: drag_drop::listen_for_drops(
                 &ctx.props().root,
                 &link.callback(Msg::Dragged),

@@ -4,13 +4,13 @@ use super::staging::{Stage, second_of};
 use crate::contents::consumer_offsets::GroupProgress;
 use crate::course::control::{Control, clock};
 use crate::course::essay::Topic;
-use crate::course::figure::{Frame, Look, Phrase};
+use crate::course::figure::{DeliveryEnd, Frame, Look, Phrase, Stream};
 use crate::course::scene::Scene;
 use crate::facts;
 use crate::language::keys;
-use crate::model::Outcome;
 use crate::model::ids::RuleRole;
 use crate::model::result::partition::PartitionFate;
+use crate::model::{Facts, Outcome};
 use crate::view_model::layout::story::ScanLimit;
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -35,6 +35,12 @@ fn counted(key: &str, n: usize) -> Option<Phrase> {
     (n > 0).then(|| Phrase::new(key, facts! { n = n }))
 }
 
+/// Leaves out the numbers that are zero, and with them the optional parts of a text.
+pub(super) fn unless_zero(mut facts: Facts) -> Facts {
+    facts.retain(|_, fact| fact.as_number() != Some(0));
+    facts
+}
+
 pub(super) fn count(looks: &[Look], wanted: Look) -> usize {
     looks.iter().filter(|look| **look == wanted).count()
 }
@@ -45,7 +51,10 @@ impl Ending<'_> {
             return vec![plain(keys::ESSAY_FAILS)];
         }
         let topics = self.scene.section.topics.iter();
-        topics.flat_map(|it| self.tell(*it)).flatten().collect()
+        let told = topics.flat_map(|topic| self.tell(*topic));
+        told.chain([self.altered(), self.stuck()])
+            .flatten()
+            .collect()
     }
 
     fn tell(&self, topic: Topic) -> Vec<Option<Phrase>> {
@@ -57,7 +66,8 @@ impl Ending<'_> {
         } = *self;
         match topic {
             Topic::Flush => vec![Some(self.flush())],
-            Topic::Address => vec![self.address()],
+            Topic::Address => vec![address(self.scene, stage)],
+            Topic::Dispatch | Topic::Retention | Topic::Broadcast | Topic::Replicas => Vec::new(),
             Topic::Shutdown => vec![roles(outcome).find_map(shutdown)],
             Topic::Start => vec![Some(start(topic, stage, outcome, last))],
             Topic::Search => vec![limit(outcome), Some(start(topic, stage, outcome, last))],
@@ -72,6 +82,7 @@ impl Ending<'_> {
             ],
             Topic::Index => vec![self.index()],
             Topic::Watermark => vec![self.watermark()],
+            Topic::Consumer if self.stuck().is_some() => Vec::new(),
             Topic::Consumer => self
                 .group
                 .into_iter()
@@ -83,25 +94,32 @@ impl Ending<'_> {
 
     fn flush(&self) -> Phrase {
         let (sent, n) = (self.stage.records.len(), self.lost.len());
-        let key = match (self.scene.is_on(Control::Unplugged), n) {
-            (false, 0) => keys::ESSAY_FLUSH_SAFE,
-            (false, _) => keys::ESSAY_FLUSH_UNSAFE,
-            (true, 0) => keys::ESSAY_FLUSH_KEPT,
-            (true, _) => keys::ESSAY_FLUSH_LOST,
+        let key = match n {
+            0 => keys::ESSAY_FLUSH_KEPT,
+            _ => keys::ESSAY_FLUSH_LOST,
         };
         Phrase::new(key, facts! { sent = sent, n = n })
     }
 
-    fn address(&self) -> Option<Phrase> {
-        let record = self.stage.record(self.scene, Control::Message)?;
-        let mut phrase = about_batch(keys::ESSAY_ADDRESS, self.stage, &record.message.batch);
-        phrase.facts.extend(facts! {
-            number = record.message.number,
-            entry = record.message.batch.start,
-            position = record.batch_bytes.start,
-            name = record.place.file.name().to_owned(),
-        });
-        Some(phrase)
+    fn altered(&self) -> Option<Phrase> {
+        self.stage.messages().find_map(|message| {
+            let altered = message.altered.as_ref()?;
+            let is_received = self.last.delivery(message.stream)?.bodies.contains(altered);
+            let facts = facts! { altered = altered, body = &message.body };
+            is_received.then(|| Phrase::new(keys::ESSAY_ALTERED, facts))
+        })
+    }
+
+    fn stuck(&self) -> Option<Phrase> {
+        let DeliveryEnd::Stuck(offset) = self.last.delivery(Stream::Pay)?.end else {
+            return None;
+        };
+        let messages = self.stage.messages().enumerate();
+        let blocked = messages
+            .filter(|(index, message)| message.offset > offset && !self.lost.contains(index));
+        let mut facts = facts! { offset = offset };
+        facts.extend(unless_zero(facts! { n = blocked.count() }));
+        Some(Phrase::new(keys::ESSAY_STUCK, facts))
     }
 
     fn end(&self) -> Option<Phrase> {
@@ -154,13 +172,26 @@ impl Ending<'_> {
     }
 }
 
+/// Says where the selected message is stored.
+pub(super) fn address(scene: &Scene, stage: &Stage) -> Option<Phrase> {
+    let record = stage.record(scene, Control::Message)?;
+    let mut phrase = about_batch(keys::ESSAY_ADDRESS, stage, &record.message.batch);
+    phrase.facts.extend(facts! {
+        number = record.message.number,
+        entry = record.message.entry,
+        position = record.batch_bytes.start,
+        name = record.place.file.name().to_owned(),
+    });
+    Some(phrase)
+}
+
 fn roles(outcome: &Outcome) -> impl Iterator<Item = RuleRole> {
     (outcome.trace.steps.iter()).map(|step| RuleRole::of(&step.rule))
 }
 
-/// Returns the figure's partition. The only other one has the committed offset.
+/// Returns the partition that the reader can damage.
 pub(super) fn partition(outcome: &Outcome) -> Option<&PartitionFate> {
-    outcome.partitions.iter().find(|it| it.name == "orders-0")
+    outcome.partitions.iter().find(|it| it.name == "pay-0")
 }
 
 /// Describes a step that finds out how the broker stopped.
@@ -203,12 +234,13 @@ pub(super) fn start(topic: Topic, stage: &Stage, outcome: &Outcome, frame: &Fram
     Phrase::new(key, facts)
 }
 
-/// Returns the text `key` with the number of a batch's first message, and of its last if it has
-/// several.
+/// Returns the text `key` with the number and the body of a batch's first message, and the number
+/// of its last if it has several.
 pub(super) fn about_batch(key: &str, stage: &Stage, batch: &Range<usize>) -> Phrase {
     let records = stage.records.get(batch.clone()).unwrap_or_default();
     let mut numbers = records.iter().map(|record| record.message.number);
-    let mut facts = facts! { first = numbers.next().unwrap_or(0) };
+    let body = records.first().map(|record| record.message.body.clone());
+    let mut facts = facts! { first = numbers.next().unwrap_or(0), body = body.unwrap_or_default() };
     if let Some(last) = numbers.next_back() {
         facts.extend(facts! { last = last });
     }
@@ -226,19 +258,22 @@ pub(super) fn rejection(stage: &Stage, frame: &Frame) -> Option<Phrase> {
     Some(about_batch(key, stage, batch))
 }
 
-fn consumer(group: &GroupProgress) -> Vec<Phrase> {
+/// Says where a group resumes.
+pub(super) fn consumer(group: &GroupProgress) -> Vec<Phrase> {
     let (next, committed) = (&group.next, group.consumer_offset.unwrap_or(0));
     let Some(offset) = next.offset else {
         let why = Phrase::new(&format!("next.{}", next.why.id), next.why.facts.clone());
         return vec![plain(keys::ESSAY_CONSUMER), why];
     };
     let again = next.again.map_or(0, |span| span.messages);
+    let skipped = next.skipped.map_or(0, |span| span.messages);
     let key = match group.broker_offset {
+        _ if skipped > 0 => keys::ESSAY_CONSUMER_MOVED,
         _ if again > 0 => keys::ESSAY_CONSUMER_AGAIN,
         _ if offset < committed => keys::ESSAY_CONSUMER_LOWERED,
         Some(end) if offset >= end => keys::ESSAY_CONSUMER_WAITS,
         _ => keys::ESSAY_CONSUMER_RESUMES,
     };
-    let facts = facts! { offset = offset, committed = committed, n = again };
+    let facts = facts! { offset = offset, committed = committed, n = again.max(skipped) };
     vec![Phrase::new(key, facts)]
 }

@@ -5,15 +5,15 @@ use super::staging::{Record, Stage, second_of};
 use crate::contents::consumer_offsets::GroupProgress;
 use crate::course::control::clock;
 use crate::course::essay::{Row, Topic};
-use crate::course::figure::{Frame, Look, Phrase};
+use crate::course::figure::{Frame, Look, Message, Phrase, Stream};
 use crate::course::scene::Scene;
-use crate::decode::num::{long_of, pos_of, usize_of};
+use crate::decode::num::{long_len, long_of};
 use crate::facts;
 use crate::language::keys;
 use crate::model::ids::RuleRole;
-use crate::model::replay::map::{LaneKind, StoreStateAtStep};
+use crate::model::replay::map::{Lane, LaneKind, StoreStateAtStep};
 use crate::model::replay::rule::{Phase, StepKind};
-use crate::model::replay::trace::{LaneEnd, LaneMove};
+use crate::model::replay::trace::LaneMove;
 use crate::model::{Change, Fact, Outcome, Step};
 use crate::store::StorePath;
 use crate::view_model::layout::log_bars::process_offset;
@@ -39,15 +39,30 @@ pub(super) fn replay(scene: &Scene, stage: &Stage, outcome: &Outcome) -> (Vec<Fr
     (player.frames, player.now)
 }
 
-fn as_found(stage: &Stage, outcome: &Outcome) -> Frame {
+/// Returns the number of the entry that a queue or the index has for the message at `index`.
+fn entry_in(lane: &Lane, index: usize, message: &Message) -> Option<i64> {
+    match lane.kind {
+        LaneKind::Index => Some(long_len(index)),
+        _ => lane
+            .name
+            .starts_with(message.stream.topic())
+            .then_some(message.entry),
+    }
+}
+
+/// Shows what the disk holds before the startup.
+pub(super) fn as_found(stage: &Stage, outcome: &Outcome) -> Frame {
     let state = outcome.map.as_found(&outcome.trace);
     let entries = |kind| {
-        let lanes = state.lanes.iter().filter(|lane| lane.lane.kind == kind);
-        let count = lanes.map(|lane| lane.end.entries).max().unwrap_or(0);
-        let indexes = (0..).take(stage.records.len());
-        Vec::from_iter(indexes.map(|index| stored_if(index < count)))
+        let look = |(index, message)| {
+            let mut lanes = state.lanes.iter().filter(|lane| lane.lane.kind == kind);
+            stored_if(lanes.any(|lane| {
+                entry_in(&lane.lane, index, message).is_some_and(|entry| entry < lane.end.entries)
+            }))
+        };
+        stage.messages().enumerate().map(look).collect()
     };
-    let look = |record: &Record| match record.is_damaged {
+    let look = |record: &Record| match record.message.altered.is_some() {
         true => Look::Damaged,
         false => stored_if(record.is_on_disk),
     };
@@ -275,6 +290,18 @@ impl Player<'_> {
         let end = own.map_or_else(|| process_offset(&self.last), |it| it.log_end.after);
         let records = self.stage.records.iter();
         self.now.end = end.map(|end| (records.filter(|it| it.message.offset < end).count(), end));
+        if let Some((kept, _)) = self.now.end {
+            let emptied = self
+                .stage
+                .files
+                .partition_point(|file| file.messages.start < kept);
+            change(
+                &mut self.now.files,
+                emptied..usize::MAX,
+                &[Look::Verified],
+                Look::Truncated,
+            );
+        }
     }
 
     /// Shows the change of a queue or the index. Changes of one kind share the frame of the last.
@@ -309,30 +336,30 @@ impl Player<'_> {
         else {
             return None;
         };
-        let (looks, topic) = match self.last.lanes.get(lane)?.lane.kind {
+        let lane = &self.last.lanes.get(lane)?.lane;
+        let (looks, topic) = match lane.kind {
             LaneKind::Queue if !self.outcome.broker.has_partitions() => {
                 (&mut self.now.queue, Topic::Queue)
             }
             LaneKind::Index => (&mut self.now.index, Topic::Index),
             _ => return None,
         };
-        let count_of = |end: LaneEnd| usize_of(pos_of(end.entries));
-        let before = |offset| (self.stage.records).partition_point(|it| it.message.offset < offset);
-        let (range, old, look): (_, &[_], _) = match how {
+        let (old, look): (&[_], _) = match how {
             LaneMove::Read => return None,
-            LaneMove::Cut | LaneMove::Destroyed => (
-                count_of(to)..count_of(from),
-                &[Look::Stored],
-                Look::Truncated,
-            ),
-            LaneMove::Rebuilt => {
-                // A queue ends at the end of its last message, and the index at its beginning.
-                let end = to.log_offset.saturating_add((topic == Topic::Index).into());
-                let range = before(from.log_offset).max(within.start)..before(end).min(within.end);
-                (range, &[Look::Absent, Look::Truncated], Look::Rebuilt)
-            }
+            LaneMove::Cut | LaneMove::Destroyed => (&[Look::Stored], Look::Truncated),
+            LaneMove::Rebuilt => (&[Look::Absent, Look::Truncated], Look::Rebuilt),
         };
-        (change(looks, range, old, look) > 0).then(|| (topic, look, caption::count(looks, look)))
+        // A queue ends at the end of its last message, and the index at its beginning.
+        let rebuilt = from.log_offset..to.log_offset.saturating_add((topic == Topic::Index).into());
+        let mut has_changed = false;
+        for (index, message) in self.stage.messages().enumerate() {
+            let is_moved = entry_in(lane, index, message).is_some_and(|entry| match how {
+                LaneMove::Rebuilt => within.contains(&index) && rebuilt.contains(&message.offset),
+                _ => (to.entries..from.entries).contains(&entry),
+            });
+            has_changed |= is_moved && change(looks, only(index), old, look) > 0;
+        }
+        has_changed.then(|| (topic, look, caption::count(looks, look)))
     }
 
     fn finish(&mut self) {
@@ -358,22 +385,20 @@ pub(super) fn mark_result(
             .get(index)
             .map_or(0..0, |it| it.message.batch.clone());
         let mut batch = batch.filter_map(|index| stage.records.get(index));
-        let look = match batch.any(|record| record.is_damaged || !record.is_on_disk) {
+        let look = match batch.any(|record| record.message.altered.is_some() || !record.is_on_disk)
+        {
             true => Look::Damaged,
             false => Look::Unreachable,
         };
         change(&mut last.log, only(index), PRESENT, look);
     }
-    last.resumes = group.and_then(|group| {
-        let offset = group.next.offset?;
-        let mut records = stage.records.iter();
-        // Entries can be shifted against their messages, so the log offset is the better witness.
-        let by_log = records.position(|it| Some(it.message.offset) == group.log_offset);
-        match (by_log, last.end) {
-            (_, Some((kept, _))) if Some(offset) >= group.broker_offset => Some(kept),
-            (Some(index), _) if last.queue.iter().any(|it| *it != Look::Absent) => Some(index),
-            _ => Some(usize_of(pos_of(offset))),
-        }
+    last.resumes = group.and_then(|group| group.next.offset).and_then(|_| {
+        let Some(first) = last.delivery(Stream::Pay)?.bodies.first() else {
+            return last.end.map(|(kept, _)| kept);
+        };
+        stage
+            .messages()
+            .position(|message| message.stored_body() == first)
     });
 }
 

@@ -1,26 +1,27 @@
 //! Turns the controls of a figure into lab actions, and applies them to the essay's empty store.
 
+use super::workload;
+use crate::analysis::Analysis;
 use crate::broker::{BrokerModel, BrowseContext, RecoveryOptions};
 use crate::contents::filter::Filter;
 use crate::contents::rows::{MessageRow, RecoveredLogState, RowContent, ScanPosition};
-use crate::course::control::{BATCHES, Control, LETTERS, SECONDS_PER_MESSAGE};
-use crate::course::essay::{Essay, Row};
-use crate::course::figure::{LogFile, Message, MessageBytes};
+use crate::course::control::{Control, LETTERS, NEVER_INDEXED, SECONDS_PER_MESSAGE};
+use crate::course::essay::Essay;
+use crate::course::figure::{LogFile, Message, MessageBytes, Stream};
 use crate::course::scene::Scene;
 use crate::decode::Value;
-use crate::decode::num::{long_len, u64_of, usize_of};
+use crate::decode::num::{long_len, pos_of, u64_of, usize_of};
 use crate::input;
 use crate::lab::{SimulationError, faults};
 use crate::model::Location;
-use crate::model::edit::{self, Edit};
-use crate::model::lab_action::{
-    SimulatedMessageSpec, SimulatedWriteOrFault as Action, SurvivingPages, WriteStage,
-};
+use crate::model::edit;
+use crate::model::lab_action::{SimulatedWriteOrFault as Action, SurvivingPages};
 use crate::store::{ReadError, Store, StorePath};
 use std::ops::Range;
 use std::rc::Rc;
 
-const GROUP: &str = "billing";
+/// This bit turns the digit 1 into a 9.
+const FLIPPED_BIT: u8 = 3;
 const MINUTE_MS: i64 = 60_000;
 
 /// The store of a figure.
@@ -32,6 +33,8 @@ pub(super) struct Stage {
     pub options: RecoveryOptions,
     pub records: Vec<Record>,
     pub files: Vec<LogFile>,
+    /// The messages of Kafka's second partition, which no fault touches.
+    pub other_partition: Vec<Message>,
 }
 
 /// A message with its place in the files.
@@ -42,9 +45,8 @@ pub(super) struct Record {
     pub batch_bytes: Range<u64>,
     /// The file position of its body.
     body: u64,
-    time_ms: i64,
+    pub time_ms: i64,
     pub is_on_disk: bool,
-    pub is_damaged: bool,
 }
 
 impl Stage {
@@ -54,30 +56,44 @@ impl Stage {
         for (path, bytes) in essay.empty_store() {
             empty.insert(StorePath::new(path), Rc::new(bytes));
         }
-        let mut options = setup(scene, &empty);
+        let options = workload::options(scene, &empty);
         let empty = edit::apply(&empty, &options.edits)?;
-        options.actions = match essay {
-            Essay::RocketMq => send_messages(scene),
-            Essay::Kafka => send_batches(scene),
-        };
         let written = faults::apply_actions(&empty, &options, &options.actions)?.store;
-        let records = list_records(essay, &written, &options)?;
+        let (records, other): (Vec<_>, Vec<_>) = list_records(&written, &options)?
+            .into_iter()
+            .partition(|record| essay == Essay::RocketMq || record.message.stream == Stream::Pay);
         let mut stage = Self {
             store: written.clone(),
             files: list_files(essay, &records),
             written,
             options,
             records,
+            other_partition: other.into_iter().map(|record| record.message).collect(),
         };
-        let faults = stage.faults(scene)?;
-        stage.store = faults::apply_actions(&stage.written, &stage.options, &faults)?.store;
-        stage.options.actions.extend(faults);
-        for record in &mut stage.records {
-            let now = body_in(&stage.store, record)?;
-            record.is_on_disk = now.is_some();
-            record.is_damaged = now.is_some() && now != body_in(&stage.written, record)?;
-        }
+        stage.apply(stage.faults(scene)?)?;
         Ok(stage)
+    }
+
+    /// Damages the store, and notes what has become of each message.
+    pub fn apply(&mut self, faults: Vec<Action>) -> Result<(), SimulationError> {
+        self.store = faults::apply_actions(&self.store, &self.options, &faults)?.store;
+        self.options.actions.extend(faults);
+        for record in &mut self.records {
+            let body = body_in(&self.store, record)?;
+            record.is_on_disk = body.is_some();
+            record.message.altered = body.filter(|body| *body != record.message.body);
+        }
+        Ok(())
+    }
+
+    pub fn analysis(&self) -> Result<Analysis, SimulationError> {
+        let analysis = Analysis::from_files(self.store.clone(), &self.options, &mut drop)?;
+        Ok(analysis.with_unedited_store(self.written.clone()))
+    }
+
+    /// Yields the messages of the figure's log.
+    pub fn messages(&self) -> impl Iterator<Item = &Message> {
+        self.records.iter().map(|record| &record.message)
     }
 
     /// Returns the message whose index a control has.
@@ -85,7 +101,7 @@ impl Stage {
         self.records.get(usize_of(scene.value(control).into()))
     }
 
-    fn model(&self) -> &'static dyn BrokerModel {
+    pub fn model(&self) -> &'static dyn BrokerModel {
         input::model_for(&self.written, &self.options)
     }
 
@@ -99,7 +115,7 @@ impl Stage {
             faults.push(Action::Flip {
                 file: record.place.file.clone(),
                 at: record.body.saturating_add(letter.into()),
-                bit: 0,
+                bit: FLIPPED_BIT,
             });
         }
         faults.extend(self.discard_end_of_log(scene));
@@ -122,11 +138,15 @@ impl Stage {
                 true => (scene.value(Control::Flushed)).saturating_mul(SECONDS_PER_MESSAGE),
                 false => scene.value(control),
             };
+            let time = match control {
+                Control::IndexTime if second == NEVER_INDEXED => 0,
+                _ => minute.saturating_add(i64::from(second).saturating_mul(1000)),
+            };
             Action::Set {
                 file: StorePath::new("checkpoint"),
                 at: 0,
                 field: field.to_owned(),
-                value: (minute.saturating_add(i64::from(second).saturating_mul(1000))).to_string(),
+                value: time.to_string(),
             }
         }));
         faults.extend(
@@ -136,11 +156,17 @@ impl Stage {
                 kept: SurvivingPages::Nothing,
             }),
         );
-        faults.extend(self.record(scene, Control::Queued).map(|_| Action::Zero {
-            file: StorePath::new("consumequeue/shop/0/00000000000000000000"),
-            at: u64::from(scene.value(Control::Queued)).saturating_mul(ENTRY_BYTES),
-            length: None,
-        }));
+        for stream in Stream::ALL {
+            let mut unqueued = self
+                .messages()
+                .skip(usize_of(scene.value(Control::Queued).into()));
+            let first = unqueued.find(|message| message.stream == stream);
+            faults.extend(first.map(|message| Action::Zero {
+                file: StorePath::new(&format!("consumequeue/{}/0/{:020}", stream.topic(), 0)),
+                at: pos_of(message.entry).saturating_mul(ENTRY_BYTES),
+                length: None,
+            }));
+        }
         if scene.is_on(Control::WithoutQueues) {
             let folders = ["consumequeue", "index"].map(StorePath::new);
             faults.extend(folders.map(|file| Action::Delete { file }));
@@ -159,14 +185,13 @@ impl Stage {
             let place = Location::before(&file, 0, 0);
             let lines = (self.model()).decode_fields_at(&self.written, &self.options, &place)?;
             let mut lines = lines.rows.into_iter();
-            let is_own =
-                |value: &Value| matches!(value, Value::Text(it) if it.starts_with("orders"));
+            let is_own = |value: &Value| matches!(value, Value::Text(it) if it.starts_with("pay "));
             let offset = i64::from(scene.value(control)).min(long_len(self.records.len()));
             faults.extend(lines.find(|it| is_own(&it.value)).map(|line| Action::Set {
                 file,
                 at: 0,
                 field: line.name,
-                value: format!("orders 0 {offset}"),
+                value: format!("pay 0 {offset}"),
             }));
         }
         if scene.is_on(Control::Crash) {
@@ -224,7 +249,7 @@ impl Stage {
                 size: end.saturating_sub(start),
                 stored_checksum: stored,
                 computed_checksum: computed,
-                body: String::from_utf8_lossy(&body).into_owned(),
+                body,
             }))
     }
 }
@@ -234,100 +259,7 @@ pub(super) fn second_of(time_ms: i64) -> i64 {
     time_ms % MINUTE_MS / 1000
 }
 
-fn topic(essay: Essay) -> &'static str {
-    match essay {
-        Essay::RocketMq => "shop",
-        Essay::Kafka => "orders",
-    }
-}
-
-/// Returns the version, the settings, and the edits that precede the first message.
-fn setup(scene: &Scene, empty: &Store) -> RecoveryOptions {
-    let section = scene.section;
-    let mut options = RecoveryOptions {
-        release: Some(format!("{}-{}", section.essay.id(), scene.version())),
-        ..RecoveryOptions::default()
-    };
-    if section.essay == Essay::RocketMq {
-        // A message takes 150 bytes, so a file holds two of them, or else all.
-        let length = match section.rows.contains(&Row::Files) {
-            true => 400,
-            false => 1600,
-        };
-        let sizes = [
-            ("mappedFileSizeCommitLog", length),
-            ("mappedFileSizeConsumeQueue", 200),
-            ("maxHashSlotNum", 10),
-            ("maxIndexNum", 40),
-        ];
-        options.settings = sizes.map(|(key, n)| (key.to_owned(), n.to_string())).into();
-        let path = StorePath::new("commitlog/00000000000000000000");
-        options.edits.push(Edit::Truncate { path, length });
-    }
-    if section.controls.contains(&Control::Committed) {
-        let (model, offset) = (
-            input::model_for(empty, &options),
-            scene.value(Control::Committed),
-        );
-        let commit = model.edits_for_first_commit(GROUP, topic(section.essay), offset.into());
-        options.edits.extend(commit);
-    }
-    options
-}
-
-fn send_messages(scene: &Scene) -> Vec<Action> {
-    let count = scene.value(Control::Sent);
-    let message = SimulatedMessageSpec {
-        topic: topic(Essay::RocketMq).to_owned(),
-        // Several messages are numbered by the lab.
-        body: if count == 1 { "order 1" } else { "order" }.to_owned(),
-        tag: "A".to_owned(),
-        count,
-        interval_seconds: Some(SECONDS_PER_MESSAGE),
-        ..SimulatedMessageSpec::default()
-    };
-    let until = match scene.is_on(Control::Crash) {
-        true => WriteStage::Dispatched,
-        false => WriteStage::Stopped,
-    };
-    Vec::from_iter((count > 0).then_some(Action::Live { message, until }))
-}
-
-fn send_batches(scene: &Scene) -> Vec<Action> {
-    const GOODS: [&str; 6] = ["pears", "plums", "dates", "limes", "kiwis", "beans"];
-    let sizes = BATCHES.iter().flat_map(|segment| (0..).zip(segment));
-    let mut actions = Vec::new();
-    let mut offset = 0u32;
-    for ((position, &count), goods) in sizes
-        .zip(GOODS)
-        .take(usize_of(scene.value(Control::Sent).into()))
-    {
-        if position == 0 && offset > 0 {
-            let file = StorePath::new(&format!("orders-0/{offset:020}.log"));
-            actions.push(Action::Create { file });
-        }
-        let message = SimulatedMessageSpec {
-            topic: topic(Essay::Kafka).to_owned(),
-            body: if count == 1 {
-                format!("{goods} 1")
-            } else {
-                goods.to_owned()
-            },
-            count,
-            ..SimulatedMessageSpec::default()
-        };
-        let until = WriteStage::Stopped;
-        actions.push(Action::Live { message, until });
-        offset = offset.saturating_add(count);
-    }
-    actions
-}
-
-fn list_records(
-    essay: Essay,
-    store: &Store,
-    options: &RecoveryOptions,
-) -> Result<Vec<Record>, ReadError> {
+fn list_records(store: &Store, options: &RecoveryOptions) -> Result<Vec<Record>, ReadError> {
     let model = input::model_for(store, options);
     let known = RecoveredLogState::default();
     let mut rows: Vec<MessageRow> = Vec::new();
@@ -341,19 +273,18 @@ fn list_records(
             true
         },
     )?;
-    rows.retain(|row| match &row.what {
-        RowContent::Message(_) => true,
-        RowContent::Record(record) => record.topic == topic(essay),
-        RowContent::End(_) => false,
-    });
+    rows.retain(|row| stream_of(row).is_some());
     let mut records = Vec::new();
-    for row in &rows {
-        let (number, offset, time_ms, size) = match &row.what {
-            RowContent::Message(it) => {
-                let number = it.queue_offset.saturating_add(1);
-                (number, it.log_offset, it.store_ms, row.place.length)
-            }
-            RowContent::Record(it) => (it.offset, it.offset, 0, it.batch.size),
+    for ((count, row), stream) in (1..).zip(&rows).zip(rows.iter().filter_map(stream_of)) {
+        let (number, offset, entry, time_ms, size) = match &row.what {
+            RowContent::Message(it) => (
+                count,
+                it.log_offset,
+                it.queue_offset,
+                it.store_ms,
+                row.place.length,
+            ),
+            RowContent::Record(it) => (it.offset, it.offset, it.offset, 0, it.batch.size),
             RowContent::End(_) => continue,
         };
         let mut parts = model.message_details(store, options, &row.place)?.parts;
@@ -366,16 +297,27 @@ fn list_records(
                 number,
                 offset,
                 batch,
+                stream,
+                entry,
+                body: String::from_utf8_lossy(body.as_deref().unwrap_or_default()).into_owned(),
+                altered: None,
             },
             place: row.place.clone(),
             batch_bytes: row.begins()..row.begins().saturating_add(size),
             body: position_of(body.as_deref(), store, &row.place)?,
             time_ms,
             is_on_disk: true,
-            is_damaged: false,
         });
     }
     Ok(records)
+}
+
+fn stream_of(row: &MessageRow) -> Option<Stream> {
+    Stream::ALL.into_iter().find(|stream| match &row.what {
+        RowContent::Message(message) => message.topic == stream.topic(),
+        RowContent::Record(record) => record.topic == stream.topic(),
+        RowContent::End(_) => false,
+    })
 }
 
 /// Returns the file position of a record's body.
@@ -414,12 +356,15 @@ fn indexes_of<T>(items: &[T], matches: impl Fn(&T) -> bool) -> Range<usize> {
 }
 
 /// Returns the body of a message, or `None` if the store does not have it.
-fn body_in(store: &Store, record: &Record) -> Result<Option<Vec<u8>>, ReadError> {
+fn body_in(store: &Store, record: &Record) -> Result<Option<String>, ReadError> {
     let end = record.body.saturating_add(LETTERS.into());
     let Some(file) = store.get(&record.place.file).filter(|it| it.size() >= end) else {
         return Ok(None);
     };
     let mut body = vec![0; usize_of(LETTERS.into())];
     file.read_exact_at(record.body, &mut body)?;
-    Ok(body.iter().any(|byte| *byte != 0).then_some(body))
+    Ok(body
+        .iter()
+        .any(|byte| *byte != 0)
+        .then(|| String::from_utf8_lossy(&body).into_owned()))
 }

@@ -168,6 +168,19 @@ impl DesignComparisonColumn {
         self.sent().saturating_sub(lost)
     }
 
+    /// Like [`Self::surviving_order_count`], without the orders that wait after a damaged batch.
+    pub fn delivered_order_count(&self, by: DesignQuestion) -> i64 {
+        self.stuck_at(by)
+            .unwrap_or_else(|| self.surviving_order_count(by))
+    }
+
+    /// Returns the order at which Kafka's consumers fail, once the page has revealed it.
+    fn stuck_at(&self, by: DesignQuestion) -> Option<i64> {
+        let (order, fate) = self.loss_by_offset.first_key_value()?;
+        let stops = *fate == LossFate::Damaged && self.outcome.broker.has_partitions();
+        (stops && question_that_reveals_loss(*fate) <= by).then_some(*order)
+    }
+
     /// Returns the colour of each message as (colour, count) pairs. The page explains recovery one
     /// question at a time, and `by` is the current one.
     pub fn row(&self, by: DesignQuestion) -> Vec<(Tone, u32)> {
@@ -186,6 +199,8 @@ impl DesignComparisonColumn {
         let is_lost = |fate: &LossFate| question_that_reveals_loss(*fate) <= by;
         if self.loss_by_offset.get(&order).is_some_and(is_lost) {
             Tone::Lost
+        } else if self.stuck_at(by).is_some_and(|stuck| order > stuck) {
+            Tone::Unread
         } else if order < self.first_scanned_offset && by >= DesignQuestion::Start {
             Tone::Trusted
         } else if order < self.next_offset && by >= DesignQuestion::Check {

@@ -11,6 +11,8 @@ const EXERCISES: &str = "exercises";
 const FIGURE: &str = "figure";
 const STATE: &str = "figure.";
 const PROJECTOR: &str = "projector";
+/// A state that changes nothing of the preset. A figure without any state is healthy instead.
+const PRESET: &str = "step:0";
 
 /// A page of the course.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -58,14 +60,21 @@ impl CourseRoute {
     /// Returns the state of a section's figure.
     pub fn scene(&self, section: &'static Section) -> Scene {
         let state = self.states.get(section.id);
-        Scene::parse(section, state.map_or("", String::as_str))
+        state.map_or_else(
+            || Scene::opening(section),
+            |state| Scene::parse(section, state),
+        )
     }
 
     /// Returns the route after the reader has operated a figure.
     pub fn with_scene(mut self, scene: &Scene) -> Self {
         self.section = Some(scene.section);
-        self.states.insert(scene.section.id, scene.state());
-        self.states.retain(|_, state| !state.is_empty());
+        let id = scene.section.id;
+        match scene.state() {
+            _ if *scene == Scene::opening(scene.section) => self.states.remove(id),
+            state if state.is_empty() => self.states.insert(id, PRESET.to_owned()),
+            state => self.states.insert(id, state),
+        };
         self
     }
 

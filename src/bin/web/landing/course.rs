@@ -24,20 +24,16 @@ pub fn pages(language: Language) -> [(&'static str, &'static str, &'static str);
     ]
 }
 
-/// Renders a card for each page of the course.
+/// Renders a link to each page of the course.
 pub(super) fn render_pages(language: Language) -> Html {
-    let cards = pages(language).map(|(id, name, what)| html! {
-        <li>
-            <a class="button course-page" id={format!("to-{id}")} href={format!("#course={id}")}>
-                <b>{ name }</b><span>{ what }</span>
-            </a>
-        </li>
+    let links = pages(language).map(|(id, name, title)| html! {
+        <a class="button" id={format!("to-{id}")} href={format!("#course={id}")} {title}>{ name }</a>
     });
     html! {
-        <>
+        <nav class="course-pages" aria-labelledby="course-head">
             <h2 id="course-head">{ language.text(keys::FIRST_COURSE) }</h2>
-            <ul class="course-pages" aria-labelledby="course-head">{ for cards }</ul>
-        </>
+            { for links }
+        </nav>
     }
 }
 

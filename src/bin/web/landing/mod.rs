@@ -89,12 +89,12 @@ impl LandingContent<'_> {
                         <div class="pitch">
                             <div><h1>{ text(keys::FIRST_HEAD) }</h1><p>{ text(keys::FIRST_LEAD) }</p></div>
                             { render_drop_zone(self.awaited_store, language, on_files) }
+                            { course::render_pages(language) }
                         </div>
                         { self.example.unwrap_or_else(|| render_outlook(language)) }
                     </div>
                     if !self.samples.is_empty() {
                         { render_sample_stores(self.samples, language, on_sample) }
-                        { course::render_pages(language) }
                         { course::render_lessons(self.samples, false, language, on_sample) }
                         <p><a id="to-designs" href="#designs">{ text(keys::FIRST_DESIGNS) }</a></p>
                     }

@@ -53,18 +53,25 @@ impl Theme {
     }
 }
 
+/// The id of an essay as the site was built, which is shown until the application has loaded.
+pub const PRERENDERED_ID: &str = "prerendered";
+
 const THEME_KEY: &str = "storescope.theme";
 const LANGUAGE_KEY: &str = "storescope.language";
 
-/// Applies the saved theme and language to the document, and returns the language.
+/// Applies the saved theme and language to the document, and returns the language. An essay that
+/// is already shown keeps its own.
 pub fn restore_preferences() -> Language {
     match read_setting(THEME_KEY).as_deref() {
         Some("dark") => Theme::Dark.apply(),
         Some("light") => Theme::Light.apply(),
         _ => {}
     }
-    let preferred =
-        read_setting(LANGUAGE_KEY).or_else(|| web_sys::window()?.navigator().language());
+    let essay = gloo::utils::document().get_element_by_id(PRERENDERED_ID);
+    let preferred = essay
+        .and_then(|essay| essay.get_attribute("lang"))
+        .or_else(|| read_setting(LANGUAGE_KEY))
+        .or_else(|| web_sys::window()?.navigator().language());
     let language = preferred.map_or(Language::English, |tag| Language::from_tag(&tag));
     set_document_language(language);
     language
@@ -113,7 +120,8 @@ fn browser_local_storage() -> Option<Storage> {
     web_sys::window()?.local_storage().ok().flatten()
 }
 
-fn read_setting(key: &str) -> Option<String> {
+/// Returns a saved setting.
+pub fn read_setting(key: &str) -> Option<String> {
     browser_local_storage()?.get_item(key).ok().flatten()
 }
 

@@ -1,30 +1,43 @@
 //! The course: two essays whose figures the reader operates, and the exercises.
 //!
-//! The route holds the state of every figure, and a worker simulates it. These views only draw the
-//! frames that the worker returns.
+//! The route holds the state of every figure, a worker simulates it, and `view_model::essay` draws
+//! the frames that the worker returns.
 
-mod controls;
-mod exercise;
-mod figure;
-mod rows;
+mod elements;
+mod own_page;
+mod score;
 mod simulations;
+mod two_topics;
 
+pub use elements::render_node;
+pub use two_topics::TwoTopics;
+
+use crate::app::pending::PendingWork;
 use crate::app::state::FailureCause;
-use crate::app::views::sentence::render_sentence;
 use crate::app::views::widgets::failure::failure_message;
 use crate::app::views::widgets::focus::element_by_id;
+use crate::app::views::widgets::keyboard::listen_to_keys;
+use crate::app::views::widgets::play_button::prefers_less_motion;
 use crate::app::worker_link::WorkerEvent;
 use crate::landing::samples::Sample;
 use crate::landing::{self, fetch};
-use figure::FigureView;
+use gloo::events::EventListener;
+use gloo::timers::callback::Timeout;
+use score::Scores;
 use simulations::Simulations;
-use storescope::course::essay::{Essay, Section};
+use storescope::course::control::Control;
+use storescope::course::essay::Essay;
 use storescope::course::scene::Scene;
 use storescope::language::{Language, fetched, keys};
-use storescope::model::Facts;
+use storescope::view_model::essay::{Action, CoursePage, LessonLink};
 use storescope::view_model::navigation::course::CourseRoute;
 use storescope::view_model::navigation::route::{Navigation, Route};
 use yew::prelude::*;
+
+/// How long playback shows a step, which is enough to read its sentence.
+const STEP_MS: u32 = 1300;
+/// The same for a step that only verifies one more message.
+const SHORT_STEP_MS: u32 = 500;
 
 #[derive(PartialEq, Properties)]
 pub struct CourseProps {
@@ -38,15 +51,21 @@ pub struct CourseProps {
 pub enum Msg {
     TextsLoaded(Result<(), String>),
     Worker(WorkerEvent),
+    Act(Action),
+    Tick,
+    Key(KeyboardEvent),
     Retry,
 }
 
 /// The page of an essay or of the exercises.
 pub struct CourseView {
     simulations: Simulations,
-    fetch_error: Option<FailureCause>,
+    scores: Scores,
+    /// The scene that is playing, and the timer for its next step.
+    playback: Option<(Scene, Timeout)>,
     /// True until the page has its final height, and has scrolled to the route's section.
     must_scroll: bool,
+    _keys: Option<EventListener>,
 }
 
 impl Component for CourseView {
@@ -56,11 +75,14 @@ impl Component for CourseView {
     fn create(ctx: &Context<Self>) -> Self {
         fetch_texts(ctx);
         let mut simulations = Simulations::start(ctx.link().callback(Msg::Worker));
-        simulations.request(&ctx.props().route);
+        simulations.request(scenes(&ctx.props().route));
         Self {
             simulations,
-            fetch_error: None,
-            must_scroll: true,
+            scores: Scores::load(),
+            playback: None,
+            // The reader may have scrolled the built essay already.
+            must_scroll: !own_page::is_shown(),
+            _keys: listen_to_keys(ctx.link().callback(Msg::Key)),
         }
     }
 
@@ -73,16 +95,37 @@ impl Component for CourseView {
         }
         self.must_scroll |=
             route.essay != old.route.essay || route.is_projected != old.route.is_projected;
-        self.simulations.request(route);
+        self.simulations.request(scenes(route));
         true
     }
 
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
+        let CourseProps {
+            route, on_navigate, ..
+        } = ctx.props();
         match msg {
-            Msg::TextsLoaded(result) => self.fetch_error = result.err().map(FailureCause::Fetch),
+            Msg::TextsLoaded(Ok(())) => {}
+            Msg::TextsLoaded(Err(error)) => self.simulations.fail(FailureCause::Fetch(error)),
             Msg::Worker(event) => {
                 self.simulations.receive(event);
-                self.simulations.request(&ctx.props().route);
+                self.simulations.request(scenes(route));
+            }
+            Msg::Act(action) => self.act(ctx, action),
+            Msg::Tick => {
+                if let Some(scene) = self.stop_playback(route) {
+                    // The playback waits for the worker.
+                    let is_ready = self.simulations.current(&scene).is_some();
+                    let step = scene.value(Control::Step) + u32::from(is_ready);
+                    self.play(ctx, scene.with(Control::Step, step));
+                }
+            }
+            Msg::Key(event) => {
+                if route.is_projected && event.key() == "Escape" {
+                    let mut text = route.clone();
+                    text.is_projected = false;
+                    on_navigate.emit(Navigation::To(Box::new(Route::to_course(text))));
+                }
+                return false;
             }
             Msg::Retry => *self = <Self as Component>::create(ctx),
         }
@@ -90,37 +133,47 @@ impl Component for CourseView {
     }
 
     fn rendered(&mut self, ctx: &Context<Self>, _: bool) {
-        let route = &ctx.props().route;
-        if !self.must_scroll || !fetched::has_essays(ctx.props().language) {
-            return;
+        let CourseProps {
+            route, language, ..
+        } = ctx.props();
+        let has_texts = fetched::has_essays(*language);
+        let has_figures = route
+            .sections()
+            .iter()
+            .all(|section| self.simulations.finished.contains_key(section.id));
+        let is_final = has_texts && has_figures || self.simulations.failure.is_some();
+        if is_final {
+            own_page::remove();
         }
-        let section = route.section.filter(|_| !route.is_projected);
-        let section = section.and_then(|it| element_by_id(&format!("section-{}", it.id)));
-        let is_complete = (route.sections().iter()).all(|it| self.simulations.latest(it).is_some());
-        self.must_scroll = section.is_some() && !is_complete && self.simulations.failure.is_none();
-        match section {
-            Some(section) => section.scroll_into_view(),
-            None => scroll_to_top(),
+        if has_texts {
+            own_page::set_address(route.essay, *language);
+        }
+        if has_texts && self.must_scroll {
+            let section = route.section.filter(|_| !route.is_projected);
+            let section = section.and_then(|it| element_by_id(&format!("section-{}", it.id)));
+            self.must_scroll = section.is_some() && !is_final;
+            match section {
+                Some(section) => section.scroll_into_view(),
+                None => scroll_to_top(),
+            }
         }
     }
 
-    fn destroy(&mut self, _: &Context<Self>) {
+    fn destroy(&mut self, ctx: &Context<Self>) {
+        own_page::remove();
+        own_page::set_address(None, ctx.props().language);
         scroll_to_top();
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
         let CourseProps {
-            route, language, ..
+            route,
+            language,
+            samples,
+            on_sample,
+            ..
         } = ctx.props();
-        let failure = self
-            .fetch_error
-            .as_ref()
-            .or(self.simulations.failure.as_ref());
-        let content = match route.essay {
-            _ if !fetched::has_essays(*language) => html! { if failure.is_none() { <progress /> } },
-            Some(essay) => self.render_essay(essay, ctx),
-            None => self.render_exercises(ctx),
-        };
+        let failure = self.simulations.failure.as_ref();
         html! {
             <main id="course" class={classes!("essay", route.is_projected.then_some("projected"))}>
                 if let Some(failure) = failure {
@@ -131,24 +184,120 @@ impl Component for CourseView {
                         </button>
                     </section>
                 }
-                { content }
+                if fetched::has_essays(*language) {
+                    { self.render_page(ctx) }
+                    if route.essay.is_none() {
+                        { landing::course::render_lessons(samples, true, *language, on_sample) }
+                    }
+                } else if failure.is_none() {
+                    <progress />
+                }
             </main>
         }
     }
 }
 
-fn scroll_to_top() {
-    gloo::utils::window().scroll_to_with_x_and_y(0.0, 0.0);
+impl CourseView {
+    fn render_page(&self, ctx: &Context<Self>) -> Html {
+        let CourseProps {
+            route,
+            language,
+            samples,
+            ..
+        } = ctx.props();
+        let lessons = samples.iter().filter_map(|sample| {
+            Some(LessonLink {
+                title: sample.lesson.as_ref()?.in_language(*language).to_owned(),
+                id: sample.id.clone(),
+                route: Route::parse(&sample.url_fragment()),
+            })
+        });
+        let page = CoursePage {
+            route,
+            language: *language,
+            figures: &self.simulations.finished,
+            lessons: &lessons.collect::<Vec<_>>(),
+            is_playing: self.playback.is_some(),
+            score: self.scores.of(route.sections()[0].essay),
+        };
+        render_node(page.draw(), &ctx.link().callback(Msg::Act))
+    }
+
+    fn act(&mut self, ctx: &Context<Self>, action: Action) {
+        let CourseProps {
+            route, on_navigate, ..
+        } = ctx.props();
+        let show = |scene| on_navigate.emit(Navigation::Figure(scene));
+        // A figure that the reader turns away from shows its result.
+        if let Some(scene) = self.stop_playback(route) {
+            show(scene.with(Control::Step, 0));
+        }
+        match action {
+            Action::Show(scene) => show(scene),
+            Action::Break(scene) if prefers_less_motion() => show(scene),
+            Action::Break(scene) => self.play(ctx, scene.with(Control::Step, 1)),
+            Action::Play(scene) => self.play(ctx, scene),
+            Action::Check(scene) => {
+                let essay = scene.section.essay;
+                if let Some(simulated) = self.simulations.current(&scene) {
+                    let score = self.scores.of(essay).after(&scene, &simulated.figure);
+                    self.scores.save(essay, score);
+                }
+                self.act(ctx, Action::Break(scene));
+            }
+            Action::NextExercise(essay) => {
+                let seed = (js_sys::Math::random() * 1e6) as u32;
+                show(self.scores.of(essay).next_exercise(essay, seed));
+            }
+            Action::Leave(scene, route) => {
+                show(scene);
+                on_navigate.emit(Navigation::To(route));
+            }
+            _ => {}
+        }
+    }
+
+    /// Returns the scene that was playing, unless the route has left it.
+    fn stop_playback(&mut self, route: &CourseRoute) -> Option<Scene> {
+        let (scene, _) = self.playback.take()?;
+        (route.scene(scene.section) == scene).then_some(scene)
+    }
+
+    /// Shows a step, and the next one after a while unless it is the last.
+    fn play(&mut self, ctx: &Context<Self>, mut scene: Scene) {
+        let simulated = self.simulations.current(&scene);
+        if simulated.is_some_and(|figure| figure.step(&scene) == figure.step_count()) {
+            scene = scene.with(Control::Step, 0);
+        } else {
+            let phrase = simulated.and_then(|figure| figure.frame(&scene)?.caption.first());
+            let is_short = phrase.is_some_and(|phrase| phrase.key == keys::ESSAY_STEP_VALID);
+            let link = ctx.link().clone();
+            let delay = if is_short { SHORT_STEP_MS } else { STEP_MS };
+            self.playback = Some((
+                scene.clone(),
+                Timeout::new(delay, move || link.send_message(Msg::Tick)),
+            ));
+        }
+        ctx.props().on_navigate.emit(Navigation::Figure(scene));
+    }
 }
 
-/// Returns a navigation after which Back returns to the section of `scene`, even if the reader has
-/// not operated its figure.
-fn leave_from(scene: &Scene, on_navigate: &Callback<Navigation>) -> Callback<Navigation> {
-    let (scene, on_navigate) = (scene.clone(), on_navigate.clone());
-    Callback::from(move |navigation| {
-        on_navigate.emit(Navigation::Figure(scene.clone()));
-        on_navigate.emit(navigation);
-    })
+/// Yields the scenes that a page needs.
+fn scenes(route: &CourseRoute) -> impl Iterator<Item = Scene> {
+    // One exercise replaces the other, and a wait would take the focus from its button.
+    let exercises = Essay::ALL
+        .map(Essay::random_exercise)
+        .into_iter()
+        .filter(|_| route.essay.is_none());
+    route
+        .sections()
+        .iter()
+        .chain(exercises)
+        .map(|section| route.scene(section))
+}
+
+fn scroll_to_top() {
+    gloo::utils::window().scroll_to_with_x_and_y(0.0, 0.0);
 }
 
 fn fetch_texts(ctx: &Context<CourseView>) {
@@ -162,156 +311,11 @@ async fn load_essays(language: Language) -> Result<(), String> {
     if fetched::has_essays(language) {
         return Ok(());
     }
+    let _work = PendingWork::begin();
     fetch::load_localized_texts(language).await?;
     let texts = fetch::fetch_text(match language {
         Language::English => "essays-en.json",
         Language::Chinese => "essays-zh.json",
     });
     fetched::load_essays(language, &texts.await?)
-}
-
-/// Renders a text of the course that has no values.
-fn render_text(essay: Essay, key: &str, language: Language) -> Html {
-    render_sentence(&essay.sentence(key, &Facts::new(), language))
-}
-
-/// Renders a link that also saves the state of the figures in the browser's history.
-fn render_link(
-    route: Route,
-    content: Html,
-    class: &'static str,
-    on_navigate: &Callback<Navigation>,
-) -> Html {
-    let href = format!("#{}", route.fragment());
-    let on_navigate = on_navigate.clone();
-    let onclick = move |event: MouseEvent| {
-        // With these keys, the browser opens the link in another tab.
-        if !(event.ctrl_key() || event.meta_key() || event.shift_key()) {
-            event.prevent_default();
-            on_navigate.emit(Navigation::To(Box::new(route.clone())));
-        }
-    };
-    html! { <a {href} {class} {onclick}>{ content }</a> }
-}
-
-impl CourseView {
-    fn render_essay(&self, essay: Essay, ctx: &Context<Self>) -> Html {
-        let CourseProps {
-            language,
-            on_navigate,
-            ..
-        } = ctx.props();
-        let text = |key| render_text(essay, key, *language);
-        let sections = (1..).zip(essay.sections()).map(|(number, section)| {
-            let part = |name| {
-                let key = format!("essay.{}.{name}", section.id);
-                language
-                    .find(&key)
-                    .map(|_| render_text(essay, &key, *language))
-            };
-            html! {
-                <section key={section.id} id={format!("section-{}", section.id)}
-                         class={shown_class(section, &ctx.props().route)}>
-                    <h2>{ format!("{number}. ") }{ part("title") }</h2>
-                    <p>{ part("text") }</p>
-                    <p>{ part("try") }</p>
-                    { self.render_figure(section, ctx) }
-                    if let Some(more) = part("more") { <p>{ more }</p> }
-                    { render_lesson_links(section, ctx.props()) }
-                </section>
-            }
-        });
-        let last = essay
-            .sections()
-            .last()
-            .map(|it| ctx.props().route.scene(it));
-        let on_navigate = &last.map_or(on_navigate.clone(), |it| leave_from(&it, on_navigate));
-        let (designs, exercises) = (Route::parse("designs"), essay.random_exercise());
-        let exercises = Route::to_course(CourseRoute::at(&ctx.props().route.scene(exercises)));
-        html! {
-            <>
-                <h1>{ text(keys::ESSAY_TITLE) }</h1>
-                <p class="opening">{ text(keys::ESSAY_LEAD) }</p>
-                <>{ for sections }</>
-                <section id="section-designs">
-                    <h2>{ language.text(keys::DESIGNS_HEAD) }</h2>
-                    <p>{ text(keys::ESSAY_DESIGNS) }</p>
-                    <p class="onwards">
-                        { render_link(designs, text(keys::ESSAY_DESIGNS_OPEN), "button", on_navigate) }
-                        { render_link(exercises, text(keys::ESSAY_EXERCISES_NEXT), "button", on_navigate) }
-                    </p>
-                </section>
-            </>
-        }
-    }
-
-    fn render_exercises(&self, ctx: &Context<Self>) -> Html {
-        let CourseProps {
-            route,
-            language,
-            samples,
-            on_sample,
-            ..
-        } = ctx.props();
-        let exercise = route.sections().iter().map(|section| {
-            html! {
-                <section id={format!("section-{}", section.id)} class={shown_class(section, route)}>
-                    <h2>{ language.text(keys::ESSAY_EXERCISE_TITLE) }</h2>
-                    <p>{ language.text(keys::ESSAY_EXERCISE_TEXT) }</p>
-                    { self.render_figure(section, ctx) }
-                </section>
-            }
-        });
-        html! {
-            <>
-                <h1>{ language.text(keys::FIRST_COURSE_EXERCISES) }</h1>
-                { landing::course::render_lessons(samples, true, *language, on_sample) }
-                { for exercise }
-            </>
-        }
-    }
-
-    fn render_figure(&self, section: &'static Section, ctx: &Context<Self>) -> Html {
-        let CourseProps {
-            route,
-            language,
-            on_navigate,
-            ..
-        } = ctx.props();
-        let Some(simulated) = self.simulations.latest(section) else {
-            return html! { <div class="figure waiting card"><progress /></div> };
-        };
-        html! {
-            <FigureView scene={route.scene(section)} {simulated} route={route.clone()}
-                language={*language} on_navigate={on_navigate.clone()} />
-        }
-    }
-}
-
-/// Marks the section that stays visible on a projector.
-fn shown_class(section: &'static Section, route: &CourseRoute) -> Option<&'static str> {
-    (route.projected_section() == Some(section)).then_some("shown")
-}
-
-fn render_lesson_links(section: &'static Section, props: &CourseProps) -> Html {
-    let leave = leave_from(&props.route.scene(section), &props.on_navigate);
-    let sample_of = |id: &&str| props.samples.iter().find(|sample| sample.id == *id);
-    let links = section
-        .lessons
-        .iter()
-        .filter_map(sample_of)
-        .filter_map(|sample| {
-            let title = sample
-                .lesson
-                .as_ref()?
-                .in_language(props.language)
-                .to_owned();
-            let route = Route::parse(&sample.url_fragment());
-            Some(render_link(route, html! { title }, "", &leave))
-        });
-    html! {
-        if !section.lessons.is_empty() {
-            <p class="practice">{ props.language.text(keys::ESSAY_EXERCISES) }{ for links }</p>
-        }
-    }
 }

@@ -2,22 +2,14 @@
 
 use crate::app::crash_reason::CrashReason;
 use crate::app::query::{Query, SimulateFigure};
-use crate::app::state::{FailureCause, PtrEqRc};
+use crate::app::state::FailureCause;
 use crate::app::worker_link::{WorkerConnection, WorkerEvent};
 use std::collections::BTreeMap;
 use std::rc::Rc;
-use storescope::course::essay::{Essay, Section};
-use storescope::course::figure::Figure;
 use storescope::course::scene::Scene;
 use storescope::protocol::Response;
-use storescope::view_model::navigation::course::CourseRoute;
+use storescope::view_model::essay::Simulated;
 use yew::Callback;
-
-/// A figure with the scene for which it was simulated. The controls may have moved since.
-pub struct Simulated {
-    pub scene: Scene,
-    pub figure: Box<Figure>,
-}
 
 #[derive(Default)]
 pub struct Simulations {
@@ -25,7 +17,7 @@ pub struct Simulations {
     worker: Option<WorkerConnection>,
     /// The worker gets one scene at a time, so that a dragged slider leaves no backlog.
     running: Option<Scene>,
-    finished: BTreeMap<&'static str, PtrEqRc<Simulated>>,
+    pub finished: BTreeMap<&'static str, Simulated>,
     pub failure: Option<FailureCause>,
 }
 
@@ -43,24 +35,19 @@ impl Simulations {
         simulations
     }
 
-    pub fn latest(&self, section: &Section) -> Option<PtrEqRc<Simulated>> {
-        self.finished.get(section.id).cloned()
+    /// Returns the figure of a scene, unless it is out of date.
+    pub fn current(&self, scene: &Scene) -> Option<&Simulated> {
+        self.finished
+            .get(scene.section.id)
+            .filter(|latest| latest.is_of(scene))
     }
 
     /// Starts the simulation of the first figure that is out of date, unless one is running.
-    pub fn request(&mut self, route: &CourseRoute) {
+    pub fn request(&mut self, mut scenes: impl Iterator<Item = Scene>) {
         let (Some(worker), None) = (&self.worker, &self.running) else {
             return;
         };
-        // One exercise replaces the other, and a wait would take the focus from its button.
-        let exercises = (route.essay.is_none()).then(|| Essay::ALL.map(Essay::random_exercise));
-        let exercises = exercises.into_iter().flatten();
-        let sections = route.sections().iter().chain(exercises);
-        let mut scenes = sections.map(|section| route.scene(section));
-        self.running = scenes.find(|scene| {
-            let latest = self.finished.get(scene.section.id);
-            latest.is_none_or(|latest| latest.scene.store_state() != scene.store_state())
-        });
+        self.running = scenes.find(|scene| self.current(scene).is_none());
         if let Some(scene) = &self.running {
             worker.send_single_query(SimulateFigure {
                 section: scene.section.id.to_owned(),
@@ -80,17 +67,21 @@ impl Simulations {
             },
         };
         match reply {
-            Some(Ok(figure)) => self.finished.extend(
-                self.running
-                    .take()
-                    .map(|scene| (scene.section.id, PtrEqRc::new(Simulated { scene, figure }))),
-            ),
+            Some(Ok(figure)) => self.finished.extend(self.running.take().map(|scene| {
+                (
+                    scene.section.id,
+                    Simulated {
+                        scene,
+                        figure: *figure,
+                    },
+                )
+            })),
             Some(Err(error)) => self.fail(FailureCause::RequestFailed(error)),
             None => {}
         }
     }
 
-    fn fail(&mut self, cause: FailureCause) {
+    pub fn fail(&mut self, cause: FailureCause) {
         self.worker = None;
         self.failure = Some(cause);
     }

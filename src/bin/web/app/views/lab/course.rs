@@ -3,12 +3,16 @@
 use crate::app::views::sentence::render_sentence;
 use crate::app::views::widgets::form::select_value;
 use crate::app::views::{CoursePlace, ViewProps};
+use storescope::course::essay::Section;
+use storescope::course::scene::Scene;
 use storescope::facts;
 use storescope::language::keys;
+use storescope::view_model::navigation::course::CourseRoute;
 use storescope::view_model::navigation::route::{Navigation, Route};
 use yew::prelude::*;
 
-/// Renders the lesson's number, the list of all lessons, and the buttons for its neighbours.
+/// Renders the way back to the lesson's section, its number, the list of all lessons, and the
+/// buttons for its neighbours.
 pub fn render_navigation(course: &CoursePlace, props: &ViewProps) -> Html {
     let (language, CoursePlace { lessons, index }) = (props.language, course);
     let number = facts! { number = index + 1, of = lessons.len() };
@@ -33,8 +37,17 @@ pub fn render_navigation(course: &CoursePlace, props: &ViewProps) -> Html {
         .on_navigate
         .reform(|event: Event| Navigation::To(Box::new(Route::parse(&select_value(&event)))));
     let all = language.text(keys::FIRST_LESSONS_LIST);
+    let section =
+        Section::all().find(|section| section.lessons.contains(&props.loaded.source.name()));
+    let essay = section.map(|section| Route::to_course(CourseRoute::at(&Scene::opening(section))));
     html! {
         <nav class="course" aria-label={all}>
+            if let Some(essay) = essay {
+                <p class="real-store">
+                    <b>{ language.text(keys::LESSON_REAL_STORE) }</b>
+                    <a id="to-essay" href={format!("#{}", essay.fragment())}>{ language.text(keys::LESSON_ESSAY) }</a>
+                </p>
+            }
             <p id="lesson-number" class="quiet">{ language.plain(keys::LESSON_NUMBER, &number) }</p>
             <select id="lesson-list" aria-label={all} {onchange}>{ for options }</select>
             { button("lesson-previous", keys::LESSON_PREVIOUS, index.checked_sub(1)) }

@@ -6,6 +6,7 @@
 use super::course;
 use crate::app::query;
 use crate::app::state::PtrEqRc;
+use crate::app::views::course::render_node;
 use crate::app::views::widgets::recovery_player::RecoveryPlayer;
 use crate::app::views::widgets::term_tooltips::render_with_glossary_tooltips;
 use crate::app::views::widgets::tracks::TracksView;
@@ -21,10 +22,14 @@ use storescope::facts;
 use storescope::language::{Language, Sentence, keys, sentence as template};
 use storescope::model::Facts;
 use storescope::model::replay::map::StoreStateAtStep;
+use storescope::view_model::essay::real_queue;
 use storescope::view_model::navigation::route::{Navigation, View};
 use storescope::view_model::prediction;
 use web_sys::Element;
 use yew::prelude::*;
+
+/// The answer of a lesson about messages that the scan never meets.
+const UNREACHABLE: &str = "/losses/unreachable";
 
 /// A user action or a worker reply in a lesson.
 pub enum Msg {
@@ -125,7 +130,10 @@ impl Component for LessonView {
                 self.should_reveal_explanation = answered.is_some();
                 self.player.show(None);
                 if answered.is_some() {
-                    self.player.start_by_itself(&ctx.props().loaded);
+                    // Only the last step shows unreachable messages.
+                    if self.unreachable(ctx).is_none() {
+                        self.player.start_by_itself(&ctx.props().loaded);
+                    }
                     preferences::write_setting(
                         &preferences::lesson_answered_storage_key(ctx.props().loaded.source.name()),
                         "taken",
@@ -160,6 +168,16 @@ impl Component for LessonView {
 }
 
 impl LessonView {
+    /// Returns the number of unreachable messages, if the lesson asks for it.
+    fn unreachable(&self, ctx: &Context<Self>) -> Option<u64> {
+        match &ctx.props().loaded.summary.lesson {
+            Some(Ok(lesson)) if lesson.answer == UNREACHABLE => {
+                self.correct_answer(lesson, ctx)?.as_u64()
+            }
+            _ => None,
+        }
+    }
+
     /// Returns the value of the correct choice, once the worker has sent the data for it.
     fn correct_answer(&self, lesson: &LessonContent, ctx: &Context<Self>) -> Option<Value> {
         let loaded = &ctx.props().loaded;
@@ -213,7 +231,7 @@ impl LessonView {
     }
 
     /// Renders the log, queues and index: before recovery until the user answers, and with a
-    /// player from then on.
+    /// player from then on. A lesson about a group shows its queue instead.
     fn render_log_diagram(&self, lesson: &LessonContent, ctx: &Context<Self>) -> Html {
         let ViewProps {
             loaded, language, ..
@@ -231,12 +249,24 @@ impl LessonView {
         );
         let groups = (ctx.props().consumer_offsets.clone())
             .and_then(|offsets| offsets.ok().filter(|_| lesson.needs_consumer_offsets()));
+        let group = lesson
+            .group_in_question()
+            .and_then(|index| groups.as_ref()?.groups.get(index));
+        if let Some(queue) = group.and_then(|group| real_queue(group, is_answered, *language)) {
+            return render_node(queue, &Callback::noop());
+        }
+        let missed = self
+            .unreachable(ctx)
+            .map(|n| language.sentence(keys::LESSON_UNREACHABLE, &facts! { n = n }));
         html! {
             <>
                 <TracksView id="lesson-map" loaded={loaded.clone()} language={*language} {is_basic}
                     queries={ctx.props().queries.clone()} {state} {groups} fills_height=true />
                 if is_answered {
                     <div id="lesson-player" data-step={self.player.step(loaded).to_string()}>
+                        if let Some(missed) = missed {
+                            <p class="bubble harmed"><span>{ sentence::render_sentence(&missed) }</span></p>
+                        }
                         { self.player.render_controls(loaded, *language, on_toggle, &on_step) }
                         { self.player.render_caption(loaded, *language) }
                     </div>

@@ -7,6 +7,7 @@
 mod sample_recovery;
 
 use crate::app::input::InputFiles;
+use crate::app::views::course::TwoTopics;
 use crate::app::views::widgets::icon_button::render_icon_button;
 use crate::app::views::widgets::keyboard::{is_shortcut_key, listen_to_keys};
 use crate::app::views::widgets::play_button::render_play_button;
@@ -177,6 +178,7 @@ impl Component for BrokerDesignComparisonView {
                     <tbody>{ for rows }</tbody>
                 </table>
                 { legend::render_custom_legend(&LEGEND, language) }
+                <TwoTopics {language} />
             </main>
         }
     }
@@ -297,7 +299,7 @@ fn render_crash_scenario_link(scene: FaultScenario, is_here: bool, language: Lan
 }
 
 /// Renders a column header with the broker's name, the number of messages (purchase orders) that
-/// survive, and a bar that shows what happens to each.
+/// reach consumers, and a bar that shows what happens to each.
 fn render_broker_header(
     column: &DesignComparisonColumn,
     last_revealed: DesignQuestion,
@@ -305,10 +307,10 @@ fn render_broker_header(
 ) -> Html {
     let broker = &column.outcome.broker;
     let sent = column.sent();
-    let surviving = column.surviving_order_count(last_revealed);
-    let summary = language.sentence(keys::DESIGNS_LEFT, &facts! { left = surviving, of = sent });
+    let delivered = column.delivered_order_count(last_revealed);
+    let summary = language.sentence(keys::DESIGNS_LEFT, &facts! { left = delivered, of = sent });
     html! {
-        <th scope="col" data-left={surviving.to_string()}>
+        <th scope="col" data-left={delivered.to_string()}>
             <span>{ format!("{} {}", broker.family, broker.release) }</span>
             <em>{ sentence::render_sentence(&summary) }</em>
             { render_order_bar(column, last_revealed) }

@@ -1,0 +1,219 @@
+//! Draws one figure: its rows, its buttons, the caption and the player of its steps.
+
+use super::drawing::{Drawing, Simulated, is_predicting};
+use super::node::{Action, Node, element};
+use crate::course::control::Control;
+use crate::course::essay::{Essay, Row, Topic};
+use crate::course::scene::Scene;
+use crate::facts;
+use crate::language::{Language, Sentence, keys};
+use crate::view_model::navigation::course::CourseRoute;
+use crate::view_model::navigation::route::{Route, StoreSource};
+
+/// Draws only the logs and the consumers after a recovery, without any control.
+pub fn result_only(simulated: &Simulated, language: Language) -> Option<Node> {
+    fn freeze(node: &mut Node) {
+        if node.action.take().is_some() {
+            node.tag = "span";
+            node.attributes.retain(|(name, _)| *name == "class");
+        }
+        node.children.iter_mut().for_each(freeze);
+    }
+    let drawing = Drawing::new(&simulated.scene, simulated, language)?;
+    let mut rows = drawing.rows(match drawing.essay() {
+        Essay::RocketMq => &[Row::Log, Row::Consumer],
+        Essay::Kafka => &[Row::Log, Row::Consumer, Row::Partition],
+    });
+    freeze(&mut rows);
+    let name = element("b", "").child(drawing.version_name(simulated.scene.version()));
+    Some(element("figure", "figure card").child(name).child(rows))
+}
+
+impl Drawing<'_> {
+    pub fn figure(&self, route: &CourseRoute, is_playing: bool) -> Node {
+        let section = self.scene.section;
+        let phrases = self.frame.caption.iter();
+        let sentences = phrases.map(|phrase| self.sentence(&phrase.key, phrase.facts.clone()));
+        let caption = sentences.fold(Sentence::default(), Sentence::then);
+        let buttons = section
+            .controls
+            .iter()
+            .filter_map(|control| self.control(*control));
+        element("figure", "figure card")
+            .attribute("id", format!("figure-{}", section.id))
+            .attribute("data-state", self.simulated.scene.store_state())
+            .attribute("data-step", self.simulated.step(self.scene))
+            .attribute("aria-busy", !self.simulated.is_of(self.scene))
+            .child(self.rows(section.rows))
+            .child(element("div", "figure-buttons").children(buttons))
+            .child(
+                element("div", "caption")
+                    .attribute("role", "status")
+                    .child(caption),
+            )
+            .child(self.footer(route, is_playing))
+    }
+
+    /// Draws a control that is not part of a row.
+    fn control(&self, control: Control) -> Option<Node> {
+        let (scene, value) = (self.scene, self.scene.value(control));
+        let (is_running, sent) = (scene.is_running(), scene.value(Control::Sent));
+        let button = |class, next, is_possible: bool| {
+            let is_possible = is_possible && control.range(self.essay()).contains(&next);
+            element("button", class)
+                .text(self.name(control))
+                .attribute("data-control", control.id())
+                .on_if(is_possible, self.set(control, next))
+        };
+        let (more, other) = (value.saturating_add(1), u32::from(value == 0));
+        let toggle =
+            |is_possible| button("", other, is_possible).attribute("aria-pressed", value > 0);
+        Some(match control {
+            Control::Sent => button("primary", more, is_running),
+            Control::Flushed => button("", sent, is_running && value < sent),
+            Control::Unplugged | Control::WithoutQueues | Control::Replaced => {
+                button("danger", more, true)
+            }
+            Control::Synchronous => toggle(is_running),
+            Control::Equalized => toggle(!is_running),
+            Control::Stalled if value > 0 => {
+                button("", other, is_running).text(self.text(keys::ESSAY_CONTROL_STALLED_END))
+            }
+            Control::Stalled => button("", other, is_running),
+            Control::Days => button("danger", more, !scene.is_on(Control::Returned)),
+            Control::Returned => button("", more, scene.is_on(Control::Days)),
+            Control::Crash => {
+                let names = [keys::ESSAY_CONTROL_CRASH_0, keys::ESSAY_CONTROL_CRASH_1];
+                self.choices(control, (0..).zip(names.map(|key| self.text(key))))
+            }
+            Control::Version => {
+                let names = self
+                    .essay()
+                    .versions()
+                    .iter()
+                    .map(|version| self.version_name(version));
+                self.choices(control, (0..).zip(names))
+            }
+            Control::FromFirst => {
+                let names = ["CONSUME_FROM_LAST_OFFSET", "CONSUME_FROM_FIRST_OFFSET"];
+                self.choices(control, (0..).zip(names.map(Sentence::plain)))
+            }
+            Control::Leader => {
+                let name = |node: u32| {
+                    self.sentence(keys::ESSAY_CONTROL_LEADER_NODE, facts! { node = node })
+                };
+                self.choices(
+                    control,
+                    control
+                        .range(self.essay())
+                        .skip(1)
+                        .map(|node| (node, name(node))),
+                )
+            }
+            _ => return None,
+        })
+    }
+
+    /// Draws a button for each of a control's values.
+    pub fn choices(&self, control: Control, names: impl Iterator<Item = (u32, Sentence)>) -> Node {
+        let is_early = |of| control == of && self.scene.is_running();
+        let is_possible = !is_early(Control::Leader) && !self.scene.is_on(Control::Checked);
+        let buttons = names.map(|(value, name)| {
+            let is_chosen = self.scene.value(control) == value && !is_early(Control::Crash);
+            choice(value, is_chosen)
+                .child(name)
+                .on_if(is_possible, self.set(control, value))
+        });
+        self.choice_group(control).children(buttons)
+    }
+
+    pub fn choice_group(&self, control: Control) -> Node {
+        element("div", "figure-choices")
+            .attribute("role", "group")
+            .attribute("data-control", control.id())
+            .attribute("aria-label", self.name(control))
+    }
+
+    fn player(&self, is_playing: bool) -> Node {
+        let (step, count) = (self.simulated.step(self.scene), self.simulated.step_count());
+        let (key, shape, action) = if is_playing {
+            (
+                keys::PLAYER_PAUSE,
+                "M4 3h3v10H4zM9 3h3v10H9z",
+                Action::Show(self.scene.clone()),
+            )
+        } else {
+            let next = if step < count {
+                step.saturating_add(1)
+            } else {
+                1
+            };
+            (
+                keys::PLAYER_PLAY,
+                "M4 2.5v11l9-5.5z",
+                Action::Play(self.scene.with(Control::Step, next)),
+            )
+        };
+        let icon = element("svg", "icon")
+            .attribute("viewBox", "0 0 16 16")
+            .attribute("aria-hidden", true);
+        let button = element("button", "icon-button")
+            .attribute("id", format!("play-{}", self.scene.section.id))
+            .attribute("aria-label", self.text(key))
+            .attribute("aria-pressed", is_playing)
+            .child(icon.child(element("path", "").attribute("d", shape)))
+            .on(action);
+        let slider = element("input", "")
+            .attribute("type", "range")
+            .attribute("min", 1)
+            .attribute("max", count)
+            .attribute("value", step)
+            .attribute("data-control", Control::Step.id())
+            .attribute("aria-label", self.text(keys::STRIP_LABEL))
+            .on(Action::Slide(self.scene.clone(), Control::Step));
+        element("div", "picture-player").child(button).child(slider)
+    }
+
+    /// Draws the broker's version, and what else can be done with the figure.
+    fn footer(&self, route: &CourseRoute, is_playing: bool) -> Node {
+        let (scene, section) = (self.scene, self.scene.section);
+        let has_steps = self.simulated.step_count() > 1 && !is_predicting(scene);
+        let has_recovery = has_steps && !scene.is_running() && !section.tells(Topic::Replicas);
+        let timeline = has_recovery.then(|| {
+            let store = Route {
+                asked: self.figure.options.clone(),
+                ..Route::new(StoreSource::Sample(section.essay.sample()))
+            };
+            element("a", "to-timeline")
+                .text(self.text(keys::ESSAY_TIMELINE))
+                .leading_to(store, scene)
+        });
+        let reset = element("button", "plain reset")
+            .text(self.text(keys::ESSAY_RESET))
+            .on(Action::Show(Scene::opening(section)));
+        let mut toggled = route.clone().with_scene(scene);
+        toggled.is_projected = !route.is_projected;
+        let key = if route.is_projected {
+            keys::ESSAY_PROJECT_END
+        } else {
+            keys::ESSAY_PROJECT
+        };
+        let project = Action::Leave(scene.clone(), Box::new(Route::to_course(toggled)));
+        element("div", "figure-foot")
+            .child(element("span", "").text(self.version_name(scene.version())))
+            .child(has_steps.then(|| self.player(is_playing)))
+            .child(timeline)
+            .child((!section.is_exercise()).then_some(reset))
+            .child(
+                element("button", "plain project")
+                    .text(self.text(key))
+                    .on(project),
+            )
+    }
+}
+
+pub(super) fn choice(value: u32, is_chosen: bool) -> Node {
+    element("button", "")
+        .attribute("data-value", value)
+        .attribute("aria-pressed", is_chosen)
+}

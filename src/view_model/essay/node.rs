@@ -1,0 +1,171 @@
+//! An HTML element tree that does not depend on a browser.
+
+use super::prose::{colour_of, escape, spans};
+use crate::course::control::Control;
+use crate::course::essay::Essay;
+use crate::course::scene::Scene;
+use crate::language::{Language, Sentence, TextStyle};
+use crate::view_model::navigation::route::Route;
+
+/// What happens when the reader operates an element.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub enum Action {
+    /// Shows a scene at once, which also ends a playback.
+    Show(Scene),
+    /// Plays a scene from its beginning, unless the reader prefers less motion.
+    Break(Scene),
+    /// Plays a scene from the step that it names.
+    Play(Scene),
+    /// Gives a control the value of this slider.
+    Slide(Scene, Control),
+    /// Scores an exercise, and plays it.
+    Check(Scene),
+    NextExercise(Essay),
+    /// Opens a route, after which Back returns to the scene.
+    Leave(Scene, Box<Route>),
+}
+
+/// An element, or with an empty tag only its contents.
+#[derive(Clone, Debug, Default)]
+pub struct Node {
+    pub tag: &'static str,
+    pub attributes: Vec<(&'static str, String)>,
+    /// Unescaped text, which comes before the children.
+    pub text: String,
+    pub children: Vec<Node>,
+    pub action: Option<Action>,
+    /// The key of the paragraph that the children show.
+    key: Option<String>,
+}
+
+/// Creates an element. An empty `class` adds no attribute.
+pub(super) fn element(tag: &'static str, class: &str) -> Node {
+    let attributes = (!class.is_empty()).then(|| ("class", class.trim().to_owned()));
+    Node {
+        tag,
+        attributes: attributes.into_iter().collect(),
+        ..Node::default()
+    }
+}
+
+impl Node {
+    /// Returns a text without slots, in the broker's own terms if it has that variant.
+    pub fn prose(essay: Essay, key: &str, language: Language) -> Self {
+        let own = format!("{key}.{}", essay.id());
+        let key = if language.find(&own).is_some() {
+            &own
+        } else {
+            key
+        };
+        let spans = spans(language.find(key).unwrap_or(key)).into_iter();
+        Self {
+            key: Some(key.to_owned()),
+            ..spans
+                .map(|(tag, class, words)| element(tag, class).text(words))
+                .collect()
+        }
+    }
+
+    pub(super) fn attribute(mut self, name: &'static str, value: impl ToString) -> Self {
+        self.attributes.push((name, value.to_string()));
+        self
+    }
+
+    pub(super) fn disabled_if(self, is_disabled: bool) -> Self {
+        if is_disabled {
+            self.attribute("disabled", "")
+        } else {
+            self
+        }
+    }
+
+    pub(super) fn text(mut self, text: impl ToString) -> Self {
+        self.text = text.to_string();
+        self
+    }
+
+    pub(super) fn child(mut self, child: impl Into<Self>) -> Self {
+        self.children.push(child.into());
+        self
+    }
+
+    pub(super) fn children(mut self, children: impl IntoIterator<Item = Self>) -> Self {
+        self.children.extend(children);
+        self
+    }
+
+    pub(super) fn on(mut self, action: Action) -> Self {
+        self.action = Some(action);
+        self
+    }
+
+    /// A button that is used up keeps the focus, which a disabled one would lose.
+    pub(super) fn on_if(self, is_possible: bool, action: Action) -> Self {
+        if is_possible {
+            self.on(action)
+        } else {
+            self.attribute("aria-disabled", true)
+        }
+    }
+
+    /// Makes this a link from the section of `scene`.
+    pub(super) fn leading_to(self, route: Route, scene: &Scene) -> Self {
+        self.attribute("href", format!("#{}", route.fragment()))
+            .on(Action::Leave(scene.clone(), Box::new(route)))
+    }
+
+    /// Returns the HTML, with disabled controls and `{{KEY}}` in place of each paragraph.
+    pub fn template(&self) -> String {
+        if let Some(key) = &self.key {
+            return ["{{", key, "}}"].concat();
+        }
+        let mut inner = escape(&self.text);
+        inner.extend(self.children.iter().map(Self::template));
+        let attributes = self
+            .attributes
+            .iter()
+            .filter(|(name, _)| *name != "disabled");
+        let mut open = self.tag.to_owned();
+        open.extend(attributes.map(|(name, value)| format!(" {name}=\"{}\"", escape(value))));
+        match self.tag {
+            "" => inner,
+            "input" => format!("<{open} disabled>"),
+            "button" => format!("<{open} disabled>{inner}</button>"),
+            tag @ ("section" | "figure" | "div" | "p") => format!("\n<{open}>{inner}</{tag}>"),
+            tag => format!("<{open}>{inner}</{tag}>"),
+        }
+    }
+}
+
+impl FromIterator<Self> for Node {
+    fn from_iter<I: IntoIterator<Item = Self>>(children: I) -> Self {
+        Self::default().children(children)
+    }
+}
+
+impl From<Option<Self>> for Node {
+    fn from(node: Option<Self>) -> Self {
+        node.unwrap_or_default()
+    }
+}
+
+impl From<&str> for Node {
+    fn from(text: &str) -> Self {
+        Self::default().text(text)
+    }
+}
+
+impl From<Sentence> for Node {
+    fn from(sentence: Sentence) -> Self {
+        let spans = sentence.0.into_iter().map(|span| {
+            let node = match span.look {
+                TextStyle::Plain => Self::default(),
+                TextStyle::Strong => element("b", colour_of(&span.text)),
+                TextStyle::Mono => element("code", ""),
+            };
+            node.text(span.text)
+        });
+        spans.collect()
+    }
+}
