@@ -10,8 +10,9 @@ use std::{env, fs};
 /// Names a single-file page that is already built. `cargo xtask program` sets it.
 const PREBUILT_VARIABLE: &str = "STORESCOPE_PAGE";
 
-const SOURCES: [&str; 6] = [
+const SOURCES: [&str; 7] = [
     "Cargo.toml",
+    "build/site/essays",
     "index.html",
     "lessons",
     "src",

@@ -5,6 +5,7 @@ mod bindings;
 mod case_stores;
 mod compact;
 mod default_stores;
+mod essays;
 mod lessons;
 pub mod sample_file;
 mod standalone;
@@ -24,9 +25,11 @@ pub fn assemble(root: &Path, modules: &[PathBuf], site: &Path, profile: Profile)
     write_generated(root, site, profile)
 }
 
-/// Adds the texts, the lessons and the single-file page to a site that has all its other files.
+/// Adds the texts, the essays, the lessons and the single-file page to a site that has all its
+/// other files.
 pub fn write_generated(root: &Path, site: &Path, profile: Profile) -> Result<()> {
     let texts = texts::read(root)?;
+    essays::write(root, site, &texts)?;
     for (language, sentences) in [("en", texts.more_english), ("zh", texts.chinese)] {
         // Only the readers of the essays download them.
         let (essays, others): (texts::Sentences, texts::Sentences) =

@@ -25,7 +25,7 @@ pub fn write(root: &Path, dist: &Path, packing: Compression) -> Result<()> {
         &content_security_policy(&script, &style),
         &format!("<link rel=\"icon\" href=\"data:image/svg+xml;base64,{icon}\">\n"),
         &format!("<style>{style}</style>\n</head>"),
-        body,
+        &without_fetches(body),
         &embedded_files(dist, Path::new(""), packing)?,
         "<script type=\"text/plain\" id=\"capsule-inside\"></script>\n",
         &format!("<script type=\"module\">{script}</script>\n</body>"),
@@ -36,12 +36,11 @@ pub fn write(root: &Path, dist: &Path, packing: Compression) -> Result<()> {
     Ok(())
 }
 
-/// Removes the lines of the HTML head that load a file from the server, and the comments about
-/// them.
-fn without_fetches(head: &str) -> String {
+/// Removes the lines of HTML that name a file on the server, and the comments about them.
+fn without_fetches(html: &str) -> String {
     let is_about = |line: &str| line.starts_with("<!--") || line.contains("data-trunk");
     let is_kept = |line: &&str| !line.contains("=\"./") && !is_about(line);
-    let lines = head.lines().filter(is_kept);
+    let lines = html.lines().filter(is_kept);
     lines.flat_map(|line| [line, "\n"]).collect()
 }
 

@@ -4,6 +4,7 @@ mod exercises;
 mod figures;
 mod incidents;
 mod lessons;
+mod pages;
 mod real_brokers;
 mod samples;
 mod scenes;

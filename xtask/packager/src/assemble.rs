@@ -40,7 +40,7 @@ impl fmt::Display for Size {
 }
 
 /// Returns the download size of the start page, and that of the files that load later. Each file is
-/// compressed separately, as a web server would do it. The sample stores and the single-file page
+/// compressed separately, as a web server would do it. The sample stores and the other pages
 /// are not counted.
 fn sizes(dist: &Path) -> io::Result<(Size, Size)> {
     let (mut page, mut later) = (Size::default(), Size::default());
@@ -55,7 +55,7 @@ fn sizes(dist: &Path) -> io::Result<(Size, Size)> {
                 }
                 continue;
             }
-            if name == SINGLE_FILE {
+            if name != "index.html" && name.to_string_lossy().ends_with(".html") {
                 continue;
             }
             let bytes = fs::read(entry.path())?;

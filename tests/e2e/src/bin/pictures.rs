@@ -27,7 +27,10 @@ fn main() -> Result<()> {
     browser.screenshot(folder.join("timeline-rocketmq.png"))?;
 
     browser.set_viewport(1280, 560)?;
-    browser.goto(&format!("{}#course&figure=scan&projector=1", page.url()))?;
+    browser.goto(&format!(
+        "{}#course&figure=scan&figure.scan=message:4,letter:5&projector=1",
+        page.url()
+    ))?;
     browser.wait_for_element("#figure-scan")?;
     browser.screenshot(folder.join("course.png"))?;
     browser.set_viewport(1280, 720)?;

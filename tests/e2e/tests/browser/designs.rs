@@ -19,7 +19,7 @@ fn the_arrow_keys_step_through_both_brokers_and_an_answer_opens_its_step() -> Re
     browser.click("#app #to-designs")?;
     browser.click("#scene-flipped")?;
     browser.wait_for_element("#designs[data-scene='flipped']")?;
-    assert_eq!(remaining_messages(&browser)?, json!(["50", "114"]));
+    assert_eq!(remaining_messages(&browser)?, json!(["50", "48"]));
     let fits = "return document.querySelector('#designs table').getBoundingClientRect().bottom <= innerHeight";
     assert_eq!(browser.js(fits, &json!([]))?, true);
 

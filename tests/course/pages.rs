@@ -1,0 +1,70 @@
+//! Checks that the templates of the essays' own pages are what the application draws.
+//!
+//! `RECORD=1` writes them again.
+
+use crate::support::root;
+use std::fs;
+use storescope::course::essay::{Essay, lesson_order};
+use storescope::course::lesson::Lesson;
+use storescope::course::question::Score;
+use storescope::course::simulation::simulate_figure;
+use storescope::language::Language;
+use storescope::view_model::essay::{CoursePage, LessonLink, Simulated};
+use storescope::view_model::navigation::course::CourseRoute;
+use storescope::view_model::navigation::route::Route;
+
+fn lesson_link(id: &str, language: Language) -> LessonLink {
+    let text = fs::read_to_string(root().join(format!("lessons/{id}.toml"))).unwrap();
+    let lesson = Lesson::read(&text).unwrap();
+    let release = lesson
+        .case
+        .unwrap()
+        .rsplit_once('/')
+        .unwrap()
+        .0
+        .replace('/', "-");
+    let mut route = Route::parse(&format!("sample={id}&release={release}&view=lesson"));
+    route.asked.at = lesson.at;
+    LessonLink {
+        id: id.to_owned(),
+        title: lesson.title.in_language(language).to_owned(),
+        route,
+    }
+}
+
+#[test]
+fn the_built_pages_have_the_first_frames_of_the_simulation() {
+    for essay in Essay::ALL {
+        let route = CourseRoute::new(Some(essay));
+        let figures = essay.sections().iter().map(|section| {
+            let scene = route.scene(section);
+            let figure = simulate_figure(&scene).unwrap();
+            (section.id, Simulated { scene, figure })
+        });
+        let figures = figures.collect();
+        for language in Language::ALL {
+            let lessons: Vec<_> = lesson_order().map(|id| lesson_link(id, language)).collect();
+            let page = CoursePage {
+                route: &route,
+                language,
+                figures: &figures,
+                lessons: &lessons,
+                is_playing: false,
+                score: Score::default(),
+            };
+            let template = page.draw().template() + "\n";
+            let path = root().join("build/site/essays").join(essay.page(language));
+            if std::env::var_os("RECORD").is_some() {
+                fs::write(&path, &template).unwrap();
+            }
+            assert!(
+                fs::read_to_string(&path)
+                    .unwrap()
+                    .lines()
+                    .eq(template.lines()),
+                "{} is outdated: run this test with RECORD=1",
+                path.display()
+            );
+        }
+    }
+}
