@@ -154,7 +154,7 @@ pub fn precedes_checkpoint(lesson: &str) -> bool {
     sections.any(|section| section.lessons.contains(&lesson))
 }
 
-/// A row of a figure.
+/// A row of a figure that shows the store. An incident adds rows of its own, by its [`Topic`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Row {
     /// The file that tells a crash from a clean shutdown.
@@ -177,13 +177,6 @@ pub enum Row {
     Consumer,
     /// The fields and the body of the selected message.
     Bytes,
-    Producer,
-    Dispatcher,
-    DiskUsage,
-    /// The offset file of a broadcast client.
-    Container,
-    /// Each node's copy of the log.
-    Replicas,
 }
 
 /// A part of recovery that a figure tells.
@@ -234,7 +227,7 @@ static ROCKETMQ: [Section; 12] = [
     Section {
         id: "dispatch",
         essay: Essay::RocketMq,
-        rows: &[R::Producer, R::Log, R::Dispatcher, R::Queue],
+        rows: &[R::Log, R::Queue],
         controls: &[C::Sent, C::Stalled, C::Queued, C::Unplugged],
         preset: &[(C::Sent, 4), (C::Queued, 4)],
         topics: &[T::Dispatch, T::Queue, T::Loss],
@@ -303,7 +296,7 @@ static ROCKETMQ: [Section; 12] = [
     Section {
         id: "retention",
         essay: Essay::RocketMq,
-        rows: &[R::DiskUsage, R::Files, R::Log, R::Queue],
+        rows: &[R::Files, R::Log, R::Queue],
         controls: &[C::Days, C::Returned],
         preset: &[(C::Crash, 0), (C::Unplugged, 0), (C::Committed, 2)],
         topics: &[T::Retention, T::Consumer],
@@ -312,7 +305,7 @@ static ROCKETMQ: [Section; 12] = [
     Section {
         id: "broadcast",
         essay: Essay::RocketMq,
-        rows: &[R::Log, R::Queue, R::Container],
+        rows: &[R::Log, R::Queue],
         controls: &[C::Replaced, C::FromFirst],
         preset: &[(C::Crash, 0), (C::Unplugged, 0), (C::Committed, 4)],
         topics: &[T::Broadcast, T::Consumer],
@@ -409,7 +402,7 @@ static KAFKA: [Section; 8] = [
     Section {
         id: "replicas",
         essay: Essay::Kafka,
-        rows: &[R::Producer, R::Replicas, R::Consumer],
+        rows: &[R::Log, R::Consumer],
         controls: &[C::Unplugged, C::Leader, C::Equalized],
         preset: &[],
         topics: &[T::Replicas],

@@ -173,11 +173,13 @@ pub enum Look {
     Rebuilt,
     /// It is intact and stays in the log, but no consumer receives it.
     Unreachable,
-    /// A running broker has it only in the page cache.
-    Cached,
 }
 
 impl Look {
+    /// What a running broker has only in the page cache, and trusts to reach the disk. Released
+    /// programs match every variant, so this cannot be one.
+    pub const CACHED: Self = Self::Trusted;
+
     /// Returns the id that style sheets and text keys use.
     pub fn id(self) -> &'static str {
         match self {
@@ -190,7 +192,6 @@ impl Look {
             Self::Truncated => "truncated",
             Self::Rebuilt => "rebuilt",
             Self::Unreachable => "unreachable",
-            Self::Cached => "cached",
         }
     }
 }

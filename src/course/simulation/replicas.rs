@@ -53,7 +53,7 @@ pub(super) fn frames(scene: &Scene, stage: &Stage) -> Result<Vec<Frame>, Simulat
         .map(|copy| copy.end_after_startup.unwrap_or(0))
         .collect();
     let tail = if scene.is_running() {
-        Look::Cached
+        Look::CACHED
     } else {
         Look::Absent
     };

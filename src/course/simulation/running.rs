@@ -29,7 +29,7 @@ pub(super) fn frame(scene: &Scene, stage: &Stage) -> Result<Frame, SimulationErr
     let entries = frame.queue.iter_mut().filter(|_| !shows_dispatcher);
     for look in entries.chain(&mut frame.log).chain(&mut frame.files) {
         if *look == Look::Absent {
-            *look = Look::Cached;
+            *look = Look::CACHED;
         }
     }
     let offset = scene.committed_offset();
@@ -55,7 +55,7 @@ pub(super) fn frame(scene: &Scene, stage: &Stage) -> Result<Frame, SimulationErr
         )
     } else {
         let mut facts = facts! { sent = frame.log.len() };
-        facts.extend(unless_zero(facts! { n = count(&frame.log, Look::Cached) }));
+        facts.extend(unless_zero(facts! { n = count(&frame.log, Look::CACHED) }));
         address.unwrap_or(Phrase::new(keys::ESSAY_RUNNING, facts))
     }];
     Ok(frame)

@@ -110,9 +110,14 @@ impl<'d> Drawing<'d> {
 
     /// Draws a file, a message or an entry. A sign and a hidden name tell its state without colour.
     pub fn cell(&self, look: Look, class: &str, label: Node) -> Node {
-        let name = self.text(&format!("essay.look.{}", look.id()));
+        let id = if look == Look::CACHED && self.scene.is_running() {
+            "cached"
+        } else {
+            look.id()
+        };
+        let name = self.text(&format!("essay.look.{id}"));
         let hidden = element("span", "visually-hidden").text(format!(" ({name})"));
-        element("span", &format!("cell look-{} {class}", look.id()))
+        element("span", &format!("cell look-{id} {class}"))
             .child(label)
             .child((look != Look::Stored).then_some(hidden))
     }

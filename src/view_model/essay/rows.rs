@@ -25,8 +25,27 @@ fn padded(cells: impl Iterator<Item = Node>, columns: usize) -> Node {
 
 impl Drawing<'_> {
     pub fn rows(&self, rows: &[Row]) -> Node {
+        let tells = |topic| self.scene.section.tells(topic);
+        let plates = |key, cells| row("plates", self.text(key), cells);
+        let has_producer = tells(Topic::Dispatch) || tells(Topic::Replicas);
         element("div", &format!("rows columns-{}", self.columns()))
+            .children(has_producer.then(|| plates(keys::ESSAY_ROW_PRODUCER, self.producer())))
+            .children(
+                tells(Topic::Retention).then(|| plates(keys::ESSAY_ROW_USAGE, self.disk_usage())),
+            )
             .children(rows.iter().map(|row| self.row(*row)))
+            .children(
+                tells(Topic::Broadcast)
+                    .then(|| plates(keys::ESSAY_ROW_CONTAINER, self.offset_file())),
+            )
+    }
+
+    fn producer(&self) -> Node {
+        self.sentence(
+            keys::ESSAY_PRODUCER,
+            facts! { n = self.figure.messages.len() },
+        )
+        .into()
     }
 
     fn row(&self, kind: Row) -> Node {
@@ -34,13 +53,6 @@ impl Drawing<'_> {
         match kind {
             Row::Marker => named("plates", keys::ESSAY_ROW_MARKER, self.marker()),
             Row::Slider(control) => self.slider(control),
-            Row::Producer => {
-                let sent = self.sentence(
-                    keys::ESSAY_PRODUCER,
-                    facts! { n = self.figure.messages.len() },
-                );
-                named("plates", keys::ESSAY_ROW_PRODUCER, sent.into())
-            }
             Row::Partition => named("queue", keys::ESSAY_ROW_PARTITION, self.other_partition()),
             Row::Files => named("files", keys::ESSAY_ROW_FILES, self.files()),
             Row::Search if self.essay() == Essay::Kafka => {
@@ -61,6 +73,7 @@ impl Drawing<'_> {
                         .into(),
                 )
             }
+            Row::Log if self.scene.section.tells(Topic::Replicas) => self.replicas(),
             Row::Log if self.has_row(Row::Memory) => {
                 let flushed = self.frame.log.partition_point(|look| *look == Look::Stored);
                 named(
@@ -70,11 +83,17 @@ impl Drawing<'_> {
                 )
             }
             Row::Log => named("log", keys::ESSAY_ROW_LOG, self.log(&self.frame.log)),
-            Row::Dispatcher => row("dispatcher", "", self.dispatcher()),
-            Row::Queue => Stream::ALL
-                .into_iter()
-                .map(|stream| self.queue(stream))
-                .collect(),
+            Row::Queue => {
+                let dispatcher = self
+                    .scene
+                    .section
+                    .tells(Topic::Dispatch)
+                    .then(|| row("dispatcher", "", self.dispatcher()));
+                dispatcher
+                    .into_iter()
+                    .chain(Stream::ALL.map(|stream| self.queue(stream)))
+                    .collect()
+            }
             Row::Index => {
                 let entries = self.entries(&self.frame.index).map(|(_, entry)| entry);
                 named("index", keys::ESSAY_ROW_INDEX, entries.collect())
@@ -96,9 +115,6 @@ impl Drawing<'_> {
                 );
                 row("bytes", name, self.bytes())
             }
-            Row::DiskUsage => named("plates", keys::ESSAY_ROW_USAGE, self.disk_usage()),
-            Row::Container => named("plates", keys::ESSAY_ROW_CONTAINER, self.offset_file()),
-            Row::Replicas => self.replicas(),
         }
     }
 
@@ -213,7 +229,7 @@ impl Drawing<'_> {
                 _ if frame.too_new.contains(&index) => {
                     ("too-new", Some(keys::ESSAY_SEARCH_TOO_NEW))
                 }
-                Look::Trusted => ("", Some(keys::ESSAY_LOOK_TRUSTED)),
+                Look::Trusted if !self.scene.is_running() => ("", Some(keys::ESSAY_LOOK_TRUSTED)),
                 _ => ("", None),
             };
             element(
