@@ -489,7 +489,7 @@ fn every_figure_begins_healthy_and_serves_its_consumer() {
         };
         let mut looks = frame.log.iter().chain(frame.replicas.iter().flatten());
         assert!(
-            looks.all(|look| matches!(look, Look::Stored | Look::CACHED)),
+            looks.all(|look| matches!(*look, Look::Stored | Look::CACHED)),
             "{}",
             section.id
         );
