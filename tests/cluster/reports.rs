@@ -73,6 +73,10 @@ fn the_report_of_a_folder_covers_its_nodes_unless_one_is_chosen() {
     cluster.nodes = vec![".".to_owned()];
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("report.md").display().to_string();
-    assert!(report(&cluster, &file, "").contains("saves 512 records"));
+    let text = report(&cluster, &file, "");
+    assert!(
+        text.contains("saves 512 records") && !text.contains("k-ids-node"),
+        "{text}"
+    );
     assert!(!report(&cluster, &file, " --store n1/data").contains("node-3"));
 }

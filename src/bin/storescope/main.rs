@@ -79,7 +79,9 @@ fn run_command(args: Args) -> ExitCode {
         Command::Report if !args.nodes.addresses.is_empty() => {
             commands::report::run_for_nodes(&args)
         }
-        Command::Report => with_store(args, commands::report::run),
+        Command::Report => with_store(args.clone(), |own, analysis| {
+            commands::report::run(own, analysis, &args)
+        }),
         Command::Capsule => with_store(args, commands::capsule::run),
         Command::Export if args.exports_znodes => with_store(args, commands::export::print_znodes),
         Command::Export => with_store(args, run_export_command),

@@ -20,8 +20,8 @@ use storescope::report::{self, Format, ReportOptions};
 use storescope::types::SimulationError;
 
 /// Writes the report of one store. If its losses cannot be counted, the report is still written,
-/// but the status is a failure.
-pub fn run(args: &Args, mut analysis: Analysis) -> ExitCode {
+/// but the status is a failure. Unlike `args`, the `typed` arguments lack that store's settings.
+pub fn run(args: &Args, mut analysis: Analysis, typed: &Args) -> ExitCode {
     with_files(args, |files| {
         report_unreadable(analysis.opened());
         let (evidence, outcome) = match evidence_and_outcome(args, &mut analysis) {
@@ -35,7 +35,7 @@ pub fn run(args: &Args, mut analysis: Analysis) -> ExitCode {
         } else {
             analysis.with_diagnosis(&outcome, |diagnosed| diagnosed.diagnosis.status().code())
         };
-        match nodes_in_folder(args, &analysis, files.options.format) {
+        match nodes_in_folder(typed, &analysis, files.options.format) {
             Some(nodes) => {
                 queue_note("the report covers all nodes, unless --store chooses one");
                 let status = status.max(Status::of_replicas(&nodes).code());
