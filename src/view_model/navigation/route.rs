@@ -637,6 +637,7 @@ mod tests {
             for view in View::ALL {
                 for chosen in &places {
                     let route = Route {
+                        node: Some("k1:/data".to_owned()),
                         course: None,
                         source: source.clone(),
                         partition: None,
