@@ -217,9 +217,16 @@ fn nothing_of_any_message_is_in_a_report() {
     assert!(checked.iter().sum::<usize>() > 1000, "{checked:?}");
 }
 
-/// Kafka's partition directories contain the topic names.
+/// Kafka's partition directories contain the topic names. Its own are the same in every cluster.
 #[test]
 fn no_partition_is_named_in_a_report() {
+    const OWN: [&str; 5] = [
+        "__cluster_metadata-",
+        "__consumer_offsets-",
+        "__remote_log_metadata-",
+        "__share_group_state-",
+        "__transaction_state-",
+    ];
     let mut all = support::kafka::cases();
     all.retain(|case| case.release == "3.9.2");
     let checked = support::parallel_map(&all, |case| {
@@ -229,7 +236,7 @@ fn no_partition_is_named_in_a_report() {
         let partitions: Vec<String> = store
             .dirs()
             .map(|dir| dir.name().to_owned())
-            .filter(|name| name.contains('-'))
+            .filter(|name| name.contains('-') && !OWN.iter().any(|own| name.starts_with(own)))
             .collect();
         for text in all_reports(&store, &outcome) {
             let told = partitions.iter().find(|name| text.contains(name.as_str()));
