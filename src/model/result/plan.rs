@@ -253,7 +253,8 @@ pub(crate) const FROM_BACKUP: &str = ids::REPAIR_RESTORE_BACKUP;
 impl Plan {
     /// Returns the best of `plans` that needs no files from elsewhere. The steps for someone
     /// without a backup or a replica apply it.
-    pub(crate) fn best_local(plans: &[Self]) -> Option<&Self> {
+    #[doc(hidden)]
+    pub fn best_local(plans: &[Self]) -> Option<&Self> {
         plans.get(Self::best_local_index(plans)?)
     }
 

@@ -148,3 +148,39 @@ fn open_compares_nodes_on_other_hosts_and_names_them_in_the_repair() -> Result<(
     }
     Ok(())
 }
+
+/// Appends `rest` to the URL fragment.
+fn extend_link(browser: &Browser, rest: &str) -> Result<()> {
+    browser.wait_until_idle()?;
+    browser.js("location.hash += arguments[0]", &serde_json::json!([rest]))?;
+    Ok(())
+}
+
+fn choose_node(browser: &Browser) -> Result<()> {
+    browser.click("#replicas [data-store='n3/data']")?;
+    browser.wait_for_element("#node-alone")?;
+    browser.wait_until_idle()
+}
+
+#[test]
+fn a_saved_timeline_has_the_nodes_own_verdict_only_if_that_is_the_advice() -> Result<()> {
+    let nodes = stores::recorded("cluster", "kafka-all-short")?;
+    let browser = open(&nodes.0)?;
+    choose_node(&browser)?;
+    browser.click("#node-alone")?;
+    browser.wait_for_element("#verdict .action")?;
+    let lead = browser.text("#verdict .action")?;
+    browser.show("recovery")?;
+    let has_verdict = || -> Result<bool> {
+        let svg = crate::picture::download(
+            &browser,
+            &["#picture-menu", "#picture-svg"],
+            "storescope-timeline.svg",
+        )?;
+        Ok(String::from_utf8(svg)?.contains(lead.trim()))
+    };
+    assert!(has_verdict()?, "{lead}");
+    browser.click("#node-alone")?;
+    assert!(!has_verdict()?, "{lead}");
+    Ok(())
+}

@@ -110,6 +110,14 @@ impl ViewProps {
             .is_some_and(|cluster| cluster.comparison.is_none())
     }
 
+    /// Returns true if the steps come from this store's own plans. A cluster's steps replace them,
+    /// and an edited copy gets none.
+    pub fn has_own_steps(&self) -> bool {
+        self.loaded.options.has_no_store_edits()
+            && !self.awaits_comparison()
+            && self.comparison().is_none()
+    }
+
     /// Returns the step that the route names, if the recovery has it.
     pub fn requested_step(&self) -> Option<u32> {
         (self.route.step).filter(|step| (1..=self.loaded.step_count()).contains(step))
@@ -125,7 +133,8 @@ impl ViewProps {
         }
     }
 
-    /// Returns the repair plans, best first, once they have been simulated.
+    /// Returns the repair plans, best first, once they have been simulated. They are the advice only if
+    /// [`Self::has_own_steps`].
     pub fn repair_plans(&self) -> Option<&[Plan]> {
         self.background.found_plans()
     }

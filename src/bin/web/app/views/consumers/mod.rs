@@ -48,7 +48,7 @@ fn Groups(GroupsProps { offsets, view }: &GroupsProps) -> Html {
     let language = view.language;
     let search = use_state(String::new);
     let plans = view.repair_plans().unwrap_or_default();
-    let listing = Listing::new(offsets, &view.loaded.outcome, plans, language);
+    let listing = Listing::new(offsets, view);
     let (selected, subject) = listing
         .selection(view.route.filter(View::Positions))
         .unzip();

@@ -1,11 +1,11 @@
 //! The rows of the Consumers table: the groups with their queues, the findings, and all queues.
 
+use crate::app::views::ViewProps;
 use crate::app::views::widgets::grouped_table::{Column, Row, Rows};
 use storescope::contents::consumer_offsets::{ConsumerOffsets, MessageSpan, QueueEnds};
 use storescope::decode::num::long_of;
 use storescope::facts;
 use storescope::language::{Language, Sentence, keys, numbers};
-use storescope::model::result::plan::Plan;
 use storescope::model::{Finding, Outcome, Severity};
 use storescope::view_model::common::broker_terms::{broker_text, is_internal_topic};
 use storescope::view_model::results::consumer_offsets::{ConsumerOffsetDrawing, incidents, ruler};
@@ -84,12 +84,16 @@ fn queue_key(ends: &QueueEnds) -> String {
 }
 
 impl<'o> Listing<'o> {
-    pub fn new(
-        offsets: &'o ConsumerOffsets,
-        outcome: &'o Outcome,
-        plans: &[Plan],
-        language: Language,
-    ) -> Self {
+    pub fn new(offsets: &'o ConsumerOffsets, view: &'o ViewProps) -> Self {
+        let (outcome, language) = (&view.loaded.outcome, view.language);
+        let mut groups =
+            consumer_groups_under_plans(offsets, view.repair_plans().unwrap_or_default());
+        if !view.has_own_steps() {
+            for queue in groups.iter_mut().flat_map(|group| &mut group.queues) {
+                let [_, after_steps] = &mut queue.missed;
+                *after_steps = None;
+            }
+        }
         let (titled, untitled) = incidents(offsets, language);
         let titled = titled.into_iter().map(|incident| Incident {
             title: incident.short_label(language),
@@ -104,7 +108,7 @@ impl<'o> Listing<'o> {
             offsets,
             outcome,
             language,
-            groups: consumer_groups_under_plans(offsets, plans),
+            groups,
             incidents: titled.chain(untitled).collect(),
         }
     }

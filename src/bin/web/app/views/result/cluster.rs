@@ -15,7 +15,6 @@ use storescope::view_model::cluster::summary::ClusterSummary;
 use storescope::view_model::compare::replicas;
 use storescope::view_model::diagram;
 use storescope::view_model::navigation::route::{Navigation, Route};
-use storescope::view_model::summary::Summary;
 use yew::prelude::*;
 
 /// The maximum number of rows in the table. The `storescope replicas` command prints them all.
@@ -41,16 +40,9 @@ pub fn render_progress(language: Language) -> Html {
     }
 }
 
-/// Returns the cluster's headline and steps, which replace those of one node. The costs after that
-/// node's `own` steps then no longer apply.
-pub(super) fn replace_advice(view: &ViewProps, own: Option<&mut Summary>) -> Option<(Html, Html)> {
+/// Returns the cluster's headline and steps, which replace those of one node.
+pub(super) fn render_advice(view: &ViewProps) -> Option<(Html, Html)> {
     let props = ClusterProps::of(view)?;
-    if let Some(own) = own {
-        let costs = own.causes.iter_mut().map(|cause| &mut cause.costs);
-        for costs in costs.chain(&mut own.other_costs) {
-            costs.after_steps = vec![view.language.text(keys::CLUSTER_COST_SEE_ALL).to_owned()];
-        }
-    }
     let mut summary = props.cluster.describe(&props.comparison, view.language);
     // The steps' pins would be taken for the numbers of the node's problems.
     summary.causes.clear();

@@ -34,8 +34,8 @@ pub fn ResultScreen(view: &ViewProps) -> Html {
 
 #[component]
 fn StoreResult(view: &ViewProps) -> Html {
-    let mut summary = verdict::summary_with_recommendation(view);
-    let of_cluster = cluster::replace_advice(view, summary.as_mut());
+    let summary = verdict::summary_with_recommendation(view);
+    let of_cluster = cluster::render_advice(view);
     let summary = summary.as_ref();
     let (headline, steps) = of_cluster.unwrap_or_else(|| {
         (

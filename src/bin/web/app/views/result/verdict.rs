@@ -2,7 +2,7 @@
 
 use crate::app::views::compare::background_runs::recovery_reached_verdict;
 use crate::app::views::{ViewProps, sentence};
-use storescope::language::{Sentence, keys};
+use storescope::language::{Language, Sentence, keys};
 use storescope::model::result::basis::Basis;
 use storescope::view_model::summary::{self, Invocation, Summary};
 use yew::prelude::*;
@@ -23,12 +23,25 @@ pub fn summary_with_recommendation(view: &ViewProps) -> Option<Summary> {
     }
     let (outcome, plans) = (&loaded.outcome, view.repair_plans());
     let hazards = &loaded.retention_findings;
-    let summary =
+    let mut summary =
         summary::summary_with_commands(outcome, plans, hazards, *language, &invocation(view));
+    if !view.has_own_steps() {
+        remove_remedy(&mut summary, *language);
+    }
     Some(match loaded.starts_in_the_past() {
         true => summary.in_the_past(outcome, plans, *language),
         false => summary,
     })
+}
+
+/// Removes a node's own fix and the costs after it, because the cluster's steps apply.
+fn remove_remedy(summary: &mut Summary, language: Language) {
+    summary.fix = None;
+    summary.conditions.clear();
+    let costs = summary.causes.iter_mut().map(|cause| &mut cause.costs);
+    for costs in costs.chain(&mut summary.other_costs) {
+        costs.after_steps = vec![language.text(keys::CLUSTER_COST_SEE_ALL).to_owned()];
+    }
 }
 
 /// Returns the options with which the command line analyses the store as the page has.

@@ -104,6 +104,7 @@ impl Component for TimelineView {
             || old.language != new.language
             || old.background != new.background
             || old.cluster != new.cluster
+            || old.has_own_steps() != new.has_own_steps()
         {
             self.update_summary(new);
         }
@@ -162,7 +163,12 @@ impl Component for TimelineView {
             range: *range,
             filter: row_filter(props),
             picture: self.picture.request,
-            plans: props.background.plans.clone().and_then(Result::ok),
+            plans: props
+                .background
+                .plans
+                .clone()
+                .and_then(Result::ok)
+                .filter(|_| props.has_own_steps()),
         };
         let offsets_error = offsets.and_then(|offsets| offsets.as_ref().err());
         let error = offsets_error

@@ -8,13 +8,16 @@ use storescope::view_model::browse::loss_filter::{AFTER_STEPS, LOST, toggle_term
 use storescope::view_model::browse::message_filter::{format_term, split_terms};
 use storescope::view_model::navigation::route::{Navigation, View};
 
-/// Returns the filter that the route gives.
+/// Returns the filter that the route gives, without `after:steps` if the store has no own steps.
 pub fn text(props: &ViewProps) -> String {
-    let text = props.route.filter(props.route.view);
-    if props.route.view == View::Losses && !has_term(text, LOST) {
+    let mut text = props.route.filter(props.route.view).to_owned();
+    if !props.has_own_steps() && has_term(&text, AFTER_STEPS) {
+        text = toggle_terms(&text, &[AFTER_STEPS.to_owned()]);
+    }
+    if props.route.view == View::Losses && !has_term(&text, LOST) {
         format!("{LOST} {text}")
     } else {
-        text.to_owned()
+        text
     }
 }
 

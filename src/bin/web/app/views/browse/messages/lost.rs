@@ -514,9 +514,7 @@ fn render_download_confirmation(ctx: &Context<LostMessages>) -> Html {
 
 /// Returns the plan that the steps apply: the best one that needs no backup.
 fn applied_plan(view: &ViewProps) -> Option<&Plan> {
-    view.repair_plans()?
-        .iter()
-        .find(|plan| !plan.needs_a_backup())
+    Plan::best_local(view.repair_plans().filter(|_| view.has_own_steps())?)
 }
 
 /// Returns the counts of the list that the filter chooses, once they are known.
@@ -560,7 +558,7 @@ fn render_steps_switch(view: &ViewProps) -> Html {
         }
     };
     html! {
-        if is_after || has_repair && view.loaded.has_file_contents() && view.comparison().is_none() {
+        if is_after || has_repair && view.loaded.has_file_contents() {
             <span class="buttons">
                 { side("lost-as-it-is", keys::MESSAGES_AS_IT_IS, !is_after) }
                 { side("lost-after-steps", keys::RESULT_AFTER_STEPS, is_after) }
