@@ -9,7 +9,7 @@ use storescope::contents::rows::Explanation;
 use storescope::facts;
 use storescope::language::Language;
 use storescope::protocol::StoreSummary;
-use storescope::view_model::cluster::nodes::{Node, NodePlace, ServedCluster};
+use storescope::view_model::cluster::nodes::{Node, NodePlace, ServedCluster, route_to_all_nodes};
 use storescope::view_model::cluster::summary::ClusterSummary;
 use storescope::view_model::cluster::words::invocation_for_copies;
 use storescope::view_model::navigation::route::Route;
@@ -72,6 +72,58 @@ impl Cluster {
         let is_same_startup =
             options.release == self.options.release && options.at == self.options.at;
         Rc::ptr_eq(files, &self.files) && (is_same_startup || !options.has_no_store_edits())
+    }
+
+    /// Returns the options of `route` as the comparison has applied them to its store. The page
+    /// compares again for another version or time, whereas `storescope open` compares only once.
+    fn compared_options(&self, route: &Route) -> RecoveryOptions {
+        let mut served = self.nodes.iter().filter_map(|node| match &node.place {
+            NodePlace::Served(fragment) => Some(Route::parse(fragment)),
+            _ => None,
+        });
+        let store = route.asked.store.clone();
+        match served.find(|served| served.source == route.source) {
+            Some(served) => RecoveryOptions {
+                store,
+                ..served.asked
+            },
+            None => RecoveryOptions {
+                store,
+                release: route.asked.release.clone(),
+                at: route.asked.at,
+                ..RecoveryOptions::default()
+            },
+        }
+    }
+
+    /// Returns true if the user has given the shown node options that the comparison ignores.
+    pub fn ignores_options_of(&self, route: &Route) -> bool {
+        // Whoever adds nodes to a store with changed options first wants to see them together.
+        let is_as_opened = self.invocation.is_none()
+            && self.chosen_node(route).is_none()
+            && route.asked == self.options;
+        !is_as_opened && route.asked != self.compared_options(route)
+    }
+
+    /// Returns `route` without the options that the comparison ignores.
+    pub fn route_as_compared(&self, route: &Route) -> Route {
+        route.with_options(self.compared_options(route))
+    }
+
+    pub fn route_to_all(&self, route: &Route) -> Route {
+        route_to_all_nodes(&self.route_as_compared(route))
+    }
+
+    /// Returns the route to `node`, with any version and time that the user has chosen.
+    pub fn route_to(&self, node: &Node, route: &Route) -> Route {
+        let (mut next, compared) = (node.route_from(route), self.compared_options(route));
+        if route.asked.release != compared.release {
+            next.asked.release.clone_from(&route.asked.release);
+        }
+        if route.asked.at != compared.at {
+            next.asked.at = route.asked.at;
+        }
+        next
     }
 
     pub fn has_store(&self) -> bool {

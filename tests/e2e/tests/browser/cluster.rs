@@ -184,3 +184,17 @@ fn a_saved_timeline_has_the_nodes_own_verdict_only_if_that_is_the_advice() -> Re
     assert!(!has_verdict()?, "{lead}");
     Ok(())
 }
+
+#[test]
+fn a_node_with_changed_options_is_advised_alone() -> Result<()> {
+    let nodes = stores::recorded("cluster", "kafka-all-short")?;
+    let browser = open(&nodes.0)?;
+    choose_node(&browser)?;
+    browser.fill("#replicas-switch", "1")?;
+    browser.wait_for_element("#one-node.edited")?;
+    browser.wait_for_element("#advice:not(.of-cluster)")?;
+    browser.click("#node-alone")?;
+    browser.wait_for_element("#advice.of-cluster")?;
+    assert!(!browser.hash()?.contains("replicas="));
+    Ok(())
+}

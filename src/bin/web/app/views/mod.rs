@@ -103,6 +103,15 @@ impl ViewProps {
         }
     }
 
+    /// Returns true if the node is advised alone because its options are not the compared ones.
+    pub fn differs_from_comparison(&self) -> bool {
+        self.comparison().is_some()
+            && self
+                .cluster
+                .as_ref()
+                .is_some_and(|cluster| cluster.ignores_options_of(&self.route))
+    }
+
     /// Returns true while the advice waits for the comparison of the nodes.
     pub fn awaits_comparison(&self) -> bool {
         self.cluster

@@ -60,7 +60,7 @@ fn render_headline(ClusterSummary { advice, .. }: &ClusterSummary) -> Html {
 /// Renders a button for each node, which opens it.
 fn render_node_buttons(props: &ClusterProps) -> Html {
     let buttons = props.cluster.nodes.iter().map(|node| {
-        let route = node.route_from(&props.route);
+        let route = props.cluster.route_to(node, &props.route);
         let onclick = props.on_navigate.reform(move |_| Navigation::To(Box::new(route.clone())));
         html! { <button class="plain link" data-store={node.name.clone()} {onclick}>{ &node.name }</button> }
     });

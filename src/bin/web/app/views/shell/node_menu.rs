@@ -7,7 +7,6 @@ use crate::app::views::widgets::form::{select_value, use_select_value};
 use storescope::facts;
 use storescope::language::{Language, keys};
 use storescope::view_model::cluster::advice::replica_advice;
-use storescope::view_model::cluster::nodes::route_to_all_nodes;
 use storescope::view_model::compare::nodes::explain_why_not_comparable;
 use storescope::view_model::navigation::route::{Navigation, Route, View};
 use yew::prelude::*;
@@ -35,8 +34,8 @@ pub fn NodeMenu(props: &NodeMenuProps) -> Html {
         let name = select_value(&event);
         Navigation::To(Box::new(
             match cluster.nodes.iter().find(|node| node.name == name) {
-                Some(node) => node.route_from(&route),
-                None => route_to_all_nodes(&route),
+                Some(node) => cluster.route_to(node, &route),
+                None => cluster.route_to_all(&route),
             },
         ))
     });
@@ -58,6 +57,14 @@ pub fn render_node_notice(
         .cluster
         .as_ref()
         .filter(|_| view.loaded.options.has_no_store_edits())?;
+    let (is_alone, toggle) = if view.differs_from_comparison() {
+        (
+            true,
+            view.navigate_on_click(cluster.route_as_compared(&view.route)),
+        )
+    } else {
+        (is_alone, toggle)
+    };
     let language = view.language;
     let facts = facts! { name = &cluster.shown_node(&view.route)?.name };
     let text = |key| language.plain(key, &facts);
@@ -89,7 +96,7 @@ pub fn render_node_notice(
                 <button id="node-alone" class="small" onclick={toggle}>{ language.text(other_advice) }</button>
             }
             if matches!(cluster.comparison, Some(Ok(_))) {
-                <button id="all-nodes" class="small" onclick={view.navigate_on_click(route_to_all_nodes(&view.route))}>
+                <button id="all-nodes" class="small" onclick={view.navigate_on_click(cluster.route_to_all(&view.route))}>
                     { language.text(keys::RESULT_ALL_NODES) }
                 </button>
             }

@@ -13,7 +13,6 @@ use storescope::facts;
 use storescope::language::{Language, keys};
 use storescope::report::consequences::AuthorNotes;
 use storescope::report::{Format, ReportOptions};
-use storescope::view_model::cluster::nodes::route_to_all_nodes;
 use storescope::view_model::compare::nodes::explain_why_not_comparable;
 use storescope::view_model::navigation::route::{Navigation, Route, View};
 use yew::prelude::*;
@@ -77,7 +76,7 @@ pub fn NodesScreen(props: &NodesScreenProps) -> Html {
 fn render_way_to_node(props: &NodesScreenProps) -> Option<Html> {
     let language = props.language;
     let facts = facts! { name = &props.cluster.shown_node(&props.route)?.name };
-    let all = route_to_all_nodes(&props.route);
+    let all = props.cluster.route_to_all(&props.route);
     let onclick = props
         .on_navigate
         .reform(move |_| Navigation::To(Box::new(all.clone())));

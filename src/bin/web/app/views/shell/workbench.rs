@@ -381,7 +381,9 @@ impl OpenStoreScreen {
 
     fn view_props(&self, ctx: &Context<Self>) -> ViewProps {
         let view = &ctx.props().view;
-        let is_alone = self.is_alone || !view.loaded.options.has_no_store_edits();
+        let is_alone = self.is_alone
+            || view.differs_from_comparison()
+            || !view.loaded.options.has_no_store_edits();
         ViewProps {
             copy: self.copy.clone(),
             add_files: ctx.props().files.add.clone(),
