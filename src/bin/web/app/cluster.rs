@@ -148,9 +148,15 @@ impl Cluster {
 
     pub fn describe(&self, comparison: &ReplicaComparison, language: Language) -> ClusterSummary {
         let invocation = self.invocation.clone().unwrap_or_else(|| {
-            let release = self.options.release.clone();
+            let options = [
+                ("--broker", self.options.release.clone()),
+                ("--at", self.options.at.map(|time| time.to_string())),
+            ];
             Invocation {
-                options: Vec::from_iter(release.map(|release| ("--broker".to_owned(), release))),
+                options: options
+                    .into_iter()
+                    .filter_map(|(name, value)| Some((name.to_owned(), value?)))
+                    .collect(),
                 ..invocation_for_copies(comparison)
             }
         });

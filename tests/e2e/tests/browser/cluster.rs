@@ -198,3 +198,14 @@ fn a_node_with_changed_options_is_advised_alone() -> Result<()> {
     assert!(!browser.hash()?.contains("replicas="));
     Ok(())
 }
+
+#[test]
+fn a_cluster_gets_no_commands_for_a_startup_in_the_past() -> Result<()> {
+    let nodes = stores::recorded("cluster", "kafka-all-short")?;
+    let browser = open(&nodes.0)?;
+    extend_link(&browser, "&at=1700000000000")?;
+    browser.wait_for_element("#replicas #in-the-past")?;
+    assert!(browser.exists("#startup-switch")? && !browser.exists("#fix .commands")?);
+    browser.click("#to-now")?;
+    browser.wait_for_element("#replicas #fix .commands")
+}

@@ -81,6 +81,15 @@ fn render_replicas(view: &ViewProps, basis: &Basis) -> Html {
     }
 }
 
+/// Renders the startup time if the user has chosen one.
+pub fn render_chosen_time(view: &ViewProps) -> Option<Html> {
+    view.loaded.options.at?;
+    Some(render_startup_time(
+        view,
+        &Basis::of(&view.loaded.outcome, view.repair_plans()),
+    ))
+}
+
 /// This is the page's `--at`.
 fn render_startup_time(view: &ViewProps, basis: &Basis) -> Html {
     const OTHER: &str = "other";

@@ -80,6 +80,11 @@ pub struct ClusterProps {
     /// The menu of versions, if the page can compare the nodes again.
     #[prop_or_default]
     pub version: Option<Html>,
+    #[prop_or_default]
+    pub startup_time: Option<Html>,
+    /// The way back to the present, if the startup is in the past.
+    #[prop_or_default]
+    pub way_back: Option<Html>,
 }
 
 impl ClusterProps {
@@ -96,6 +101,11 @@ impl ClusterProps {
                 .invocation
                 .is_none()
                 .then(|| assumptions::render_version(view, false)),
+            startup_time: assumptions::render_chosen_time(view),
+            way_back: view
+                .loaded
+                .starts_in_the_past()
+                .then(|| steps::render_way_back(view)),
             cluster,
         })
     }
@@ -123,6 +133,7 @@ pub fn ClusterResult(props: &ClusterProps) -> Html {
                 <div class="assumptions">
                     <span class="quiet">{ language.text(keys::ASSUMES_LABEL) }</span>
                     { props.version.clone() }
+                    { props.startup_time.clone() }
                     <span class="quiet">{ language.text(keys::ASSUMES_NODES) }</span>
                 </div>
                 <Problems causes={summary.causes.clone()} {language} {selected} {on_select} />
@@ -143,10 +154,11 @@ pub fn ClusterResult(props: &ClusterProps) -> Html {
 
 fn render_steps(summary: &ClusterSummary, props: &ClusterProps) -> Html {
     let language = props.language;
+    let is_past = props.way_back.is_some();
     let items = summary.steps.iter().map(|step| {
         let causes = summary.causes.iter().enumerate();
         let own = causes.filter(|(index, _)| summary.causes.len() > 1 && step.problems.contains(index));
-        let commands: Vec<_> = step.commands.iter().collect();
+        let commands: Vec<_> = step.commands.iter().filter(|_| !is_past).collect();
         html! {
             <li>
                 { steps::render_title(step, own.map(|(index, cause)| (index + 1, cause.costs.tone))) }
@@ -157,8 +169,9 @@ fn render_steps(summary: &ClusterSummary, props: &ClusterProps) -> Html {
     });
     let content = html! {
         <>
+            { props.way_back.clone() }
             <ol id="fix">
-                if summary.advice.action != AdvisedAction::Start {
+                if !is_past && summary.advice.action != AdvisedAction::Start {
                     <li>
                         <h3>{ language.text(keys::CLUSTER_KEEP_STOPPED) }</h3>
                         <p>{ language.text(keys::TO_DO_NO_RESTARTS) }</p>
@@ -170,7 +183,7 @@ fn render_steps(summary: &ClusterSummary, props: &ClusterProps) -> Html {
             { props.write_up.clone() }
         </>
     };
-    steps::render_panel(language, keys::TO_DO_HEAD, content)
+    steps::render_panel(language, is_past, content)
 }
 
 /// Renders the first `MAX_ROWS` rows of the comparison, if it has any, and the number of the rest.

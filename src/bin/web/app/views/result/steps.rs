@@ -22,11 +22,6 @@ const LONG_TITLE_WIDTH: f64 = 600.0;
 
 pub fn render_steps(view: &ViewProps, summary: Option<&Summary>) -> Html {
     let is_past = view.loaded.starts_in_the_past();
-    let heading = if is_past {
-        keys::TO_DO_HEAD_PAST
-    } else {
-        keys::TO_DO_HEAD
-    };
     let content = summary.map(|summary| {
         // The conditions then have to be read before the only step.
         let own_steps = summary.steps.iter().filter(|step| !step.compares_nodes());
@@ -53,11 +48,16 @@ pub fn render_steps(view: &ViewProps, summary: Option<&Summary>) -> Html {
             </>
         }
     });
-    render_panel(view.language, heading, content.unwrap_or_default())
+    render_panel(view.language, is_past, content.unwrap_or_default())
 }
 
 /// Renders the panel around `content`.
-pub fn render_panel(language: Language, heading: &'static str, content: Html) -> Html {
+pub fn render_panel(language: Language, is_past: bool, content: Html) -> Html {
+    let heading = if is_past {
+        keys::TO_DO_HEAD_PAST
+    } else {
+        keys::TO_DO_HEAD
+    };
     html! {
         <aside class="steps" aria-labelledby="steps-head">
             <h2 id="steps-head">{ language.text(heading) }</h2>
@@ -93,7 +93,7 @@ fn render_way_to_consumers(view: &ViewProps) -> Option<Html> {
     })
 }
 
-fn render_way_back(view: &ViewProps) -> Html {
+pub fn render_way_back(view: &ViewProps) -> Html {
     let now = view.route.with_options(RecoveryOptions {
         at: None,
         ..view.route.asked.clone()
