@@ -53,7 +53,7 @@ fn export_has_four_rows_with_one_button_each_and_saves_a_redacted_picture() -> R
     let png = download(
         &browser,
         &["#export", "#picture-save"],
-        "storescope-timeline.png",
+        "storescope-picture.png",
     )?;
     assert!(png.starts_with(b"\x89PNG"));
     assert_eq!(browser.count(".export-row")?, 4);
@@ -62,7 +62,7 @@ fn export_has_four_rows_with_one_button_each_and_saves_a_redacted_picture() -> R
     let svg = String::from_utf8(download(
         &browser,
         &["#picture-save"],
-        "storescope-timeline.svg",
+        "storescope-picture.svg",
     )?)?;
     assert!(svg.contains(">topic-") && !svg.contains("TopicA"));
     Ok(())

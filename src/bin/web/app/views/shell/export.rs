@@ -44,6 +44,7 @@ pub const INITIAL_FOCUS_ID: &str = "with-names";
 /// The download names are fixed, so that they reveal nothing about the store.
 const REPORT_FILE: &str = "storescope-report.html";
 const MARKDOWN_FILE: &str = "storescope-report.md";
+const PICTURE_STEM: &str = "storescope-picture";
 const CAPSULE_ZIP_FILE: &str = "storescope-capsule.zip";
 const CAPSULE_HTML_FILE: &str = "storescope-capsule.html";
 const ALIAS_TABLE_FILE: &str = "storescope-capsule.names.json";
@@ -109,8 +110,8 @@ pub fn ExportDialog(props: &ExportProps) -> Html {
         preview: preview.clone(),
         cluster: view.comparison().cloned(),
     };
-    // An open preview follows the names and the figures. Typed text waits until its field is left,
-    // because the worker renders the entire report.
+    // An open preview follows the names, the figures and the nodes. Typed text waits until its
+    // field is left, because the worker renders the entire report.
     let (previewer, written) = (exporter.clone(), notes.clone());
     let is_editing = use_state_eq(|| false);
     let set_editing = is_editing.setter();
@@ -118,19 +119,23 @@ pub fn ExportDialog(props: &ExportProps) -> Html {
         (props.is_open, props.opens_preview),
         move |&(_, opens_preview)| set_editing.set(opens_preview),
     );
-    let shown = (*is_editing, *with_names, figures.len());
-    use_effect_with(shown, move |&(is_editing, ..)| {
-        if is_editing {
+    let awaits_comparison = view.awaits_comparison();
+    let shown = (
+        *is_editing && !awaits_comparison,
+        *with_names,
+        figures.len(),
+        exporter.cluster.clone(),
+    );
+    use_effect_with(shown, move |&(has_preview, ..)| {
+        if has_preview {
             previewer.show_preview(&written);
         }
     });
     if !props.is_open {
         return html! {};
     }
-    let added_views = view
-        .comparison()
-        .is_none()
-        .then(|| render_figures(&figures, view));
+    let added_views =
+        (!awaits_comparison && exporter.cluster.is_none()).then(|| render_figures(&figures, view));
     let editor = render_report_editor(&exporter, &is_editing, &notes, added_views);
     html! {
         <div class="veil">
@@ -141,11 +146,14 @@ pub fn ExportDialog(props: &ExportProps) -> Html {
                     if let Some(edits) = notices::describe_edits(view) {
                         <p class="notice edited">{ sentence::render_sentence(&edits) }</p>
                     }
-                    { render_names_checkbox(with_names, &exporter) }
+                    if awaits_comparison {
+                        <p class="notice" role="status">{ language.text(keys::REPLICAS_WORKING) }</p>
+                    }
+                    { render_names_checkbox(with_names, keys::EXPORT_NAMES, &exporter) }
                     { render_report_row(&exporter, &notes, view, editor) }
                     { render_capsule_row(&exporter, view) }
                     if view.loaded.has_file_contents() { <MessageExportForm ..view.clone() /> }
-                    { render_picture_row(&exporter) }
+                    { render_picture_row(&exporter, view) }
                     <div class="dialog-buttons">
                         <p id="report-said" class="quiet grow" aria-live="polite">
                             { status_text(&status, language) }
@@ -161,8 +169,50 @@ pub fn ExportDialog(props: &ExportProps) -> Html {
     }
 }
 
+#[derive(PartialEq, Properties)]
+pub struct ClusterExportProps {
+    pub comparison: PtrEqRc<ReplicaComparison>,
+    pub queries: QuerySender,
+    pub language: Language,
+    pub children: Html,
+}
+
+/// The exports of a cluster without an open store, which has no Export dialog.
+#[component]
+pub fn ClusterExport(props: &ClusterExportProps) -> Html {
+    let (language, with_names) = (props.language, use_state(|| false));
+    let exporter = Exporter {
+        status: use_state(|| ExportStatus::Idle),
+        queries: props.queries.clone(),
+        language,
+        with_names: *with_names,
+        figures: Vec::new(),
+        preview: use_state(AttrValue::default),
+        cluster: Some(props.comparison.clone()),
+    };
+    let save_report =
+        exporter.on_click(|exporter| exporter.export_report(Format::Html, &AuthorNotes::default()));
+    let save_picture = exporter.on_click(|exporter| exporter.save_picture(PictureFormat::Svg));
+    html! {
+        <section>
+            <h3>{ language.text(keys::TO_DO_WRITE_UP) }</h3>
+            { render_names_checkbox(with_names, keys::CLUSTER_WITH_NAMES, &exporter) }
+            <div class="row">
+                <button id="report-save" onclick={save_report}>{ language.text(keys::CLUSTER_SAVE_REPORT) }</button>
+                <button id="picture-save" onclick={save_picture}>{ language.text(keys::PICTURE_SAVE) }</button>
+            </div>
+            <p id="report-said" class="quiet" role="status">{ status_text(&exporter.status, language) }</p>
+            { props.children.clone() }
+        </section>
+    }
+}
+
 /// Renders the checkbox that keeps the real names in the exports.
-fn render_names_checkbox(with_names: UseStateHandle<bool>, exporter: &Exporter) -> Html {
+fn render_names_checkbox(
+    with_names: UseStateHandle<bool>,
+    label_key: &'static str,
+    exporter: &Exporter,
+) -> Html {
     let checked = *with_names;
     let status = exporter.status.clone();
     let onchange = move |_: Event| {
@@ -174,7 +224,7 @@ fn render_names_checkbox(with_names: UseStateHandle<bool>, exporter: &Exporter) 
     html! {
         <label>
             <input id={INITIAL_FOCUS_ID} type="checkbox" {checked} {onchange} />
-            { exporter.language.text(keys::EXPORT_NAMES) }
+            { " " }{ exporter.language.text(label_key) }
         </label>
     }
 }
@@ -217,8 +267,9 @@ fn render_report_row(
     let save_html = with_notes(|exporter, notes| exporter.export_report(Format::Html, notes));
     let save_markdown = with_notes(Exporter::save_markdown);
     let copy_text = with_notes(|exporter, notes| exporter.export_report(Format::Markdown, notes));
-    let view = view.clone();
-    let copy_json = Callback::from(move |_| copy_outcome_json(&view));
+    let is_busy = exporter.is_waiting() || view.awaits_comparison();
+    let (view, notes) = (view.clone(), notes.clone());
+    let copy_json = exporter.on_click(move |exporter| exporter.copy_json(&view, &notes));
     let choices = vec![
         ExportChoice::file("html", keys::EXPORT_AS_HTML, save_html),
         ExportChoice::file("markdown", keys::EXPORT_AS_MARKDOWN, save_markdown),
@@ -227,7 +278,7 @@ fn render_report_row(
     ];
     html! {
         <ExportRow name="report" title_key={keys::EXPORT_REPORT} about_key={keys::EXPORT_REPORT_HOLDS}
-                   {choices} is_busy={exporter.is_waiting()} language={exporter.language}>
+                   {choices} {is_busy} language={exporter.language}>
             { editor }
         </ExportRow>
     }
@@ -256,7 +307,7 @@ fn render_capsule_row(exporter: &Exporter, view: &ViewProps) -> Html {
     }
 }
 
-fn render_picture_row(exporter: &Exporter) -> Html {
+fn render_picture_row(exporter: &Exporter, view: &ViewProps) -> Html {
     let save_as = |format| exporter.on_click(move |exporter| exporter.save_picture(format));
     let choices = vec![
         ExportChoice::file("png", keys::EXPORT_AS_PNG, save_as(PictureFormat::Png)),
@@ -264,7 +315,7 @@ fn render_picture_row(exporter: &Exporter) -> Html {
     ];
     html! {
         <ExportRow name="picture" title_key={keys::EXPORT_PICTURE} about_key={keys::EXPORT_PICTURE_HOLDS}
-                   {choices} is_busy={exporter.is_waiting()} language={exporter.language} />
+                   {choices} is_busy={exporter.is_waiting() || view.awaits_comparison()} language={exporter.language} />
     }
 }
 
@@ -331,6 +382,16 @@ impl Exporter {
         });
     }
 
+    /// Copies the JSON of all nodes or of the open store. Both have the real names.
+    fn copy_json(&self, view: &ViewProps, notes: &AuthorNotes) {
+        if self.cluster.is_none() {
+            return copy_outcome_json(view);
+        }
+        let copy = view.copy.clone();
+        let options = report_options(Format::Json, self.language, true, notes);
+        self.request_report(options, move |json| copy.emit(json));
+    }
+
     /// Downloads the report as one Markdown file, which has its picture in a `data:` URL.
     fn save_markdown(&self, notes: &AuthorNotes) {
         let (status, exporter) = (self.status.clone(), self.clone());
@@ -363,7 +424,7 @@ impl Exporter {
         self.request_report(options, move |svg| {
             let status = status.clone();
             wasm_bindgen_futures::spawn_local(async move {
-                let saved = picture::save(svg, format).await;
+                let saved = picture::save(svg, format, PICTURE_STEM).await;
                 status.set(saved.map_or_else(ExportStatus::Failed, |()| ExportStatus::Saved));
             });
         });

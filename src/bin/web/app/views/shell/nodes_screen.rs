@@ -1,18 +1,14 @@
 //! The screens of a cluster while no store is open, because only summaries are here.
 
+use super::export::ClusterExport;
 use crate::app::cluster::Cluster;
-use crate::app::query;
 use crate::app::query_sender::QuerySender;
 use crate::app::state::PtrEqRc;
 use crate::app::views::result::cluster::{self, ClusterResult};
 use crate::app::views::sentence::render_sentence;
-use crate::app::views::widgets::{clipboard, download};
-use crate::js;
-use storescope::contents::replicas::ReplicaComparison;
+use crate::app::views::widgets::clipboard;
 use storescope::facts;
 use storescope::language::{Language, keys};
-use storescope::report::consequences::AuthorNotes;
-use storescope::report::{Format, ReportOptions};
 use storescope::view_model::compare::nodes::explain_why_not_comparable;
 use storescope::view_model::navigation::route::{Navigation, Route, View};
 use yew::prelude::*;
@@ -35,7 +31,7 @@ pub fn NodesScreen(props: &NodesScreenProps) -> Html {
         on_navigate,
         ..
     } = props.clone();
-    let (status, with_names) = (use_state(String::new), use_state(|| false));
+    let status = use_state(String::new);
     if route.view != View::Result || cluster.chosen_node(&route).is_some() {
         return render_way_to_node(props).unwrap_or_default();
     }
@@ -54,7 +50,11 @@ pub fn NodesScreen(props: &NodesScreenProps) -> Html {
         }
         Some(Ok(comparison)) => comparison.clone(),
     };
-    let write_up = render_downloads(props, &comparison, with_names, &status);
+    let write_up = html! {
+        <ClusterExport comparison={comparison.clone()} queries={props.queries.clone()} {language}>
+            <p class="quiet" role="status">{ status.as_str() }</p>
+        </ClusterExport>
+    };
     let copy = Callback::from(move |text: String| {
         let status = status.clone();
         wasm_bindgen_futures::spawn_local(async move {
@@ -89,62 +89,4 @@ fn render_way_to_node(props: &NodesScreenProps) -> Option<Html> {
             </section>
         </main>
     })
-}
-
-/// Renders the buttons that save the report and the picture.
-fn render_downloads(
-    props: &NodesScreenProps,
-    comparison: &PtrEqRc<ReplicaComparison>,
-    names_switch: UseStateHandle<bool>,
-    status: &UseStateHandle<String>,
-) -> Html {
-    let (language, with_names) = (props.language, *names_switch);
-    let save = |format, file_name: &'static str| {
-        let (queries, comparison, status) =
-            (props.queries.clone(), comparison.clone(), status.setter());
-        move |_: MouseEvent| {
-            let made_ms = Some(js_sys::Date::now() as i64);
-            let options = ReportOptions {
-                format,
-                language,
-                made_ms,
-                with_names,
-                words: AuthorNotes::default(),
-                picture: None,
-            };
-            let (comparison, status) = (
-                Box::new(ReplicaComparison::clone(&comparison)),
-                status.clone(),
-            );
-            queries.send(
-                query::ExportClusterReport {
-                    comparison,
-                    options,
-                },
-                move |report| {
-                    status.set(match download::download_text(&report, file_name) {
-                        Ok(()) => language.text(keys::REPORT_SAVED).to_owned(),
-                        Err(error) => language.plain(
-                            keys::REPORT_FAILED,
-                            &facts! { why = js::error_message(&error) },
-                        ),
-                    });
-                },
-            );
-        }
-    };
-    html! {
-        <section>
-            <h3>{ language.text(keys::TO_DO_WRITE_UP) }</h3>
-            <label>
-                <input id="with-names" type="checkbox" checked={with_names} onchange={move |_| names_switch.set(!with_names)} />
-                { " " }{ language.text(keys::CLUSTER_WITH_NAMES) }
-            </label>
-            <div class="row">
-                <button id="report-save" onclick={save(Format::Html, "storescope-report.html")}>{ language.text(keys::CLUSTER_SAVE_REPORT) }</button>
-                <button id="picture-save" onclick={save(Format::Svg, "storescope-picture.svg")}>{ language.text(keys::PICTURE_SAVE) }</button>
-            </div>
-            <p id="report-said" class="quiet" role="status">{ status.as_str() }</p>
-        </section>
-    }
 }

@@ -171,8 +171,9 @@ impl Component for TracksView {
                 made_ms: Some(js_sys::Date::now() as i64),
             };
             let svg = saved_picture(&input, &options, &picture);
-            (ctx.link())
-                .send_future(async move { Msg::Saved(picture::save(svg, request.format).await) });
+            (ctx.link()).send_future(async move {
+                Msg::Saved(picture::save(svg, request.format, "storescope-timeline").await)
+            });
         }
         true
     }

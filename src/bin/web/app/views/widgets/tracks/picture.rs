@@ -6,8 +6,6 @@ use js_sys::{Promise, encode_uri_component};
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
 
-/// The name is fixed, so that it reveals nothing about the store.
-const FILE_STEM: &str = "storescope-timeline";
 /// A PNG has this many pixels for each one of the page, so that it stays sharp on a slide.
 const PNG_SCALE: u32 = 2;
 
@@ -58,13 +56,14 @@ extern "C" {
     ) -> Result<(), JsValue>;
 }
 
-/// Downloads an SVG file as it is, or as a PNG file.
-pub async fn save(svg: String, format: PictureFormat) -> Result<(), String> {
+/// Downloads an SVG file as it is, or as a PNG file. `stem` is fixed, so that the name reveals
+/// nothing about the store.
+pub async fn save(svg: String, format: PictureFormat, stem: &'static str) -> Result<(), String> {
     let saved = match format {
-        PictureFormat::Svg => download_text(&svg, &format!("{FILE_STEM}.svg")),
+        PictureFormat::Svg => download_text(&svg, &format!("{stem}.svg")),
         PictureFormat::Png => {
             let url = png_url(&svg).await;
-            url.and_then(|url| download_url(&url, &format!("{FILE_STEM}.png")))
+            url.and_then(|url| download_url(&url, &format!("{stem}.png")))
         }
     };
     saved.map_err(|error| js::error_message(&error))
