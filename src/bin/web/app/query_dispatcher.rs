@@ -13,7 +13,7 @@ use gloo::timers::callback::Timeout;
 use std::collections::BTreeMap;
 use storescope::language::Language;
 use storescope::model::Progress;
-use storescope::protocol::{Answer, Response};
+use storescope::protocol::{Answer, Question, Response};
 use yew::Callback;
 use yew::html::Scope;
 
@@ -21,6 +21,7 @@ use yew::html::Scope;
 pub struct PendingQuery {
     role: WorkerRole,
     reply: Callback<Answer>,
+    compares_nodes: bool,
     /// The timer that marks the query as slow, so that its progress is shown. It is `None` once the
     /// timer has fired.
     slow_timer: Option<Timeout>,
@@ -69,6 +70,7 @@ impl QueryDispatcher {
         if !is_input_shown && !self.workers.is_running(role) {
             return;
         }
+        let compares_nodes = matches!(query.question, Question::Cluster(_));
         match self.workers.send_query(role, query.question) {
             Ok(id) => {
                 let link = self.link.clone();
@@ -76,6 +78,7 @@ impl QueryDispatcher {
                 let pending = PendingQuery {
                     role,
                     reply: query.reply,
+                    compares_nodes,
                     slow_timer: Some(Timeout::new(SLOW_QUERY_MS, takes_long)),
                     progress: None,
                 };
@@ -161,6 +164,10 @@ impl QueryDispatcher {
         };
         pending.reply.emit(answer);
         pending.slow_timer.is_none()
+    }
+
+    pub fn is_comparing_nodes(&self) -> bool {
+        self.pending.values().any(|pending| pending.compares_nodes)
     }
 
     pub fn first_slow_query(&self) -> Option<&PendingQuery> {

@@ -199,3 +199,26 @@ fn a_late_reply_does_not_appear_under_another_list() -> Result<()> {
     assert_eq!(browser.data("#pulled", "status")?, "FOUND");
     Ok(())
 }
+
+#[test]
+fn a_crash_ends_the_comparison_of_nodes_and_a_retry_repeats_it() -> Result<()> {
+    let nodes = crate::stores::recorded("cluster", "kafka-all-short")?;
+    let browser = open("")?;
+    browser.wait_for_element("#drop")?;
+    browser.open_until(
+        |browser| browser.drop_paths("body", &[&nodes.0]),
+        |browser| browser.exists("#replica-map"),
+    )?;
+    browser.wait_until_idle()?;
+    // Another startup time needs another comparison, which the stopped worker never answers.
+    let stall = "workers.inspect.terminate(); location.hash += '&at=1700000000000'";
+    browser.js(stall, &json!([]))?;
+    browser.wait_for_element("#result .headline progress")?;
+    browser.click_while_busy("#export")?;
+    browser.wait_for_element("#report-save:disabled")?;
+    browser.press("Escape")?;
+    kill(&browser, "inspect", NO_MEMORY)?;
+    browser.wait_for_element("#one-node")?;
+    browser.click("#ask-again")?;
+    browser.wait_for_element("#replica-map")
+}

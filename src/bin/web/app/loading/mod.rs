@@ -140,6 +140,7 @@ impl Loader {
             self.current = Some(loaded.clone());
             self.unmodified
                 .take_if(|unmodified| !loaded.is_edited_copy_of(unmodified));
+            self.resume_comparison();
         }
     }
 
@@ -213,7 +214,6 @@ impl Loader {
     /// names decide whether they are added to the open store.
     pub fn load_dropped_files(
         &mut self,
-
         entries: DroppedOrPickedFiles,
         action: Option<DropAction>,
     ) {
@@ -265,7 +265,6 @@ impl Loader {
     /// Waits for the input files and for the English texts, and then continues the load.
     fn await_input_files<F: Into<Rc<InputFiles>> + 'static>(
         &self,
-
         token: u32,
         files: impl Future<Output = Result<F, FailureCause>> + 'static,
     ) {
@@ -390,7 +389,6 @@ impl Loader {
     pub fn open_store_source(
         &mut self,
         router: &mut Router,
-
         source: StoreSource,
         options: RecoveryOptions,
     ) {
@@ -416,7 +414,6 @@ impl Loader {
     /// Starts a load that continues when `files` arrive.
     fn load_files<F: Into<Rc<InputFiles>> + 'static>(
         &mut self,
-
         source: StoreSource,
         options: RecoveryOptions,
         files: impl Future<Output = Result<F, FailureCause>> + 'static,
@@ -429,7 +426,6 @@ impl Loader {
     fn reopen_current_store(
         &mut self,
         router: &mut Router,
-
         current: PtrEqRc<LoadedStore>,
         options: RecoveryOptions,
     ) {
@@ -447,7 +443,6 @@ impl Loader {
     fn recover_again(
         &mut self,
         router: &Router,
-
         current: PtrEqRc<LoadedStore>,
         options: RecoveryOptions,
     ) {

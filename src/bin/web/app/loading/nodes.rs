@@ -6,12 +6,16 @@ use crate::app::routing::Router;
 use crate::app::state::{PtrEqRc, Screen};
 use crate::app::workers::WorkerRole;
 use crate::app::{AppMsg, query};
+use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
 use storescope::contents::replicas::ReplicaComparison;
 use storescope::contents::rows::Explanation;
 use storescope::facts;
 use storescope::protocol::StoreSummary;
 use storescope::view_model::navigation::route::View;
+
+/// The id of the explanation for a comparison whose worker has failed.
+const INTERRUPTED: &str = "interrupted";
 
 impl Loader {
     /// Finds the nodes of the open input. Their comparison is kept if only the chosen one changes.
@@ -48,6 +52,27 @@ impl Loader {
         true
     }
 
+    /// Returns the cluster if it waits for a comparison on which no worker is working.
+    fn stalled_cluster(&self) -> Option<PtrEqRc<Cluster>> {
+        self.cluster
+            .clone()
+            .filter(|cluster| cluster.comparison.is_none() && !self.queries.is_comparing_nodes())
+    }
+
+    /// Repeats a comparison that a cancelled load has ended.
+    pub(super) fn resume_comparison(&self) {
+        if self.stalled_cluster().is_some() {
+            self.request_comparison();
+        }
+    }
+
+    /// Stops waiting for a comparison that was lost in a worker's failure.
+    pub(super) fn abandon_comparison(&mut self) {
+        if let Some(cluster) = self.stalled_cluster() {
+            self.on_nodes_compared(&cluster, Err(Explanation::new(INTERRUPTED, facts! {})));
+        }
+    }
+
     fn request_comparison(&self) {
         if let Some(cluster) = self.cluster.clone().filter(|it| it.comparison.is_none()) {
             let (link, options) = (self.link.clone(), Box::new(cluster.options.clone()));
@@ -74,6 +99,11 @@ impl Loader {
 
     /// Repeats the queries of the views, and an unfinished comparison.
     pub fn repeat_queries(&mut self) {
+        if let Some(cluster) = &mut self.cluster
+            && matches!(&cluster.comparison, Some(Err(why)) if why.id == INTERRUPTED)
+        {
+            Rc::make_mut(&mut cluster.0).comparison = None;
+        }
         self.queries.recreate_views();
         self.request_comparison();
     }

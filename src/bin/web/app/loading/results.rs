@@ -42,7 +42,6 @@ impl Loader {
     pub fn on_worker_event(
         &mut self,
         router: &mut Router,
-
         role: WorkerRole,
         event: WorkerEvent,
     ) -> bool {
@@ -173,7 +172,8 @@ impl Loader {
             Some(load) if role == WorkerRole::Recover && load.is_example => self.load = None,
             Some(_) if role == WorkerRole::Recover => self.fail_load(error),
             _ if self.current.is_some() || self.screen == Screen::Nodes => {
-                self.queries.error = Some(error)
+                self.queries.error = Some(error);
+                self.abandon_comparison();
             }
             _ => return false,
         }
