@@ -2,7 +2,7 @@
 //! it finds goes into Result's list.
 
 use super::server_log::ServerLogComparison;
-use super::skipped_check::{SkippedValidationCard, skips_validation};
+use super::skipped_check::{SkippedValidationCard, skips_validation, startup_verdict};
 use crate::app::query;
 use crate::app::state::PtrEqRc;
 use crate::app::views::ViewProps;
@@ -12,7 +12,7 @@ use storescope::language::keys;
 use storescope::model::result::basis::{Basis, PremiseState};
 use storescope::model::result::check_report::CheckReport;
 use storescope::model::result::claim::ClaimState;
-use storescope::model::result::outcome::LARGE_LOG_BYTES;
+use storescope::model::result::outcome::{EndKind, LARGE_LOG_BYTES};
 use storescope::view_model::navigation::route::View;
 use storescope::view_model::problems::{describe_claims, describe_extent};
 use storescope::view_model::summary::Summary;
@@ -70,6 +70,34 @@ pub fn render_check(view: &ViewProps, summary: Option<&Summary>, check: &FullChe
             <ServerLogComparison ..view.clone() />
         </section>
     }
+}
+
+/// Says outside Check that the list of problems may be incomplete, because the full check waits for
+/// its button or could not read a file.
+pub fn render_reminder(
+    view: &ViewProps,
+    check: &FullCheck,
+    has_open_problem: bool,
+) -> Option<Html> {
+    let outcome = &view.loaded.outcome;
+    let is_unverified = skips_validation(outcome) && outcome.end.kind == EndKind::Started;
+    let applies = match &check.report {
+        Some(report) => report.unread.is_some() || outcome.ledger.total.bytes > LARGE_LOG_BYTES,
+        None => outcome.ledger.total.bytes > LARGE_LOG_BYTES && (is_unverified || has_open_problem),
+    };
+    (applies && view.loaded.has_file_contents()).then(|| {
+        html! {
+            <div class="notice" id="check-reminder">
+                if check.report.is_none() {
+                    <p>
+                        if is_unverified { { render_sentence(&startup_verdict(view)) }{ " " } }
+                        { view.language.text(keys::CHECK_MAY_FIND_MORE) }
+                    </p>
+                }
+                { render_extent(view, check) }
+            </div>
+        }
+    })
 }
 
 /// Says how much the full check has read, or offers to start it.

@@ -86,6 +86,7 @@ fn StoreResult(view: &ViewProps) -> Html {
                     if shows_check {
                         { check::render_check(view, summary, &check) }
                     } else {
+                        { check::render_reminder(view, &check, selected.is_some()) }
                         <picture::ResultPicture view={view.clone()} {pins} {selected} />
                     }
                     if findings.of_causes.is_empty() { { render_links(view) } }

@@ -143,7 +143,7 @@ pub fn skips_validation(outcome: &Outcome) -> bool {
 }
 
 /// Says how many bytes startup leaves unchecked, or how startup ends if the broker does not start.
-fn startup_verdict(props: &ViewProps) -> Sentence {
+pub fn startup_verdict(props: &ViewProps) -> Sentence {
     let ViewProps {
         loaded, language, ..
     } = props;
