@@ -13,7 +13,8 @@ const PART_FOLDERS: [&str; 4] = ["commitlog", "consumequeue", "index", "config"]
 const ARCHIVE_ENDINGS: [&str; 6] = [".zip", ".tar", ".gz", ".tgz", ".xz", ".zst"];
 /// The files that are given beside a store.
 const COMPANION_ENDINGS: [&str; 3] = [".conf", ".properties", SUMMARY_ENDING];
-/// The files of which a store has one, so that a second one belongs to another store.
+/// The files of which a store has one, so that a second one among other files belongs to another
+/// store. Dropped alone, it is a corrected copy.
 const UNIQUE_FILES: [&str; 3] = [
     "checkpoint",
     "meta.properties",
@@ -90,7 +91,7 @@ pub fn default_action(open: Listing<'_>, dropped: Listing<'_>) -> DropAction {
         .iter()
         .any(|name| open.has_file(name) && dropped.has_file(name));
     let replaces = dropped.is_store()
-        || repeats_file
+        || repeats_file && !dropped.has_only(&UNIQUE_FILES)
         || open.has_archive() && !dropped.has_only(&COMPANION_ENDINGS);
     if replaces && open.files != [PASTED_FILE] {
         DropAction::Replace
@@ -220,6 +221,15 @@ mod tests {
                     DropAction::Replace
                 );
             }
+        }
+    }
+
+    #[test]
+    fn a_corrected_file_is_added_to_the_open_store() {
+        for name in UNIQUE_FILES {
+            let open = paths(&format!("{name},log/000"));
+            let action = default_action(listing("store", &open), listing("", &paths(name)));
+            assert_eq!(action, DropAction::Add, "{name}");
         }
     }
 
