@@ -5,13 +5,12 @@ use crate::broker::RecoveryOptions;
 use crate::cluster::peer::{InProcess, Result, Saved, as_peers};
 use crate::cluster::summary::NodeSummary;
 use crate::cluster::{compare_peers, unread};
-use crate::contents::replicas::{ReplicaComparison, SUMMARY_ENDING};
+use crate::contents::replicas::ReplicaComparison;
 use crate::contents::rows::Explanation;
 use crate::facts;
-use crate::input::OpenedStore;
+use crate::input::{NamedFile, OpenedStore, SUPPORTED, files_named_as_summaries};
 use crate::model::{Fact, Progress};
-use crate::store::{ReadAt, Store, read_at_most};
-use std::rc::Rc;
+use crate::store::{Store, read_at_most};
 
 /// A summary file is one of the given files, or is in a given folder.
 const MAX_DEPTH: usize = 2;
@@ -22,8 +21,9 @@ pub(crate) fn compare_nodes_in(
     options: &RecoveryOptions,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<ReplicaComparison> {
-    let mut analyses = Analysis::nodes_from_files(files.clone(), options, progress);
-    let mut summaries = files_named_as_summaries(&files);
+    let (expanded, _) = SUPPORTED.expand_archives(files.clone(), progress);
+    let mut summaries = files_named_as_summaries(&expanded);
+    let mut analyses = Analysis::nodes_from_files(expanded, options, progress);
     if analyses.is_empty() {
         let analysis = Analysis::from_files(files.clone(), options, progress).map_err(|why| {
             Explanation::new(
@@ -31,7 +31,7 @@ pub(crate) fn compare_nodes_in(
                 facts! { node = Fact::path(files.name()), why = why.to_string() },
             )
         })?;
-        summaries = summary_files(&files, analysis.opened());
+        summaries = summary_files(summaries, analysis.opened());
         if !analysis.opened().stores.is_empty() {
             analyses.push((analysis.store().name().to_owned(), analysis));
         }
@@ -58,13 +58,11 @@ pub(crate) fn compare_nodes_in(
     compare_peers(&mut peers)
 }
 
-type NamedFile = (String, Rc<dyn ReadAt>);
-
 /// Returns the summary files in an input. Beside a store they are known by their names, because a
 /// look into each of its files would be slow.
-pub(crate) fn summary_files(input: &Store, opened: &OpenedStore) -> Vec<NamedFile> {
+pub(crate) fn summary_files(by_name: Vec<NamedFile>, opened: &OpenedStore) -> Vec<NamedFile> {
     if !opened.stores.is_empty() || opened.capsule.is_some() {
-        return files_named_as_summaries(input);
+        return by_name;
     }
     // An unreadable file is kept, so that the comparison reports it and does not leave a node out.
     let heads = named_files(&opened.store)
@@ -84,12 +82,6 @@ fn named_files(input: &Store) -> impl Iterator<Item = NamedFile> {
     input
         .files()
         .map(|(path, file)| (path.to_string(), file.clone()))
-}
-
-fn files_named_as_summaries(input: &Store) -> Vec<NamedFile> {
-    named_files(input)
-        .filter(|(name, _)| name.ends_with(SUMMARY_ENDING))
-        .collect()
 }
 
 fn read_summary((name, file): &NamedFile) -> Result<Saved> {

@@ -29,6 +29,7 @@ pub(crate) use failed_reads::add_failed_read_findings;
 pub use failed_reads::failed_read_findings;
 pub(crate) use host::hidden_by_settings;
 pub use installation::{JAR_FOLDERS, installed_version, read_conf_with_broker};
+pub(crate) use nodes::{NamedFile, files_named_as_summaries};
 pub use scanners::deserialize_scanner;
 pub use settings_file::NEARBY_SETTINGS;
 
@@ -119,7 +120,7 @@ impl<'b> BrokerList<'b> {
     }
 
     /// Replaces the archives in the input by their files.
-    fn expand_archives(
+    pub(crate) fn expand_archives(
         self,
         input: Store,
         progress: &mut dyn FnMut(Progress),
@@ -175,19 +176,21 @@ impl<'b> BrokerList<'b> {
         Ok(self.open_with_read_cache(input, options, progress)?.0)
     }
 
-    /// Like [`Self::open`], and also returns the cache that the files are read through.
+    /// Like [`Self::open`], and also returns the cache that the files are read through, and the
+    /// summaries of other nodes beside the store.
     pub(crate) fn open_with_read_cache(
         self,
         input: Store,
         options: &RecoveryOptions,
         progress: &mut dyn FnMut(Progress),
-    ) -> Result<(OpenedStore, Cache), BadRequest> {
+    ) -> Result<(OpenedStore, Cache, Vec<NamedFile>), BadRequest> {
         let host = input.host.clone();
         // A broker opens no archive and no capsule.
         let (mut input, mut findings) = match host {
             Some(_) => (input, Vec::new()),
             None => self.expand_archives(input, progress),
         };
+        let summaries = files_named_as_summaries(&input);
         input.record_failed_reads();
         if let Some(percent) = options.disk_usage {
             input.set_disk_usage(Some(DiskUsage::filled_to(percent)));
@@ -203,7 +206,7 @@ impl<'b> BrokerList<'b> {
         } else if let Some(capsule) = capsule::open::open(&input) {
             let mut opened = opened_store_from_capsule(capsule, &input, findings);
             opened.store.failed_reads = failed_reads;
-            return Ok((opened, Cache::default()));
+            return Ok((opened, Cache::default(), summaries));
         }
 
         let conf = self.extract_settings_file(&mut input, &folders, options, &mut findings);
@@ -231,7 +234,7 @@ impl<'b> BrokerList<'b> {
         opened.conf = conf;
         opened.own_log = server_log;
         opened.lesson = lesson;
-        Ok((opened, cache))
+        Ok((opened, cache, summaries))
     }
 
     /// Opens the one of `folders` that the user named, with the other nodes' stores as its

@@ -2,9 +2,11 @@
 
 use super::{BrokerList, OpenedStore};
 use crate::broker::RecoveryOptions;
+use crate::contents::replicas::SUMMARY_ENDING;
 use crate::model::Progress;
-use crate::store::{Store, StorePath};
+use crate::store::{ReadAt, Store, StorePath};
 use std::collections::BTreeSet;
+use std::rc::Rc;
 
 /// The maximum number of other nodes whose files are used as sources for a repair.
 const MAX_REPLICAS: usize = 8;
@@ -59,6 +61,19 @@ impl BrokerList<'_> {
         };
         self.open(input.rooted_at(node), &options, &mut |_| {}).ok()
     }
+}
+
+pub(crate) type NamedFile = (String, Rc<dyn ReadAt>);
+
+/// Returns the files with the name of a summary, except the `._` files that macOS adds to archives.
+pub(crate) fn files_named_as_summaries(expanded: &Store) -> Vec<NamedFile> {
+    expanded
+        .files()
+        .filter(|(path, _)| {
+            path.as_str().ends_with(SUMMARY_ENDING) && !path.name().starts_with("._")
+        })
+        .map(|(path, file)| (path.to_string(), file.clone()))
+        .collect()
 }
 
 /// Returns one folder for each broker node. These are the direct subfolders of the stores' deepest

@@ -379,12 +379,14 @@ impl<H: WorkerHost> RequestHandler<H> {
             OpenPurpose::Query => Box::new(|_| {}),
         };
         let files = self.input_files()?;
-        let (mut opened, cache) =
-            input::SUPPORTED.open_with_read_cache(files.clone(), options, &mut *progress)?;
+        let (mut opened, cache, summaries) =
+            input::SUPPORTED.open_with_read_cache(files, options, &mut *progress)?;
         let (edited, loss_baseline) = apply_edits(&opened.store, options)?;
         let input = std::mem::replace(&mut opened.store, edited);
         opened.findings.extend(edit_findings(options));
-        self.send(&Response::Opened(Box::new(store_summary(&files, &opened))));
+        self.send(&Response::Opened(Box::new(store_summary(
+            summaries, &opened,
+        ))));
         let mut analysis = Analysis::new(opened, options, AssessmentScope::default());
         if let Some(baseline) = loss_baseline {
             analysis = analysis.with_unedited_store(baseline);
@@ -557,10 +559,10 @@ fn is_export(question: &Question) -> bool {
     )
 }
 
-fn store_summary(input: &Store, opened: &OpenedStore) -> StoreSummary {
+fn store_summary(summaries: Vec<input::NamedFile>, opened: &OpenedStore) -> StoreSummary {
     let directories = opened.store.directories.iter();
     let directories = Vec::from_iter(directories.map(|(path, _)| path.name()));
-    let summaries = summary_files(input, opened).into_iter();
+    let summaries = summary_files(summaries, opened).into_iter();
     StoreSummary {
         node_summaries: summaries.map(|(name, _)| name).collect(),
         name: match directories.is_empty() {

@@ -209,3 +209,15 @@ fn a_cluster_gets_no_commands_for_a_startup_in_the_past() -> Result<()> {
     browser.click("#to-now")?;
     browser.wait_for_element("#replicas #fix .commands")
 }
+
+#[test]
+fn summaries_beside_a_store_are_found_inside_an_archive() -> Result<()> {
+    let nodes = stores::recorded("cluster", "kafka-all-short")?;
+    summarise(&nodes, &["n2", "n3"])?;
+    let mut tar = Command::new("tar");
+    tar.args(["czf", "incident.tar.gz", "n1", "n2.summary", "n3.summary"]);
+    assert!(tar.current_dir(&nodes.0).status()?.success());
+    let browser = open(&nodes.0.join("incident.tar.gz"))?;
+    assert_eq!(browser.count("#replicas [data-store]")?, 3);
+    Ok(())
+}
