@@ -176,7 +176,7 @@ fn render_unchecked(view: &ViewProps, basis: &Basis) -> Html {
     let is_open = view.route.view == View::Check;
     let other = if is_open { View::Result } else { View::Check };
     html! {
-        <>
+        <span class="unchecked-parts">
             if !names.is_empty() {
                 <span class="quiet">{ language.plain(keys::ASSUMES_UNCHECKED, &facts) }</span>
             }
@@ -184,7 +184,7 @@ fn render_unchecked(view: &ViewProps, basis: &Basis) -> Html {
                     onclick={view.navigate_on_click(view.route.in_view(other))}>
                 { language.text(keys::NAV_CHECK) }
             </button>
-        </>
+        </span>
     }
 }
 
