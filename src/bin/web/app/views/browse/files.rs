@@ -1,5 +1,5 @@
 //! The Files view lists every file with its role, its size before and after recovery, what recovery
-//! does to it, and the effect of deleting it. The selected file opens to show its bytes.
+//! does to it, and the effect of deleting it. The selected file opens in the detail pane.
 
 use super::first_times::use_first_times;
 use super::hex_view::HexView;
