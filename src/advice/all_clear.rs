@@ -1,7 +1,7 @@
 //! The proof that a broker can be started without a loss and without a condition.
 
 use super::grounds::Grounds;
-use crate::model::finding::Finding;
+use crate::model::finding::{Finding, FindingRole};
 use crate::model::harm::Harm;
 use crate::model::ids;
 use crate::model::result::advice::AdvisedAction;
@@ -22,7 +22,11 @@ pub(crate) enum Objection {
     /// The plan has a condition.
     Condition,
     Precaution,
+    /// The only precaution keeps this many expired files.
+    Expiry(u64),
     BrokenClaim(Box<Finding>),
+    /// Nothing can be lost, but only because the directory has no log.
+    NoLog,
     /// A feature is in use that is not simulated.
     Unsimulated,
     /// The problem with this index loses nothing, but needs attention.
@@ -36,6 +40,7 @@ impl Grounds<'_> {
         let cost = self.cost_as_it_is();
         let mut harms = cost.harms.iter().filter(|(harm, _)| ends_all_clear(**harm));
         let mut causes = self.problems.iter().filter(|problem| problem.is_cause());
+        let mut history = self.unrepaired.iter().flat_map(|plan| &plan.history);
         if let Some((harm, amount)) = harms.next() {
             Err(Objection::Harm(*harm, *amount))
         } else if self.basis.files.is_decisive {
@@ -47,13 +52,21 @@ impl Grounds<'_> {
         } else if let Some(finding) = causes.find_map(contradiction) {
             Err(Objection::BrokenClaim(Box::new(finding.clone())))
         } else if self.remedies().any(Remedy::is_precaution) {
-            Err(Objection::Precaution)
+            let mut precautions = self.remedies().filter(|remedy| remedy.is_precaution());
+            Err(match cost.of(Harm::Retention) {
+                files @ 1.. if precautions.all(Remedy::keeps_expired_data) => {
+                    Objection::Expiry(files)
+                }
+                _ => Objection::Precaution,
+            })
         } else if self.outcome.is_limited() {
             Err(Objection::Unsimulated)
         } else if let Some(index) = self.problems.iter().position(Problem::is_cause)
             && self.is_recorded
         {
             Err(Objection::Problem(index))
+        } else if history.any(|finding| finding.is(FindingRole::NoLog)) {
+            Err(Objection::NoLog)
         } else {
             Ok(AllClear(()))
         }

@@ -2,12 +2,12 @@
 //! their findings state, but that no simulation counts.
 
 use super::{Diagnosis, Headline, Problem, WaitReason};
-use crate::model::effect::{Effect, When};
+use crate::model::effect::{ClaimSubject, Cure, Effect, When};
 use crate::model::harm::{Harm, HarmClass};
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::outcome::EndKind;
 use crate::model::result::problem::{CauseKind, Cost, Origin, Remedy, total_costs};
-use crate::model::{Finding, history};
+use crate::model::{Finding, history, ids};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Each harm, with its amount if that is known.
@@ -31,7 +31,9 @@ pub(crate) enum Consequence {
     AlreadyLost,
     DependsOnRestore,
     Avoided,
-    /// It depends on a step that is done by hand, which is not simulated.
+    /// A step by hand is the known cure. Unlike a repair, it is not simulated.
+    AvoidedByHand,
+    /// The result of the step by hand is not known.
     DependsOnStep,
 }
 
@@ -104,7 +106,12 @@ impl Diagnosis {
                 None => Consequence::NoLoss,
             },
             _ if is_repaired => Consequence::Avoided,
-            _ => Consequence::DependsOnStep,
+            _ => remedies()
+                .filter_map(Remedy::finding)
+                .min_by_key(|finding| finding.rank())
+                .map_or(Consequence::DependsOnStep, |worst| {
+                    after_step_by_hand(worst, &as_it_is)
+                }),
         };
         [as_it_is, after_steps]
     }
@@ -141,6 +148,10 @@ impl Diagnosis {
         }
         if self.has_uncounted_redeliveries() {
             all.insert(Harm::Redelivery, None);
+        }
+        if all.contains_key(&Harm::Redelivery) {
+            // The redeliveries say what the loss of the broker's own records means to its users.
+            all.remove(&Harm::LostInternal);
         }
         // These are named only if nothing is worse.
         let minor = [
@@ -221,6 +232,40 @@ impl Diagnosis {
             harms.entry(harm).or_insert(None);
         }
         harms
+    }
+}
+
+/// Returns what is left of a finding's harm once the operator has done what it says.
+fn after_step_by_hand(finding: &Finding, as_it_is: &Consequence) -> Consequence {
+    let Some(Effect {
+        when, harm, cure, ..
+    }) = finding.effect()
+    else {
+        return Consequence::DependsOnStep;
+    };
+    let lacks_files = matches!(
+        ids::subject(&finding.id),
+        Some(ClaimSubject::LogFiles | ClaimSubject::Partitions)
+    );
+    match cure {
+        Cure::Restore | Cure::RestoreLog | Cure::RepairOrRestore => Consequence::DependsOnRestore,
+        Cure::Nothing if lacks_files => Consequence::DependsOnRestore,
+        // The steps for these only prepare the applications.
+        _ if matches!(harm, Harm::Redelivery | Harm::LostInternal) => as_it_is.clone(),
+        _ if when == When::Past => Consequence::DependsOnStep,
+        Cure::Precaution
+        | Cure::AfterStartup
+        | Cure::Configure
+        | Cure::StopBroker
+        | Cure::FreeSpace
+        | Cure::OtherVersion
+        | Cure::MoveFiles => Consequence::AvoidedByHand,
+        Cure::Nothing
+        | Cure::Resend
+        | Cure::Repair
+        | Cure::ProvideFiles
+        | Cure::ProvideMarker
+        | Cure::ChoosePlan => Consequence::DependsOnStep,
     }
 }
 

@@ -246,6 +246,9 @@ impl Grounds<'_> {
         if remedies.iter().any(|it| it.precedes_plans()) {
             remedies.retain(|it| **it != Remedy::Unblock);
         }
+        remedies.retain(|remedy| {
+            !remedy.keeps_expired_data() || !self.remedies().any(extends_retention)
+        });
         remedies.sort_by_cached_key(|remedy| remedy.urgency());
         let mut kinds: Vec<Vec<Remedy>> = Vec::new();
         for remedy in remedies {
@@ -265,7 +268,10 @@ impl Grounds<'_> {
     fn steps_in(&self, phase: Phase) -> Vec<AdvisedStep> {
         let step = |kind: Vec<_>| AdvisedStep {
             problems: self.indexes_where(|problem| {
-                problem.remedies.iter().any(|remedy| kind.contains(remedy))
+                problem.remedies.iter().any(|remedy| {
+                    kind.contains(remedy)
+                        || remedy.keeps_expired_data() && kind.iter().any(extends_retention)
+                })
             }),
             kind: StepKind::Apply(kind),
         };
@@ -288,6 +294,13 @@ fn is_about_absent_data(finding: &Finding) -> bool {
         ids::subject(&finding.id),
         Some(LogEnds | LogFiles | MetadataLog | Partitions)
     )
+}
+
+/// Returns true if the remedy keeps the oldest log file for consumers, and with it every later one.
+fn extends_retention(remedy: &Remedy) -> bool {
+    remedy
+        .finding()
+        .is_some_and(|finding| finding.is(FindingRole::UnreadExpires))
 }
 
 fn is_alike(one: &Remedy, other: &Remedy) -> bool {

@@ -71,6 +71,11 @@ impl Effect {
         self.harm == Harm::LostIndex || self.harm == Harm::Redelivery && self.cure == Cure::Nothing
     }
 
+    /// Returns true if the finding describes the input or a plan, and no fault that a startup meets.
+    pub fn is_note(self) -> bool {
+        self.harm == Harm::Nothing && self.when != When::NextStartup
+    }
+
     /// Returns true if the simulated startup means little until the finding is cured.
     pub fn precedes_startup(self) -> bool {
         self.cure == Cure::MoveFiles
@@ -141,6 +146,8 @@ pub enum FindingRole {
     RebuiltByScript,
     /// The store consists of `count` directories, all of which a command needs.
     JoinsDirectories,
+    /// A broker has run on the directory, but it holds no log, as if its volume were not mounted.
+    NoLog,
 }
 
 /// What a claim is about. `docs/advice.md` says which files make each one.

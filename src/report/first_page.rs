@@ -63,7 +63,7 @@ pub(super) fn write_first_page(
     write_warnings(report, summary, document);
     let notes = [method]
         .into_iter()
-        .chain(outcome.follows_crash().then_some(keys::REPORT_COPIED));
+        .chain(outcome.shows_crash().then_some(keys::REPORT_COPIED));
     let notes = notes.map(|key| report.sentence(key, &facts! {}));
     let notes = notes.chain([redaction_notice(report.options)]);
     document.push(Block::SmallPrint(join_sentences(notes)));
@@ -128,7 +128,7 @@ fn title(report: &ReportContext<'_>, summary: &Summary) -> String {
         &facts! { destroyed = destroyed, intact = intact, harm = harm },
     );
     let day = last_write(report).map(|time| report.language.day(time, true));
-    let key = match outcome.follows_crash() {
+    let key = match outcome.shows_crash() {
         true => keys::REPORT_TITLE_CRASH,
         false => keys::REPORT_TITLE_STORE,
     };

@@ -73,7 +73,10 @@ pub(crate) fn add_duplicate_delivery_findings(
         let delay_offsets = config::read_delay_queue_offsets(original, release.known)?;
         let pending = reader.due_delayed_messages(&delay_offsets, last_write)?;
         let duplicates = reader.find_duplicates(&pending)?;
-        findings.extend(duplicates_finding(DELAYED_TWICE, &duplicates));
+        let file = Scope::file(&layout::config_dir().join(layout::DELAY_OFFSETS));
+        findings.extend(
+            duplicates_finding(DELAYED_TWICE, &duplicates).map(|finding| finding.about(file)),
+        );
     }
     let half_queue = running.offset_range(topics::HALF, TRANSACTION_QUEUE);
     if half_queue.max_offset > 0 {

@@ -126,16 +126,16 @@ fn what_the_files_cannot_show_is_said_before_the_details() {
         (
             "kafka-empty-after-reboot",
             "k-directory-empty",
-            "The directory is empty",
+            "only if you expect it to have no data. Note The directory is empty",
         ),
         (
             "kafka-zookeeper-lost",
             "k-zookeeper-unread",
-            "ZooKeeper was not read",
+            "will be lost. Note ZooKeeper was not read",
         ),
     ] {
         let store = site(name);
-        assert_says(&store, &[&format!("will be lost. Note {note}")]);
+        assert_says(&store, &[note]);
         assert!(json(&store, "recover")["findings"].to_string().contains(id));
     }
     let store = site("kafka-oldest-segment-and-meta-absent");

@@ -1,6 +1,7 @@
 //! Reports, their redaction, and repair scripts.
 
-pub mod document;
+pub mod costs;
+mod document;
 mod exports;
 #[cfg(unix)]
 mod opening;

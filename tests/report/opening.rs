@@ -91,6 +91,26 @@ fn a_harm_that_no_startup_counts_is_no_all_clear() {
 }
 
 #[test]
+fn an_empty_directory_is_no_healthy_store() {
+    assert_opening(
+        &site("kafka-empty-after-reboot"),
+        &["holds no log", "would lose no record", "volume is mounted"],
+    );
+}
+
+#[test]
+fn the_loss_of_internal_records_is_told_by_its_effect() {
+    assert_opening(
+        &site("kafka-share-page"),
+        &[
+            "__share_group_state-0",
+            "173 records would be delivered again",
+            "repair the store",
+        ],
+    );
+}
+
+#[test]
 fn a_healthy_store_needs_nothing() {
     assert_opening(
         &incident("kafka-healthy"),

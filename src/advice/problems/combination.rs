@@ -10,7 +10,6 @@ use crate::model::Scope;
 use crate::model::edit::Edit;
 use crate::model::effect::{ClaimSubject, Cure, When};
 use crate::model::finding::FindingRole;
-use crate::model::harm::Harm;
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::plan::Plan;
 use crate::model::result::problem::{Cause, CauseKind, Origin, Problem, Remedy};
@@ -424,7 +423,7 @@ fn give(problem: &mut Problem, remedy: Remedy) {
 fn outlasts_repairs(finding: &Finding) -> bool {
     ids::subject(&finding.id) == Some(ClaimSubject::BrokerLog)
         || finding.effect().is_some_and(|effect| {
-            let is_input_note = effect.harm == Harm::Nothing && effect.cure != Cure::Repair;
+            let is_input_note = effect.is_note() && effect.cure != Cure::Repair;
             effect.when == When::Past || effect.cure == Cure::RestoreLog || is_input_note
         })
 }

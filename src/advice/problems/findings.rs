@@ -31,7 +31,7 @@ pub(in crate::advice) fn origin_of(finding: &Finding) -> Origin {
         _ if finding.is(FindingRole::UnreadExpires) => Origin::Downtime,
         _ if finding.is(FindingRole::OutdatedRepair) => Origin::Fault,
         Harm::Retention => Origin::Downtime,
-        Harm::Nothing => Origin::Input,
+        _ if effect.is_note() => Origin::Input,
         _ => Origin::Fault,
     }
 }

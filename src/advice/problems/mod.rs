@@ -35,6 +35,7 @@ pub(crate) use tally::LossTally;
 
 use crate::model::Scope;
 use crate::model::effect::Cure;
+use crate::model::finding::FindingRole;
 use crate::model::harm::Harm;
 use crate::model::result::outcome::EndKind;
 use crate::model::result::plan::Plan;
@@ -142,11 +143,19 @@ pub(super) fn seriousness(problem: &Problem) -> impl Ord + use<> {
     let lost = problem.lost_as_it_is().or(problem.lost_as_advised());
     let urgency = problem.remedies.iter().map(Remedy::urgency).min();
     let harm = problem.findings.iter().filter_map(Finding::harm).min();
+    let was_truncated = problem
+        .finding_with_role(FindingRole::EarlierTruncation)
+        .is_some();
     (
         (!problem.is_cause(), !comes_first, !stops),
         !has(|it| matches!(it, Remedy::Export)),
         Reverse(lost.unwrap_or(0)),
-        (!problem.is_log_fault(), urgency.is_none(), urgency),
+        (
+            !problem.is_log_fault(),
+            !was_truncated,
+            urgency.is_none(),
+            urgency,
+        ),
         harm.filter(|_| !problem.is_log_fault())
             .unwrap_or(Harm::Nothing),
     )

@@ -163,7 +163,9 @@ impl<'s> StartupProblems<'s> {
         all.extend(others.map(|finding| (finding, finding.blocks_startup())));
         // A finding can only follow from one that is already there.
         all.sort_by_key(|(finding, _)| {
-            finding.is(FindingRole::UnknownToMetadata) || finding.is(FindingRole::FollowsLoss)
+            finding.is(FindingRole::UnknownToMetadata)
+                || finding.is(FindingRole::FollowsLoss)
+                || origin_of(finding) == Origin::Crash
         });
         for (finding, is_open) in all {
             let index = attach(outcome, &mut self.problems, finding);

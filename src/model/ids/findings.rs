@@ -255,7 +255,6 @@ findings! {
         pub(crate) K_NO_BATCH = "k-no-batch" as LogDamage,
         pub(crate) K_OFFSET_BACK = "k-offset-back",
         pub(crate) K_RECORDS = "k-records" as LogDamage,
-        pub(crate) K_TIME_INDEX_STALE = "k-time-index-stale" in LogFiles,
         pub(crate) LOG_OVERLAP = "log-overlap",
         pub(crate) LOG_ZEROS = "log-zeros" as LogDamage,
         pub(crate) PHYSICAL_OFFSET = "physical-offset",
@@ -278,6 +277,9 @@ findings! {
     }
     [NextStartup, LostMessages, Guessed, Precaution] {
         pub(crate) K_HALF_WRITTEN = "k-half-written",
+    }
+    [Running, LostMessages, Measured, Repair] {
+        pub(crate) K_TIME_INDEX_STALE = "k-time-index-stale" in LogFiles,
     }
     [Running, LostMessages, Measured, FreeSpace] {
         pub(crate) CLEAN_UP_FORCED = "clean-up-forced",
@@ -439,7 +441,6 @@ findings! {
         pub(crate) POSITIONS_BACKUP = "positions-backup",
         pub(crate) POSITIONS_BACKUP_UNCOUNTED = "positions-backup-uncounted",
         pub(crate) POSITIONS_DISPATCH_STOOD_STILL = "positions-dispatch-stood-still",
-        pub(crate) QUEUE_REBUILT = "queue-rebuilt",
         pub(crate) HAZARD_DELIVERED_AGAIN = "hazard-delivered-again",
     }
     [AsMaster, Redelivery, Guessed, Restore] {
@@ -495,6 +496,9 @@ findings! {
     [Running, Retention, Measured, Nothing] {
         pub(crate) CLEAN_UP_COPIED = "clean-up-copied",
         pub(crate) POSITIONS_OLD_GOES = "positions-old-goes",
+    }
+    [NextStartup, Nothing, Measured, Precaution] {
+        pub(crate) QUEUE_REBUILT = "queue-rebuilt",
     }
 
     // Files are missing from the input, or cannot be read. Only a limiting warning withholds the
@@ -649,7 +653,7 @@ findings! {
         pub(crate) K_DIRECTORIES_JOINED = "k-directories-joined" as JoinsDirectories,
         pub(crate) K_GROUPS_ELSEWHERE = "k-groups-elsewhere",
         pub(crate) K_FIRST_STARTUP = "k-first-startup",
-        pub(crate) K_DIRECTORY_EMPTY = "k-directory-empty",
+        pub(crate) K_DIRECTORY_EMPTY = "k-directory-empty" as NoLog,
         pub(crate) K_ZOOKEEPER_UNREAD = "k-zookeeper-unread",
         pub(crate) K_PARTITIONS_NEW = "k-partitions-new" in Partitions,
         pub(crate) K_PARTITIONS_RETIRED = "k-partitions-retired" in Partitions,

@@ -5,6 +5,7 @@ pub use super::amount::{Amount, BeforeAfter};
 use super::losses::LossCount;
 use super::partition::PartitionFate;
 use crate::model::effect::Cure;
+use crate::model::effect::FindingRole;
 use crate::model::finding::{Finding, Severity};
 use crate::model::ids::RuleRole;
 use crate::model::ids::file_roles;
@@ -86,6 +87,16 @@ impl Outcome {
     pub(crate) fn follows_crash(&self) -> bool {
         let mut steps = self.trace.steps.iter();
         steps.any(|step| RuleRole::of(&step.rule) == RuleRole::FindsCrash)
+    }
+
+    /// Like [`Self::follows_crash`], but false for a directory on which no broker has run. That has
+    /// no marker of a clean shutdown either.
+    pub(crate) fn shows_crash(&self) -> bool {
+        self.follows_crash()
+            && !self
+                .findings
+                .iter()
+                .any(|finding| finding.is(FindingRole::Unformatted))
     }
 
     /// Creates the outcome of a successful startup that changes nothing. A broker then fills in the

@@ -485,6 +485,11 @@ impl Remedy {
         }
     }
 
+    /// Returns true if the step only keeps data that retention would delete.
+    pub fn keeps_expired_data(&self) -> bool {
+        self.finding().and_then(Finding::harm) == Some(Harm::Retention)
+    }
+
     /// Returns true if the step needs a running broker.
     pub fn follows_startup(&self) -> bool {
         let is_later = |it: &Finding| it.has_cure(Cure::AfterStartup) || it.has_cure(Cure::Resend);

@@ -73,6 +73,7 @@ fn describe(context: &SummaryContext<'_>, consequence: Consequence) -> Vec<Strin
         Consequence::AlreadyLost => keys::HARM_PAST,
         Consequence::DependsOnRestore => keys::HARM_RESTORED,
         Consequence::Avoided => keys::HARM_AVOIDED,
+        Consequence::AvoidedByHand => keys::HARM_AVOIDED_BY_HAND,
         Consequence::DependsOnStep => keys::HARM_BY_HAND,
     };
     vec![context.text(key).to_string()]

@@ -21,7 +21,7 @@ pub fn what_happened(outcome: &Outcome, language: Language) -> Option<Sentence> 
 
 fn shutdown_key(outcome: &Outcome) -> Option<&'static str> {
     (outcome.trace.steps.iter()).find_map(|step| match RuleRole::of(&step.rule) {
-        RuleRole::FindsCrash => Some(keys::HAPPENED_CRASH),
+        RuleRole::FindsCrash => outcome.shows_crash().then_some(keys::HAPPENED_CRASH),
         RuleRole::FindsCleanShutdown => Some(keys::HAPPENED_CLEAN),
         _ => None,
     })

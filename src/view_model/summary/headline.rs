@@ -48,7 +48,7 @@ fn leads_with_repair(context: &SummaryContext<'_>) -> bool {
     let is_only_altered = context.altered_message_count() > 0
         && context.altered_message_count() == context.lost_user_message_count();
     let has_no_other_headline = match context.diagnosis.headline() {
-        Headline::Start(Objection::Precaution) => true,
+        Headline::Start(Objection::Precaution | Objection::Expiry(_)) => true,
         Headline::Start(_) => context.lost_user_message_count() > 0,
         _ => false,
     };
@@ -136,7 +136,7 @@ fn action_and_reason(context: &SummaryContext<'_>) -> (Tone, Sentence) {
             ),
         ),
         Headline::AllClear(proof) => all_clear_headline(context, proof),
-        Headline::Start(objection @ Objection::Precaution) => (
+        Headline::Start(objection @ (Objection::Precaution | Objection::Expiry(_))) => (
             Tone::Trusted,
             start_headline(context, objection).then(harm_without_steps(context)),
         ),
@@ -149,14 +149,11 @@ fn action_and_reason(context: &SummaryContext<'_>) -> (Tone, Sentence) {
             let mut findings = findings.iter();
             let own = findings.find_map(|it| context.finding_text(FindingText::WaitHeadline, it));
             let headline = own.unwrap_or_else(|| wait_headline(context, *reason));
-            (
-                Tone::Lost,
-                headline.then(
-                    repair
-                        .map(|effect| describe_repair(context, effect))
-                        .unwrap_or_default(),
-                ),
-            )
+            let rest = match *repair {
+                Some(effect) => describe_repair(context, effect),
+                None => unavoidable_losses(context, *reason),
+            };
+            (Tone::Lost, headline.then(rest))
         }
     }
 }
@@ -186,6 +183,8 @@ fn start_headline(context: &SummaryContext<'_>, objection: &Objection) -> Senten
             context.sentence(&format!("summary.start.{}", premise.id), &premise.facts)
         }
         Objection::Precaution => context.text(keys::SUMMARY_START_PRECAUTION),
+        Objection::Expiry(files) => context.count_sentence(keys::SUMMARY_START_EXPIRY, files),
+        Objection::NoLog => context.text(keys::SUMMARY_START_NO_LOG),
         Objection::Unsimulated => context.text(keys::SUMMARY_START_UNSIMULATED),
         Objection::Condition => context.text(keys::SUMMARY_START_CONDITION),
         Objection::BrokenClaim(ref finding) => context
@@ -282,6 +281,21 @@ fn wait_headline(context: &SummaryContext<'_>, reason: WaitReason) -> Sentence {
         }
     };
     context.count_sentence(key, n)
+}
+
+/// Counts the messages that no step saves, if the reason to wait is another harm.
+fn unavoidable_losses(context: &SummaryContext<'_>, reason: WaitReason) -> Sentence {
+    let lost = context
+        .diagnosis
+        .advised()
+        .map_or(0, |ledger| ledger.total.of(Harm::LostMessages));
+    match reason {
+        WaitReason::Harm(harm, _) if lost > 0 && harm > Harm::Altered => context.sentence(
+            keys::SUMMARY_LOSES_ANYWAY,
+            &context.amount(lost, context.is_lower_bound()),
+        ),
+        _ => Sentence::default(),
+    }
 }
 
 fn describe_repair(context: &SummaryContext<'_>, effect: RepairEffect) -> Sentence {

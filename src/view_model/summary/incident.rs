@@ -42,7 +42,7 @@ impl Diagnosed<'_> {
 /// Says how the broker stopped, and what its most serious problem is.
 fn cause(context: &SummaryContext<'_>) -> Sentence {
     let outcome = context.outcome;
-    let stop = if outcome.follows_crash() {
+    let stop = if outcome.shows_crash() {
         keys::INCIDENT_CRASH
     } else {
         keys::INCIDENT_STOP
@@ -56,6 +56,13 @@ fn cause(context: &SummaryContext<'_>) -> Sentence {
             .then(describe_cause(context, problem).first_sentence()),
         None if context.diagnosis.action() == AdvisedAction::Unknown => {
             context.sentence(keys::INCIDENT_CAUSE_UNKNOWN, &facts)
+        }
+        None if matches!(
+            context.diagnosis.headline(),
+            Headline::Start(Objection::NoLog)
+        ) =>
+        {
+            context.sentence(keys::INCIDENT_CAUSE_NO_LOG, &facts)
         }
         None => context.sentence(keys::INCIDENT_CAUSE_NONE, &facts),
     }
@@ -186,6 +193,7 @@ fn remedy(context: &SummaryContext<'_>) -> Sentence {
         (_, Headline::Start(Objection::Harm(Harm::Refetch, _))) => {
             context.text(keys::INCIDENT_REFETCH)
         }
+        (_, Headline::Start(Objection::NoLog)) => context.text(keys::INCIDENT_CHECK_VOLUME),
         (_, Headline::StartAfterTruncation) => context.text(keys::INCIDENT_RESEND),
         _ if context.lost_user_message_count() > 0 => context.text(keys::INCIDENT_RESEND),
         (_, Headline::AllClear(_)) if diagnosis.steps().iter().all(AdvisedStep::starts_broker) => {

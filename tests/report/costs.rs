@@ -1,0 +1,64 @@
+//! The table of problems agrees with the headline and the steps.
+
+use super::opening::written;
+use crate::support::incidents::site;
+use crate::support::scratch::Scratch;
+
+fn first_page(store: &Scratch) -> String {
+    let report = written(store, "report", "report.md");
+    report.split("# Appendix").next().unwrap().to_owned()
+}
+
+fn after_downtime(name: &str) -> Scratch {
+    Scratch::unpack(&format!("advice/problems/{name}")).with("--at 2027-01-02T06:00Z")
+}
+
+#[test]
+fn each_problem_has_an_outcome_in_both_columns() {
+    for (name, costs) in [
+        (
+            "kafka-follower-time-index",
+            "| Records may be missed | Avoided |",
+        ),
+        (
+            "kafka-kraft-meta-properties-removed",
+            "| Startup fails | Depends on the restore |",
+        ),
+        (
+            "kafka-oldest-segment-and-meta-absent",
+            "| Records may be missed | Depends on the restore |",
+        ),
+        (
+            "rocketmq-delay-offsets-emptied",
+            "| 20 delivered again | Avoided |",
+        ),
+        ("rocketmq-lost-queue", "| No loss | No loss |"),
+    ] {
+        let text = first_page(&site(name));
+        assert!(text.contains(costs), "{name}: {text}");
+    }
+}
+
+#[test]
+fn a_headline_that_allows_a_startup_names_what_retention_deletes() {
+    let text = first_page(&after_downtime("kafka-healthy-backfill"));
+    assert!(
+        text.contains("or retention will delete 4 expired log files"),
+        "{text}"
+    );
+    assert!(
+        text.contains("| 4 files deleted | The step avoids it |"),
+        "{text}"
+    );
+}
+
+#[test]
+fn retention_hides_no_loss_and_takes_one_step() {
+    let text = first_page(&after_downtime("rocketmq-older-topics-file"));
+    let (_, advice) = text.split_once("## Recommendation").unwrap();
+    assert!(
+        advice.contains("Either way, at least 7 messages will be lost"),
+        "{text}"
+    );
+    assert_eq!(advice.matches("fileReservedTime=").count(), 1, "{text}");
+}
