@@ -65,9 +65,14 @@ pub(crate) enum Need {
 }
 
 impl ClusterProblem<'_> {
-    /// Returns true if starting as it is loses messages, or if no repair can begin.
+    /// Returns true if starting as it is loses messages or stops a service, or if no repair can
+    /// begin.
     pub fn is_serious(&self) -> bool {
-        self.lost.as_it_is > Some(0) || self.need() == Need::Obstacle
+        match self.cause {
+            ClusterCause::Own(problem) if problem.is_serious => true,
+            ClusterCause::FailedStartup | ClusterCause::WipedQuorum => true,
+            _ => self.lost.as_it_is > Some(0) || self.need() == Need::Obstacle,
+        }
     }
 
     pub fn need(&self) -> Need {
@@ -253,7 +258,7 @@ impl<'c> ClusterDiagnosis<'c> {
                 // What else follows from unequal logs shows only once they are equal.
                 let is_premature = is_harmless && is_repaired && problem.lost_as_it_is == Some(0);
                 if !is_explained && !is_premature {
-                    let key = (is_harmless, &problem.sentence);
+                    let key = (is_harmless, problem.rank, &problem.sentence);
                     own.entry(key)
                         .or_insert((problem, BTreeSet::new()))
                         .1
@@ -287,6 +292,19 @@ impl<'c> ClusterDiagnosis<'c> {
             _ if is_unexplained || self.needs(Need::OwnSteps) => AdvisedAction::Unknown,
             _ => AdvisedAction::Start,
         }
+    }
+
+    /// Returns the node whose metadata log has the topics, if that of every other node has none.
+    pub(crate) fn only_node_with_topics(&self) -> Option<usize> {
+        let nodes = self.comparison.nodes.iter().enumerate();
+        let mut holders = nodes.filter(|(_, node)| node.topics != Some(0));
+        let (index, node) = holders.next()?;
+        (node.topics.is_some() && holders.next().is_none()).then_some(index)
+    }
+
+    /// Returns true if the cluster could lose its topics, whose messages no count includes.
+    pub(crate) fn risks_topics(&self) -> bool {
+        self.comparison.metadata_forks_at.is_some() || self.has(ClusterCause::WipedQuorum)
     }
 
     /// Returns true if no repair can begin.

@@ -11,6 +11,7 @@ use crate::cluster::summary::NodeSummary;
 use crate::cluster::unread;
 use crate::contents::filter::Filter;
 use crate::contents::rows::Explanation;
+use crate::evidence::aliases::Aliases;
 use crate::facts;
 use crate::model::edit::Edit;
 use crate::model::result::advice::AdvisedAction;
@@ -167,7 +168,9 @@ impl ClusterNode {
         if detail != Detail::Startup {
             let outcome = analysis.outcome(progress).map_err(unusable)?;
             let only_log = summary.logs.keys().next().map_or("", String::as_str);
-            let describe = |diagnosed: Diagnosed<'_>| node_report::describe(&diagnosed, only_log);
+            let describe = |diagnosed: Diagnosed<'_>| {
+                node_report::describe(&diagnosed, only_log, Aliases::omit_names)
+            };
             summary.report = Some(analysis.with_diagnosis(&outcome, describe));
         }
         if detail == Detail::Problems

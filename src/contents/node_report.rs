@@ -32,6 +32,27 @@ pub struct NodeProblem {
     pub action: AdvisedAction,
     pub lost_as_it_is: Option<u64>,
     pub lost_as_advised: Option<u64>,
+    /// The shorter texts, by the tag of their language.
+    #[serde(default)]
+    pub labels: BTreeMap<String, ProblemLabels>,
+    /// True if starting the node as it is loses messages or stops a service.
+    #[serde(default)]
+    pub is_serious: bool,
+    /// Keeps problems apart, and in order, whose sentences become equal when they are redacted.
+    #[serde(skip)]
+    pub(crate) rank: usize,
+}
+
+/// A problem as a table or a headline shows it. Only `cause` contains the user's names.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct ProblemLabels {
+    pub cause: String,
+    pub redacted_cause: String,
+    /// The worst harm of starting the node as it is, as a clause.
+    pub harm: Option<String>,
+    pub as_it_is: Vec<String>,
+    pub after_steps: Vec<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

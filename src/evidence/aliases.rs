@@ -51,6 +51,7 @@ pub struct Aliases {
     /// in the table stays unchanged.
     is_restoring: bool,
     keeps_numbers: bool,
+    omits_names: bool,
 }
 
 impl Aliases {
@@ -95,6 +96,17 @@ impl Aliases {
             keeps_numbers: true,
             ..Self::default()
         }
+    }
+
+    /// Returns a copy with an ellipsis for each name. That suits a part of a report that is redacted
+    /// on another host, where numbered aliases would stand for other names.
+    pub(crate) fn omit_names<T: Redact + Clone>(value: &T) -> T {
+        let mut copy = value.clone();
+        copy.apply(&mut Self {
+            omits_names: true,
+            ..Self::default()
+        });
+        copy
     }
 
     /// Returns the name that replaces a topic in a redacted report, such as `topic-1`. The broker's
@@ -153,6 +165,9 @@ impl Aliases {
         }
         if self.is_restoring {
             return name.to_owned();
+        }
+        if self.omits_names {
+            return "…".to_owned();
         }
         let alias = new(self);
         self.names.insert(name.to_owned(), alias.clone());

@@ -100,6 +100,12 @@ impl Sentence {
     pub(crate) fn first_sentence(self) -> Self {
         let mut first = Self::default();
         for span in self.0 {
+            // A sentence in bold ends with its span, and the space after it begins the next one.
+            let has_stop =
+                |last: &TextSpan| last.look != TextStyle::Mono && last.text.ends_with('.');
+            if span.text.starts_with(' ') && first.0.last().is_some_and(has_stop) {
+                break;
+            }
             let stops = [(". ", "."), ("。", "。")]
                 .into_iter()
                 .filter(|_| span.look != TextStyle::Mono);

@@ -10,7 +10,6 @@ use crate::evidence::aliases::Aliases;
 use crate::facts;
 use crate::language::escape::escape_control_keeping_lines;
 use crate::language::{Language, Sentence, keys, numbers};
-use crate::model::Facts;
 use crate::view_model::cluster::advice;
 use crate::view_model::cluster::summary::ClusterSummary;
 use crate::view_model::{compare, diagram};
@@ -38,17 +37,28 @@ pub fn cluster_report(mut comparison: ReplicaComparison, options: &ReportOptions
     }
 }
 
-/// Replaces the names of hosts and topics. A node has already put its own problems into words, so
-/// only their ids remain.
+/// Replaces the names of hosts and topics. A node has already put its own problems into words, with
+/// and without its names.
 fn redact(comparison: &mut ReplicaComparison) {
+    let problems = comparison
+        .nodes
+        .iter()
+        .flat_map(|node| &node.report.problems);
+    let mut sentences: Vec<_> = problems.map(|problem| problem.sentence.clone()).collect();
+    sentences.sort();
     for (number, node) in (1..).zip(&mut comparison.nodes) {
         node.name = format!("node-{number}");
         for problem in &mut node.report.problems {
-            problem.sentence = translations(keys::CLUSTER_REPORT_OWN, &facts! { id = &problem.id });
+            problem.rank = sentences.partition_point(|other| *other < problem.sentence);
+            problem.sentence = translations(keys::CLUSTER_REPORT_OWN);
+            for (tag, labels) in &mut problem.labels {
+                labels.cause.clone_from(&labels.redacted_cause);
+                problem.sentence.insert(tag.clone(), labels.cause.clone());
+            }
         }
         if let Some(step) = &mut node.report.after_startup {
             *step = NodeStep {
-                sentence: translations(keys::CLUSTER_REPORT_OWN_STEP, &facts! {}),
+                sentence: translations(keys::CLUSTER_REPORT_OWN_STEP),
                 commands: Vec::new(),
             };
         }
@@ -70,9 +80,9 @@ fn redact(comparison: &mut ReplicaComparison) {
     }
 }
 
-fn translations(key: &str, facts: &Facts) -> Translations {
+fn translations(key: &str) -> Translations {
     Language::ALL
-        .map(|language| (language.tag().to_owned(), language.plain(key, facts)))
+        .map(|language| (language.tag().to_owned(), language.plain(key, &facts! {})))
         .into()
 }
 
@@ -97,22 +107,27 @@ fn blocks(comparison: &ReplicaComparison, options: &ReportOptions) -> Vec<Block>
     let mut document = Document {
         language,
         blocks: vec![
-            Block::Title(language.text(keys::CLUSTER_REPORT_TITLE).to_owned()),
+            Block::Title(summary.incident.title),
             metadata(comparison, options),
-            Block::SmallPrint(redaction_notice(options)),
         ],
     };
-    document.paragraph(summary.incident);
+    document.paragraph(summary.incident.opening);
     document.push(Block::Picture(diagram::replicas::draw(
         comparison, language, WIDTH,
     )));
     write_problems(&summary.causes, &mut document);
     document.heading(keys::REPORT_RECOMMENDATION);
-    document.list(summary.advice.steps);
+    document.push(Block::Headline(
+        summary.advice.tone,
+        summary.advice.headline,
+    ));
+    document.push(Block::Steps(summary.advice.steps));
     document.paragraph(summary.notes);
     write_author_notes(options, &mut document);
     document.push(Block::SmallPrint(
-        language.sentence(keys::REPORT_METHOD, &facts! {}),
+        language
+            .sentence(keys::REPORT_METHOD, &facts! {})
+            .then(redaction_notice(options)),
     ));
     write_copies(comparison, &mut document);
     document.blocks

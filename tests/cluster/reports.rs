@@ -1,6 +1,8 @@
 //! `report` covers all nodes of a cluster.
 
 use crate::support::cluster::Cluster;
+use crate::support::incidents::incident;
+use crate::support::scratch::Scratch;
 use serde_json::Value;
 use std::fs;
 
@@ -19,7 +21,7 @@ fn a_report_of_other_hosts_opens_with_the_cause_the_harm_and_the_remedy() {
         .find(|line| line.contains("incomplete"))
         .unwrap();
     assert!(
-        opening.contains("lose 672 records") && opening.contains("saves 512 records"),
+        opening.contains("672 records could be lost") && opening.contains("saves 512 records"),
         "{text}"
     );
     assert!(
@@ -75,8 +77,65 @@ fn the_report_of_a_folder_covers_its_nodes_unless_one_is_chosen() {
     let file = folder.path().join("report.md").display().to_string();
     let text = report(&cluster, &file, "");
     assert!(
-        text.contains("saves 512 records") && !text.contains("k-ids-node"),
+        text.contains("saves 512 records") && !text.contains("node.id"),
         "{text}"
     );
     assert!(!report(&cluster, &file, " --store n1/data").contains("node-3"));
+}
+
+/// Returns the report of the nodes in one folder, and its picture.
+fn report_of_folder(nodes: &Scratch, options: &str) -> [String; 2] {
+    let file = nodes.folder.path().join("report.md");
+    let output = nodes.run(&format!("report -o {}{options}", file.display()));
+    let notes = String::from_utf8(output.stderr).unwrap();
+    assert!(
+        notes.contains("covers all nodes") && !notes.contains("and read"),
+        "{notes}"
+    );
+    [file.clone(), file.with_added_extension("svg")].map(|file| fs::read_to_string(file).unwrap())
+}
+
+#[test]
+fn a_redacted_report_explains_the_problem_of_one_node() {
+    let [text, _] = report_of_folder(&incident("rocketmq-dledger-power-cut"), "");
+    assert!(
+        text.contains("node-2: Consume queue …/6 lacks") && !text.contains("Orders"),
+        "{text}"
+    );
+    assert!(
+        text.starts_with("# 3 RocketMQ nodes") && text.contains("Do not start any node yet"),
+        "{text}"
+    );
+}
+
+#[test]
+fn forked_metadata_is_drawn_as_the_steps_resolve_it() {
+    let nodes = Scratch::unpack("advice/all_clear/kafka-metadata-forked");
+    let [text, picture] = report_of_folder(&nodes, " --no-redact");
+    let opening = text.split("\n\n").nth(2).unwrap().replace('*', "");
+    let sentences: Vec<_> = opening.split(". ").collect();
+    let expected = [
+        "different histories",
+        "topics could be lost",
+        "Only the metadata of n0",
+    ];
+    assert_eq!(sentences.len(), expected.len(), "{opening}");
+    for (sentence, words) in sentences.iter().zip(expected) {
+        assert!(sentence.contains(words), "{opening}");
+    }
+    let rows = picture.split("data-node=").skip(1).take(3);
+    let is_intact = |row: &str| row.split("</g>").next().unwrap().contains("verified");
+    assert_eq!(
+        rows.map(is_intact).collect::<Vec<_>>(),
+        [true, false, false]
+    );
+}
+
+#[test]
+fn the_risks_in_the_picture_add_up_to_what_the_repair_saves() {
+    let picture = report(&Cluster::unpack("kafka-all-short"), "report.svg", "");
+    let counts = picture
+        .split(" at risk")
+        .filter_map(|before| before.rsplit(['>', '(']).next()?.parse::<u64>().ok());
+    assert_eq!(counts.sum::<u64>(), 512);
 }

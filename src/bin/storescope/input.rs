@@ -176,16 +176,19 @@ fn queue_notes_about_input(opened: &OpenedStore, options: &RecoveryOptions) {
         }
         about.edited.iter().for_each(|notice| queue_note(notice));
     }
-    if let [first, others @ ..] = opened.stores.as_slice()
-        && !others.is_empty()
-        && options.store.is_none()
-    {
-        queue_note(&format!(
-            "found {} stores and read {first}; to read another, use --store {}; to compare them, use `storescope replicas`",
-            opened.stores.len(),
-            others.join(", --store ")
-        ));
+    if let Some(note) = note_about_other_stores(opened).filter(|_| options.store.is_none()) {
+        queue_note(&note);
     }
+}
+
+/// Says that only the first of several stores was read.
+pub fn note_about_other_stores(opened: &OpenedStore) -> Option<String> {
+    let (first, others) = opened.stores.split_first()?;
+    (!others.is_empty()).then(|| format!(
+        "found {} stores and read {first}; to read another, use --store {}; to compare them, use `storescope replicas`",
+        opened.stores.len(),
+        others.join(", --store ")
+    ))
 }
 
 /// Reports unreadable input on standard error, where it is visible even if the result goes to a

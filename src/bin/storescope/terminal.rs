@@ -168,6 +168,13 @@ pub fn queue_note(message: &str) {
     }
 }
 
+/// Removes a queued note that no longer holds.
+pub fn withdraw_note(message: &str) {
+    if let Ok(mut notes) = NOTES.lock() {
+        notes.retain(|queued| queued != message);
+    }
+}
+
 /// Returns the number of queued notes, for [`discard_notes_after`].
 pub fn note_count() -> usize {
     NOTES.lock().map_or(0, |notes| notes.len())

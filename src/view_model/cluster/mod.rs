@@ -7,10 +7,12 @@
 //! | `node_report` | One node's own diagnosis, for another host. |
 //! | [`words`] | The headline, the problems, the steps and the notes. |
 //! | [`advice`] | The same as a paragraph, and as JSON. |
+//! | `incident` | The title and the opening of a report. |
 //! | [`summary`] | The same for the Result screen and the report. |
 //! | `nodes` | The nodes that the page offers. |
 
 pub mod advice;
+mod incident;
 pub(crate) mod node_report;
 #[doc(hidden)]
 pub mod nodes;

@@ -1,14 +1,19 @@
 //! Words a node's own diagnosis in every language, because it is shown on another host.
 
 use crate::advice::{Problem, concerns_log_entries};
-use crate::contents::node_report::{NodeProblem, NodeReport, NodeStep};
+use crate::contents::node_report::{NodeProblem, NodeReport, NodeStep, ProblemLabels};
 use crate::language::Language;
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::problem::Remedy;
-use crate::view_model::summary::{Diagnosed, Invocation};
+use crate::view_model::Tone;
+use crate::view_model::summary::{Diagnosed, Invocation, ListedCause};
 
-/// `only_log` names the log of a broker that has no partitions.
-pub(crate) fn describe(diagnosed: &Diagnosed<'_>, only_log: &str) -> NodeReport {
+/// `only_log` names the log of a broker that has no partitions. `redact` removes the user's names.
+pub(crate) fn describe(
+    diagnosed: &Diagnosed<'_>,
+    only_log: &str,
+    redact: fn(&Problem) -> Problem,
+) -> NodeReport {
     let mut report = NodeReport::default();
     for language in Language::ALL {
         let summary = diagnosed.summary(&[], language, &Invocation::default());
@@ -17,10 +22,13 @@ pub(crate) fn describe(diagnosed: &Diagnosed<'_>, only_log: &str) -> NodeReport 
             if report.problems.len() == index {
                 report
                     .problems
-                    .push(without_words(diagnosed, &cause.problems, only_log));
+                    .push(without_words(diagnosed, cause, only_log));
             }
             if let Some(problem) = report.problems.get_mut(index) {
                 problem.sentence.insert(tag(), cause.sentence.to_string());
+                problem
+                    .labels
+                    .insert(tag(), labels(diagnosed, cause, language, redact));
             }
         }
         let start = summary.steps.iter().find(|step| step.starts_broker);
@@ -36,10 +44,36 @@ pub(crate) fn describe(diagnosed: &Diagnosed<'_>, only_log: &str) -> NodeReport 
     report
 }
 
-/// Sums up the problems with these `indexes`, which are listed as one cause.
-fn without_words(diagnosed: &Diagnosed<'_>, indexes: &[usize], only_log: &str) -> NodeProblem {
+fn labels(
+    diagnosed: &Diagnosed<'_>,
+    cause: &ListedCause,
+    language: Language,
+    redact: fn(&Problem) -> Problem,
+) -> ProblemLabels {
+    let problems: Vec<_> = problems_of(diagnosed, cause).collect();
+    let redacted = problems
+        .first()
+        .map(|first| diagnosed.cause_of(&redact(first), language));
+    ProblemLabels {
+        cause: cause.brief.to_string(),
+        redacted_cause: redacted.unwrap_or_default().to_string(),
+        harm: diagnosed.worst_harm_of(&problems, language),
+        as_it_is: cause.costs.as_it_is.clone(),
+        after_steps: cause.costs.after_steps.clone(),
+    }
+}
+
+fn problems_of<'d>(
+    diagnosed: &Diagnosed<'d>,
+    cause: &ListedCause,
+) -> impl Iterator<Item = &'d Problem> {
     let all = diagnosed.diagnosis.problems();
-    let problems = || indexes.iter().filter_map(|index| all.get(*index));
+    cause.problems.iter().filter_map(|index| all.get(*index))
+}
+
+/// Sums up the problems that are listed as one `cause`.
+fn without_words(diagnosed: &Diagnosed<'_>, cause: &ListedCause, only_log: &str) -> NodeProblem {
+    let problems = || problems_of(diagnosed, cause);
     let logs = problems().map(|problem| {
         let log = problem
             .log(diagnosed.outcome)
@@ -70,6 +104,9 @@ fn without_words(diagnosed: &Diagnosed<'_>, indexes: &[usize], only_log: &str) -
         action: remedies
             .min_by_key(|remedy| remedy.urgency())
             .map_or(AdvisedAction::Start, Remedy::action),
+        labels: Default::default(),
+        is_serious: cause.costs.tone == Tone::Lost,
+        rank: 0,
         logs,
         lost_as_it_is: problems().map(Problem::lost_as_it_is).sum(),
         lost_as_advised: problems().map(Problem::lost_as_advised).sum(),

@@ -2,9 +2,10 @@
 //! steps with titles.
 
 use super::advice::{ReplicaAdvice, advice_in};
+use super::incident::ClusterIncident;
 use super::words::{ClusterWords, invocation_for_copies};
 use crate::advice::ClusterDiagnosis;
-use crate::advice::replicas::{ClusterCause, ClusterProblem, Need};
+use crate::advice::replicas::{ClusterCause, ClusterProblem};
 use crate::contents::replicas::ReplicaComparison;
 use crate::facts;
 use crate::language::{Language, Sentence, keys};
@@ -18,8 +19,7 @@ pub struct ClusterSummary {
     pub causes: Vec<ListedCause>,
     pub steps: Vec<DescribedStep>,
     pub notes: Vec<Sentence>,
-    /// The main cause, the worst harm and the remedy.
-    pub(crate) incident: [Sentence; 3],
+    pub(crate) incident: ClusterIncident,
 }
 
 impl ClusterSummary {
@@ -46,80 +46,58 @@ impl ClusterSummary {
                 sentence,
                 brief: words.brief_cause(problem),
                 problems: vec![index],
-                costs: cost_labels(problem, language),
+                costs: cost_labels(&words, problem),
             });
         Self {
             advice: advice_in(&words),
             causes: causes.collect(),
             steps: words.steps(),
             notes: words.notes(),
-            incident: incident(&words),
+            incident: ClusterIncident::new(&words),
         }
     }
 }
 
-fn cost_labels(problem: &ClusterProblem<'_>, language: Language) -> CostLabels {
-    let label = |lost: Option<u64>| {
+fn cost_labels(words: &ClusterWords<'_>, problem: &ClusterProblem<'_>) -> CostLabels {
+    let language = words.language;
+    let text = |key| vec![language.text(key).to_owned()];
+    let count = |lost: Option<u64>| {
         let key = match (lost, problem.cause) {
-            (None, ClusterCause::FailedStartup) => keys::HARM_FAILS,
             (None, _) => keys::HARM_UNKNOWN,
             (Some(0), _) => keys::HARM_NONE,
             (_, ClusterCause::Own(_)) => keys::HARM_LOST,
             (_, ClusterCause::LostTail) => keys::CLUSTER_COST_ABOUT,
             _ => keys::CLUSTER_COST_UP_TO,
         };
-        language.plain(key, &facts! { n = lost.unwrap_or(0) })
+        vec![language.plain(key, &facts! { n = lost.unwrap_or(0) })]
     };
-    let after_steps = match problem.cause {
-        ClusterCause::Fork => language.text(keys::HARM_EXPORTED).to_owned(),
-        ClusterCause::FailedStartup => language.text(keys::HARM_UNKNOWN).to_owned(),
-        _ => label(problem.lost.advised),
+    let (as_it_is, after_steps) = match problem.cause {
+        ClusterCause::Own(own) if let Some(labels) = words.own_labels(problem) => {
+            // The steps for all nodes leave out the precautions of a node that may start.
+            let has_own_step =
+                own.action == AdvisedAction::Start && labels.after_steps != labels.as_it_is;
+            let after_steps = if has_own_step {
+                text(keys::CLUSTER_COST_SEE_NODE)
+            } else {
+                labels.after_steps.clone()
+            };
+            (labels.as_it_is.clone(), after_steps)
+        }
+        ClusterCause::MetadataFork(_) => {
+            (text(keys::CLUSTER_COST_TOPICS), text(keys::HARM_BY_HAND))
+        }
+        ClusterCause::WipedQuorum => (text(keys::CLUSTER_COST_TOPICS), text(keys::HARM_AVOIDED)),
+        ClusterCause::FailedStartup => (text(keys::HARM_FAILS), text(keys::CLUSTER_COST_SEE_NODE)),
+        ClusterCause::Fork => (count(problem.lost.as_it_is), text(keys::HARM_EXPORTED)),
+        _ => (count(problem.lost.as_it_is), count(problem.lost.advised)),
     };
     CostLabels {
-        as_it_is: vec![label(problem.lost.as_it_is)],
-        after_steps: vec![after_steps],
+        as_it_is,
+        after_steps,
         tone: if problem.is_serious() {
             Tone::Lost
         } else {
             Tone::Warn
         },
     }
-}
-
-fn incident(words: &ClusterWords<'_>) -> [Sentence; 3] {
-    let diagnosis = words.diagnosis;
-    let sentence = |key, lost| {
-        words
-            .language
-            .sentence(key, &facts! { lost = words.messages(lost) })
-    };
-    let (lost, remaining) = diagnosis.lost();
-    let mut costs = diagnosis
-        .problems
-        .iter()
-        .map(|problem| problem.lost.as_it_is);
-    let is_counted = costs.all(|lost| lost.is_some());
-    let cause = match diagnosis.problems.first() {
-        Some(problem) => words.brief_cause(problem),
-        None => sentence(keys::CLUSTER_INCIDENT_EQUAL, 0),
-    };
-    let harm = match lost {
-        1.. => keys::CLUSTER_INCIDENT_LOSES,
-        0 if is_counted => keys::CLUSTER_INCIDENT_LOSES_NONE,
-        0 => keys::CLUSTER_INCIDENT_UNCOUNTED,
-    };
-    let remedy = if diagnosis.action() == AdvisedAction::Start {
-        keys::CLUSTER_INCIDENT_START
-    } else if diagnosis.is_refused() || !diagnosis.needs(Need::Repair) {
-        keys::CLUSTER_INCIDENT_BY_HAND
-    } else if lost > remaining {
-        keys::CLUSTER_INCIDENT_SAVES
-    } else {
-        keys::CLUSTER_INCIDENT_REPAIR
-    };
-    [
-        cause,
-        sentence(harm, lost),
-        sentence(remedy, lost.saturating_sub(remaining)),
-    ]
 }

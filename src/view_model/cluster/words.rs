@@ -2,7 +2,7 @@
 
 use crate::advice::ClusterDiagnosis;
 use crate::advice::replicas::{ClusterCause, ClusterProblem, Need};
-use crate::contents::node_report::Translations;
+use crate::contents::node_report::{ProblemLabels, Translations};
 use crate::contents::replicas::{ComparedLog, Refusal, ReplicaComparison};
 use crate::facts;
 use crate::language::escape::shell_word;
@@ -63,6 +63,7 @@ impl ClusterWords<'_> {
         let (lost, remaining) = diagnosis.lost();
         let saved = lost.saturating_sub(remaining);
         let key = match diagnosis.action() {
+            _ if comparison.metadata_forks_at.is_some() => keys::CLUSTER_HEAD_METADATA_FORK,
             _ if diagnosis.is_refused() => keys::CLUSTER_HEAD_REFUSED,
             _ if diagnosis.has(ClusterCause::WipedQuorum) => keys::CLUSTER_HEAD_WIPED_QUORUM,
             _ if self.advises_repair() && saved > 0 => keys::CLUSTER_HEAD_SAVES,
@@ -78,10 +79,37 @@ impl ClusterWords<'_> {
             _ if comparison.uncompared_logs().next().is_some() => keys::REPLICAS_SAME_WHERE_SHARED,
             _ => keys::REPLICAS_SAME,
         };
-        self.sentence(
-            key,
-            facts! { lost = self.messages(lost), saved = saved, nodes = self.broker_count() },
-        )
+        let mut facts =
+            facts! { lost = self.messages(lost), saved = saved, nodes = self.broker_count() };
+        facts.extend(self.own_harm().into_iter().flatten());
+        self.sentence(key, facts)
+    }
+
+    /// Returns the values `harm` and `harmed` of the worst problem that nodes have by themselves.
+    pub(super) fn own_harm(&self) -> Option<Facts> {
+        let problems = self.diagnosis.problems.iter();
+        let harms = problems.filter_map(|problem| {
+            let harm = match problem.cause {
+                ClusterCause::FailedStartup => self.language.text(keys::WOULD_FAIL),
+                _ => self.own_labels(problem)?.harm.as_deref()?,
+            };
+            Some((problem, harm))
+        });
+        let (problem, harm) = harms
+            .min_by_key(|(problem, _)| (problem.need() == Need::Nothing, !problem.is_serious()))?;
+        Some(facts! { harm = harm.to_owned(), harmed = self.nodes_of(problem) })
+    }
+
+    /// Returns the words in which a node has described a problem of its own.
+    pub(super) fn own_labels<'p>(&self, problem: &ClusterProblem<'p>) -> Option<&'p ProblemLabels> {
+        match problem.cause {
+            ClusterCause::Own(own) => own.labels.get(self.language.tag()),
+            _ => None,
+        }
+    }
+
+    fn nodes_of(&self, problem: &ClusterProblem<'_>) -> String {
+        self.list(problem.nodes.iter().map(|node| self.name(*node)))
     }
 
     /// Counts the nodes without the dedicated controllers, unless there are only those.
@@ -124,7 +152,13 @@ impl ClusterWords<'_> {
 
     /// Says what is wrong, without what that costs.
     pub(super) fn brief_cause(&self, problem: &ClusterProblem<'_>) -> Sentence {
-        self.sentence(texts_of(problem.cause).1, self.facts_of(problem))
+        let facts = match self.own_labels(problem) {
+            Some(labels) => {
+                facts! { nodes = self.nodes_of(problem), problem = labels.cause.clone() }
+            }
+            None => self.facts_of(problem),
+        };
+        self.sentence(texts_of(problem.cause).1, facts)
     }
 
     /// Returns the problems as the JSON output has them. Their places are the logs.
@@ -156,7 +190,8 @@ impl ClusterWords<'_> {
         let comparison = self.diagnosis.comparison;
         let mut facts = facts! {
             logs = self.list(problem.logs.iter().map(|log| &*log.name)),
-            nodes = self.list(problem.nodes.iter().map(|node| self.name(*node))),
+            nodes = self.nodes_of(problem),
+            state = self.language.text(state_of_copies(problem)),
             count = problem.nodes.len(),
         };
         let first = problem.logs.first();
@@ -313,28 +348,25 @@ impl ClusterWords<'_> {
 
     /// Names the node whose metadata has the topics. If several have some, it counts them.
     fn way_past_metadata_fork(&self) -> Sentence {
-        let nodes = &self.diagnosis.comparison.nodes;
-        let counts = nodes
-            .iter()
-            .filter_map(|node| Some((&node.name, node.topics?)));
-        let holders: Vec<_> = counts.clone().filter(|(_, topics)| *topics > 0).collect();
-        let search = self.sentence(keys::NEXT_NODES_FORKED, facts! {});
-        match holders[..] {
-            [] => search,
-            [(node, _)] if counts.clone().count() == nodes.len() => self.sentence(
+        if let Some(node) = self.diagnosis.only_node_with_topics() {
+            return self.sentence(
                 keys::CLUSTER_STEP_METADATA,
-                facts! { node = Fact::path(node) },
-            ),
-            _ => {
-                let counts: Vec<_> = counts
-                    .map(|(node, topics)| format!("{node} ({topics})"))
-                    .collect();
-                search.then(self.sentence(
-                    keys::CLUSTER_STEP_TOPICS,
-                    facts! { nodes = counts.join(", ") },
-                ))
-            }
+                facts! { node = Fact::path(self.name(node)) },
+            );
         }
+        let nodes = &self.diagnosis.comparison.nodes;
+        let search = self.sentence(keys::NEXT_NODES_FORKED, facts! {});
+        if nodes.iter().all(|node| node.topics <= Some(0)) {
+            return search;
+        }
+        let counts: Vec<_> = nodes
+            .iter()
+            .filter_map(|node| Some(format!("{} ({})", node.name, node.topics?)))
+            .collect();
+        search.then(self.sentence(
+            keys::CLUSTER_STEP_TOPICS,
+            facts! { nodes = counts.join(", ") },
+        ))
     }
 
     /// Says how to get past the refusal of a log, if it has one.
@@ -435,7 +467,7 @@ impl ClusterWords<'_> {
     }
 
     /// For Kafka, the text `<key>.partitions` is used if it exists.
-    fn sentence(&self, key: &str, facts: Facts) -> Sentence {
+    pub(super) fn sentence(&self, key: &str, facts: Facts) -> Sentence {
         let variant = self
             .language
             .find_sentence(&format!("{key}.partitions"), &facts);
@@ -451,6 +483,22 @@ fn step(sentence: Sentence, problems: Vec<usize>, command: Option<ShellCommand>)
         problems,
         commands: command.into_iter().collect(),
         ..DescribedStep::default()
+    }
+}
+
+/// Returns the key of the word for the copies that the repair of `problem` completes.
+fn state_of_copies(problem: &ClusterProblem<'_>) -> &'static str {
+    let mut copies = problem.logs.iter().flat_map(|log| {
+        let nodes = log.repair.receives.iter().chain(&log.repair.fetching);
+        nodes.filter_map(|node| log.nodes.get(*node))
+    });
+    match (
+        copies.clone().any(|copy| copy.damaged > 0),
+        copies.any(|copy| copy.damaged == 0),
+    ) {
+        (true, false) => keys::CLUSTER_STATE_DAMAGED,
+        (false, true) => keys::CLUSTER_STATE_INCOMPLETE,
+        _ => keys::CLUSTER_STATE_EITHER,
     }
 }
 

@@ -57,10 +57,15 @@ pub fn draw(comparison: &ReplicaComparison, language: Language, width: f64) -> D
             Reverse((repair.forked, repair.at_risk, repair.lost_tail)),
         )
     });
-    let logs = logs.into_iter().take(MAX_LOGS);
-    let mut elements: Vec<_> = logs.filter_map(|log| picture.draw_log(log)).collect();
+    let mut logs = logs.into_iter();
+    let mut elements: Vec<_> = logs
+        .by_ref()
+        .take(MAX_LOGS)
+        .filter_map(|log| picture.draw_log(log))
+        .collect();
     if let n @ 1.. = differing.saturating_sub(MAX_LOGS) {
-        let more = language.plain(keys::CLUSTER_PICTURE_MORE, &facts! { n = n });
+        let facts = facts! { n = n, risk = describe_risk(logs, language).unwrap_or_default() };
+        let more = language.plain(keys::CLUSTER_PICTURE_MORE, &facts);
         elements.push(text(
             "count",
             0.0,
@@ -89,6 +94,20 @@ fn is_affected(log: &ComparedLog) -> bool {
     log.has_replica_needing_fix() || log.repair.lost_tail > 0 || !log.repair.holes.is_empty()
 }
 
+/// Counts the user messages that the repair saves in `logs`, so that the picture adds up to the
+/// headline.
+fn describe_risk<'l>(
+    logs: impl IntoIterator<Item = &'l ComparedLog>,
+    language: Language,
+) -> Option<String> {
+    let repairs = logs.into_iter().map(|log| &log.repair);
+    let n = repairs
+        .filter(|repair| !repair.is_internal && repair.refusal.is_none())
+        .flat_map(|repair| [repair.at_risk.unwrap_or(0), repair.forked])
+        .fold(0, u64::saturating_add);
+    (n > 0).then(|| language.plain(keys::CLUSTER_PICTURE_AT_RISK, &facts! { n = n }))
+}
+
 struct Picture<'p> {
     diagnosis: ClusterDiagnosis<'p>,
     /// The numbers of the problems that have their pin.
@@ -107,7 +126,7 @@ impl Picture<'_> {
 
     fn draw_log(&mut self, log: &ComparedLog) -> Option<Element> {
         let copies: Vec<_> = (0..log.nodes.len())
-            .filter_map(|node| Some((node, ranges_of(log, node)?)))
+            .filter_map(|node| Some((node, self.ranges_of(log, node)?)))
             .collect();
         let ranges = || copies.iter().flat_map(|(_, ranges)| ranges);
         let start = ranges().map(|range| range.from).min()?;
@@ -130,32 +149,10 @@ impl Picture<'_> {
             });
         let left = (self.width / 4.0).min(160.0);
         let scale = Scale::new(from, end, self.width - left - COUNT_WIDTH);
-        let heading = self.next_band(LINE, 0.0);
+        let band = self.next_band(LINE, 0.0);
         let ellipsis = if from > start { "… " } else { "" };
-        let mut elements = vec![
-            row_name(&log.name, left, heading),
-            text(
-                "tick",
-                left,
-                heading.baseline(),
-                format!("{ellipsis}{from}"),
-            ),
-            text_ending_at(
-                "tick",
-                left + scale.width,
-                heading.baseline(),
-                end.to_string(),
-            ),
-        ];
-        if log.nodes.iter().any(|copy| copy.missing > 0) {
-            let label = self.language.text(keys::CLUSTER_PICTURE_LACKS);
-            elements.push(text_ending_at(
-                "count",
-                self.width,
-                heading.baseline(),
-                label,
-            ));
-        }
+        let ticks = [format!("{ellipsis}{from}"), end.to_string()];
+        let mut elements = self.draw_heading(log, ticks, &RowGeometry { left, scale, band });
         for (node, ranges) in &copies {
             let band = self.next_band(BAR_HEIGHT, 4.0);
             let visible: Vec<_> = ranges
@@ -168,6 +165,55 @@ impl Picture<'_> {
         }
         self.y += 6.0;
         Some(group("replica-log", elements).with_attribute("data-row", &log.name))
+    }
+
+    /// Returns the parts of a copy. Of forked metadata logs, the one that the steps keep is intact.
+    fn ranges_of(&self, log: &ComparedLog, node: usize) -> Option<Vec<PaintedRange>> {
+        let fork = self
+            .diagnosis
+            .comparison
+            .metadata_forks_at
+            .filter(|_| log.metadata);
+        let Some(fork) = fork else {
+            return repaired_ranges(log, node);
+        };
+        let copy = log.nodes.get(node)?;
+        let (start, end) = copy.start.zip(copy.end)?;
+        let mut ranges = vec![PaintedRange::new(start, end, PRESENT)];
+        if self.diagnosis.only_node_with_topics() != Some(node) {
+            paint_over(&mut ranges, PaintedRange::new(fork.max(start), end, FORKED));
+        }
+        Some(ranges)
+    }
+
+    fn draw_heading(
+        &self,
+        log: &ComparedLog,
+        [first, last]: [String; 2],
+        row: &RowGeometry,
+    ) -> Vec<Element> {
+        let (left, width, baseline) = (row.left, row.scale.width, row.band.baseline());
+        let room = width - 2.0 * text_width(&first).max(text_width(&last));
+        let mut elements = vec![
+            row_name(&log.name, left, row.band),
+            text("tick", left, baseline, first),
+            text_ending_at("tick", left + width, baseline, last),
+        ];
+        if let Some(risk) =
+            describe_risk([log], self.language).filter(|risk| text_width(risk) < room)
+        {
+            elements.push(text(
+                "count",
+                left + (width - text_width(&risk)) / 2.0,
+                baseline,
+                risk,
+            ));
+        }
+        if !log.metadata && log.nodes.iter().any(|copy| copy.missing > 0) {
+            let label = self.language.text(keys::CLUSTER_PICTURE_LACKS);
+            elements.push(text_ending_at("count", self.width, baseline, label));
+        }
+        elements
     }
 
     fn draw_copy(
@@ -195,6 +241,10 @@ impl Picture<'_> {
             if text_width(&label) + RADIUS < width {
                 parts.push(text("on-bar on-rebuilt", x + RADIUS / 2.0, baseline, label));
             }
+        }
+        if log.metadata {
+            // No copy of a forked metadata log is to catch up with the longest one.
+            return Some(group("queue", parts).with_attribute("data-node", name));
         }
         let key = if copy.missing > 0 {
             let count = numbers::grouped(long_of(copy.missing));
@@ -262,8 +312,8 @@ fn shows(problem: &ClusterProblem<'_>, log: &ComparedLog, range: &PaintedRange) 
     }
 }
 
-/// Returns the parts of one node's copy, or `None` if the node has no copy of the log.
-fn ranges_of(log: &ComparedLog, node: usize) -> Option<Vec<PaintedRange>> {
+/// Returns what the repair does with each part of a node's copy, or `None` if the node has none.
+fn repaired_ranges(log: &ComparedLog, node: usize) -> Option<Vec<PaintedRange>> {
     let (copy, repair) = (log.nodes.get(node)?, &log.repair);
     let (start, end) = copy.start.zip(copy.end)?;
     let longest = log.nodes.iter().filter_map(|copy| copy.end).max()?;

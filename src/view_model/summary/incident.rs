@@ -4,7 +4,7 @@
 use super::cause::describe_cause;
 use super::steps::describe_step;
 use super::{Diagnosed, Invocation, SummaryContext, basis};
-use crate::advice::{AdvisedStep, Headline, Objection, Problem, StepKind};
+use crate::advice::{AdvisedStep, Consequence, Headline, Objection, Problem, StepKind};
 use crate::facts;
 use crate::language::{Language, Sentence, keys};
 use crate::model::finding::FindingRole;
@@ -36,6 +36,27 @@ impl Diagnosed<'_> {
             assumptions: basis::assumptions(context),
             worst_harm: harms.into_iter().next().map(|(_, clause)| clause),
         }
+    }
+
+    /// Says what is wrong, with only the values that `problem` itself has.
+    pub(crate) fn cause_of(self, problem: &Problem, language: Language) -> Sentence {
+        describe_cause(
+            &SummaryContext::new(self, language, &Invocation::default()),
+            problem,
+        )
+    }
+
+    /// Words the worst harm that `problems` do as it is, as a clause.
+    pub(crate) fn worst_harm_of(self, problems: &[&Problem], language: Language) -> Option<String> {
+        let [Consequence::Harms { harms, .. }, _] = self.diagnosis.consequences(problems) else {
+            return None;
+        };
+        let (harm, amount) = harms.into_iter().next()?;
+        harm_clause(
+            &SummaryContext::new(self, language, &Invocation::default()),
+            harm,
+            amount,
+        )
     }
 }
 
@@ -97,19 +118,20 @@ fn harm_clauses(context: &SummaryContext<'_>) -> Vec<(Harm, String)> {
     if lost > 0 && (outcome.end.kind == EndKind::Started || outcome.truncates_before_failing()) {
         harms.insert(Harm::LostMessages, Some(lost));
     }
-    let describe = |(harm, amount): (Harm, Option<u64>)| {
-        let facts = amount.map(|n| context.amount(n, context.is_lower_bound()));
-        let key = harm_key(context, harm, amount.is_some())?;
-        Some((
-            harm,
-            context
-                .sentence(key, &facts.unwrap_or_default())
-                .to_string(),
-        ))
-    };
+    let describe = |(harm, amount)| Some((harm, harm_clause(context, harm, amount)?));
     let mut clauses: Vec<_> = harms.into_iter().filter_map(describe).collect();
     clauses.dedup_by(|(_, next), (_, last)| next == last);
     clauses
+}
+
+fn harm_clause(context: &SummaryContext<'_>, harm: Harm, amount: Option<u64>) -> Option<String> {
+    let facts = amount.map(|n| context.amount(n, context.is_lower_bound()));
+    let key = harm_key(context, harm, amount.is_some())?;
+    Some(
+        context
+            .sentence(key, &facts.unwrap_or_default())
+            .to_string(),
+    )
 }
 
 fn harm_key(context: &SummaryContext<'_>, harm: Harm, is_counted: bool) -> Option<&'static str> {

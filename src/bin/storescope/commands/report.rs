@@ -4,46 +4,67 @@ use super::replicas::{compare, find_nodes, with_comparison};
 use crate::args::Args;
 use crate::clock::now_ms;
 use crate::exit::{fail, usage_error};
-use crate::input::{note_ignored_input, report_unreadable};
+use crate::input::{note_about_other_stores, note_ignored_input, report_unreadable};
 use crate::output_file::OutputFile;
 use crate::paths::is_stream;
 use crate::progress::with_read_progress;
-use crate::terminal::{EXIT_FAILED, print_error, queue_note};
+use crate::terminal::{EXIT_FAILED, print_error, queue_note, withdraw_note};
 use std::path::Path;
 use std::process::ExitCode;
 use storescope::Analysis;
 use storescope::advice::Status;
 use storescope::contents::replicas::ReplicaComparison;
-use storescope::evidence::Evidence;
-use storescope::model::Outcome;
 use storescope::report::{self, Format, ReportOptions};
 use storescope::types::SimulationError;
 
-/// Writes the report of one store. If its losses cannot be counted, the report is still written,
-/// but the status is a failure. Unlike `args`, the `typed` arguments lack that store's settings.
+/// Writes the report of one store, or of the nodes in one folder. Unlike `args`, the `typed`
+/// arguments lack the settings of the store that was opened.
 pub fn run(args: &Args, mut analysis: Analysis, typed: &Args) -> ExitCode {
     with_files(args, |files| {
         report_unreadable(analysis.opened());
-        let (evidence, outcome) = match evidence_and_outcome(args, &mut analysis) {
-            Ok(answers) => answers,
-            Err(error) => return fail(&error.to_string()),
+        let written = match nodes_in_folder(typed, &analysis, files.options.format) {
+            Some(nodes) => write_for_folder(args, &analysis, nodes, &files),
+            None => write_for_store(args, &mut analysis, &files),
         };
-        note_ignored_input(args, &outcome);
-        let status = if evidence.losses.is_none() && outcome.end.is_loaded() {
-            print_error("the losses could not be counted; the report says why");
-            EXIT_FAILED
-        } else {
-            analysis.with_diagnosis(&outcome, |diagnosed| diagnosed.diagnosis.status().code())
-        };
-        match nodes_in_folder(typed, &analysis, files.options.format) {
-            Some(nodes) => {
-                queue_note("the report covers all nodes, unless --store chooses one");
-                let status = status.max(Status::of_replicas(&nodes).code());
-                files.write(nodes, report::cluster_report, status)
-            }
-            None => files.write(evidence, report::report, status),
-        }
+        written.unwrap_or_else(|error| fail(&error.to_string()))
     })
+}
+
+/// If the losses cannot be counted, the report is still written, but the status is a failure.
+fn write_for_store(
+    args: &Args,
+    analysis: &mut Analysis,
+    files: &ReportFiles,
+) -> Result<ExitCode, SimulationError> {
+    let evidence =
+        with_read_progress(|progress| analysis.evidence_for_output(args.unredacted, progress))?;
+    let mut status = status_of_store(args, analysis)?.code();
+    if evidence.losses.is_none() && evidence.outcome.end.is_loaded() {
+        print_error("the losses could not be counted; the report says why");
+        status = EXIT_FAILED;
+    }
+    Ok(files.write(evidence, report::report, status))
+}
+
+/// The status is at least that of the `first` store, because scripts rely on that for a folder.
+fn write_for_folder(
+    args: &Args,
+    first: &Analysis,
+    nodes: ReplicaComparison,
+    files: &ReportFiles,
+) -> Result<ExitCode, SimulationError> {
+    if let Some(note) = note_about_other_stores(first.opened()) {
+        withdraw_note(&note);
+    }
+    queue_note("the report covers all nodes, unless --store chooses one");
+    let status = status_of_store(args, first)?.max(Status::of_replicas(&nodes));
+    Ok(files.write(nodes, report::cluster_report, status.code()))
+}
+
+fn status_of_store(args: &Args, analysis: &Analysis) -> Result<Status, SimulationError> {
+    let outcome = with_read_progress(|progress| analysis.outcome(progress))?;
+    note_ignored_input(args, &outcome);
+    Ok(analysis.with_diagnosis(&outcome, |diagnosed| diagnosed.diagnosis.status()))
 }
 
 /// Compares the stores below the path, if they are replicas and none is chosen. JSON always
@@ -130,17 +151,6 @@ impl ReportFiles {
             .and_then(|()| self.report.write(render(subject, &self.options).as_bytes()));
         written.map_or_else(|error| fail(&error), |()| ExitCode::from(status))
     }
-}
-
-/// Returns the evidence for a report, and the outcome that decides the exit status.
-fn evidence_and_outcome(
-    args: &Args,
-    analysis: &mut Analysis,
-) -> Result<(Evidence, Outcome), SimulationError> {
-    with_read_progress(|progress| {
-        let evidence = analysis.evidence_for_output(args.unredacted, progress)?;
-        Ok((evidence, analysis.outcome(progress)?))
-    })
 }
 
 /// Returns the Markdown link target of a report's picture. The angle brackets allow spaces in the

@@ -1,0 +1,91 @@
+//! Tells the incident of a cluster to a reader who was not there.
+
+use super::words::ClusterWords;
+use crate::advice::replicas::{ClusterCause, Need};
+use crate::facts;
+use crate::language::{Sentence, keys};
+use crate::model::result::advice::AdvisedAction;
+
+/// The title and the opening of a report.
+pub(crate) struct ClusterIncident {
+    pub title: String,
+    /// The main cause, the worst harm and the remedy.
+    pub opening: [Sentence; 3],
+}
+
+impl ClusterIncident {
+    pub(super) fn new(words: &ClusterWords<'_>) -> Self {
+        let diagnosis = words.diagnosis;
+        let cause = match diagnosis
+            .problems
+            .iter()
+            .min_by_key(|problem| !problem.is_serious())
+        {
+            Some(problem) => words.brief_cause(problem).first_sentence(),
+            None => words.sentence(keys::CLUSTER_INCIDENT_EQUAL, facts! {}),
+        };
+        let facts = facts! { n = diagnosis.comparison.nodes.len(), harm = worst_harm(words) };
+        Self {
+            title: words
+                .sentence(keys::CLUSTER_REPORT_TITLE, facts.clone())
+                .to_string(),
+            opening: [
+                cause,
+                words.sentence(keys::CLUSTER_INCIDENT_HARM, facts),
+                remedy(words),
+            ],
+        }
+    }
+}
+
+/// Words the worst harm of starting the nodes as they are, as a clause.
+fn worst_harm(words: &ClusterWords<'_>) -> String {
+    let diagnosis = words.diagnosis;
+    let (lost, _) = diagnosis.lost();
+    let is_counted = diagnosis
+        .problems
+        .iter()
+        .all(|problem| problem.lost.as_it_is.is_some());
+    let (key, facts) = match words.own_harm() {
+        _ if diagnosis.risks_topics() => (keys::CLUSTER_WOULD_LOSE_TOPICS, facts! {}),
+        _ if lost > 0 => (
+            keys::CLUSTER_WOULD_LOSE,
+            facts! { lost = words.messages(lost) },
+        ),
+        Some(facts) => (keys::CLUSTER_WOULD_HARM, facts),
+        None if is_counted => (keys::CLUSTER_WOULD_LOSE_NONE, facts! {}),
+        None => (keys::CLUSTER_WOULD_LOSE_UNCOUNTED, facts! {}),
+    };
+    words.sentence(key, facts).to_string()
+}
+
+fn remedy(words: &ClusterWords<'_>) -> Sentence {
+    let diagnosis = words.diagnosis;
+    let (lost, remaining) = diagnosis.lost();
+    let mut facts = facts! {};
+    if lost > remaining {
+        facts.extend(facts! { saved = words.messages(lost.saturating_sub(remaining)) });
+    }
+    if remaining > 0 {
+        facts.extend(facts! { rest = words.messages(remaining) });
+    }
+    if diagnosis.action() == AdvisedAction::Start {
+        words.sentence(keys::CLUSTER_INCIDENT_START, facts)
+    } else if diagnosis.is_refused() || !diagnosis.needs(Need::Repair) {
+        match words
+            .steps()
+            .into_iter()
+            .next()
+            .filter(|step| !step.starts_broker)
+        {
+            Some(step) => words
+                .sentence(keys::CLUSTER_INCIDENT_FIRST_STEP, facts)
+                .then(step.title.first_sentence()),
+            None => words.sentence(keys::CLUSTER_INCIDENT_BY_HAND, facts),
+        }
+    } else if diagnosis.has(ClusterCause::Fork) {
+        words.sentence(keys::CLUSTER_INCIDENT_RESEND, facts)
+    } else {
+        words.sentence(keys::CLUSTER_INCIDENT_REPAIR, facts)
+    }
+}
