@@ -94,18 +94,23 @@ pub(crate) fn merge_log_folders_of_host(
     let mut folders = Vec::new();
     for path in paths {
         let folder = input.rooted_at(&path);
-        for (name, error) in folder.unlisted() {
-            store.note_unlisted(
-                StorePath::new(log_dir.join(name.as_str()).as_str()),
-                error.clone(),
-            );
-        }
+        copy_listing_errors(&folder, &mut store, &log_dir);
         let names = folder.files().map(|(name, _)| name.to_string());
         let names = BTreeSet::from_iter(names.filter(|name| !name.contains('/')));
         folders.extend((!names.is_empty()).then_some(CommitLogFolder { path, names }));
     }
     let findings = merge_into_log_dir(&mut store, input, root, &Vec::from_iter(&folders));
     (store, findings)
+}
+
+/// Keeps what could not be listed in `folder`, whose files move to `target`, from looking absent.
+fn copy_listing_errors(folder: &Store, store: &mut Store, target: &StorePath) {
+    for (name, error) in folder.unlisted() {
+        store.note_unlisted(
+            StorePath::new(target.join(name.as_str()).as_str()),
+            error.clone(),
+        );
+    }
 }
 
 /// Returns the store under `root` with the files of `storePathDLedgerCommitLog` in place of its
@@ -128,6 +133,7 @@ pub(crate) fn with_dledger_folder_of_host(
         .files()
         .for_each(|(path, _)| store.remove(path));
     if let Some(folder) = folder {
+        copy_listing_errors(&input.rooted_at(folder), &mut store, &data);
         let names = log_file_names(input, folder);
         move_log_files(
             &mut store,
