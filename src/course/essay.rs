@@ -93,8 +93,17 @@ impl Essay {
 
     /// Fills the text `key`, or its variant in this broker's terms if it has one.
     pub fn sentence(self, key: &str, facts: &Facts, language: Language) -> Sentence {
-        let own = language.find_sentence(&format!("{key}.{}", self.id()), facts);
-        own.unwrap_or_else(|| language.sentence(key, facts))
+        language.sentence(&self.text_key(key, language), facts)
+    }
+
+    /// Returns the key of the variant in this broker's terms, or `key` if there is none.
+    pub(crate) fn text_key(self, key: &str, language: Language) -> String {
+        let own = format!("{key}.{}", self.id());
+        if language.find(&own).is_some() {
+            own
+        } else {
+            key.to_owned()
+        }
     }
 }
 

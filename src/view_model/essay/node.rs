@@ -52,12 +52,7 @@ pub(super) fn element(tag: &'static str, class: &str) -> Node {
 impl Node {
     /// Returns a text without slots, in the broker's own terms if it has that variant.
     pub fn prose(essay: Essay, key: &str, language: Language) -> Self {
-        let own = format!("{key}.{}", essay.id());
-        let key = if language.find(&own).is_some() {
-            &own
-        } else {
-            key
-        };
+        let key = &essay.text_key(key, language);
         let spans = spans(language.find(key).unwrap_or(key)).into_iter();
         Self {
             key: Some(key.to_owned()),

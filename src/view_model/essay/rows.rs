@@ -257,6 +257,7 @@ impl Drawing<'_> {
                     ..,
                     Look::Damaged | Look::Absent,
                 ] => Look::Damaged,
+                [Look::Stored, .., Look::CACHED] => Look::CACHED,
                 looks => *looks.first()?,
             };
             let label = match records.len() {
