@@ -4,4 +4,5 @@ mod broker_trait;
 mod files;
 mod former_paths;
 mod paths;
+mod texts;
 mod unsupported;
