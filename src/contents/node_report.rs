@@ -43,7 +43,7 @@ pub struct NodeProblem {
     pub(crate) rank: usize,
 }
 
-/// A problem as a table or a headline shows it. Only `cause` contains the user's names.
+/// The parts of a problem's description. Only `cause` and `precaution` contain the user's names.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ProblemLabels {
@@ -53,6 +53,8 @@ pub struct ProblemLabels {
     pub harm: Option<String>,
     pub as_it_is: Vec<String>,
     pub after_steps: Vec<String>,
+    /// What to do first, if the problem does not hold the node back.
+    pub precaution: Option<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -52,6 +52,9 @@ fn redact(comparison: &mut ReplicaComparison) {
             problem.rank = sentences.partition_point(|other| *other < problem.sentence);
             problem.sentence = translations(keys::CLUSTER_REPORT_OWN);
             for (tag, labels) in &mut problem.labels {
+                if labels.precaution.is_some() {
+                    labels.precaution = translations(keys::CLUSTER_REPORT_PRECAUTION).remove(tag);
+                }
                 labels.cause.clone_from(&labels.redacted_cause);
                 problem.sentence.insert(tag.clone(), labels.cause.clone());
             }

@@ -1,8 +1,8 @@
 //! `report` covers all nodes of a cluster.
 
-use crate::support::cluster::Cluster;
+use crate::support::cluster::{Cluster, REPAIR};
 use crate::support::incidents::incident;
-use crate::support::scratch::Scratch;
+use crate::support::scratch::{Scratch, cases, run, stdout};
 use serde_json::Value;
 use std::fs;
 
@@ -138,4 +138,18 @@ fn the_risks_in_the_picture_add_up_to_what_the_repair_saves() {
         .split(" at risk")
         .filter_map(|before| before.rsplit(['>', '(']).next()?.parse::<u64>().ok());
     assert_eq!(counts.sum::<u64>(), 512);
+}
+
+#[test]
+fn equal_nodes_get_the_precautions_that_each_would_get_alone() {
+    let cluster = Cluster::unpack("kafka-diverged");
+    cluster.expect(REPAIR, 0);
+    let output = run(
+        "replicas --at 2027-06-01T00:00Z --json",
+        &cluster.path(""),
+        &[],
+    );
+    let comparison: Value = serde_json::from_slice(&output.stdout).unwrap();
+    let steps = comparison["advice"]["steps"].to_string();
+    assert!(steps.contains("offsets.retention.minutes"), "{steps}");
 }

@@ -1,7 +1,8 @@
 //! Reports, their redaction, and repair scripts.
 
-pub mod costs;
-mod document;
+#[cfg(unix)]
+mod costs;
+pub mod document;
 mod exports;
 #[cfg(unix)]
 mod opening;

@@ -5,7 +5,8 @@
 //! | module | purpose |
 //! |---|---|
 //! | `node_report` | One node's own diagnosis, for another host. |
-//! | [`words`] | The headline, the problems, the steps and the notes. |
+//! | [`words`] | The headline, the problems and the notes. |
+//! | `steps` | What to do. |
 //! | [`advice`] | The same as a paragraph, and as JSON. |
 //! | `incident` | The title and the opening of a report. |
 //! | [`summary`] | The same for the Result screen and the report. |
@@ -16,5 +17,6 @@ mod incident;
 pub(crate) mod node_report;
 #[doc(hidden)]
 pub mod nodes;
+mod steps;
 pub mod summary;
 pub mod words;

@@ -6,7 +6,7 @@ use crate::language::Language;
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::problem::Remedy;
 use crate::view_model::Tone;
-use crate::view_model::summary::{Diagnosed, Invocation, ListedCause};
+use crate::view_model::summary::{DescribedStep, Diagnosed, Invocation, ListedCause};
 
 /// `only_log` names the log of a broker that has no partitions. `redact` removes the user's names.
 pub(crate) fn describe(
@@ -26,9 +26,11 @@ pub(crate) fn describe(
             }
             if let Some(problem) = report.problems.get_mut(index) {
                 problem.sentence.insert(tag(), cause.sentence.to_string());
-                problem
-                    .labels
-                    .insert(tag(), labels(diagnosed, cause, language, redact));
+                let mut labels = labels(diagnosed, cause, language, redact);
+                if problem.action == AdvisedAction::Start && problem.logs.is_empty() {
+                    labels.precaution = precaution(&summary.steps, cause);
+                }
+                problem.labels.insert(tag(), labels);
             }
         }
         let start = summary.steps.iter().find(|step| step.starts_broker);
@@ -60,7 +62,22 @@ fn labels(
         harm: diagnosed.worst_harm_of(&problems, language),
         as_it_is: cause.costs.as_it_is.clone(),
         after_steps: cause.costs.after_steps.clone(),
+        precaution: None,
     }
+}
+
+/// Returns the step for `cause` that precedes the startup and needs no further analysis.
+fn precaution(steps: &[DescribedStep], cause: &ListedCause) -> Option<String> {
+    let step = steps.iter().find(|step| {
+        let mut commands = step.commands.iter();
+        !step.starts_broker
+            && step
+                .problems
+                .iter()
+                .any(|index| cause.problems.contains(index))
+            && commands.all(|command| command.subcommand == Some("repair"))
+    })?;
+    Some(step.in_prose.to_string())
 }
 
 fn problems_of<'d>(

@@ -9,7 +9,6 @@ use crate::advice::replicas::{ClusterCause, ClusterProblem};
 use crate::contents::replicas::ReplicaComparison;
 use crate::facts;
 use crate::language::{Language, Sentence, keys};
-use crate::model::result::advice::AdvisedAction;
 use crate::view_model::Tone;
 use crate::view_model::summary::{CostLabels, DescribedStep, Invocation, ListedCause};
 
@@ -72,22 +71,14 @@ fn cost_labels(words: &ClusterWords<'_>, problem: &ClusterProblem<'_>) -> CostLa
         vec![language.plain(key, &facts! { n = lost.unwrap_or(0) })]
     };
     let (as_it_is, after_steps) = match problem.cause {
-        ClusterCause::Own(own) if let Some(labels) = words.own_labels(problem) => {
-            // The steps for all nodes leave out the precautions of a node that may start.
-            let has_own_step =
-                own.action == AdvisedAction::Start && labels.after_steps != labels.as_it_is;
-            let after_steps = if has_own_step {
-                text(keys::CLUSTER_COST_SEE_NODE)
-            } else {
-                labels.after_steps.clone()
-            };
-            (labels.as_it_is.clone(), after_steps)
+        _ if let Some(labels) = words.own_labels(problem) => {
+            (labels.as_it_is.clone(), labels.after_steps.clone())
         }
         ClusterCause::MetadataFork(_) => {
             (text(keys::CLUSTER_COST_TOPICS), text(keys::HARM_BY_HAND))
         }
         ClusterCause::WipedQuorum => (text(keys::CLUSTER_COST_TOPICS), text(keys::HARM_AVOIDED)),
-        ClusterCause::FailedStartup => (text(keys::HARM_FAILS), text(keys::CLUSTER_COST_SEE_NODE)),
+        ClusterCause::FailedStartup => (text(keys::HARM_FAILS), text(keys::HARM_BY_HAND)),
         ClusterCause::Fork => (count(problem.lost.as_it_is), text(keys::HARM_EXPORTED)),
         _ => (count(problem.lost.as_it_is), count(problem.lost.advised)),
     };

@@ -1,4 +1,4 @@
-//! Puts the diagnosis of a cluster into words: a headline, the problems, the steps and some notes.
+//! Puts the diagnosis of a cluster into words: a headline, the problems and some notes.
 
 use crate::advice::ClusterDiagnosis;
 use crate::advice::replicas::{ClusterCause, ClusterProblem, Need};
@@ -10,7 +10,7 @@ use crate::language::{Language, Sentence, keys};
 use crate::model::result::advice::{AdvisedAction, StatedProblem};
 use crate::model::{Fact, Facts, Location};
 use crate::store::StorePath;
-use crate::view_model::summary::{DescribedStep, Invocation, ShellCommand};
+use crate::view_model::summary::{Invocation, ShellCommand};
 use std::collections::BTreeSet;
 
 /// Stands for a node in a command, where only a copy or a summary of that node was given.
@@ -134,12 +134,15 @@ impl ClusterWords<'_> {
         }
     }
 
-    fn with_need(&self, need: Need) -> impl Iterator<Item = (usize, &ClusterProblem<'_>)> {
+    pub(super) fn with_need(
+        &self,
+        need: Need,
+    ) -> impl Iterator<Item = (usize, &ClusterProblem<'_>)> {
         let problems = self.diagnosis.problems.iter().enumerate();
         problems.filter(move |(_, problem)| self.need_of(problem) == need)
     }
 
-    fn advises_repair(&self) -> bool {
+    pub(super) fn advises_repair(&self) -> bool {
         self.with_need(Need::Repair).next().is_some()
     }
 
@@ -186,7 +189,7 @@ impl ClusterWords<'_> {
         facts
     }
 
-    fn facts_of(&self, problem: &ClusterProblem<'_>) -> Facts {
+    pub(super) fn facts_of(&self, problem: &ClusterProblem<'_>) -> Facts {
         let comparison = self.diagnosis.comparison;
         let mut facts = facts! {
             logs = self.list(problem.logs.iter().map(|log| &*log.name)),
@@ -208,189 +211,6 @@ impl ClusterWords<'_> {
             _ => facts! {},
         });
         facts
-    }
-
-    /// Returns what to do. Each step assumes that those before it were done.
-    pub fn steps(&self) -> Vec<DescribedStep> {
-        let mut steps = Vec::new();
-        for (index, problem) in self
-            .with_need(Need::Obstacle)
-            .chain(self.with_need(Need::Decision))
-        {
-            let sentences = match texts_of(problem.cause).2 {
-                _ if matches!(problem.cause, ClusterCause::MetadataFork(_)) => {
-                    vec![self.way_past_metadata_fork()]
-                }
-                Some(key) => vec![self.sentence(key, self.facts_of(problem))],
-                None => problem
-                    .logs
-                    .iter()
-                    .filter_map(|log| self.way_past_refusal(log))
-                    .collect(),
-            };
-            steps.extend(
-                sentences
-                    .into_iter()
-                    .map(|sentence| step(sentence, vec![index], None)),
-            );
-        }
-        let indexes = |need| self.with_need(need).map(|(index, _)| index).collect();
-        if self.diagnosis.is_refused() {
-            let command = self.invocation.command("replicas", &[]);
-            steps.push(step(
-                self.sentence(keys::CLUSTER_STEP_AGAIN, facts! {}),
-                indexes(Need::Obstacle),
-                Some(command),
-            ));
-            return steps;
-        }
-        if self.advises_repair() {
-            steps.push(self.repair_step());
-        }
-        let nodes = self
-            .with_need(Need::OwnSteps)
-            .flat_map(|(_, problem)| &problem.nodes);
-        let names: BTreeSet<_> = nodes.map(|node| self.name(*node)).collect();
-        if !names.is_empty() {
-            let facts = facts! { nodes = names.into_iter().collect::<Vec<_>>().join(", ") };
-            steps.push(step(
-                self.sentence(keys::CLUSTER_STEP_OWN, facts),
-                indexes(Need::OwnSteps),
-                None,
-            ));
-        }
-        steps.extend(self.startup_steps());
-        let gone = self.with_need(Need::Nothing).filter(|(_, problem)| {
-            matches!(problem.cause, ClusterCause::LostTail | ClusterCause::Holes)
-                && problem.lost.advised != Some(0)
-        });
-        let gone: Vec<_> = gone.map(|(index, _)| index).collect();
-        if !gone.is_empty() {
-            steps.push(step(
-                self.sentence(keys::CLUSTER_STEP_PRODUCERS, facts! {}),
-                gone,
-                None,
-            ));
-        }
-        steps
-    }
-
-    /// Returns the step that repairs all nodes.
-    pub fn repair_step(&self) -> DescribedStep {
-        let logs = self.diagnosis.comparison.logs.iter();
-        let mut detail = Sentence::default();
-        if let bytes @ 1.. = logs
-            .map(|log| log.repair.bytes)
-            .fold(0, u64::saturating_add)
-        {
-            detail = self.sentence(keys::CLUSTER_STEP_MOVES, facts! { bytes = bytes });
-        }
-        if self.diagnosis.has(ClusterCause::Fork) {
-            detail = detail.then(self.sentence(keys::CLUSTER_STEP_EXPORTS, facts! {}));
-        }
-        if self.invocation.is_archived {
-            detail = detail.then(self.sentence(keys::CLUSTER_STEP_NAME_NODES, facts! {}));
-        }
-        let problems = self
-            .with_need(Need::Repair)
-            .map(|(index, _)| index)
-            .collect();
-        let title = self.sentence(keys::CLUSTER_STEP_REPAIR, facts! {});
-        let command = repair_command(self.invocation, "--in-place --undo");
-        DescribedStep {
-            sentence: title.clone().then(detail.clone()),
-            detail,
-            ..step(title, problems, Some(command))
-        }
-    }
-
-    fn startup_steps(&self) -> Vec<DescribedStep> {
-        let key = if self.advises_repair() {
-            keys::CLUSTER_STEP_START_REPAIRED
-        } else {
-            keys::CLUSTER_STEP_START
-        };
-        let mut steps = vec![DescribedStep {
-            starts_broker: true,
-            ..step(self.sentence(key, facts! {}), Vec::new(), None)
-        }];
-        // The offsets in a node's own steps are those of its copy as it is.
-        let nodes = self
-            .diagnosis
-            .comparison
-            .nodes
-            .iter()
-            .filter(|_| !self.advises_repair());
-        for own in nodes.filter_map(|node| node.report.after_startup.as_ref()) {
-            let known = || steps.iter().flat_map(|step| &step.commands);
-            let new = own
-                .commands
-                .iter()
-                .filter(|words| known().all(|command| command.words != **words));
-            let commands: Vec<_> = new
-                .map(|words| ShellCommand {
-                    subcommand: None,
-                    words: words.clone(),
-                })
-                .collect();
-            let sentence = Sentence::plain(self.translated(&own.sentence));
-            let is_new =
-                own.commands.is_empty() && steps.iter().all(|step| step.sentence != sentence);
-            if is_new || !commands.is_empty() {
-                steps.push(DescribedStep {
-                    commands,
-                    ..step(sentence, Vec::new(), None)
-                });
-            }
-        }
-        steps
-    }
-
-    /// Names the node whose metadata has the topics. If several have some, it counts them.
-    fn way_past_metadata_fork(&self) -> Sentence {
-        if let Some(node) = self.diagnosis.only_node_with_topics() {
-            return self.sentence(
-                keys::CLUSTER_STEP_METADATA,
-                facts! { node = Fact::path(self.name(node)) },
-            );
-        }
-        let nodes = &self.diagnosis.comparison.nodes;
-        let search = self.sentence(keys::NEXT_NODES_FORKED, facts! {});
-        if nodes.iter().all(|node| node.topics <= Some(0)) {
-            return search;
-        }
-        let counts: Vec<_> = nodes
-            .iter()
-            .filter_map(|node| Some(format!("{} ({})", node.name, node.topics?)))
-            .collect();
-        search.then(self.sentence(
-            keys::CLUSTER_STEP_TOPICS,
-            facts! { nodes = counts.join(", ") },
-        ))
-    }
-
-    /// Says how to get past the refusal of a log, if it has one.
-    pub fn way_past_refusal(&self, log: &ComparedLog) -> Option<Sentence> {
-        let name = |node| Fact::path(self.name(node));
-        let refusal = log.repair.refusal?;
-        let (key, mut facts) = match refusal {
-            Refusal::Unrelated { .. } => (keys::CLUSTER_STEP_CHOOSE, facts! {}),
-            Refusal::NoWinner { offset, .. } => {
-                (keys::CLUSTER_STEP_CHOOSE, facts! { offset = offset })
-            }
-            Refusal::Detached {
-                end, other, start, ..
-            } => (
-                keys::CLUSTER_STEP_JOIN,
-                facts! { offset = end.saturating_sub(1), other = name(other), file = format!("{start:020}") },
-            ),
-            Refusal::StaleFolder { .. } => (keys::CLUSTER_STEP_STALE, facts! {}),
-            Refusal::OtherEpochs { other, .. } => {
-                (keys::CLUSTER_STEP_EPOCHS, facts! { other = name(other) })
-            }
-        };
-        facts.extend(facts! { log = Fact::path(&log.name), node = name(refusal.node()) });
-        Some(self.sentence(key, facts))
     }
 
     /// Says what the comparison has left out.
@@ -432,7 +252,7 @@ impl ClusterWords<'_> {
             .collect()
     }
 
-    fn name(&self, node: usize) -> &str {
+    pub(super) fn name(&self, node: usize) -> &str {
         self.diagnosis
             .comparison
             .nodes
@@ -460,7 +280,7 @@ impl ClusterWords<'_> {
             .to_string()
     }
 
-    fn translated<'t>(&self, text: &'t Translations) -> &'t str {
+    pub(super) fn translated<'t>(&self, text: &'t Translations) -> &'t str {
         text.get(self.language.tag())
             .or(text.values().next())
             .map_or("", String::as_str)
@@ -473,16 +293,6 @@ impl ClusterWords<'_> {
             .find_sentence(&format!("{key}.partitions"), &facts);
         let variant = variant.filter(|_| self.diagnosis.comparison.has_partitions);
         variant.unwrap_or_else(|| self.language.sentence(key, &facts))
-    }
-}
-
-fn step(sentence: Sentence, problems: Vec<usize>, command: Option<ShellCommand>) -> DescribedStep {
-    DescribedStep {
-        title: sentence.clone(),
-        sentence,
-        problems,
-        commands: command.into_iter().collect(),
-        ..DescribedStep::default()
     }
 }
 
@@ -503,7 +313,7 @@ fn state_of_copies(problem: &ClusterProblem<'_>) -> &'static str {
 }
 
 /// Returns the id of a cause, its text, and the text of its own step.
-fn texts_of(cause: ClusterCause<'_>) -> (&str, &'static str, Option<&'static str>) {
+pub(super) fn texts_of(cause: ClusterCause<'_>) -> (&str, &'static str, Option<&'static str>) {
     use ClusterCause as Cause;
     match cause {
         Cause::MetadataFork(_) => ("metadata-fork", keys::REPLICAS_FORKED, None),
