@@ -153,3 +153,15 @@ fn equal_nodes_get_the_precautions_that_each_would_get_alone() {
     let steps = comparison["advice"]["steps"].to_string();
     assert!(steps.contains("offsets.retention.minutes"), "{steps}");
 }
+
+#[test]
+fn an_incomplete_archive_of_nodes_is_reported() {
+    let archive = fs::read(cases().join("cluster/kafka-all-short.tar.zst")).unwrap();
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("nodes.tar.zst");
+    fs::write(&file, &archive[..archive.len() * 9 / 10]).unwrap();
+    let output = run("replicas --json", &file, &[]);
+    let comparison: Value = serde_json::from_str(stdout(&output)).unwrap();
+    let problems = comparison["problems"].to_string();
+    assert!(problems.contains("archive-"), "{problems}");
+}
