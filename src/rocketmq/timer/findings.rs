@@ -90,19 +90,13 @@ fn affected_messages_finding(id: &str, messages: &[AffectedMessage]) -> Option<F
         .keys
         .as_ref()
         .or(first.properties.uniq_key.as_ref());
-    let mut facts = facts! {
+    let facts = facts! {
         messages = messages.len(),
         first = first.due,
         last = last.due,
         topic = Fact::topic(&*first.properties.topic),
         key = Fact::text(key.cloned().unwrap_or_default()),
     };
-    let internal = messages
-        .iter()
-        .filter(|message| topics::is_internal(&message.properties.topic));
-    if let internal @ 1.. = internal.count() {
-        facts.extend(facts! { internal = internal });
-    }
     let listed = messages.iter().take(MAX_LISTED_LOCATIONS);
     let locations = listed.map(|message| message.location.clone()).collect();
     let count = u64_of(messages.len());
