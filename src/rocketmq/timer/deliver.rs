@@ -197,7 +197,11 @@ fn enqueue(
         _ => record_pos,
     };
     wheel.put(slot_time, first_pos, record_pos);
-    Ok(TimerEntry::from_record(&record))
+    // The record's delay is a Java int, which overflows for a message that is 25 days overdue.
+    Ok(TimerEntry {
+        slot_time,
+        ..TimerEntry::from_record(&record)
+    })
 }
 
 /// Returns after what time a message is enqueued again, or `None` if its wait is shorter than the
