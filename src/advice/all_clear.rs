@@ -1,6 +1,7 @@
 //! The proof that a broker can be started without a loss and without a condition.
 
 use super::grounds::Grounds;
+use crate::model::effect::When;
 use crate::model::finding::{Finding, FindingRole};
 use crate::model::harm::Harm;
 use crate::model::ids;
@@ -51,6 +52,8 @@ impl Grounds<'_> {
             Err(Objection::Condition)
         } else if let Some(finding) = causes.find_map(contradiction) {
             Err(Objection::BrokenClaim(Box::new(finding.clone())))
+        } else if let Some(index) = self.problems.iter().position(stays_unserved) {
+            Err(Objection::Problem(index))
         } else if self.remedies().any(Remedy::is_precaution) {
             let mut precautions = self.remedies().filter(|remedy| remedy.is_precaution());
             Err(match cost.of(Harm::Retention) {
@@ -77,6 +80,17 @@ impl Grounds<'_> {
 fn contradiction(problem: &Problem) -> Option<&Finding> {
     let mut findings = problem.findings.iter().filter(|_| problem.breaks_claim);
     findings.find(|it| ids::subject(&it.id).is_some() && AdvisedAction::for_finding(it).is_none())
+}
+
+/// Returns true if an earlier startup has stopped serving messages, which no precaution changes.
+fn stays_unserved(problem: &Problem) -> bool {
+    let findings = problem
+        .findings
+        .iter()
+        .filter(|finding| finding.is_serious());
+    let mut effects = findings.filter_map(Finding::effect);
+    problem.remedies.iter().any(Remedy::is_precaution)
+        && effects.any(|effect| (effect.when, effect.harm) == (When::Past, Harm::Unserved))
 }
 
 /// Returns true if the harm keeps a message from an application, or gives it a wrong one.

@@ -99,6 +99,9 @@ impl Diagnosis {
         let after_steps = match &after {
             _ if self.action == AdvisedAction::Unknown => Consequence::Unknown,
             None if self.action == AdvisedAction::Restore => Consequence::DependsOnRestore,
+            _ if !is_harmless && remedies().any(Remedy::needs_copy) => {
+                Consequence::DependsOnRestore
+            }
             None => Consequence::Unknown,
             Some(cost) if let Some(harms) = Consequence::of(harms_after, Some(cost)) => harms,
             _ if is_harmless || remedies().next().is_none() => match now {
@@ -124,7 +127,9 @@ impl Diagnosis {
             .iter()
             .filter(|problem| !problem.is_cause())
             .collect();
-        let consequences = total_costs(&others).map(|total| {
+        let [now, after] = total_costs(&others);
+        let after = after.filter(|_| self.action != AdvisedAction::Unknown);
+        let consequences = [now, after].map(|total| {
             let otherwise = total
                 .as_ref()
                 .map_or(Consequence::Unknown, |_| Consequence::NoLoss);
@@ -247,12 +252,15 @@ fn after_step_by_hand(finding: &Finding, as_it_is: &Consequence) -> Consequence 
         ids::subject(&finding.id),
         Some(ClaimSubject::LogFiles | ClaimSubject::Partitions)
     );
+    // The step for an obstacle also removes the failure that it causes.
+    let has_worse_harm = matches!(as_it_is, Consequence::Harms { harms, .. }
+        if harms.keys().any(|other| (Harm::Unserved..harm).contains(other)));
     match cure {
         Cure::Restore | Cure::RestoreLog | Cure::RepairOrRestore => Consequence::DependsOnRestore,
         Cure::Nothing if lacks_files => Consequence::DependsOnRestore,
         // The steps for these only prepare the applications.
         _ if matches!(harm, Harm::Redelivery | Harm::LostInternal) => as_it_is.clone(),
-        _ if when == When::Past => Consequence::DependsOnStep,
+        _ if when == When::Past || has_worse_harm => Consequence::DependsOnStep,
         Cure::Precaution
         | Cure::AfterStartup
         | Cure::Configure

@@ -98,26 +98,34 @@ impl Sentence {
 
     /// Returns the text up to its first full stop outside code.
     pub(crate) fn first_sentence(self) -> Self {
-        let mut first = Self::default();
-        for span in self.0 {
+        self.split_first_sentence().0
+    }
+
+    /// Returns the [first sentence](Self::first_sentence), and the text after it.
+    pub(crate) fn split_first_sentence(self) -> (Self, Self) {
+        let (mut first, mut rest) = (Self::default(), Self::default());
+        let mut spans = self.0.into_iter();
+        for span in spans.by_ref() {
             // A sentence in bold ends with its span, and the space after it begins the next one.
             let has_stop =
                 |last: &TextSpan| last.look != TextStyle::Mono && last.text.ends_with('.');
-            if span.text.starts_with(' ') && first.0.last().is_some_and(has_stop) {
+            let has_ended = span.text.starts_with(' ') && first.0.last().is_some_and(has_stop);
+            let end = match span.look {
+                _ if has_ended => Some(0),
+                TextStyle::Mono => None,
+                _ => [". ", "。"]
+                    .into_iter()
+                    .find_map(|stop| span.text.find(stop)?.checked_add(stop.trim_end().len())),
+            };
+            if let Some((head, tail)) = end.and_then(|end| span.text.split_at_checked(end)) {
+                first.push(span.look, head, span.title);
+                rest.push(span.look, tail.trim_start(), None);
                 break;
-            }
-            let stops = [(". ", "."), ("。", "。")]
-                .into_iter()
-                .filter(|_| span.look != TextStyle::Mono);
-            let mut ends =
-                stops.filter_map(|(end, stop)| Some((span.text.split_once(end)?.0, stop)));
-            if let Some((text, stop)) = ends.next() {
-                first.push(span.look, text, span.title);
-                return first.ended(stop);
             }
             first.0.push(span);
         }
-        first
+        rest.0.extend(spans);
+        (first, rest)
     }
 
     fn push(&mut self, style: TextStyle, text: &str, title: Option<String>) {

@@ -1,7 +1,7 @@
 //! The table of problems agrees with the headline and the steps.
 
 use super::opening::written;
-use crate::support::incidents::site;
+use crate::support::incidents::{operation, site};
 use crate::support::scratch::Scratch;
 
 fn first_page(store: &Scratch) -> String {
@@ -61,4 +61,20 @@ fn retention_hides_no_loss_and_takes_one_step() {
         "{text}"
     );
     assert_eq!(advice.matches("fileReservedTime=").count(), 1, "{text}");
+}
+
+#[test]
+fn a_precaution_is_not_credited_with_a_harm_that_remains() {
+    let text = first_page(&operation("kafka-stray-written", ""));
+    assert!(
+        text.contains("| Records not served | Depends on the step |"),
+        "{text}"
+    );
+    assert!(!text.contains("loses no record"), "{text}");
+}
+
+#[test]
+fn a_loss_that_a_restore_undoes_is_not_stated_as_final() {
+    let text = first_page(&operation("kafka-metadata-log-gone", ""));
+    assert!(text.contains("lost | Depends on the restore |"), "{text}");
 }

@@ -178,7 +178,7 @@ fn counts_name_their_plan_and_repeated_findings_share_a_row() {
     let report = markdown(&evidence, english);
     for count in [
         "Without the repair: 10",
-        "With the repair: Make sure that consumers tolerate duplicates: 14",
+        "If you repair: Make sure that consumers tolerate duplicates: 14",
     ] {
         assert!(report.contains(count), "{report}");
     }

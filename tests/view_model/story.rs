@@ -273,7 +273,7 @@ fn a_figure_that_differs_from_the_other_views_says_what_it_counts() {
     );
     let damaged = screen("advice/all_clear/rocketmq-several-damages");
     assert!(
-        damaged.contains("With the repair: Set fileReservedTime"),
+        damaged.contains("If you repair: Set fileReservedTime"),
         "{damaged}"
     );
 }

@@ -5,6 +5,7 @@ use crate::advice::{Consequence, Problem};
 use crate::facts;
 use crate::language::keys;
 use crate::model::harm::Harm;
+use crate::model::result::outcome::EndKind;
 use crate::view_model::Tone;
 
 /// A cell names this many harms, the most serious first.
@@ -88,6 +89,7 @@ fn describe_harm(
     let facts = amount.map(|n| context.amount(n, is_lower_bound && harm == Harm::LostMessages));
     let key = match (harm, amount) {
         (Harm::LostMessages | Harm::LostRecords, None) => keys::HARM_MAY_LOSE,
+        (Harm::Hang, _) if context.outcome.end.kind != EndKind::Hangs => keys::HARM_STALLS,
         _ => text_key(harm),
     };
     context

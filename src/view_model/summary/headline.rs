@@ -31,12 +31,15 @@ pub(super) fn lead(context: &SummaryContext<'_>, headline: &Sentence) -> &'stati
         _ if leads_with_repair(context) => keys::SUMMARY_LEAD_REPAIR,
         _ => keys::SUMMARY_LEAD_START,
     };
-    let lead = context.language.text(key);
-    let has_lead = headline
-        .0
-        .first()
-        .is_some_and(|first| first.text.starts_with(lead));
-    if has_lead { lead } else { "" }
+    let first = headline.0.first().map_or("", |first| &first.text);
+    // A condition belongs to the action, which would otherwise read as a permission.
+    let leads = [
+        keys::SUMMARY_LEAD_START_AFTER,
+        keys::SUMMARY_LEAD_START_IF,
+        key,
+    ];
+    let mut leads = leads.into_iter().map(|key| context.language.text(key));
+    leads.find(|lead| first.starts_with(lead)).unwrap_or("")
 }
 
 /// Returns true if the broker may be started, but a step corrects its offsets first.

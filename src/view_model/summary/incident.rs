@@ -6,7 +6,7 @@ use super::steps::describe_step;
 use super::{Diagnosed, Invocation, SummaryContext, basis};
 use crate::advice::{AdvisedStep, Consequence, Headline, Objection, Problem, StepKind};
 use crate::facts;
-use crate::language::{Language, Sentence, keys};
+use crate::language::{FindingText, Language, Sentence, keys};
 use crate::model::finding::FindingRole;
 use crate::model::harm::Harm;
 use crate::model::result::advice::AdvisedAction;
@@ -69,12 +69,29 @@ fn cause(context: &SummaryContext<'_>) -> Sentence {
         keys::INCIDENT_STOP
     };
     let stop = context.sentence(stop, &facts! { family = &outcome.broker.family });
-    let facts = facts! { stop = stop.to_string() };
+    let mut facts = facts! { stop = stop.to_string() };
+    // The failure of such a startup is only a symptom.
+    if let Headline::Precondition(finding) = context.diagnosis.headline() {
+        let cause = context
+            .language
+            .brief_finding(&[FindingText::Statement], finding);
+        return context
+            .sentence(keys::INCIDENT_CAUSE_OTHER, &facts)
+            .then(cause.first_sentence());
+    }
     let mut problems = context.diagnosis.problems().iter();
     match problems.find(|problem| problem.is_cause()) {
-        Some(problem) => context
-            .sentence(kind_of_cause(problem), &facts)
-            .then(describe_cause(context, problem).first_sentence()),
+        Some(problem) => {
+            if let more @ 1.. = problems
+                .filter(|other| other.is_cause() && other.id() == problem.id())
+                .count()
+            {
+                facts.extend(facts! { n = more.saturating_add(1) });
+            }
+            context
+                .sentence(kind_of_cause(problem), &facts)
+                .then(describe_cause(context, problem).first_sentence())
+        }
         None if context.diagnosis.action() == AdvisedAction::Unknown => {
             context.sentence(keys::INCIDENT_CAUSE_UNKNOWN, &facts)
         }

@@ -341,7 +341,9 @@ impl StepWords<'_> {
             .filter(|_| !are_all_worded && !sentence.is_empty())
             .filter_map(subject_of);
         let others = self.context.same_applies_to(&sentence, others);
-        self.add(sentence.then(others));
+        let (action, explanation) = sentence.split_first_sentence();
+        self.add(action);
+        self.add(explanation.then(others));
     }
 
     /// Says how to obtain a complete result when parts of the store were not simulated.

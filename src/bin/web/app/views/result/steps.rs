@@ -34,8 +34,7 @@ pub fn render_steps(view: &ViewProps, summary: Option<&Summary>) -> Html {
                 }
                 if starts_at_once { { render_conditions(&summary.conditions_beside_steps()) } }
                 <ol id="fix">
-                    if !is_past && ![AdvisedAction::Start, AdvisedAction::Unknown].contains(&summary.action)
-                        && !summary.is_fix_export {
+                    if !is_past && must_stay_stopped(summary) {
                         <li>
                             <h3>{ view.language.text(keys::TO_DO_KEEP_STOPPED) }</h3>
                             <p>{ view.language.text(keys::TO_DO_NO_RESTARTS) }</p>
@@ -49,6 +48,17 @@ pub fn render_steps(view: &ViewProps, summary: Option<&Summary>) -> Html {
         }
     });
     render_panel(view.language, is_past, content.unwrap_or_default())
+}
+
+fn must_stay_stopped(summary: &Summary) -> bool {
+    match summary.action {
+        AdvisedAction::Start => false,
+        AdvisedAction::Unknown => summary
+            .causes
+            .iter()
+            .any(|cause| cause.costs.tone == Tone::Lost),
+        _ => !summary.is_fix_export,
+    }
 }
 
 /// Renders the panel around `content`.
