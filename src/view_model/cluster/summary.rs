@@ -72,7 +72,13 @@ fn cost_labels(words: &ClusterWords<'_>, problem: &ClusterProblem<'_>) -> CostLa
     };
     let (as_it_is, after_steps) = match problem.cause {
         _ if let Some(labels) = words.own_labels(problem) => {
-            (labels.as_it_is.clone(), labels.after_steps.clone())
+            // The steps for a node's own problems follow only once the nodes can be compared.
+            let after_steps = if words.diagnosis.is_refused() {
+                text(keys::HARM_UNKNOWN)
+            } else {
+                labels.after_steps.clone()
+            };
+            (labels.as_it_is.clone(), after_steps)
         }
         ClusterCause::MetadataFork(_) => {
             (text(keys::CLUSTER_COST_TOPICS), text(keys::HARM_BY_HAND))

@@ -45,6 +45,7 @@ pub fn invocation_for_copies(comparison: &ReplicaComparison) -> Invocation {
     Invocation {
         paths: vec![NODE_PLACEHOLDER.to_owned(); comparison.nodes.len()],
         is_archived: true,
+        undo_file: "undo-dir".to_owned(),
         ..invocation_for(comparison)
     }
 }
@@ -207,6 +208,7 @@ impl ClusterWords<'_> {
                 ids = self.list(comparison.absent_nodes.iter().map(String::as_str)),
                 n = comparison.absent_nodes.len().max(comparison.unnamed_absent_nodes),
             },
+            (ClusterCause::Incomplete, _) if truncates_intact_entries(problem) => facts! { startup = self.language.text(keys::CLUSTER_TRUNCATES) },
             (ClusterCause::Own(own), _) => facts! { problem = self.translated(&own.sentence).to_owned() },
             _ => facts! {},
         });
@@ -294,6 +296,16 @@ impl ClusterWords<'_> {
         let variant = variant.filter(|_| self.diagnosis.comparison.has_partitions);
         variant.unwrap_or_else(|| self.language.sentence(key, &facts))
     }
+}
+
+fn truncates_intact_entries(problem: &ClusterProblem<'_>) -> bool {
+    let mut copies = problem.logs.iter().flat_map(|log| &log.nodes);
+    copies.any(|copy| {
+        copy.damaged > 0
+            && copy
+                .end_after_startup
+                .is_some_and(|end| Some(end) < copy.end)
+    })
 }
 
 /// Returns the key of the word for the copies that the repair of `problem` completes.

@@ -13,6 +13,7 @@ use crate::contents::replicas::{ComparedLog, ReplicaComparison};
 use crate::decode::num::long_of;
 use crate::facts;
 use crate::language::{Language, keys, numbers};
+use crate::model::result::advice::AdvisedAction;
 use crate::view_model::Tone;
 use crate::view_model::common::scale::Scale;
 use crate::view_model::compare::replicas::state_of_copy;
@@ -81,6 +82,9 @@ pub fn draw(comparison: &ReplicaComparison, language: Language, width: f64) -> D
     };
     diagram.with_legend_of(|paint| {
         language.text(match paint {
+            COPIED if picture.diagnosis.action() == AdvisedAction::Start => {
+                keys::CLUSTER_LEGEND_FETCHED
+            }
             COPIED => keys::CLUSTER_LEGEND_COPIED,
             TRUNCATED => keys::CLUSTER_LEGEND_TRUNCATED,
             FORKED => keys::CLUSTER_LEGEND_FORKED,
