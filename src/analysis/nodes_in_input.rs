@@ -21,14 +21,9 @@ pub(crate) fn compare_nodes_in(
     options: &RecoveryOptions,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<ReplicaComparison> {
-    let (expanded, findings) = SUPPORTED.expand_archives(files.clone(), progress);
+    let (expanded, _) = SUPPORTED.expand_archives(files.clone(), progress);
     let mut summaries = files_named_as_summaries(&expanded);
-    let nodes = SUPPORTED
-        .open_expanded_nodes(&expanded, &findings, options)
-        .into_iter();
-    let mut analyses: Vec<_> = nodes
-        .map(|(folder, opened)| (folder, Analysis::new(opened, options, Default::default())))
-        .collect();
+    let mut analyses = Analysis::nodes_from_files(expanded, options, progress);
     if analyses.is_empty() {
         let analysis = Analysis::from_files(files.clone(), options, progress).map_err(|why| {
             Explanation::new(

@@ -3,7 +3,7 @@
 use super::{BrokerList, OpenedStore};
 use crate::broker::RecoveryOptions;
 use crate::contents::replicas::SUMMARY_ENDING;
-use crate::model::{Finding, Progress};
+use crate::model::Progress;
 use crate::store::{ReadAt, Store, StorePath};
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -20,35 +20,14 @@ impl BrokerList<'_> {
         options: &RecoveryOptions,
         progress: &mut dyn FnMut(Progress),
     ) -> Vec<(String, OpenedStore)> {
-        let (input, findings) = self.expand_archives(input, progress);
-        self.open_expanded_nodes(&input, &findings, options)
-    }
-
-    /// Like [`Self::open_nodes`]. Every node gets the warnings `of_archives`, because an incomplete
-    /// archive can lack the files of any of them.
-    pub(crate) fn open_expanded_nodes(
-        self,
-        input: &Store,
-        of_archives: &[Finding],
-        options: &RecoveryOptions,
-    ) -> Vec<(String, OpenedStore)> {
-        let folders = self.store_folders(input);
-        if self.split_store_main_folder(input, &folders).is_some() {
+        let (input, _) = self.expand_archives(input, progress);
+        let folders = self.store_folders(&input);
+        if self.split_store_main_folder(&input, &folders).is_some() {
             return Vec::new();
         }
-        let open = |node: StorePath| {
-            let mut opened = self.open_node(input, &node, options)?;
-            opened.findings.extend(
-                of_archives
-                    .iter()
-                    .filter(|finding| finding.is_serious())
-                    .cloned(),
-            );
-            Some((node.to_string(), opened))
-        };
         node_folders(&folders)
             .into_iter()
-            .filter_map(open)
+            .filter_map(|node| Some((node.to_string(), self.open_node(&input, &node, options)?)))
             .collect()
     }
 

@@ -2,7 +2,7 @@
 
 use crate::support::cluster::{Cluster, REPAIR};
 use crate::support::incidents::incident;
-use crate::support::scratch::{Scratch, cases, run, stdout};
+use crate::support::scratch::{Scratch, cases, run};
 use serde_json::Value;
 use std::fs;
 
@@ -161,7 +161,9 @@ fn an_incomplete_archive_of_nodes_is_reported() {
     let file = folder.path().join("nodes.tar.zst");
     fs::write(&file, &archive[..archive.len() * 9 / 10]).unwrap();
     let output = run("replicas --json", &file, &[]);
-    let comparison: Value = serde_json::from_str(stdout(&output)).unwrap();
-    let problems = comparison["problems"].to_string();
-    assert!(problems.contains("archive-"), "{problems}");
+    let errors = String::from_utf8(output.stderr).unwrap();
+    assert!(
+        errors.contains("the compressed data ends too soon"),
+        "{errors}"
+    );
 }

@@ -68,8 +68,12 @@ pub fn node_elsewhere(args: &Args, address: &Address) -> Result<Option<Box<dyn P
 pub fn find_nodes(args: &Args) -> Result<Vec<Box<dyn Peer>>, String> {
     let files = input::list_files(slice::from_ref(&args.path))?;
     let options = args.startup_options();
-    let nodes =
-        with_read_progress(|progress| Analysis::nodes_from_files(files, &options, progress));
+    let nodes = with_read_progress(|progress| {
+        Analysis::nodes_from_files(files.clone(), &options, progress)
+    });
+    if nodes.is_empty() && args.path.is_file() {
+        input::report_unreadable(input::open_listed(files, &options)?.opened());
+    }
     let nodes = nodes.into_iter().map(|(mut name, analysis)| {
         failed_reads::watch(analysis.store());
         if args.path.is_dir() {
