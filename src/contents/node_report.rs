@@ -53,7 +53,7 @@ pub struct ProblemLabels {
     pub harm: Option<String>,
     pub as_it_is: Vec<String>,
     pub after_steps: Vec<String>,
-    /// What to do first, if the problem does not hold the node back.
+    /// What to do before the startup, if that is one step which no repair of all nodes takes.
     pub precaution: Option<String>,
 }
 

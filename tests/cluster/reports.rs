@@ -117,7 +117,7 @@ fn forked_metadata_is_drawn_as_the_steps_resolve_it() {
     let expected = [
         "different histories",
         "topics could be lost",
-        "Only the metadata of n0",
+        "n0 has your topics",
     ];
     assert_eq!(sentences.len(), expected.len(), "{opening}");
     for (sentence, words) in sentences.iter().zip(expected) {
@@ -142,7 +142,7 @@ fn the_risks_in_the_picture_add_up_to_what_the_repair_saves() {
 
 #[test]
 fn equal_nodes_get_the_precautions_that_each_would_get_alone() {
-    let cluster = Cluster::unpack("kafka-diverged");
+    let cluster = Cluster::unpack("kafka-short-tail");
     cluster.expect(REPAIR, 0);
     let output = run(
         "replicas --at 2027-06-01T00:00Z --json",
@@ -151,7 +151,7 @@ fn equal_nodes_get_the_precautions_that_each_would_get_alone() {
     );
     let comparison: Value = serde_json::from_slice(&output.stdout).unwrap();
     let steps = comparison["advice"]["steps"].to_string();
-    assert!(steps.contains("offsets.retention.minutes"), "{steps}");
+    assert_eq!(steps.matches("log.retention.ms=-1").count(), 1, "{steps}");
 }
 
 #[test]

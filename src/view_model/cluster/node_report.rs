@@ -27,7 +27,11 @@ pub(crate) fn describe(
             if let Some(problem) = report.problems.get_mut(index) {
                 problem.sentence.insert(tag(), cause.sentence.to_string());
                 let mut labels = labels(diagnosed, cause, language, redact);
-                if problem.action == AdvisedAction::Start && problem.logs.is_empty() {
+                if matches!(
+                    problem.action,
+                    AdvisedAction::Start | AdvisedAction::Configure
+                ) && problem.logs.is_empty()
+                {
                     labels.precaution = precaution(&summary.steps, cause);
                 }
                 problem.labels.insert(tag(), labels);
@@ -66,18 +70,22 @@ fn labels(
     }
 }
 
-/// Returns the step for `cause` that precedes the startup and needs no further analysis.
+/// Returns the step for `cause`, if it is the only one before the startup.
 fn precaution(steps: &[DescribedStep], cause: &ListedCause) -> Option<String> {
-    let step = steps.iter().find(|step| {
-        let mut commands = step.commands.iter();
+    let mut own = steps.iter().filter(|step| {
         !step.starts_broker
             && step
                 .problems
                 .iter()
                 .any(|index| cause.problems.contains(index))
-            && commands.all(|command| command.subcommand == Some("repair"))
-    })?;
-    Some(step.in_prose.to_string())
+    });
+    let step = own.next().filter(|_| own.next().is_none())?;
+    // The sentence alone is no substitute for a command of the broker's own tools.
+    let is_complete = step
+        .commands
+        .iter()
+        .all(|command| command.subcommand.is_some());
+    is_complete.then(|| step.in_prose.to_string())
 }
 
 fn problems_of<'d>(

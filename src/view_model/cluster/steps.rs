@@ -1,7 +1,7 @@
 //! Words the steps for a cluster, each with its command.
 
 use super::words::{ClusterWords, repair_command, texts_of};
-use crate::advice::replicas::{ClusterCause, Need};
+use crate::advice::replicas::{ClusterCause, ClusterProblem, Need};
 use crate::contents::replicas::{ComparedLog, Refusal};
 use crate::facts;
 use crate::language::{Sentence, keys};
@@ -49,6 +49,7 @@ impl ClusterWords<'_> {
         }
         let nodes = self
             .with_need(Need::OwnSteps)
+            .filter(|(_, problem)| self.precaution_for(problem).is_none())
             .flat_map(|(_, problem)| &problem.nodes);
         let names: BTreeSet<_> = nodes.map(|node| self.name(*node)).collect();
         if !names.is_empty() {
@@ -67,11 +68,13 @@ impl ClusterWords<'_> {
         });
         let gone: Vec<_> = gone.map(|(index, _)| index).collect();
         if !gone.is_empty() {
-            steps.push(step(
-                self.sentence(keys::CLUSTER_STEP_PRODUCERS, facts! {}),
-                gone,
-                None,
-            ));
+            // A node that has given up an older history still has the high watermarks of that one.
+            let key = if self.is_repaired {
+                keys::CLUSTER_STEP_PRODUCERS_AFTER_REPAIR
+            } else {
+                keys::CLUSTER_STEP_PRODUCERS
+            };
+            steps.push(step(self.sentence(key, facts! {}), gone, None));
         }
         steps
     }
@@ -105,14 +108,15 @@ impl ClusterWords<'_> {
         }
     }
 
+    fn precaution_for<'p>(&self, problem: &ClusterProblem<'p>) -> Option<&'p str> {
+        self.own_labels(problem)?.precaution.as_deref()
+    }
+
     /// Returns one step for each precaution, with all nodes that need it.
     fn precautions(&self) -> Vec<DescribedStep> {
         let mut by_text: BTreeMap<&str, (Vec<usize>, BTreeSet<usize>)> = BTreeMap::new();
-        for (index, problem) in self.with_need(Need::Nothing) {
-            if let Some(text) = self
-                .own_labels(problem)
-                .and_then(|labels| labels.precaution.as_ref())
-            {
+        for (index, problem) in self.diagnosis.problems.iter().enumerate() {
+            if let Some(text) = self.precaution_for(problem) {
                 let (problems, nodes) = by_text.entry(text).or_default();
                 problems.push(index);
                 nodes.extend(&problem.nodes);
