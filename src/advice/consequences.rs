@@ -111,6 +111,12 @@ impl Diagnosis {
             _ if is_repaired => Consequence::Avoided,
             _ => remedies()
                 .filter_map(Remedy::finding)
+                .chain(
+                    problems
+                        .iter()
+                        .flat_map(|problem| &problem.findings)
+                        .filter(|finding| finding.blocks_startup()),
+                )
                 .min_by_key(|finding| finding.rank())
                 .map_or(Consequence::DependsOnStep, |worst| {
                     after_step_by_hand(worst, &as_it_is)

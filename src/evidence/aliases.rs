@@ -98,8 +98,8 @@ impl Aliases {
         }
     }
 
-    /// Returns a copy with an ellipsis for each name. That suits a part of a report that is redacted
-    /// on another host, where numbered aliases would stand for other names.
+    /// Returns a copy with an ellipsis for each name. That suits a part of a report that is
+    /// redacted on another host, where numbered aliases would stand for other names.
     pub(crate) fn omit_names<T: Redact + Clone>(value: &T) -> T {
         let mut copy = value.clone();
         copy.apply(&mut Self {

@@ -71,7 +71,7 @@ impl Effect {
         self.harm == Harm::LostIndex || self.harm == Harm::Redelivery && self.cure == Cure::Nothing
     }
 
-    /// Returns true if the finding describes the input or a plan, and no fault that a startup meets.
+    /// Returns true if the finding describes the input or a plan, and no fault of the store.
     pub fn is_note(self) -> bool {
         self.harm == Harm::Nothing && self.when != When::NextStartup
     }

@@ -156,7 +156,7 @@ fn fillers_are_mentioned_and_every_command_charges_duplicates_alike() {
             .map(|it| it["sentence"].to_string());
         Vec::from_iter(sentences.filter(|it| it.contains("Offset.json")))
     });
-    assert_eq!((recover.len(), &recover), (3, &check));
+    assert_eq!((recover.len(), &recover), (2, &check));
 }
 
 #[test]

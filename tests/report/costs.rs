@@ -78,3 +78,14 @@ fn a_loss_that_a_restore_undoes_is_not_stated_as_final() {
     let text = first_page(&operation("kafka-metadata-log-gone", ""));
     assert!(text.contains("lost | Depends on the restore |"), "{text}");
 }
+
+#[test]
+fn timed_messages_are_counted_alike_after_weeks_of_downtime() {
+    let store =
+        Scratch::unpack("advice/problems/rocketmq-lost-queue").with("--at 2027-02-20T00:00Z");
+    let text = first_page(&store);
+    assert!(
+        text.contains("| 30 timed messages will never be delivered") && text.contains("| 30 lost"),
+        "{text}"
+    );
+}

@@ -177,7 +177,7 @@ fn counts_name_their_plan_and_repeated_findings_share_a_row() {
     let english = Language::English;
     let report = markdown(&evidence, english);
     for count in [
-        "Without the repair: 10",
+        "| 10 delivered again | 24 delivered again |",
         "If you repair: Make sure that consumers tolerate duplicates: 14",
     ] {
         assert!(report.contains(count), "{report}");
@@ -268,7 +268,7 @@ fn the_report_recommends_an_export_after_an_earlier_truncation() {
     let report = markdown(&evidence(&analyse(&store)), Language::English);
     let says = |key| report.contains(Language::English.text(key));
     assert!(
-        says(keys::REPORT_ADVISES_EXPORT) && !says(keys::REPORT_ADVISES_REPAIR),
+        says(keys::INCIDENT_EXPORT) && !report.contains("repair the store before startup"),
         "{report}"
     );
 }

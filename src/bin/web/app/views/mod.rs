@@ -142,8 +142,8 @@ impl ViewProps {
         }
     }
 
-    /// Returns the repair plans, best first, once they have been simulated. They are the advice only if
-    /// [`Self::has_own_steps`].
+    /// Returns the repair plans, best first, once they have been simulated. They are the advice
+    /// only if [`Self::has_own_steps`].
     pub fn repair_plans(&self) -> Option<&[Plan]> {
         self.background.found_plans()
     }
