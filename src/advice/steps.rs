@@ -2,7 +2,7 @@
 
 use super::grounds::{Doubt, Grounds};
 use super::problems::serves_without_copy;
-use crate::model::effect::ClaimSubject;
+use crate::model::effect::{ClaimSubject, Cure};
 use crate::model::finding::FindingRole;
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::claim::ClaimState;
@@ -249,7 +249,13 @@ impl Grounds<'_> {
         remedies.retain(|remedy| {
             !remedy.keeps_expired_data() || !self.remedies().any(extends_retention)
         });
-        remedies.sort_by_cached_key(|remedy| remedy.urgency());
+        // A group that is moved to the end of a log would skip what was sent again before that.
+        let resends = |remedy: &Remedy| {
+            remedy
+                .finding()
+                .is_some_and(|finding| finding.has_cure(Cure::Resend))
+        };
+        remedies.sort_by_cached_key(|remedy| (resends(remedy), remedy.urgency()));
         let mut kinds: Vec<Vec<Remedy>> = Vec::new();
         for remedy in remedies {
             match kinds

@@ -89,3 +89,11 @@ fn timed_messages_are_counted_alike_after_weeks_of_downtime() {
         "{text}"
     );
 }
+
+#[test]
+fn offsets_are_reset_before_messages_are_sent_again() {
+    let text = first_page(&operation("rocketmq-mqadmin-5.1.4", ""));
+    let [reset, resend] =
+        ["set its committed offsets", "Resend what"].map(|step| text.find(step).unwrap());
+    assert!(reset < resend, "{text}");
+}
