@@ -174,11 +174,19 @@ impl Diagnosis {
         if all.keys().any(|harm| harm.class() < HarmClass::Minor) {
             all.retain(|harm, _| !minor.contains(harm));
         }
+        let expiring = all
+            .get(&Harm::Retention)
+            .copied()
+            .filter(|_| self.must_extend_retention());
         let mut worst: Harms = match self.end {
             EndKind::Refused => [(Harm::FailedStartup, None)].into(),
             EndKind::Hangs => [(Harm::Hang, None)].into(),
             EndKind::Unreadable => Harms::new(),
-            EndKind::Started => all.into_iter().take(2).collect(),
+            EndKind::Started => all
+                .into_iter()
+                .take(2)
+                .chain(expiring.map(|files| (Harm::Retention, files)))
+                .collect(),
         };
         let (harm, amount) = match self.headline() {
             Headline::Wait {
@@ -197,6 +205,17 @@ impl Diagnosis {
             worst.entry(harm).or_insert(amount);
         }
         worst
+    }
+
+    /// Returns true if retention would delete data that must be kept, and not only what has expired
+    /// as usual.
+    pub(crate) fn must_extend_retention(&self) -> bool {
+        let problems = self
+            .problems
+            .iter()
+            .filter(|problem| problem.origin == Origin::Downtime);
+        let mut remedies = problems.flat_map(|problem| &problem.remedies);
+        remedies.any(|remedy| remedy.action() == AdvisedAction::Configure)
     }
 
     /// Returns true if a problem makes consumers receive messages again, and the files do not show

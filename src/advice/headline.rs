@@ -188,6 +188,15 @@ impl Grounds<'_> {
         let mut findings = self.urgent_findings();
         findings.retain(|finding| finding.harm().is_none_or(|harm| harm.class() <= worst));
         let reason = match counted.first() {
+            // One setting stops retention, whereas these consumers stay stuck.
+            Some((Harm::Retention, _))
+                if let Some((finding, harm)) = stated
+                    .iter()
+                    .find(|(_, harm)| *harm == Harm::BlockedConsumers) =>
+            {
+                findings.push(finding);
+                WaitReason::Uncounted(*harm)
+            }
             Some((harm, amount)) => WaitReason::Harm(*harm, *amount),
             None => {
                 findings.extend(stated.iter().map(|(finding, _)| *finding));

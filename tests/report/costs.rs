@@ -97,3 +97,18 @@ fn offsets_are_reset_before_messages_are_sent_again() {
         ["set its committed offsets", "Resend what"].map(|step| text.find(step).unwrap());
     assert!(reset < resend, "{text}");
 }
+
+#[test]
+fn retention_hides_no_stuck_group() {
+    let store =
+        Scratch::unpack("advice/operations/kafka-share-state-empty").with("--at 2027-01-02T08:00Z");
+    let text = first_page(&store);
+    let headline = text
+        .lines()
+        .find(|line| line.starts_with("Do not start"))
+        .unwrap();
+    assert!(
+        headline.contains("would receive nothing") && headline.contains("retention"),
+        "{text}"
+    );
+}

@@ -156,7 +156,13 @@ fn action_and_reason(context: &SummaryContext<'_>) -> (Tone, Sentence) {
                 Some(effect) => describe_repair(context, effect),
                 None => unavoidable_losses(context, *reason),
             };
-            (Tone::Lost, headline.then(rest))
+            let is_unsaid = context.diagnosis.must_extend_retention()
+                && !matches!(reason, WaitReason::Harm(Harm::Retention, _));
+            let retention = is_unsaid.then(|| context.text(keys::SUMMARY_ALSO_RETENTION));
+            (
+                Tone::Lost,
+                headline.then(rest).then(retention.unwrap_or_default()),
+            )
         }
     }
 }

@@ -117,6 +117,10 @@ fn saved_by_unverified_repair(context: &SummaryContext<'_>) -> u64 {
 fn advise_on_finding(finding: &Finding, language: Language) -> Sentence {
     let kinds = [FindingText::Restore, FindingText::Next, FindingText::Fix];
     match language.finding_text(&kinds, finding) {
+        // The setting is needed with or without the repair, which changes only the count.
+        Some(advice) if finding.is(FindingRole::UnreadExpires) && finding.is_after_repair() => {
+            advice.then(language.sentence(keys::FIX_COUNT_AFTER_REPAIR, &facts! {}))
+        }
         Some(advice) => language.noting_repair(finding, advice),
         // The full text of such a finding says what to do. That of any other would only repeat it.
         None if AdvisedAction::for_finding(finding).is_some() || finding.blocks_startup() => {

@@ -17,8 +17,8 @@ use storescope::view_model::summary::{
 };
 use yew::prelude::*;
 
-/// A title of more than two lines is not set in bold.
-const LONG_TITLE_WIDTH: f64 = 600.0;
+/// A title of more than five lines is not set in bold.
+const LONG_TITLE_WIDTH: f64 = 1400.0;
 
 pub fn render_steps(view: &ViewProps, summary: Option<&Summary>) -> Html {
     let is_past = view.loaded.starts_in_the_past();
