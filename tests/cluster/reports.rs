@@ -167,3 +167,22 @@ fn an_incomplete_archive_of_nodes_is_reported() {
         "{errors}"
     );
 }
+
+#[test]
+fn an_empty_commit_log_replaces_no_other() {
+    let text = report(&Cluster::unpack("rocketmq-empty-replica"), "report.md", "");
+    assert!(
+        text.contains("do not copy it over") && !text.contains("replace it"),
+        "{text}"
+    );
+}
+
+#[test]
+fn a_wiped_controller_is_drawn_and_its_volume_is_checked_first() {
+    let [text, picture] = report_of_folder(
+        &Scratch::unpack("advice/operations/kafka-controller-wiped"),
+        "",
+    );
+    assert!(text.contains("1. Check that the controllers"), "{text}");
+    assert!(picture.contains("__cluster_metadata-0") && picture.contains(r#"data-problem="1""#));
+}

@@ -80,7 +80,7 @@ fn remedy(words: &ClusterWords<'_>) -> Sentence {
         {
             Some(step) => words
                 .sentence(keys::CLUSTER_INCIDENT_FIRST_STEP, facts)
-                .then(step.title.first_sentence()),
+                .then(step.title),
             None => words.sentence(keys::CLUSTER_INCIDENT_BY_HAND, facts),
         }
     } else if diagnosis.has(ClusterCause::Fork) {

@@ -2,7 +2,7 @@
 
 use super::words::{ClusterWords, repair_command, texts_of};
 use crate::advice::replicas::{ClusterCause, ClusterProblem, Need};
-use crate::contents::replicas::{ComparedLog, Refusal};
+use crate::contents::replicas::{ComparedLog, Refusal, ReplicaLogStatus};
 use crate::facts;
 use crate::language::{Sentence, keys};
 use crate::model::Fact;
@@ -43,6 +43,13 @@ impl ClusterWords<'_> {
                 Some(command),
             ));
             return steps;
+        }
+        if self.diagnosis.has(ClusterCause::WipedQuorum) {
+            steps.push(step(
+                self.sentence(keys::CLUSTER_STEP_MOUNT, facts! {}),
+                Vec::new(),
+                None,
+            ));
         }
         if self.advises_repair() {
             steps.push(self.repair_step());
@@ -216,13 +223,30 @@ impl ClusterWords<'_> {
             }
         };
         facts.extend(facts! { log = Fact::path(&log.name), node = name(refusal.node()) });
-        Some(self.sentence(key, facts))
+        // Retention can empty a partition, but never a commit log.
+        let has_entries = |node| {
+            log.nodes
+                .get(node)
+                .is_some_and(|copy: &ReplicaLogStatus| copy.start < copy.end)
+        };
+        let otherwise = match refusal {
+            Refusal::Detached { other, .. }
+                if has_entries(other) || self.diagnosis.comparison.has_partitions =>
+            {
+                self.sentence(keys::CLUSTER_STEP_GIVE_UP, facts.clone())
+            }
+            Refusal::Detached { .. } => self.sentence(keys::CLUSTER_STEP_EMPTY, facts.clone()),
+            _ => Sentence::default(),
+        };
+        Some(self.sentence(key, facts).then(otherwise))
     }
 }
 
 fn step(sentence: Sentence, problems: Vec<usize>, command: Option<ShellCommand>) -> DescribedStep {
+    let (title, detail) = sentence.clone().split_first_sentence();
     DescribedStep {
-        title: sentence.clone(),
+        title,
+        detail,
         sentence,
         problems,
         commands: command.into_iter().collect(),

@@ -5,7 +5,7 @@ use super::advice::{ReplicaAdvice, advice_in};
 use super::incident::ClusterIncident;
 use super::words::{ClusterWords, invocation_for_copies};
 use crate::advice::ClusterDiagnosis;
-use crate::advice::replicas::{ClusterCause, ClusterProblem};
+use crate::advice::replicas::{ClusterCause, ClusterProblem, Need};
 use crate::contents::replicas::ReplicaComparison;
 use crate::facts;
 use crate::language::{Language, Sentence, keys};
@@ -72,13 +72,7 @@ fn cost_labels(words: &ClusterWords<'_>, problem: &ClusterProblem<'_>) -> CostLa
     };
     let (as_it_is, after_steps) = match problem.cause {
         _ if let Some(labels) = words.own_labels(problem) => {
-            // The steps for a node's own problems follow only once the nodes can be compared.
-            let after_steps = if words.diagnosis.is_refused() {
-                text(keys::HARM_UNKNOWN)
-            } else {
-                labels.after_steps.clone()
-            };
-            (labels.as_it_is.clone(), after_steps)
+            (labels.as_it_is.clone(), labels.after_steps.clone())
         }
         ClusterCause::MetadataFork(_) => {
             (text(keys::CLUSTER_COST_TOPICS), text(keys::HARM_BY_HAND))
@@ -88,9 +82,15 @@ fn cost_labels(words: &ClusterWords<'_>, problem: &ClusterProblem<'_>) -> CostLa
         ClusterCause::Fork => (count(problem.lost.as_it_is), text(keys::HARM_EXPORTED)),
         _ => (count(problem.lost.as_it_is), count(problem.lost.advised)),
     };
+    // The steps for the other problems follow only once the obstacles are removed.
+    let has_no_step = words.diagnosis.is_refused() && problem.need() != Need::Obstacle;
     CostLabels {
         as_it_is,
-        after_steps,
+        after_steps: if has_no_step {
+            text(keys::HARM_UNKNOWN)
+        } else {
+            after_steps
+        },
         tone: if problem.is_serious() {
             Tone::Lost
         } else {

@@ -208,6 +208,7 @@ impl ClusterWords<'_> {
                 ids = self.list(comparison.absent_nodes.iter().map(String::as_str)),
                 n = comparison.absent_nodes.len().max(comparison.unnamed_absent_nodes),
             },
+            (ClusterCause::Refused(Refusal::Detached { other, .. }), _) => facts! { other = self.name(other).to_owned() },
             (ClusterCause::Incomplete, _) if truncates_intact_entries(problem) => facts! { startup = self.language.text(keys::CLUSTER_TRUNCATES) },
             (ClusterCause::Own(own), _) => facts! { problem = self.translated(&own.sentence).to_owned() },
             _ => facts! {},
@@ -225,7 +226,11 @@ impl ClusterWords<'_> {
         let notes = [
             (
                 keys::CLUSTER_NOTE_OLDER,
-                logs(|log| !log.metadata && log.nodes.iter().any(|copy| copy.older > 0)),
+                logs(|log| {
+                    !log.metadata
+                        && log.repair.refusal.is_none()
+                        && log.nodes.iter().any(|copy| copy.older > 0)
+                }),
             ),
             (
                 keys::CLUSTER_NOTE_RUNNING,

@@ -42,11 +42,11 @@ pub fn draw(comparison: &ReplicaComparison, language: Language, width: f64) -> D
         width,
         y: 0.0,
     };
-    let is_forked = comparison.metadata_forks_at.is_some();
+    let shows_metadata = picture.diagnosis.risks_topics();
     let mut logs: Vec<_> = comparison
         .logs
         .iter()
-        .filter(|log| is_forked || !log.metadata)
+        .filter(|log| shows_metadata || !log.metadata)
         .collect();
     let differing = logs.iter().filter(|log| is_affected(log)).count();
     logs.retain(|log| differing == 0 || is_affected(log));
@@ -94,8 +94,12 @@ pub fn draw(comparison: &ReplicaComparison, language: Language, width: f64) -> D
     })
 }
 
+/// The metadata log is among the drawn logs only if it is at risk.
 fn is_affected(log: &ComparedLog) -> bool {
-    log.has_replica_needing_fix() || log.repair.lost_tail > 0 || !log.repair.holes.is_empty()
+    log.metadata
+        || log.has_replica_needing_fix()
+        || log.repair.lost_tail > 0
+        || !log.repair.holes.is_empty()
 }
 
 /// Counts the user messages that the repair saves in `logs`, so that the picture adds up to the
@@ -173,6 +177,10 @@ impl Picture<'_> {
 
     /// Returns the parts of a copy. Of forked metadata logs, the one that the steps keep is intact.
     fn ranges_of(&self, log: &ComparedLog, node: usize) -> Option<Vec<PaintedRange>> {
+        if log.metadata && self.diagnosis.comparison.wiped_voters.contains(&node) {
+            let source = log.nodes.get(log.leader)?;
+            return Some(vec![PaintedRange::new(source.start?, source.end?, COPIED)]);
+        }
         let fork = self
             .diagnosis
             .comparison
@@ -235,6 +243,10 @@ impl Picture<'_> {
             centre_line(row),
         ];
         parts.extend(ranges.iter().map(|range| row.draw_bar(range)));
+        if log.metadata {
+            // A metadata log is replaced as a whole, so what it lacks says nothing.
+            return Some(group("queue", parts).with_attribute("data-node", name));
+        }
         for range in ranges.iter().filter(|range| range.paint == COPIED) {
             let mut copies = log.repair.copies.iter();
             let copied = copies
@@ -245,10 +257,6 @@ impl Picture<'_> {
             if text_width(&label) + RADIUS < width {
                 parts.push(text("on-bar on-rebuilt", x + RADIUS / 2.0, baseline, label));
             }
-        }
-        if log.metadata {
-            // No copy of a forked metadata log is to catch up with the longest one.
-            return Some(group("queue", parts).with_attribute("data-node", name));
         }
         let key = if copy.missing > 0 {
             let count = numbers::grouped(long_of(copy.missing));
@@ -307,7 +315,9 @@ fn shows(problem: &ClusterProblem<'_>, log: &ComparedLog, range: &PaintedRange) 
         .any(|hole| hole.contains(&range.from));
     let is_of_log = problem.logs.iter().any(|own| own.name == log.name);
     match (problem.cause, range.paint) {
-        (ClusterCause::MetadataFork(_), FORKED) => log.metadata,
+        (ClusterCause::MetadataFork(_), FORKED) | (ClusterCause::WipedQuorum, COPIED) => {
+            log.metadata
+        }
         (ClusterCause::Fork | ClusterCause::Refused(_), FORKED)
         | (ClusterCause::Incomplete | ClusterCause::Lagging, COPIED | TRUNCATED) => is_of_log,
         (ClusterCause::Holes, NOWHERE) => is_hole,
