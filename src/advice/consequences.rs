@@ -109,18 +109,15 @@ impl Diagnosis {
                 None => Consequence::NoLoss,
             },
             _ if is_repaired => Consequence::Avoided,
-            _ => remedies()
-                .filter_map(Remedy::finding)
-                .chain(
-                    problems
-                        .iter()
-                        .flat_map(|problem| &problem.findings)
-                        .filter(|finding| finding.blocks_startup()),
-                )
-                .min_by_key(|finding| finding.rank())
-                .map_or(Consequence::DependsOnStep, |worst| {
-                    after_step_by_hand(worst, &as_it_is)
-                }),
+            _ => {
+                let findings = problems.iter().flat_map(|problem| &problem.findings);
+                let obstacles = findings.filter(|finding| finding.blocks_startup());
+                let answered = remedies().filter_map(Remedy::finding).chain(obstacles);
+                match answered.min_by_key(|finding| finding.rank()) {
+                    Some(worst) => after_step_by_hand(worst, &as_it_is),
+                    None => Consequence::DependsOnStep,
+                }
+            }
         };
         [as_it_is, after_steps]
     }
@@ -146,7 +143,7 @@ impl Diagnosis {
         consequences.iter().any(has_harms).then_some(consequences)
     }
 
-    /// Returns the two worst harms of starting the store as it is, and the one that is the reason
+    /// Returns the two worst harms of starting the store as it is, and those that are a reason
     /// to wait.
     pub(crate) fn worst_harms(&self) -> Harms {
         let mut all = counted(self.as_it_is().map(|ledger| &ledger.total));
@@ -160,10 +157,6 @@ impl Diagnosis {
         if self.has_uncounted_redeliveries() {
             all.insert(Harm::Redelivery, None);
         }
-        if all.contains_key(&Harm::Redelivery) {
-            // The redeliveries say what the loss of the broker's own records means to its users.
-            all.remove(&Harm::LostInternal);
-        }
         // These are named only if nothing is worse.
         let minor = [
             Harm::LostInternal,
@@ -174,19 +167,18 @@ impl Diagnosis {
         if all.keys().any(|harm| harm.class() < HarmClass::Minor) {
             all.retain(|harm, _| !minor.contains(harm));
         }
-        let expiring = all
-            .get(&Harm::Retention)
-            .copied()
-            .filter(|_| self.must_extend_retention());
+        // The redeliveries say what the loss of the broker's own records means to its users.
+        let loses_internal = all.contains_key(&Harm::LostInternal);
+        let named = all.into_iter().enumerate().filter(|(rank, (harm, _))| {
+            *rank < 2
+                || *harm == Harm::Retention && self.must_extend_retention()
+                || *harm == Harm::Redelivery && loses_internal
+        });
         let mut worst: Harms = match self.end {
             EndKind::Refused => [(Harm::FailedStartup, None)].into(),
             EndKind::Hangs => [(Harm::Hang, None)].into(),
             EndKind::Unreadable => Harms::new(),
-            EndKind::Started => all
-                .into_iter()
-                .take(2)
-                .chain(expiring.map(|files| (Harm::Retention, files)))
-                .collect(),
+            EndKind::Started => named.map(|(_, harm)| harm).collect(),
         };
         let (harm, amount) = match self.headline() {
             Headline::Wait {

@@ -91,7 +91,7 @@ impl Problem {
         let findings = self
             .findings
             .iter()
-            .filter(|_| self.origin != Origin::Crash);
+            .filter(|finding| self.origin != Origin::Crash && !self.is_counted_by_fault(finding));
         findings.filter_map(finding_matters_to).chain(own).min()
     }
 

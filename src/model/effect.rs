@@ -73,7 +73,7 @@ impl Effect {
 
     /// Returns true if the finding describes the input or a plan, and no fault of the store.
     pub fn is_note(self) -> bool {
-        self.harm == Harm::Nothing && self.when != When::NextStartup
+        self.harm == Harm::Nothing && matches!(self.when, When::Never | When::Joining)
     }
 
     /// Returns true if the simulated startup means little until the finding is cured.

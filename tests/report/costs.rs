@@ -112,3 +112,9 @@ fn retention_hides_no_stuck_group() {
         "{text}"
     );
 }
+
+#[test]
+fn redeliveries_that_two_findings_count_do_not_raise_the_exit_status() {
+    let output = site("rocketmq-delay-offsets-emptied").run("recover");
+    assert_eq!(output.status.code(), Some(0));
+}

@@ -497,7 +497,7 @@ findings! {
         pub(crate) CLEAN_UP_COPIED = "clean-up-copied",
         pub(crate) POSITIONS_OLD_GOES = "positions-old-goes",
     }
-    [NextStartup, Nothing, Measured, Precaution] {
+    [AsMaster, Nothing, Measured, Precaution] {
         pub(crate) QUEUE_REBUILT = "queue-rebuilt",
     }
 

@@ -7,7 +7,7 @@ use super::destruction::Destruction;
 use super::effects::ReplicationRole;
 use super::losses::{Loss, LossFate, Slot};
 use super::outcome::Outcome;
-use crate::model::effect::Cure;
+use crate::model::effect::{Cure, Effect};
 use crate::model::finding::{Finding, FindingRole};
 use crate::model::harm::Harm;
 use crate::model::replay::fact::Facts;
@@ -248,6 +248,22 @@ impl Problem {
 
     pub(crate) fn finding_with_role(&self, role: FindingRole) -> Option<&Finding> {
         self.findings.iter().find(|finding| finding.is(role))
+    }
+
+    /// Returns true if `finding` is the price of a crash, and one about the fault counts the same
+    /// harm.
+    pub(crate) fn is_counted_by_fault(&self, finding: &Finding) -> bool {
+        let is_of_crash =
+            |finding: &Finding| finding.effect().is_some_and(Effect::is_price_of_crash);
+        let count = |finding: &Finding| {
+            (
+                finding.harm(),
+                finding.affected_messages().is_some(),
+                finding.is_after_repair(),
+            )
+        };
+        let mut others = self.findings.iter().filter(|other| !is_of_crash(other));
+        is_of_crash(finding) && others.any(|other| count(other) == count(finding))
     }
 
     /// Takes over the findings and the places of `other`, which has the same cause.

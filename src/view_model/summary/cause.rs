@@ -4,7 +4,6 @@ use super::{SummaryContext, join_sentences};
 use crate::facts;
 use crate::language::{FindingText, Sentence, TextStyle, keys};
 use crate::model::Scope;
-use crate::model::effect::Effect;
 use crate::model::finding::FindingRole;
 use crate::model::replay::reserved_names::is_built_in_group;
 use crate::model::result::damage::DamageKind;
@@ -88,7 +87,7 @@ pub(super) fn describe_consequences(context: &SummaryContext<'_>, problem: &Prob
         finding.is_serious()
             && !finding.is_item()
             && !repeats_cause(finding)
-            && !is_counted_by_fault(finding, problem)
+            && !problem.is_counted_by_fault(finding)
             && !is_of_brokers_own_group(finding)
     });
     let mut seen = BTreeSet::new();
@@ -107,19 +106,6 @@ pub(super) fn describe_consequences(context: &SummaryContext<'_>, problem: &Prob
     };
     let first_of_kind = findings.clone().filter(|it| seen.insert(&it.id));
     join_sentences(first_of_kind.map(describe)).unwrap_or_default()
-}
-
-/// Returns true if `finding` is the price of a crash, and a finding about the fault counts the same
-/// harm.
-fn is_counted_by_fault(finding: &Finding, problem: &Problem) -> bool {
-    let is_of_crash = |finding: &Finding| finding.effect().is_some_and(Effect::is_price_of_crash);
-    is_of_crash(finding)
-        && problem.findings.iter().any(|other| {
-            !is_of_crash(other)
-                && other.harm() == finding.harm()
-                && other.affected_messages().is_some()
-                && other.is_after_repair() == finding.is_after_repair()
-        })
 }
 
 fn is_of_brokers_own_group(finding: &Finding) -> bool {

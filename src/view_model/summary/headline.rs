@@ -299,10 +299,15 @@ fn unavoidable_losses(context: &SummaryContext<'_>, reason: WaitReason) -> Sente
         .advised()
         .map_or(0, |ledger| ledger.total.of(Harm::LostMessages));
     match reason {
-        WaitReason::Harm(harm, _) if lost > 0 && harm > Harm::Altered => context.sentence(
-            keys::SUMMARY_LOSES_ANYWAY,
-            &context.amount(lost, context.is_lower_bound()),
-        ),
+        _ if context.diagnosis.action() == AdvisedAction::Restore => Sentence::default(),
+        WaitReason::Harm(harm, _) | WaitReason::Uncounted(harm)
+            if lost > 0 && harm > Harm::Altered =>
+        {
+            context.sentence(
+                keys::SUMMARY_LOSES_ANYWAY,
+                &context.amount(lost, context.is_lower_bound()),
+            )
+        }
         _ => Sentence::default(),
     }
 }
