@@ -61,6 +61,8 @@ fn follow_main_path(browser: &mut impl OtherEngine, url: &str) -> Result<()> {
 
     browser.click("#export")?;
     browser.click("#report-save")?;
+    // The button is also enabled until the page has rendered the click.
+    browser.wait_for("#report-said:not(:empty)")?;
     browser.wait_for("#report-save:enabled")?;
     assert_eq!(browser.text("#report-said")?, english("report.saved"));
     Ok(())
