@@ -246,9 +246,9 @@ impl Grounds<'_> {
         if remedies.iter().any(|it| it.precedes_plans()) {
             remedies.retain(|it| **it != Remedy::Unblock);
         }
-        remedies.retain(|remedy| {
-            !remedy.keeps_expired_data() || !self.remedies().any(extends_retention)
-        });
+        if self.remedies().any(extends_retention) {
+            remedies.retain(|remedy| !remedy.keeps_expired_data());
+        }
         // A group that is moved to the end of a log would skip what was sent again before that.
         let resends = |remedy: &Remedy| {
             remedy

@@ -108,11 +108,7 @@ impl ClusterWords<'_> {
             .collect();
         let title = self.sentence(keys::CLUSTER_STEP_REPAIR, facts! {});
         let command = repair_command(self.invocation, "--in-place --undo");
-        DescribedStep {
-            sentence: title.clone().then(detail.clone()),
-            detail,
-            ..step(title, problems, Some(command))
-        }
+        step(title.then(detail), problems, Some(command))
     }
 
     fn precaution_for<'p>(&self, problem: &ClusterProblem<'p>) -> Option<&'p str> {
