@@ -630,11 +630,12 @@ pub(super) fn attributes_for_new_file(
         }
     }
     if let Some((commonest, _)) = counts.into_iter().max_by_key(|(_, count)| *count) {
-        return Ok(commonest);
+        // The only neighbour may be a read-only snapshot, but the broker writes to a new file.
+        return Ok(commonest.permitting(0o600));
     }
     let mut attributes = existing_folder_attributes(root, folder)?.without_time();
     attributes.mode = attributes.mode.map(|mode| mode & 0o666);
-    Ok(attributes)
+    Ok(attributes.permitting(0o600))
 }
 
 fn is_same_device(one: &Path, other: &Path) -> Result<bool> {

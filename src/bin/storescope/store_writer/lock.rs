@@ -107,7 +107,7 @@ impl Locks {
         let attributes =
             attributes_for_new_file(&location.root, &location.file_use, &lock.parent())?;
         let folder_time = FolderTime::of_parent(&path)?;
-        let create = Operation::CreateFileFor(attributes.permitting(0o600));
+        let create = Operation::CreateFileFor(attributes);
         disk.perform(&path, create)
             .map_err(|why| Error::caused(keys::REPAIR_ERROR_LOCK_ACCESS, &path, why))?;
         let time_result = folder_time.restore(disk);

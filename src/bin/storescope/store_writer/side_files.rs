@@ -28,10 +28,7 @@ pub fn set_mark(
                     // `guard` reads it as the broker's user.
                     let attributes =
                         attributes_for_new_file(&location.root, &location.file_use, directory)?;
-                    disk.run(
-                        &path,
-                        Operation::CreateFileFor(attributes.permitting(0o600)),
-                    )?;
+                    disk.run(&path, Operation::CreateFileFor(attributes))?;
                 }
                 write_and_sync(disk, &path, &content.as_bytes().to_vec().into())?;
             }
