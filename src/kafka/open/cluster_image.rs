@@ -89,6 +89,9 @@ pub(crate) struct PartitionAssignment {
     pub isr: Vec<i64>,
     /// Replicas that have left the ISR and still have every committed record.
     pub eligible: Vec<i64>,
+    /// Replicas that the controller elects once no other is in sync or eligible, even if they lack
+    /// records (`PartitionChangeBuilder#canElectLastKnownLeader`).
+    pub last_known: Vec<i64>,
     /// The id of the log directory of each replica, in the order of `replicas`. It is empty before
     /// Kafka 3.7.
     pub directories: Vec<String>,
@@ -320,6 +323,7 @@ impl ClusterImage {
             ("replicas", &mut partition.replicas),
             ("isr", &mut partition.isr),
             ("eligibleLeaderReplicas", &mut partition.eligible),
+            ("lastKnownElr", &mut partition.last_known),
         ] {
             // A `PartitionChangeRecord` has only the fields that change.
             if let Some(new_brokers) = schema::get_integer_list_field(fields, name) {

@@ -37,6 +37,7 @@ pub(super) fn read(store: &Store, options: &RecoveryOptions) -> Result<Membershi
         if electable.is_empty() || image.may_be_outdated() || is_enabled(topic, UNCLEAN_ELECTION) {
             electable.clone_from(&partition.replicas);
         }
+        electable.extend(&partition.last_known);
         let assignment = Assignment {
             id: id.to_owned(),
             replicas: names(&partition.replicas),
