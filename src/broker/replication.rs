@@ -88,6 +88,14 @@ pub struct Membership {
     pub quorum: QuorumCopy,
 }
 
+impl Membership {
+    /// Orders the copies of the metadata as Raft does. A longer one of an older epoch ends in
+    /// records that were never committed.
+    pub(crate) fn metadata_position(&self) -> (i64, Option<i64>) {
+        (self.quorum.log_epoch, self.metadata_end)
+    }
+}
+
 /// A node's copy of the log in which a quorum keeps the cluster's metadata.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]

@@ -119,7 +119,7 @@ impl Survey {
     fn of(names: Vec<String>, mut nodes: Vec<NodeSummary>) -> Self {
         let memberships = nodes.iter().map(|node| &node.membership);
         let node_count = memberships.clone().map(|known| known.node_count).max();
-        let newest = memberships.max_by_key(|known| (known.metadata_end, known.is_complete));
+        let newest = memberships.max_by_key(|known| (known.metadata_position(), known.is_complete));
         let newest = newest.cloned().unwrap_or_default();
         let mut by_name: BTreeMap<String, Vec<Replica>> = BTreeMap::new();
         for (index, node) in nodes.iter_mut().enumerate() {
@@ -189,7 +189,7 @@ fn current_copies(
     let mut logs = std::mem::take(&mut node.logs);
     let is_among = |ids: &[String]| node.id.as_ref().is_none_or(|id| ids.contains(id));
     let mut stale = BTreeMap::new();
-    if node.id.is_some() && node.membership.metadata_end < newest.metadata_end {
+    if node.id.is_some() && node.membership.metadata_position() < newest.metadata_position() {
         let is_current = |name: &String, log: &LogSummary| {
             newest.assignments.get(name).is_some_and(|known| {
                 is_among(&known.replicas) && log.id.as_ref().is_none_or(|id| *id == known.id)

@@ -26,12 +26,7 @@ impl<'s> WipedQuorum<'s> {
     pub fn find(survey: &'s Survey) -> Option<Self> {
         let nodes = || survey.nodes.iter().enumerate();
         let intact = nodes().filter(|(_, node)| node.membership.is_complete);
-        let (source, copy) = intact.max_by_key(|(_, node)| {
-            (
-                node.membership.quorum.log_epoch,
-                node.membership.metadata_end,
-            )
-        })?;
+        let (source, copy) = intact.max_by_key(|(_, node)| node.membership.metadata_position())?;
         let wiped_voter = |id: &String| {
             let (index, node) = nodes().find(|(_, node)| node.id.as_ref() == Some(id))?;
             (node.membership.quorum.is_blank && !node.is_running).then_some(index)
