@@ -20,7 +20,8 @@
 use super::encoding::{
     BatchStamp, config_record, no_op_record, producer_ids_record, registration_record,
 };
-use super::lost_topics::{FolderEvidence, StoredTopic};
+use super::lost_topics::{FolderEvidence, StoredTopic, has_all_partitions};
+use crate::broker::RecoveryOptions;
 use crate::decode::num::{pos_of, u64_of, usize_of};
 use crate::kafka::analysis::intact_batches::for_each_intact_batch;
 use crate::kafka::analysis::offset_evidence::intact_batch_at;
@@ -53,6 +54,7 @@ const LEADING_CONTROL_RECORDS: i64 = 3;
 /// errors. A torn tail needs no repair unless records can be rebuilt in its place.
 pub(super) fn repair_damaged_log(
     store: &Store,
+    options: &RecoveryOptions,
     read_mode: SegmentReadMode,
     replicas: &NodeReplicationState,
 ) -> Result<Option<Repair>, ReadError> {
@@ -67,6 +69,9 @@ pub(super) fn repair_damaged_log(
     let mut lost = LostRecords::default();
     if has_lost_records && replicas.is_single_node() {
         lost = LostRecords::rebuild(&restored)?;
+        if !lost.topics.is_empty() && !has_all_partitions(store, options, &lost.topics) {
+            return Ok(None);
+        }
         lost.records
             .splice(0..0, rebuild_first_records(&restored, &repaired)?);
     }
@@ -347,6 +352,7 @@ fn rebuild_first_records(
 /// The records that a damaged log lacks, as far as the partition folders show them.
 #[derive(Default)]
 struct LostRecords {
+    topics: Vec<StoredTopic>,
     /// The topics, partitions and producer ids, each of which had a record.
     records: Vec<Vec<u8>>,
     /// The further settings of those topics, unless the log still has a value.
@@ -370,6 +376,7 @@ impl LostRecords {
             .iter()
             .filter(|topic| topic.id.as_deref().is_some_and(is_lost))
         {
+            lost.topics.push(topic.clone());
             let known = evidence.known_setting(&topic.name);
             lost.records
                 .extend(evidence.encode_topic(topic, known, node));

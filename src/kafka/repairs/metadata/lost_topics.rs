@@ -2,6 +2,7 @@
 //! them again.
 
 use super::encoding::{config_record, partition_record, topic_record};
+use crate::broker::RecoveryOptions;
 use crate::kafka::analysis::intact_batches::for_each_intact_batch;
 use crate::kafka::analysis::retention::compacted_topics;
 use crate::kafka::analysis::tiered::tiered_topics;
@@ -9,7 +10,9 @@ use crate::kafka::format::batch::NO_PRODUCER_ID;
 use crate::kafka::format::checkpoint;
 use crate::kafka::format::layout::{self, DirSuffix};
 use crate::kafka::history::read_topic_id;
+use crate::kafka::open::host::has_unused_directory;
 use crate::kafka::open::leader_epochs::read_leader_epochs;
+use crate::kafka::open::missing_directories::missing_directories_finding;
 use crate::kafka::options::REMOTE_STORAGE;
 use crate::kafka::topics::{self, Setting};
 use crate::store::{ReadError, Store, StorePath};
@@ -101,6 +104,20 @@ impl StoredTopic {
     pub fn home_of(&self, partition: i32) -> StorePath {
         StorePath::new(&format!("{}-{partition}", self.name))
     }
+}
+
+/// Returns false if anything shows that a partition of `topics` may be on another node or in a
+/// directory that was not given. Metadata without that partition would make it stray.
+pub(super) fn has_all_partitions(
+    store: &Store,
+    options: &RecoveryOptions,
+    topics: &[StoredTopic],
+) -> bool {
+    !options.may_have_other_nodes
+        && store.replicas.is_empty()
+        && missing_directories_finding(store, options, None).is_none()
+        && !has_unused_directory(store)
+        && topics.iter().all(StoredTopic::is_complete)
 }
 
 fn is_stray_folder(dir: &StorePath) -> bool {

@@ -36,7 +36,7 @@ pub(super) fn repair_metadata_log(
     read_mode: SegmentReadMode,
     replicas: &NodeReplicationState,
 ) -> Result<Option<Repair>, ReadError> {
-    match damage::repair_damaged_log(store, read_mode, replicas)? {
+    match damage::repair_damaged_log(store, options, read_mode, replicas)? {
         None if replicas.is_single_node() => {
             rebuild::rebuild_emptied_log(store, options, read_mode)
         }

@@ -7,7 +7,7 @@ use super::damage::{
     append_edit, last_batch_stamp, repair_metadata_segments, replays_without_errors,
 };
 use super::encoding::{BatchStamp, producer_ids_record, remove_topic_record};
-use super::lost_topics::{FolderEvidence, StoredTopic};
+use super::lost_topics::{FolderEvidence, StoredTopic, has_all_partitions};
 use super::new_log::{SoleNode, delete_empty_log};
 use super::strays::Selection;
 use crate::broker::RecoveryOptions;
@@ -23,8 +23,6 @@ use crate::kafka::history::{first_base_offset, read_topic_id};
 use crate::kafka::ids;
 use crate::kafka::open::cluster::is_kraft_meta_properties;
 use crate::kafka::open::cluster_image::ClusterImage;
-use crate::kafka::open::host::has_unused_directory;
-use crate::kafka::open::missing_directories::missing_directories_finding;
 use crate::kafka::open::replicas::NodeReplicationState;
 use crate::kafka::release::SegmentReadMode;
 use crate::model::edit::{self, Edit};
@@ -133,39 +131,24 @@ struct Rebuild<'s> {
 }
 
 impl<'s> Rebuild<'s> {
-    /// Returns `None` if anything shows another node or a directory that was not given, or if the
-    /// version has no KRaft.
+    /// Returns `None` if there may be another controller, or if the version has no KRaft.
     fn of_only_copy(
         store: &'s Store,
         options: &'s RecoveryOptions,
         read_mode: SegmentReadMode,
     ) -> Result<Option<Self>, ReadError> {
+        let behavior = requested_release(options).recovery_behavior();
         if !NodeReplicationState::read(store, options).is_only_controller
-            || options.may_have_other_nodes
-            || requested_release(options)
-                .recovery_behavior()
-                .metadata_topic
-                .is_none()
-            || !store.replicas.is_empty()
-            || missing_directories_finding(store, options, None).is_some()
-            || has_unused_directory(store)
+            || behavior.metadata_topic.is_none()
         {
             return Ok(None);
         }
-        let rebuild = Self::find(
-            store,
-            options,
-            read_mode,
-            &[DirSuffix::None, DirSuffix::Stray],
-        )?;
-        Ok(rebuild.filter(|rebuild| {
-            let mut brokers = rebuild.log.image.registered.keys();
-            brokers.all(|id| *id == i64::from(rebuild.node.id))
-                && rebuild.topics.restored.iter().all(StoredTopic::is_complete)
-        }))
+        let marks = [DirSuffix::None, DirSuffix::Stray];
+        Self::find(store, options, read_mode, &marks)
     }
 
-    /// Finds the lost topics whose folders have one of `marks`.
+    /// Finds the lost topics whose folders have one of `marks`. Returns `None` if some of their
+    /// partitions may be elsewhere.
     fn find(
         store: &'s Store,
         options: &'s RecoveryOptions,
@@ -187,7 +170,12 @@ impl<'s> Rebuild<'s> {
         let is_only_damaged = log.last_batch.is_some()
             && !log.edits.is_empty()
             && topics.stray_partitions().next().is_none();
-        if is_only_damaged || topics.restored.is_empty() {
+        let has_other_broker = (log.image.registered.keys()).any(|id| *id != i64::from(node.id));
+        if is_only_damaged
+            || topics.restored.is_empty()
+            || has_other_broker
+            || !has_all_partitions(store, options, &topics.restored)
+        {
             return Ok(None);
         }
         Ok(Some(Self {
