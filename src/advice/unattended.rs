@@ -3,6 +3,7 @@
 use super::{Diagnosis, GuardVerdict};
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::effects::ReplicationRole;
+use crate::model::result::outcome::BrokerUsed;
 use crate::model::result::plan::{Plan, Repair};
 
 /// A longer recovery could outlast the supervisor's patience.
@@ -31,6 +32,8 @@ pub enum RepairRefusal {
     /// Another step comes first, or a premise could change the advice.
     Unsettled,
     LongScan,
+    /// The broker is newer than any tested version, so its recovery may differ.
+    UntestedVersion,
 }
 
 impl UnattendedRepair {
@@ -38,6 +41,7 @@ impl UnattendedRepair {
     /// repairs of a plan.
     pub(crate) fn choose(
         diagnosis: &Diagnosis,
+        broker: &BrokerUsed,
         plans: &[Plan],
         verdict: &GuardVerdict,
         unattended_part: impl FnOnce(&[Repair]) -> Option<Vec<Repair>>,
@@ -74,6 +78,7 @@ impl UnattendedRepair {
             .bytes_read
             .saturating_sub(unrepaired.expect.bytes_read);
         Some(match remedies {
+            _ if broker.is_newer_than_tested() => Err(RepairRefusal::UntestedVersion),
             _ if needs_setting => Err(RepairRefusal::NeedsSetting),
             None => Err(RepairRefusal::ChangesData),
             _ if has_slave => Err(RepairRefusal::HasSlave),

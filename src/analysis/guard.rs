@@ -39,6 +39,7 @@ impl Analysis {
         let analyzer = input::model_for(self.store(), self.options()).impact_analyzer();
         Ok(UnattendedRepair::choose(
             &diagnosis,
+            &self.startup(&mut drop)?.outcome.broker,
             plans,
             verdict,
             |plan| analyzer?.unattended_repairs(plan),

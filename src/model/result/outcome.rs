@@ -15,7 +15,7 @@ use crate::model::replay::rule::RuleCitation;
 use crate::model::replay::trace::{Mark, RuleId, Step, Trace};
 use crate::model::retention::{RetentionForecast, ScheduledDeletion};
 use crate::model::versions::release::VersionSource;
-use crate::model::versions::release::{Release, ReleaseRuleSet};
+use crate::model::versions::release::{Release, ReleaseRuleSet, is_later_version};
 use crate::store::overlay::Overlay;
 use crate::store::{ReadError, StorePath};
 use serde::{Deserialize, Serialize};
@@ -330,6 +330,12 @@ impl BrokerUsed {
     /// simulated instead.
     pub fn stand_in(&self) -> Option<&String> {
         self.rules_of.as_ref().filter(|_| !self.is_proved)
+    }
+
+    /// Returns true if no tested release is as new as this one.
+    pub(crate) fn is_newer_than_tested(&self) -> bool {
+        let mut tested = self.releases.iter();
+        self.stand_in().is_some() && tested.all(|known| is_later_version(&self.release, known))
     }
 
     /// Returns the option value that selects a release of this broker, such as `rocketmq-4.9.3`.

@@ -237,6 +237,12 @@ impl<K: ReleaseRuleSet> Release<K> {
     }
 }
 
+/// Returns true if the version `release` comes after `other`.
+pub(crate) fn is_later_version(release: &str, other: &str) -> bool {
+    const MOST_PARTS: usize = 4;
+    parse_version(release, MOST_PARTS) > parse_version(other, MOST_PARTS)
+}
+
 /// Parses a version into `max_parts` numbers, so that `4.0` compares equal to `4.0.0`.
 fn parse_version(text: &str, max_parts: usize) -> Option<Vec<u32>> {
     let parts: Option<Vec<u32>> = text.split('.').map(|part| part.parse().ok()).collect();

@@ -55,7 +55,12 @@ impl Wording<'_> {
         if self.verdict.destruction.hidden_messages() > 0 && !self.verdict.only_hides() {
             line = line.then(sentence(keys::GUARD_ALSO_HIDES));
         }
-        line.then(sentence(checked)).to_string()
+        line = line.then(sentence(checked));
+        if let Some(tested) = broker.stand_in() {
+            let facts = facts! { rules = tested };
+            line = line.then(self.args.language.sentence(keys::GUARD_UNTESTED, &facts));
+        }
+        line.to_string()
     }
 
     /// Returns the reasons why the startup may destroy more than was counted.

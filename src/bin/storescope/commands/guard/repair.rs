@@ -117,6 +117,7 @@ fn key_of(refusal: RepairRefusal) -> &'static str {
         RepairRefusal::ChangesData => keys::GUARD_REFUSED_DATA,
         RepairRefusal::LosesMessages => keys::GUARD_REFUSED_LOSS,
         RepairRefusal::LongScan => keys::GUARD_REFUSED_SCAN,
+        RepairRefusal::UntestedVersion => keys::GUARD_REFUSED_VERSION,
         _ => keys::GUARD_REFUSED_UNSETTLED,
     }
 }
