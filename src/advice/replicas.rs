@@ -3,7 +3,7 @@
 
 use crate::contents::node_report::NodeProblem;
 use crate::contents::replicas::{
-    ComparedLog, ComparedNode, LogRepair, Refusal, ReplicaComparison, ReplicaFix,
+    ComparedLog, ComparedNode, IdentityKind, LogRepair, Refusal, ReplicaComparison, ReplicaFix,
 };
 use crate::model::result::advice::{AdvisedAction, StatedLoss};
 use std::collections::{BTreeMap, BTreeSet};
@@ -26,6 +26,8 @@ pub(crate) struct ClusterProblem<'c> {
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum ClusterCause<'c> {
+    /// Two inputs are the same files, or different stores with this ID in common.
+    SameNode(Option<IdentityKind>),
     MetadataFork(i64),
     /// Nothing shows that the nodes are replicas of each other.
     Unconfirmed,
@@ -79,7 +81,10 @@ impl ClusterProblem<'_> {
         use ClusterCause as Cause;
         let mut copies = self.logs.iter().flat_map(|log| &log.nodes);
         match self.cause {
-            Cause::MetadataFork(_) | Cause::Unconfirmed | Cause::Refused(_) => Need::Obstacle,
+            Cause::SameNode(_)
+            | Cause::MetadataFork(_)
+            | Cause::Unconfirmed
+            | Cause::Refused(_) => Need::Obstacle,
             Cause::Unequal | Cause::Altered | Cause::Recreated | Cause::Absent => Need::Decision,
             Cause::Interrupted
             | Cause::WipedQuorum
@@ -181,6 +186,10 @@ impl<'c> ClusterDiagnosis<'c> {
 
     fn add_obstacles(&mut self) {
         let comparison = self.comparison;
+        for same in &comparison.same_nodes {
+            let cause = ClusterCause::SameNode(same.identity);
+            self.add(cause, Vec::new(), same.nodes.into());
+        }
         if let Some(offset) = comparison.metadata_forks_at {
             self.add_if(ClusterCause::MetadataFork(offset), true);
         }
@@ -285,6 +294,7 @@ impl<'c> ClusterDiagnosis<'c> {
         let worst = copies.map(|copy| copy.fix).max();
         let is_unexplained = self.has(ClusterCause::Altered) || self.has(ClusterCause::Recreated);
         match worst {
+            _ if !self.comparison.same_nodes.is_empty() => AdvisedAction::Unknown,
             _ if self.comparison.metadata_forks_at.is_some() => AdvisedAction::Unknown,
             Some(ReplicaFix::Replace) => AdvisedAction::Restore,
             _ if self.is_refused() => AdvisedAction::Unknown,

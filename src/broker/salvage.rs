@@ -6,6 +6,7 @@ use super::replication::{LogFiles, Membership, QuorumCopy};
 use super::staging::Staging;
 use super::{RecoveryOptions, RecoveryResult};
 use crate::contents::filter::Filter;
+use crate::contents::replicas::IdentityKind;
 use crate::contents::log_records::{LogPoint, LogRecord};
 use crate::model::edit::Edit;
 use crate::model::result::damage::RecordInspection;
@@ -101,6 +102,16 @@ pub trait Salvager {
     /// it.
     fn group_identity(&self, _store: &Store) -> Result<GroupIdentity, ReadError> {
         Ok(GroupIdentity::new())
+    }
+
+    /// Returns the ID that no other node of the group may have, if the input shows it.
+    #[doc(hidden)]
+    fn node_identity(
+        &self,
+        _store: &Store,
+        _options: &RecoveryOptions,
+    ) -> Result<Option<(IdentityKind, String)>, ReadError> {
+        Ok(None)
     }
 
     /// Returns what the node knows about the others.

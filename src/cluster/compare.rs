@@ -2,6 +2,7 @@
 
 use super::differences::{CopiesComparison, are_known_replicas};
 use super::history::Base;
+use super::identity::same_nodes;
 use super::local::LocalLogs;
 use super::patches::{Damage, LogPlan};
 use super::peer::{Detail, InProcess, Peer, as_peers};
@@ -60,7 +61,9 @@ pub(super) fn comparison_of(survey: &Survey) -> Result<ReplicaComparison, Explan
     let wiped_voters = WipedQuorum::find(survey)
         .map(|quorum| quorum.voters)
         .unwrap_or_default();
+    let same_nodes = same_nodes(&survey.nodes);
     if wiped_voters.is_empty()
+        && same_nodes.is_empty()
         && survey.recreated.is_empty()
         && survey.logs.iter().all(|log| log.copies.len() < 2)
     {
@@ -111,6 +114,8 @@ pub(super) fn comparison_of(survey: &Survey) -> Result<ReplicaComparison, Explan
         wiped_voters,
         absent_nodes: survey.absent_nodes.iter().cloned().collect(),
         unnamed_absent_nodes: survey.unnamed_absent_nodes,
+        same_nodes,
+        identity: (survey.nodes.iter()).find_map(|node| Some(node.unique_id()?.0)),
     })
 }
 

@@ -27,21 +27,12 @@ pub struct Equalizer {
 }
 
 impl Equalizer {
-    /// Compares the nodes. It fails if two of them claim to be the same.
+    /// Compares the nodes.
     pub fn compare(
         peers: &mut [&mut dyn Peer],
         detail: Detail,
     ) -> Result<(Self, ReplicaComparison)> {
         let survey = Survey::take(peers, |_| detail)?;
-        let mut names_by_id = BTreeMap::new();
-        for (name, node) in survey.names.iter().zip(&survey.nodes) {
-            if let Some(id) = node.id.as_ref().filter(|_| node.has_partitions)
-                && let Some(other) = names_by_id.insert(id, name)
-            {
-                let facts = facts! { left = Fact::path(other), right = Fact::path(name), id = Fact::path(id) };
-                return Err(Explanation::new("same-id", facts));
-            }
-        }
         let comparison = comparison_of(&survey)?;
         let may_fetch = |node: &usize| survey.logs_of(*node).any(|log| !log.is_closed);
         let mut fetching: BTreeSet<_> = (0..survey.nodes.len()).filter(may_fetch).collect();

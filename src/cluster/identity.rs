@@ -1,8 +1,9 @@
-//! Decides whether stores belong to one RocketMQ broker group or one Kafka cluster.
+//! Decides whether stores are distinct nodes of one RocketMQ broker group or one Kafka cluster.
 
 use super::summary::NodeSummary;
 use crate::broker::RecoveryOptions;
 use crate::broker::salvage::GroupIdentity;
+use crate::contents::replicas::SameNode;
 use crate::contents::rows::Explanation;
 use crate::facts;
 use crate::input;
@@ -43,6 +44,26 @@ pub(super) fn ensure_same_cluster(
         }
     }
     Ok(())
+}
+
+/// Pairs each node with the first earlier one that is the same, or has the same ID.
+pub(super) fn same_nodes(nodes: &[NodeSummary]) -> Vec<SameNode> {
+    let pairs = nodes.iter().enumerate().filter_map(|(index, node)| {
+        let earlier = || nodes.iter().take(index);
+        let with_same_files =
+            earlier().position(|other| node.origin.is_some() && other.origin == node.origin);
+        let (first, identity) = match with_same_files {
+            Some(first) => (first, None),
+            None => {
+                let id = node.unique_id()?;
+                let first = earlier().position(|other| other.unique_id() == Some(id))?;
+                (first, Some(id.0))
+            }
+        };
+        let nodes = [first, index];
+        Some(SameNode { nodes, identity })
+    });
+    pairs.collect()
 }
 
 fn ensure_same_names<K: Ord + ToString>(

@@ -72,6 +72,7 @@ impl LocalLogs {
                 id: input::model_for(store, options)
                     .node_names(store, options)
                     .id,
+                identity: salvager.node_identity(store, options)?,
                 membership,
                 ..NodeSummary::default()
             },

@@ -6,11 +6,14 @@
 use crate::broker::replication::{EpochStarts, Membership};
 use crate::broker::salvage::{LogEntry, LogReplicationInfo};
 use crate::contents::node_report::NodeReport;
+use crate::contents::replicas::IdentityKind;
 use crate::contents::rows::Explanation;
+use crate::decode::hex;
 use crate::decode::text::decode_text_file;
 use crate::facts;
 use crate::model::Fact;
 use serde::{Deserialize, Serialize};
+use sha2::{Digest, Sha256};
 use std::collections::BTreeMap;
 
 const FORMAT: &str = "storescope-summary";
@@ -26,6 +29,12 @@ pub struct NodeSummary {
     /// The names that all nodes of the cluster share.
     pub(crate) group: BTreeMap<String, String>,
     pub(crate) id: Option<String>,
+    /// The ID that no other node may have, unless that is `id`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) identity: Option<(IdentityKind, String)>,
+    /// A digest that two summaries share only if they were made from the same files.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub origin: Option<String>,
     pub(crate) starts: bool,
     pub(crate) is_running: bool,
     /// True if a repair of all nodes has begun here, and has not finished.
@@ -259,7 +268,20 @@ impl NodeSummary {
             let facts = facts! { path = path(), version = header.version };
             return Err(Explanation::new("summary-version", facts));
         }
-        serde_json::from_str(&text).map_err(damaged)
+        let mut summary: Self = serde_json::from_str(&text).map_err(damaged)?;
+        // Without an origin, only equal content shows that a file is a copy of another.
+        if summary.origin.is_none() {
+            summary.origin = Some(hex(&Sha256::digest(summary.to_json())));
+        }
+        Ok(summary)
+    }
+
+    /// Returns the ID that no other node of the cluster may have.
+    pub(crate) fn unique_id(&self) -> Option<(IdentityKind, &String)> {
+        match &self.identity {
+            _ if self.has_partitions => Some((IdentityKind::NodeId, self.id.as_ref()?)),
+            identity => identity.as_ref().map(|(kind, id)| (*kind, id)),
+        }
     }
 
     /// Returns true if the older files of a large log were not read.

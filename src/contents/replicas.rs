@@ -38,6 +38,34 @@ pub struct ReplicaComparison {
     /// The number of further nodes that the settings imply.
     #[serde(default)]
     pub unnamed_absent_nodes: usize,
+    /// The inputs that are one node, or claim to be.
+    #[serde(default)]
+    pub same_nodes: Vec<SameNode>,
+    /// What tells the nodes of this cluster apart, if the input shows that.
+    #[serde(default)]
+    pub identity: Option<IdentityKind>,
+}
+
+/// Where a node keeps the ID that no other node of its cluster may have.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub enum IdentityKind {
+    /// Kafka's `meta.properties`.
+    NodeId,
+    /// The file `brokerIdentity` of RocketMQ's controller mode.
+    BrokerIdentity,
+    /// The setting `dLegerSelfId`, after which the folder of the log is named.
+    DledgerId,
+}
+
+/// Two inputs that cannot be two nodes of one cluster.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct SameNode {
+    pub nodes: [usize; 2],
+    /// The ID that two different stores share. It is `None` if the inputs are the same files.
+    pub identity: Option<IdentityKind>,
 }
 
 /// One node of a comparison.

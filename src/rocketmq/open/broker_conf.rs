@@ -10,7 +10,7 @@ use crate::store::{ReadAt, Store, StorePath};
 /// The setting that names the broker group. Only the nodes of one group have the same queues.
 pub(crate) const BROKER_NAME: &str = "brokerName";
 pub(crate) const CLUSTER_NAME: &str = "brokerClusterName";
-pub(super) const DLEDGER_ID: &str = "dLegerSelfId";
+pub(crate) const DLEDGER_ID: &str = "dLegerSelfId";
 
 /// Every real `broker.conf` has at least one of these keys, which distinguishes it from other
 /// configuration files.
@@ -53,6 +53,7 @@ pub fn read(file: StorePath, bytes: &dyn ReadAt) -> Option<BrokerConf> {
         [
             BROKER_NAME,
             CLUSTER_NAME,
+            CONFIG_VERSION,
             DLEDGER_ID,
             DLEDGER_FOLDER,
             ROOT_FOLDER,

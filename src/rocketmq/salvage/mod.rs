@@ -11,14 +11,16 @@ mod stale_entries;
 mod truncation;
 
 use super::contents::running::BrokerStateAfterStartup;
-use super::format::{broker_identity, layout};
-use super::open::broker_conf::{BROKER_NAME, CLUSTER_NAME};
+use super::format::broker_identity::{BrokerIdentity, parse_identity};
+use super::format::layout;
+use super::open::broker_conf::{BROKER_NAME, CLUSTER_NAME, DLEDGER_ID};
 use crate::broker::replication::Membership;
 use crate::broker::salvage::{
     ExportSelection, ExportSummary, GroupIdentity, LogCopies, LoggedFailure, Salvager,
 };
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::contents::log_records::{LogPoint, LogRecord};
+use crate::contents::replicas::IdentityKind;
 use crate::facts;
 use crate::model::history::MAX_LISTED;
 use crate::model::result::damage::RecordInspection;
@@ -121,6 +123,20 @@ impl Salvager for RocketMqSalvager {
         group_identity(store)
     }
 
+    /// `brokerId` is no identity: it is -1 on every node with a controller, and often left at 0.
+    fn node_identity(
+        &self,
+        store: &Store,
+        options: &RecoveryOptions,
+    ) -> Result<Option<(IdentityKind, String)>, ReadError> {
+        if let Some(folder) = layout::dledger_dir(store) {
+            let named = folder.name().strip_prefix("dledger-");
+            let id = options.any_setting(DLEDGER_ID).map(|id| id.trim());
+            return Ok(id.or(named).map(|id| (IdentityKind::DledgerId, id.to_owned())));
+        }
+        Ok(stored_identity(store)?.map(|own| (IdentityKind::BrokerIdentity, own.id.to_string())))
+    }
+
     fn membership(
         &self,
         store: &Store,
@@ -153,9 +169,7 @@ impl Salvager for RocketMqSalvager {
 /// Returns the names of the broker group and its cluster, from the identity file of controller mode
 /// or else from the store's settings file.
 fn group_identity(store: &Store) -> Result<GroupIdentity, ReadError> {
-    let [name, _] = layout::IDENTITY;
-    let stored = read_start(store, name)?;
-    if let Some(stored) = stored.and_then(|bytes| broker_identity::parse_identity(&bytes, false)) {
+    if let Some(stored) = stored_identity(store)? {
         return Ok([(BROKER_NAME, stored.broker), (CLUSTER_NAME, stored.cluster)].into());
     }
     let configured = |key| Some((key, store.host_settings.get(key)?.trim().to_owned()));
@@ -164,6 +178,11 @@ fn group_identity(store: &Store) -> Result<GroupIdentity, ReadError> {
         Some(name) => [name].into_iter().chain(configured(CLUSTER_NAME)).collect(),
         None => GroupIdentity::new(),
     })
+}
+
+fn stored_identity(store: &Store) -> Result<Option<BrokerIdentity>, ReadError> {
+    let [name, _] = layout::IDENTITY;
+    Ok(read_start(store, name)?.and_then(|bytes| parse_identity(&bytes, false)))
 }
 
 /// Reads up to 1 MiB of a small file, or returns `None` if it is absent.

@@ -3,7 +3,7 @@
 use crate::advice::ClusterDiagnosis;
 use crate::advice::replicas::{ClusterCause, ClusterProblem, Need};
 use crate::contents::node_report::{ProblemLabels, Translations};
-use crate::contents::replicas::{ComparedLog, Refusal, ReplicaComparison};
+use crate::contents::replicas::{ComparedLog, IdentityKind, Refusal, ReplicaComparison};
 use crate::facts;
 use crate::language::escape::shell_word;
 use crate::language::{Language, Sentence, keys};
@@ -64,6 +64,7 @@ impl ClusterWords<'_> {
         let (lost, remaining) = diagnosis.lost();
         let saved = lost.saturating_sub(remaining);
         let key = match diagnosis.action() {
+            _ if !comparison.same_nodes.is_empty() => keys::CLUSTER_HEAD_SAME_NODE,
             _ if comparison.metadata_forks_at.is_some() => keys::CLUSTER_HEAD_METADATA_FORK,
             _ if diagnosis.is_refused() => keys::CLUSTER_HEAD_REFUSED,
             _ if diagnosis.has(ClusterCause::WipedQuorum) => keys::CLUSTER_HEAD_WIPED_QUORUM,
@@ -333,6 +334,22 @@ fn state_of_copies(problem: &ClusterProblem<'_>) -> &'static str {
 pub(super) fn texts_of(cause: ClusterCause<'_>) -> (&str, &'static str, Option<&'static str>) {
     use ClusterCause as Cause;
     match cause {
+        Cause::SameNode(identity) => {
+            let (text, step) = match identity {
+                None => (keys::CLUSTER_SAME_FILES, keys::CLUSTER_STEP_ONCE),
+                Some(IdentityKind::NodeId) => {
+                    (keys::CLUSTER_SAME_NODE_ID, keys::CLUSTER_STEP_NODE_ID)
+                }
+                Some(IdentityKind::BrokerIdentity) => (
+                    keys::CLUSTER_SAME_BROKER_IDENTITY,
+                    keys::CLUSTER_STEP_BROKER_IDENTITY,
+                ),
+                Some(IdentityKind::DledgerId) => {
+                    (keys::CLUSTER_SAME_DLEDGER_ID, keys::CLUSTER_STEP_DLEDGER_ID)
+                }
+            };
+            ("same-node", text, Some(step))
+        }
         Cause::MetadataFork(_) => ("metadata-fork", keys::REPLICAS_FORKED, None),
         Cause::Unconfirmed => (
             "unconfirmed",

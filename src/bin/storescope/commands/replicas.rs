@@ -49,8 +49,9 @@ fn open_node(args: &Args, address: &Address) -> Result<Box<dyn Peer>, String> {
     if let Some(node) = node_elsewhere(args, address)? {
         return Ok(node);
     }
-    let mut own = open::arguments(&address.path, &open::shared_options(args))?;
-    in_process(args, &address.name, input::open_for_command(&mut own)?)
+    let own = open::arguments(&address.path, &open::shared_options(args))?;
+    let node = with_read_progress(|progress| OpenNode::open(&address.name, own, progress));
+    Ok(as_peer(node.map_err(|why| explain(args, &why))?))
 }
 
 /// Opens a node on another host, or a summary file. Returns `None` for a store on this host.
@@ -88,9 +89,13 @@ pub fn find_nodes(args: &Args) -> Result<Vec<Box<dyn Peer>>, String> {
 pub fn in_process(args: &Args, name: &str, analysis: Analysis) -> Result<Box<dyn Peer>, String> {
     let analysis = analysis.with_scope(args.assessment_scope());
     let node = with_read_progress(|progress| OpenNode::new(name, args.clone(), analysis, progress));
-    let mut node = node.map_err(|why| explain(args, &why))?;
+    Ok(as_peer(node.map_err(|why| explain(args, &why))?))
+}
+
+fn as_peer(mut node: OpenNode) -> Box<dyn Peer> {
+    let name = node.name.clone();
     let answer = move |request| with_read_progress(|progress| node.answer(request, progress));
-    Ok(Box::new(InProcess::new(name, answer)))
+    Box::new(InProcess::new(&name, answer))
 }
 
 /// Compares the nodes, or says why they cannot be compared.

@@ -13,4 +13,5 @@ pub mod link;
 pub mod marks;
 pub mod messages;
 pub mod open;
+mod origin;
 pub mod wire;

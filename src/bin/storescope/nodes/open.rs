@@ -1,6 +1,6 @@
 //! Opens a node on its own host, with its own settings and version.
 
-use super::marks;
+use super::{marks, origin};
 use crate::args::{self, Args, ParseResult};
 use crate::settings_file::SettingsFile;
 use crate::{failed_reads, flags, input};
@@ -96,6 +96,8 @@ pub struct OpenNode {
     pub node: ClusterNode,
     /// True if this run repairs all nodes, and so will replace the marks for `guard`.
     pub is_being_repaired: bool,
+    /// Identifies the node's files. The nodes in one archive have none.
+    pub origin: Option<String>,
 }
 
 impl OpenNode {
@@ -105,7 +107,9 @@ impl OpenNode {
         progress: &mut dyn FnMut(Progress),
     ) -> peer::Result<Self> {
         let analysis = input::open_for_command(&mut args).map_err(|why| failure(name, why))?;
-        Self::new(name, args, analysis, progress)
+        let mut node = Self::new(name, args, analysis, progress)?;
+        node.origin = node.origin.or_else(|| origin::of_archive(&node.args));
+        Ok(node)
     }
 
     pub fn new(
@@ -118,6 +122,7 @@ impl OpenNode {
             name: name.to_owned(),
             args,
             is_being_repaired: false,
+            origin: origin::of_store(analysis.store()),
             node: ClusterNode::new(name, analysis, progress)?,
         })
     }
@@ -150,6 +155,7 @@ impl OpenNode {
     /// have the entries that seem to be lost.
     pub fn complete(&self, summary: &mut NodeSummary) -> peer::Result<()> {
         let store = self.node.analysis().store();
+        summary.origin.clone_from(&self.origin);
         summary.is_interrupted = !self.is_being_repaired && marks::is_interrupted(store);
         summary.is_held &= !self.is_being_repaired && !self.is_marked_equal()?;
         failed_reads::require_none(store, self.args.language)
