@@ -2,7 +2,7 @@
 
 use super::words::{ClusterWords, repair_command, texts_of};
 use crate::advice::replicas::{ClusterCause, ClusterProblem, Need};
-use crate::contents::replicas::{ComparedLog, Refusal, ReplicaLogStatus};
+use crate::contents::replicas::{ComparedLog, IdentityKind, Refusal, ReplicaLogStatus};
 use crate::facts;
 use crate::language::{Sentence, keys};
 use crate::model::Fact;
@@ -234,7 +234,18 @@ impl ClusterWords<'_> {
             Refusal::Detached { .. } => self.sentence(keys::CLUSTER_STEP_EMPTY, facts.clone()),
             _ => Sentence::default(),
         };
-        Some(self.sentence(key, facts).then(otherwise))
+        let replaces_store = match refusal {
+            Refusal::Detached { other, .. } => has_entries(other),
+            Refusal::Unrelated { .. } | Refusal::NoWinner { .. } => true,
+            Refusal::StaleFolder { .. } | Refusal::OtherEpochs { .. } => false,
+        };
+        let identity = match self.diagnosis.comparison.identity.filter(|_| replaces_store) {
+            Some(IdentityKind::BrokerIdentity) => Some(keys::CLUSTER_STEP_KEEP_BROKER_IDENTITY),
+            Some(IdentityKind::DledgerId) => Some(keys::CLUSTER_STEP_KEEP_DLEDGER_ID),
+            Some(IdentityKind::NodeId) | None => None,
+        };
+        let identity = identity.map_or_else(Sentence::default, |key| self.sentence(key, facts! {}));
+        Some(self.sentence(key, facts).then(otherwise).then(identity))
     }
 }
 
