@@ -3,7 +3,7 @@
 
 use crate::contents::node_report::NodeProblem;
 use crate::contents::replicas::{
-    ComparedLog, ComparedNode, IdentityKind, LogRepair, Refusal, ReplicaComparison, ReplicaFix,
+    ComparedLog, ComparedNode, IdentityKind, LogRepair, QuorumObstacle, Refusal, ReplicaComparison, ReplicaFix,
 };
 use crate::model::result::advice::{AdvisedAction, StatedLoss};
 use std::collections::{BTreeMap, BTreeSet};
@@ -33,8 +33,10 @@ pub(crate) enum ClusterCause<'c> {
     Unconfirmed,
     Refused(Refusal),
     Interrupted,
-    /// No voter has the metadata, but a broker does.
+    /// A majority of the voters has lost the metadata, and a repair can give them a copy.
     WipedQuorum,
+    /// The same, but no repair can do that yet.
+    LostQuorum(QuorumObstacle),
     Fork,
     /// A copy that can come to lead lacks entries, or its startup truncates some.
     Incomplete,
@@ -83,6 +85,7 @@ impl ClusterProblem<'_> {
         match self.cause {
             Cause::SameNode(_)
             | Cause::MetadataFork(_)
+            | Cause::LostQuorum(_)
             | Cause::Unconfirmed
             | Cause::Refused(_) => Need::Obstacle,
             Cause::Unequal | Cause::Altered | Cause::Recreated | Cause::Absent => Need::Decision,
@@ -112,11 +115,9 @@ impl<'c> ClusterDiagnosis<'c> {
         };
         diagnosis.add_obstacles();
         if !comparison.wiped_voters.is_empty() {
-            diagnosis.add(
-                ClusterCause::WipedQuorum,
-                Vec::new(),
-                comparison.wiped_voters.clone(),
-            );
+            let obstacle = comparison.quorum_obstacle;
+            let cause = obstacle.map_or(ClusterCause::WipedQuorum, ClusterCause::LostQuorum);
+            diagnosis.add(cause, Vec::new(), comparison.wiped_voters.clone());
         }
         if !comparison.is_unconfirmed {
             diagnosis.add_problems_of_logs();
@@ -314,7 +315,7 @@ impl<'c> ClusterDiagnosis<'c> {
 
     /// Returns true if the cluster could lose its topics, whose messages no count includes.
     pub(crate) fn risks_topics(&self) -> bool {
-        self.comparison.metadata_forks_at.is_some() || self.has(ClusterCause::WipedQuorum)
+        self.comparison.metadata_forks_at.is_some() || !self.comparison.wiped_voters.is_empty()
     }
 
     /// Returns true if no repair can begin.

@@ -103,6 +103,11 @@ pub struct QuorumCopy {
     pub(crate) voters: Vec<String>,
     /// True if the node is known to have no record of that log, not even a damaged one.
     pub(crate) is_blank: bool,
+    /// The node's ID by its settings, if they make it a controller.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) controller_id: Option<String>,
+    /// True if the node has no record of that log, and must be formatted before it can get one.
+    pub(crate) is_unformatted: bool,
     /// The epoch of the last record, and that of the last election.
     pub(crate) log_epoch: i64,
     pub(crate) election_epoch: i64,

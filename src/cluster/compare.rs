@@ -58,9 +58,10 @@ pub fn compare_peers(peers: &mut [&mut dyn Peer]) -> Result<ReplicaComparison, E
 }
 
 pub(super) fn comparison_of(survey: &Survey) -> Result<ReplicaComparison, Explanation> {
-    let wiped_voters = WipedQuorum::find(survey)
-        .map(|quorum| quorum.voters)
-        .unwrap_or_default();
+    let (wiped_voters, quorum_obstacle) = match WipedQuorum::find(survey) {
+        Some(quorum) => (quorum.voters, quorum.copy.err()),
+        None => Default::default(),
+    };
     let same_nodes = same_nodes(&survey.nodes);
     if wiped_voters.is_empty()
         && same_nodes.is_empty()
@@ -112,6 +113,7 @@ pub(super) fn comparison_of(survey: &Survey) -> Result<ReplicaComparison, Explan
         is_unconfirmed,
         metadata_forks_at: results.iter().find_map(CopiesComparison::metadata_fork),
         wiped_voters,
+        quorum_obstacle,
         absent_nodes: survey.absent_nodes.iter().cloned().collect(),
         unnamed_absent_nodes: survey.unnamed_absent_nodes,
         same_nodes,

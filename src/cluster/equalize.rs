@@ -46,8 +46,11 @@ impl Equalizer {
         peers: &mut [&mut dyn Peer],
         progress: &mut dyn FnMut(Progress),
     ) -> Result<()> {
-        let wiped = WipedQuorum::find(&self.survey);
-        let with_metadata = wiped.map(|quorum| quorum.stage(peers)).transpose()?;
+        let with_metadata = match WipedQuorum::find(&self.survey).map(|quorum| quorum.copy) {
+            Some(Ok(copy)) => Some(copy.stage(peers)?),
+            Some(Err(_obstacle)) => return Err(garbled(&self.survey.names.join(", "))),
+            None => None,
+        };
         let copied = copy_and_check(
             peers,
             with_metadata.as_ref().unwrap_or(&self.survey),

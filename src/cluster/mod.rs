@@ -14,7 +14,7 @@
 //! | `survey` | Collects the copies of each log from all nodes. |
 //! | `alignment` | Divides the copies at the same offsets, until their digests can be compared. |
 //! | `estimate` | Does the same approximately, for summary files. |
-//! | `wiped_quorum` | Gives voters that have lost the metadata a broker's copy. |
+//! | `wiped_quorum` | Gives a majority of voters that has lost the metadata another node's copy. |
 //! | `merge`, `differences`, `compare` | Work out what each copy lacks, and what becomes of it if the nodes start as they are. |
 //! | `history` | Chooses the entries that every copy should have. |
 //! | `patches` | Derives the changes of each copy from them. |

@@ -1,53 +1,97 @@
-//! Gives a quorum whose voters have all lost the metadata the newest copy that a broker has.
+//! Gives voters that have lost the metadata the newest copy that another node has.
 //!
-//! Raft never copies from a broker. The voters would begin a new history, and every broker would
-//! truncate its copy to match. The log needs its snapshots, so whole files are copied.
+//! If they are a majority, they elect one of their own and begin a new history. Every other voter
+//! and broker then truncates its copy to match. The log needs its snapshots, so whole files are
+//! copied.
 
 use super::peer::{Detail, Peer, Reply, Request, Result, ask_each, garbled};
 use super::summary::NodeSummary;
 use super::survey::Survey;
+use crate::broker::replication::Membership;
+use crate::contents::replicas::QuorumObstacle;
 use crate::contents::rows::Explanation;
 use crate::decode::num::u64_of;
 use crate::facts;
 use crate::model::Fact;
 use std::collections::BTreeSet;
 
-/// The voters without metadata, and the node whose copy they get.
+/// A majority of the voters that has lost the metadata.
 pub(super) struct WipedQuorum<'s> {
     pub voters: BTreeSet<usize>,
+    pub copy: std::result::Result<MetadataCopy<'s>, QuorumObstacle>,
+}
+
+/// The copy that the wiped voters get.
+pub(super) struct MetadataCopy<'s> {
+    voters: BTreeSet<usize>,
     source: usize,
-    copy: &'s NodeSummary,
+    known: &'s Membership,
     /// The newest election that any node knows of. A broker rejects the leader of an older one.
     epoch: i64,
 }
 
+/// Returns true if the node is known to have no intact record of the metadata.
+fn is_wiped(node: &NodeSummary) -> bool {
+    let (known, quorum) = (&node.membership, &node.membership.quorum);
+    let is_destroyed = !quorum.files.is_empty() && known.metadata_end <= Some(0);
+    quorum.is_blank || quorum.is_unformatted || is_destroyed
+}
+
+/// Returns the IDs of the voters. Once a dynamic quorum has lost every log, only the settings of
+/// its controllers show them.
+fn voter_ids(nodes: &[NodeSummary]) -> BTreeSet<&String> {
+    let all = nodes.iter().map(|node| &node.membership);
+    let informed = all.clone().filter(|known| !known.quorum.voters.is_empty());
+    match informed.max_by_key(|known| known.metadata_position()) {
+        Some(newest) => newest.quorum.voters.iter().collect(),
+        None => all.flat_map(|known| &known.quorum.controller_id).collect(),
+    }
+}
+
 impl<'s> WipedQuorum<'s> {
-    /// Returns `None` unless every voter was given, is stopped, and has no metadata record.
+    /// Returns `None` unless the wiped voters can elect a leader, and the cluster has run before.
     pub fn find(survey: &'s Survey) -> Option<Self> {
         let nodes = || survey.nodes.iter().enumerate();
-        let intact = nodes().filter(|(_, node)| node.membership.is_complete);
-        let (source, copy) = intact.max_by_key(|(_, node)| node.membership.metadata_position())?;
-        let wiped_voter = |id: &String| {
-            let (index, node) = nodes().find(|(_, node)| node.id.as_ref() == Some(id))?;
-            (node.membership.quorum.is_blank && !node.is_running).then_some(index)
+        let ids = voter_ids(&survey.nodes);
+        let given = ids.iter().filter_map(|id| {
+            nodes().find(|(_, node)| {
+                let configured = node.membership.quorum.controller_id.as_ref();
+                node.id.as_ref().or(configured) == Some(id)
+            })
+        });
+        let wiped = given.clone().filter(|(_, node)| is_wiped(node));
+        let voters: BTreeSet<usize> = wiped.clone().map(|(index, _)| index).collect();
+        let mut copies = survey.logs.iter().flat_map(|log| &log.copies);
+        let has_run = copies.any(|copy| !copy.log.runs.is_empty())
+            || nodes().any(|(_, node)| node.membership.metadata_end > Some(0));
+        if voters.len() <= ids.len() / 2 || !has_run {
+            return None;
+        }
+        let intact = nodes().filter(|(_, node)| node.membership.is_complete && !is_wiped(node));
+        let newest = intact.max_by_key(|(_, node)| node.membership.metadata_position());
+        let epochs = nodes().map(|(_, node)| node.membership.quorum.election_epoch);
+        let stopped = given.filter(|(_, node)| !node.is_running).count();
+        let mut quorums = wiped.map(|(_, node)| &node.membership.quorum);
+        let copy = match newest {
+            _ if stopped < ids.len() => Err(QuorumObstacle::VoterUnavailable),
+            None => Err(QuorumObstacle::NoCopy),
+            _ if quorums.any(|quorum| quorum.is_unformatted) => Err(QuorumObstacle::Unformatted),
+            Some((source, node)) => Ok(MetadataCopy {
+                voters: voters.clone(),
+                source,
+                known: &node.membership,
+                epoch: epochs.max().unwrap_or(0),
+            }),
         };
-        let voters = copy.membership.quorum.voters.iter().map(wiped_voter);
-        let voters: BTreeSet<usize> = voters.collect::<Option<_>>()?;
-        let epoch = nodes()
-            .map(|(_, node)| node.membership.quorum.election_epoch)
-            .max()?;
-        (!voters.is_empty()).then_some(Self {
-            voters,
-            source,
-            copy,
-            epoch,
-        })
+        Some(Self { voters, copy })
     }
+}
 
-    /// Stages the copy on every voter, and returns the survey of the result. Each voter has then
+impl MetadataCopy<'_> {
+    /// Stages the copy on every wiped voter, and returns the survey of the result. Each voter has then
     /// replayed the copy, which verifies its checksums.
     pub fn stage(&self, peers: &mut [&mut dyn Peer]) -> Result<Survey> {
-        let known = &self.copy.membership;
+        let known = self.known;
         for (name, size) in &known.quorum.files {
             self.send_file(peers, name, *size)?;
         }

@@ -29,9 +29,12 @@ pub struct ReplicaComparison {
     /// cannot reconcile.
     #[serde(default)]
     pub metadata_forks_at: Option<i64>,
-    /// The voters, if all have lost the metadata and another node has a copy.
+    /// The voters that have lost the metadata, if they are a majority.
     #[serde(default)]
     pub wiped_voters: BTreeSet<usize>,
+    /// Why a repair cannot give them another node's copy yet.
+    #[serde(default)]
+    pub quorum_obstacle: Option<QuorumObstacle>,
     /// The ids of the replicas that the metadata lists, and that were not given.
     #[serde(default)]
     pub absent_nodes: Vec<String>,
@@ -44,6 +47,18 @@ pub struct ReplicaComparison {
     /// What tells the nodes of this cluster apart, if the input shows that.
     #[serde(default)]
     pub identity: Option<IdentityKind>,
+}
+
+/// What keeps a repair from restoring the metadata of wiped voters.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub enum QuorumObstacle {
+    /// A voter is running, or was not given.
+    VoterUnavailable,
+    /// No node has an intact copy.
+    NoCopy,
+    Unformatted,
 }
 
 /// Where a node keeps the ID that no other node of its cluster may have.

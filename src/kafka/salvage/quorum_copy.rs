@@ -8,7 +8,9 @@ use crate::kafka::format::layout::{self, SnapshotState};
 use crate::kafka::format::quorum_state::QuorumState;
 use crate::kafka::open::cluster::{is_kraft_meta_properties, read_node_id, read_property};
 use crate::kafka::open::cluster_image::ClusterImage;
+use crate::kafka::open::directories::metadata_directory;
 use crate::kafka::open::missing_directories::missing_directories_finding;
+use crate::kafka::open::preflight::has_role;
 use crate::kafka::open::replicas::read_voters;
 use crate::kafka::startup::batches::read_small_file;
 use crate::store::spliced::SplicedFile;
@@ -35,14 +37,23 @@ pub(super) fn describe(
         .transpose()?;
     let elected = state.and_then(|bytes| QuorumState::read(&bytes)?.leader_epoch());
     let log_epoch = image.map_or(0, |image| image.last_epoch.into());
+    let is_empty = !has_records && missing_directories_finding(store, options, None).is_none();
+    let home = match metadata_directory(store, options) {
+        Some(index) => store.directories.get(index).map_or(store, |(_, home)| home),
+        None => store,
+    };
+    let identity = StorePath::new(layout::META_PROPERTIES);
+    let configured_id = options.settings.get("node.id");
     Ok(QuorumCopy {
         voters: read_voters(store, options, image)
             .iter()
             .map(i64::to_string)
             .collect(),
-        is_blank: !has_records
-            && is_kraft_meta_properties(store, &StorePath::new(layout::META_PROPERTIES))
-            && missing_directories_finding(store, options, None).is_none(),
+        is_blank: is_empty && is_kraft_meta_properties(home, &identity),
+        controller_id: configured_id
+            .filter(|_| has_role(options, "controller"))
+            .map(|id| id.trim().to_owned()),
+        is_unformatted: is_empty && home.get(&identity).is_none(),
         log_epoch,
         election_epoch: log_epoch.max(elected.unwrap_or(0)),
         files: copied()

@@ -79,6 +79,7 @@ fn advice_tone(comparison: &ReplicaComparison, action: AdvisedAction) -> Tone {
         .any(|copy| copy.fix != ReplicaFix::None && (copy.damaged > 0 || copy.forked > 0));
     match action {
         _ if comparison.metadata_forks_at.is_some() => Tone::Lost,
+        _ if comparison.quorum_obstacle.is_some() => Tone::Lost,
         AdvisedAction::Start if logs_are_equal => Tone::Verified,
         AdvisedAction::Start if !has_hidden_loss => Tone::Trusted,
         AdvisedAction::Start | AdvisedAction::Configure | AdvisedAction::Unknown => Tone::Warn,

@@ -74,7 +74,7 @@ fn cost_labels(words: &ClusterWords<'_>, problem: &ClusterProblem<'_>) -> CostLa
         _ if let Some(labels) = words.own_labels(problem) => {
             (labels.as_it_is.clone(), labels.after_steps.clone())
         }
-        ClusterCause::MetadataFork(_) => {
+        ClusterCause::MetadataFork(_) | ClusterCause::LostQuorum(_) => {
             (text(keys::CLUSTER_COST_TOPICS), text(keys::HARM_BY_HAND))
         }
         ClusterCause::WipedQuorum => (text(keys::CLUSTER_COST_TOPICS), text(keys::HARM_AVOIDED)),

@@ -3,7 +3,7 @@
 use crate::advice::ClusterDiagnosis;
 use crate::advice::replicas::{ClusterCause, ClusterProblem, Need};
 use crate::contents::node_report::{ProblemLabels, Translations};
-use crate::contents::replicas::{ComparedLog, IdentityKind, Refusal, ReplicaComparison};
+use crate::contents::replicas::{ComparedLog, IdentityKind, QuorumObstacle, Refusal, ReplicaComparison};
 use crate::facts;
 use crate::language::escape::shell_word;
 use crate::language::{Language, Sentence, keys};
@@ -66,6 +66,7 @@ impl ClusterWords<'_> {
         let key = match diagnosis.action() {
             _ if !comparison.same_nodes.is_empty() => keys::CLUSTER_HEAD_SAME_NODE,
             _ if comparison.metadata_forks_at.is_some() => keys::CLUSTER_HEAD_METADATA_FORK,
+            _ if comparison.quorum_obstacle.is_some() => keys::CLUSTER_HEAD_LOST_QUORUM,
             _ if diagnosis.is_refused() => keys::CLUSTER_HEAD_REFUSED,
             _ if diagnosis.has(ClusterCause::WipedQuorum) => keys::CLUSTER_HEAD_WIPED_QUORUM,
             _ if self.advises_repair() && saved > 0 => keys::CLUSTER_HEAD_SAVES,
@@ -386,6 +387,14 @@ pub(super) fn texts_of(cause: ClusterCause<'_>) -> (&str, &'static str, Option<&
             Some(keys::CLUSTER_STEP_ADD),
         ),
         Cause::WipedQuorum => ("wiped-quorum", keys::CLUSTER_WIPED_QUORUM, None),
+        Cause::LostQuorum(obstacle) => {
+            let step = match obstacle {
+                QuorumObstacle::VoterUnavailable => keys::CLUSTER_STEP_ALL_VOTERS,
+                QuorumObstacle::NoCopy => keys::CLUSTER_STEP_NO_METADATA,
+                QuorumObstacle::Unformatted => keys::CLUSTER_STEP_FORMAT,
+            };
+            ("lost-quorum", keys::CLUSTER_WIPED_QUORUM, Some(step))
+        }
         Cause::Held => ("held", keys::CLUSTER_HELD, None),
         Cause::FailedStartup => ("failed-startup", keys::CLUSTER_FAILS, None),
         Cause::Own(problem) => (&problem.id, keys::CLUSTER_OWN, None),
