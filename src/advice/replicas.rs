@@ -394,6 +394,11 @@ fn lost_by(cause: ClusterCause<'_>, logs: &[&ComparedLog], has_partitions: bool)
                 .fold(0, u64::saturating_add)
         })),
         ClusterCause::Lagging => both(Some(0)),
+        ClusterCause::Refused(Refusal::OtherEpochs { .. }) => {
+            let lost = logs.iter().filter_map(|log| log.truncated_by_newest_epoch());
+            let lost = lost.map(|(messages, _)| messages);
+            (Some(lost.fold(0, u64::saturating_add)), Some(0))
+        }
         ClusterCause::Own(problem) => (problem.lost_as_it_is, problem.lost_as_advised),
         _ => (None, None),
     };

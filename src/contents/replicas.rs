@@ -285,6 +285,22 @@ impl ComparedLog {
     pub fn has_replica_needing_fix(&self) -> bool {
         self.nodes.iter().any(|copy| copy.fix != ReplicaFix::None)
     }
+
+    /// Returns how many messages the node with the newest epoch lacks, and an offset before which
+    /// it lacks none. It is `None` unless the epoch files keep a repair from saving any of them.
+    pub(crate) fn truncated_by_newest_epoch(&self) -> Option<(u64, i64)> {
+        let Some(Refusal::OtherEpochs { other, .. }) = self.repair.refusal else {
+            return None;
+        };
+        let newest = self.nodes.get(other).filter(|copy| copy.missing > 0)?;
+        let received = self.repair.copies.iter().filter(|copy| copy.node == other);
+        let starts = received
+            .map(|copy| copy.offsets.start)
+            .chain(self.repair.fork.as_ref().map(|fork| fork.start))
+            .chain(self.diverges_at)
+            .chain(newest.end);
+        Some((newest.missing, starts.min()?))
+    }
 }
 
 impl ReplicaComparison {

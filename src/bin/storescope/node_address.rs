@@ -5,6 +5,7 @@ use crate::guard_options::parse_timeout;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Duration;
+use storescope::view_model::cluster::words::split_host;
 
 /// The only argument of the program on a node.
 pub const SERVE_COMMAND: &str = "serve-node";
@@ -65,16 +66,6 @@ impl Address {
         let stem = format!("{stem}-{:08x}", crc32fast::hash(name.as_bytes()));
         stem.trim_start_matches('-').to_owned()
     }
-}
-
-fn split_host(text: &str) -> Option<(&str, &str)> {
-    let bracketed = text
-        .strip_prefix('[')
-        .and_then(|rest| rest.split_once("]:"));
-    let (host, path) = bracketed.or_else(|| text.split_once(':'))?;
-    let is_drive = host.len() == 1 && (cfg!(windows) || path.starts_with('\\'));
-    let is_path = host.is_empty() || host.starts_with(['/', '.', '\\']);
-    (!is_drive && !is_path).then_some((host, path))
 }
 
 /// The nodes of `replicas` or `repair --all-nodes`, and how to reach them.

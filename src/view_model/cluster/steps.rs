@@ -1,13 +1,15 @@
 //! Words the steps for a cluster, each with its command.
 
-use super::words::{ClusterWords, repair_command, texts_of};
+use super::words::{ClusterWords, NODE_PLACEHOLDER, repair_command, split_host, texts_of};
 use crate::advice::replicas::{ClusterCause, ClusterProblem, Need};
 use crate::contents::replicas::{ComparedLog, IdentityKind, Refusal, ReplicaLogStatus};
 use crate::facts;
 use crate::language::{Sentence, keys};
 use crate::model::Fact;
-use crate::view_model::summary::{DescribedStep, ShellCommand};
+use crate::view_model::summary::{DescribedStep, Invocation, ShellCommand};
 use std::collections::{BTreeMap, BTreeSet};
+
+const CONNECTION_OPTIONS: [&str; 3] = ["--rsh", "--remote-program", "--timeout"];
 
 impl ClusterWords<'_> {
     /// Returns what to do. Each step assumes that those before it were done.
@@ -17,6 +19,8 @@ impl ClusterWords<'_> {
             .with_need(Need::Obstacle)
             .chain(self.with_need(Need::Decision))
         {
+            let exports = problem.logs.iter().flat_map(|log| self.exports_of_fork(log));
+            steps.extend(exports.map(|(text, command)| step(text, vec![index], Some(command))));
             let sentences = match texts_of(problem.cause).2 {
                 _ if matches!(problem.cause, ClusterCause::MetadataFork(_)) => {
                     vec![self.way_past_metadata_fork()]
@@ -36,6 +40,11 @@ impl ClusterWords<'_> {
         }
         let indexes = |need| self.with_need(need).map(|(index, _)| index).collect();
         if self.diagnosis.is_refused() {
+            let logs = &self.diagnosis.comparison.logs;
+            if logs.iter().any(|log| log.truncated_by_newest_epoch().is_some()) {
+                let resend = self.sentence(keys::CLUSTER_STEP_RESEND_FORK, facts! {});
+                steps.push(step(resend, indexes(Need::Obstacle), None));
+            }
             let command = self.invocation.command("replicas", &[]);
             steps.push(step(
                 self.sentence(keys::CLUSTER_STEP_AGAIN, facts! {}),
@@ -198,6 +207,51 @@ impl ClusterWords<'_> {
         ))
     }
 
+    /// Returns the steps that save what the other nodes truncate when they follow the newest epoch.
+    fn exports_of_fork(&self, log: &ComparedLog) -> Vec<(Sentence, ShellCommand)> {
+        let (Some((_, from)), Some(Refusal::OtherEpochs { other, .. })) =
+            (log.truncated_by_newest_epoch(), log.repair.refusal)
+        else {
+            return Vec::new();
+        };
+        let copies = log.nodes.iter().enumerate();
+        let losers = copies.filter(|(node, copy)| {
+            let is_like_newest = log.nodes.get(other).is_some_and(|newest| {
+                (newest.end, newest.missing) == (copy.end, copy.missing) && copy.forks_at.is_none()
+            });
+            *node != other && copy.end > Some(from) && !is_like_newest
+        });
+        let exports = losers.filter_map(|(node, copy)| {
+            let arguments = [
+                format!("--filter at:{from}..{}", copy.end?.saturating_sub(1)),
+                format!("-o fork-{}.jsonl", node.saturating_add(1)),
+            ];
+            let command = self.command_on_node(node, "export", &arguments);
+            let facts = facts! { node = Fact::path(self.name(node)), offset = from };
+            Some((self.sentence(keys::CLUSTER_STEP_EXPORT_FORK, facts), command))
+        });
+        exports.collect()
+    }
+
+    /// Returns a command for the host of one node, which takes neither a host name nor `--rsh`.
+    fn command_on_node(&self, node: usize, name: &'static str, arguments: &[String]) -> ShellCommand {
+        let mut own = self.invocation.clone();
+        own.paths = vec![match self.invocation.paths.get(node) {
+            Some(address) if address != NODE_PLACEHOLDER => {
+                split_host(address).map_or(address.as_str(), |(_, path)| path).to_owned()
+            }
+            _ => Invocation::PLACEHOLDER.to_owned(),
+        }];
+        own.options.retain(|(option, _)| !CONNECTION_OPTIONS.contains(&option.as_str()));
+        if let [path] = own.paths.as_slice()
+            && is_settings_name(path)
+        {
+            own.options.insert(0, ("--conf".to_owned(), path.clone()));
+            own.paths.clear();
+        }
+        own.command(name, &arguments.iter().map(String::as_str).collect::<Vec<_>>())
+    }
+
     /// Says how to get past the refusal of a log, if it has one.
     pub fn way_past_refusal(&self, log: &ComparedLog) -> Option<Sentence> {
         let name = |node| Fact::path(self.name(node));
@@ -247,6 +301,10 @@ impl ClusterWords<'_> {
         let identity = identity.map_or_else(Sentence::default, |key| self.sentence(key, facts! {}));
         Some(self.sentence(key, facts).then(otherwise).then(identity))
     }
+}
+
+fn is_settings_name(path: &str) -> bool {
+    path.ends_with(".conf") || path.ends_with(".properties")
 }
 
 fn step(sentence: Sentence, problems: Vec<usize>, command: Option<ShellCommand>) -> DescribedStep {

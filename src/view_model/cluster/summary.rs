@@ -79,6 +79,9 @@ fn cost_labels(words: &ClusterWords<'_>, problem: &ClusterProblem<'_>) -> CostLa
         }
         ClusterCause::WipedQuorum => (text(keys::CLUSTER_COST_TOPICS), text(keys::HARM_AVOIDED)),
         ClusterCause::FailedStartup => (text(keys::HARM_FAILS), text(keys::HARM_BY_HAND)),
+        ClusterCause::Refused(_) if problem.lost.as_it_is > Some(0) => {
+            (count(problem.lost.as_it_is), text(keys::HARM_EXPORTED))
+        }
         ClusterCause::Fork => (count(problem.lost.as_it_is), text(keys::HARM_EXPORTED)),
         _ => (count(problem.lost.as_it_is), count(problem.lost.advised)),
     };

@@ -50,6 +50,17 @@ pub fn invocation_for_copies(comparison: &ReplicaComparison) -> Invocation {
     }
 }
 
+/// Splits `HOST:PATH`. Returns `None` for a plain path, which may begin with a Windows drive.
+pub fn split_host(text: &str) -> Option<(&str, &str)> {
+    let bracketed = text
+        .strip_prefix('[')
+        .and_then(|rest| rest.split_once("]:"));
+    let (host, path) = bracketed.or_else(|| text.split_once(':'))?;
+    let is_drive = host.len() == 1 && (cfg!(windows) || path.starts_with('\\'));
+    let is_path = host.is_empty() || host.starts_with(['/', '.', '\\']);
+    (!is_drive && !is_path).then_some((host, path))
+}
+
 /// Returns `storescope repair --all-nodes` with `option`, whose value is the undo folder.
 pub fn repair_command(invocation: &Invocation, option: &str) -> ShellCommand {
     let folder = shell_word(&invocation.undo_file);
@@ -67,6 +78,7 @@ impl ClusterWords<'_> {
             _ if !comparison.same_nodes.is_empty() => keys::CLUSTER_HEAD_SAME_NODE,
             _ if comparison.metadata_forks_at.is_some() => keys::CLUSTER_HEAD_METADATA_FORK,
             _ if comparison.quorum_obstacle.is_some() => keys::CLUSTER_HEAD_LOST_QUORUM,
+            _ if diagnosis.is_refused() && lost > 0 => keys::CLUSTER_HEAD_REFUSED_LOSES,
             _ if diagnosis.is_refused() => keys::CLUSTER_HEAD_REFUSED,
             _ if diagnosis.has(ClusterCause::WipedQuorum) => keys::CLUSTER_HEAD_WIPED_QUORUM,
             _ if self.advises_repair() && saved > 0 => keys::CLUSTER_HEAD_SAVES,
