@@ -32,3 +32,4 @@ pub(crate) const REPAIR_REFETCH: &str = "refetch";
 pub(crate) const REPAIR_SCAN_LIMIT_RAISED: &str = "scan-limit-raised";
 pub(crate) const REPAIR_TIMER_SLOTS_CLEARED: &str = "timer-slots-cleared";
 pub(crate) const REPAIR_TIMER_LOOP_ENDED: &str = "timer-loop-ended";
+pub(crate) const REPAIR_TIMER_RECORDS_CLEARED: &str = "timer-records-cleared";

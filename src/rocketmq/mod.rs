@@ -476,6 +476,9 @@ impl broker::RepairProposer for RocketMq {
         if store_repair.is_none() {
             store_repair = timer::loop_repair(store, outcome, &settings).ok()?;
         }
+        if store_repair.is_none() {
+            store_repair = timer::foreign_record_repair(store, outcome).ok()?;
+        }
         let release = Release::parse(&outcome.broker.release).ok()?;
         let mut repair = store_repair
             .or_else(|| delay_offsets::delay_offset_file_repair(store, outcome, release.known))?;

@@ -151,6 +151,7 @@ findings! {
         pub(crate) HAZARD_TIMER_DANGLING = "hazard-timer-dangling" in Timer,
         pub(crate) DELAY_STALLS = "delay-stalls" as FollowsLogDamage in Topics,
         pub(crate) TIMER_CANNOT_SKIP = "timer-cannot-skip" as FollowsLogDamage in Timer,
+        pub(crate) TIMER_FOREIGN_RECORD = "timer-foreign-record" as FollowsLogDamage in Timer,
     }
     [AsMaster, Hang, Measured, Configure] {
         pub(crate) TIMER_STALLS = "timer-stalls" as FollowsLogDamage in Timer,

@@ -14,6 +14,7 @@ mod destroyed_copies;
 mod enqueued;
 mod fates;
 mod findings;
+mod foreign_records;
 mod log;
 mod loops;
 mod messages;
@@ -24,6 +25,7 @@ mod wheel;
 pub(crate) use dangling::dangling_slot_repair;
 pub(crate) use destroyed_copies::KeyIndex;
 pub(crate) use enqueued::{lacks_only_queue_entry, remove_enqueued};
+pub(crate) use foreign_records::foreign_record_repair;
 pub(crate) use log::timer_log_dir;
 pub(crate) use loops::loop_repair;
 pub(crate) use recover::read_checkpoint;
@@ -34,8 +36,10 @@ use super::contents::running::{BrokerStateAfterStartup, MessageKeys, RunningBrok
 use super::format::auxiliary::AuxiliaryStore;
 use super::format::layout;
 use super::format::timer::WHEEL_LENGTH;
+use super::ids;
 use super::open::auxiliary;
 use super::options::Settings;
+use super::options::file::resolve_effective_settings;
 use super::release::Release;
 use super::startup::{TIMER_TOPIC, last_store_time};
 use crate::broker::{RecoveryOptions, RecoveryResult};
@@ -98,8 +102,11 @@ pub fn simulate_recovery(
         return Ok(());
     }
     let last_write = last_store_time(&recovery.outcome).unwrap_or(0);
-    let timer =
+    let mut timer =
         recover_and_predict_deliveries(original, &running, &settings, last_write, options.at)?;
+    if stall::skips_errors(release, &resolve_effective_settings(options, &settings)) {
+        (timer.findings).retain(|finding| finding.id != ids::TIMER_FOREIGN_RECORD);
+    }
     add_to_recovery(recovery, timer);
     Ok(())
 }
@@ -181,6 +188,8 @@ fn recover_and_predict_deliveries(
         fates::predict_message_deliveries(input, &timer, running, &timer_log, &activity, times)?;
     let warnings = findings::delivery_warnings(&timer, &prediction, &activity);
     let notes = findings::delivery_notes(&timer, &prediction, &activity, startup_time);
+    let foreign = foreign_records::foreign_record_finding(&timer, running, &activity)?;
+    outcome.findings.extend(foreign);
     outcome.findings.extend(warnings);
     outcome.findings.extend(notes);
     outcome.undelivered = prediction.lost.iter().map(|lost| lost.offset).collect();

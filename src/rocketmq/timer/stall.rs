@@ -16,6 +16,11 @@ use crate::rocketmq::startup::TIMER_TOPIC;
 use crate::store::ReadError;
 use std::collections::BTreeSet;
 
+/// Returns true if the timer drops a record that it cannot deliver.
+pub(super) fn skips_errors(release: &Release, settings: &EffectiveSettings) -> bool {
+    key_in_release(TIMER_SKIPS_ERRORS, release).is_some_and(|key| settings.is_enabled(key))
+}
+
 /// Reports the last such record, after which the timer is safe. `damaged` has the queue offsets of
 /// the timer's damaged messages.
 pub(crate) fn stall_finding(
@@ -25,7 +30,7 @@ pub(crate) fn stall_finding(
     settings: &EffectiveSettings,
 ) -> Result<Option<Finding>, ReadError> {
     let id = match key_in_release(TIMER_SKIPS_ERRORS, release) {
-        Some(key) if settings.is_enabled(key) => return Ok(None),
+        _ if skips_errors(release, settings) => return Ok(None),
         Some(_) => ids::TIMER_STALLS,
         None => ids::TIMER_CANNOT_SKIP,
     };
