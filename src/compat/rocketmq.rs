@@ -294,8 +294,14 @@ pub(crate) mod startup {
 pub(crate) mod startup_metadata_config {
     pub use crate::rocketmq::startup::metadata::config::{
         LoadedConfig as Loaded, read_text as text, unparsable_config_findings as damaged,
-        unsupported_metadata_dir as not_read,
     };
+    use crate::store::{Store, StorePath};
+    pub use unsupported_metadata_dir as not_read;
+
+    /// Returns `None`, because every format of the metadata is read.
+    pub fn unsupported_metadata_dir(_store: &Store) -> Option<StorePath> {
+        None
+    }
 }
 
 pub(crate) mod startup_metadata_membership {

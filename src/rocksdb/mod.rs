@@ -110,6 +110,7 @@ pub struct OpenOptions<'a> {
 #[derive(Default)]
 pub struct Database {
     families: BTreeMap<String, ColumnFamily>,
+    skipped_log: Option<StorePath>,
 }
 
 /// One column family of an open database.
@@ -126,7 +127,7 @@ impl Database {
         let mut sessions = TableSessions::new();
         let manifest = Manifest::read_with_sessions(store, folder, &mut sessions)?;
         let mut families = BTreeMap::new();
-        let mut memtables = write_ahead::replay(store, folder, &manifest, how.replay)?;
+        let (mut memtables, skipped_log) = write_ahead::replay_and_find_gap(store, folder, &manifest, how.replay)?;
         for (id, family) in manifest.families {
             if how
                 .families
@@ -150,7 +151,12 @@ impl Database {
         for name in how.families.unwrap_or(&["default"]) {
             families.entry((*name).to_owned()).or_default();
         }
-        Ok(Self { families })
+        Ok(Self { families, skipped_log })
+    }
+
+    /// Returns the first write-ahead log in which opening has skipped damaged changes.
+    pub(crate) fn skipped_log(&self) -> Option<&StorePath> {
+        self.skipped_log.as_ref()
     }
 
     /// Iterates over the column families in name order.

@@ -84,6 +84,7 @@ pub struct RecordLog<'f> {
     block_start: u64,
     /// The data of the current record's fragments so far.
     partial_record: Option<Vec<u8>>,
+    has_skipped_zeros: bool,
 }
 
 impl<'f> RecordLog<'f> {
@@ -95,7 +96,13 @@ impl<'f> RecordLog<'f> {
             block: Vec::new(),
             block_start: u64::MAX,
             partial_record: None,
+            has_skipped_zeros: false,
         }
+    }
+
+    /// Returns true if the reader has passed a block's rest because a header was all zeros.
+    pub(super) fn has_skipped_zeros(&self) -> bool {
+        self.has_skipped_zeros
     }
 
     /// Reads the next record and joins its fragments.
@@ -112,7 +119,7 @@ impl<'f> RecordLog<'f> {
                     record.extend(bytes);
                     return Ok(NextRecord::Record(record));
                 }
-                (Fragment::Zeros, None) => {}
+                (Fragment::Zeros, None) => self.has_skipped_zeros = true,
                 (Fragment::Truncated, _) => return Ok(NextRecord::End { torn: true }),
                 (Fragment::End, prefix) => {
                     return Ok(NextRecord::End {

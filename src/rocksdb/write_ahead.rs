@@ -47,6 +47,16 @@ pub fn replay(
     manifest: &Manifest,
     mode: WalRecoveryMode,
 ) -> DatabaseResult<BTreeMap<u64, Memtable>> {
+    Ok(replay_and_find_gap(store, folder, manifest, mode)?.0)
+}
+
+/// Like [`replay`]. Also returns the first log in which it has skipped any change.
+pub(super) fn replay_and_find_gap(
+    store: &Store,
+    folder: &StorePath,
+    manifest: &Manifest,
+    mode: WalRecoveryMode,
+) -> DatabaseResult<(BTreeMap<u64, Memtable>, Option<StorePath>)> {
     let log_numbers = manifest.families.values().map(|family| family.log_number);
     let oldest_unflushed_log = log_numbers.min().unwrap_or(0);
     let mut state = ReplayState {
@@ -55,6 +65,7 @@ pub fn replay(
         memtables: BTreeMap::new(),
         corrupt_log: None,
         next_sequence: None,
+        skipped_log: None,
     };
     for (log_number, path) in manifest::write_ahead_logs(store, folder) {
         if log_number >= oldest_unflushed_log
@@ -68,7 +79,7 @@ pub fn replay(
     {
         return damaged_file_error(&folder.join("CURRENT"), DamageKind::Ahead);
     }
-    Ok(state.memtables)
+    Ok((state.memtables, state.skipped_log))
 }
 
 /// Returns true if one of several column families was flushed past `corrupt_log`, in which the
@@ -88,6 +99,7 @@ struct ReplayState<'m> {
     corrupt_log: Option<u64>,
     /// The sequence number that follows the last replayed batch.
     next_sequence: Option<u64>,
+    skipped_log: Option<StorePath>,
 }
 
 impl ReplayState<'_> {
@@ -113,6 +125,7 @@ impl ReplayState<'_> {
             };
             let Some(batch) = batch else {
                 if skips_damage {
+                    self.skipped_log.get_or_insert_with(|| path.clone());
                     continue;
                 }
                 self.corrupt_log = Some(log_number);
@@ -122,6 +135,10 @@ impl ReplayState<'_> {
             // which shows that RocksDB already recovered from it and kept writing.
             if self.corrupt_log.is_some() && self.next_sequence != Some(batch.sequence) {
                 return Ok(());
+            }
+            // Zeros look like preallocated space, unless a change follows them.
+            if skips_damage && log.has_skipped_zeros() {
+                self.skipped_log.get_or_insert_with(|| path.clone());
             }
             self.corrupt_log = None;
             self.next_sequence = batch.sequence.checked_add(u64::from(batch.count));

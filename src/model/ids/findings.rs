@@ -438,6 +438,7 @@ findings! {
         pub(crate) POSITIONS_FILE_DAMAGED = "positions-file-damaged",
     }
     [AsMaster, Redelivery, Measured, Precaution] {
+        pub(crate) CONFIG_LOG_DAMAGED = "config-log-damaged",
         pub(crate) POSITIONS_DELAYED_TWICE = "positions-delayed-twice",
         pub(crate) POSITIONS_BACKUP = "positions-backup",
         pub(crate) POSITIONS_BACKUP_UNCOUNTED = "positions-backup-uncounted",
@@ -699,6 +700,7 @@ findings! {
         pub(crate) PARTIAL_UNREAD = "partial-unread",
         pub(crate) POSITIONS_CLIENT_IDS = "positions-client-ids",
         pub(crate) POSITIONS_DEAD_LETTERS = "positions-dead-letters" as Workload,
+        // Only the saved results of earlier releases have this one.
         pub(crate) POSITIONS_IN_ROCKSDB = "positions-in-rocksdb",
         pub(crate) POSITIONS_MOVED_NOTICES = "positions-moved-notices" as Workload,
         pub(crate) POSITIONS_RETRIES_GROW = "positions-retries-grow" as Workload,

@@ -22,7 +22,7 @@ use crate::rocketmq::ids;
 use crate::rocketmq::open::parts::is_queue_unknown;
 use crate::rocketmq::options::DOUBLE_WRITE;
 use crate::rocketmq::startup::metadata::config::{self, LoadedConfig};
-use crate::rocketmq::startup::metadata::config_in_rocksdb::has_metadata_database;
+use crate::rocketmq::startup::metadata::config_in_rocksdb::{damaged_logs, has_metadata_database};
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeMap;
 
@@ -49,7 +49,7 @@ pub fn add_findings(
     let mut items = Vec::new();
     let mut findings = committed_offset_findings(original, config, running, offsets, &mut items)?;
     add_unparsable_config_findings(&config.files, &mut findings);
-    findings.extend(offsets_in_rocksdb_finding(original));
+    findings.extend(damaged_logs(original)?.iter().map(damaged_log_finding));
     let mut live_queues = offsets.topics.clone();
     live_queues.retain(|queue| !is_retired(&config.history, queue));
     findings.extend(late_dispatch_findings(
@@ -280,15 +280,11 @@ fn report_unflushed_offsets(
     }
 }
 
-fn offsets_in_rocksdb_finding(original: &Store) -> Option<Finding> {
-    let path = config::unsupported_metadata_dir(original)?;
-    let location = Some(Location::whole(&path, 0));
-    Some(Finding::new(
-        ids::POSITIONS_IN_ROCKSDB,
-        Severity::Warning,
-        location,
-        facts! { path = &path },
-    ))
+fn damaged_log_finding(path: &StorePath) -> Finding {
+    let location = Some(Location::whole(path, 0));
+    let facts = facts! { path = path, folder = &path.parent() };
+    Finding::new(ids::CONFIG_LOG_DAMAGED, Severity::Warning, location, facts)
+        .about(Scope::file(&path.parent()))
 }
 
 fn has_config_file(original: &Store, name: &str) -> bool {

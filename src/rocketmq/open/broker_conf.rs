@@ -10,6 +10,7 @@ use crate::store::{ReadAt, Store, StorePath};
 /// The setting that names the broker group. Only the nodes of one group have the same queues.
 pub(crate) const BROKER_NAME: &str = "brokerName";
 pub(crate) const CLUSTER_NAME: &str = "brokerClusterName";
+pub(crate) const CONFIG_VERSION: &str = "configManagerVersion";
 pub(crate) const DLEDGER_ID: &str = "dLegerSelfId";
 
 /// Every real `broker.conf` has at least one of these keys, which distinguishes it from other

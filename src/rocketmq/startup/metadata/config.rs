@@ -5,7 +5,7 @@
 //! does not use them. A broker that keeps this metadata in RocksDB reads it there, and merges in a
 //! JSON file that has a newer data version.
 
-use super::{config_in_rocksdb, config_types};
+use super::{config_database, config_in_rocksdb, config_types, config_v2};
 use crate::decode::java;
 use crate::decode::num::{u64_of, usize_of};
 use crate::facts;
@@ -116,26 +116,17 @@ pub(crate) fn is_covered_by_backup(finding: &Finding) -> bool {
     finding.id == ids::POSITIONS_FILE_DAMAGED && finding.facts.get("backup").is_some()
 }
 
-/// Returns the metadata directory if it uses the RocksDB format that storescope cannot read
-/// (`configManagerVersion=v2`).
-pub fn unsupported_metadata_dir(store: &Store) -> Option<StorePath> {
-    let folder = layout::config_dir().join("rdb");
-    let current = store.get(&folder.join("CURRENT"));
-    current.map(|_| folder)
-}
-
-/// Loads the metadata files in the broker's order, up to the first that prevents startup. The
-/// result is empty for an unsupported format.
+/// Loads the metadata files in the broker's order, up to the first that prevents startup.
 pub fn load(store: &Store, release: SupportedRelease) -> Result<Vec<LoadedConfig>, ReadError> {
     let mut all = Vec::new();
-    if unsupported_metadata_dir(store).is_some() {
-        return Ok(all);
-    }
     let in_rocksdb = config_in_rocksdb::has_metadata_database(store);
     for name in release.policy().config.files {
-        let loaded = match in_rocksdb && config_in_rocksdb::files().any(|file| file == *name) {
-            true => load_from_rocksdb(store, release, name)?,
-            false => load_one(store, release, name)?,
+        let loaded = if !in_rocksdb || config_in_rocksdb::files().all(|file| file != *name) {
+            load_one(store, release, name)?
+        } else if config_v2::is_used(store) {
+            load_from_v2(store, name)?
+        } else {
+            load_from_rocksdb(store, release, name)?
         };
         let refused = loaded.refused;
         all.push(loaded);
@@ -169,13 +160,7 @@ fn load_from_rocksdb(
     } = load_one(store, release, name)?;
     let mut table = match config_in_rocksdb::read_table(store, name)? {
         Ok(table) => table,
-        Err(location) => {
-            return Ok(LoadedConfig {
-                unreadable: vec![location],
-                refused: true,
-                ..LoadedConfig::without_content(name)
-            });
-        }
+        Err(location) => return Ok(LoadedConfig::of_damaged_database(name, location)),
     };
     let is_file_newer = json_content
         .get("dataVersion")
@@ -194,7 +179,27 @@ fn load_from_rocksdb(
     })
 }
 
+fn load_from_v2(store: &Store, name: &'static str) -> Result<LoadedConfig, ReadError> {
+    let table = config_database::locate_damage(store, config_v2::read_table(store, name))?;
+    Ok(match table {
+        Ok(said) => LoadedConfig {
+            taken: Some(config_v2::folder()),
+            said,
+            ..LoadedConfig::without_content(name)
+        },
+        Err(location) => LoadedConfig::of_damaged_database(name, location),
+    })
+}
+
 impl LoadedConfig {
+    fn of_damaged_database(name: &'static str, damage: Location) -> Self {
+        Self {
+            unreadable: vec![damage],
+            refused: true,
+            ..Self::without_content(name)
+        }
+    }
+
     /// Returns the contents of `delayOffset.json` by queue id, which is one less than the delay
     /// level.
     pub(crate) fn delay_queue_offsets(&self) -> BTreeMap<i32, i64> {

@@ -7,14 +7,14 @@
 //! | `subscriptionGroups/` | family `subscriptionGroup` | group | as in subscriptionGroup.json |
 //! | `consumerOffsets/` | family `consumerOffset` | `topic@group` | `{"offsetTable":{0:12}}` |
 //!
-//! The caller merges in any remaining JSON file. The second format, `config/rdb`
-//! (`configManagerVersion=v2`), is not supported.
+//! The caller merges in any remaining JSON file. `config_v2` has the second format.
 
+use super::config_database::{locate_damage, open, parse_json};
+use super::config_v2;
 use crate::decode::java;
 use crate::model::Location;
 use crate::rocketmq::format::{fastjson, layout};
-use crate::rocksdb::write_ahead::WalRecoveryMode;
-use crate::rocksdb::{ColumnFamily, Database, DatabaseError, DatabaseResult, OpenOptions};
+use crate::rocksdb::{ColumnFamily, Database, DatabaseResult};
 use crate::store::{ReadError, Store, StorePath};
 use serde_json::{Map, Value};
 
@@ -57,6 +57,28 @@ pub fn has_metadata_database(store: &Store) -> bool {
     folders
         .into_iter()
         .any(|folder| has_database(store, folder))
+        || config_v2::is_used(store)
+}
+
+/// Returns the write-ahead logs of the metadata in which the broker skips damaged changes.
+pub(crate) fn damaged_logs(store: &Store) -> Result<Vec<StorePath>, ReadError> {
+    let names = TABLES.iter().map(|names| names.folder);
+    let folders: Vec<_> = if config_v2::is_used(store) {
+        vec![config_v2::folder()]
+    } else if has_database(store, SHARED_DATABASE) {
+        vec![layout::config_dir().join(SHARED_DATABASE)]
+    } else {
+        let used = names.filter(|name| has_database(store, name));
+        used.map(|name| layout::config_dir().join(name)).collect()
+    };
+    let mut logs = Vec::new();
+    for folder in folders {
+        // A database that does not open stops the startup, which is reported as such.
+        if let Ok(database) = locate_damage(store, open(store, &folder))? {
+            logs.extend(database.skipped_log().cloned());
+        }
+    }
+    Ok(logs)
 }
 
 const SHARED_DATABASE: &str = "metadata";
@@ -89,14 +111,7 @@ pub fn read_table(store: &Store, file: &str) -> Result<Result<MetadataTable, Loc
         .iter()
         .find(|names| names.file == file)
         .unwrap_or(&TABLES[0]);
-    match open_and_read_table(store, names) {
-        Ok(table) => Ok(Ok(table)),
-        Err(DatabaseError::Unread(error)) => Err(error),
-        Err(DatabaseError::Damaged { file, .. }) => {
-            let size = store.get(&file).map_or(0, |file| file.size());
-            Ok(Err(Location::whole(&file, size)))
-        }
-    }
+    locate_damage(store, open_and_read_table(store, names))
 }
 
 /// Reads a metadata table and its version counter from the shared database if there is one, and
@@ -109,11 +124,7 @@ fn open_and_read_table(store: &Store, names: &MetadataTableNames) -> DatabaseRes
         (names.folder, "default", "kvDataVersion".to_owned())
     };
     let folder = layout::config_dir().join(folder_name);
-    let options = OpenOptions {
-        families: None,
-        replay: WalRecoveryMode::PastDamage,
-    };
-    let database = Database::open(store, &folder, options)?;
+    let database = open(store, &folder)?;
     let data_version = read_version_counter(&database, &version_family)?;
     let mut entries = match database.family(data_family) {
         Some(family) => read_entries(family)?,
@@ -153,10 +164,6 @@ fn read_entries(family: &ColumnFamily) -> DatabaseResult<Map<String, Value>> {
         all.insert(java::string(&key).into_owned(), value);
     }
     Ok(all)
-}
-
-fn parse_json(bytes: &[u8]) -> Option<Value> {
-    fastjson::parse(&java::string(bytes)).ok()
 }
 
 /// Returns the change counter of a `DataVersion`.

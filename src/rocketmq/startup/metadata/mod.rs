@@ -5,12 +5,16 @@
 //!
 //! | module | purpose |
 //! |---|---|
-//! | `config_in_rocksdb` | Reads the metadata from RocksDB. |
+//! | `config_database` | Opens a RocksDB database in `config/`. |
+//! | `config_v2` | Reads the metadata from `config/rdb`. |
+//! | `config_in_rocksdb` | Reads it from the databases of the first format. |
 //! | `config_types` | Checks that offsets and queue counts are numbers. |
 //! | [`config`] | Reads the files in `config/`. |
 //! | [`membership`] | Reads the epochs and the identity of a node in controller mode. |
 
 pub mod config;
+mod config_database;
 pub(crate) mod config_in_rocksdb;
 pub(crate) mod config_types;
+mod config_v2;
 pub mod membership;
