@@ -230,6 +230,8 @@ impl<'b> BrokerList<'b> {
         if let Some(conf) = &conf {
             opened.store.host_settings = conf.host_settings.clone().into();
         }
+        let settings = options.host_settings.into_iter().chain(options.settings);
+        opened.store.opening_settings = std::rc::Rc::new(settings.collect());
         let cache = Cache::wrap_store_files(&mut opened.store);
         opened.conf = conf;
         opened.own_log = server_log;

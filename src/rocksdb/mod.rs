@@ -127,7 +127,8 @@ impl Database {
         let mut sessions = TableSessions::new();
         let manifest = Manifest::read_with_sessions(store, folder, &mut sessions)?;
         let mut families = BTreeMap::new();
-        let (mut memtables, skipped_log) = write_ahead::replay_and_find_gap(store, folder, &manifest, how.replay)?;
+        let (mut memtables, skipped_log) =
+            write_ahead::replay_and_find_gap(store, folder, &manifest, how.replay)?;
         for (id, family) in manifest.families {
             if how
                 .families
@@ -151,7 +152,10 @@ impl Database {
         for name in how.families.unwrap_or(&["default"]) {
             families.entry((*name).to_owned()).or_default();
         }
-        Ok(Self { families, skipped_log })
+        Ok(Self {
+            families,
+            skipped_log,
+        })
     }
 
     /// Returns the first write-ahead log in which opening has skipped damaged changes.

@@ -177,6 +177,9 @@ pub struct Store {
     /// The settings that name the broker, from the file that was found with this store. They show
     /// whether another store is a replica.
     pub(crate) host_settings: Rc<BTreeMap<String, String>>,
+    /// The settings with which it was opened, from any source. They can decide the format of files,
+    /// so edited copies keep them.
+    pub(crate) opening_settings: Rc<BTreeMap<String, String>>,
     /// If this store combines several directories, the input path and the files of each one. Empty
     /// for a store in a single directory.
     pub(crate) directories: Rc<[(StorePath, Store)]>,
@@ -251,6 +254,18 @@ impl Store {
     /// Returns true if the store was joined from several directories of one broker.
     pub fn has_several_directories(&self) -> bool {
         !self.directories.is_empty()
+    }
+
+    /// Returns the file at `path` in each directory that has one. The combined store has only one.
+    #[doc(hidden)]
+    pub fn in_each_directory(&self, path: &StorePath) -> Vec<&Rc<dyn ReadAt>> {
+        if !self.has_several_directories() {
+            return self.get(path).into_iter().collect();
+        }
+        let directories = self.directories.iter();
+        directories
+            .filter_map(|(_, files)| files.get(path))
+            .collect()
     }
 
     /// Sets the stores of other nodes with the same logs. A repair plan may then replace damaged
@@ -367,6 +382,7 @@ impl Store {
             disk: self.disk,
             failed_reads: self.failed_reads.clone(),
             memo: self.memo.clone(),
+            opening_settings: self.opening_settings.clone(),
             ..Self::default()
         }
     }

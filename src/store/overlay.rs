@@ -312,6 +312,7 @@ pub struct Overlay {
     disk: Option<DiskUsage>,
     failed_reads: super::failed_reads::FailedReads,
     memo: super::memo::Memo,
+    opening_settings: Rc<BTreeMap<String, String>>,
 }
 
 impl Overlay {
@@ -329,6 +330,7 @@ impl Overlay {
             disk: store.disk(),
             failed_reads: store.failed_reads.clone(),
             memo: store.memo.clone(),
+            opening_settings: store.opening_settings.clone(),
         }
     }
 
@@ -631,6 +633,7 @@ impl Overlay {
         store.set_disk_usage(self.disk);
         store.failed_reads = self.failed_reads.clone();
         store.memo = self.memo.clone();
+        store.opening_settings = self.opening_settings.clone();
         store.dirs = self.dirs.clone();
         let files = self.present.iter();
         store.extend(files.map(|(path, no)| (path.clone(), self.shared(*no))));

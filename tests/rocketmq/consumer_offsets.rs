@@ -468,9 +468,8 @@ fn groups_that_lost_all_committed_offsets_are_counted() {
 fn committed_offsets_that_are_kept_elsewhere_are_not_guessed() {
     let made = || Scenario::of("5.5.1", "clean-shutdown").offsets("\"TopicA@a\":{0:12}");
     let moved = made().put("config/rdb/CURRENT", "MANIFEST-000004\n");
-    moved.assert_finding("positions-in-rocksdb", &[]);
     assert!(moved.consumer_offsets().groups.is_empty());
-    made().assert_no_finding("positions-in-rocksdb");
+    assert!(!made().consumer_offsets().groups.is_empty());
 }
 
 /// Offsets are flushed periodically, so the last seconds are redelivered after every crash.

@@ -6,6 +6,8 @@ mod advice;
 mod auxiliary;
 mod boot;
 mod check;
+#[cfg(unix)]
+mod config_v2;
 mod consumer_offsets;
 mod field_cases;
 mod fields;
@@ -28,6 +30,7 @@ mod run_totals;
 mod server_log;
 mod surprises;
 mod timer;
+#[cfg(unix)]
 #[cfg(target_os = "linux")]
 mod trusted_files;
 mod views;

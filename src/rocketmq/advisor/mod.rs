@@ -34,6 +34,7 @@ use crate::model::result::effects::ReplicationRole;
 use crate::model::result::losses::{Loss, LossFate};
 use crate::model::result::plan::Repair;
 use crate::model::retention::RetentionForecast;
+use crate::rocketmq::startup::metadata::config_in_rocksdb::damaged_logs;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -98,7 +99,9 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
         started: &RecoveryResult,
     ) -> Result<bool, ReadError> {
         let write_limit = premises::write_limit_finding(store, &RetentionForecast::default());
-        Ok(write_limit.is_some() || queue_gaps::may_lack_entries(started)?)
+        Ok(write_limit.is_some()
+            || queue_gaps::may_lack_entries(started)?
+            || !damaged_logs(store)?.is_empty())
     }
 
     fn unattended_repairs(&self, plan: &[Repair]) -> Option<Vec<Repair>> {

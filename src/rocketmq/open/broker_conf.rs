@@ -4,14 +4,11 @@
 use super::installation::{DLEDGER_FOLDER, READ_ONLY_FOLDERS, ROOT_FOLDER};
 use crate::broker::BrokerConf;
 use crate::decode::properties::has_malformed_unicode_escape;
-use crate::rocketmq::options::{FLUSH_TYPE, SYNC_FLUSH, UNSIMULATED_SETTINGS, file};
+use crate::rocketmq::options::{
+    BROKER_NAME, CLUSTER_NAME, CONFIG_VERSION, DLEDGER_ID, FLUSH_TYPE, SYNC_FLUSH,
+    UNSIMULATED_SETTINGS, file,
+};
 use crate::store::{ReadAt, Store, StorePath};
-
-/// The setting that names the broker group. Only the nodes of one group have the same queues.
-pub(crate) const BROKER_NAME: &str = "brokerName";
-pub(crate) const CLUSTER_NAME: &str = "brokerClusterName";
-pub(crate) const CONFIG_VERSION: &str = "configManagerVersion";
-pub(crate) const DLEDGER_ID: &str = "dLegerSelfId";
 
 /// Every real `broker.conf` has at least one of these keys, which distinguishes it from other
 /// configuration files.

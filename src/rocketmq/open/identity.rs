@@ -1,10 +1,10 @@
 //! Reads which broker a directory or a settings file belongs to. A store does not name its broker,
 //! so only the layout can tell.
 
-use super::broker_conf::{BROKER_NAME, DLEDGER_ID};
 use super::installation::ROOT_FOLDER;
 use crate::broker::RecoveryOptions;
 use crate::broker::identity::{DirectoryEvidence, NodeNames, SettingsEvidence};
+use crate::rocketmq::options::{BROKER_NAME, DLEDGER_ID};
 use crate::store::{Store, StorePath};
 use std::collections::BTreeMap;
 

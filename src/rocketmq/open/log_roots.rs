@@ -8,7 +8,6 @@
 //! `commitlog/`, all folders with log files are merged. If it has one, the other folders are only
 //! reported, because they may hold files that an operator moved away.
 
-use super::broker_conf::DLEDGER_ID;
 use super::installation::DLEDGER_FOLDER;
 use crate::broker::RecoveryOptions;
 use crate::decode::Cursor;
@@ -19,6 +18,7 @@ use crate::rocketmq::format::dledger;
 use crate::rocketmq::format::layout;
 use crate::rocketmq::format::message;
 use crate::rocketmq::ids;
+use crate::rocketmq::options::DLEDGER_ID;
 use crate::store::host::{DirectoryRole, ListedHost};
 use crate::store::{ReadWindow, Store, StorePath};
 use std::collections::BTreeSet;

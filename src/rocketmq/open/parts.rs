@@ -2,11 +2,11 @@
 //!
 //! The callers decide which conclusions are unreliable without those parts.
 
-use super::broker_conf::{BROKER_NAME, CLUSTER_NAME};
 use crate::facts;
 use crate::model::{Finding, Scope, Severity};
 use crate::rocketmq::format::layout;
 use crate::rocketmq::ids;
+use crate::rocketmq::options::{BROKER_NAME, CLUSTER_NAME};
 use crate::store::{Store, StorePath};
 
 /// Returns the standard files and folders that the user left out of the input. The result is empty

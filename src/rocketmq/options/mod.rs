@@ -95,6 +95,12 @@ pub struct DoubleWriteOptions {
     pub is_no_copy: bool,
 }
 
+/// The setting that names the broker group. Only the nodes of one group have the same queues.
+pub(crate) const BROKER_NAME: &str = "brokerName";
+pub(crate) const CLUSTER_NAME: &str = "brokerClusterName";
+pub(crate) const CONFIG_VERSION: &str = "configManagerVersion";
+pub(crate) const DLEDGER_ID: &str = "dLegerSelfId";
+
 /// The setting that says whether a message is flushed before it is acknowledged. It affects only
 /// what the advice may claim.
 pub(crate) const FLUSH_TYPE: &str = "flushDiskType";

@@ -13,7 +13,7 @@ mod truncation;
 use super::contents::running::BrokerStateAfterStartup;
 use super::format::broker_identity::{BrokerIdentity, parse_identity};
 use super::format::layout;
-use super::open::broker_conf::{BROKER_NAME, CLUSTER_NAME, DLEDGER_ID};
+use super::options::{BROKER_NAME, CLUSTER_NAME, DLEDGER_ID};
 use crate::broker::replication::Membership;
 use crate::broker::salvage::{
     ExportSelection, ExportSummary, GroupIdentity, LogCopies, LoggedFailure, Salvager,
@@ -132,7 +132,9 @@ impl Salvager for RocketMqSalvager {
         if let Some(folder) = layout::dledger_dir(store) {
             let named = folder.name().strip_prefix("dledger-");
             let id = options.any_setting(DLEDGER_ID).map(|id| id.trim());
-            return Ok(id.or(named).map(|id| (IdentityKind::DledgerId, id.to_owned())));
+            return Ok(id
+                .or(named)
+                .map(|id| (IdentityKind::DledgerId, id.to_owned())));
         }
         Ok(stored_identity(store)?.map(|own| (IdentityKind::BrokerIdentity, own.id.to_string())))
     }

@@ -35,4 +35,3 @@ pub(super) fn locate_damage<T>(
 pub(super) fn parse_json(bytes: &[u8]) -> Option<Value> {
     fastjson::parse(&java::string(bytes)).ok()
 }
-

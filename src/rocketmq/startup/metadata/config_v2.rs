@@ -16,7 +16,7 @@
 use super::config_database::{open, parse_json};
 use crate::decode::{Cursor, java};
 use crate::rocketmq::format::{layout, topics};
-use crate::rocketmq::open::broker_conf::{BROKER_NAME, CONFIG_VERSION};
+use crate::rocketmq::options::{BROKER_NAME, CONFIG_VERSION};
 use crate::rocksdb::{ColumnFamily, DatabaseResult};
 use crate::store::{Store, StorePath};
 use serde_json::{Map, Value, json};
@@ -34,9 +34,9 @@ pub(super) fn folder() -> StorePath {
 
 /// Returns true if the broker uses this format. Without its settings, the database shows that.
 pub(super) fn is_used(store: &Store) -> bool {
-    match store.host_settings.get(CONFIG_VERSION) {
+    match store.opening_settings.get(CONFIG_VERSION) {
         Some(version) => version == "v2" && store.is_dir(&layout::config_dir()),
-        None if store.host_settings.contains_key(BROKER_NAME) => false,
+        None if store.opening_settings.contains_key(BROKER_NAME) => false,
         None => store.get(&folder().join("CURRENT")).is_some(),
     }
 }
@@ -80,7 +80,9 @@ fn add_offset(all: &mut Map<String, Value>, key: &mut Cursor<'_>, value: &[u8]) 
     let queue = key.i32().ok().filter(|_| !topics::is_light_queue(&topic))?;
     let offset = i64::from_be_bytes(*value.first_chunk()?);
     let queues = all.entry(format!("{topic}@{group}")).or_insert(json!({}));
-    queues.as_object_mut()?.insert(queue.to_string(), offset.into());
+    queues
+        .as_object_mut()?
+        .insert(queue.to_string(), offset.into());
     Some(())
 }
 
