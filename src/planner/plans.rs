@@ -477,8 +477,16 @@ impl PlanSearch<'_> {
         }
         combinations.skip_additions(&base.ineffective_repairs);
         while let Some(combination) = combinations.next() {
-            let repairs: Vec<Repair> = required.iter().chain(combination).cloned().collect();
-            let (mut attempt, started) = self.start_with_repairs(&repairs, &mut drop)?;
+            let mut repairs: Vec<Repair> = required.iter().chain(combination).cloned().collect();
+            let (mut attempt, mut started) = self.start_with_repairs(&repairs, &mut drop)?;
+            // An optional repair can make another necessary, as a filler does under the timer.
+            if base.plan.lacks.is_none()
+                && let Some(consequence) = attempt.next_repair.take()
+            {
+                drop(started);
+                repairs.push(consequence);
+                (attempt, started) = self.start_with_repairs(&repairs, &mut drop)?;
+            }
             combinations.skip_additions(&attempt.ineffective_repairs);
             // A second crash can only add harm, so a plan that will not be offered needs none.
             let plan = &attempt.plan;

@@ -460,7 +460,7 @@ impl broker::StoreAnalyzer for RocketMq {
 }
 
 impl broker::RepairProposer for RocketMq {
-    /// Returns the first repair that applies: of the store, of the timer wheel, or of
+    /// Returns the first repair that applies: of the store, of the timer, or of
     /// `delayOffset.json`. Nothing is proposed if a file cannot be read.
     fn required_repair(
         &self,
@@ -471,13 +471,7 @@ impl broker::RepairProposer for RocketMq {
         let settings = settings_of(store, options);
         let mut store_repair = repairs::required_repair(store, outcome, &settings).ok()?;
         if store_repair.is_none() {
-            store_repair = timer::dangling_slot_repair(store, outcome, &settings).ok()?;
-        }
-        if store_repair.is_none() {
-            store_repair = timer::loop_repair(store, outcome, &settings).ok()?;
-        }
-        if store_repair.is_none() {
-            store_repair = timer::foreign_record_repair(store, outcome).ok()?;
+            store_repair = timer::required_repair(store, outcome, &settings).ok()?;
         }
         let release = Release::parse(&outcome.broker.release).ok()?;
         let mut repair = store_repair

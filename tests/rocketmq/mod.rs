@@ -31,6 +31,7 @@ mod server_log;
 mod surprises;
 mod timer;
 #[cfg(unix)]
+mod timer_fillers;
 #[cfg(target_os = "linux")]
 mod trusted_files;
 mod views;

@@ -32,7 +32,7 @@ pub(super) fn dangling_slots(wheel: &TimerWheel, from_ms: i64, end: i64) -> Vec<
 /// Returns the repair that points each dangling slot at its newest surviving record, or empties it.
 /// The timer resumes its queue after the last record of its log, so it schedules the messages of
 /// the lost records again.
-pub(crate) fn dangling_slot_repair(
+pub(super) fn dangling_slot_repair(
     store: &Store,
     outcome: &Outcome,
     settings: &Settings,

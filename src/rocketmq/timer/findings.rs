@@ -22,7 +22,9 @@ use std::collections::BTreeSet;
 /// The maximum number of locations that a finding lists.
 const MAX_LISTED_LOCATIONS: usize = 20;
 
-pub(super) fn releases_with_timer_wheel(is_affected: impl Fn(SupportedRelease) -> bool) -> Vec<String> {
+pub(super) fn releases_with_timer_wheel(
+    is_affected: impl Fn(SupportedRelease) -> bool,
+) -> Vec<String> {
     let known = SupportedRelease::PROVED.iter().copied();
     let known = known.filter(|known| known.policy().has_timer_wheel && is_affected(*known));
     known.map(|known| known.name().to_owned()).collect()

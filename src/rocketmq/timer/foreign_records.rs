@@ -2,7 +2,8 @@
 //!
 //! The timer log points into the commit log by offset and size. If the timed message there is gone,
 //! a filler or a newer message can take its place. `TimerMessageStore#convertMessage` throws for a
-//! record without `REAL_QID`, and the timer retries it forever. It skips only what it cannot decode.
+//! record without `REAL_QID`, and the timer retries it forever. It skips only what it cannot
+//! decode.
 
 use super::deliver::TimerActivity;
 use super::log::{ScanMode, scan_file, timer_log_dir};
@@ -97,7 +98,7 @@ fn absent_from_queue(
 ///
 /// The offset only moves into the foreign record. It must stay near, because retention deletes a
 /// timer log file by the offset in its last record.
-pub(crate) fn foreign_record_repair(
+pub(super) fn foreign_record_repair(
     store: &Store,
     outcome: &Outcome,
 ) -> Result<Option<Repair>, ReadError> {
@@ -108,8 +109,11 @@ pub(crate) fn foreign_record_repair(
         let Some(file) = store.get(&place.file) else {
             continue;
         };
-        let pointer = read_range(&**file, place.offset..place.offset.saturating_add(POINTER_BYTES))
-            .map_err(|error| error.in_file(place.file.as_str()))?;
+        let pointer = read_range(
+            &**file,
+            place.offset..place.offset.saturating_add(POINTER_BYTES),
+        )
+        .map_err(|error| error.in_file(place.file.as_str()))?;
         if let Some(offset) = pointer.first_chunk().copied().map(i64::from_be_bytes) {
             let empty = [&offset.saturating_add(1).to_be_bytes()[..], &[0; 4]].concat();
             edits.push(Edit::write(place.file.clone(), place.offset, empty));

@@ -22,7 +22,7 @@ const LINK_AT: i64 = 4;
 const NO_LINK: i64 = -1;
 
 /// Returns the repair that removes every link that leads forward, if the timer would loop.
-pub(crate) fn loop_repair(
+pub(super) fn loop_repair(
     store: &Store,
     outcome: &Outcome,
     settings: &Settings,

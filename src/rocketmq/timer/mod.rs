@@ -22,12 +22,9 @@ mod recover;
 mod stall;
 mod wheel;
 
-pub(crate) use dangling::dangling_slot_repair;
 pub(crate) use destroyed_copies::KeyIndex;
 pub(crate) use enqueued::{lacks_only_queue_entry, remove_enqueued};
-pub(crate) use foreign_records::foreign_record_repair;
 pub(crate) use log::timer_log_dir;
-pub(crate) use loops::loop_repair;
 pub(crate) use recover::read_checkpoint;
 pub(crate) use stall::{offset_without_target, stall_finding};
 
@@ -43,8 +40,9 @@ use super::options::file::resolve_effective_settings;
 use super::release::Release;
 use super::startup::{TIMER_TOPIC, last_store_time};
 use crate::broker::{RecoveryOptions, RecoveryResult};
-use crate::model::Finding;
 use crate::model::result::outcome::{Fate, FileFate};
+use crate::model::result::plan::Repair;
+use crate::model::{Finding, Outcome};
 use crate::store::{ReadError, Store, StorePath};
 use messages::TIMER_QUEUE;
 use serde_json::{Value, json};
@@ -54,6 +52,21 @@ use std::rc::Rc;
 /// Messages that were due in this period before the last write are checked too: recovery may have
 /// truncated their delivered copies, and the timer may have been running some seconds late.
 const DELIVERY_MARGIN_MS: i64 = 60_000;
+
+/// Returns the first repair that the timer needs after this startup.
+pub(crate) fn required_repair(
+    store: &Store,
+    outcome: &Outcome,
+    settings: &Settings,
+) -> Result<Option<Repair>, ReadError> {
+    if let Some(repair) = dangling::dangling_slot_repair(store, outcome, settings)? {
+        return Ok(Some(repair));
+    }
+    if let Some(repair) = loops::loop_repair(store, outcome, settings)? {
+        return Ok(Some(repair));
+    }
+    foreign_records::foreign_record_repair(store, outcome)
+}
 
 /// The result of simulating the timer's startup.
 #[derive(Default)]
