@@ -310,6 +310,16 @@ fn the_topics_of_an_emptied_metadata_log_are_rebuilt() {
     assert_eq!(local_plans(&store)[0]["expect"]["userLost"], 25);
 }
 
+/// Metadata without the first partition of a topic would make that stray when its disk returns.
+#[test]
+fn an_emptied_metadata_log_gets_no_topic_that_lacks_a_partition() {
+    let store = case("kafka-disk-full-restarted", "disk-full-restarted");
+    fs::remove_dir_all(store.store.join("kafka/orders-0")).unwrap();
+    let plans = json(&store, "plan").to_string();
+    assert!(!plans.contains("__cluster_metadata-0/00000000000000000000.log"));
+    assert_eq!(action(&store), "restore");
+}
+
 /// A move between disks had already copied the 275 destroyed records.
 #[test]
 fn destroyed_records_are_copied_from_a_future_replica() {

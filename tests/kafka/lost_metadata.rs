@@ -428,3 +428,14 @@ fn a_new_controller_gets_nothing_while_another_voter_may_have_the_log() {
         );
     }
 }
+
+/// Kafka's snapshot beside it has mode 0400. With that mode, 4.1.1 exited.
+#[test]
+fn the_rebuilt_log_of_a_dynamic_quorum_is_writable() {
+    use std::os::unix::fs::PermissionsExt;
+    let nodes = "k1/d1 k1/meta --conf=k1/server.properties";
+    let node = Cluster::with_nodes("kafka-standalone-without-log", nodes);
+    node.run(REPAIR);
+    let log = node.path("k1/meta/__cluster_metadata-0/00000000000000000000.log");
+    assert_eq!(log.metadata().unwrap().permissions().mode() & 0o600, 0o600);
+}

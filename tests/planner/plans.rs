@@ -303,6 +303,20 @@ fn topics_that_the_end_of_the_metadata_log_had_are_rebuilt() {
     );
 }
 
+#[test]
+fn a_damaged_metadata_log_gets_no_topic_that_lacks_a_partition() {
+    let mut store = without_metadata_tail();
+    store.store.push("data");
+    let rebuilds = || {
+        let plans = local_plans(&store);
+        let mut changes = plans.iter().flat_map(steps);
+        changes.any(|step| step.to_string().contains("__cluster_metadata-0"))
+    };
+    assert!(rebuilds());
+    fs::remove_dir_all(store.store.join("__consumer_offsets-1")).unwrap();
+    assert!(!rebuilds());
+}
+
 /// With the version only in the snapshot at offset 0, Kafka 4.4.0 exited with "Unknown metadata
 /// version". It started once the log had that record again.
 #[test]
