@@ -3,7 +3,8 @@
 
 use crate::contents::node_report::NodeProblem;
 use crate::contents::replicas::{
-    ComparedLog, ComparedNode, IdentityKind, LogRepair, QuorumObstacle, Refusal, ReplicaComparison, ReplicaFix,
+    ComparedLog, ComparedNode, IdentityKind, LogRepair, QuorumObstacle, Refusal, ReplicaComparison,
+    ReplicaFix,
 };
 use crate::model::result::advice::{AdvisedAction, StatedLoss};
 use std::collections::{BTreeMap, BTreeSet};
@@ -333,6 +334,23 @@ impl<'c> ClusterDiagnosis<'c> {
             && problems.all(|problem| problem.need() == Need::Nothing || is_of_node(problem.cause))
     }
 
+    /// Returns a log and a node whose copy a repair would change. A running node may have got more
+    /// entries since the last repair, so those do not count.
+    pub fn first_unrepaired_copy(&self) -> Option<(&'c str, &'c str)> {
+        let nodes = &self.comparison.nodes;
+        let is_stopped = |node: usize| nodes.get(node).is_some_and(|node| !node.running);
+        self.comparison.logs.iter().find_map(|log| {
+            let copies = log.repair.copies.iter();
+            let wiped = self.comparison.wiped_voters.iter().filter(|_| log.metadata);
+            let node = copies
+                .filter(|copy| is_stopped(copy.source))
+                .map(|copy| copy.node)
+                .chain(log.repair.loses_fork.iter().chain(wiped).copied())
+                .next()?;
+            Some((log.name.as_str(), nodes.get(node)?.name.as_str()))
+        })
+    }
+
     /// Returns true if the logs are equal, and every node may be started.
     pub fn is_ready(&self) -> bool {
         self.has_equal_logs()
@@ -395,7 +413,9 @@ fn lost_by(cause: ClusterCause<'_>, logs: &[&ComparedLog], has_partitions: bool)
         })),
         ClusterCause::Lagging => both(Some(0)),
         ClusterCause::Refused(Refusal::OtherEpochs { .. }) => {
-            let lost = logs.iter().filter_map(|log| log.truncated_by_newest_epoch());
+            let lost = logs
+                .iter()
+                .filter_map(|log| log.truncated_by_newest_epoch());
             let lost = lost.map(|(messages, _)| messages);
             (Some(lost.fold(0, u64::saturating_add)), Some(0))
         }

@@ -108,6 +108,8 @@ pub struct QuorumCopy {
     pub(crate) controller_id: Option<String>,
     /// True if the node has no record of that log, and must be formatted before it can get one.
     pub(crate) is_unformatted: bool,
+    /// True if nothing shows in which of the node's directories that log belongs.
+    pub(crate) has_unknown_directory: bool,
     /// The epoch of the last record, and that of the last election.
     pub(crate) log_epoch: i64,
     pub(crate) election_epoch: i64,

@@ -62,7 +62,7 @@ pub(super) fn comparison_of(survey: &Survey) -> Result<ReplicaComparison, Explan
         Some(quorum) => (quorum.voters, quorum.copy.err()),
         None => Default::default(),
     };
-    let same_nodes = same_nodes(&survey.nodes);
+    let same_nodes = same_nodes(&survey.nodes, |nodes| survey.have_same_ends(nodes));
     if wiped_voters.is_empty()
         && same_nodes.is_empty()
         && survey.recreated.is_empty()

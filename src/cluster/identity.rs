@@ -47,11 +47,21 @@ pub(super) fn ensure_same_cluster(
 }
 
 /// Pairs each node with the first earlier one that is the same, or has the same ID.
-pub(super) fn same_nodes(nodes: &[NodeSummary]) -> Vec<SameNode> {
+///
+/// A path can be reused for the copy of another node, so the same files must also have the same
+/// logs, unless the broker is still writing. `have_same_ends` tells that for two nodes.
+pub(super) fn same_nodes(
+    nodes: &[NodeSummary],
+    have_same_ends: impl Fn([usize; 2]) -> bool,
+) -> Vec<SameNode> {
     let pairs = nodes.iter().enumerate().filter_map(|(index, node)| {
         let earlier = || nodes.iter().take(index);
-        let with_same_files =
-            earlier().position(|other| node.origin.is_some() && other.origin == node.origin);
+        let with_same_files = earlier().enumerate().position(|(first, other)| {
+            let is_running = node.is_running || other.is_running;
+            node.origin.is_some()
+                && other.origin == node.origin
+                && (is_running || have_same_ends([first, index]))
+        });
         let (first, identity) = match with_same_files {
             Some(first) => (first, None),
             None => {

@@ -273,7 +273,8 @@ impl LocalLogs {
             node_count: self.identity.membership.node_count,
             ..self.salvager.membership(&self.store, &self.options)?
         };
-        Ok(())
+        // The node may have lost the logs that this metadata assigns to it too.
+        self.add_empty_copies(&self.store.clone())
     }
 
     fn accept(&mut self, entries: Entries) -> Result<(), ReadError> {
@@ -331,9 +332,15 @@ impl LocalLogs {
         if absent.peek().is_some() {
             let mut store = self.store.clone();
             absent.for_each(|name| store.insert_dir(StorePath::new(name)));
-            for (name, copy) in self.salvager.log_copies(&store, &self.options)? {
-                self.logs.entry(name).or_insert_with(|| LogIndex::new(copy));
-            }
+            self.add_empty_copies(&store)?;
+        }
+        Ok(())
+    }
+
+    /// Adds each log of `store` that is not known yet, without any entry.
+    fn add_empty_copies(&mut self, store: &Store) -> Result<(), ReadError> {
+        for (name, copy) in self.salvager.log_copies(store, &self.options)? {
+            self.logs.entry(name).or_insert_with(|| LogIndex::new(copy));
         }
         Ok(())
     }

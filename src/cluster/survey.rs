@@ -170,6 +170,15 @@ impl Survey {
         self.names.get(node).map_or("", String::as_str)
     }
 
+    /// Returns true if each log ends at the same offset on both nodes.
+    pub fn have_same_ends(&self, nodes: [usize; 2]) -> bool {
+        self.logs.iter().all(|log| {
+            let copy_of = |node| log.copies.iter().find(|copy| copy.node == node);
+            let [first, second] = nodes.map(|node| copy_of(node).map(|copy| copy.log.end()));
+            first == second
+        })
+    }
+
     /// Yields the logs of which `node` has a copy, apart from the metadata.
     pub fn logs_of(&self, node: usize) -> impl Iterator<Item = &SharedLog> {
         self.logs.iter().filter(move |log| {

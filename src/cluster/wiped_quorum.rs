@@ -15,7 +15,7 @@ use crate::facts;
 use crate::model::Fact;
 use std::collections::BTreeSet;
 
-/// A majority of the voters that has lost the metadata.
+/// The voters without the metadata, if no majority is known to have it.
 pub(super) struct WipedQuorum<'s> {
     pub voters: BTreeSet<usize>,
     pub copy: std::result::Result<MetadataCopy<'s>, QuorumObstacle>,
@@ -37,6 +37,13 @@ fn is_wiped(node: &NodeSummary) -> bool {
     quorum.is_blank || quorum.is_unformatted || is_destroyed
 }
 
+/// Returns true if the input has no file of the node's metadata. Those may be in a directory that
+/// was left out.
+fn is_unseen(node: &NodeSummary) -> bool {
+    let known = &node.membership;
+    !is_wiped(node) && known.quorum.files.is_empty() && known.metadata_end.is_none()
+}
+
 /// Returns the IDs of the voters. Once a dynamic quorum has lost every log, only the settings of
 /// its controllers show them.
 fn voter_ids(nodes: &[NodeSummary]) -> BTreeSet<&String> {
@@ -49,7 +56,8 @@ fn voter_ids(nodes: &[NodeSummary]) -> BTreeSet<&String> {
 }
 
 impl<'s> WipedQuorum<'s> {
-    /// Returns `None` unless the wiped voters can elect a leader, and the cluster has run before.
+    /// Returns `None` unless the cluster has run before, and wiped voters may elect a leader. A
+    /// voter that was not given may be wiped too.
     pub fn find(survey: &'s Survey) -> Option<Self> {
         let nodes = || survey.nodes.iter().enumerate();
         let ids = voter_ids(&survey.nodes);
@@ -59,23 +67,33 @@ impl<'s> WipedQuorum<'s> {
                 node.id.as_ref().or(configured) == Some(id)
             })
         });
-        let wiped = given.clone().filter(|(_, node)| is_wiped(node));
+        // If no node shows its metadata, only the partitions were meant to be compared.
+        let has_metadata = nodes().any(|(_, node)| node.membership.metadata_end > Some(0));
+        let wiped = given
+            .clone()
+            .filter(|(_, node)| is_wiped(node) || has_metadata && is_unseen(node));
         let voters: BTreeSet<usize> = wiped.clone().map(|(index, _)| index).collect();
+        let absent = ids.len().saturating_sub(given.clone().count());
         let mut copies = survey.logs.iter().flat_map(|log| &log.copies);
-        let has_run = copies.any(|copy| !copy.log.runs.is_empty())
-            || nodes().any(|(_, node)| node.membership.metadata_end > Some(0));
-        if voters.len() <= ids.len() / 2 || !has_run {
+        let has_run = has_metadata || copies.any(|copy| !copy.log.runs.is_empty());
+        if voters.is_empty() || voters.len().saturating_add(absent) <= ids.len() / 2 || !has_run {
             return None;
         }
         let intact = nodes().filter(|(_, node)| node.membership.is_complete && !is_wiped(node));
         let newest = intact.max_by_key(|(_, node)| node.membership.metadata_position());
         let epochs = nodes().map(|(_, node)| node.membership.quorum.election_epoch);
         let stopped = given.filter(|(_, node)| !node.is_running).count();
-        let mut quorums = wiped.map(|(_, node)| &node.membership.quorum);
+        let any_wiped = |test: fn(&NodeSummary) -> bool| wiped.clone().any(|(_, node)| test(node));
         let copy = match newest {
             _ if stopped < ids.len() => Err(QuorumObstacle::VoterUnavailable),
+            _ if any_wiped(is_unseen) => Err(QuorumObstacle::UnknownDirectory),
             None => Err(QuorumObstacle::NoCopy),
-            _ if quorums.any(|quorum| quorum.is_unformatted) => Err(QuorumObstacle::Unformatted),
+            _ if any_wiped(|node| node.membership.quorum.is_unformatted) => {
+                Err(QuorumObstacle::Unformatted)
+            }
+            _ if any_wiped(|node| node.membership.quorum.has_unknown_directory) => {
+                Err(QuorumObstacle::UnknownDirectory)
+            }
             Some((source, node)) => Ok(MetadataCopy {
                 voters: voters.clone(),
                 source,
@@ -88,8 +106,8 @@ impl<'s> WipedQuorum<'s> {
 }
 
 impl MetadataCopy<'_> {
-    /// Stages the copy on every wiped voter, and returns the survey of the result. Each voter has then
-    /// replayed the copy, which verifies its checksums.
+    /// Stages the copy on every wiped voter, and returns the survey of the result. Each voter has
+    /// then replayed the copy, which verifies its checksums.
     pub fn stage(&self, peers: &mut [&mut dyn Peer]) -> Result<Survey> {
         let known = self.known;
         for (name, size) in &known.quorum.files {

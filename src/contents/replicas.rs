@@ -29,7 +29,7 @@ pub struct ReplicaComparison {
     /// cannot reconcile.
     #[serde(default)]
     pub metadata_forks_at: Option<i64>,
-    /// The voters that have lost the metadata, if they are a majority.
+    /// The voters without the metadata, if no majority is known to have it.
     #[serde(default)]
     pub wiped_voters: BTreeSet<usize>,
     /// Why a repair cannot give them another node's copy yet.
@@ -59,6 +59,8 @@ pub enum QuorumObstacle {
     /// No node has an intact copy.
     NoCopy,
     Unformatted,
+    /// A voter's directory for the metadata was not given, or nothing shows which it is.
+    UnknownDirectory,
 }
 
 /// Where a node keeps the ID that no other node of its cluster may have.

@@ -5,7 +5,13 @@ mod all_nodes;
 #[cfg(unix)]
 mod connections;
 #[cfg(unix)]
+mod distinct_nodes;
+#[cfg(unix)]
+mod elections;
+#[cfg(unix)]
 mod identity;
+#[cfg(unix)]
+mod quorum;
 #[cfg(unix)]
 mod replicas;
 #[cfg(unix)]

@@ -102,6 +102,9 @@ fn a_damaged_follower_catches_up() {
 #[test]
 fn equal_nodes_need_nothing() {
     let twin = incident("kafka-replica-1-later");
+    let identity = twin.store.join("meta.properties");
+    let text = fs::read_to_string(&identity).unwrap();
+    fs::write(identity, text.replace("node.id=1", "node.id=2")).unwrap();
     let nodes = with_node(incident("kafka-replica-1-later"), &twin.store);
     assert_eq!(
         log_named(&json(&nodes, "replicas"), "orders-2")["best"],

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::io::Read;
 use std::path::{Path, PathBuf};
-use std::process::Output;
+use std::process::{Command, Output};
 use walkdir::WalkDir;
 
 pub const REPAIR: &str = "repair --all-nodes --in-place --undo undo";
@@ -63,6 +63,16 @@ impl Cluster {
         }
     }
 
+    /// Unpacks a cluster whose nodes are named by these paths, separated by spaces.
+    pub fn with_nodes(name: &str, nodes: &str) -> Self {
+        let nodes: Vec<_> = nodes.split(' ').map(str::to_owned).collect();
+        Self {
+            stores: nodes.clone(),
+            nodes,
+            ..Self::unpack(name)
+        }
+    }
+
     /// Names the nodes as `HOST:PATH`. In place of ssh, `script` runs in the folder `$host`, with
     /// the remote command as its arguments.
     pub fn reach_with(&mut self, script: &str) {
@@ -95,6 +105,10 @@ impl Cluster {
     }
 
     fn run_on(&self, call: &str, nodes: &[String]) -> Output {
+        self.command(call, nodes).output().unwrap()
+    }
+
+    pub fn command(&self, call: &str, nodes: &[String]) -> Command {
         let mut command = program();
         command
             .current_dir(&self.scratch.store)
@@ -102,9 +116,8 @@ impl Cluster {
             .args(nodes);
         command
             .args(fixtures::disk::USAGE_OPTION)
-            .args(&self.scratch.options)
-            .output()
-            .unwrap()
+            .args(&self.scratch.options);
+        command
     }
 
     pub fn run(&self, call: &str) -> Output {

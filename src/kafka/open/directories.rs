@@ -85,34 +85,45 @@ fn is_only_formatted(input: &Store, folder: &StorePath) -> bool {
 /// Returns the index of a joined store's directory that has the metadata log, or else of the one in
 /// which the settings put it.
 pub(crate) fn metadata_directory(store: &Store, options: &RecoveryOptions) -> Option<usize> {
-    let directories = || store.directories.iter();
+    let directories = || store.directories.iter().enumerate();
     let log = StorePath::new(layout::METADATA_DIR);
-    directories()
-        .position(|(_, files)| files.is_dir(&log))
-        .or_else(|| {
-            let keys = ["metadata.log.dir", "log.dirs", "log.dir"];
-            let configured = keys
-                .into_iter()
-                .find_map(|key| split_list(options.any_setting(key)?).next())?;
-            // The input may be a copy in another place, so only the ends of the paths are compared.
-            let shared_names = |folder: &StorePath| {
-                let names = configured
-                    .rsplit(['/', '\\'])
-                    .filter(|name| !name.is_empty());
-                names
-                    .zip(folder.as_str().rsplit('/'))
-                    .take_while(|(one, other)| one == other)
-                    .count()
-            };
-            let most = directories()
-                .map(|(folder, _)| shared_names(folder))
-                .max()?;
-            let mut best = directories()
-                .enumerate()
-                .filter(|(_, (folder, _))| shared_names(folder) == most);
-            let (index, _) = best.next()?;
-            best.next().is_none().then_some(index)
-        })
+    if let Some((index, _)) = directories().find(|(_, (_, files))| files.is_dir(&log)) {
+        return Some(index);
+    }
+    let paths_of = |key| -> Option<Vec<_>> {
+        Some(split_list(options.any_setting(key)?).map(names).collect())
+    };
+    let log_dirs = paths_of("log.dirs").or_else(|| paths_of("log.dir"));
+    let own = paths_of("metadata.log.dir");
+    let configured = own.as_ref().or(log_dirs.as_ref())?.first()?;
+    let may_have_partitions = log_dirs
+        .as_ref()
+        .is_none_or(|paths| paths.contains(configured));
+    // The input may be a copy in another place. The ends of the paths decide, and then any name.
+    let shared_names = |folder: &StorePath| {
+        let given = names(folder.as_str());
+        let pairs = configured.iter().zip(&given);
+        let at_end = pairs.take_while(|(one, other)| one == other).count();
+        let anywhere = given.iter().filter(|name| configured.contains(name));
+        (at_end, anywhere.count())
+    };
+    let candidates = || {
+        directories()
+            .filter(|(_, (_, files))| {
+                may_have_partitions || !has_partitions(files, &StorePath::new(""))
+            })
+            .map(|(index, (folder, _))| (index, shared_names(folder)))
+    };
+    let most = candidates().map(|(_, shared)| shared).max()?;
+    let mut best = candidates().filter(|(_, shared)| *shared == most);
+    let (index, _) = best.next()?;
+    best.next().is_none().then_some(index)
+}
+
+/// Returns the components of a path, beginning with the last.
+fn names(path: &str) -> Vec<&str> {
+    let names = path.trim().rsplit(['/', '\\']);
+    names.filter(|name| !name.is_empty()).collect()
 }
 
 /// Merges a broker's log directories into one: the files of `main`, plus the partitions and

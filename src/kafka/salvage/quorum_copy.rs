@@ -38,7 +38,8 @@ pub(super) fn describe(
     let elected = state.and_then(|bytes| QuorumState::read(&bytes)?.leader_epoch());
     let log_epoch = image.map_or(0, |image| image.last_epoch.into());
     let is_empty = !has_records && missing_directories_finding(store, options, None).is_none();
-    let home = match metadata_directory(store, options) {
+    let directory = metadata_directory(store, options);
+    let home = match directory {
         Some(index) => store.directories.get(index).map_or(store, |(_, home)| home),
         None => store,
     };
@@ -54,6 +55,7 @@ pub(super) fn describe(
             .filter(|_| has_role(options, "controller"))
             .map(|id| id.trim().to_owned()),
         is_unformatted: is_empty && home.get(&identity).is_none(),
+        has_unknown_directory: directory.is_none() && store.has_several_directories(),
         log_epoch,
         election_epoch: log_epoch.max(elected.unwrap_or(0)),
         files: copied()

@@ -19,7 +19,10 @@ impl ClusterWords<'_> {
             .with_need(Need::Obstacle)
             .chain(self.with_need(Need::Decision))
         {
-            let exports = problem.logs.iter().flat_map(|log| self.exports_of_fork(log));
+            let exports = problem
+                .logs
+                .iter()
+                .flat_map(|log| self.exports_of_fork(log));
             steps.extend(exports.map(|(text, command)| step(text, vec![index], Some(command))));
             let sentences = match texts_of(problem.cause).2 {
                 _ if matches!(problem.cause, ClusterCause::MetadataFork(_)) => {
@@ -41,7 +44,10 @@ impl ClusterWords<'_> {
         let indexes = |need| self.with_need(need).map(|(index, _)| index).collect();
         if self.diagnosis.is_refused() {
             let logs = &self.diagnosis.comparison.logs;
-            if logs.iter().any(|log| log.truncated_by_newest_epoch().is_some()) {
+            if logs
+                .iter()
+                .any(|log| log.truncated_by_newest_epoch().is_some())
+            {
                 let resend = self.sentence(keys::CLUSTER_STEP_RESEND_FORK, facts! {});
                 steps.push(step(resend, indexes(Need::Obstacle), None));
             }
@@ -52,6 +58,10 @@ impl ClusterWords<'_> {
                 Some(command),
             ));
             return steps;
+        }
+        if self.diagnosis.has(ClusterCause::Interrupted) {
+            let finish = self.sentence(keys::CLUSTER_STEP_FINISH, facts! {});
+            steps.push(step(finish, Vec::new(), None));
         }
         if self.diagnosis.has(ClusterCause::WipedQuorum) {
             steps.push(step(
@@ -228,28 +238,40 @@ impl ClusterWords<'_> {
             ];
             let command = self.command_on_node(node, "export", &arguments);
             let facts = facts! { node = Fact::path(self.name(node)), offset = from };
-            Some((self.sentence(keys::CLUSTER_STEP_EXPORT_FORK, facts), command))
+            Some((
+                self.sentence(keys::CLUSTER_STEP_EXPORT_FORK, facts),
+                command,
+            ))
         });
         exports.collect()
     }
 
     /// Returns a command for the host of one node, which takes neither a host name nor `--rsh`.
-    fn command_on_node(&self, node: usize, name: &'static str, arguments: &[String]) -> ShellCommand {
+    fn command_on_node(
+        &self,
+        node: usize,
+        name: &'static str,
+        arguments: &[String],
+    ) -> ShellCommand {
         let mut own = self.invocation.clone();
         own.paths = vec![match self.invocation.paths.get(node) {
-            Some(address) if address != NODE_PLACEHOLDER => {
-                split_host(address).map_or(address.as_str(), |(_, path)| path).to_owned()
-            }
+            Some(address) if address != NODE_PLACEHOLDER => split_host(address)
+                .map_or(address.as_str(), |(_, path)| path)
+                .to_owned(),
             _ => Invocation::PLACEHOLDER.to_owned(),
         }];
-        own.options.retain(|(option, _)| !CONNECTION_OPTIONS.contains(&option.as_str()));
+        own.options
+            .retain(|(option, _)| !CONNECTION_OPTIONS.contains(&option.as_str()));
         if let [path] = own.paths.as_slice()
             && is_settings_name(path)
         {
             own.options.insert(0, ("--conf".to_owned(), path.clone()));
             own.paths.clear();
         }
-        own.command(name, &arguments.iter().map(String::as_str).collect::<Vec<_>>())
+        own.command(
+            name,
+            &arguments.iter().map(String::as_str).collect::<Vec<_>>(),
+        )
     }
 
     /// Says how to get past the refusal of a log, if it has one.
@@ -293,7 +315,12 @@ impl ClusterWords<'_> {
             Refusal::Unrelated { .. } | Refusal::NoWinner { .. } => true,
             Refusal::StaleFolder { .. } | Refusal::OtherEpochs { .. } => false,
         };
-        let identity = match self.diagnosis.comparison.identity.filter(|_| replaces_store) {
+        let identity = match self
+            .diagnosis
+            .comparison
+            .identity
+            .filter(|_| replaces_store)
+        {
             Some(IdentityKind::BrokerIdentity) => Some(keys::CLUSTER_STEP_KEEP_BROKER_IDENTITY),
             Some(IdentityKind::DledgerId) => Some(keys::CLUSTER_STEP_KEEP_DLEDGER_ID),
             Some(IdentityKind::NodeId) | None => None,

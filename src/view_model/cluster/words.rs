@@ -3,7 +3,9 @@
 use crate::advice::ClusterDiagnosis;
 use crate::advice::replicas::{ClusterCause, ClusterProblem, Need};
 use crate::contents::node_report::{ProblemLabels, Translations};
-use crate::contents::replicas::{ComparedLog, IdentityKind, QuorumObstacle, Refusal, ReplicaComparison};
+use crate::contents::replicas::{
+    ComparedLog, IdentityKind, QuorumObstacle, Refusal, ReplicaComparison,
+};
 use crate::facts;
 use crate::language::escape::shell_word;
 use crate::language::{Language, Sentence, keys};
@@ -404,8 +406,9 @@ pub(super) fn texts_of(cause: ClusterCause<'_>) -> (&str, &'static str, Option<&
                 QuorumObstacle::VoterUnavailable => keys::CLUSTER_STEP_ALL_VOTERS,
                 QuorumObstacle::NoCopy => keys::CLUSTER_STEP_NO_METADATA,
                 QuorumObstacle::Unformatted => keys::CLUSTER_STEP_FORMAT,
+                QuorumObstacle::UnknownDirectory => keys::CLUSTER_STEP_METADATA_DIRECTORY,
             };
-            ("lost-quorum", keys::CLUSTER_WIPED_QUORUM, Some(step))
+            ("lost-quorum", keys::CLUSTER_LOST_QUORUM, Some(step))
         }
         Cause::Held => ("held", keys::CLUSTER_HELD, None),
         Cause::FailedStartup => ("failed-startup", keys::CLUSTER_FAILS, None),

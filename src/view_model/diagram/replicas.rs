@@ -315,9 +315,8 @@ fn shows(problem: &ClusterProblem<'_>, log: &ComparedLog, range: &PaintedRange) 
         .any(|hole| hole.contains(&range.from));
     let is_of_log = problem.logs.iter().any(|own| own.name == log.name);
     match (problem.cause, range.paint) {
-        (ClusterCause::MetadataFork(_), FORKED) | (ClusterCause::WipedQuorum | ClusterCause::LostQuorum(_), COPIED) => {
-            log.metadata
-        }
+        (ClusterCause::MetadataFork(_), FORKED)
+        | (ClusterCause::WipedQuorum | ClusterCause::LostQuorum(_), COPIED) => log.metadata,
         (ClusterCause::Fork | ClusterCause::Refused(_), FORKED)
         | (ClusterCause::Incomplete | ClusterCause::Lagging, COPIED | TRUNCATED) => is_of_log,
         (ClusterCause::Holes, NOWHERE) => is_hole,

@@ -31,8 +31,11 @@ fn of_path(path: &Path) -> Option<String> {
     let mut hash = Sha256::new();
     match fs::read(BOOT_ID) {
         Ok(boot) => hash.update(boot),
-        Err(_other_system) => hash.update(format!("{real_path:?} {:?}", meta.created())),
+        Err(_other_system) => hash.update(format!("{real_path:?}")),
     }
+    // A new file can get the number of a deleted one, and an archive can be overwritten.
+    let written = meta.is_file().then(|| meta.modified());
+    hash.update(format!("{:?} {written:?}", meta.created()));
     hash.update(file_number(&meta));
     Some(hex(&hash.finalize()[..16]))
 }
