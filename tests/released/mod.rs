@@ -4,5 +4,6 @@ mod broker_trait;
 mod files;
 mod former_paths;
 mod paths;
+mod shapes;
 mod texts;
 mod unsupported;
