@@ -6,6 +6,8 @@ mod folder;
 #[cfg(target_os = "linux")]
 mod guard;
 mod host;
+#[cfg(target_os = "linux")]
+mod interrupted_repairs;
 mod layouts;
 #[cfg(unix)]
 mod message_ids;

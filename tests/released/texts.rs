@@ -12,3 +12,10 @@ fn a_retired_key_keeps_its_meaning() {
         assert_eq!(Language::English.text(key), text);
     }
 }
+
+#[test]
+fn a_finding_that_only_saved_results_have_is_still_worded() {
+    let id = "positions-in-rocksdb";
+    let text = Language::English.find(&format!("finding.{id}")).unwrap();
+    assert!(text.starts_with("The committed offsets are unknown."));
+}

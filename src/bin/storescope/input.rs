@@ -2,6 +2,7 @@
 
 use super::args::{Args, Command};
 use super::failed_reads;
+use super::marks::Mark;
 use super::paths::is_stream;
 use super::progress::{with_listing_progress, with_read_progress};
 use super::store_options::names_the_store;
@@ -197,6 +198,18 @@ pub fn report_unreadable(opened: &OpenedStore) {
     let gravest = |finding: &&Finding| finding.severity == Severity::Error;
     for finding in opened.findings.iter().filter(gravest) {
         print_error(&Language::English.finding(finding).to_string());
+    }
+}
+
+/// Notes that the files are those of an unfinished repair, which `guard` holds.
+pub fn note_unfinished_repair(args: &Args, analysis: &Analysis) {
+    if let Some(mark) = Mark::of_store(analysis.store()) {
+        let texts = [mark.ways_out(), mark.last_resort()];
+        queue_note(
+            &texts
+                .map(|(key, facts)| args.language.plain(key, &facts))
+                .join(" "),
+        );
     }
 }
 

@@ -19,6 +19,7 @@ mod grammar;
 mod guard_options;
 mod host;
 mod input;
+mod marks;
 mod node_address;
 mod nodes;
 mod open;
@@ -110,7 +111,10 @@ fn run_command(args: Args) -> ExitCode {
 /// Opens the store that the arguments name, and runs `command` on it.
 fn with_store(mut args: Args, command: impl FnOnce(&Args, Analysis) -> ExitCode) -> ExitCode {
     match input::open_for_command(&mut args) {
-        Ok(analysis) => command(&args, analysis),
+        Ok(analysis) => {
+            input::note_unfinished_repair(&args, &analysis);
+            command(&args, analysis)
+        }
         Err(error) => usage_error(&error),
     }
 }

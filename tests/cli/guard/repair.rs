@@ -3,6 +3,7 @@
 use super::*;
 use crate::support::incidents::json;
 use crate::support::scratch::run;
+use crate::support::texts::shows;
 use std::fs;
 
 const MARK: &str = ".storescope-repair";
@@ -123,4 +124,18 @@ fn a_half_repaired_store_is_held_even_if_it_cannot_be_analysed() {
         assert_eq!(guard(&store, flags).0, HELD);
         fs::remove_file(&mark).unwrap();
     }
+}
+
+#[test]
+fn nothing_is_repaired_for_a_version_that_is_newer_than_any_tested_one() {
+    let mut store = queue_gap();
+    *store.options.last_mut().unwrap() = "rocketmq-6.0.0".to_owned();
+    let before = times_of_files(store.folder.path());
+    let (status, log) = guard(&store, "--repair undo");
+    assert!(
+        status == HELD && shows(&log, "guard.refused-version"),
+        "{log}"
+    );
+    assert!(shows(&log, "guard.untested"), "{log}");
+    assert_eq!(times_of_files(store.folder.path()), before);
 }

@@ -96,6 +96,11 @@ impl Link {
         }
     }
 
+    /// Returns true if the connection has failed, as opposed to the node's work.
+    pub fn is_broken(&self) -> bool {
+        self.is_broken
+    }
+
     fn explain(&self, error: WireError) -> Explanation {
         let (id, mut facts) = match error {
             WireError::Garbled => return garbled(self.name()),

@@ -10,7 +10,7 @@ use storescope::analysis::nodes::peer::{Reply, Request};
 /// The program on a node first prints a line with this word and [`PROTOCOL`].
 pub const GREETING: &str = "storescope-node ";
 /// It must change with any of these messages.
-pub const PROTOCOL: &str = "2";
+pub const PROTOCOL: &str = "3";
 
 #[derive(Serialize, Deserialize)]
 pub enum Order {
@@ -27,7 +27,9 @@ pub enum Order {
     /// Take the broker's locks, and check that the change is possible. It then waits at each stage.
     Begin(Change),
     Continue,
-    /// Remove the mark of an interrupted repair.
+    /// Check the written files against the node's own promise.
+    Verify,
+    /// Remove the mark of a verified or reverted repair.
     Finish {
         are_logs_equal: bool,
     },
@@ -49,7 +51,7 @@ pub type Members = BTreeMap<String, String>;
 #[derive(Serialize, Deserialize)]
 pub enum Answer {
     Reply(Reply),
-    /// The undo file's record, and whether the store has been changed from it.
+    /// The undo file's record, and whether its repair has begun on the store.
     Undo(Option<(RepairRecord, bool)>),
     Done,
     Failed(String),
@@ -67,6 +69,8 @@ pub struct RepairRecord {
     pub settings: Vec<String>,
     /// The file with the messages that only this node had, and their number.
     pub export: Option<(PathBuf, u64)>,
+    /// The number of copies under which the node's losses were counted.
+    pub replicas: Option<u32>,
 }
 
 impl Message for Order {

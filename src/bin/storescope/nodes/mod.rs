@@ -3,14 +3,13 @@
 //!
 //! | module | responsibility |
 //! |---|---|
+//! | `origin` | Identifies the files of a node. |
 //! | `open` | Opens a node's store on its own host. |
 //! | `messages` | What the two programs say to each other. |
 //! | `wire` | Sends those messages over a pipe, and notices if it fails. |
 //! | `link` | The connection to one node. |
-//! | `marks` | The files in which a repair of all nodes informs `guard`. |
 
 pub mod link;
-pub mod marks;
 pub mod messages;
 pub mod open;
 mod origin;

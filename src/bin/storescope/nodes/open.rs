@@ -1,9 +1,9 @@
 //! Opens a node on its own host, with its own settings and version.
 
-use super::{marks, origin};
+use super::origin;
 use crate::args::{self, Args, ParseResult};
 use crate::settings_file::SettingsFile;
-use crate::{failed_reads, flags, input};
+use crate::{failed_reads, flags, input, marks};
 use std::ffi::OsString;
 use std::fs::{self, File};
 use std::io::{self, Read};

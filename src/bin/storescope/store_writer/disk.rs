@@ -18,9 +18,9 @@ use std::path::{Path, PathBuf};
 pub enum Operation<'a> {
     /// Creates an empty file that only its owner can read. It fails if the path exists.
     CreateFile,
-    /// Creates an empty file that has this owner and mode before it gets its name. If this user
-    /// cannot give it that owner, every user may open it. It fails if the path exists.
-    CreateFileFor(Attributes),
+    /// Creates a file that has this owner, mode and synced content before it gets its name. If this
+    /// user cannot give it that owner, every user may open it. It fails if the path exists.
+    CreateFileFor(Attributes, &'a [u8]),
     /// Creates a file that shares its blocks with this one. It fails unless the file system has
     /// reflinks.
     CloneFrom(&'a Path),
@@ -86,9 +86,13 @@ impl Disk for HostDisk {
 
     /// Performs the operation on the host. A file stays open between consecutive writes to it.
     fn perform(&mut self, path: &Path, operation: Operation<'_>) -> io::Result<()> {
+        #[cfg(debug_assertions)]
+        stop_if_due();
         match operation {
             Operation::CreateFile => create_private_file(&self.entry(path)?),
-            Operation::CreateFileFor(attributes) => create_file_for(&self.entry(path)?, attributes),
+            Operation::CreateFileFor(attributes, content) => {
+                create_file_for(&self.entry(path)?, attributes, content)
+            }
             Operation::CloneFrom(original) => {
                 let place = self.entry(path)?;
                 reflink_copy::reflink_file_to_dir(&File::open(original)?, &place.folder, place.path)
@@ -169,6 +173,19 @@ impl HostDisk {
     }
 }
 
+/// Ends the process as a kill would, once it has done `STORESCOPE_STOP_AFTER_WRITES` operations.
+/// The tests stop whole commands with this. A release build lacks it.
+#[cfg(debug_assertions)]
+fn stop_if_due() {
+    use std::sync::atomic::{AtomicUsize, Ordering};
+    const STATUS_AFTER_SIGKILL: i32 = 137;
+    static DONE: AtomicUsize = AtomicUsize::new(0);
+    let done = DONE.fetch_add(1, Ordering::Relaxed).to_string();
+    if std::env::var_os("STORESCOPE_STOP_AFTER_WRITES").is_some_and(|limit| limit == *done) {
+        std::process::exit(STATUS_AFTER_SIGKILL);
+    }
+}
+
 /// Returns false if this user or file system cannot set one of the attributes.
 fn try_set_attributes(file: &File, wanted: Attributes) -> io::Result<bool> {
     let current = Attributes::of(&file.metadata()?);
@@ -218,7 +235,7 @@ fn create_private_file(place: &Place) -> io::Result<()> {
     place.folder.open_with(&place.path, &options).map(drop)
 }
 
-fn create_file_for(place: &Place, attributes: Attributes) -> io::Result<()> {
+fn create_file_for(place: &Place, attributes: Attributes, content: &[u8]) -> io::Result<()> {
     let path = place.on_host()?;
     let file = UnfinishedFile::create(folder_of(&path), None)?;
     if !try_set_attributes(file.handle(), attributes)? {
@@ -228,6 +245,10 @@ fn create_file_for(place: &Place, attributes: Attributes) -> io::Result<()> {
         };
         // This is refused only by a file system without modes, where no owner can be wrong.
         try_set_attributes(file.handle(), open_to_all)?;
+    }
+    if !content.is_empty() {
+        write_at(file.handle(), 0, content)?;
+        file.handle().sync_all()?;
     }
     file.finish_as_new(&path)
 }

@@ -69,6 +69,12 @@ impl Error {
     }
 }
 
+impl From<(&'static str, Facts)> for Error {
+    fn from((key, facts): (&'static str, Facts)) -> Self {
+        Self::new(key, facts)
+    }
+}
+
 impl fmt::Display for Error {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.text(Language::English))

@@ -30,6 +30,45 @@ pub struct Locks {
     pub temporary: Vec<RelativePath>,
 }
 
+/// A store whose locks are held for writing, with the disk that may change it.
+pub struct LockedStore<'d> {
+    pub disk: &'d mut dyn Disk,
+    pub location: StoreLocation,
+    pub locks: Locks,
+}
+
+impl<'d> LockedStore<'d> {
+    pub fn lock(disk: &'d mut dyn Disk, location: &StoreLocation) -> Result<Self> {
+        links::confine(disk, location, &Changes::default())?;
+        let mut store = Self {
+            disk,
+            location: location.clone(),
+            locks: Locks::default(),
+        };
+        store.locks.acquire(store.disk, location)?;
+        Ok(store)
+    }
+
+    /// Removes the temporary lock files, and releases the locks.
+    pub fn unlock(mut self) -> Result<()> {
+        self.remove_temporary_files()
+    }
+
+    fn remove_temporary_files(&mut self) -> Result<()> {
+        while let Some(lock) = self.locks.temporary.pop() {
+            remove_keeping_folder_time(self.disk, &lock.under(&self.location.root))?;
+        }
+        Ok(())
+    }
+}
+
+impl Drop for LockedStore<'_> {
+    fn drop(&mut self) {
+        // Files remain only after another error, which is the one to report.
+        let _ = self.remove_temporary_files();
+    }
+}
+
 impl Locks {
     /// Takes the existing locks for reading. That keeps a broker out, and needs no write
     /// permission.
@@ -41,25 +80,6 @@ impl Locks {
             }
         }
         Ok(locks)
-    }
-
-    /// Runs `work` while all locks are held for writing.
-    pub fn exclusively<T>(
-        disk: &mut dyn Disk,
-        location: &StoreLocation,
-        work: impl FnOnce(&mut dyn Disk, &mut Self) -> Result<T>,
-    ) -> Result<T> {
-        links::confine(disk, location, &Changes::default())?;
-        let mut locks = Self::default();
-        let acquired = locks.acquire(disk, location);
-        let result = acquired.and_then(|()| work(disk, &mut locks));
-        for lock in &locks.temporary {
-            let removed = remove_keeping_folder_time(disk, &lock.under(&location.root));
-            if let (Ok(_), Err(error)) = (&result, removed) {
-                return Err(error.after_changes());
-            }
-        }
-        result
     }
 
     /// Treats the lock files that an earlier run created as temporary too.
@@ -107,7 +127,7 @@ impl Locks {
         let attributes =
             attributes_for_new_file(&location.root, &location.file_use, &lock.parent())?;
         let folder_time = FolderTime::of_parent(&path)?;
-        let create = Operation::CreateFileFor(attributes);
+        let create = Operation::CreateFileFor(attributes, &[]);
         disk.perform(&path, create)
             .map_err(|why| Error::caused(keys::REPAIR_ERROR_LOCK_ACCESS, &path, why))?;
         let time_result = folder_time.restore(disk);

@@ -18,8 +18,10 @@
 //! | `transition` | Moves the files to either state, from any state in between. |
 //! | `preflight` | Checks permissions and free space before the first change. |
 //! | `undo_file` | The format of undo files. |
-//! | `in_place` | Repairs a store, completes an interrupted repair, or reverts one. |
-//! | `side_files` | Writes the marks and the exports of a repair of all nodes. |
+//! | `undo_fit` | Compares a store with an undo file. |
+//! | `mark` | Writes and removes the files for `guard`. |
+//! | `transaction` | Repairs a store in place, completes an interrupted repair, or reverts one. |
+//! | `side_files` | Writes the undo folder and the exports. |
 //! | `copy` | Makes a repaired copy. |
 
 mod attributes;
@@ -30,18 +32,20 @@ mod disk;
 mod draft;
 mod error;
 mod file_use;
-pub mod in_place;
 pub mod links;
 mod listing;
 mod lock;
+pub mod mark;
 mod path;
 mod place;
 mod preflight;
 pub mod side_files;
 #[cfg(all(test, target_os = "linux"))]
 mod tests;
+pub mod transaction;
 mod transition;
 mod undo_file;
+pub mod undo_fit;
 
 pub use disk::{Disk, HostDisk};
 pub use draft::Step;

@@ -52,10 +52,14 @@ pub fn ensure_writable(root: &Path, changes: &Changes) -> Result<()> {
     for folder in &changes.folders {
         let path = folder.path.under(root);
         if path.is_dir() {
-            check_folder_access(&path).map_err(|error| access_error(&path, error))?;
+            ensure_folder_writable(&path)?;
         }
     }
     Ok(())
+}
+
+pub fn ensure_folder_writable(folder: &Path) -> Result<()> {
+    check_folder_access(folder).map_err(|error| access_error(folder, error))
 }
 
 /// Fails if the content of `file` changes, but it cannot be written or has another hard link.

@@ -1,45 +1,10 @@
-//! Writes the files beside a repair of all nodes or by `guard`: the marks, and the undo folder.
+//! Writes what belongs beside an undo file: its folder, and the export of a repair of all nodes.
 
-use super::StoreLocation;
-use super::changes::Changes;
 use super::disk::{Disk, Operation};
-use super::draft::attributes_for_new_file;
 use super::error::{Error, Result};
-use super::links;
-use super::lock::FolderTime;
 use crate::output_file::folder_of;
 use std::path::Path;
 use storescope::store::spliced::FileSlice;
-
-/// Gives each of the broker's directories the file `name` with this content, or removes it.
-pub fn set_mark(
-    disk: &mut dyn Disk,
-    location: &StoreLocation,
-    name: &str,
-    content: Option<&str>,
-) -> Result<()> {
-    links::confine(disk, location, &Changes::default())?;
-    for directory in &location.file_use.directories {
-        let path = directory.join(name)?.under(&location.root);
-        let folder_time = FolderTime::of_parent(&path)?;
-        match (content, path.exists()) {
-            (Some(content), exists) => {
-                if !exists {
-                    // `guard` reads it as the broker's user.
-                    let attributes =
-                        attributes_for_new_file(&location.root, &location.file_use, directory)?;
-                    disk.run(&path, Operation::CreateFileFor(attributes))?;
-                }
-                write_and_sync(disk, &path, &content.as_bytes().to_vec().into())?;
-            }
-            (None, true) => disk.run(&path, Operation::RemoveFile)?,
-            (None, false) => continue,
-        }
-        folder_time.restore(disk)?;
-        disk.run(folder_of(&path), Operation::Sync)?;
-    }
-    Ok(())
-}
 
 /// Creates a folder and those above it. Another node on this host may do the same at once.
 pub fn create_folder(disk: &mut dyn Disk, folder: &Path) -> Result<()> {
@@ -84,6 +49,5 @@ fn write_and_sync(disk: &mut dyn Disk, path: &Path, content: &FileSlice) -> Resu
         )?;
         length += chunk.len();
     }
-    disk.run(path, Operation::SetLength(length))?;
     disk.run(path, Operation::Sync)
 }

@@ -264,6 +264,7 @@ impl UndoFile {
         named: Vec<RelativePath>,
         path_use: Rc<dyn Fn(&StorePath) -> PathUse>,
     ) -> StoreLocation {
+        let (root, named) = self.place_inside(&root, &named).unwrap_or((root, named));
         let lock_files = self.manifest.lock_files.clone();
         StoreLocation {
             root,
@@ -275,6 +276,22 @@ impl UndoFile {
             },
             lock_files,
         }
+    }
+
+    /// Returns the root and the directories of the repair, if they are still there and inside the
+    /// `named` folders. The same store can be named by its own folder, or by one above it.
+    fn place_inside(
+        &self,
+        root: &Path,
+        named: &[RelativePath],
+    ) -> Option<(PathBuf, Vec<RelativePath>)> {
+        let (own_root, directories) = (Path::new(&self.manifest.root), &self.manifest.directories);
+        let is_inside = |directory: &RelativePath| {
+            let folder = directory.under(own_root);
+            folder.is_dir() && named.iter().any(|one| folder.starts_with(one.under(root)))
+        };
+        (own_root != root && directories.iter().all(is_inside))
+            .then(|| (own_root.to_owned(), directories.clone()))
     }
 
     /// Reads all of the file once, and fails if it is damaged or has another format or version.

@@ -4,11 +4,10 @@ use super::message::{Wording, paths_of};
 use super::{Report, repair, saved, target};
 use crate::args::Args;
 use crate::commands::repair::unattended::Repairer;
-use crate::nodes::marks;
+use crate::marks::{self, Mark};
 use crate::terminal::EXIT_FAILED;
 use crate::{failed_reads, input, paths};
 use std::io::{self, Write};
-use std::path::PathBuf;
 use std::process;
 use storescope::advice::{GuardDecision, GuardVerdict};
 use storescope::facts;
@@ -63,13 +62,13 @@ fn check(mut args: Args) -> Result<Round, String> {
         .inspect_err(|_| {
             // The hold needs no analysis, but completing the repair would.
             args.guard.repair_folder = None;
-            settle_interrupted_repair(&args, &args.paths);
+            settle_interrupted_repair(&args, Mark::in_directories(&args.paths));
         })?;
     let has_doubts = !doubts.is_empty();
     doubts.into_iter().for_each(|it| send(&Report::Doubt(it)));
     let paths = paths_of(&args).join(", ");
     // This comes first, because a half-repaired store may fail its analysis.
-    if let Some(round) = settle_interrupted_repair(&args, &args.paths) {
+    if let Some(round) = settle_interrupted_repair(&args, Mark::in_directories(&args.paths)) {
         return Ok(round);
     }
     let undo_folder = args.guard.repair_folder.as_ref();
@@ -84,8 +83,7 @@ fn check(mut args: Args) -> Result<Round, String> {
         ));
         return Ok(Round::Decided);
     };
-    let marked = marks::interrupted_folder(analysis.store());
-    match settle_interrupted_repair(&args, marked.as_slice()) {
+    match settle_interrupted_repair(&args, Mark::of_store(analysis.store())) {
         Some(round) => Ok(round),
         None => decide(&args, analysis, has_doubts, repairer),
     }
@@ -167,9 +165,13 @@ fn save_capsule(
     Ok(())
 }
 
-/// Returns `None` unless a repair has begun in one of `directories` and has not finished.
-fn settle_interrupted_repair(args: &Args, directories: &[PathBuf]) -> Option<Round> {
-    let mark = repair::find_interrupted(args, directories)?;
+/// Returns `None` if there is no mark of an unfinished repair, or if a token accepts it.
+fn settle_interrupted_repair(args: &Args, mark: Option<Mark>) -> Option<Round> {
+    let mark = mark.filter(|mark| !args.guard.accepted.tokens.contains(&mark.token))?;
+    let mark = match &args.guard.repair_folder {
+        Some(folder) => mark.with_undo_file_from(folder),
+        None => mark,
+    };
     Some(if repair::hold_or_complete(args, &mark) {
         Round::Repaired
     } else {

@@ -5,8 +5,8 @@ use super::{Hold, Report};
 use crate::args::Args;
 use crate::commands::repair::unattended::{self, Repairer, revert_command};
 use crate::exit::await_parent;
-use crate::nodes::marks::{self, InterruptedRepair};
-use std::path::{Path, PathBuf};
+use crate::marks::{Mark, RepairKind};
+use std::path::Path;
 use storescope::advice::{GuardVerdict, RepairRefusal};
 use storescope::language::keys;
 use storescope::view_model::results::plans::instructions;
@@ -50,32 +50,27 @@ pub fn apply_advised(
     Ok(true)
 }
 
-/// Looks for the mark of an interrupted repair in `directories`, unless a token accepts it.
-pub fn find_interrupted(args: &Args, directories: &[PathBuf]) -> Option<InterruptedRepair> {
-    marks::interrupted_repair(directories)
-        .filter(|mark| !args.guard.accepted.tokens.contains(&mark.token))
-}
-
 /// Holds the startup, and then completes the repair if `--repair` began it and is given again.
 /// Returns true if that has succeeded.
-pub fn hold_or_complete(args: &Args, mark: &InterruptedRepair) -> bool {
-    let undo = Path::new(&mark.undo_file);
-    let facts = facts! { path = &mark.undo_file, token = &mark.token };
-    let text = |key| args.language.plain(key, &facts);
-    let mut lines = vec![text(keys::ALL_NODES_HELD)];
-    if mark.is_unattended {
-        lines.extend([
-            text(keys::GUARD_REPAIR_UNFINISHED),
-            revert_command(args, undo),
-        ]);
-    } else {
-        lines.push(text(keys::ALL_NODES_UNFINISHED));
-    }
-    let accept = text(keys::ALL_NODES_ACCEPT);
+pub fn hold_or_complete(args: &Args, mark: &Mark) -> bool {
+    let text = |(key, facts)| args.language.plain(key, &facts);
+    let undo = mark
+        .undo_file
+        .as_deref()
+        .filter(|_| mark.may_have_undo_file());
+    let mut lines = vec![
+        text((keys::ALL_NODES_HELD, facts! {})),
+        text(mark.ways_out()),
+    ];
+    let alone = undo.filter(|_| mark.kind != RepairKind::AllNodes);
+    lines.extend(alone.map(|undo| revert_command(args, undo)));
+    lines.push(text(mark.last_resort()));
+    let accept = text((keys::ALL_NODES_ACCEPT, facts! { token = &mark.token }));
     send(&Report::Hold(Hold { lines, accept }));
-    if !mark.is_unattended || args.guard.repair_folder.is_none() {
+    let may_complete = mark.kind == RepairKind::Unattended && args.guard.repair_folder.is_some();
+    let Some(undo) = undo.filter(|_| may_complete) else {
         return false;
-    }
+    };
     stop_the_clock();
     let completed = unattended::complete(args, undo);
     match &completed {

@@ -6,6 +6,7 @@
 pub mod all_nodes;
 mod choice;
 mod failure;
+mod in_place;
 mod interruption;
 mod promise;
 mod report;
@@ -18,22 +19,23 @@ mod uncopied;
 use super::recovery::run_after_startup;
 use crate::args::Args;
 use crate::exit::usage_error;
-use crate::input::{OtherNodes, open_with_other_nodes};
-use crate::output_file::ensure_outside_stores;
+use crate::input::{OtherNodes, note_unfinished_repair, open_with_other_nodes};
+use crate::marks::RepairKind;
+use crate::output_file::{ensure_outside_stores, folder_of};
 use crate::progress::{with_copy_progress, with_read_progress};
 use crate::repair_mode::Mode;
 use crate::store_writer::copy::{self, CopyProgress};
-use crate::store_writer::in_place::{self, Pause, Repair};
-use crate::store_writer::{self, Error, HostDisk, Listing, StoreLocation, UndoFile, shown};
+use crate::store_writer::transaction::Locked;
+use crate::store_writer::undo_fit::{Direction, links};
+use crate::store_writer::{self, Error, HostDisk, Listing, mark, shown};
 use crate::terminal::{EXIT_FAILED, discard_notes_after, note_count, queue_note};
 use choice::Choice;
+use in_place::{NewRepair, SavedRepair};
 use promise::Promise;
 use report::Report;
-use result::{Written, WrittenTo};
+use result::{RepairResult, WrittenTo};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
-use std::rc::Rc;
-use storescope::analysis::path_use;
 use storescope::language::keys;
 use storescope::{Analysis, facts};
 use target::{Target, named_folders};
@@ -45,7 +47,7 @@ enum Ending {
     /// The answer has been printed, with this status.
     Printed(ExitCode),
     /// The result has yet to be assessed and printed.
-    Written(Box<Written>),
+    Written(Box<RepairResult>),
 }
 
 /// Runs the command in the mode that the options select.
@@ -56,7 +58,8 @@ pub fn run(args: Args) -> ExitCode {
         Ok(Ending::Printed(status)) => status,
         Ok(Ending::Written(written)) => {
             discard_notes_after(notes_about_arguments);
-            Report::new(&args, &written.promise).print_written(&written)
+            let assessment = written.assess(&args, &mut disk);
+            Report::new(&args, &written.promise).print_written(&written, assessment)
         }
         Err(error) => {
             if error.is_store_changed {
@@ -107,42 +110,50 @@ fn repair_in_place(args: &Args, disk: &mut HostDisk, undo_path: &Path) -> Result
     failure::expect_changes(args)?;
     named_folders(args)?;
     ensure_outside_input(args, undo_path)?;
-    let Some(undo) = open_earlier_undo_file(undo_path)? else {
+    let Some(earlier) = SavedRepair::of_earlier_run(args, undo_path)? else {
         let listing = list_before_analysis(args)?;
-        return with_plan(args, |chosen| {
-            let written = chosen.in_place(disk, &listing, undo_path, &mut |_, _| Ok(()));
-            written.map(Ending::Written)
+        return with_plan(args, |mut chosen| {
+            let locked = chosen.lock(disk, &listing, undo_path)?;
+            write_in_place(chosen.args, locked, chosen.promise)
         });
     };
-    let earlier = EarlierRepair::locate(args, undo)?;
-    if in_place::is_unrepaired(&earlier.location, &earlier.undo)? {
-        return with_plan(args, |chosen| chosen.repeat(disk, earlier));
+    // Only a comparison with the other nodes can verify their repair.
+    if earlier.promise.all_nodes.is_some() {
+        return Err(Error::at(keys::REPAIR_ERROR_OF_ALL_NODES, undo_path));
+    }
+    if !earlier.has_begun()? {
+        return with_plan(args, |chosen| chosen.repeat(disk, &earlier));
     }
     let number = earlier.promise.number;
     if args.plan_number.is_some_and(|asked| asked != number) {
         let facts = facts! { path = shown(undo_path), n = number };
         return Err(Error::new(keys::REPAIR_ERROR_OTHER_PLAN, facts));
     }
-    earlier.complete(args, disk).map(Ending::Written)
+    let locked = earlier.lock(disk, Direction::Complete)?;
+    write_in_place(args, locked, earlier.promise)
+}
+
+fn write_in_place(args: &Args, locked: Locked<'_>, promise: Promise) -> Result<Ending> {
+    let written = locked.write(RepairKind::InPlace)?;
+    let links = links(&written.location, &written.undo).map_err(Error::after_changes)?;
+    let place = WrittenTo::Store(Box::new(written), links);
+    Ok(Ending::Written(Box::new(RepairResult::new(
+        args, place, promise,
+    ))))
 }
 
 /// Restores the store from an undo file.
 fn revert(args: &Args, disk: &mut HostDisk, undo_path: &Path, is_forced: bool) -> Result<Ending> {
     failure::expect_changes(args)?;
-    let EarlierRepair {
-        undo,
-        promise,
-        location,
-    } = EarlierRepair::locate(args, UndoFile::open(undo_path)?)?;
-    let links = in_place::links(&location, &undo)?;
-    let other_change = if is_forced {
-        in_place::force_revert(disk, &location, &undo)?
-    } else {
-        in_place::revert(disk, &location, &undo)?;
-        None
-    };
-    unattended::remove_mark(disk, &location, undo_path)?;
-    let status = Report::new(args, &promise).print_reverted(&links, other_change);
+    let earlier = SavedRepair::open(args, undo_path)?;
+    let links = links(&earlier.location, &earlier.undo)?;
+    let locked = earlier.lock(disk, Direction::Revert { is_forced })?;
+    let written = locked.write(RepairKind::InPlace)?;
+    if earlier.promise.all_nodes.is_some() {
+        mark::set_equal(disk, &earlier.location, None).map_err(Error::after_changes)?;
+    }
+    written.verify(Ok(()))?.commit(disk)?;
+    let status = Report::new(args, &earlier.promise).print_reverted(&links, written.other_change);
     Ok(Ending::Printed(status))
 }
 
@@ -150,6 +161,12 @@ fn revert(args: &Args, disk: &mut HostDisk, undo_path: &Path, is_forced: bool) -
 fn ensure_outside_input(args: &Args, path: &Path) -> Result<()> {
     let stores: Vec<PathBuf> = [args.paths.clone(), args.other_stores.concat()].concat();
     ensure_outside_stores(&stores, path, args.language).map_err(Error::other)
+}
+
+/// Like [`ensure_outside_input`], for a file whose folders may have to be created.
+fn ensure_new_path_outside_input(args: &Args, path: &Path) -> Result<()> {
+    let first_new = path.ancestors().find(|above| folder_of(above).exists());
+    ensure_outside_input(args, first_new.unwrap_or(path))
 }
 
 /// Lists the input before the analysis reads it, so that any later change shows. An archive has no
@@ -162,57 +179,6 @@ fn list_before_analysis(args: &Args) -> Result<Listing> {
     Listing::read(&root, &named)
 }
 
-/// Opens the undo file of an earlier run of the same command, if there is one. No other file is
-/// ever replaced.
-fn open_earlier_undo_file(path: &Path) -> Result<Option<UndoFile>> {
-    if !path.is_symlink() && !path.exists() {
-        return Ok(None);
-    }
-    let undo = if path.is_file() {
-        UndoFile::open(path)
-    } else {
-        Err(Error::at(keys::REPAIR_ERROR_UNDO_NOT_A_FILE, path))
-    };
-    undo.map(Some)
-        .map_err(|error| error.then_text(keys::REPAIR_ERROR_UNDO_KEPT))
-}
-
-/// The repair that an undo file describes, on the store that the arguments name.
-struct EarlierRepair {
-    undo: UndoFile,
-    promise: Promise,
-    location: StoreLocation,
-}
-
-impl EarlierRepair {
-    fn locate(args: &Args, undo: UndoFile) -> Result<Self> {
-        let (root, named) = named_folders(args)?;
-        let promise = Promise::read(&undo)?;
-        let location = undo.locate(root, named, Rc::new(path_use(promise.release.as_deref())));
-        Ok(Self {
-            undo,
-            promise,
-            location,
-        })
-    }
-
-    fn complete(self, args: &Args, disk: &mut HostDisk) -> Result<Box<Written>> {
-        let links = in_place::links(&self.location, &self.undo)?;
-        in_place::complete(disk, &self.location, &self.undo)?;
-        let place = WrittenTo::Store(Box::new(self.undo), links);
-        Ok(written(args, place, self.promise))
-    }
-}
-
-fn written(args: &Args, place: WrittenTo, promise: Promise) -> Box<Written> {
-    Box::new(Written {
-        place,
-        promise,
-        options: args.startup_options(),
-        other_nodes: None,
-    })
-}
-
 /// Analyses the store, and runs `action` on the chosen plan if that changes any file.
 fn with_plan(typed: &Args, action: impl FnOnce(Chosen<'_>) -> Result<Ending>) -> Result<Ending> {
     let mut args = typed.clone();
@@ -220,6 +186,13 @@ fn with_plan(typed: &Args, action: impl FnOnce(Chosen<'_>) -> Result<Ending>) ->
         Ok(opened) => opened,
         Err(error) => return Ok(Ending::Printed(usage_error(&error))),
     };
+    match args.repair_mode {
+        Mode::Print => note_unfinished_repair(&args, &analysis),
+        _ => {
+            in_place::ensure_no_other_repair(&analysis, None)?;
+            in_place::ensure_finished(&other_nodes)?;
+        }
+    }
     let run = || {
         let choice = Choice::select(&args, &analysis)?;
         let promise = Promise::of(&analysis, &choice)?;
@@ -293,54 +266,49 @@ impl Chosen<'_> {
             settings,
             is_from_archive: matches!(original, copy::Original::Archived(..)),
         };
-        Ok(Ending::Written(written(self.args, place, self.promise)))
+        let result = RepairResult::new(self.args, place, self.promise);
+        Ok(Ending::Written(Box::new(result)))
     }
 
-    fn in_place(
-        mut self,
-        disk: &mut HostDisk,
+    fn lock<'d>(
+        &mut self,
+        disk: &'d mut HostDisk,
         analysed: &Listing,
         undo: &Path,
-        pause: Pause<'_>,
-    ) -> Result<Box<Written>> {
-        self.choice.ensure_settled()?;
-        let (location, plan) = (self.target.location_on_disk()?, self.choice.plan);
-        self.promise.count_intact_messages(self.analysis)?;
-        let discarded = with_read_progress(|progress| {
-            self.analysis
-                .with_plan(plan)?
-                .discarded_log_ranges(progress)
-        });
-        // The analysis is not used while the locks are held, because it could close its own handle
-        // of a lock file.
-        let repair = Repair {
-            location,
+    ) -> Result<Locked<'d>> {
+        self.complete_promise()?;
+        let repair = NewRepair {
+            target: &self.target,
+            plan: self.choice.plan,
+            result: &self
+                .analysis
+                .with_plan(self.choice.plan)
+                .map_err(Error::other)?,
+            promise: &self.promise,
             analysed,
-            steps: &self.target.steps,
-            discarded: &self
-                .target
-                .in_original_files(plan, discarded.map_err(Error::other)?)?,
-            plan: &self.promise.to_json()?,
         };
-        let undo = repair.run_in_stages(disk, undo, pause)?;
-        let links = in_place::links(location, &undo).map_err(Error::after_changes)?;
-        let place = WrittenTo::Store(Box::new(undo), links);
-        Ok(written(self.args, place, self.promise))
+        repair.lock(disk, undo)
     }
 
     /// Applies a repair whose undo file exists, although the store is unchanged. The options may
     /// now lead to another plan.
-    fn repeat(mut self, disk: &mut HostDisk, earlier: EarlierRepair) -> Result<Ending> {
-        self.choice.ensure_settled()?;
-        self.target.location_on_disk()?;
+    fn repeat(mut self, disk: &mut HostDisk, earlier: &SavedRepair) -> Result<Ending> {
+        self.complete_promise()?;
         if earlier.promise.steps != self.promise.steps {
             let error = Error::at(keys::REPAIR_ERROR_OTHER_REPAIR, earlier.undo.path());
             return Err(error.then_text(keys::REPAIR_ERROR_UNDO_KEPT));
         }
-        self.promise.count_intact_messages(self.analysis)?;
-        let promise = self.promise;
-        EarlierRepair { promise, ..earlier }
-            .complete(self.args, disk)
-            .map(Ending::Written)
+        write_in_place(
+            self.args,
+            earlier.lock(disk, Direction::Complete)?,
+            self.promise,
+        )
+    }
+
+    /// Counts the intact messages, unless the plan cannot be applied in place.
+    fn complete_promise(&mut self) -> Result<()> {
+        self.choice.ensure_settled()?;
+        self.target.location_on_disk()?;
+        self.promise.count_intact_messages(self.analysis)
     }
 }

@@ -1,19 +1,23 @@
-//! What a plan promises.
+//! What a plan promises, and whether the repaired files keep that promise.
 //!
 //! An undo file keeps the promise as `plan.json`, because a half-repaired store no longer shows
 //! which plan was chosen.
 
 use super::Result;
 use super::choice::Choice;
+use crate::input::OtherNodes;
 use crate::nodes::messages::RepairRecord;
+use crate::progress::with_read_progress;
 use crate::store_writer::{Error, UndoFile};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use storescope::broker::RecoveryOptions;
 use storescope::language::{Language, keys};
 use storescope::model::Finding;
 use storescope::model::edit::Edit;
 use storescope::model::ids::node_roles;
 use storescope::model::result::plan::Plan;
+use storescope::types::SimulationError;
 use storescope::view_model::results::plans as words;
 use storescope::{Analysis, facts};
 
@@ -77,6 +81,53 @@ impl Promise {
         Ok(())
     }
 
+    /// Checks the repaired files, which `result` has read. `options` are those of the plan.
+    pub fn ensure_kept(
+        &self,
+        result: &Analysis,
+        options: RecoveryOptions,
+        others: &OtherNodes,
+        language: Language,
+    ) -> Result<()> {
+        if let Some(expected) = self.intact_messages {
+            let found = result
+                .intact_messages_in_files_of(&self.steps)
+                .map_err(unread)?;
+            if found != expected {
+                let facts = facts! { found = found, expected = expected };
+                return Err(Error::new(keys::REPAIR_BROKEN_MESSAGES, facts));
+            }
+        }
+        let Some(promised) = self.user_lost else {
+            return Ok(());
+        };
+        let options = RecoveryOptions {
+            release: self.release.clone(),
+            ..options
+        };
+        let as_planned = others.attach_to(result.with_options(&options), language);
+        let as_planned = as_planned.map_err(unread)?.with_settings_of(&self.steps);
+        let is_known = others.is_empty() && as_planned.options() == result.options();
+        let analysis = if is_known { result } else { &as_planned };
+        match Self::user_lost_as_it_is(analysis).map_err(unread)? {
+            Some(lost) if lost <= promised => Ok(()),
+            Some(lost) => {
+                let facts = facts! { lost = lost, promised = promised };
+                Err(Error::new(keys::REPAIR_BROKEN_LOSES, facts))
+            }
+            None => Err(Error::new(keys::REPAIR_BROKEN_UNCOUNTED, facts! {})),
+        }
+    }
+
+    /// Like [`Self::user_lost_by`], for starting a store without any further repair.
+    pub fn user_lost_as_it_is(
+        store: &Analysis,
+    ) -> std::result::Result<Option<u64>, SimulationError> {
+        let plans = with_read_progress(|progress| store.plans(progress))?;
+        let unrepaired = plans.iter().find(|plan| plan.is_unrepaired());
+        Ok(unrepaired.and_then(Self::user_lost_by))
+    }
+
     pub fn read(undo: &UndoFile) -> Result<Self> {
         serde_json::from_slice(&undo.plan).map_err(|error| {
             let why = format!("plan.json: {error}");
@@ -101,6 +152,11 @@ impl Promise {
         });
         of_steps.chain(self.retention.iter().map(|(name, value)| (name, value)))
     }
+}
+
+/// Returns the error for a result that cannot be analysed.
+pub fn unread(why: impl ToString) -> Error {
+    Error::new(keys::REPAIR_BROKEN_UNREAD, facts! { why = why.to_string() })
 }
 
 fn notes(choice: &Choice<'_>, language: Language) -> Vec<String> {

@@ -3,7 +3,7 @@
 use super::choice::{BEST_PLAN_NUMBER, Choice};
 use super::failure::revert_command;
 use super::promise::Promise;
-use super::result::{Recovered, Written, WrittenTo};
+use super::result::{Assessment, Recovered, RepairResult, WrittenTo};
 use super::settings::{PathSettings, Replacement};
 use super::target::Target;
 use super::uncopied::{self, UncopiedLog};
@@ -115,10 +115,9 @@ impl<'a> Report<'a> {
         self.finish(EXIT_NEEDS_ATTENTION)
     }
 
-    /// Assesses the files that were written. Prints what was checked and what to set, and then what
-    /// `recover` says.
-    pub fn print_written(mut self, written: &Written) -> ExitCode {
-        let (recovered, verification) = written.assess(self.args);
+    /// Prints what was checked and what to set, and then what `recover` says.
+    pub fn print_written(mut self, written: &RepairResult, assessment: Assessment) -> ExitCode {
+        let (recovered, verification) = assessment;
         self.is_verified = verification.is_ok();
         let is_complete = recovered
             .as_ref()
@@ -145,8 +144,8 @@ impl<'a> Report<'a> {
                     keys::REPAIR_NEXT_INSPECT_COPY,
                 );
             }
-            WrittenTo::Store(undo, links) => {
-                self.add_undo_file(undo);
+            WrittenTo::Store(store, links) => {
+                self.add_undo_file(&store.undo);
                 self.add_links(keys::REPAIR_LINK_WRITTEN, links);
                 self.add_verification(verification, is_complete);
                 self.add_plan_settings();

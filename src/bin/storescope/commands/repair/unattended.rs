@@ -1,25 +1,23 @@
-//! Applies a repair for `guard --repair`.
-//!
-//! From before the first change until the result is verified, the store has a mark that names the
-//! undo file. A later `guard` finds it, and completes the repair or holds the startup.
+//! Applies a repair for `guard --repair`, or completes one that it has begun.
 
 use super::choice::Choice;
+use super::in_place::SavedRepair;
 use super::promise::Promise;
-use super::result::Written;
+use super::result::{RepairResult, WrittenTo};
 use super::target::Target;
-use super::{Chosen, EarlierRepair, Result, ensure_outside_input, list_before_analysis};
+use super::{Chosen, Result, ensure_new_path_outside_input, list_before_analysis};
 use crate::args::Args;
 use crate::clock::now_ms;
 use crate::input::OtherNodes;
-use crate::nodes::marks;
+use crate::marks::RepairKind;
 use crate::output_file::folder_of;
-use crate::store_writer::in_place::Stage;
-use crate::store_writer::{
-    Disk, Error, HostDisk, IoResultExt, Listing, StoreLocation, UndoFile, side_files,
-};
+use crate::store_writer::transaction::Written;
+use crate::store_writer::undo_fit::Direction;
+use crate::store_writer::{Error, HostDisk, IoResultExt, Listing, side_files};
 use std::path::{Path, PathBuf};
 use storescope::Analysis;
 use storescope::advice::UnattendedRepair;
+use storescope::language::keys;
 
 pub use super::failure::revert_command;
 
@@ -57,38 +55,20 @@ impl Repairer {
         };
         let promise = Promise::of(analysis, &choice)?;
         let target = Target::locate(args, analysis, choice.plan, promise.release.as_deref())?;
-        let location = target.location_on_disk()?.clone();
-        let mut is_marked = false;
-        let mut pause = |disk: &mut dyn Disk, stage| match stage {
-            Stage::Checked => {
-                before_writing();
-                side_files::create_folder(disk, folder_of(&undo))
-            }
-            Stage::Saved => {
-                is_marked = true;
-                let content = format!("{}{}\n", marks::describe_repair(&undo), marks::UNATTENDED);
-                side_files::set_mark(disk, &location, marks::INTERRUPTED, Some(&content))
-            }
-        };
-        let other_nodes = &OtherNodes::default();
-        let chosen = Chosen {
+        let mut chosen = Chosen {
             args,
             analysis,
-            other_nodes,
+            other_nodes: &OtherNodes::default(),
             choice,
             promise,
             target,
         };
         let disk = &mut HostDisk::default();
-        let written = chosen.in_place(disk, &self.analysed?, &undo, &mut pause);
-        if is_marked && written.as_ref().is_err_and(|error| !error.is_store_changed) {
-            // The store is unchanged, so the mark must not hold a later startup.
-            side_files::set_mark(disk, &location, marks::INTERRUPTED, None)
-                .map_err(Error::after_changes)?;
-        }
-        let written = written?;
-        verify_and_unmark(args, disk, &location, &written)?;
-        Ok(undo)
+        let mut locked = chosen.lock(disk, &self.analysed?, &undo)?;
+        before_writing();
+        side_files::create_folder(locked.disk(), folder_of(&undo))?;
+        let written = locked.write(RepairKind::Unattended)?;
+        verify(args, disk, written, chosen.promise).map(|()| undo)
     }
 }
 
@@ -96,41 +76,26 @@ impl Repairer {
 pub fn complete(args: &Args, undo: &Path) -> Result<()> {
     let mut args = args.clone();
     args.paths.retain(|path| path.exists());
-    let earlier = EarlierRepair::locate(&args, UndoFile::open(undo)?)?;
-    let (disk, location) = (&mut HostDisk::default(), earlier.location.clone());
-    let written = earlier.complete(&args, disk)?;
-    verify_and_unmark(&args, disk, &location, &written)
-}
-
-fn verify_and_unmark(
-    args: &Args,
-    disk: &mut dyn Disk,
-    location: &StoreLocation,
-    written: &Written,
-) -> Result<()> {
-    let (_, verified) = written.assess(args);
-    verified
-        .and_then(|()| side_files::set_mark(disk, location, marks::INTERRUPTED, None))
-        .map_err(Error::after_changes)
-}
-
-/// Removes the mark of the repair that `undo` has reverted. That file may have been moved.
-pub(super) fn remove_mark(
-    disk: &mut dyn Disk,
-    location: &StoreLocation,
-    undo: &Path,
-) -> Result<()> {
-    let directories = location.file_use.directories.iter();
-    let directories: Vec<_> = directories.map(|path| path.under(&location.root)).collect();
-    match marks::interrupted_repair(&directories) {
-        Some(mark)
-            if mark.is_unattended && Path::new(&mark.undo_file).file_name() == undo.file_name() =>
-        {
-            side_files::set_mark(disk, location, marks::INTERRUPTED, None)
-                .map_err(Error::after_changes)
-        }
-        _ => Ok(()),
+    let earlier = SavedRepair::open(&args, undo)?;
+    // The version may be given without the broker's name.
+    let versions = earlier
+        .promise
+        .release
+        .as_ref()
+        .zip(args.options.release.as_ref());
+    if versions.is_some_and(|(planned, installed)| !planned.ends_with(installed)) {
+        return Err(Error::at(keys::REPAIR_ERROR_OTHER_VERSION, undo));
     }
+    let disk = &mut HostDisk::default();
+    let locked = earlier.lock(disk, Direction::Complete)?;
+    let written = locked.write(RepairKind::Unattended)?;
+    verify(&args, disk, written, earlier.promise)
+}
+
+fn verify(args: &Args, disk: &mut HostDisk, written: Written, promise: Promise) -> Result<()> {
+    let place = WrittenTo::Store(Box::new(written), Vec::new());
+    let (_, verification) = RepairResult::new(args, place, promise).assess(args, disk);
+    verification
 }
 
 /// Names an undo file after the time. The clock may repeat itself after a power cut.
@@ -142,7 +107,6 @@ fn new_undo_path(args: &Args, folder: &Path) -> Result<PathBuf> {
         time += 1;
     }
     let path = path_at(time);
-    let first_new = path.ancestors().find(|above| folder_of(above).exists());
-    ensure_outside_input(args, first_new.unwrap_or(&path))?;
+    ensure_new_path_outside_input(args, &path)?;
     Ok(path)
 }

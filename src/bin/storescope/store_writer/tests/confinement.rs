@@ -2,15 +2,16 @@
 
 use super::super::changes::{FileChange, FileState, States};
 use super::super::disk::Operation;
-use super::super::in_place::{force_revert, links, revert};
 use super::super::undo_file::add_entry;
+use super::super::undo_fit::links;
 use super::super::{Result, Step, UndoFile};
 use super::faults::{FaultyDisk, MeddledDisk};
-use super::fixture::{Fixture, Snapshot, path};
+use super::fixture::{Fixture, Snapshot, force_revert, path, revert};
 use super::refusals::assert_refused;
 use std::fs::{self, File};
 use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
+use std::rc::Rc;
 
 /// Creates a folder beside the directories, with a file that no broker reads.
 fn elsewhere(store: &Fixture) -> PathBuf {
@@ -21,7 +22,7 @@ fn elsewhere(store: &Fixture) -> PathBuf {
 }
 
 /// Makes a revert create an empty file, or a link.
-fn add_deleted_file(undo: &mut UndoFile, name: &str, link: Option<&str>) {
+fn add_deleted_file(undo: &mut Rc<UndoFile>, name: &str, link: Option<&str>) {
     let original = FileState {
         path: path(name),
         length: 0,
@@ -29,15 +30,20 @@ fn add_deleted_file(undo: &mut UndoFile, name: &str, link: Option<&str>) {
         link: link.map(str::to_owned),
         extents: Vec::new(),
     };
-    undo.manifest.changes.files.push(FileChange {
-        states: States {
-            original: Some(original),
-            repaired: None,
-        },
-        shared_length: 0,
-        patches: Vec::new(),
-        shared_checksum: 0,
-    });
+    Rc::get_mut(undo)
+        .unwrap()
+        .manifest
+        .changes
+        .files
+        .push(FileChange {
+            states: States {
+                original: Some(original),
+                repaired: None,
+            },
+            shared_length: 0,
+            patches: Vec::new(),
+            shared_checksum: 0,
+        });
 }
 
 /// Writes an undo file with the edited manifest of `undo`, and opens it.

@@ -5,8 +5,10 @@
 use super::super::attributes::Attributes;
 use super::super::content::Input;
 use super::super::disk::Disk;
-use super::super::in_place::Repair;
-use super::super::{FileUse, Listing, RelativePath, Result, Step, StoreLocation, UndoFile};
+use super::super::transaction::{Locked, Repair, Written};
+use super::super::undo_fit::Direction;
+use super::super::{Error, FileUse, Listing, RelativePath, Result, Step, StoreLocation, UndoFile};
+use crate::marks::RepairKind;
 use filetime::FileTime;
 use std::collections::BTreeMap;
 use std::ffi::OsStr;
@@ -87,16 +89,59 @@ impl Fixture {
         &self.location.root
     }
 
-    pub fn repair(&self, disk: &mut dyn Disk) -> Result<UndoFile> {
+    pub fn repair(&self, disk: &mut dyn Disk) -> Result<Rc<UndoFile>> {
+        let written = self.write(disk)?;
+        written.verify(Ok(()))?.commit(disk)?;
+        Ok(written.undo)
+    }
+
+    /// Repairs the store, but does not verify it.
+    pub fn write(&self, disk: &mut dyn Disk) -> Result<Written> {
         let repair = Repair {
             location: &self.location,
             analysed: &self.analysed,
             steps: &self.steps,
-            discarded: &[(path("a/log"), 100..300)],
-            plan: b"{}",
+            discarded: vec![(path("a/log"), 100..300)],
+            plan: b"{}".into(),
         };
-        repair.run(disk, &self.undo)
+        write(Locked::for_repair(disk, repair, &self.undo)?)
     }
+
+    pub fn undo_file(&self) -> Rc<UndoFile> {
+        Rc::new(UndoFile::open(&self.undo).unwrap())
+    }
+}
+
+fn write(locked: Locked<'_>) -> Result<Written> {
+    locked.save()?.mark(RepairKind::InPlace)?.write()
+}
+
+fn resume(
+    disk: &mut dyn Disk,
+    location: &StoreLocation,
+    undo: &Rc<UndoFile>,
+    direction: Direction,
+) -> Result<Written> {
+    let written = write(Locked::for_undo_file(disk, location, undo, direction)?)?;
+    written.verify(Ok(()))?.commit(disk)?;
+    Ok(written)
+}
+
+pub fn complete(disk: &mut dyn Disk, location: &StoreLocation, undo: &Rc<UndoFile>) -> Result<()> {
+    resume(disk, location, undo, Direction::Complete).map(drop)
+}
+
+pub fn revert(disk: &mut dyn Disk, location: &StoreLocation, undo: &Rc<UndoFile>) -> Result<()> {
+    resume(disk, location, undo, Direction::Revert { is_forced: false }).map(drop)
+}
+
+pub fn force_revert(
+    disk: &mut dyn Disk,
+    location: &StoreLocation,
+    undo: &Rc<UndoFile>,
+) -> Result<Option<Error>> {
+    let written = resume(disk, location, undo, Direction::Revert { is_forced: true })?;
+    Ok(written.other_change)
 }
 
 fn path_use(path: &StorePath) -> PathUse {

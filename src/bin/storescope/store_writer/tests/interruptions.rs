@@ -3,13 +3,14 @@
 use super::super::Step;
 use super::super::UndoFile;
 use super::super::disk::Operation;
-use super::super::in_place::{complete, revert};
 use super::faults::{Fault, FaultyDisk, Kind, MeddledDisk};
-use super::fixture::{Fixture, Node, Snapshot, path, repaired_files};
+use super::fixture::{Fixture, Node, Snapshot, complete, path, repaired_files, revert};
+use crate::marks::INTERRUPTED;
 use rayon::prelude::*;
 use std::fs::{self, File};
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
+use std::rc::Rc;
 
 fn healthy() -> FaultyDisk {
     FaultyDisk::default()
@@ -43,14 +44,15 @@ fn reference(new_store: fn() -> Fixture) -> Reference {
 }
 
 /// Returns each operation number with each fault. Only a change of content can be lost without the
-/// ones after it.
+/// ones after it. A full disk does not stop the creation of a mark, which has tests of its own.
 pub fn faults(disk: &FaultyDisk) -> Vec<(usize, Fault)> {
     assert!(disk.log.len() > 50);
-    let of_operation = |(number, (_, kind)): (usize, &(_, Kind))| {
+    let of_operation = |(number, (path, kind)): (usize, &(PathBuf, Kind))| {
         let lost = (*kind == Kind::Content).then_some(Fault::LostWrite);
-        [Fault::Kill, Fault::NoSpace]
+        let full = (!path.ends_with(INTERRUPTED)).then_some(Fault::NoSpace);
+        [Some(Fault::Kill), full, lost]
             .into_iter()
-            .chain(lost)
+            .flatten()
             .map(move |fault| (number, fault))
     };
     disk.log.iter().enumerate().flat_map(of_operation).collect()
@@ -72,7 +74,7 @@ fn assert_recoverable(
                 assert_untouched_and_repairable(store, reference, &context);
                 break;
             }
-            let undo = UndoFile::open(&store.undo).unwrap();
+            let undo = store.undo_file();
             if completes {
                 complete(&mut healthy(), &store.location, &undo).expect(&context);
                 let repaired = Snapshot::of(store.root()).without_times_and_holes();
@@ -189,7 +191,7 @@ fn a_run_after_a_failed_sync_writes_again() {
     };
     let (store, mut repairing, mut reverting) = (Fixture::new(), healthy(), healthy());
     assert!(store.repair(&mut failing_sync(&reference.repair)).is_err());
-    let undo = UndoFile::open(&store.undo).unwrap();
+    let undo = store.undo_file();
     complete(&mut repairing, &store.location, &undo).unwrap();
     assert_eq!(bytes_written_to_log(repairing), 3 * 4096);
     revert(&mut failing_sync(&reference.revert), &store.location, &undo).unwrap_err();
@@ -219,7 +221,7 @@ fn a_file_outside_the_plan_that_disappears_during_the_repair_is_reported() {
 #[test]
 fn the_undo_file_is_synced_first_and_every_change_afterwards() {
     let (store, mut disk) = (Fixture::new(), healthy());
-    store.repair(&mut disk).unwrap();
+    store.write(&mut disk).unwrap();
     // The temporary lock file and the time of its folder need not survive a power failure.
     let lock = store.root().join("b/lock");
     let first = disk
@@ -305,7 +307,7 @@ fn an_undo_file_of_version_1_can_be_applied_and_reverted() {
     let store = Fixture::new();
     let (original, undo) = (
         Snapshot::of(store.root()),
-        UndoFile::open(&recorded).unwrap(),
+        Rc::new(UndoFile::open(&recorded).unwrap()),
     );
     complete(&mut healthy(), &store.location, &undo).unwrap();
     assert!(Snapshot::of(store.root()).files() == repaired_files());

@@ -2,7 +2,7 @@
 
 use super::super::attributes::Attributes;
 use super::super::disk::Operation;
-use super::super::lock::Locks;
+use super::super::lock::LockedStore;
 use super::faults::{Fault, FaultyDisk, MeddledDisk};
 use super::fixture::Fixture;
 use std::fs;
@@ -11,8 +11,10 @@ use std::fs;
 fn a_temporary_lock_is_removed_if_the_folder_time_cannot_be_restored() {
     let store = Fixture::new();
     let mut disk = FaultyDisk::failing_at(1, Fault::NoSpace);
-    let result = Locks::exclusively(&mut disk, &store.location, |_, _| Ok(()));
-    let error = result.unwrap_err().to_string();
+    let error = LockedStore::lock(&mut disk, &store.location)
+        .err()
+        .unwrap()
+        .to_string();
     assert!(error.contains("b: No space"), "{error}");
     assert!(!store.root().join("b/lock").exists());
 }

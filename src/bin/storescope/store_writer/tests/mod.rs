@@ -7,4 +7,5 @@ mod faults;
 mod fixture;
 mod interruptions;
 mod locks;
+mod marks;
 mod refusals;

@@ -1,13 +1,13 @@
 //! A repair or a revert that is not safe changes nothing.
 
 use super::super::changes::Extent;
-use super::super::in_place::{complete, force_revert, revert};
 use super::super::{RelativePath, Result, UndoFile};
 use super::faults::{Fault, FaultyDisk};
-use super::fixture::{Fixture, Snapshot, path};
+use super::fixture::{Fixture, Snapshot, complete, force_revert, path, revert};
 use std::fs::{self, File};
 use std::os::unix::fs::FileExt;
 use std::path::Path;
+use std::rc::Rc;
 
 #[track_caller]
 pub fn assert_refused<T>(
@@ -54,7 +54,7 @@ fn a_refusal_after_an_interruption_says_not_to_start_the_broker() {
     let store = Fixture::new();
     let undo = store.repair(&mut FaultyDisk::default()).unwrap();
     revert(
-        &mut FaultyDisk::failing_at(6, Fault::Kill),
+        &mut FaultyDisk::failing_at(12, Fault::Kill),
         &store.location,
         &undo,
     )
@@ -149,7 +149,12 @@ fn a_revert_that_lacks_the_space_does_not_begin() {
     const PEBIBYTE: u64 = 1 << 50;
     let store = Fixture::new();
     let mut undo = store.repair(&mut FaultyDisk::default()).unwrap();
-    let files = undo.manifest.changes.files.iter_mut();
+    let files = Rc::get_mut(&mut undo)
+        .unwrap()
+        .manifest
+        .changes
+        .files
+        .iter_mut();
     let mut originals = files.filter_map(|file| file.states.original.as_mut());
     let deleted = originals
         .find(|file| file.path == path("a/queues/t/0"))

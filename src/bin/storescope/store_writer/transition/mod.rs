@@ -14,7 +14,7 @@ use super::error::{IoResultExt, Result, if_present};
 use super::path::{RelativePath, decode};
 use std::collections::BTreeSet;
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 /// The changes of a repair, on the files below one root.
 pub struct Transition<'a> {
@@ -34,15 +34,22 @@ impl<'a> Transition<'a> {
         }
     }
 
+    /// Returns the files that still exist, but not in the state `side`.
+    pub fn deletions(&self, side: Side) -> Result<Vec<PathBuf>> {
+        let mut paths = Vec::new();
+        for file in &self.changes.files {
+            if file.states.get(side).is_none() {
+                paths.extend(self.current_path(file)?.map(|path| path.under(self.root)));
+            }
+        }
+        Ok(paths)
+    }
+
     /// Moves all files and folders to one state, and syncs them. Deletions come first, because they
     /// make room on a full disk.
     pub fn move_to(&self, side: Side, disk: &mut dyn Disk) -> Result<()> {
-        for file in &self.changes.files {
-            if file.states.get(side).is_none()
-                && let Some(path) = self.current_path(file)?
-            {
-                disk.run(&path.under(self.root), Operation::RemoveFile)?;
-            }
+        for path in self.deletions(side)? {
+            disk.run(&path, Operation::RemoveFile)?;
         }
         // The folders are sorted with parents first, so the reverse order has children first.
         let folders = self.changes.folders.iter();

@@ -1,13 +1,13 @@
 //! The program on a node. It carries out orders until its standard input ends.
 
-use super::change::{self, NodeUndo};
+use super::change::NodeChange;
 use crate::args::Args;
 use crate::commands::repair::{Result, list_before_analysis};
 use crate::exit::fail;
 use crate::nodes::messages::{Answer, Change, GREETING, Order, PROTOCOL};
 use crate::nodes::open::{self, OpenNode};
 use crate::nodes::wire::{Wire, WireError};
-use crate::store_writer::in_place::Direction;
+use crate::store_writer::undo_fit::Direction;
 use crate::store_writer::{Error, Listing};
 use std::io::{self, Write};
 use std::process::ExitCode;
@@ -46,7 +46,7 @@ fn converse() -> Result<()> {
                     agent = Some(Agent {
                         name,
                         args,
-                        undo: None,
+                        change: None,
                         opened: None,
                     });
                     Answer::Done
@@ -81,7 +81,7 @@ fn out_of_turn() -> Error {
 struct Agent {
     name: String,
     args: Args,
-    undo: Option<NodeUndo>,
+    change: Option<NodeChange>,
     /// The store, and its files as they were before it was read.
     opened: Option<(OpenNode, Listing)>,
 }
@@ -91,14 +91,19 @@ impl Agent {
         match order {
             Order::Ask(request) => return self.answer(request, wire),
             Order::UseUndoFile(path) => {
-                let undo = self.undo.insert(NodeUndo::open(&self.args, path)?);
-                return Ok(Answer::Undo(undo.state()?));
+                let own = self.change.insert(NodeChange::open(&self.args, path)?);
+                return Ok(Answer::Undo(own.state()?));
             }
             Order::Begin(change) => return self.change(change, wire),
+            Order::Verify => {
+                let both = self.change.as_mut().zip(self.opened.as_ref());
+                let (own, (node, _)) = both.ok_or_else(out_of_turn)?;
+                own.verify(node)?;
+            }
             Order::Finish { are_logs_equal } => {
-                let verified = self.opened.as_ref().filter(|_| are_logs_equal);
-                let undo = self.undo.as_ref().ok_or_else(out_of_turn)?;
-                undo.finish(verified.map(|(opened, _)| opened.node.analysis().store()))?;
+                let equal = self.opened.as_ref().filter(|_| are_logs_equal);
+                let own = self.change.as_mut().ok_or_else(out_of_turn)?;
+                own.commit(equal.map(|(opened, _)| opened.node.analysis().store()))?;
             }
             Order::Select { .. } | Order::Continue => return Err(out_of_turn()),
         }
@@ -114,10 +119,16 @@ impl Agent {
         let (node, _) = match &mut self.opened {
             Some(opened) => opened,
             none => {
-                let listing = self.undo.as_ref().map(|_| list_before_analysis(&self.args));
+                let listing = self
+                    .change
+                    .as_ref()
+                    .map(|_| list_before_analysis(&self.args));
                 let mut node =
                     OpenNode::open(&self.name, self.args.clone(), progress).map_err(explain)?;
-                node.is_being_repaired = self.undo.is_some();
+                if let Some(own) = &self.change {
+                    own.ensure_no_other_repair(node.node.analysis())?;
+                    node.is_being_repaired = true;
+                }
                 none.insert((node, listing.transpose()?.unwrap_or_default()))
             }
         };
@@ -135,18 +146,16 @@ impl Agent {
                 _ => Err(out_of_turn()),
             }
         };
-        let undo = self.undo.as_mut().ok_or_else(out_of_turn)?;
+        let own = self.change.as_mut().ok_or_else(out_of_turn)?;
         let opened = self.opened.take();
         match change {
             Change::Repair(members) => {
                 let (node, listing) = opened.as_ref().ok_or_else(out_of_turn)?;
-                change::repair(undo, node, listing, members, &wait)?;
+                own.repair(node, listing, members, &wait)?;
             }
-            Change::Complete => undo.move_to(Direction::Complete, &wait)?,
-            Change::Revert { is_forced } => undo.move_to(Direction::Revert { is_forced }, &wait)?,
+            Change::Complete => own.resume(Direction::Complete, &wait)?,
+            Change::Revert { is_forced } => own.resume(Direction::Revert { is_forced }, &wait)?,
         }
-        Ok(Answer::Undo(
-            undo.record().map(|record| (record.clone(), true)),
-        ))
+        Ok(Answer::Undo(own.state()?))
     }
 }

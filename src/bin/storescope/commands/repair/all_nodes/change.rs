@@ -1,21 +1,24 @@
-//! Changes the store of one node, with an ordinary undo file.
+//! Takes the store of one node through the transaction of a repair, in step with the other nodes.
 
 use crate::args::Args;
 use crate::commands::repair::choice::Choice;
-use crate::commands::repair::promise::Promise;
+use crate::commands::repair::in_place::{NewRepair, SavedRepair, ensure_no_other_repair};
+use crate::commands::repair::promise::{Promise, unread};
 use crate::commands::repair::target::{Target, named_folders};
-use crate::commands::repair::{
-    EarlierRepair, Result, ensure_outside_input, open_earlier_undo_file,
-};
-use crate::nodes::marks;
+use crate::commands::repair::{Result, ensure_new_path_outside_input};
+use crate::input::OtherNodes;
+use crate::marks::{self, RepairKind};
 use crate::nodes::messages::{Members, RepairRecord};
 use crate::nodes::open::{OpenNode, explain};
 use crate::output_file::folder_of;
-use crate::store_writer::in_place::{self, Direction, Repair, Stage};
-use crate::store_writer::{Disk, Error, HostDisk, IoResultExt, Listing, StoreLocation, side_files};
+use crate::store_writer::transaction::{Locked, Verified, Written};
+use crate::store_writer::undo_fit::Direction;
+use crate::store_writer::{Error, HostDisk, IoResultExt, Listing, mark, side_files};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
+use storescope::Analysis;
 use storescope::analysis::NodeRepair;
+use storescope::broker::RecoveryOptions;
 use storescope::language::keys;
 use storescope::model::edit::Edit;
 use storescope::model::result::plan::Plan;
@@ -25,186 +28,193 @@ use storescope::store::spliced::FileSlice;
 /// Returns when all nodes have come as far as this one.
 type Wait<'w> = &'w dyn Fn() -> Result<()>;
 
-/// The undo file of this node, which need not exist yet.
-pub struct NodeUndo {
+/// This node's part of the repair.
+pub struct NodeChange {
+    /// The undo file, which need not exist yet.
     path: PathBuf,
-    saved: Option<EarlierRepair>,
+    saved: Option<SavedRepair>,
+    written: Option<Written>,
+    verified: Option<Verified>,
 }
 
-impl NodeUndo {
-    /// It fails if a repair with another undo file has been interrupted.
+impl NodeChange {
     pub fn open(args: &Args, path: PathBuf) -> Result<Self> {
         let path = std::path::absolute(&path).with_path(&path)?;
         named_folders(args)?;
-        let first_new = path.ancestors().find(|above| folder_of(above).exists());
-        ensure_outside_input(args, first_new.unwrap_or(&path))?;
-        let saved = open_earlier_undo_file(&path)?.map(|undo| EarlierRepair::locate(args, undo));
-        let undo = Self {
-            saved: saved.transpose()?,
-            path,
-        };
-        match (
-            undo.record(),
-            &undo.saved,
-            marks::interrupted_repair(&args.paths).map(|mark| mark.undo_file),
-        ) {
-            (None, Some(_), _) => Err(Error::at(keys::REPAIR_ERROR_OTHER_REPAIR, &undo.path)),
-            (None, _, Some(other)) if Path::new(&other) != undo.path => {
-                Err(Error::at(keys::ALL_NODES_UNFINISHED, other.as_ref()))
-            }
-            _ => Ok(undo),
+        ensure_new_path_outside_input(args, &path)?;
+        let saved = SavedRepair::of_earlier_run(args, &path)?;
+        if saved
+            .as_ref()
+            .is_some_and(|saved| saved.promise.all_nodes.is_none())
+        {
+            return Err(Error::at(keys::REPAIR_ERROR_OTHER_REPAIR, &path));
         }
+        Ok(Self {
+            path,
+            saved,
+            written: None,
+            verified: None,
+        })
     }
 
-    pub fn record(&self) -> Option<&RepairRecord> {
-        self.saved.as_ref()?.promise.all_nodes.as_ref()
+    pub fn ensure_no_other_repair(&self, store: &Analysis) -> Result<()> {
+        ensure_no_other_repair(store, Some(&self.path))
     }
 
-    /// Returns the record of an earlier run, and whether the store has changed since it was saved.
+    /// Returns the record in the undo file, and whether its repair has begun on the store.
     pub fn state(&self) -> Result<Option<(RepairRecord, bool)>> {
-        let Some((saved, record)) = self.saved.as_ref().zip(self.record()) else {
+        let Some(saved) = &self.saved else {
             return Ok(None);
         };
-        let is_changed = !in_place::is_unrepaired(&saved.location, &saved.undo)?;
-        Ok(Some((record.clone(), is_changed)))
+        let has_begun = self.written.is_some() || saved.has_begun()?;
+        Ok(saved
+            .promise
+            .all_nodes
+            .clone()
+            .map(|record| (record, has_begun)))
     }
 
-    fn saved(&self) -> Result<&EarlierRepair> {
+    fn saved(&self) -> Result<&SavedRepair> {
         self.saved
             .as_ref()
             .ok_or_else(|| Error::at(keys::NODES_NO_UNDO, folder_of(&self.path)))
     }
 
     /// Completes or reverts the saved repair.
-    pub fn move_to(&self, direction: Direction, wait: Wait<'_>) -> Result<()> {
-        let EarlierRepair { location, undo, .. } = self.saved()?;
-        let mut pause = |disk: &mut dyn Disk, stage| match stage {
-            Stage::Checked => wait(),
-            Stage::Saved => mark(disk, location, &self.path, wait),
-        };
-        in_place::move_in_stages(
-            &mut HostDisk::default(),
-            location,
-            undo,
-            direction,
-            &mut pause,
-        )
-        .map_err(|error| match direction {
-            Direction::Complete if !error.is_store_changed => {
-                error.then_text(keys::ALL_NODES_OTHER_FOLDER)
-            }
-            _ => error,
-        })
-    }
-
-    /// Lets `guard` start the node. `verified` are its files, if they equal the other nodes' logs.
-    pub fn finish(&self, verified: Option<&Store>) -> Result<()> {
-        let (disk, location) = (&mut HostDisk::default(), &self.saved()?.location);
-        side_files::set_mark(
-            disk,
-            location,
-            marks::EQUAL,
-            verified.map(marks::fingerprint).as_deref(),
-        )?;
-        side_files::set_mark(disk, location, marks::INTERRUPTED, None)
-    }
-}
-
-/// Marks the store once every node has its undo file, and waits until all are marked.
-fn mark(disk: &mut dyn Disk, location: &StoreLocation, undo: &Path, wait: Wait<'_>) -> Result<()> {
-    wait()?;
-    side_files::set_mark(
-        disk,
-        location,
-        marks::INTERRUPTED,
-        Some(&marks::describe_repair(undo)),
-    )?;
-    wait()
-}
-
-/// Writes what `node` has staged. An earlier undo file is replaced, because the other side has made
-/// sure that no node was changed from it.
-pub fn repair(
-    undo: &mut NodeUndo,
-    node: &OpenNode,
-    analysed: &Listing,
-    members: Members,
-    wait: Wait<'_>,
-) -> Result<()> {
-    let (args, analysis) = (&node.args, node.node.analysis());
-    let repair = node
-        .node
-        .repair()
-        .map_err(|why| Error::other(explain(args, &why)))?;
-    let (own_plan, mut promise) = own_repair(&repair)?;
-    let plan = repair.with_copies(&own_plan);
-    let target = Target::locate_staged(
-        args,
-        analysis,
-        &plan,
-        promise.release.as_deref(),
-        &repair.copies.bytes,
-    )?;
-    let location = target.location_on_disk()?;
-    let discarded = if own_plan.is_unrepaired() {
-        repair.staged.discarded_log_ranges(&mut drop)
-    } else {
-        repair
-            .staged
-            .with_plan(&own_plan)
-            .and_then(|repaired| repaired.discarded_log_ranges(&mut drop))
-    };
-    let export = (repair.exported > 0)
-        .then(|| export_path(&undo.path, &repair.exports))
-        .transpose()?;
-    let settings = repair
-        .copies
-        .edits
-        .iter()
-        .filter(|edit| edit.path().is_none());
-    promise.steps.extend(settings.cloned());
-    promise.all_nodes = Some(RepairRecord {
-        members,
-        changed_files: plan
-            .steps()
-            .filter_map(Edit::path)
-            .collect::<BTreeSet<_>>()
-            .len(),
-        lost: promise.user_lost.unwrap_or(0),
-        settings: promise
-            .settings()
-            .map(|(key, value)| format!("{key}={value}"))
-            .collect(),
-        export: export.clone().map(|path| (path, repair.exported)),
-    });
-    let mut pause = |disk: &mut dyn Disk, stage| match stage {
-        Stage::Checked => {
-            wait()?;
-            side_files::create_folder(disk, folder_of(&undo.path))?;
-            if let Some(path) = export.as_ref().filter(|path| !path.exists()) {
-                side_files::write_new(disk, path, &repair.exports)?;
-            }
-            match undo.saved.take() {
-                Some(_) => side_files::remove(disk, &undo.path),
-                None => Ok(()),
-            }
+    pub fn resume(&mut self, direction: Direction, wait: Wait<'_>) -> Result<()> {
+        let disk = &mut HostDisk::default();
+        let locked = self
+            .saved()?
+            .lock(disk, direction)
+            .map_err(|error| match direction {
+                Direction::Complete => error.then_text(keys::ALL_NODES_OTHER_FOLDER),
+                Direction::Revert { .. } => error,
+            })?;
+        wait()?;
+        let written = write(locked, wait)?;
+        if direction != Direction::Complete {
+            self.verified = Some(written.verify(Ok(()))?);
         }
-        Stage::Saved => mark(disk, location, &undo.path, wait),
-    };
-    let writing = Repair {
-        location,
-        analysed,
-        steps: &target.steps,
-        discarded: &target.in_original_files(&plan, discarded.map_err(Error::other)?)?,
-        plan: &promise.to_json()?,
-    };
-    let file = writing.run_in_stages(&mut HostDisk::default(), &undo.path, &mut pause)?;
-    undo.saved = Some(EarlierRepair {
-        undo: file,
-        promise,
-        location: location.clone(),
-    });
-    Ok(())
+        self.written = Some(written);
+        Ok(())
+    }
+
+    /// Writes what `node` has staged. An earlier undo file is replaced, because the other side has
+    /// made sure that its repair has begun on no node.
+    pub fn repair(
+        &mut self,
+        node: &OpenNode,
+        analysed: &Listing,
+        members: Members,
+        wait: Wait<'_>,
+    ) -> Result<()> {
+        let (args, analysis) = (&node.args, node.node.analysis());
+        let staged = node
+            .node
+            .repair()
+            .map_err(|why| Error::other(explain(args, &why)))?;
+        let (own_plan, mut promise) = own_repair(&staged)?;
+        let plan = staged.with_copies(&own_plan);
+        let release = promise.release.as_deref();
+        let target = Target::locate_staged(args, analysis, &plan, release, &staged.copies.bytes)?;
+        let export = (staged.exported > 0).then(|| export_path(&self.path, &staged.exports));
+        let export = export.transpose()?;
+        let settings = staged
+            .copies
+            .edits
+            .iter()
+            .filter(|edit| edit.path().is_none());
+        promise.steps.extend(settings.cloned());
+        let changed_files: BTreeSet<_> = plan.steps().filter_map(Edit::path).collect();
+        promise.all_nodes = Some(RepairRecord {
+            members,
+            changed_files: changed_files.len(),
+            lost: promise.user_lost.unwrap_or(0),
+            settings: promise
+                .settings()
+                .map(|(key, value)| format!("{key}={value}"))
+                .collect(),
+            export: export.clone().map(|path| (path, staged.exported)),
+            replicas: staged.staged.options().replicas,
+        });
+        let repaired;
+        let result = if own_plan.is_unrepaired() {
+            promise.user_lost = Promise::user_lost_as_it_is(staged.staged).map_err(Error::other)?;
+            staged.staged
+        } else {
+            repaired = staged.staged.with_plan(&own_plan).map_err(Error::other)?;
+            &repaired
+        };
+        let repair = NewRepair {
+            target: &target,
+            plan: &plan,
+            result,
+            promise: &promise,
+            analysed,
+        };
+        let disk = &mut HostDisk::default();
+        let mut locked = repair.lock(disk, &self.path)?;
+        wait()?;
+        side_files::create_folder(locked.disk(), folder_of(&self.path))?;
+        if let Some(path) = export.filter(|path| !path.exists()) {
+            side_files::write_new(locked.disk(), &path, &staged.exports)?;
+        }
+        if self.saved.take().is_some() {
+            side_files::remove(locked.disk(), &self.path)?;
+        }
+        let written = write(locked, wait)?;
+        self.saved = Some(SavedRepair {
+            undo: written.undo.clone(),
+            promise,
+            location: written.location.clone(),
+        });
+        self.written = Some(written);
+        Ok(())
+    }
+
+    /// Checks the node's own promise. `node` has read the written files.
+    pub fn verify(&mut self, node: &OpenNode) -> Result<()> {
+        let promise = &self.saved()?.promise;
+        let result = node
+            .node
+            .repair()
+            .map_err(|why| unread(explain(&node.args, &why)))?
+            .staged;
+        let planned = promise
+            .all_nodes
+            .as_ref()
+            .and_then(|record| record.replicas);
+        let options = RecoveryOptions {
+            replicas: planned.or(node.node.analysis().options().replicas),
+            ..result.options().clone()
+        };
+        let kept = promise.ensure_kept(result, options, &OtherNodes::default(), node.args.language);
+        self.verified = self
+            .written
+            .as_ref()
+            .map(|written| written.verify(kept))
+            .transpose()?;
+        Ok(())
+    }
+
+    /// Lets `guard` start the node. `equal` are its files, if they equal the other nodes' logs.
+    pub fn commit(&mut self, equal: Option<&Store>) -> Result<()> {
+        let verified = self.verified.take();
+        let verified = verified.ok_or_else(|| Error::other("the node has not been verified"))?;
+        let disk = &mut HostDisk::default();
+        let fingerprint = equal.map(marks::fingerprint);
+        mark::set_equal(disk, &self.saved()?.location, fingerprint.as_deref())?;
+        verified.commit(disk)
+    }
+}
+
+/// No node is marked before all have their undo files, and none is changed before all are marked.
+fn write(locked: Locked<'_>, wait: Wait<'_>) -> Result<Written> {
+    let saved = locked.save()?;
+    wait()?;
+    let marked = saved.mark(RepairKind::AllNodes)?;
+    wait()?;
+    marked.write()
 }
 
 /// Returns the node's own repair, which follows the copies. It fails if `repair` would refuse it.

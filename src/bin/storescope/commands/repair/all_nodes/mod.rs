@@ -3,8 +3,9 @@
 //! Every node, also a local one, has a process of its own (`agent`), which stages its changes and
 //! writes them (`change`). This module keeps those in step, and `report` prints the result.
 //!
-//! No store is changed until every node has saved its undo file. A later run therefore either finds
-//! no change and begins again, or can finish from those files alone.
+//! No store is marked or changed until every node has saved its undo file. A later run therefore
+//! either finds neither and begins again, or can finish from those files alone. No mark is removed
+//! until every node is verified.
 
 mod agent;
 mod change;
@@ -81,7 +82,7 @@ struct Cluster<'a> {
     links: Vec<Link>,
     /// What the undo file of each node says, by the node's index.
     records: BTreeMap<usize, RepairRecord>,
-    /// True if an earlier run has changed a store.
+    /// True if an earlier run has marked or changed a store.
     was_changed: bool,
     /// True once this run may have.
     is_writing: bool,
@@ -137,13 +138,33 @@ impl Cluster<'_> {
             self.change(&stopped, &Change::Repair(self.names_of(&stopped)))?;
         }
         let after = equalizer.verify(&mut as_peers(&mut self.links))?;
-        self.finish(ClusterDiagnosis::new(&after).has_equal_logs())?;
+        let diagnosis = ClusterDiagnosis::new(&after);
+        match self.verify(&diagnosis) {
+            Ok(()) => {}
+            Err(why) if self.links.iter().any(Link::is_broken) => return Err(why),
+            Err(why) => return Ok(report::unverified(self.args, self.folder, &why)),
+        }
+        self.finish(diagnosis.has_equal_logs())?;
         Ok(report::repaired(
             self.args,
             self.folder,
             [&before, &after],
             &self.records,
         ))
+    }
+
+    /// Fails unless the logs are as equal as promised, and each node loses no more than promised.
+    fn verify(&mut self, after: &ClusterDiagnosis<'_>) -> Result<()> {
+        // An earlier run has promised nothing about a node that was added or stopped since.
+        let mut nodes = after.comparison.nodes.iter().enumerate();
+        let has_same_members =
+            nodes.all(|(index, node)| node.running || self.records.contains_key(&index));
+        if has_same_members && let Some((log, node)) = after.first_unrepaired_copy() {
+            let facts = facts! { log = Fact::path(log), node = Fact::path(node) };
+            return Err(Explanation::new("still-unequal", facts));
+        }
+        let nodes: Vec<_> = self.records.keys().copied().collect();
+        self.order_all(&nodes, || Order::Verify).map(drop)
     }
 
     fn revert(&mut self, is_forced: bool) -> Result<ExitCode> {

@@ -3,8 +3,10 @@
 use crate::args::Args;
 use crate::commands::cluster_screen::{ClusterScreen, invocation};
 use crate::commands::repair::interruption::print_failure;
-use crate::exit::{EXIT_OK, attention_status};
+use crate::exit::{EXIT_NEEDS_ATTENTION, EXIT_OK, attention_status};
+use crate::marks;
 use crate::nodes::messages::RepairRecord;
+use crate::nodes::open::explain;
 use crate::terminal::EXIT_FAILED;
 use serde_json::json;
 use std::collections::BTreeMap;
@@ -12,6 +14,7 @@ use std::path::Path;
 use std::process::ExitCode;
 use storescope::advice::ClusterDiagnosis;
 use storescope::contents::replicas::ReplicaComparison;
+use storescope::contents::rows::Explanation;
 use storescope::facts;
 use storescope::language::{Sentence, keys};
 use storescope::view_model::cluster::words::repair_command;
@@ -135,6 +138,25 @@ pub fn reverted(args: &Args, nodes: usize) -> ExitCode {
             .plain(keys::ALL_NODES_REVERTED, &facts! { n = nodes })
     };
     args.print_result_lines([line], EXIT_OK)
+}
+
+/// Prints that the nodes are written and still marked, because the result breaks a promise.
+pub fn unverified(args: &Args, folder: &Path, why: &Explanation) -> ExitCode {
+    let language = args.language;
+    let advice = language.plain(
+        keys::ALL_NODES_UNVERIFIED,
+        &facts! { name = marks::INTERRUPTED },
+    );
+    print_failure(&[
+        format!(
+            "{} {}",
+            language.text(keys::REPAIR_BROKEN),
+            explain(args, why)
+        ),
+        advice,
+        format!("  {}", revert_command(args, folder)),
+    ]);
+    ExitCode::from(EXIT_NEEDS_ATTENTION)
 }
 
 /// Returns the lines for a run that has stopped midway.
