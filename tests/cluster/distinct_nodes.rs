@@ -1,6 +1,7 @@
 //! One node is no cluster, and a copied store must not bring another node's identity along.
 
 use crate::support::cluster::{Cluster, REPAIR, problem_ids};
+use crate::support::incidents::overwrite;
 use crate::support::scratch::cases;
 use crate::support::texts::shows;
 use std::fs;
@@ -59,6 +60,15 @@ fn a_folder_that_held_both_nodes_in_turn_gives_two_summaries() {
         fs::copy(cluster.path("s").join(log), cluster.path("m").join(log)).unwrap();
     }
     assert!(!problem_ids(&cluster.comparison()).contains(&"same-node"));
+}
+
+#[test]
+fn one_damaged_node_given_twice_keeps_the_leader_of_its_comparison() {
+    let mut cluster = Cluster::unpack("rocketmq-master-behind");
+    let log = cluster.path("m/store/commitlog/00000000000001835008");
+    overwrite(&log, 4096, &[0; 4096]);
+    cluster.nodes = ["m/store", "m/store"].map(str::to_owned).into();
+    assert_eq!(cluster.comparison()["advice"]["leader"], 0);
 }
 
 #[test]

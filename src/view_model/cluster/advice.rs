@@ -2,6 +2,7 @@
 
 use super::words::{ClusterWords, invocation_for};
 use crate::advice::ClusterDiagnosis;
+use crate::advice::replicas::{ClusterCause, Need};
 use crate::contents::node_report::NodeReport;
 use crate::contents::replicas::{ComparedNode, ReplicaComparison, ReplicaFix};
 use crate::facts;
@@ -48,7 +49,10 @@ pub fn replica_advice(comparison: &ReplicaComparison, language: Language) -> Rep
 pub(super) fn advice_in(words: &ClusterWords<'_>) -> ReplicaAdvice {
     let (comparison, action) = (words.diagnosis.comparison, words.diagnosis.action());
     let leaders: BTreeSet<_> = comparison.differing_logs().map(|log| log.leader).collect();
-    let is_undecided = words.diagnosis.is_refused() && action == AdvisedAction::Unknown;
+    // One node that is given twice still gets its comparison.
+    let mut obstacles = words.with_need(Need::Obstacle);
+    let is_undecided = action == AdvisedAction::Unknown
+        && obstacles.any(|(_, problem)| !matches!(problem.cause, ClusterCause::SameNode(_)));
     let with_commands = |step: DescribedStep| {
         let commands = step.commands.iter().map(|command| {
             words.language.sentence(
