@@ -7,7 +7,7 @@ use super::local::LocalLogs;
 use super::patches::{Damage, LogPlan};
 use super::peer::{Detail, InProcess, Peer, as_peers};
 use super::survey::Survey;
-use super::wiped_quorum::WipedQuorum;
+use super::wiped_quorum::{WipedQuorum, absent_majority};
 use crate::broker::RecoveryOptions;
 use crate::contents::replicas::{ComparedNode, ReplicaComparison, ReplicaFix};
 use crate::contents::rows::Explanation;
@@ -114,6 +114,7 @@ pub(super) fn comparison_of(survey: &Survey) -> Result<ReplicaComparison, Explan
         metadata_forks_at: results.iter().find_map(CopiesComparison::metadata_fork),
         wiped_voters,
         quorum_obstacle,
+        absent_voters: absent_majority(&survey.nodes),
         absent_nodes: survey.absent_nodes.iter().cloned().collect(),
         unnamed_absent_nodes: survey.unnamed_absent_nodes,
         same_nodes,

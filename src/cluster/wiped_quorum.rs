@@ -55,18 +55,33 @@ fn voter_ids(nodes: &[NodeSummary]) -> BTreeSet<&String> {
     }
 }
 
+/// Returns the node that has this ID, with its index.
+fn voter<'n>(nodes: &'n [NodeSummary], id: &String) -> Option<(usize, &'n NodeSummary)> {
+    nodes.iter().enumerate().find(|(_, node)| {
+        let configured = node.membership.quorum.controller_id.as_ref();
+        node.id.as_ref().or(configured) == Some(id)
+    })
+}
+
+/// Returns the IDs of the voters that were not given, if they alone can elect a leader.
+pub(super) fn absent_majority(nodes: &[NodeSummary]) -> Vec<String> {
+    let ids = voter_ids(nodes);
+    let absent = ids.iter().filter(|id| voter(nodes, id).is_none());
+    let absent: Vec<_> = absent.map(|id| (*id).clone()).collect();
+    if absent.len() > ids.len() / 2 {
+        absent
+    } else {
+        Vec::new()
+    }
+}
+
 impl<'s> WipedQuorum<'s> {
     /// Returns `None` unless the cluster has run before, and wiped voters may elect a leader. A
     /// voter that was not given may be wiped too.
     pub fn find(survey: &'s Survey) -> Option<Self> {
         let nodes = || survey.nodes.iter().enumerate();
         let ids = voter_ids(&survey.nodes);
-        let given = ids.iter().filter_map(|id| {
-            nodes().find(|(_, node)| {
-                let configured = node.membership.quorum.controller_id.as_ref();
-                node.id.as_ref().or(configured) == Some(id)
-            })
-        });
+        let given = ids.iter().filter_map(|id| voter(&survey.nodes, id));
         // If no node shows its metadata, only the partitions were meant to be compared.
         let has_metadata = nodes().any(|(_, node)| node.membership.metadata_end > Some(0));
         let wiped = given

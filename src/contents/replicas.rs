@@ -35,6 +35,9 @@ pub struct ReplicaComparison {
     /// Why a repair cannot give them another node's copy yet.
     #[serde(default)]
     pub quorum_obstacle: Option<QuorumObstacle>,
+    /// The ids of the voters that were not given, if they are a majority.
+    #[serde(default)]
+    pub absent_voters: Vec<String>,
     /// The ids of the replicas that the metadata lists, and that were not given.
     #[serde(default)]
     pub absent_nodes: Vec<String>,

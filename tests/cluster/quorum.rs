@@ -130,6 +130,17 @@ fn unformatted_controllers_are_formatted_before_the_repair() {
     assert_is_refused(&cluster, "cluster.step.format");
 }
 
+#[test]
+fn brokers_without_their_controllers_are_told_to_check_those_first() {
+    let cluster = Cluster::with_nodes("kafka-controllers-empty", "k1 k2 k3 k4");
+    for said in [cluster.expect("replicas", 1), cluster.expect(REPAIR, 0)] {
+        assert!(shows(&said, "cluster.step.check-voters"), "{said}");
+        assert!(said.contains("node 11, 12, 13"), "{said}");
+    }
+    let said = Cluster::unpack("kafka-all-short").expect("replicas", 1);
+    assert!(!shows(&said, "cluster.step.check-voters"), "{said}");
+}
+
 /// A former leader has the longest log, and lacks the topic that the next leader has created.
 #[test]
 fn the_metadata_of_the_newest_epoch_decides_which_partitions_exist() {

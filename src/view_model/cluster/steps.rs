@@ -63,6 +63,12 @@ impl ClusterWords<'_> {
             let finish = self.sentence(keys::CLUSTER_STEP_FINISH, facts! {});
             steps.push(step(finish, Vec::new(), None));
         }
+        let absent_voters = &self.diagnosis.comparison.absent_voters;
+        if !absent_voters.is_empty() {
+            let facts = facts! { ids = absent_voters.join(", ") };
+            let check = self.sentence(keys::CLUSTER_STEP_CHECK_VOTERS, facts);
+            steps.push(step(check, Vec::new(), None));
+        }
         if self.diagnosis.has(ClusterCause::WipedQuorum) {
             steps.push(step(
                 self.sentence(keys::CLUSTER_STEP_MOUNT, facts! {}),
