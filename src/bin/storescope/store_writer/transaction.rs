@@ -170,7 +170,7 @@ impl<'d> Locked<'d> {
         self.store.disk
     }
 
-    /// Goes on to [`Written`], for a caller that waits for nothing.
+    /// Saves, marks and writes, for a caller that need not wait between those steps.
     pub fn write(self, kind: RepairKind) -> Result<Written> {
         self.save()?.mark(kind)?.write()
     }

@@ -105,7 +105,8 @@ impl SavedRepair {
     }
 }
 
-/// Looks for a mark without an undo file, which would list the store's directories.
+/// Finds the mark by opening the store, because the undo file that lists its directories is
+/// unusable.
 fn mark_of_input(args: &Args) -> Option<Mark> {
     match open_first(args) {
         Ok(analysis) => Mark::of_store(analysis.store()),

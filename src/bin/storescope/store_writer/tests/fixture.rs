@@ -104,16 +104,12 @@ impl Fixture {
             discarded: vec![(path("a/log"), 100..300)],
             plan: b"{}".into(),
         };
-        write(Locked::for_repair(disk, repair, &self.undo)?)
+        Locked::for_repair(disk, repair, &self.undo)?.write(RepairKind::InPlace)
     }
 
     pub fn undo_file(&self) -> Rc<UndoFile> {
         Rc::new(UndoFile::open(&self.undo).unwrap())
     }
-}
-
-fn write(locked: Locked<'_>) -> Result<Written> {
-    locked.save()?.mark(RepairKind::InPlace)?.write()
 }
 
 fn resume(
@@ -122,7 +118,8 @@ fn resume(
     undo: &Rc<UndoFile>,
     direction: Direction,
 ) -> Result<Written> {
-    let written = write(Locked::for_undo_file(disk, location, undo, direction)?)?;
+    let written =
+        Locked::for_undo_file(disk, location, undo, direction)?.write(RepairKind::InPlace)?;
     written.verify(Ok(()))?.commit(disk)?;
     Ok(written)
 }
