@@ -152,9 +152,11 @@ findings! {
         pub(crate) DELAY_STALLS = "delay-stalls" as FollowsLogDamage in Topics,
         pub(crate) TIMER_CANNOT_SKIP = "timer-cannot-skip" as FollowsLogDamage in Timer,
         pub(crate) TIMER_FOREIGN_RECORD = "timer-foreign-record" as FollowsLogDamage in Timer,
+        pub(crate) TIMER_PAST_END = "timer-past-end" as FollowsLoss in Timer,
     }
     [AsMaster, Hang, Measured, Configure] {
         pub(crate) TIMER_STALLS = "timer-stalls" as FollowsLogDamage in Timer,
+        pub(crate) TIMER_MESSAGE_TOO_LARGE = "timer-message-too-large" in Timer,
     }
 
     // Messages are intact, but not served. The most specific cause comes first.
@@ -246,6 +248,7 @@ findings! {
     }
     [NextStartup, LostMessages, Measured, Restore] {
         pub(crate) COMPACTION_CUT = "compaction-cut",
+        pub(crate) COMPACTION_DAMAGED = "compaction-damaged",
         pub(crate) COMPACTION_PASSED_BY = "compaction-passed-by",
         pub(crate) NODE_DIVERGED = "node-diverged" in OtherNodes,
     }
@@ -313,7 +316,11 @@ findings! {
         pub(crate) K_POSITION_CUT_BACK = "k-position-cut-back" as FollowsLoss in CommittedOffsets,
         pub(crate) K_SHARE_PAST_END = "k-share-past-end" as FollowsLoss in CommittedOffsets,
     }
+    [AsMaster, Skipped, Guessed, Precaution] {
+        pub(crate) CONSUMERS_OUTLIVE_HOST = "consumers-outlive-host" as FollowsLoss,
+    }
     [AsMaster, BlockedConsumers, Measured, AfterStartup] {
+        pub(crate) GROUP_GONE = "group-gone",
         pub(crate) K_SHARE_UNINITIALIZED = "k-share-uninitialized" as FollowsLoss,
     }
     // A topic with a known purpose loses records. See `kafka::topics`.
@@ -373,6 +380,8 @@ findings! {
         pub(crate) CONF_RETENTION_FAILS = "conf-retention-fails",
         pub(crate) K_RETENTION_BLOCKED = "k-retention-blocked",
         pub(crate) RETENTION_BLOCKED = "retention-blocked",
+    }
+    [Running, FailedWrites, Measured, Repair] {
         pub(crate) ROCKSDB_TABLE = "rocksdb-table",
     }
 
@@ -405,6 +414,7 @@ findings! {
         pub(crate) UNIT_SIZE = "unit-size",
         pub(crate) UNIT_TAGS = "unit-tags",
         pub(crate) DLEDGER_AHEAD = "dledger-ahead",
+        pub(crate) CONSUMERS_STOP = "consumers-stop",
     }
     [NextStartup, BlockedConsumers, Measured, AfterStartup] {
         pub(crate) K_REMOTE_GAP = "k-remote-gap" as FollowsLoss,
@@ -711,6 +721,7 @@ findings! {
         pub(crate) QUEUE_OUTLIVED = "queue-outlived" as WithholdsMessages,
         pub SERVER_LOG_DAMAGED = "server-log-damaged" as InputNote,
         pub SETTING_IGNORED = "setting-ignored" as InputNote,
+        pub(crate) PATH_NOT_READ = "path-not-read" as UnsimulatedFeature,
         pub(crate) SETTING_NOT_FOLLOWED = "setting-not-followed" as UnsimulatedFeature,
         pub SETTING_TOPIC_UNKNOWN = "setting-topic-unknown" as InputNote,
         pub(crate) STALE_RECORDS = "stale-records",
