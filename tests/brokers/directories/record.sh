@@ -4,7 +4,6 @@
 set -eu
 
 here=$(cd "$(dirname "$0")" && pwd)
-brokers=${BROKERS:-$here/../../../target/live/brokers}
 work=$(mktemp -d)
 trap 'rm -r "$work"' EXIT
 cd "$work"
@@ -12,13 +11,7 @@ cd "$work"
 javac -Xlint:all -Werror -d . "$here/Directories.java"
 for version in rocketmq-4.7.0 rocketmq-4.9.3 rocketmq-4.9.7 rocketmq-5.1.4 rocketmq-5.3.3 \
     kafka-2.5.0 kafka-2.8.2 kafka-3.4.0 kafka-3.9.2 kafka-4.4.0; do
-    lib=$brokers/$version/lib
-    if [ ! -d "$lib" ]; then
-        mvn --quiet --batch-mode --file "$here/../live/pom.xml" "-P${version%-*}" \
-            "-Dbroker.version=${version#*-}" "-DoutputDirectory=$lib.partial" \
-            -DincludeScope=runtime dependency:copy-dependencies
-        mv "$lib.partial" "$lib"
-    fi
+    lib=$("$here/jars.sh" "$version")
     java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Duser.home=home -cp ".:$lib/*" \
         Directories "$version" "${1:-1}" 200 "$version.jsonl"
 done
