@@ -2,6 +2,8 @@
 
 use crate::decode::num::usize_of;
 use crate::decode::properties::stored_settings;
+use crate::facts;
+use crate::model::{Finding, Severity, ids};
 use crate::store::{ReadAt, StorePath};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -59,6 +61,14 @@ impl BrokerConf {
             at: None,
             host_settings: BTreeMap::new(),
         }
+    }
+}
+
+impl Finding {
+    /// Limits the result, because a setting has a value whose effect is not simulated.
+    pub(crate) fn unsimulated_setting(key: &'static str) -> Self {
+        let facts = facts! { key = key };
+        Self::new(ids::SETTING_NOT_FOLLOWED, Severity::Warning, None, facts).limiting()
     }
 }
 

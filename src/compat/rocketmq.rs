@@ -208,13 +208,43 @@ pub(crate) mod open_parts {
 }
 
 pub(crate) mod options {
+    pub use self::{
+        QUEUE_SETTINGS as OF_QUEUES, RETENTION_SETTINGS as CLEAN_UP,
+        UNSIMULATED_SETTINGS as NOT_FOLLOWED,
+    };
     use crate::rocketmq::options::Settings;
     pub use crate::rocketmq::options::{
         CompactionOptions as Compaction, DoubleWriteOptions as DoubleWrite,
-        QUEUE_SETTINGS as OF_QUEUES, RETENTION_SETTINGS as CLEAN_UP, ResolvedOptions as Chosen,
-        STORAGE_MODE_SETTINGS as FORMS, Settings as Options, TimerOptions as Timer,
-        UNSIMULATED_SETTINGS as NOT_FOLLOWED, resolve_options as choose,
+        ResolvedOptions as Chosen, STORAGE_MODE_SETTINGS as FORMS, Settings as Options,
+        TimerOptions as Timer, resolve_options as choose,
     };
+
+    pub const QUEUE_SETTINGS: [&str; 7] = [
+        "mappedFileSizeConsumeQueueExt",
+        "combineCQPreferCQType",
+        "combineCQMaxExtraSearchCommitLogFiles",
+        "combineCQLoadingCQTypes",
+        "combineAssignOffsetCQType",
+        "combineCQUseRocksdbForLmq",
+        "rocksdbCQSelectiveDoubleWriteEnable",
+    ];
+    pub const RETENTION_SETTINGS: [&str; 5] = [
+        "fileReservedTime",
+        "deleteWhen",
+        "diskMaxUsedSpaceRatio",
+        "diskSpaceCleanForciblyRatio",
+        "cleanFileForciblyEnable",
+    ];
+    pub const UNSIMULATED_SETTINGS: [&str; 8] = [
+        "enableCalcFilterBitMap",
+        "enableMultiDispatch",
+        "enableLmq",
+        "enableAcceleratedRecovery",
+        "indexRocksDBEnable",
+        "timerRocksDBEnable",
+        "timerWheelSnapshotFlush",
+        "transRocksDBEnable",
+    ];
 
     #[doc(hidden)]
     impl Settings {

@@ -16,6 +16,7 @@ pub mod find;
 #[doc(hidden)]
 pub mod host;
 pub mod in_page;
+pub(crate) mod inventory;
 mod memo;
 pub mod overlay;
 pub mod partial_file;

@@ -7,10 +7,10 @@ use crate::broker::BrokerConf;
 use crate::decode::properties::has_malformed_unicode_escape;
 use crate::kafka::format::layout::META_PROPERTIES;
 use crate::kafka::options::file::{
-    CLEANER_ENABLED, VOTERS, ZOOKEEPER, has_process_roles, is_broker_setting,
-    is_rejected_by_any_version, mark_provided_values,
+    has_process_roles, is_broker_setting, is_rejected_by_any_version, mark_provided_values,
 };
-use crate::kafka::options::{REPLICATION_SETTINGS, SETTINGS, UNCLEAN_ELECTION, constraints};
+use crate::kafka::options::{INVENTORY, SETTINGS, constraints};
+use crate::store::inventory::EntryKind;
 use crate::store::{ReadAt, Store, StorePath};
 
 /// Every broker configuration has at least one of these keys.
@@ -84,10 +84,7 @@ fn read_broker_config(
         return None;
     }
     let mut host_settings = settings.clone();
-    host_settings.retain(|key, _| {
-        DIRECTORY_KEYS.contains(&key.as_str())
-            || [CONTROLLER_LISTENERS, QUORUM_SERVERS].contains(&key.as_str())
-    });
+    host_settings.retain(|key, _| INVENTORY.identifies_host(key));
     mark_provided_values(&mut settings);
     // The settings that only `constraints` checks include listeners, which contain host names. Kept
     // settings end up in exported support bundles, so keep these only if they stop the broker.
@@ -104,10 +101,8 @@ fn read_broker_config(
 
 /// Returns true if the simulation or the advice uses the setting, or if a broker may reject it.
 fn affects_startup_or_advice(key: &str, value: &str) -> bool {
-    SETTINGS.contains(&key)
-        || [VOTERS, ZOOKEEPER, CLEANER_ENABLED].contains(&key)
-        || REPLICATION_SETTINGS.contains(&key)
-        || key == UNCLEAN_ELECTION
+    INVENTORY.simulates(EntryKind::Setting, key)
+        || (INVENTORY.limit_setting(key)).is_some_and(|limit| !limit.is_default(value))
         || is_rejected_by_any_version(key, value)
         || has_malformed_unicode_escape(value)
 }

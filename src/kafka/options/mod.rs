@@ -1,4 +1,5 @@
 //! The broker and topic settings that affect recovery, under Kafka's own names, and their defaults.
+//! `inventory.tsv` says which broker settings matter.
 
 pub(crate) mod constraints;
 pub(crate) mod file;
@@ -9,10 +10,16 @@ pub use crate::broker::BadSetting;
 use crate::broker::RecoveryOptions;
 use crate::decode::java;
 use crate::decode::num::pos_of;
-use crate::model::Fact;
 use crate::model::result::outcome::{OptionsUsed, SettingSource};
+use crate::model::{Fact, Finding};
+use crate::store::inventory::{EntryKind, Inventory};
 use crate::store::{Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::LazyLock;
+
+/// Every setting of the broker, and every path that it writes.
+pub(crate) static INVENTORY: LazyLock<Inventory> =
+    LazyLock::new(|| Inventory::parse(include_str!("inventory.tsv")));
 
 /// The effective settings of one recovery, for the broker and for each topic.
 #[derive(Clone, Debug)]
@@ -376,7 +383,7 @@ pub(super) fn resolve_settings(
     }
     let mut ignored = BTreeSet::new();
     for (key, value) in &options.settings {
-        if is_skipped_config_line(key, value, options) {
+        if is_skipped_config_line(key, value, options) || INVENTORY.limit_setting(key).is_some() {
             continue;
         }
         let is_used = settings.apply_broker_setting(key, value)?;
@@ -399,6 +406,16 @@ pub(super) fn resolve_settings(
     })
 }
 
+/// Returns a limit for each setting whose value has an effect that is not simulated.
+pub(super) fn unsimulated_setting_findings(
+    options: &RecoveryOptions,
+) -> impl Iterator<Item = Finding> {
+    INVENTORY.limit_settings().filter_map(|limit| {
+        let value = options.settings.get(limit.name)?;
+        (!limit.is_default(value)).then(|| Finding::unsimulated_setting(limit.name))
+    })
+}
+
 /// Returns true for a line of `server.properties` that is unused, unknown or invalid. Startup is
 /// simulated without it. An invalid line would make the broker exit, which is reported separately.
 fn is_skipped_config_line(key: &str, value: &str, options: &RecoveryOptions) -> bool {
@@ -411,11 +428,8 @@ fn is_skipped_config_line(key: &str, value: &str, options: &RecoveryOptions) -> 
 /// Returns true for a setting that is checked when the directory is opened, such as the node's id
 /// and role, or that affects only the advice.
 fn is_used_outside_recovery(key: &str) -> bool {
-    matches!(key, "process.roles" | "node.id" | "broker.id")
-        || matches!(key, "log.dirs" | "log.dir" | "metadata.log.dir")
-        || matches!(key, file::VOTERS | file::ZOOKEEPER | file::CLEANER_ENABLED)
-        || REPLICATION_SETTINGS.contains(&key)
-        || key == UNCLEAN_ELECTION
+    INVENTORY.simulates(EntryKind::Setting, key)
+        || INVENTORY.simulates(EntryKind::HostSetting, key)
         || constraints::KEYS.contains(&key)
 }
 
@@ -508,4 +522,17 @@ impl SegmentConfig {
         preallocated: None,
         largest_message: None,
     };
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_inventory_classifies_every_recorded_setting_and_path() {
+        INVENTORY.assert_classifies(
+            include_str!("../../../tests/cases/hosts/kafka-settings.tsv"),
+            include_str!("../../../tests/cases/hosts/kafka-paths.txt"),
+        );
+    }
 }

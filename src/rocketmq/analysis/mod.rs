@@ -169,28 +169,33 @@ pub fn record_playback_sub_steps(
         .finish())
 }
 
-/// Returns the findings about ignored settings, unknown files and empty files.
+/// Returns the findings about ignored settings, and about unread, unknown and empty files.
 fn ignored_setting_and_file_findings(
     store: &Store,
     layout: &Layout,
     ignored: &[String],
 ) -> Vec<Finding> {
     let settings = ignored.iter().map(|key| ignored_setting_finding(key));
+    let unread = options::INVENTORY.unread_folders(store);
     let files = layout
         .files()
+        .filter(|(path, _)| unread.iter().all(|folder| path.below(folder).is_none()))
         .filter_map(|(path, role)| unknown_or_empty_file_finding(store, path, role));
-    settings.chain(files).collect()
+    let folders = unread.iter().map(|folder| {
+        let facts = facts! { path = folder };
+        Finding::new(ids::PATH_NOT_READ, Severity::Warning, None, facts).limiting()
+    });
+    settings.chain(folders).chain(files).collect()
 }
 
 /// Returns the finding for a setting that the simulation ignores. It limits the result if the
 /// setting affects the real recovery.
 fn ignored_setting_finding(key: &str) -> Finding {
-    let facts = facts! { key = Fact::one_of(&options::UNSIMULATED_SETTINGS, key) };
-    if options::UNSIMULATED_SETTINGS.contains(&key) {
-        Finding::new(ids::SETTING_NOT_FOLLOWED, Severity::Warning, None, facts).limiting()
-    } else {
-        Finding::new(ids::SETTING_IGNORED, Severity::Info, None, facts)
+    if let Some(limit) = options::INVENTORY.limit_setting(key) {
+        return Finding::unsimulated_setting(limit.name);
     }
+    let facts = facts! { key = Fact::text(key) };
+    Finding::new(ids::SETTING_IGNORED, Severity::Info, None, facts)
 }
 
 fn unknown_or_empty_file_finding(

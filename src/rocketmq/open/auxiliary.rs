@@ -121,14 +121,13 @@ fn is_explained_by_settings(
 }
 
 fn unsimulated_double_write_finding(settings: &Settings) -> Option<Finding> {
-    let (id, facts) = match settings.simulates_double_write() {
-        false if settings.writes_twice() => {
-            (ids::SETTING_NOT_FOLLOWED, facts! { key = DOUBLE_WRITE })
+    match settings.simulates_double_write() {
+        false if settings.writes_twice() => Some(Finding::unsimulated_setting(DOUBLE_WRITE)),
+        true if settings.reads_copy() => {
+            Some(Finding::new(ids::COPY_READ, Severity::Warning, None, facts! {}).limiting())
         }
-        true if settings.reads_copy() => (ids::COPY_READ, facts! {}),
-        _ => return None,
-    };
-    Some(Finding::new(id, Severity::Warning, None, facts).limiting())
+        _ => None,
+    }
 }
 
 /// Returns the top-level folder of a path. For a file at the top level or in `config/`, returns the

@@ -1,13 +1,9 @@
 //! Finds `broker.conf` among the input files, and parses it as the broker does (`Properties#load`).
 //! It supplies the settings that cannot be inferred from the store.
 
-use super::installation::{DLEDGER_FOLDER, READ_ONLY_FOLDERS, ROOT_FOLDER};
 use crate::broker::BrokerConf;
 use crate::decode::properties::has_malformed_unicode_escape;
-use crate::rocketmq::options::{
-    BROKER_NAME, CLUSTER_NAME, CONFIG_VERSION, DLEDGER_ID, FLUSH_TYPE, SYNC_FLUSH,
-    UNSIMULATED_SETTINGS, file,
-};
+use crate::rocketmq::options::{FLUSH_TYPE, INVENTORY, ROOT_FOLDER, SYNC_FLUSH, file};
 use crate::store::{ReadAt, Store, StorePath};
 
 /// Every real `broker.conf` has at least one of these keys, which distinguishes it from other
@@ -47,18 +43,7 @@ pub fn read(file: StorePath, bytes: &dyn ReadAt) -> Option<BrokerConf> {
         .keys()
         .any(|key| is_known(key) || TYPICAL_KEYS.contains(&key.as_str()));
     let mut host_settings = all.clone();
-    host_settings.retain(|key, _| {
-        [
-            BROKER_NAME,
-            CLUSTER_NAME,
-            CONFIG_VERSION,
-            DLEDGER_ID,
-            DLEDGER_FOLDER,
-            ROOT_FOLDER,
-            READ_ONLY_FOLDERS,
-        ]
-        .contains(&key.as_str())
-    });
+    host_settings.retain(|key, _| INVENTORY.identifies_host(key));
     let settings = all
         .into_iter()
         .filter(|(key, value)| {
@@ -74,12 +59,14 @@ pub fn read(file: StorePath, bytes: &dyn ReadAt) -> Option<BrokerConf> {
 }
 
 /// Returns true if a `broker.conf` setting may affect recovery or the advice. An unsimulated
-/// feature that is set to `false` does not, and neither does the default way to flush.
+/// feature with its default does not, and neither does the default way to flush.
 fn affects_recovery(key: &str, value: &str) -> bool {
     if key == FLUSH_TYPE {
         return value == SYNC_FLUSH;
     }
-    !UNSIMULATED_SETTINGS.contains(&key) || !value.trim().eq_ignore_ascii_case("false")
+    // The broker reads `true` with a trailing space as false.
+    let is_misread = value.trim().eq_ignore_ascii_case("true") && value != value.trim();
+    is_misread || (INVENTORY.limit_setting(key)).is_none_or(|limit| !limit.is_default(value))
 }
 
 #[cfg(test)]

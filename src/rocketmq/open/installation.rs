@@ -1,20 +1,21 @@
 //! Reads RocketMQ's version from the name of its jar, and its directories from its settings.
 //!
-//! Source: `MessageStoreConfig`, the constructor of `CommitLog`, `MultiPathMappedFileQueue`.
+//! Source: `MessageStoreConfig`, the constructor of `CommitLog`, `MultiPathMappedFileQueue`,
+//! `DLedgerMmapFileStore`.
 
 use super::detect_version::detect_version;
 use crate::broker::{Logging, RecoveryOptions};
 use crate::decode::java::trim;
 use crate::rocketmq::format::layout;
 use crate::rocketmq::options::LOG_FOLDERS;
+pub(super) use crate::rocketmq::options::ROOT_FOLDER;
 use crate::rocketmq::release::Release;
 use crate::rocketmq::uses_dledger;
 use crate::store::Store;
 use crate::store::host::{DirectoryRole, HostDirectory};
 
-pub(super) const ROOT_FOLDER: &str = "storePathRootDir";
 pub(super) const DLEDGER_FOLDER: &str = "storePathDLedgerCommitLog";
-pub(super) const READ_ONLY_FOLDERS: &str = "readOnlyCommitLogStorePaths";
+const READ_ONLY_FOLDERS: &str = "readOnlyCommitLogStorePaths";
 
 pub(crate) const LOGGING: Logging = Logging {
     settings_files: &["rmq.broker.logback.xml", "logback_broker.xml"],
@@ -87,11 +88,16 @@ pub(crate) fn directories(
     all.extend((!is_list).then(|| log.clone()));
     all.extend(split(&log.path).map(|path| HostDirectory::new(LOG_FOLDERS, path, role)));
     let read_only = setting(READ_ONLY_FOLDERS).into_iter().flat_map(split);
-    all.extend(read_only.map(|path| HostDirectory::new(key, path, role)));
+    all.extend((read_only.clone()).map(|path| HostDirectory::new(key, path, role)));
     let dledger = setting(DLEDGER_FOLDER).filter(|_| {
         uses_dledger(options) && (options.release.is_none() || release.is_since("4.9.4"))
     });
-    all.extend(dledger.map(|path| HostDirectory::new(DLEDGER_FOLDER, path, Log)));
+    // DLedger reads its own setting by the same rules.
+    let dledger: Vec<&str> = match dledger {
+        Some(list) if list.contains(',') => split(list).chain(read_only).collect(),
+        single => single.into_iter().collect(),
+    };
+    all.extend((dledger.iter()).map(|path| HostDirectory::new(DLEDGER_FOLDER, path, Log)));
     all.push(default(LOG_FOLDERS, &in_root, Intended));
     all.push(default(LOG_FOLDERS, &at_home, Nearby));
     all
@@ -106,7 +112,7 @@ fn files_at(top: &Store) -> Store {
 }
 
 /// Splits a list of paths, which keep the spaces around a comma. An empty one names no directory.
-fn split(list: &str) -> impl Iterator<Item = &str> {
+fn split(list: &str) -> impl Iterator<Item = &str> + Clone {
     trim(list).split(',').filter(|path| !path.is_empty())
 }
 

@@ -113,15 +113,18 @@ fn copy_listing_errors(folder: &Store, store: &mut Store, target: &StorePath) {
     }
 }
 
-/// Returns the store under `root` with the files of `storePathDLedgerCommitLog` in place of its
-/// node's data directory, if the broker on this host has that setting.
+/// Returns the store under `root` with the files of every directory in `storePathDLedgerCommitLog`
+/// in place of its node's data directory, if the broker on this host has that setting.
 pub(crate) fn with_dledger_folder_of_host(
     input: &Store,
     root: &StorePath,
     options: &RecoveryOptions,
 ) -> Option<Store> {
-    let mut opened = input.host.as_ref()?.opened.iter();
-    let (_, folder) = opened.find(|(it, _)| it.setting == DLEDGER_FOLDER)?;
+    let opened = input.host.as_ref()?.opened.iter();
+    let mut folders = opened
+        .filter(|(directory, _)| directory.setting == DLEDGER_FOLDER)
+        .peekable();
+    folders.peek()?;
     let node = StorePath::new(&format!(
         "dledger-{}",
         options.any_setting(DLEDGER_ID)?.trim()
@@ -132,7 +135,7 @@ pub(crate) fn with_dledger_folder_of_host(
         .only_folder(&data)
         .files()
         .for_each(|(path, _)| store.remove(path));
-    if let Some(folder) = folder {
+    for folder in folders.filter_map(|(_, folder)| folder.as_ref()) {
         copy_listing_errors(&input.rooted_at(folder), &mut store, &data);
         let names = log_file_names(input, folder);
         move_log_files(

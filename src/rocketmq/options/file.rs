@@ -7,9 +7,8 @@
 //! (4.4 to 5.5).
 
 use super::{
-    COMPACTION, EXTENSION_SIZE, FLUSH_TYPE, LOG_FOLDERS, NAME_SERVERS, PORTS, PREFERRED_QUEUES,
-    QUEUE_SETTINGS, RETENTION_SETTINGS, ROLE, SERVER_SIDE_RESET, SETTINGS, STORAGE_MODE_SETTINGS,
-    Settings, TIMER, TIMER_SKIPS_ERRORS, UNSIMULATED_SETTINGS,
+    COMPACTION, CONFIG_VERSION, EXTENSION_SIZE, FLUSH_TYPE, INVENTORY, LOG_FOLDERS, NAME_SERVERS,
+    PREFERRED_QUEUES, SERVER_SIDE_RESET, Settings, TIMER, TIMER_SKIPS_ERRORS,
 };
 use crate::broker::RecoveryOptions;
 use crate::decode::java;
@@ -18,6 +17,7 @@ use crate::facts;
 use crate::model::{Fact, Facts, Finding, Scope, Severity};
 use crate::rocketmq::ids;
 use crate::rocketmq::release::Release;
+use crate::store::inventory::EntryKind;
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
@@ -39,8 +39,10 @@ const SETTINGS_BY_FIRST_VERSION: &[(&str, &[&str])] = &[
     ),
     ("5.0.0", &TIMER),
     ("5.0.0", &["storePathEpochFile"]),
+    ("5.0.0", &["recheckReputOffsetFromCq", "timerStopEnqueue"]),
     ("5.1.0", &COMPACTION),
     ("5.1.0", &[SERVER_SIDE_RESET]),
+    ("5.1.0", &["enableBuildConsumeQueueConcurrently"]),
     ("5.1.1", &["storePathBrokerIdentity"]),
     ("5.1.4", &["storeType"]),
     (
@@ -51,6 +53,7 @@ const SETTINGS_BY_FIRST_VERSION: &[(&str, &[&str])] = &[
             TIMER_SKIPS_ERRORS,
         ],
     ),
+    ("5.3.0", &["readUnCommitted"]),
     ("5.3.1", &[super::DOUBLE_WRITE]),
     (
         "5.3.4",
@@ -67,6 +70,8 @@ const SETTINGS_BY_FIRST_VERSION: &[(&str, &[&str])] = &[
         "5.4.0",
         &[
             "commitLogRecoverMaxNum",
+            "indexFileReadEnable",
+            "indexFileWriteEnable",
             "indexRocksDBEnable",
             "timerRocksDBEnable",
             "transRocksDBEnable",
@@ -79,8 +84,10 @@ const SETTINGS_BY_FIRST_VERSION: &[(&str, &[&str])] = &[
     ("5.5.1", &["rocksdbCQSelectiveDoubleWriteEnable"]),
 ];
 
-const STRING_SETTINGS: [&str; 11] = [
+const STRING_SETTINGS: [&str; 13] = [
     FLUSH_TYPE,
+    CONFIG_VERSION,
+    "messageStorePlugIn",
     "messageDelayLevel",
     "storeType",
     "deleteWhen",
@@ -105,24 +112,9 @@ const BYTE_ORDER_MARK: &str = "\u{ef}\u{bb}\u{bf}";
 
 /// Returns the setting that a key names or is meant to name, if it is one that storescope uses.
 pub(crate) fn intended_setting(key: &str) -> Option<&'static str> {
-    let lists: [&[&'static str]; 10] = [
-        &ROLE,
-        &PORTS,
-        &SETTINGS,
-        &STORAGE_MODE_SETTINGS,
-        &QUEUE_SETTINGS,
-        &RETENTION_SETTINGS,
-        &TIMER,
-        &COMPACTION,
-        &UNSIMULATED_SETTINGS,
-        &[
-            NAME_SERVERS,
-            FLUSH_TYPE,
-            TIMER_SKIPS_ERRORS,
-            SERVER_SIDE_RESET,
-        ],
-    ];
-    let current = lists.into_iter().flatten().map(|name| (*name, *name));
+    let current = INVENTORY
+        .relevant(EntryKind::Setting)
+        .map(|name| (name, name));
     let key = key.strip_prefix(BYTE_ORDER_MARK).unwrap_or(key);
     let mut names = current.chain(RENAMED_SETTINGS);
     let (_, setting) = names.find(|(name, _)| name.eq_ignore_ascii_case(key))?;
@@ -388,10 +380,8 @@ impl<'o> SettingsReader<'o> {
             }
             // A size that is not positive cannot be simulated, so it limits the result.
             Some(..=0) if is_size_setting(setting) => {
-                let facts = facts! { key = setting };
-                let finding =
-                    Finding::new(ids::SETTING_NOT_FOLLOWED, Severity::Warning, None, facts);
-                self.resolved.findings.push(finding.limiting());
+                let finding = Finding::unsimulated_setting(setting);
+                self.resolved.findings.push(finding);
             }
             Some(number) => self.set(setting, &number),
             None => {
@@ -520,6 +510,7 @@ fn numeric_setting(settings: &Settings, setting: &str) -> Option<i64> {
         "timerPrecisionMs" => settings.timer.precision_ms,
         "timerRollWindowSlot" => settings.timer.roll_window_slot,
         "mappedFileSizeTimerLog" => settings.timer.mapped_file_size_timer_log.into(),
+        "maxMessageSize" => 4 << 20,
         "listenPort" => 10911,
         "haListenPort" => 10912,
         "brokerId" => 0,

@@ -1,7 +1,7 @@
 //! The `MessageStoreConfig` settings that recovery reads, under the broker's own names.
 //!
 //! A setting that the user does not give is inferred from the store's files if possible, and
-//! otherwise has the broker's default.
+//! otherwise has the broker's default. `inventory.tsv` says which settings matter.
 
 pub(crate) mod file;
 
@@ -16,8 +16,14 @@ use crate::decode::{java, num};
 use crate::model::result::outcome::{OptionsUsed, SettingSource};
 use crate::model::versions::release::ActiveRules;
 use crate::model::{Fact, Finding};
+use crate::store::inventory::{Entry, EntryKind, Inventory};
 use crate::store::{Store, StorePath};
 use std::collections::BTreeMap;
+use std::sync::LazyLock;
+
+/// Every setting of the broker, and every path that it writes.
+pub(crate) static INVENTORY: LazyLock<Inventory> =
+    LazyLock::new(|| Inventory::parse(include_str!("inventory.tsv")));
 
 /// The broker settings for one simulated recovery. Sizes are `i32` because the broker keeps them in
 /// Java `int`s.
@@ -100,6 +106,7 @@ pub(crate) const BROKER_NAME: &str = "brokerName";
 pub(crate) const CLUSTER_NAME: &str = "brokerClusterName";
 pub(crate) const CONFIG_VERSION: &str = "configManagerVersion";
 pub(crate) const DLEDGER_ID: &str = "dLegerSelfId";
+pub(crate) const ROOT_FOLDER: &str = "storePathRootDir";
 
 /// The setting that says whether a message is flushed before it is acknowledged. It affects only
 /// what the advice may claim.
@@ -259,18 +266,6 @@ pub const DOUBLE_WRITE: &str = "rocksdbCQDoubleWriteEnable";
 /// The setting that selects whether consumers read queues from files or from RocksDB.
 pub const PREFERRED_QUEUES: &str = "combineCQPreferCQType";
 
-/// Settings that matter only with `ConsumeQueueExt` files, or when queues are written both to files
-/// and to RocksDB.
-pub const QUEUE_SETTINGS: [&str; 7] = [
-    EXTENSION_SIZE,
-    PREFERRED_QUEUES,
-    "combineCQMaxExtraSearchCommitLogFiles",
-    "combineCQLoadingCQTypes",
-    "combineAssignOffsetCQType",
-    "combineCQUseRocksdbForLmq",
-    "rocksdbCQSelectiveDoubleWriteEnable",
-];
-
 /// Settings that select how the store is laid out. Most are inferred from the files if the user
 /// does not give them.
 pub const STORAGE_MODE_SETTINGS: [&str; 7] = [
@@ -281,16 +276,6 @@ pub const STORAGE_MODE_SETTINGS: [&str; 7] = [
     "enableDLegerCommitLog",
     "enableControllerMode",
     "transientStorePoolEnable",
-];
-
-/// Retention settings. They do not affect startup, but they decide what consumers can read
-/// afterwards.
-pub const RETENTION_SETTINGS: [&str; 5] = [
-    "fileReservedTime",
-    "deleteWhen",
-    "diskMaxUsedSpaceRatio",
-    "diskSpaceCleanForciblyRatio",
-    "cleanFileForciblyEnable",
 ];
 
 /// The broker's port settings, which leave no trace in the store.
@@ -315,19 +300,6 @@ pub const TIMER: [&str; 4] = [
     "timerPrecisionMs",
     "timerRollWindowSlot",
     "mappedFileSizeTimerLog",
-];
-
-/// Settings that change how the broker treats its store but are not simulated. If one is enabled, a
-/// warning says that the prediction may be incomplete.
-pub const UNSIMULATED_SETTINGS: [&str; 8] = [
-    "enableCalcFilterBitMap",
-    "enableMultiDispatch",
-    "enableLmq",
-    "enableAcceleratedRecovery",
-    "indexRocksDBEnable",
-    "timerRocksDBEnable",
-    "timerWheelSnapshotFlush",
-    "transRocksDBEnable",
 ];
 
 impl Settings {
@@ -463,10 +435,11 @@ impl Settings {
             }
             "timerRollWindowSlot" => self.timer.roll_window_slot = i64::from(value.positive()?),
             "mappedFileSizeTimerLog" => self.timer.mapped_file_size_timer_log = value.positive()?,
-            // These settings are known, but other code reads them.
-            NAME_SERVERS | FLUSH_TYPE | TIMER_SKIPS_ERRORS | SERVER_SIDE_RESET => {}
-            _ if PORTS.contains(&key) || ROLE.contains(&key) => {}
-            _ => return self.set_double_write(&value),
+            // Other code reads the remaining settings of the inventory.
+            _ => {
+                let is_applied = self.set_double_write(&value)?;
+                return Ok(is_applied || INVENTORY.simulates(EntryKind::Setting, key));
+            }
         }
         Ok(true)
     }
@@ -614,14 +587,15 @@ pub fn resolve_options(
     let effective = file::resolve_effective_settings(options, &settings);
     let mut ignored = Vec::new();
     for (key, value) in &effective.settings {
-        let is_known = settings.set(key, value)?;
-        // A feature that is not simulated makes no difference while it is off.
-        let is_disabled_feature =
-            UNSIMULATED_SETTINGS.contains(&key.as_str()) && !effective.is_enabled(key);
-        if !is_known && !is_disabled_feature {
+        if !settings.set(key, value)? && INVENTORY.limit_setting(key).is_none() {
             ignored.push(key.clone());
         }
     }
+    let limits = INVENTORY.limit_settings().filter(|limit| match limit.kind {
+        EntryKind::HostSetting => settings.controller_mode && is_moved_from_root(limit, options),
+        _ => (effective.get(limit.name)).is_some_and(|value| !limit.is_default(value)),
+    });
+    ignored.extend(limits.map(|limit| limit.name.to_owned()));
 
     settings.may_be_follower = settings.controller_mode
         || settings.dledger_commit_log
@@ -635,6 +609,23 @@ pub fn resolve_options(
         used,
         ignored,
         findings: effective.findings,
+    })
+}
+
+/// Returns true if `setting` names another file than its default one in the store's root.
+fn is_moved_from_root(setting: &Entry, options: &RecoveryOptions) -> bool {
+    let path = |key| {
+        Some(StorePath::new(
+            &options.any_setting(key)?.trim().replace('\\', "/"),
+        ))
+    };
+    path(setting.name).is_some_and(|file| {
+        let is_in_root = match path(ROOT_FOLDER) {
+            Some(root) => file.parent() == root,
+            // The default root is `store` in a home directory that is not known.
+            None => file.parent().name() == "store",
+        };
+        !is_in_root || file.name() != setting.value
     })
 }
 
@@ -799,6 +790,19 @@ pub use crate::compat::rocketmq::options::*;
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_inventory_classifies_every_recorded_setting_and_path() {
+        let mut settings =
+            include_str!("../../../tests/cases/hosts/rocketmq-settings.tsv").to_owned();
+        // These are the setters of all other versions, without their defaults.
+        let changes = include_str!("../../../tests/cases/rocketmq/setters.tsv").split_whitespace();
+        for key in changes.filter_map(|change| change.strip_prefix('+')) {
+            settings.extend([key, "\t\n"]);
+        }
+        let paths = include_str!("../../../tests/cases/hosts/rocketmq-paths.txt");
+        INVENTORY.assert_classifies(&settings, paths);
+    }
 
     #[test]
     fn queue_file_size_is_rounded_up_to_the_entry_size() {
