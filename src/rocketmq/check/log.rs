@@ -586,7 +586,7 @@ const PROGRESS_INTERVAL_BYTES: u64 = 4 << 20;
 pub(super) const MAX_RECORD_SIZE: usize = 64 << 20;
 
 /// Rejects a record without reading it, if its check needs too many bytes.
-fn reject_oversized(bytes: &[u8], needed: usize) -> Option<RecordCheckResult> {
+pub(super) fn reject_oversized(bytes: &[u8], needed: usize) -> Option<RecordCheckResult> {
     let stored = Cursor::whole(bytes).i32().unwrap_or(0);
     (needed > MAX_RECORD_SIZE).then_some(RecordCheckResult::Bad(InvalidRecord {
         reject: RejectReason::HugeSize { stored },

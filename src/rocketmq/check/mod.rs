@@ -6,6 +6,7 @@
 //! | `log` | checks the records, the padding and the bytes after the end of the log |
 //! | `units` | checks each message's queue entry, and then the entries that belong to no message |
 //! | `index` | checks each message's index entries, the entries that belong to no message, and the hash chains |
+//! | `compaction` | checks the messages in the logs of compacted topics |
 //! | `findings` | sorts the findings and links each to the recovery step that depends on it |
 //!
 //! One pass over the log drives the check. Queues and index files are read in step with it, because
@@ -14,6 +15,7 @@
 //!
 //! Batch queues, queues in RocksDB and light message queues (`%LMQ%`) are not checked.
 
+mod compaction;
 mod findings;
 mod index;
 mod log;
@@ -156,8 +158,8 @@ fn bytes_to_check(store: &Store, layout: &Layout) -> u64 {
         .fold(0, |sum, file| sum.saturating_add(file.size()))
 }
 
-/// Reports the errors that recovery met in DLedger's own files and in compacted topics, which the
-/// check does not read.
+/// Reports the errors that recovery met in DLedger's own files and in the file lists of compacted
+/// topics, which the check does not examine.
 fn report_dledger_and_compaction_errors(outcome: &Outcome, collector: &mut FindingCollector) {
     let steps = outcome.trace.steps.iter();
     let ends = steps.filter(|step| {
@@ -190,5 +192,6 @@ fn check_all_files(
     let mut index = IndexChecker::open(context, layout, collector)?;
     let last_message_end = log::check_log(context, layout, &mut queues, &mut index, collector)?;
     queues.finish(context, collector)?;
-    index.finish(context, last_message_end, collector)
+    index.finish(context, last_message_end, collector)?;
+    compaction::check_compacted_topics(context, collector)
 }
