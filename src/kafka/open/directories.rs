@@ -90,22 +90,22 @@ pub(crate) fn metadata_directory(store: &Store, options: &RecoveryOptions) -> Op
     if let Some((index, _)) = directories().find(|(_, (_, files))| files.is_dir(&log)) {
         return Some(index);
     }
-    let paths_of = |key| -> Option<Vec<_>> {
-        Some(split_list(options.any_setting(key)?).map(names).collect())
-    };
+    let paths_of =
+        |key| -> Option<Vec<_>> { Some(split_list(options.any_setting(key)?).collect()) };
     let log_dirs = paths_of("log.dirs").or_else(|| paths_of("log.dir"));
     let own = paths_of("metadata.log.dir");
-    let configured = own.as_ref().or(log_dirs.as_ref())?.first()?;
+    let configured = *own.as_ref().or(log_dirs.as_ref())?.first()?;
     let may_have_partitions = log_dirs
         .as_ref()
-        .is_none_or(|paths| paths.contains(configured));
+        .is_none_or(|paths| paths.iter().any(|path| is_same_path(path, configured)));
     // The input may be a copy in another place. The ends of the paths decide, and then any name.
     let shared_names = |folder: &StorePath| {
-        let given = names(folder.as_str());
-        let pairs = configured.iter().zip(&given);
-        let at_end = pairs.take_while(|(one, other)| one == other).count();
-        let anywhere = given.iter().filter(|name| configured.contains(name));
-        (at_end, anywhere.count())
+        let is_configured = |name: &&str| components(configured).any(|other| other == *name);
+        let anywhere = components(folder.as_str()).filter(is_configured);
+        (
+            common_suffix_len(configured, folder.as_str()),
+            anywhere.count(),
+        )
     };
     let candidates = || {
         directories()
@@ -120,10 +120,20 @@ pub(crate) fn metadata_directory(store: &Store, options: &RecoveryOptions) -> Op
     best.next().is_none().then_some(index)
 }
 
-/// Returns the components of a path, beginning with the last.
-fn names(path: &str) -> Vec<&str> {
-    let names = path.trim().rsplit(['/', '\\']);
-    names.filter(|name| !name.is_empty()).collect()
+/// Counts the trailing components that a configured path shares with the path of a given folder.
+pub(crate) fn common_suffix_len(configured: &str, given: &str) -> usize {
+    let pairs = components(configured).rev().zip(components(given).rev());
+    pairs.take_while(|(ours, theirs)| ours == theirs).count()
+}
+
+/// Returns true if two configured paths differ at most in their separators.
+pub(crate) fn is_same_path(one: &str, other: &str) -> bool {
+    components(one).eq(components(other))
+}
+
+fn components(path: &str) -> impl DoubleEndedIterator<Item = &str> {
+    let parts = path.split(['/', '\\']);
+    parts.filter(|part| !part.is_empty() && *part != ".")
 }
 
 /// Merges a broker's log directories into one: the files of `main`, plus the partitions and

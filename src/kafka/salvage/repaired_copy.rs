@@ -10,7 +10,9 @@ use crate::kafka::format::checkpoint;
 use crate::kafka::format::layout::{self, DirSuffix};
 use crate::kafka::open::cluster::read_node_id;
 use crate::kafka::open::cluster_image::ClusterImage;
-use crate::kafka::open::directories::{CHECKPOINTS, metadata_directory, read_offset_checkpoint};
+use crate::kafka::open::directories::{
+    CHECKPOINTS, common_suffix_len, is_same_path, metadata_directory, read_offset_checkpoint,
+};
 use crate::kafka::options::file::split_list;
 use crate::kafka::startup::batches::read_small_file;
 use crate::model::edit::{self, Edit};
@@ -497,7 +499,7 @@ impl Pairing {
                 pairings.push(Self {
                     path_index,
                     directory_index,
-                    common_components: common_suffix_length(path, directory, input_path),
+                    common_components: common_suffix_len(path, &given_path(directory, input_path)),
                 });
             }
         }
@@ -515,29 +517,17 @@ impl Pairing {
     }
 }
 
-/// Counts the trailing components that a configured `path` shares with the path of `directory`.
-fn common_suffix_length(
-    path: &str,
-    directory: &PlannedDirectory<'_>,
-    input_path: Option<&str>,
-) -> usize {
-    let given_path = match (input_path, directory.folder.as_str()) {
+/// Returns as much of the path of `directory` as is known.
+fn given_path(directory: &PlannedDirectory<'_>, input_path: Option<&str>) -> String {
+    match (input_path, directory.folder.as_str()) {
         (None, "") => directory.files.name().to_owned(),
         (input_path, folder) => format!("{}/{folder}", input_path.unwrap_or_default()),
-    };
-    let pairs = components(path).rev().zip(components(&given_path).rev());
-    pairs.take_while(|(ours, theirs)| ours == theirs).count()
-}
-
-fn components(path: &str) -> impl DoubleEndedIterator<Item = &str> {
-    let parts = path.split(['/', '\\']);
-    parts.filter(|part| !part.is_empty() && *part != ".")
+    }
 }
 
 /// Returns the index of `path` in `paths`, after appending it if no equivalent path is there.
 fn find_or_append<'p>(paths: &mut Vec<&'p str>, path: &'p str) -> usize {
-    let is_same = |other: &&str| components(other).eq(components(path));
-    if let Some(index) = paths.iter().position(is_same) {
+    if let Some(index) = paths.iter().position(|other| is_same_path(other, path)) {
         return index;
     }
     let index = paths.len();
