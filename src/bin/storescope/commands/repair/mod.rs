@@ -25,7 +25,7 @@ use crate::output_file::{ensure_outside_stores, folder_of};
 use crate::progress::{with_copy_progress, with_read_progress};
 use crate::repair_mode::Mode;
 use crate::store_writer::copy::{self, CopyProgress};
-use crate::store_writer::transaction::Locked;
+use crate::store_writer::transaction::{Locked, Verified};
 use crate::store_writer::undo_fit::{Direction, links};
 use crate::store_writer::{self, Error, HostDisk, Listing, mark, shown};
 use crate::terminal::{EXIT_FAILED, discard_notes_after, note_count, queue_note};
@@ -149,12 +149,23 @@ fn revert(args: &Args, disk: &mut HostDisk, undo_path: &Path, is_forced: bool) -
     let links = links(&earlier.location, &earlier.undo)?;
     let locked = earlier.lock(disk, Direction::Revert { is_forced })?;
     let written = locked.write(RepairKind::InPlace)?;
-    if earlier.promise.all_nodes.is_some() {
-        mark::set_equal(disk, &earlier.location, None).map_err(Error::after_changes)?;
-    }
-    written.verify(Ok(()))?.commit(disk)?;
+    commit(disk, &earlier, written.verify(Ok(()))?, None)?;
     let status = Report::new(args, &earlier.promise).print_reverted(&links, written.other_change);
     Ok(Ending::Printed(status))
+}
+
+/// Ends the transaction of a saved repair, or of its revert. After one of all nodes, `equal` is the
+/// fingerprint of the files if they now equal the other nodes' logs.
+fn commit(
+    disk: &mut HostDisk,
+    saved: &SavedRepair,
+    verified: Verified,
+    equal: Option<&str>,
+) -> Result<()> {
+    if saved.promise.all_nodes.is_some() {
+        mark::set_equal(disk, &saved.location, equal).map_err(Error::after_changes)?;
+    }
+    verified.commit(disk)
 }
 
 /// Fails if writing `path` would change the store, a replica or another store.

@@ -5,7 +5,7 @@ use crate::commands::repair::choice::Choice;
 use crate::commands::repair::in_place::{NewRepair, SavedRepair, ensure_no_other_repair};
 use crate::commands::repair::promise::{Promise, unread};
 use crate::commands::repair::target::{Target, named_folders};
-use crate::commands::repair::{Result, ensure_new_path_outside_input};
+use crate::commands::repair::{Result, commit, ensure_new_path_outside_input};
 use crate::input::OtherNodes;
 use crate::marks::{self, RepairKind};
 use crate::nodes::messages::{Members, RepairRecord};
@@ -13,7 +13,7 @@ use crate::nodes::open::{OpenNode, explain};
 use crate::output_file::folder_of;
 use crate::store_writer::transaction::{Locked, Verified, Written};
 use crate::store_writer::undo_fit::Direction;
-use crate::store_writer::{Error, HostDisk, IoResultExt, Listing, mark, side_files};
+use crate::store_writer::{Error, HostDisk, IoResultExt, Listing, side_files};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use storescope::Analysis;
@@ -203,8 +203,7 @@ impl NodeChange {
         let verified = verified.ok_or_else(|| Error::other("the node has not been verified"))?;
         let disk = &mut HostDisk::default();
         let fingerprint = equal.map(marks::fingerprint);
-        mark::set_equal(disk, &self.saved()?.location, fingerprint.as_deref())?;
-        verified.commit(disk)
+        commit(disk, self.saved()?, verified, fingerprint.as_deref())
     }
 }
 
