@@ -1,12 +1,10 @@
-import com.alibaba.fastjson.JSON;
-import com.alibaba.fastjson.JSONObject;
-import com.alibaba.fastjson.parser.Feature;
 import java.io.BufferedReader;
 import java.io.FileInputStream;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
@@ -15,6 +13,7 @@ import org.apache.rocketmq.common.MQVersion;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageAccessor;
 import org.apache.rocketmq.common.message.MessageQueue;
+import org.apache.rocketmq.remoting.protocol.RemotingSerializable;
 
 /**
  * Sends the output of {@code storescope export} to RocketMQ again. It needs Java 11 or later, and
@@ -34,6 +33,8 @@ public final class ResendRocketMq {
         + "|MAX_RECONSUME_TIMES|ORIGIN_(MESSAGE_ID|GROUP)|DLQ_ORIGIN_.*|CONSUME_START_TIME"
         + "|(MIN|MAX)_OFFSET|POP_CK.*|1ST_POP_TIME|INNER_(NUM|BASE|MULTI_QUEUE_OFFSET)|DUP_INFO"
         + "|WAIT|CLUSTER|MSG_REGION|TRACE_ON|BORN_TIMESTAMP|__BORNHOST|__CRC32#");
+    /** The opening of a JSON string that the parser could take for @type or $ref. */
+    private static final Pattern SPECIAL_KEY = Pattern.compile("([{,]\\s*\")(?=[@$])");
     private static final boolean HAS_TIMERS =
         !MQVersion.getVersionDesc(MQVersion.CURRENT_VERSION).startsWith("V4");
     /** The default of messageDelayLevel. Change it if the broker has other levels. */
@@ -61,18 +62,16 @@ public final class ResendRocketMq {
         long compressed = 0;
         try (var lines = new BufferedReader(new InputStreamReader(input, StandardCharsets.UTF_8))) {
             for (String text = lines.readLine(); text != null; text = lines.readLine()) {
-                // Otherwise a property named @type or $ref would be taken as an instruction.
-                JSONObject line = JSON.parseObject(text, Feature.DisableSpecialKeyDetect);
-                if (arguments.length == 3) {
-                    line.put("brokerName", arguments[2]);
-                }
+                Map<?, ?> line = parse(text);
+                Object broker = arguments.length == 3 ? arguments[2] : line.get("brokerName");
                 if (line.containsKey("transaction")) {
                     undecided++;
                 } else if (line.containsKey("compressed")) {
                     compressed++;
                 } else {
                     SendStatus status = producer
-                        .send(message(line), ResendRocketMq::queue, line)
+                        .send(message(line), (all, message, name) ->
+                            queue(all, message, (String) name, number(line, "queueId")), broker)
                         .getSendStatus();
                     if (status != SendStatus.SEND_OK) {
                         throw new IllegalStateException("The broker answered " + status);
@@ -90,17 +89,32 @@ public final class ResendRocketMq {
             + ". Not decompressed, skipped: " + compressed);
     }
 
-    private static Message message(JSONObject line) {
+    /**
+     * Parses a line with the JSON library that this version ships. A special key is hidden behind
+     * U+0001, which no property name can contain.
+     */
+    private static Map<?, ?> parse(String text) {
+        String escaped = SPECIAL_KEY.matcher(text).replaceAll("$1\\\\u0001");
+        return RemotingSerializable.fromJson(escaped, Map.class);
+    }
+
+    private static long number(Map<?, ?> line, String name) {
+        Number value = (Number) line.get(name);
+        return value == null ? 0 : value.longValue();
+    }
+
+    private static Message message(Map<?, ?> line) {
         Message message = new Message(
-            line.getString("topic"), Base64.getDecoder().decode(line.getString("body")));
-        message.setFlag(line.getIntValue("flag"));
+            (String) line.get("topic"), Base64.getDecoder().decode((String) line.get("body")));
+        message.setFlag((int) number(line, "flag"));
         // The keys, the tag and the message id are properties too.
-        line.getJSONObject("properties").forEach((name, value) -> {
+        ((Map<?, ?>) line.get("properties")).forEach((key, value) -> {
+            String name = key.toString().replace("\1", "");
             if (!STALE_PROPERTY.matcher(name).matches()) {
                 MessageAccessor.putProperty(message, name, value.toString());
             }
         });
-        long deliverAt = line.getLongValue("deliverAt");
+        long deliverAt = number(line, "deliverAt");
         long delayMillis = deliverAt - System.currentTimeMillis();
         if (delayMillis > 0 && HAS_TIMERS) {
             MessageAccessor.putProperty(message, "TIMER_DELIVER_MS", Long.toString(deliverAt));
@@ -121,22 +135,21 @@ public final class ResendRocketMq {
     }
 
     /** Messages from one queue go to one queue, so that they stay in order. */
-    private static MessageQueue queue(List<MessageQueue> all, Message message, Object argument) {
-        JSONObject line = (JSONObject) argument;
+    private static MessageQueue queue(
+        List<MessageQueue> all, Message message, String named, long id) {
         String first = all.get(0).getBrokerName();
-        String broker = (String) line.getOrDefault("brokerName", first);
+        String broker = named == null ? first : named;
         List<MessageQueue> queues = all.stream()
             .filter(queue -> queue.getBrokerName().equals(broker)).collect(Collectors.toList());
         if (queues.isEmpty()) {
             throw new IllegalStateException(broker + " has no writable queue of "
                 + message.getTopic() + ". Start it, or name another broker as the third argument.");
         }
-        if (!line.containsKey("brokerName") && queues.size() < all.size() && !hasWarnedOfBrokers) {
+        if (named == null && queues.size() < all.size() && !hasWarnedOfBrokers) {
             hasWarnedOfBrokers = true;
             System.err.println("Lines without a brokerName go to the first broker of their topic, "
                 + "such as " + first + ". The third argument names another.");
         }
-        int id = line.getIntValue("queueId");
         return queues.stream().filter(queue -> queue.getQueueId() == id).findFirst()
             .orElse(queues.get(Math.floorMod(id, queues.size())));
     }
