@@ -7,11 +7,16 @@ mod auxiliary;
 mod boot;
 mod check;
 #[cfg(unix)]
+mod compaction_log;
+#[cfg(unix)]
 mod config_v2;
 mod consumer_offsets;
+#[cfg(unix)]
+mod dledger_disks;
 mod field_cases;
 mod fields;
 mod hazards;
+mod inventory;
 mod losses;
 mod many_queues;
 mod membership;
@@ -21,9 +26,13 @@ mod partial;
 mod plans;
 mod playback;
 mod queue_forms;
+#[cfg(unix)]
+mod rehearsal;
 mod retention;
 mod robustness;
 mod rocksdb;
+#[cfg(unix)]
+mod rocksdb_repairs;
 mod rules;
 #[cfg(unix)]
 mod run_totals;
