@@ -65,8 +65,28 @@ impl Safeguard<'_> {
             if let Some(messages) = self.irreplaceable_in(files, from, repair)? {
                 return Ok(Some(obstacle_finding(target, messages)));
             }
+            #[cfg(not(target_arch = "wasm32"))]
+            if self.has_unjudged_content(target, repair) {
+                return Ok(Some(obstacle_finding(target, 0)));
+            }
         }
         Ok(None)
+    }
+
+    /// Returns true if `target` is a folder with an entry that is a link or cannot be read, unless
+    /// that entry leads to the broker's own files.
+    #[cfg(not(target_arch = "wasm32"))]
+    fn has_unjudged_content(&self, target: &StorePath, repair: &Repair) -> bool {
+        let leads_to_own_files = |entry: &StorePath| {
+            let folder = self.store.only_folder(entry);
+            let file = self.store.get(entry).map(|file| (entry, file));
+            let mut files = folder.files().chain(file);
+            files.any(|(path, _)| self.broker.is_expendable(path, repair) != Expendable::No)
+        };
+        self.store.is_dir(target)
+            && !crate::store::disk::entries_with_hidden_content(self.store, target)
+                .iter()
+                .all(leads_to_own_files)
     }
 
     /// Returns the number of intact messages after the position `from` of `files`, or `None` if

@@ -2,9 +2,11 @@
 //! opens paths. Files are opened read-only and on demand.
 
 mod directories;
+mod hidden_content;
 mod host;
 
 pub use directories::{common_folder, open_directories, open_top_level};
+pub(crate) use hidden_content::entries_with_hidden_content;
 pub(crate) use host::open_host;
 
 use super::stripes::{ScanTask, ScanThreadPool, StripeResults};
