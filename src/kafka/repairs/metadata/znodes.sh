@@ -41,6 +41,22 @@ answer=$(printf 'ls %s\n' /brokers/ids /brokers/topics | "$program" "$address" "
 [ "$(count -x -E '\[\]|Node does not exist: /brokers/(ids|topics)')" -eq 2 ] ||
     stop "$address has brokers or topics, or does not answer. Check zookeeper.connect. Nothing was written."
 
+# The broker would create its chroot, but ZooKeeper's shell cannot write below one that is missing.
+case $address in
+*/?*)
+    chroot=/${address#*/}
+    answer=$({
+        path=
+        printf '%s\n' "${chroot#/}" | tr / '\n' | while read -r name; do
+            path=$path/$name
+            printf 'create %s null\n' "$path"
+        done
+    } | "$program" "${address%%/*}" "$@" 2>&1)
+    [ "$(count -x -F -e "Created $chroot" -e "Node already exists: $chroot")" -eq 1 ] ||
+        printf 'warning: The chroot %s could not be created. It must exist already.\n' "$chroot" >&2
+    ;;
+esac
+
 answer=$({
     printf 'create %s null\n' /brokers /brokers/topics /config /config/topics /latest_producer_id_block
     topics
