@@ -5,6 +5,7 @@ use crate::broker::RecoveryOptions;
 use crate::facts;
 use crate::kafka::format::layout;
 use crate::kafka::ids;
+use crate::kafka::open::bootstrap::OLDEST_LEVEL_SINCE_4;
 use crate::kafka::open::cluster::read_property;
 use crate::kafka::open::cluster_image::ClusterImage;
 use crate::kafka::open::detect_version::release_line_for_metadata_version;
@@ -184,12 +185,10 @@ pub(crate) fn unsupported_version_finding(
     image: &ClusterImage,
     release: &Release,
 ) -> Option<Finding> {
-    /// The `metadata.version` feature level of 3.3-IV3, the oldest that Kafka 4.0 supports.
-    const OLDEST_SINCE_4: i64 = 7;
     let level = image.version_level?;
     let needs = match release_line_for_metadata_version(level) {
         Some(line) if !release.is_since(line) => format!(">= {line}"),
-        _ if level < OLDEST_SINCE_4 && release.is_since("4.0") => "<= 3.9".to_owned(),
+        _ if level < OLDEST_LEVEL_SINCE_4 && release.is_since("4.0") => "<= 3.9".to_owned(),
         _ => return None,
     };
     let facts = facts! { level = level, release = Fact::word(release.asked.clone()), needs = Fact::word(needs) };

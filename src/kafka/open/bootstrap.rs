@@ -30,10 +30,11 @@ pub enum BootstrapError {
     Level(i64),
 }
 
-/// The newest `metadata.version` level that each release knows. From 4.0, the broker accepts any
+/// The newest `metadata.version` level that each release knows. From 4.0.1, the broker accepts any
 /// level in `bootstrap.checkpoint`.
 const NEWEST_LEVELS: &[(&str, i64)] = &[
-    ("4.0", i64::MAX),
+    ("4.0.1", i64::MAX),
+    ("4.0", NEWEST_LEVEL_OF_4_0),
     ("3.9", 23),
     ("3.8", 21),
     ("3.7", 20),
@@ -42,6 +43,9 @@ const NEWEST_LEVELS: &[(&str, i64)] = &[
     ("3.4", 8),
     ("3.3", 7),
 ];
+const NEWEST_LEVEL_OF_4_0: i64 = 26;
+/// The level of 3.3-IV3, the oldest that Kafka 4 knows.
+pub(crate) const OLDEST_LEVEL_SINCE_4: i64 = 7;
 /// The level of 3.3-IV0, the oldest with which a cluster can be bootstrapped.
 const FIRST_LEVEL: i64 = 4;
 
@@ -63,7 +67,14 @@ pub fn find_bootstrap_error(
     if newest == i64::MAX {
         return Ok(None);
     }
-    let unknown = levels.iter().find(|level| !(1..=newest).contains(*level));
+    let oldest = if newest >= NEWEST_LEVEL_OF_4_0 {
+        OLDEST_LEVEL_SINCE_4
+    } else {
+        1
+    };
+    let unknown = levels
+        .iter()
+        .find(|level| !(oldest..=newest).contains(*level));
     let too_old = Some(last).filter(|last| **last < FIRST_LEVEL);
     Ok(unknown
         .or(too_old)
@@ -86,22 +97,22 @@ fn metadata_version_levels(batches: &mut BatchReader<'_>) -> StartupResult<Optio
             continue;
         }
         for record in &decoded.records {
-            let Some(MetadataRecord {
-                name,
-                members: Some(fields),
-                ..
-            }) = record.value.as_deref().and_then(metadata_record::read)
-            else {
+            let decoded = record.value.as_deref().and_then(metadata_record::read);
+            let Some(decoded) = decoded.filter(|decoded| decoded.members.is_some()) else {
                 return Ok(None);
             };
-            if name == "FeatureLevelRecord"
-                && schema::text(&fields, "name") == Some("metadata.version")
-            {
-                levels.extend(schema::number(&fields, "featureLevel"));
-            }
+            levels.extend(version_level(&decoded));
         }
     }
     Ok(Some(levels))
+}
+
+/// Returns the level of `metadata.version`, if `record` sets it.
+pub(crate) fn version_level(record: &MetadataRecord) -> Option<i64> {
+    let fields = record.members.as_ref()?;
+    let is_version = record.name == "FeatureLevelRecord"
+        && schema::text(fields, "name") == Some("metadata.version");
+    schema::number(fields, "featureLevel").filter(|_| is_version)
 }
 
 /// Returns the records with which the controller began its log, or none if their file is absent or

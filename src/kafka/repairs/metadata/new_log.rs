@@ -3,13 +3,15 @@
 
 use super::encoding::{BatchStamp, ControlRecord, metadata_version_record};
 use crate::broker::RecoveryOptions;
-use crate::kafka::format::{checkpoint, layout, schema};
+use crate::kafka::format::{checkpoint, layout, metadata_record, schema};
 use crate::kafka::open::bootstrap;
 use crate::kafka::open::cluster::{cluster_id_of_partitions, read_node_id, read_property};
 use crate::kafka::open::cluster_image::ClusterImage;
+use crate::kafka::open::detect_version::release_line_for_metadata_version;
 use crate::kafka::open::directories::metadata_directory;
 use crate::kafka::open::replicas::{ControllerEndpoint, standalone_endpoint};
 use crate::kafka::options::file::split_list;
+use crate::kafka::release::Release;
 use crate::model::edit::Edit;
 use crate::store::{ReadError, Store, StorePath};
 
@@ -102,21 +104,40 @@ impl<'s> SoleNode<'s> {
         ))
     }
 
-    /// Returns the records that set the cluster's features.
-    pub fn feature_records(&self) -> Result<Vec<Vec<u8>>, ReadError> {
-        let formatted = bootstrap::initial_records(self.home)?;
-        if !formatted.is_empty() {
-            return Ok(formatted);
-        }
-        let log_dirs = self.options.any_setting("log.dirs");
-        let level = if standalone_endpoint(self.options).is_some() {
-            DYNAMIC_QUORUM_LEVEL
-        } else if log_dirs.is_some_and(|list| split_list(list).count() > 1) {
-            SEVERAL_DIRECTORIES_LEVEL
-        } else {
-            BASE_LEVEL
+    /// Returns the records that set the cluster's features, or `None` if the release supports no
+    /// level that the settings allow. The cluster may have been upgraded since it was formatted, so
+    /// the records from then count only if their level still fits.
+    pub fn feature_records(&self) -> Result<Option<Vec<Vec<u8>>>, ReadError> {
+        let requested = self.options.release.as_deref().map(Release::parse);
+        let release = requested
+            .and_then(Result::ok)
+            .unwrap_or_else(Release::assumed);
+        let supports = |level: i64| {
+            release_line_for_metadata_version(level).is_none_or(|line| release.is_since(line))
+                && (level >= BASE_LEVEL.into() || !release.is_since("4.0"))
         };
-        Ok(vec![metadata_version_record(level)])
+        let log_dirs = self.options.any_setting("log.dirs");
+        // Before 3.7, a node may have several directories at any level.
+        let has_several_directories =
+            release.is_since("3.7") && log_dirs.is_some_and(|list| split_list(list).count() > 1);
+        let needed = if standalone_endpoint(self.options).is_some() {
+            Some(DYNAMIC_QUORUM_LEVEL)
+        } else {
+            has_several_directories.then_some(SEVERAL_DIRECTORIES_LEVEL)
+        };
+        let formatted = bootstrap::initial_records(self.home)?;
+        let mut records = formatted
+            .iter()
+            .rev()
+            .filter_map(|value| metadata_record::read(value));
+        let formatted_level = records.find_map(|record| bootstrap::version_level(&record));
+        if formatted_level
+            .is_some_and(|level| supports(level) && Some(level) >= needed.map(i64::from))
+        {
+            return Ok(Some(formatted));
+        }
+        let level = needed.unwrap_or(BASE_LEVEL);
+        Ok(supports(level.into()).then(|| vec![metadata_version_record(level)]))
     }
 
     /// Returns the control batches that begin a log, each with one record. A dynamic quorum elects

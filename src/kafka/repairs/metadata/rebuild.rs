@@ -125,6 +125,8 @@ fn may_have_lost_topics(outcome: &Outcome) -> bool {
 struct Rebuild<'s> {
     store: &'s Store,
     node: SoleNode<'s>,
+    /// The records that set the features, unless the log has them.
+    features: Vec<Vec<u8>>,
     log: RemainingLog,
     topics: Selection,
     startup_ms: Option<i64>,
@@ -148,7 +150,7 @@ impl<'s> Rebuild<'s> {
     }
 
     /// Finds the lost topics whose folders have one of `marks`. Returns `None` if some of their
-    /// partitions may be elsewhere.
+    /// partitions may be elsewhere, or if the release could not read the new log.
     fn find(
         store: &'s Store,
         options: &'s RecoveryOptions,
@@ -178,9 +180,15 @@ impl<'s> Rebuild<'s> {
         {
             return Ok(None);
         }
-        Ok(Some(Self {
+        let features = if log.image.loads_version {
+            Some(Vec::new())
+        } else {
+            node.feature_records()?
+        };
+        Ok(features.map(|features| Self {
             store,
             node,
+            features,
             log,
             topics,
             startup_ms: options.at,
@@ -240,11 +248,7 @@ impl<'s> Rebuild<'s> {
         let evidence = FolderEvidence::scan(prepared, &topics)?;
         let (image, node) = (&self.log.image, self.node.id);
 
-        let mut records = if image.loads_version {
-            Vec::new()
-        } else {
-            self.node.feature_records()?
-        };
+        let mut records = self.features.clone();
         let successors = image.partitions().filter(|(name, ..)| names.contains(name));
         let successors: BTreeSet<_> = successors
             .filter_map(|(_, id, ..)| checkpoint::decode_uuid(id))
