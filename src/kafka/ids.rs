@@ -1,6 +1,9 @@
-//! The ids of Kafka's repairs, together with the shared ids.
+//! The ids of Kafka's repairs and log lines, together with the shared ids.
 
 pub(crate) use crate::model::ids::*;
+
+pub(crate) const LINE_DIRECTORY_COPIED: &str = "k-directory-copied";
+pub(crate) const LINE_OTHER_MODE: &str = "k-zookeeper-directory";
 
 pub(crate) const REPAIR_BATCH_EMPTIED: &str = "batch-emptied";
 pub(crate) const REPAIR_CHECKPOINTS_AWAY: &str = "checkpoints-away";
@@ -23,5 +26,6 @@ pub(crate) const REPAIR_REFETCH_PARTITIONS: &str = "refetch-partitions";
 pub(crate) const REPAIR_SNAPSHOT_AWAY: &str = "snapshot-away";
 pub(crate) const REPAIR_TIME_INDEXES: &str = "time-indexes-rebuilt";
 pub(crate) const REPAIR_TOPICS_REBUILT: &str = "topics-rebuilt";
+pub(crate) const REPAIR_TOPIC_IDS_RESET: &str = "topic-ids-reset";
 pub(crate) const REPAIR_TOPIC_ID_AWAY: &str = "topic-id-away";
 pub(crate) const REPAIR_TOPIC_ID_BACK: &str = "topic-id-back";

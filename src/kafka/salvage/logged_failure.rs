@@ -9,6 +9,8 @@ use crate::kafka::open::cluster::{is_zookeeper_directory, read_property};
 use crate::kafka::open::cluster_image::ClusterImage;
 use crate::kafka::open::preflight::runs_kraft;
 use crate::kafka::open::replicas::NodeReplicationState;
+use crate::kafka::options::file::{PROVIDED, VOTERS, ZOOKEEPER};
+use crate::model::Fact;
 use crate::server_log::explain::ExplainedLine;
 use crate::store::{Store, StorePath};
 
@@ -18,10 +20,7 @@ pub(super) fn judge(
     options: &RecoveryOptions,
     cause: &ExplainedLine,
 ) -> Option<LoggedFailure> {
-    let on_host = [ids::K_LOCK_HELD, ids::K_IDS_NODE, ids::K_PARTITION_TWICE];
-    if store.host.is_some() && on_host.contains(&cause.id.as_str())
-        || has_expected_cluster_id(store, cause)
-    {
+    if is_shown_by_files(store, options, cause) {
         return Some(LoggedFailure::Simulated);
     }
     if cause.id != ids::K_OTHER_CLUSTER {
@@ -40,13 +39,61 @@ pub(super) fn judge(
     is_checked.then_some(LoggedFailure::Simulated)
 }
 
+/// Returns true if the input has all that the broker compared when it failed. The simulation then
+/// reports the cause for as long as it exists.
+fn is_shown_by_files(store: &Store, options: &RecoveryOptions, cause: &ExplainedLine) -> bool {
+    let is_on_host = store.host.is_some();
+    let is_set = |key| {
+        options
+            .any_setting(key)
+            .is_some_and(|value| value != PROVIDED)
+    };
+    let fact = |name| cause.facts.get(name).and_then(Fact::as_text);
+    match cause.id.as_str() {
+        ids::K_LOCK_HELD => is_on_host,
+        ids::K_IDS_NODE => is_on_host || is_set("node.id") || is_set("broker.id"),
+        ids::K_PARTITION_TWICE => is_on_host || store.has_several_directories(),
+        ids::LINE_DIRECTORY_COPIED => store.has_several_directories(),
+        ids::K_VOTERS_CHANGED => is_set(VOTERS),
+        ids::K_OTHER_CLUSTER => has_expected_cluster_id(store, cause),
+        ids::LINE_OTHER_MODE => has_mode_of_settings(store, options),
+        // Without a level, it was another node that rejected the version.
+        ids::K_METADATA_VERSION | ids::K_BOOTSTRAP_LEVEL => {
+            options.release.is_some() && cause.facts.get("level").is_some()
+        }
+        ids::SETTING_INVALID => fact("key")
+            .zip(fact("value"))
+            .is_some_and(|(key, rejected)| {
+                is_set(key)
+                    && options
+                        .any_setting(key)
+                        .is_some_and(|value| value.trim() != rejected)
+            }),
+        _ => false,
+    }
+}
+
+/// Returns true if the settings select the mode in which every directory was written.
+fn has_mode_of_settings(store: &Store, options: &RecoveryOptions) -> bool {
+    let wanted = match (
+        runs_kraft(options),
+        options.settings.contains_key(ZOOKEEPER),
+    ) {
+        (true, _) => "1",
+        (false, true) => "0",
+        (false, false) => return false,
+    };
+    let path = StorePath::new(META_PROPERTIES);
+    let directories = store.directories.iter().map(|(_, directory)| directory);
+    (directories.chain([store]))
+        .all(|directory| read_property(directory, &path, "version").as_deref() == Some(wanted))
+}
+
 /// Returns true if the broker failed on its cluster ID, and the store now has the expected one.
 fn has_expected_cluster_id(store: &Store, cause: &ExplainedLine) -> bool {
     let text = cause.exception.as_ref().unwrap_or(&cause.quote);
     let is_expected = |id: String| {
         text.contains(&format!("The Cluster ID {id} ")) || text.contains(&format!("Expected {id},"))
     };
-    cause.id == ids::K_OTHER_CLUSTER
-        && read_property(store, &StorePath::new(META_PROPERTIES), "cluster.id")
-            .is_some_and(is_expected)
+    read_property(store, &StorePath::new(META_PROPERTIES), "cluster.id").is_some_and(is_expected)
 }
