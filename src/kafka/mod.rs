@@ -19,6 +19,7 @@
 //! | `history` | which partitions the cluster has deleted, moved or only just created |
 //! | [`analysis`] | running a startup and analysing its result |
 //! | [`consumer_offsets`] | committed offsets, and where consumer groups resume |
+//! | `rehearsal` | whether every reader gets through after the startup |
 //! | [`check`] | a full integrity check, including files that startup does not read |
 //! | [`writing`] | simulated appends, shutdowns and power failures |
 //! | [`repairs`] | repairs to apply before startup so that fewer records are lost |
@@ -38,6 +39,7 @@ mod ids;
 mod known_lines;
 pub mod open;
 pub mod options;
+mod rehearsal;
 pub mod release;
 pub mod repairs;
 pub mod rules;
@@ -208,7 +210,9 @@ impl broker::StoreDetector for Kafka {
     }
 
     fn find_settings_file(&self, input: &Store) -> Option<BrokerConf> {
-        open::server_properties::find(input)
+        let conf = open::server_properties::find(input)?;
+        let file = input.get(&conf.file)?;
+        Some(open::settings_forms::note_hidden_key(conf, &**file))
     }
 
     fn broker_identity_of_directory(&self, directory: &Store) -> Option<DirectoryEvidence> {
@@ -225,7 +229,8 @@ impl broker::StoreDetector for Kafka {
     }
 
     fn parse_settings_file(&self, file: StorePath, bytes: &dyn ReadAt) -> Option<BrokerConf> {
-        open::server_properties::read(file, bytes)
+        let conf = open::server_properties::read(file, bytes)?;
+        Some(open::settings_forms::note_hidden_key(conf, bytes))
     }
 
     fn missing_paths(&self, store: &Store) -> Vec<StorePath> {
@@ -272,6 +277,11 @@ impl broker::StartupSimulator for Kafka {
             Release::choose(options.release.as_deref(), store, detect_release)?;
         let mut recovered =
             analysis::recover_without(store, options, release, with_state, None, progress)?;
+        let stalled = rehearsal::stalled_readers(store, &recovered);
+        let outcome = &mut recovered.outcome;
+        let stalled = analysis::value_or_end_unreadable(stalled, &mut outcome.end);
+        outcome.findings.extend(stalled);
+        outcome.findings.sort_by_key(|finding| finding.severity);
         recovered.outcome.findings.splice(0..0, version_findings);
         analysis::metadata::end_at_unusable_metadata(&mut recovered.outcome);
         if let Some(at) = options.at.filter(|_| recovered.outcome.end.is_loaded()) {

@@ -14,10 +14,9 @@ use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::decode::num::u64_of;
 use crate::facts;
 use crate::kafka::analysis::consumer::{LoadedBroker, ServedPartition};
-use crate::kafka::analysis::{hanging, metadata, retention};
-use crate::kafka::{consumer_offsets, ids, repairs};
+use crate::kafka::analysis::{metadata, retention};
+use crate::kafka::{ids, rehearsal, repairs};
 use crate::model::Outcome;
-use crate::model::finding_collector::FindingCollector;
 use crate::model::result::destruction::{Deletion, Destruction};
 use crate::model::result::effects::{ReplicationRole, StartupSideEffects};
 use crate::model::result::losses::{Loss, LossEvidence, LossFate, LossKind};
@@ -50,15 +49,13 @@ pub(super) fn assess_impact(
     let scan = scan_losses(trial.examined, recovery, options, track_and_visit, progress)?;
     partitions.add_truncated_followers();
 
-    let all = FindingCollector::unlimited();
-    let offsets = consumer_offsets::collect_consumer_offsets(trial.edited, recovery, options, all)?;
+    let offsets = rehearsal::resume_groups(trial.edited, recovery, options)?;
     let forecast = match trial.time_ms {
         Some(time_ms) => retention::predict_retention_deletions(trial.edited, recovery, time_ms),
         None => RetentionForecast::default(),
     };
     let expiry = assess_expiry(trial, loaded, &forecast, &offsets)?;
-    let mut offsets = partitions.offsets_after_refetch(offsets);
-    hanging::drop_symptoms(&mut offsets.findings, &recovery.outcome.findings);
+    let offsets = partitions.offsets_after_refetch(offsets);
     let effects = partitions.side_effects(&scan, &offsets, &forecast)?;
     let segments = partitions.check_segments(&scan, &forecast)?;
     let deletes = forecast.log_files_deleted() > 0 && !recovery.outcome.end.fails();
@@ -216,7 +213,7 @@ impl<'t> AffectedPartitions<'t> {
     fn truncated_markers(&self) -> Vec<Deletion> {
         let outcome = &self.trial.started.outcome;
         let hanging = (outcome.findings.iter())
-            .filter(|finding| finding.id == hanging::FINDING && !self.truncates_records);
+            .filter(|finding| finding.id == ids::K_MARKER_LOST && !self.truncates_records);
         let deletions = hanging.filter_map(|finding| {
             let log = self.logs.get(&finding.place.as_ref()?.file)?;
             let mut fates = outcome.partitions.iter();
@@ -313,7 +310,7 @@ impl<'t> AffectedPartitions<'t> {
     ) -> Result<StartupSideEffects, ReadError> {
         let problems = &scan.problems;
         let findings = self.trial.started.outcome.findings.iter();
-        let hanging_transactions = findings.filter(|finding| finding.id == hanging::FINDING);
+        let hanging_transactions = findings.filter(|finding| finding.id == ids::K_MARKER_LOST);
         Ok(StartupSideEffects {
             redelivered: offsets.delivered_twice(),
             aborted_delivered: problems.aborted_delivered,
@@ -423,6 +420,7 @@ impl<'t> AffectedPartitions<'t> {
                 self.role(&location.file.parent()) == ReplicationRole::Follower
             }),
             LOG_SHORT
+            | ids::K_SEGMENTS_GONE
             | ids::K_NOT_HERE
             | ids::K_SHARE_PAST_END
             | ids::K_POSITION_BEHIND_LOG

@@ -19,7 +19,7 @@ use super::analysis::offset_evidence::InputSegment;
 use super::analysis::stray;
 use super::analysis::tiered::{self, DamagedRemoteMetadata, HiddenRemoteRecords};
 use super::format::layout;
-use super::{consumer_offsets, repairs};
+use super::{consumer_offsets, rehearsal, repairs};
 use crate::broker::advisor::{
     BrokerPremises, SimulatedStartup, SpaceRelease, StartupImpact, StartupImpactAnalyzer,
 };
@@ -116,6 +116,15 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
         started: &RecoveryResult,
     ) -> Result<bool, ReadError> {
         Ok(premises::no_space_finding(store, &started.outcome).is_some())
+    }
+
+    fn may_stop_reader(
+        &self,
+        store: &Store,
+        started: &RecoveryResult,
+        options: &RecoveryOptions,
+    ) -> Result<bool, ReadError> {
+        rehearsal::may_stop_a_group(store, started, options)
     }
 
     fn release_space(
@@ -249,7 +258,7 @@ pub(super) fn scan_losses(
             visit,
         )?;
     }
-    let blocking = count_blocking_locations(recovery, loaded, damaged, &problems)?;
+    let blocking = rehearsal::count_blocking_locations(recovery, loaded, damaged, &problems)?;
     Ok(LossScanResult {
         blocking: blocking
             .saturating_add(u64_of(problems.outdated_fillers.len()))
@@ -258,34 +267,6 @@ pub(super) fn scan_losses(
         known_topics,
         hidden_remote: hidden_remote.findings,
     })
-}
-
-/// Counts the locations at which a consumer gets stuck, among the `damaged` records and the
-/// destroyed bytes in `problems`.
-fn count_blocking_locations(
-    recovery: &RecoveryResult,
-    loaded: &LoadedBroker,
-    mut damaged: Vec<Loss>,
-    problems: &ConsumerVisibleProblems,
-) -> Result<u64, ReadError> {
-    // Destroyed bytes of a compacted log have no row, but block a consumer like any other damage.
-    damaged.extend(problems.unlisted.iter().filter(|it| !it.readable).cloned());
-    // Keep only damage in partitions where a consumer gets stuck. Other damage, such as after the
-    // log end offset, blocks no consumer.
-    damaged.retain(|loss| {
-        loss.place.as_ref().is_some_and(|location| {
-            problems
-                .blocked_partitions
-                .contains(&location.file.parent())
-        })
-    });
-    if damaged.is_empty() {
-        return Ok(0);
-    }
-    let Some(last_stage) = recovery.stages.last() else {
-        return Ok(0);
-    };
-    repairs::count_consumer_blocking_batches(&last_stage.after.to_store(), &loaded.policy, &damaged)
 }
 
 /// Returns the folders of the partitions in which the repairs overwrite lost records with filler

@@ -5,7 +5,7 @@ use super::metadata::MetadataLoss;
 use crate::facts;
 use crate::kafka::format::index::OFFSET_ENTRY;
 use crate::kafka::format::layout::{self, DirSuffix, SnapshotState};
-use crate::kafka::history::{History, checkpointed_partitions};
+use crate::kafka::history::{History, checkpointed_partitions, recently_deleted_partitions};
 use crate::kafka::ids;
 use crate::kafka::open::cluster::{is_kraft_meta_properties, is_zookeeper_directory};
 use crate::kafka::open::leader_epochs::read_leader_epochs;
@@ -37,6 +37,7 @@ impl AbsenceCheck<'_> {
             .filter(|log| !is_metadata(log) && layout::parse_dir_name(&log.name, &[]).is_some());
         let (mut segments, mut starts, mut ends) = (Vec::new(), Vec::new(), Vec::new());
         let (mut indexes, mut witnessed, mut unwitnessed) = (0usize, 0usize, false);
+        let (mut emptied, deleted) = (Vec::new(), recently_deleted_partitions(self.store));
         for log in logs {
             let files = LogFolder::list(self.store, log);
             indexes = indexes.saturating_add(files.files_where(layout::is_index_file_name).count());
@@ -47,6 +48,9 @@ impl AbsenceCheck<'_> {
             match files.absent_segment(log.log_start.before.unwrap_or(0)) {
                 Some(absent) => segments.push(absent),
                 None => {
+                    let watermark = files.watermark_without_segments();
+                    let watermark = watermark.filter(|_| !deleted.contains(&files.dir));
+                    emptied.extend(watermark.map(|watermark| (files.dir.clone(), watermark)));
                     starts.extend(files.witness_of_earlier_start());
                     ends.extend(files.witness_of_longer_log());
                 }
@@ -55,6 +59,7 @@ impl AbsenceCheck<'_> {
         findings.extend(self.absent_metadata());
         let compared_partitions = self.check_partitions(findings);
         findings.extend(absence_findings(ids::K_SEGMENT_ABSENT, segments));
+        findings.extend(emptied_partition_findings(emptied));
         findings.extend(absence_findings(ids::K_LOG_START_MISSING, starts));
         findings.extend(absence_findings(ids::K_LOG_ENDS_EARLY, ends));
         // The other logs prove nothing about one whose end no file records.
@@ -133,7 +138,9 @@ impl AbsenceCheck<'_> {
             return None;
         }
         let mut logs = self.partitions.iter();
-        let log = logs.find(|log| log.name != layout::METADATA_DIR && log.bytes > 0)?;
+        let had_records =
+            |log: &PartitionFate| log.bytes > 0 || log.high_watermark.before > Some(0);
+        let log = logs.find(|log| log.name != layout::METADATA_DIR && had_records(log))?;
         Some(Absence {
             path: dir,
             witness: StorePath::new(&log.name),
@@ -194,6 +201,16 @@ fn absence_findings(id: &str, absences: Vec<Absence>) -> impl Iterator<Item = Fi
     })
 }
 
+/// Reports each partition that has no segment, with its high watermark.
+fn emptied_partition_findings(emptied: Vec<(StorePath, i64)>) -> impl Iterator<Item = Finding> {
+    let partitions = emptied.len();
+    users_first(emptied, |(dir, _)| dir).map(move |(dir, watermark)| {
+        let facts = facts! { path = &dir, watermark = watermark, partitions = partitions };
+        let place = Some(Location::whole(&dir, 0));
+        Finding::new(ids::K_SEGMENTS_GONE, Severity::Warning, place, facts)
+    })
+}
+
 /// The names of the files of one log in the input.
 struct LogFolder<'a> {
     store: &'a Store,
@@ -246,6 +263,16 @@ impl<'a> LogFolder<'a> {
             path: layout::segment_file_path(&self.dir, base, layout::LOG, layout::NO_SUFFIX),
             witness: self.dir.join(index),
         })
+    }
+
+    /// Returns the high watermark of a log that has had records and has no segment. Retention
+    /// always leaves one. It is `None` if the recovery point shows the loss too.
+    fn watermark_without_segments(&self) -> Option<i64> {
+        let log = self.log;
+        let end = log.log_end.before?;
+        let has_segment = self.names.iter().any(|name| name.contains(layout::LOG));
+        let is_shown = has_segment || log.recovery_point.before > Some(end);
+        (log.high_watermark.before).filter(|watermark| !is_shown && *watermark > end)
     }
 
     /// Returns a producer snapshot, a leader epoch or an index entry after the end of the log. It

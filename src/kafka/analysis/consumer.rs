@@ -29,7 +29,7 @@ use crate::model::result::effects::ReplicationRole;
 use crate::model::versions::release::ActiveRules;
 use crate::store::overlay::Overlay;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 /// The default of `max.partition.fetch.bytes`.
@@ -54,6 +54,7 @@ pub(crate) struct DeliveredOffsets {
 pub(crate) struct ServedPartition {
     pub dir: StorePath,
     pub name: PartitionDirName,
+    pub topic_id: Option<String>,
     pub segments: Segments,
     /// The first offset in the local segments that consumers can read.
     pub start: i64,
@@ -64,6 +65,8 @@ pub(crate) struct ServedPartition {
     pub open_transactions: Vec<OpenTransaction>,
     /// The last offset that the broker knows of each idempotent producer, by producer id.
     pub producer_offsets: BTreeMap<i64, i64>,
+    /// The time of each producer's last marker, if that is known.
+    pub last_markers_ms: BTreeMap<i64, i64>,
     pub replication: ReplicationRole,
     /// The start offset of each leader epoch.
     pub epochs: BTreeMap<i32, i64>,
@@ -128,6 +131,13 @@ fn last_offsets_of_producers(log: &PartitionLog) -> BTreeMap<i64, i64> {
         .collect()
 }
 
+fn last_markers_of_producers(log: &PartitionLog) -> BTreeMap<i64, i64> {
+    let producers = log.producers.by_id().into_iter();
+    producers
+        .filter_map(|(id, entry)| Some((id, entry.last_marker_ms?)))
+        .collect()
+}
+
 /// Returns true if the broker has loaded every partition of `topic`, and no other has a copy.
 fn has_only_copy_of(
     broker: &StartupContext<'_>,
@@ -163,6 +173,9 @@ pub(crate) struct LoadedBroker {
     pub assigned_roles: Vec<(StorePath, ReplicationRole)>,
     /// True if no other node can coordinate a transaction.
     pub is_only_transaction_coordinator: bool,
+    /// True if a marker ends a transaction only if its epoch is newer than the producer's
+    /// (KIP-1228). Before Kafka 4.2, the same epoch is enough.
+    pub needs_newer_marker_epoch: bool,
     /// True if no other node has metadata of remote storage.
     pub has_all_remote_metadata: bool,
     /// True if no other node has committed offsets.
@@ -193,12 +206,14 @@ impl LoadedBroker {
         let partitions = broker.logs.iter().map(|log| ServedPartition {
             dir: log.dir.clone(),
             name: log.name.clone(),
+            topic_id: log.topic_id.clone(),
             segments: log.segments.clone(),
             start: log.log_start,
             remote_start: log.remote_start,
             end: log.log_end,
             open_transactions: OpenTransaction::list_for_partition(log),
             producer_offsets: last_offsets_of_producers(log),
+            last_markers_ms: last_markers_of_producers(log),
             replication: replicas.partition_replication(&log.dir),
             epochs: log.epochs.entries.iter().copied().collect(),
             is_stray: is_stray(&log.dir),
@@ -224,6 +239,7 @@ impl LoadedBroker {
                 .map(|dir| (dir.clone(), replicas.partition_replication(dir)))
                 .collect(),
             is_only_transaction_coordinator: has_only_copy(TRANSACTIONS_TOPIC),
+            needs_newer_marker_epoch: false,
             has_all_remote_metadata: has_only_copy(REMOTE_METADATA_TOPIC),
             has_all_commits: has_only_copy(GROUPS_TOPIC),
             has_all_share_state: has_only_copy(SHARE_STATE_TOPIC),
@@ -233,6 +249,17 @@ impl LoadedBroker {
             last_metadata_ms: image.and_then(|image| image.time_ms),
             checks: Vec::new(),
         }
+    }
+
+    /// Returns the assigned partitions that the broker creates without records, because their
+    /// folder is absent or stray, and that no leader fills again.
+    pub fn recreated_partitions(&self) -> BTreeSet<&StorePath> {
+        let served = self.partitions.iter().filter(|log| !log.is_stray);
+        let served: BTreeSet<&StorePath> = served.map(|log| &log.dir).collect();
+        (self.assigned_roles.iter())
+            .filter(|(dir, role)| *role == ReplicationRole::OnlyCopy && !served.contains(dir))
+            .map(|(dir, _)| dir)
+            .collect()
     }
 
     /// Returns a broker context for simulating reads after startup. `after` is the log directory

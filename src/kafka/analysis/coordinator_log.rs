@@ -1,7 +1,7 @@
 //! Reads the transaction coordinator's commit and abort decisions from the partitions of
 //! `__transaction_state` on this node.
 
-use super::consumer::OpenTransaction;
+use super::consumer::{LoadedBroker, OpenTransaction};
 use super::intact_batches::for_each_intact_record;
 use crate::kafka::format::layout::{self, PartitionDirName};
 use crate::kafka::format::transaction_record::{self, TransactionRecord, TransactionStatus};
@@ -19,8 +19,8 @@ const CLOCK_SLACK_MS: i64 = 5000;
 pub(crate) struct TransactionDecision {
     partitions: Vec<(String, i32)>,
     /// The producer's epoch in the latest record.
-    epoch: i16,
-    started_ms: i64,
+    pub epoch: i16,
+    pub started_ms: i64,
     /// When the coordinator decided to commit or abort, or `i64::MAX` while the transaction is
     /// ongoing.
     decided_ms: i64,
@@ -134,8 +134,8 @@ impl<'s> TransactionCoordinatorLog<'s> {
     }
 
     /// Returns true if the coordinator will write a marker for a transaction that is `open` in
-    /// `partition`, or `None` if this node does not know its producer. The partition refuses the
-    /// marker of a coordinator that has lost the producer's latest epoch.
+    /// `partition`, or `None` if this node does not know its producer. The partition refuses a
+    /// marker whose epoch is too old, as it is if the coordinator has lost its newest records.
     ///
     /// The producer's ongoing transaction is taken for it, unless an earlier one has lost its
     /// marker. The previous marker, which has the broker's time, shows that. A record's own
@@ -143,6 +143,7 @@ impl<'s> TransactionCoordinatorLog<'s> {
     /// `is_truncated` and has no such marker.
     pub fn will_end(
         &self,
+        loaded: &LoadedBroker,
         open: &OpenTransaction,
         partition: &PartitionDirName,
         is_truncated: bool,
@@ -154,9 +155,11 @@ impl<'s> TransactionCoordinatorLog<'s> {
         let by_time = || transaction_ongoing_at(in_partition, open.last_timestamp);
         let own = by_marker.or_else(|| by_time().filter(|_| is_truncated));
         Ok(transactions.last().map(|latest| {
+            // The coordinator aborts an ongoing transaction on its timeout, with the next epoch.
+            let gains_epoch = latest.commit.is_none() && !loaded.needs_newer_marker_epoch;
             !latest.is_complete
                 && latest.includes_partition(partition)
-                && latest.epoch >= open.epoch
+                && latest.epoch.saturating_add(gains_epoch.into()) >= open.epoch
                 && own.is_none_or(|own| !own.is_complete)
         }))
     }

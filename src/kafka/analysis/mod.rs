@@ -11,7 +11,6 @@
 //! | `log_end` | how far each partition once reached, according to the checkpoints |
 //! | `transactions` | the outcome of each transaction, even if its marker is destroyed |
 //! | `coordinator_log` | what the transaction coordinator decided |
-//! | `hanging` | transactions that no marker will end |
 //! | `intact_batches` | the intact batches and records of a topic |
 //! | `remote_segments` | the segments that the metadata shows to be in remote storage |
 //! | `tiered` | records in remote storage that the broker can no longer find |
@@ -32,7 +31,6 @@ pub(crate) mod batch_limits;
 pub(crate) mod consumer;
 pub(crate) mod coordinator_log;
 pub(crate) mod full_disk;
-pub(crate) mod hanging;
 pub(crate) mod history_patterns;
 pub(crate) mod intact_batches;
 pub(crate) mod ledger;
@@ -210,6 +208,7 @@ impl LoadAnalysis {
             || metadata.replicas.is_only_controller
                 && metadata::truncated_offsets(&partitions).is_none()
                 && stray::makes_all_partitions_stray(&loaded);
+        loaded.needs_newer_marker_epoch = release.is_since("4.2");
         strays.retain(|dir, _| !loaded.history.retired.contains(dir));
         let mut analysis = Self {
             end,
@@ -240,6 +239,7 @@ impl LoadAnalysis {
         let metadata = inputs.metadata;
         let has_started = self.end.kind == EndKind::Started;
         let mut findings = broker.ignored_input_findings(inputs.ignored_settings);
+        findings.extend(super::options::unsimulated_setting_findings(inputs.options));
         if has_started {
             findings.extend(broker.unvalidated_data_finding());
         }
@@ -249,7 +249,11 @@ impl LoadAnalysis {
         findings.extend(log_below_recovery_point_findings(&self.partitions));
         findings.extend(stray::history_findings(&self.loaded.history));
         if has_started {
-            findings.extend(stray::stray_findings(broker, strays));
+            findings.extend(stray::stray_findings(
+                broker,
+                strays,
+                metadata.image.as_ref(),
+            ));
         }
         findings.extend(input_findings(broker, inputs));
         let mut checks = self.check_presence(broker.store, inputs, &mut findings);
@@ -263,7 +267,7 @@ impl LoadAnalysis {
         ));
         self.loaded.checks = checks;
         if has_started {
-            findings.extend(serving_findings(broker, &self.loaded, &self.partitions));
+            findings.extend(stray::earlier_stray_partitions_finding(&self.loaded));
             let lost_epochs = tiered::find_lost_epochs(broker.store, &self.loaded);
             let lost_epochs = value_or_end_unreadable(lost_epochs, &mut self.end);
             findings.extend(lost_epochs.iter().map(|lost| lost.finding.clone()));
@@ -338,7 +342,10 @@ impl LoadAnalysis {
 }
 
 /// Returns the value, or its default after replacing `end` with the read error.
-fn value_or_end_unreadable<T: Default>(result: Result<T, ReadError>, end: &mut StartupEnd) -> T {
+pub(super) fn value_or_end_unreadable<T: Default>(
+    result: Result<T, ReadError>,
+    end: &mut StartupEnd,
+) -> T {
     result.unwrap_or_else(|error| {
         *end = classify_startup_result(&Err(error.into()), None);
         T::default()
@@ -507,7 +514,9 @@ fn input_findings(broker: &StartupContext<'_>, inputs: &StartupInputs<'_>) -> Ve
     findings.extend(image.and_then(|image| preflight::changed_directory_id_finding(store, image)));
     findings.extend(preflight::provided_setting_findings(options));
     findings.extend(preflight::stored_node_id_note(store, options));
-    findings.extend(open::ids::finding(store, options));
+    findings.extend(preflight::hidden_setting_finding(options));
+    let identity = open::ids::finding(store, options);
+    findings.extend(identity.map(|finding| preflight::with_voter_ids(finding, options, image)));
     findings.extend(open::cluster::foreign_metadata_directory_finding(store));
     findings.extend(image.and_then(|image| metadata::unsupported_version_finding(image, release)));
     findings
@@ -517,29 +526,6 @@ fn input_findings(broker: &StartupContext<'_>, inputs: &StartupInputs<'_>) -> Ve
     findings.extend(bootstrap::finding(store, release));
     let log_starts = broker.observations.log_starts.offsets.as_ref();
     findings.extend(full_disk::half_written_file_findings(store, log_starts));
-    findings
-}
-
-/// Returns the findings about data that a started broker does not serve: earlier stray partitions
-/// and hanging transactions.
-fn serving_findings(
-    broker: &StartupContext<'_>,
-    loaded: &consumer::LoadedBroker,
-    partitions: &[PartitionFate],
-) -> Vec<Finding> {
-    let logs = &loaded.partitions;
-    let mut findings = Vec::from_iter(stray::earlier_stray_partitions_finding(loaded));
-    if logs
-        .iter()
-        .any(|log| log.oldest_open_transaction().is_some())
-    {
-        // Errors are ignored here: an unreadable coordinator log does not affect startup, and the
-        // scan for lost records reports it.
-        let recovered = broker.disk.to_store();
-        let hanging =
-            hanging::hanging_transaction_findings(broker.store, &recovered, loaded, partitions);
-        findings.extend(hanging.unwrap_or_default());
-    }
     findings
 }
 

@@ -16,7 +16,7 @@ use crate::kafka::open::preflight;
 use crate::kafka::startup::StartupContext;
 use crate::kafka::startup::load_log::PartitionLog;
 use crate::kafka::topics;
-use crate::model::{Finding, Hazard, Location, Severity};
+use crate::model::{Fact, Finding, Hazard, Location, Severity};
 use crate::store::{Store, StorePath};
 use std::collections::BTreeMap;
 
@@ -173,6 +173,7 @@ pub(crate) const FINDING_IDS: [&str; 4] = [
 pub(crate) fn stray_findings(
     broker: &StartupContext<'_>,
     reasons: &BTreeMap<StorePath, StrayReason>,
+    image: Option<&ClusterImage>,
 ) -> Vec<Finding> {
     // A release that has no `-stray` folders deletes an unassigned partition instead.
     let unassigned_id = if broker.policy.knows_stray {
@@ -195,13 +196,36 @@ pub(crate) fn stray_findings(
             .iter()
             .map(|log| log.log_end.saturating_sub(log.log_start))
             .fold(0, i64::saturating_add);
-        let facts = facts! { path = &first.dir, partitions = logs.len(), records = records };
+        let mut facts = facts! { path = &first.dir, partitions = logs.len(), records = records };
+        let remote = (logs.iter())
+            .filter_map(|log| Some(log.log_start.saturating_sub(log.remote_start?)))
+            .fold(0, i64::saturating_add);
+        if remote > 0 {
+            facts.extend(facts! { remote = remote });
+        }
+        if let Some(id) = image.and_then(|image| assigned_topic_id(broker.store, image, first)) {
+            facts.extend(facts! { id = Fact::text(id) });
+        }
         let location = Location::whole(&first.dir, 0);
         let mut finding = Finding::new(id, Severity::Error, Some(location), facts);
         finding.hazard = Some(Hazard::default());
         findings.push(finding);
     }
     findings
+}
+
+/// Returns the topic ID under which the metadata assigns a partition of this name to the node.
+fn assigned_topic_id<'i>(
+    store: &Store,
+    image: &'i ClusterImage,
+    log: &PartitionLog,
+) -> Option<&'i str> {
+    let (_, id, ..) = image
+        .partitions()
+        .find(|(topic, ..)| *topic == log.name.topic)?;
+    image
+        .has(id, log.name.partition, read_node_id(store)?)
+        .then_some(id)
 }
 
 /// Notes the folders that differ from the metadata for an ordinary reason.

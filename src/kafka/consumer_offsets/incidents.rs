@@ -5,7 +5,7 @@
 use super::coordinator::{CommitKey, OffsetCommit};
 use super::load::CoordinatorFailure;
 use super::reasons;
-use super::resume::ExpiryCost;
+use super::resume::{ExpiryCost, next_delivery_with_unknown_offset};
 use crate::contents::consumer_offsets::GroupProgress;
 use crate::decode::num::long_len;
 use crate::facts;
@@ -226,12 +226,35 @@ pub(super) fn report_out_of_range_commits(
     }
 }
 
+/// Reports the groups whose partition the broker creates again without records. New records then
+/// reuse the offsets that these groups have passed.
+pub(super) fn report_commits_in_recreated_partitions(
+    findings: &mut FindingCollector,
+    rows: &[GroupProgress],
+    loaded: &LoadedBroker,
+) {
+    let recreated = loaded.recreated_partitions();
+    let past_end = rows.iter().filter_map(|row| {
+        let offset = row.consumer_offset.filter(|offset| *offset > 0)?;
+        let dir = StorePath::new(&format!("{}-{}", row.topic, row.queue_id));
+        recreated.contains(&dir).then(|| {
+            let facts = facts! { offset = offset, start = 0i64, end = 0i64, left = 0i64 };
+            GroupProgress {
+                next: next_delivery_with_unknown_offset(reasons::K_BEHIND_LOG, facts),
+                ..row.clone()
+            }
+        })
+    });
+    report_out_of_range_commits(findings, &Vec::from_iter(past_end), &BTreeSet::new());
+}
+
 /// Reports each partition whose oldest open transaction hangs: its producer has written nothing
 /// there before `stopped_ms` for longer than the coordinator lets a transaction last by default.
 /// That is history if the `coordinator` still has the transaction, because it will then end it.
 pub(super) fn report_hanging_transactions<'l>(
     findings: &mut FindingCollector,
     logs: impl Iterator<Item = &'l ServedPartition>,
+    loaded: &LoadedBroker,
     stopped_ms: i64,
     coordinator: &TransactionCoordinatorLog<'_>,
 ) -> Result<(), ReadError> {
@@ -264,7 +287,7 @@ pub(super) fn report_hanging_transactions<'l>(
             facts.insert("messages".into(), blocked_messages.into());
             ids::K_TRANSACTION_HANGS
         };
-        let will_end = coordinator.will_end(&transaction, name, false)? == Some(true);
+        let will_end = coordinator.will_end(loaded, &transaction, name, false)? == Some(true);
         findings.add_with_origin(
             id,
             Severity::Warning,

@@ -29,6 +29,7 @@ use super::analysis::stray;
 use super::contents::walk::{SegmentFile, list_segment_files};
 use super::format::layout::{DirSuffix, GROUPS_TOPIC, parse_dir_name};
 use super::history::recently_deleted_partitions;
+use super::ids;
 use super::release::GroupCoordinatorBehavior;
 use super::startup::StartupContext;
 use super::topics::SHARE_STATE_TOPIC;
@@ -88,6 +89,11 @@ pub(crate) fn collect_consumer_offsets(
     let mut input_segments = list_segment_files(original, options);
     input_segments.retain(|segment| segment.path.as_str().starts_with(GROUPS_TOPIC));
     let mut groups = analysis.group_progress_rows(&input_segments)?;
+    incidents::report_commits_in_recreated_partitions(
+        &mut analysis.findings,
+        &groups,
+        loaded_broker,
+    );
     if (analysis.logs.keys()).any(|(topic, _)| topic == SHARE_STATE_TOPIC) {
         groups.extend(share_groups::share_group_rows(
             original,
@@ -102,9 +108,19 @@ pub(crate) fn collect_consumer_offsets(
     incidents::report_stray_partitions(&mut analysis.findings, loaded_broker);
     if (analysis.logs.values()).any(|log| !log.open_transactions.is_empty()) {
         let stopped = downtime(&mut analysis.broker, loaded_broker, i64::MAX).stopped;
+        // The age of a transaction is evidence only where the rehearsal has no verdict.
+        let hanging = outcome
+            .findings
+            .iter()
+            .filter(|it| it.id == ids::K_MARKER_LOST);
+        let hanging = BTreeSet::from_iter(hanging.filter_map(|it| Some(&it.place.as_ref()?.file)));
         incidents::report_hanging_transactions(
             &mut analysis.findings,
-            analysis.logs.values(),
+            analysis
+                .logs
+                .values()
+                .filter(|log| !hanging.contains(&log.dir)),
+            loaded_broker,
             stopped,
             &TransactionCoordinatorLog::new(original),
         )?;
@@ -120,14 +136,15 @@ pub(crate) fn collect_consumer_offsets(
 }
 
 /// Returns the findings about consumers, with those that this startup causes first. Recovery's
-/// findings about stray partitions are repeated among them, because they affect consumers.
+/// findings about stray partitions and hanging transactions are repeated among them, because they
+/// affect consumers.
 fn merge_findings(
     recovery_findings: &[Finding],
     consumer_findings: FindingCollector,
 ) -> Vec<Finding> {
     let mut findings: Vec<Finding> = recovery_findings
         .iter()
-        .filter(|finding| stray::FINDING_IDS.contains(&finding.id.as_str()))
+        .filter(|it| stray::FINDING_IDS.contains(&it.id.as_str()) || it.id == ids::K_MARKER_LOST)
         .cloned()
         .collect();
     findings.extend(consumer_findings.finish());

@@ -41,7 +41,7 @@ pub(crate) mod newer_formats;
 pub(crate) mod preflight;
 pub(crate) mod replicas;
 pub mod server_properties;
-mod settings_forms;
+pub(crate) mod settings_forms;
 
 use super::format::layout::{self, DirSuffix};
 use crate::store::{Store, StorePath};

@@ -9,6 +9,7 @@ use super::cluster::{
 };
 use super::cluster_image::ClusterImage;
 use super::server_properties::{CONTROLLER_LISTENERS, QUORUM_SERVERS};
+use super::settings_forms::HIDDEN_KEY;
 use crate::broker::RecoveryOptions;
 use crate::decode::java;
 use crate::facts;
@@ -20,7 +21,7 @@ use crate::kafka::options::constraints::{self, SettingViolation};
 use crate::kafka::options::file::{self, VOTERS, ZOOKEEPER};
 use crate::kafka::release::Release;
 use crate::kafka::startup::batches::read_small_file;
-use crate::model::{Fact, Finding, Location, Severity};
+use crate::model::{Fact, Finding, Location, Scope, Severity};
 use crate::store::{Store, StorePath};
 use std::collections::BTreeSet;
 
@@ -176,17 +177,67 @@ pub(crate) fn stored_node_id_note(store: &Store, options: &RecoveryOptions) -> O
     ))
 }
 
-/// Reports the only controller of a dynamic quorum if its directory has another id than the quorum
-/// knows. It then takes itself for an observer, and waits for a leader until it gives up.
+/// Reports a voter of a dynamic quorum if its directory has another id than the quorum knows. It
+/// then takes itself for an observer. The only controller waits for a leader until it gives up.
 pub(crate) fn changed_directory_id_finding(store: &Store, image: &ClusterImage) -> Option<Finding> {
     let path = StorePath::new(layout::META_PROPERTIES);
-    let known = image.voter_directories.get(image.voters.first()?)?;
-    let own = read_property(store, &path, "directory.id")?;
-    (image.voters == [read_node_id(store)?] && own != *known).then(|| {
-        let place = Some(Location::whole(&path, 0));
-        let facts = facts! { id = Fact::text(known) };
+    let node = read_node_id(store)?;
+    let known = image.voter_directories.get(&node)?;
+    read_property(store, &path, "directory.id").filter(|own| own != known)?;
+    let place = Some(Location::whole(&path, 0));
+    let facts = facts! { id = Fact::text(known) };
+    Some(if image.voters == [node] {
         Finding::startup_blocker(ids::K_VOTER_DIRECTORY, place, facts)
+    } else {
+        Finding::new(ids::K_VOTER_OBSERVES, Severity::Info, place, facts).into_history()
     })
+}
+
+/// Adds the ids of a voter of a dynamic quorum to the finding that its `meta.properties` is missing
+/// or invalid. The quorum knows a voter by both, and formatting draws another `directory.id`.
+pub(crate) fn with_voter_ids(
+    mut finding: Finding,
+    options: &RecoveryOptions,
+    image: Option<&ClusterImage>,
+) -> Finding {
+    let voter = image.and_then(|image| {
+        let configured = NODE_ID_SETTINGS
+            .iter()
+            .find_map(|key| numeric_setting(options, key));
+        let only_voter = image.voters.first().filter(|_| image.voters.len() == 1);
+        let node = configured.or(only_voter.copied())?;
+        Some((node, image.voter_directories.get(&node)?))
+    });
+    if let Some((node, directory)) = voter
+        && [ids::K_IDS_MISSING, ids::K_IDS_UNREADABLE].contains(&finding.id.as_str())
+    {
+        let facts = facts! { voter = node, directory = Fact::text(directory) };
+        finding.facts.extend(facts);
+    }
+    finding
+}
+
+/// Reports a setting that a byte order mark hides from the broker. It is only a note unless the
+/// setting says where the node's data or its cluster is.
+pub(crate) fn hidden_setting_finding(options: &RecoveryOptions) -> Option<Finding> {
+    const DECISIVE: [&str; 8] = [
+        "log.dirs",
+        "log.dir",
+        "metadata.log.dir",
+        "process.roles",
+        "node.id",
+        "listeners",
+        VOTERS,
+        ZOOKEEPER,
+    ];
+    let key = options.host_settings.get(HIDDEN_KEY)?;
+    let facts = facts! { key = Fact::word(key.clone()) };
+    let finding = if DECISIVE.contains(&key.as_str()) {
+        Finding::new(ids::K_SETTING_AFTER_BOM, Severity::Error, None, facts)
+    } else {
+        Finding::new(ids::CONF_KEY_AFTER_BOM, Severity::Info, None, facts)
+    };
+    Some(finding.about(Scope::setting(key)))
 }
 
 /// Reports a controller whose settings file lists no voters, although its metadata (`image`) has

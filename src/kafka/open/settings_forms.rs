@@ -19,6 +19,26 @@ type Settings = BTreeMap<String, String>;
 const MAX_LOG_BYTES: u64 = 64 << 20;
 const MAX_OTHER_BYTES: usize = 1 << 20;
 
+/// The entry of `host_settings` whose value is the key that a byte order mark hides.
+pub(super) const HIDDEN_KEY: &str = "key after byte order mark";
+/// The byte order mark of UTF-8, as Java reads it from a properties file.
+const BYTE_ORDER_MARK: &str = "\u{ef}\u{bb}\u{bf}";
+
+/// Notes in `conf` the first key of its `file`, if Java takes a byte order mark for a part of it
+/// and no later line sets it.
+pub(crate) fn note_hidden_key(mut conf: BrokerConf, file: &dyn ReadAt) -> BrokerConf {
+    let settings = read(file).unwrap_or_default();
+    let mut hidden = settings
+        .keys()
+        .filter_map(|key| key.strip_prefix(BYTE_ORDER_MARK));
+    let is_lost = |key: &&str| key.starts_with(char::is_lowercase) && !settings.contains_key(*key);
+    if let Some(key) = hidden.find(is_lost) {
+        conf.host_settings
+            .insert(HIDDEN_KEY.to_owned(), key.to_owned());
+    }
+    conf
+}
+
 /// Returns the settings as `server.properties` would have them. Returns `None` if the file is
 /// unreadable or too large, or lists the differing settings of several brokers.
 pub(super) fn read(file: &dyn ReadAt) -> Option<Settings> {

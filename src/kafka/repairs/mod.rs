@@ -35,6 +35,7 @@ use super::open::cluster::is_kraft_meta_properties;
 use super::open::cluster_image::ClusterImage;
 use super::open::directories::{CHECKPOINTS, merged_checkpoint_entries};
 use super::open::replicas::NodeReplicationState;
+use super::rehearsal::{damage_positions, is_decodable};
 use super::release::ReleaseBehavior;
 use super::startup::batches::read_small_file;
 use crate::broker::RecoveryOptions;
@@ -45,7 +46,7 @@ use crate::model::Outcome;
 use crate::model::edit::{Edit, HexBytes};
 use crate::model::ids::file_roles;
 use crate::model::result::effects::ReplicationRole;
-use crate::model::result::losses::{Loss, LossFate};
+use crate::model::result::losses::Loss;
 use crate::model::result::plan::Repair;
 use crate::store::{ReadError, Store, StorePath};
 use filler::TargetBroker;
@@ -61,6 +62,7 @@ pub(super) fn repair_for_loaded_broker(
 ) -> Result<Option<Repair>, ReadError> {
     let mut corrupt = Vec::new();
     let mut lost_epochs = Vec::new();
+    let mut with_several_ids = Vec::new();
     for finding in &outcome.findings {
         let (id, Some(place)) = (finding.id.as_str(), &finding.place) else {
             continue;
@@ -72,11 +74,33 @@ pub(super) fn repair_for_loaded_broker(
             corrupt.push(Edit::delete(place.file.clone()));
         }
         lost_epochs.extend((id == ids::K_TIERED_EPOCHS_LOST).then_some(&place.file));
+        with_several_ids.extend((id == ids::K_TOPIC_IDS_DIFFER).then_some(&place.file));
     }
-    match corrupt.is_empty() {
-        true => tiered_epochs::rebuild_epochs(store, options, lost_epochs.into_iter()),
-        false => Ok(Some(Repair::new(ids::REPAIR_CHECKPOINTS_AWAY, corrupt))),
+    if !corrupt.is_empty() {
+        return Ok(Some(Repair::new(ids::REPAIR_CHECKPOINTS_AWAY, corrupt)));
     }
+    let epochs = tiered_epochs::rebuild_epochs(store, options, lost_epochs.into_iter())?;
+    Ok(epochs.or_else(|| reset_topic_ids(store, options, &with_several_ids)))
+}
+
+/// Deletes every `partition.metadata` of the topics of the `partitions`, so that the broker takes
+/// ZooKeeper's ID. A replica could then differ from its leader, so this needs the only copy.
+fn reset_topic_ids(
+    store: &Store,
+    options: &RecoveryOptions,
+    partitions: &[&StorePath],
+) -> Option<Repair> {
+    let topic = |dir: &StorePath| Some(layout::parse_dir_name(dir.as_str(), &[])?.topic);
+    let topics: BTreeSet<String> = partitions.iter().filter_map(|dir| topic(dir)).collect();
+    if topics.is_empty() || options.replicas != Some(1) {
+        return None;
+    }
+    let edits = (store.dirs())
+        .filter(|dir| topic(dir).is_some_and(|name| topics.contains(&name)))
+        .map(|dir| dir.join(layout::PARTITION_METADATA))
+        .filter(|path| store.get(path).is_some())
+        .map(Edit::delete);
+    Some(Repair::new(ids::REPAIR_TOPIC_IDS_RESET, edits.collect()))
 }
 
 /// Limits the deletion of a checkpoint in a joined store to the directories in which it is corrupt.
@@ -200,7 +224,7 @@ fn remove_undecodable_batches(
         };
         let mut undecodable = Vec::new();
         for at in positions {
-            if at < file.size() && !segments::is_decodable(&**file, path, at, policy.read_mode)? {
+            if at < file.size() && !is_decodable(&**file, path, at, policy.read_mode)? {
                 undecodable.push(at);
             }
         }
@@ -223,37 +247,6 @@ fn rename_misnamed_segments(
         }
     }
     Ok((!edits.is_empty()).then(|| Repair::new(ids::REPAIR_NAME_RIGHT, edits)))
-}
-
-/// Counts the locations at which a consumer cannot decode what it receives, and so is stuck until
-/// an operator moves it on.
-pub(super) fn count_consumer_blocking_batches(
-    ready: &Store,
-    policy: &ReleaseBehavior,
-    damaged: &[Loss],
-) -> Result<u64, ReadError> {
-    let mut blocking = 0u64;
-    for (path, places) in damage_positions(damaged) {
-        if let Some(file) = ready.get(path) {
-            let stops =
-                segments::count_blocking_batches_in_file(&**file, path, &places, policy.read_mode)?;
-            blocking = blocking.saturating_add(stops);
-        }
-    }
-    Ok(blocking)
-}
-
-/// Returns the ascending positions of the damage that startup does not truncate, by file.
-fn damage_positions(damaged: &[Loss]) -> BTreeMap<&StorePath, Vec<u64>> {
-    let is_there = |loss: &&Loss| matches!(loss.fate, LossFate::Damaged | LossFate::Gone);
-    let places = damaged.iter().filter(is_there);
-    let places = places.filter_map(|loss| loss.place.as_ref());
-    let places: BTreeSet<_> = places.map(|place| (&place.file, place.offset)).collect();
-    let mut by_file: BTreeMap<&StorePath, Vec<u64>> = BTreeMap::new();
-    for (path, at) in places {
-        by_file.entry(path).or_default().push(at);
-    }
-    by_file
 }
 
 /// Returns the folders of the damaged partitions. A folder must be restored entirely, because

@@ -5,12 +5,13 @@ use super::message_limit::merge_raised_limits;
 use super::{
     TornTail, delete_dispensable_snapshots, folders, index_files, is_segment_named_by_offset,
     partition_metadata, refetch, removal, rename_to_canonical_segment_name,
-    repair_for_loaded_broker, repair_partitions, segments, tiered_epochs, topic_ids,
+    repair_for_loaded_broker, repair_partitions, tiered_epochs, topic_ids,
 };
 use crate::broker::RecoveryOptions;
 use crate::kafka::analysis::offset_evidence::intact_batch_at;
 use crate::kafka::format::layout;
 use crate::kafka::open::replicas::{NodeReplicationState, is_broker_only};
+use crate::kafka::rehearsal;
 use crate::kafka::release::ReleaseBehavior;
 use crate::kafka::startup::batches::BatchReader;
 use crate::kafka::startup::log_dir::misnamed_folders;
@@ -241,7 +242,7 @@ impl FileRepairer<'_> {
         let mut position = rejected.offset;
         while let Some(intact) = intact_batch_at(&mut batches, path, position)? {
             if position > rejected.offset
-                && !segments::is_decodable(&**file, path, position, read_mode)?
+                && !rehearsal::is_decodable(&**file, path, position, read_mode)?
             {
                 positions.push(position);
             }

@@ -15,7 +15,6 @@ use super::filler::{
 use super::padding::{ATTRIBUTES, LEGACY_CRC};
 use crate::decode::crc::{CASTAGNOLI, IEEE, flipped_bit, locate_single_corrupt_byte};
 use crate::decode::num::{u64_of, usize_of};
-use crate::kafka::analysis::consumer::can_consume_next_batch;
 use crate::kafka::analysis::losses::input_segments;
 use crate::kafka::analysis::offset_evidence::{
     InputSegment, KnownOffsetRange, OffsetEvidence, OutdatedFiller, intact_batch_at, scan_offsets,
@@ -23,9 +22,10 @@ use crate::kafka::analysis::offset_evidence::{
 use crate::kafka::analysis::offset_set::OffsetSet;
 use crate::kafka::format::batch::{HEADER, LOG_OVERHEAD, computed_crc};
 use crate::kafka::format::legacy::LegacyMessage;
+use crate::kafka::rehearsal::is_decodable;
 use crate::kafka::release::SegmentReadMode;
 use crate::kafka::startup::batches::BatchReader;
-use crate::kafka::startup::{BrokerException, none_if_thrown};
+use crate::kafka::startup::none_if_thrown;
 use crate::model::edit::Edit;
 use crate::store::find::end_of_data;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
@@ -536,51 +536,6 @@ fn correct_single_byte(batch: &mut [u8], magic: u8) -> bool {
 
 fn u32_at(bytes: &[u8], position: usize) -> Option<u32> {
     Some(u32::from_be_bytes(*bytes.get(position..)?.first_chunk()?))
-}
-
-/// Returns true if a consumer can get past the batch at position `at`.
-pub(super) fn is_decodable(
-    file: &dyn ReadAt,
-    path: &StorePath,
-    at: u64,
-    read_mode: SegmentReadMode,
-) -> Result<bool, ReadError> {
-    can_consume_next_batch(
-        &mut BatchReader::with_small_buffer(file, path, at, file.size()).with_read_mode(read_mode),
-    )
-}
-
-/// Counts the batches that contain one of the ascending file `positions` and that a consumer
-/// cannot get past. The batches are read again because a repair may have moved their boundaries.
-/// A batch with an invalid length counts once, for all positions in and after it.
-pub(super) fn count_blocking_batches_in_file(
-    file: &dyn ReadAt,
-    path: &StorePath,
-    positions: &[u64],
-    read_mode: SegmentReadMode,
-) -> Result<u64, ReadError> {
-    let mut batches = BatchReader::new(file, path, 0, file.size())
-        .with_read_mode(read_mode)
-        .with_parallel_crc_verification(file, 0..file.size());
-    let mut remaining = positions;
-    let mut blocking = 0u64;
-    while !remaining.is_empty() {
-        let batch_start = batches.position();
-        let batch_end = match batches.next() {
-            Ok(Some(batch)) => batch.end(),
-            Ok(None) => break,
-            Err(BrokerException::Read(error)) => return Err(error),
-            // The batch's length is invalid, so no consumer gets past this point.
-            Err(_) => return Ok(blocking.saturating_add(1)),
-        };
-        let count = remaining.partition_point(|position| *position < batch_end);
-        let (in_batch, after_batch) = remaining.split_at(count);
-        if !in_batch.is_empty() && !is_decodable(file, path, batch_start, read_mode)? {
-            blocking = blocking.saturating_add(1);
-        }
-        remaining = after_batch;
-    }
-    Ok(blocking)
 }
 
 /// Returns the base offset of a file's first batch, if that is intact.

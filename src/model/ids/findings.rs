@@ -164,6 +164,7 @@ findings! {
         pub LOG_MISPLACED = "log-misplaced" in Identity,
     }
     [NextStartup, Unserved, Measured, Configure] {
+        pub(crate) K_SETTING_AFTER_BOM = "k-setting-after-bom" in Identity,
         pub(crate) K_NOT_MIGRATED = "k-not-migrated",
         pub(crate) K_DIRECTORY_UNLISTED = "k-directory-unlisted" in Identity,
         pub(crate) CONF_LACKS_LOG_ROOTS = "conf-lacks-log-roots",
@@ -181,6 +182,7 @@ findings! {
         pub(crate) K_METADATA_CUT = "k-metadata-cut" as TruncatedMetadata in MetadataLog,
         pub(crate) K_TIERED_EPOCHS_LOST = "k-tiered-epochs-lost",
         pub(crate) K_NO_TOPIC_ID = "k-no-topic-id",
+        pub(crate) K_TOPIC_IDS_DIFFER = "k-topic-ids-differ",
         pub(crate) K_NOT_HERE_DELETED = "k-not-here-deleted" as UnknownToMetadata,
         pub(crate) K_NOT_HERE = "k-not-here" as UnknownToMetadata,
     }
@@ -213,6 +215,7 @@ findings! {
     [AsMaster, Unserved, Measured, Precaution] {
         pub(crate) DELAY_OFFSET_STUCK = "delay-offset-stuck",
         pub(crate) DELAY_OFFSET_UNSET = "delay-offset-unset" in CommittedOffsets,
+        pub(crate) LIGHT_QUEUE_GAP = "light-queue-gap",
         pub(crate) TIMER_DISABLED = "timer-disabled" in Timer,
         pub(crate) TIMER_AHEAD = "timer-ahead" in Timer,
     }
@@ -235,6 +238,7 @@ findings! {
         pub(crate) QUEUE_RESTARTED = "queue-restarted" in Topics,
         pub(crate) TIMER_SKIPPED = "timer-skipped" as MissesDeliveredCopy in Timer,
         pub(crate) DELAY_OFFSET_SKIPPED = "delay-offset-skipped" in CommittedOffsets,
+        pub(crate) TRANSACTIONS_SKIPPED = "transactions-skipped" in CommittedOffsets,
         pub(crate) K_STRAY = "k-stray",
         pub(crate) POSITIONS_STORE_TYPE_CHANGED = "positions-store-type-changed",
     }
@@ -247,6 +251,7 @@ findings! {
         pub(crate) K_LOG_SHORT = "k-log-short" as LacksData in LogEnds,
     }
     [NextStartup, LostMessages, Measured, Restore] {
+        pub(crate) K_SEGMENTS_GONE = "k-segments-gone" in LogFiles,
         pub(crate) COMPACTION_CUT = "compaction-cut",
         pub(crate) COMPACTION_DAMAGED = "compaction-damaged",
         pub(crate) COMPACTION_PASSED_BY = "compaction-passed-by",
@@ -337,6 +342,7 @@ findings! {
         pub(crate) K_LOST_SHARE_STATE = "k-lost-share-state" as FollowsLoss,
     }
     [Past, LostMessages, Measured, Resend] {
+        pub(crate) K_COMMIT_UNDONE = "k-commit-undone" in LogEnds,
         pub(crate) CHECKPOINT_LATER = "checkpoint-later" as LacksData in LogEnds,
         pub(crate) LOG_ENDS_BEFORE_INDEX = "log-ends-before-index" as LacksData in LogEnds,
     }
@@ -667,6 +673,7 @@ findings! {
         pub(crate) K_FIRST_STARTUP = "k-first-startup",
         pub(crate) K_DIRECTORY_EMPTY = "k-directory-empty" as NoLog,
         pub(crate) K_ZOOKEEPER_UNREAD = "k-zookeeper-unread",
+        pub(crate) K_VOTER_OBSERVES = "k-voter-observes",
         pub(crate) K_PARTITIONS_NEW = "k-partitions-new" in Partitions,
         pub(crate) K_PARTITIONS_RETIRED = "k-partitions-retired" in Partitions,
         pub(crate) K_INDEX_MISSING = "k-index-missing",
