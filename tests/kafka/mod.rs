@@ -18,6 +18,8 @@ mod oracle;
 mod partial;
 mod partitions;
 mod plans;
+#[cfg(unix)]
+mod readiness;
 mod records;
 mod retention;
 mod server_log;
