@@ -11,7 +11,10 @@ import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
-/** Appends a probe to each partition, and reads from the first node up to that probe. */
+/**
+ * Commits a new transaction, appends a probe to each partition, and reads from the first node up to
+ * that probe.
+ */
 final class Census {
     private static final int PATIENCE_SECONDS = 30;
 
@@ -25,6 +28,7 @@ final class Census {
             if (!Harness.await(PATIENCE_SECONDS, () -> leadFromFirstNode(admin, queues, led))) {
                 events.write("blocked", "the node does not lead all of its partitions");
             }
+            probeTransaction(events, led);
             probe(events, led).forEach((partition, end) -> read(events, partition, end));
             boolean hasOffsets = Harness.await(PATIENCE_SECONDS, () -> {
                 admin.listConsumerGroupOffsets(Rounds.GROUP).partitionsToOffsetAndMetadata().get()
@@ -57,6 +61,24 @@ final class Census {
             Thread.sleep(750);
         }
         return pending.isEmpty();
+    }
+
+    private static void probeTransaction(Events events, Set<TopicPartition> partitions) {
+        TopicPartition partition = new TopicPartition(Clients.TRANSACTIONAL_TOPIC, 0);
+        if (!partitions.contains(partition)) {
+            return;
+        }
+        var producer = Clients.producer(Map.of("transactional.id", "pay", "max.block.ms", 20_000));
+        try {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>(partition.topic(), 0, "probe", new byte[1]));
+            producer.commitTransaction();
+        } catch (KafkaException error) {
+            events.write("blocked", partition + " takes no transaction: " + error);
+        } finally {
+            producer.close(Duration.ZERO);
+        }
     }
 
     private static Map<TopicPartition, Long> probe(Events events, Set<TopicPartition> partitions)

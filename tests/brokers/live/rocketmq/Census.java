@@ -9,7 +9,10 @@ import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 
-/** Sends a probe to each queue, and reads until it and the expected messages have arrived. */
+/**
+ * Sends a probe to each queue, delay level, the timer and the transaction check, and reads until
+ * the probes and the expected messages have arrived.
+ */
 final class Census {
     private static final String PROBE = "probe";
     private static final int PROBE_SECONDS = 30;
@@ -17,6 +20,7 @@ final class Census {
 
     private final Events events;
     private final Map<String, Long> positions = new HashMap<>();
+    /** Each element is a queue, and the way that its probe takes. */
     private final Set<String> awaitedProbes = new HashSet<>();
     private final Set<String> received = new HashSet<>();
 
@@ -26,6 +30,7 @@ final class Census {
 
     static void take(Events events, int expected, List<String> queues) throws Exception {
         Census census = new Census(events);
+        Transactions.answerChecks();
         for (String queue : queues) {
             events.write("committed", queue, Requests.committed(queue));
             if (!queue.startsWith(Rounds.LIGHT_TOPIC)) {
@@ -39,17 +44,28 @@ final class Census {
     }
 
     private void probe(String queue) throws Exception {
-        Map<String, String> properties = switch (queue) {
-            case "Delay-0" -> Map.of("DELAY", "1");
-            case "Timer-0" -> Map.of("TIMER_DELAY_SEC", "2");
-            default -> Map.of();
-        };
         try {
-            Requests.send(queue, PROBE, new byte[1], properties);
-            awaitedProbes.add(queue);
+            switch (queue) {
+                case "Delay-0" -> {
+                    for (String level : Rounds.DELAY_LEVELS) {
+                        send(queue, "-level" + level, Map.of("DELAY", level));
+                    }
+                }
+                case "Timer-0" -> send(queue, "", Map.of("TIMER_DELAY_SEC", "2"));
+                case Transactions.QUEUE -> {
+                    Transactions.prepare(PROBE, new byte[1], true);
+                    awaitedProbes.add(queue);
+                }
+                default -> send(queue, "", Map.of());
+            }
         } catch (IOException error) {
             events.write("blocked", queue + " takes no message: " + error);
         }
+    }
+
+    private void send(String queue, String way, Map<String, String> properties) throws Exception {
+        Requests.send(queue, PROBE + way, new byte[1], properties);
+        awaitedProbes.add(queue + way);
     }
 
     private Census readOn(List<String> queues) throws Exception {
@@ -63,17 +79,22 @@ final class Census {
         return this;
     }
 
-    /** Returns the offset at which the broker tells a consumer to continue. */
+    /**
+     * Returns the offset at which the broker tells a consumer to continue. Like a push consumer,
+     * this one repeats a pull whose answer has no body although the broker has found a message.
+     */
     private long readOne(String queue, long offset) throws Exception {
         RemotingCommand response = Requests.pullOne(queue, offset);
         long next = Requests.number(response, "nextBeginOffset");
-        byte[] body = response.getBody() == null ? new byte[0] : response.getBody();
-        for (MessageExt message : MessageDecoder.decodes(ByteBuffer.wrap(body))) {
-            String id = message.getKeys();
-            if (PROBE.equals(id)) {
-                awaitedProbes.remove(queue);
+        if (response.getCode() == 0 && response.getBody() == null) {
+            return offset;
+        }
+        for (MessageExt message : Survey.messages(response)) {
+            String id = String.valueOf(message.getKeys());
+            if (id.startsWith(PROBE)) {
+                awaitedProbes.remove(queue + id.substring(PROBE.length()));
                 events.write("end", queue, next - 1);
-            } else if (Payload.isIntact(id, message.getBody())) {
+            } else if (Payload.isIntact(id, bodyOf(queue, message))) {
                 received.add(queue + id);
                 events.write("message", queue, next - 1, id);
             } else {
@@ -81,5 +102,12 @@ final class Census {
             }
         }
         return next;
+    }
+
+    private static byte[] bodyOf(String queue, MessageExt message) throws Exception {
+        if (!queue.equals(Rounds.BATCH_QUEUE)) {
+            return message.getBody();
+        }
+        return MessageDecoder.decodeMessages(ByteBuffer.wrap(message.getBody())).get(0).getBody();
     }
 }

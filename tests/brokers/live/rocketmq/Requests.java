@@ -1,10 +1,14 @@
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executors;
+import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageClientIDSetter;
 import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.remoting.netty.NettyClientConfig;
 import org.apache.rocketmq.remoting.netty.NettyRemotingClient;
+import org.apache.rocketmq.remoting.netty.NettyRequestProcessor;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 
 /**
@@ -29,19 +33,41 @@ final class Requests {
     }
 
     static void createTopic(String topic, int queues) throws Exception {
+        createTopic(topic, queues, "");
+    }
+
+    static void createTopic(String topic, int queues, String attributes) throws Exception {
         require(call(UPDATE_AND_CREATE_TOPIC, topic + "-0", null, Map.of("readQueueNums", queues,
-            "writeQueueNums", queues, "perm", 6, "topicFilterType", "SINGLE_TAG", "order", false)));
+            "writeQueueNums", queues, "perm", 6, "topicFilterType", "SINGLE_TAG", "order", false,
+            "attributes", attributes)));
     }
 
     /** Returns the queue offset of the new message. */
     static long send(String queue, String id, byte[] body, Map<String, String> properties)
         throws Exception {
+        return number(send(queue, id, body, properties, 0), "queueOffset");
+    }
+
+    /** A batch queue takes only batches, so a message for one is sent as a batch of its own. */
+    static RemotingCommand send(String queue, String id, byte[] body,
+        Map<String, String> properties, int sysFlag) throws Exception {
         Map<String, String> all = new HashMap<>(properties);
         all.putAll(Map.of("KEYS", id, "UNIQ_KEY", MessageClientIDSetter.createUniqID()));
-        return number(require(call(SEND_MESSAGE, queue, body, Map.of("producerGroup", "producer",
-            "defaultTopicQueueNums", 1, "sysFlag", 0, "flag", 0, "reconsumeTimes", 0,
-            "bornTimestamp", System.currentTimeMillis(),
-            "properties", MessageDecoder.messageProperties2String(all)))), "queueOffset");
+        boolean isBatch = queue.equals(Rounds.BATCH_QUEUE);
+        byte[] payload =
+            isBatch ? MessageDecoder.encodeMessages(List.of(new Message("", body))) : body;
+        return require(call(SEND_MESSAGE, queue, payload, Map.of("producerGroup", "producer",
+            "defaultTopicQueueNums", 1, "sysFlag", sysFlag, "flag", 0, "reconsumeTimes", 0,
+            "bornTimestamp", System.currentTimeMillis(), "batch", isBatch,
+            "properties", MessageDecoder.messageProperties2String(all))));
+    }
+
+    /**
+     * Passes the broker's own requests with this code to the processor. It has a thread of its own,
+     * because the client's threads must be free to complete the calls that it makes.
+     */
+    static void answer(int code, NettyRequestProcessor processor) {
+        CLIENT.registerProcessor(code, processor, Executors.newSingleThreadExecutor());
     }
 
     static RemotingCommand pullOne(String queue, long offset) throws Exception {

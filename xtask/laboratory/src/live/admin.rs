@@ -98,14 +98,22 @@ pub fn carry_out(cluster: &Cluster, setup: &Setup, commands: &[String]) -> Resul
     Ok(())
 }
 
-/// Asks the name server, because an election can have moved the master.
+/// Asks the name server, because an election can have moved the master. A restarted broker can be
+/// absent there until its next heartbeat.
 fn find_master(cluster: &Cluster) -> Result<String> {
     let line = format!("mqadmin clusterList -n {NAME_SERVER}");
-    let mut tool = cluster.start_shell(&line, "cluster-list")?;
     let address = |row: &str| match Vec::from_iter(row.split_whitespace())[..] {
         [_, _, "0", address, ..] => Some(address.to_owned()),
         _ => None,
     };
-    let master = tool.wait()?.1.lines().find_map(address);
-    master.ok_or_else(|| tool.failure("lists no master"))
+    let deadline = Instant::now() + RETRY_TIME;
+    loop {
+        let mut tool = cluster.start_shell(&line, "cluster-list")?;
+        if let Some(master) = tool.wait()?.1.lines().find_map(address) {
+            return Ok(master);
+        }
+        if Instant::now() > deadline {
+            return Err(tool.failure("lists no master"));
+        }
+    }
 }

@@ -114,7 +114,10 @@ pub fn run(options: &Options) -> Result<ExitCode> {
     if has_kafka && matches!(options.kind, Kind::Plans | Kind::Replicas | Kind::Fillers) {
         Readers::in_folder(&work).install()?;
     }
-    if matches!(options.kind, Kind::Plans | Kind::Guard | Kind::PowerCut) {
+    if matches!(
+        options.kind,
+        Kind::Plans | Kind::Guard | Kind::PowerCut | Kind::Mutations
+    ) {
         for setup in &setups {
             installed(setup).fetch_tools(&setup.release)?;
         }

@@ -70,7 +70,8 @@ impl Kind {
             (Self::Resend, _) => 10,
             (Self::Fillers, _) => 20,
             (Self::Metadata, _) => lost_metadata::SEEDS_PER_BLOCK,
-            (Self::Mutations, _) => 100,
+            (Self::Mutations, Broker::RocketMq) => 200,
+            (Self::Mutations, Broker::Kafka) => 100,
             (Self::Ageing, _) => 5,
             (Self::PowerCut | Self::Unattended, _) => power_cut::SEEDS_PER_BLOCK,
             (Self::Replicas, Broker::RocketMq) => 5,
@@ -82,7 +83,7 @@ impl Kind {
 
     fn default_releases(self, broker: Broker) -> &'static [&'static str] {
         match (self, broker) {
-            (Self::Plans | Self::Ageing, Broker::RocketMq) => ROCKETMQ_RELEASES,
+            (Self::Plans | Self::Ageing | Self::Mutations, Broker::RocketMq) => ROCKETMQ_RELEASES,
             (Self::Plans, Broker::Kafka) => KAFKA_RELEASES,
             (Self::Ageing, Broker::Kafka) => &["3.9.2", "4.1.1", "4.4.0"],
             (_, Broker::RocketMq) => &["4.9.7", "5.3.3"],

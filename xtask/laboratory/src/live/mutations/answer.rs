@@ -1,16 +1,15 @@
-//! Asks storescope whether to start, and judges the answer by what the broker then did.
+//! Asks storescope whether to start.
 
-use super::census::Harm;
 use crate::{Result, live::prediction::Storescope};
 use serde_json::Value;
 use std::{fs, path::Path};
-
-pub const FALSE_ALARM: &str = "false alarm";
 
 pub struct Answer {
     /// This is the advised action, or `refused` if the input was not taken for a store.
     pub action: String,
     pub is_all_clear: bool,
+    /// This is all that the command has printed.
+    pub(super) json: Value,
 }
 
 impl Answer {
@@ -36,6 +35,7 @@ impl Answer {
             is_all_clear: advice["action"] == "start"
                 && advice["dependsOn"][0].is_null()
                 && promises.iter().any(|words| sentence.contains(words)),
+            json: result.clone(),
         })
     }
 
@@ -46,13 +46,13 @@ impl Answer {
         }
     }
 
-    /// Returns how the answer was wrong, if it was. `unknown` and a refusal advise nothing.
-    pub fn fault(&self, harm: &Harm) -> Option<&'static str> {
-        let holds_back = matches!(&*self.action, "repair" | "restore" | "configure");
-        if harm.serious.is_empty() {
-            (holds_back && harm.minor.is_empty()).then_some(FALSE_ALARM)
-        } else {
-            self.is_all_clear.then_some("false all-clear")
-        }
+    /// Returns true if the advice is not to start the store as it is.
+    pub fn holds_back(&self) -> bool {
+        matches!(&*self.action, "repair" | "restore" | "configure")
+    }
+
+    /// Returns false for `unknown` and for a refusal, which advise nothing.
+    pub fn advises(&self) -> bool {
+        self.holds_back() || self.action == "start"
     }
 }

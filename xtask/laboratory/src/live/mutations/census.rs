@@ -91,11 +91,14 @@ impl Traces {
     }
 
     fn add_checkpoint(&mut self, file: &Path) -> Result<()> {
-        for line in fs::read_to_string(file)?.lines() {
-            if let [topic, partition, offset] = line.split(' ').collect::<Vec<_>>()[..] {
+        // The file may be damaged, and then shows only its intact lines.
+        for line in String::from_utf8_lossy(&fs::read(file)?).lines() {
+            if let [topic, partition, offset] = line.split(' ').collect::<Vec<_>>()[..]
+                && let Ok(offset) = offset.parse::<i64>()
+            {
                 let known = self.checkpoints.entry(format!("{topic}-{partition}"));
                 let known = known.or_default();
-                *known = offset.parse::<i64>()?.max(*known);
+                *known = offset.max(*known);
             }
         }
         Ok(())
@@ -104,11 +107,13 @@ impl Traces {
     fn show(&self, (queue, id): &Message, offset: i64, read: &Census) -> bool {
         let end = read.ends.get(queue).copied().unwrap_or(0);
         let is_checkpointed = self.checkpoints.get(queue).is_some_and(|it| *it > offset);
-        let mut served = read.messages.iter();
-        let follows_a_message = served.any(|(it, at)| it.0 == *queue && at[0] < offset);
+        let served = read.messages.iter().filter(|(it, _)| it.0 == *queue);
+        let served = Vec::from_iter(served.flat_map(|(_, offsets)| offsets));
+        // After a restart, a newer message can have taken the offset.
+        let leaves_a_gap = served.iter().any(|it| **it < offset) && !served.contains(&&offset);
         self.ids.contains(id)
             || if offset < end {
-                follows_a_message
+                leaves_a_gap
             } else {
                 is_checkpointed
             }
@@ -122,10 +127,14 @@ pub struct Harm {
     pub serious: Vec<String>,
     /// These effects lose nothing, but justify a warning.
     pub minor: Vec<String>,
-    /// This many acknowledged messages cannot be read.
-    lost: usize,
-    /// No file shows that this many of those existed.
-    traceless: usize,
+    /// This many acknowledged messages cannot be read, although a file shows that they existed.
+    pub shown_losses: u64,
+    /// This many more have left no trace.
+    traceless: u64,
+    /// This many committed offsets are past the end of their queue.
+    pub skipping_groups: usize,
+    /// Each element says which client makes no progress.
+    pub blocked: Vec<String>,
 }
 
 impl Harm {
@@ -141,8 +150,8 @@ impl Harm {
                 repeated += usize::from(found.len() > offsets.len());
             } else {
                 let is_shown = traces.is_none_or(|it| it.show(message, offsets[0], read));
-                harm.lost += 1;
-                harm.traceless += usize::from(!is_shown);
+                harm.shown_losses += u64::from(is_shown);
+                harm.traceless += u64::from(!is_shown);
                 if !is_shown {
                     continue;
                 }
@@ -159,16 +168,17 @@ impl Harm {
         let aborted = aborted.filter(|it| read.messages.contains_key(*it));
         // Nothing shows that a queue existed if none of its messages has left a trace.
         let is_excused = |why: &&String| unshown_queues.iter().any(|queue| why.starts_with(queue));
-        let blocked = read.blocked.iter().find(|why| !is_excused(why));
+        let blocked = read.blocked.iter().filter(|why| !is_excused(why));
+        harm.blocked = blocked.map(|why| why.chars().take(60).collect()).collect();
+        harm.skipping_groups = skipping.count();
         let named = |(count, what): (usize, &str)| (count > 0).then(|| format!("{count} {what}"));
         let serious = [
-            (harm.lost - harm.traceless, "lost"),
+            (harm.shown_losses as usize, "lost"),
             (shifted, "shifted"),
             (aborted.count(), "aborted delivered"),
-            (skipping.count(), "offsets beyond the end"),
+            (harm.skipping_groups, "offsets beyond the end"),
         ];
-        harm.serious
-            .extend(blocked.map(|why| why.chars().take(60).collect()));
+        harm.serious.extend(harm.blocked.first().cloned());
         harm.serious.extend(serious.into_iter().filter_map(named));
         let minor = [(repeated, "repeated"), (rewound.count(), "offsets rewound")];
         harm.minor.extend(minor.into_iter().filter_map(named));

@@ -21,7 +21,7 @@ const FOLDER: &str = "@FOLDER";
 /// The name of a feature, and the settings that turn it on. An empty value removes a setting.
 type Switch = (&'static str, &'static str);
 
-/// Consecutive designs take the first five switches in turn.
+/// Consecutive designs take the first five switches in turn, and then the storage modes.
 const IN_TURN: usize = 5;
 /// The switches from this index on are also added at random.
 const FIRST_COMBINABLE: usize = 3;
@@ -39,6 +39,21 @@ const ROCKETMQ: &[Switch] = &[
     (
         "extension",
         "enableConsumeQueueExt=true\nmappedFileSizeConsumeQueueExt=65536",
+    ),
+];
+
+/// The further ways in which RocketMQ 5 stores queues and metadata. No life has one.
+const STORAGE_MODES: &[Switch] = &[
+    ("config-v2", "configManagerVersion=v2"),
+    ("double-write", "rocksdbCQDoubleWriteEnable=true"),
+    ("batch", "mapperFileSizeBatchConsumeQueue=4600"),
+    (
+        "rocksdb-v2",
+        "storeType=defaultRocksDB\nconfigManagerVersion=v2",
+    ),
+    (
+        "compacted",
+        "compactionMappedFileSize=65536\ncompactionCqMappedFileSize=4600\nmaxOffsetMapSize=1048576",
     ),
 ];
 
@@ -69,19 +84,26 @@ pub struct Design {
 
 impl Design {
     pub fn draw(broker: Broker, releases: &[&str], seed: u32) -> Result<Self> {
-        Self::numbered(broker, releases, seed / SEEDS_PER_DESIGN)
+        let mut turns = switches(broker)[..IN_TURN].to_vec();
+        turns.extend(storage_modes(broker));
+        Self::numbered(broker, releases, seed / SEEDS_PER_DESIGN, &turns)
     }
 
-    fn numbered(broker: Broker, releases: &[&str], number: u32) -> Result<Self> {
+    fn numbered(broker: Broker, releases: &[&str], number: u32, turns: &[Switch]) -> Result<Self> {
         let mut random = Rng::with_seed(number.into());
+        let is_mode = |feature: &str| STORAGE_MODES.iter().any(|(name, _)| *name == feature);
         let runs_on = |feature: &str, release: &str| {
-            !(matches!(feature, "rocksdb" | "timers") && release.starts_with("4."))
+            let is_new = matches!(feature, "rocksdb" | "timers") || is_mode(feature);
+            // 5.5 exits with that setting alone.
+            let is_refused = feature == "double-write" && release.starts_with("5.5.");
+            !(is_new && release.starts_with("4.") || is_refused)
         };
-        let (main, _) = switches(broker)[number as usize % IN_TURN];
+        let (main, _) = turns[number as usize % turns.len()];
         let in_turn = releases.iter().cycle().skip(number as usize % 60);
         let release = in_turn.take(releases.len()).find(|it| runs_on(main, it));
         let release = release.or(releases.first()).ok_or("there is no release")?;
-        let mut features = Vec::new();
+        let mut features = Vec::from_iter(Some(main).filter(|_| is_mode(main)));
+        features.retain(|name| runs_on(name, release));
         for (index, &(name, _)) in switches(broker).iter().enumerate() {
             let is_added = index >= FIRST_COMBINABLE && random.usize(..3) == 0;
             if (name == main || is_added) && runs_on(name, release) {
@@ -112,7 +134,8 @@ impl Design {
 
     /// Returns the design of an ageing trial. Five consecutive seeds have every main switch.
     pub fn of_life(broker: Broker, releases: &[&str], seed: u32) -> Result<Self> {
-        let mut design = Self::numbered(broker, releases, seed)?.aged();
+        let mut design =
+            Self::numbered(broker, releases, seed, &switches(broker)[..IN_TURN])?.aged();
         // Every aged KRaft node has snapshots, so ZooKeeper takes the turn of that switch.
         if switches(broker)[seed as usize % IN_TURN].0 == "snapshots"
             && let Some(release) = releases.iter().find(|it| it.starts_with("3."))
@@ -190,7 +213,8 @@ impl Design {
         if self.setup.broker == Broker::RocketMq && !self.setup.release.starts_with("4.") {
             all.insert("timerWheelEnable".into(), "false".into());
         }
-        for (name, lines) in switches(self.setup.broker) {
+        let broker = self.setup.broker;
+        for (name, lines) in switches(broker).iter().chain(storage_modes(broker)) {
             if self.features.contains(name) {
                 all.extend(settings::parse(lines));
             }
@@ -217,6 +241,9 @@ impl Design {
                  flushConsumeQueueThoroughInterval=4000
                  timerFlushIntervalMs=5000
                  transactionMetricFlushInterval=100
+                 transactionCheckInterval=3000
+                 transactionTimeOut=2000
+                 transactionCheckMax=1000
                  reviveQueueNum=1
                  syncFlushTimeout=20000
                  brokerFastFailureEnable=false
@@ -258,19 +285,27 @@ fn switches(broker: Broker) -> &'static [Switch] {
     }
 }
 
+fn storage_modes(broker: Broker) -> &'static [Switch] {
+    match broker {
+        Broker::RocketMq => STORAGE_MODES,
+        Broker::Kafka => &[],
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
-    fn a_hundred_seeds_cover_the_main_switches_on_releases_that_have_them() -> Result<()> {
+    fn two_hundred_seeds_cover_the_main_switches_on_releases_that_have_them() -> Result<()> {
         let mut features = BTreeSet::new();
-        for seed in 7040..7140 {
+        for seed in 7040..7240 {
             let design = Design::draw(Broker::RocketMq, &["4.9.7", "5.3.3"], seed)?;
             assert!(!design.features.contains(&"rocksdb") || design.setup.release == "5.3.3");
             features.extend(design.features);
         }
-        assert!(ROCKETMQ[..IN_TURN].iter().all(|it| features.contains(it.0)));
+        let mut turns = ROCKETMQ[..IN_TURN].iter().chain(STORAGE_MODES);
+        assert!(turns.all(|(name, _)| features.contains(name)));
         Ok(())
     }
 }

@@ -4,6 +4,7 @@ use super::design::Design;
 use crate::{
     Result,
     live::{
+        admin,
         cluster::{self, Cluster},
         files,
         sandbox::Process,
@@ -89,6 +90,11 @@ impl<'a> Host<'a> {
     pub fn events(file: &Path) -> Result<Option<String>> {
         let text = fs::read_to_string(file)?;
         Ok(text.strip_suffix(LAST_EVENT).map(String::from))
+    }
+
+    /// Runs commands of the broker's own tools against the running brokers.
+    pub fn run_tools(&self, design: &Design, commands: &[String]) -> Result<()> {
+        admin::carry_out(&self.cluster, &design.setup, commands)
     }
 
     /// Runs a command on undamaged stores.

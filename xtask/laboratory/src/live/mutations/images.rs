@@ -24,7 +24,7 @@ use std::{
 
 pub const ROUNDS: usize = 4;
 /// Every delayed message is due after this time.
-const LONGEST_DELAY: Duration = Duration::from_secs(30);
+const LONGEST_DELAY: Duration = Duration::from_secs(10);
 
 /// The state of all nodes at one moment.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -137,7 +137,12 @@ fn write(
     round: usize,
     folder: &Path,
 ) -> Result<String> {
+    host.require(folder, "write", &round_arguments(design, name, round))
+}
+
+/// Returns the arguments of the command `write`. The ids of its messages begin with `name`.
+pub fn round_arguments(design: &Design, name: &str, round: usize) -> Vec<String> {
     let mut words = vec![name.to_owned(), round.to_string()];
     words.extend(design.features.iter().map(|&it| it.to_owned()));
-    host.require(folder, "write", &words)
+    words
 }

@@ -1,4 +1,4 @@
-//! Draws one change from the listing of a node's folder, or from the lines of its settings.
+//! Draws changes from the listing of a node's folder, or from the lines of its settings.
 
 use super::design::Design;
 use crate::{
@@ -12,43 +12,62 @@ use fastrand::Rng;
 use std::{
     collections::{BTreeMap, BTreeSet},
     fs,
+    io::{Seek, SeekFrom, Write},
     path::{Path, PathBuf},
     process::Command,
 };
 
 /// The clients find the broker through these settings.
 const ADDRESSES: [&str; 4] = ["brokerIP1", "brokerIP2", "listenPort", "namesrvAddr"];
+const PAGE_BYTES: usize = 4096;
+const ZEROS: [u8; PAGE_BYTES] = [0; PAGE_BYTES];
 
 pub struct Mutation {
     pub description: String,
-    /// The result can be a store whose files all agree: an entire directory was replaced, or the
-    /// oldest file of the commit log was removed, as by retention.
+    /// The result can be a store whose files all agree: an entire directory was replaced, the end
+    /// of a file is gone, or the oldest file of the commit log was removed, as by retention.
     pub may_leave_no_trace: bool,
 }
 
-/// Removes, empties or replaces something in `store`. `older` and `other` are an older copy of that
-/// folder and the folder of another node.
+/// Changes one or two things in `store`. `older` and `other` are an older copy of that folder and
+/// the folder of another node.
 pub fn change_files(
     store: &Path,
     older: &Path,
     other: &Path,
     random: &mut Rng,
 ) -> Result<Mutation> {
+    let first = change_one(store, older, other, random)?;
+    if random.bool() || files::below(store)?.len() < 2 {
+        return Ok(first);
+    }
+    let second = change_one(store, older, other, random)?;
+    Ok(Mutation {
+        description: format!("{}, {}", first.description, second.description),
+        // One change can remove the witness of the other.
+        may_leave_no_trace: true,
+    })
+}
+
+/// Removes, empties, damages or replaces one file or folder.
+fn change_one(store: &Path, older: &Path, other: &Path, random: &mut Rng) -> Result<Mutation> {
     let kinds = paths_by_kind(store)?;
     loop {
         let path = random.choice(&kinds).and_then(|kind| random.choice(kind));
         let path = path.ok_or("the store is empty")?;
         let target = store.join(path);
         let is_directory = path.iter().count() == 1;
-        let (verb, may_leave_no_trace) = match random.usize(..4) {
-            0 => {
+        let (verb, may_leave_no_trace) = match random.usize(..10) {
+            0 | 4 => {
                 let is_oldest = is_oldest_log_file(store, &target)?;
                 files::remove(&target)?;
                 ("removed", is_oldest)
             }
-            1 if empty(&target)? => ("emptied", false),
+            1 | 5 if empty(&target)? => ("emptied", false),
             2 if replace(&target, &older.join(path))? => ("older", is_directory),
             3 if replace(&target, &other.join(path))? => ("another node's", is_directory),
+            6 | 7 if zero_page(&target, random)? => ("zeroed a page of", true),
+            8 | 9 if cut_tail(&target, random)? => ("cut the tail of", true),
             _ => continue,
         };
         return Ok(Mutation {
@@ -92,6 +111,40 @@ fn empty(target: &Path) -> Result<bool> {
     } else {
         return Ok(false);
     }
+    Ok(true)
+}
+
+/// Returns the positions of the pages that hold data. A folder has none.
+fn written_pages(target: &Path) -> Result<Vec<u64>> {
+    if !target.is_file() {
+        return Ok(Vec::new());
+    }
+    let bytes = fs::read(target)?;
+    let pages = (0..).step_by(PAGE_BYTES).zip(bytes.chunks(PAGE_BYTES));
+    let written = pages.filter(|(_, page)| **page != ZEROS[..page.len()]);
+    Ok(written.map(|(position, _)| position).collect())
+}
+
+/// Returns false if the file has no data.
+fn zero_page(target: &Path, random: &mut Rng) -> Result<bool> {
+    let Some(position) = random.choice(written_pages(target)?) else {
+        return Ok(false);
+    };
+    let mut file = fs::File::options().write(true).open(target)?;
+    let rest = usize::try_from(file.metadata()?.len() - position)?;
+    file.seek(SeekFrom::Start(position))?;
+    file.write_all(&ZEROS[..rest.min(PAGE_BYTES)])?;
+    Ok(true)
+}
+
+/// Shortens the file to somewhere in a page with data. Returns false if it has none.
+fn cut_tail(target: &Path, random: &mut Rng) -> Result<bool> {
+    let Some(position) = random.choice(written_pages(target)?) else {
+        return Ok(false);
+    };
+    let file = fs::File::options().write(true).open(target)?;
+    let end = file.metadata()?.len().min(position + PAGE_BYTES as u64);
+    file.set_len(random.u64(position..end))?;
     Ok(true)
 }
 
