@@ -50,5 +50,20 @@ pub(crate) mod varint {
 }
 
 pub(crate) mod write_ahead {
+    use crate::rocksdb::DatabaseResult;
+    use crate::rocksdb::manifest::Manifest;
+    use crate::rocksdb::write_ahead::replay_and_find_gap;
     pub use crate::rocksdb::write_ahead::{Memtable as Recent, WalRecoveryMode as Replay};
+    use crate::store::{Store, StorePath};
+    use std::collections::BTreeMap;
+
+    /// Replays the logs in `folder`, and returns the unflushed changes by column family id.
+    pub fn replay(
+        store: &Store,
+        folder: &StorePath,
+        manifest: &Manifest,
+        mode: Replay,
+    ) -> DatabaseResult<BTreeMap<u64, Recent>> {
+        Ok(replay_and_find_gap(store, folder, manifest, mode)?.0)
+    }
 }

@@ -163,6 +163,17 @@ impl Database {
         self.skipped_log.as_ref()
     }
 
+    /// Verifies the checksums of each column family's newest blocks, up to `max_bytes` of them.
+    pub(crate) fn verify_newest_tables(&self, max_bytes: u64) -> DatabaseResult<()> {
+        for family in self.families.values() {
+            let mut budget = max_bytes;
+            for table in family.tables.iter().rev() {
+                table.verify_blocks(&mut budget)?;
+            }
+        }
+        Ok(())
+    }
+
     /// Iterates over the column families in name order.
     pub fn families(&self) -> impl Iterator<Item = (&str, &ColumnFamily)> {
         let all = self.families.iter();

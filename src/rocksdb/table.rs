@@ -170,9 +170,21 @@ impl Table {
         Ok(index)
     }
 
-    /// Reads and decompresses a block. Its trailer has one byte for the compression type, then a
-    /// checksum of the block and that byte. Only a CRC32C checksum is verified.
-    fn read_block(&self, handle: BlockHandle, encoding: ValueEncoding) -> DatabaseResult<Block> {
+    /// Verifies the checksums of the data blocks, for as long as the `budget` of bytes lasts.
+    pub(crate) fn verify_blocks(&self, budget: &mut u64) -> DatabaseResult<()> {
+        for entry in &self.index {
+            if *budget == 0 {
+                break;
+            }
+            self.read_stored_block(entry.handle)?;
+            *budget = budget.saturating_sub(entry.handle.size);
+        }
+        Ok(())
+    }
+
+    /// Reads a block as it is stored, and its compression type. The trailer has one byte for that
+    /// type, then a checksum of the block and that byte. Only a CRC32C checksum is verified.
+    fn read_stored_block(&self, handle: BlockHandle) -> DatabaseResult<(Vec<u8>, u8)> {
         let len_with_trailer = handle.size.saturating_add(BLOCK_TRAILER_BYTES);
         if handle.offset.saturating_add(len_with_trailer) > self.file.size() {
             return damaged_file_error(&self.path, DamageKind::Form);
@@ -190,6 +202,13 @@ impl Table {
         {
             return damaged_file_error(&self.path, DamageKind::Checksum);
         }
+        bytes.truncate(usize_of(handle.size));
+        Ok((bytes, compression))
+    }
+
+    /// Reads and decompresses a block.
+    fn read_block(&self, handle: BlockHandle, encoding: ValueEncoding) -> DatabaseResult<Block> {
+        let (bytes, compression) = self.read_stored_block(handle)?;
         if compression == BZIP2 {
             // The real broker can decompress bzip2, so report a limit of storescope and not damage.
             return Err(DatabaseError::Unread(ReadError::of_file(
@@ -197,7 +216,6 @@ impl Table {
                 "storescope does not decompress bzip2",
             )));
         }
-        bytes.truncate(usize_of(handle.size));
         match block::decompress(bytes, compression).and_then(|bytes| Block::of(bytes, encoding)) {
             Some(block) => Ok(block),
             None => damaged_file_error(&self.path, DamageKind::Form),

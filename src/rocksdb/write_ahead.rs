@@ -40,18 +40,9 @@ enum BatchOperation<'a> {
     DeleteRange(&'a [u8], &'a [u8]),
 }
 
-/// Replays the logs in `folder`, and returns the unflushed changes by column family id.
-pub fn replay(
-    store: &Store,
-    folder: &StorePath,
-    manifest: &Manifest,
-    mode: WalRecoveryMode,
-) -> DatabaseResult<BTreeMap<u64, Memtable>> {
-    Ok(replay_and_find_gap(store, folder, manifest, mode)?.0)
-}
-
-/// Like [`replay`]. Also returns the first log in which it has skipped any change.
-pub(super) fn replay_and_find_gap(
+/// Replays the logs in `folder`. Returns the unflushed changes by column family id, and the first
+/// log in which it has skipped any change.
+pub(crate) fn replay_and_find_gap(
     store: &Store,
     folder: &StorePath,
     manifest: &Manifest,

@@ -22,6 +22,7 @@ use crate::rocketmq::analysis::losses::generations::find_restarts;
 use crate::rocketmq::format::consume_queue::{UNIT_U64, Unit};
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
 use crate::rocketmq::ids;
+use crate::rocketmq::open::parts::has_batch_queues;
 use crate::rocketmq::options::{EXTENSION, Settings};
 use crate::rocketmq::records;
 use crate::rocketmq::release::Release;
@@ -126,8 +127,7 @@ fn first_entries_of_recreated_queues(
         pos_of(settings.mapped_file_size_consume_queue.into()).next_multiple_of(UNIT_U64);
     let mut edits = Vec::new();
     for (queue, restarts) in find_restarts(store)? {
-        let has_batch_queues =
-            store.is_dir(&StorePath::new("batchconsumequeue").join(&queue.topic));
+        let has_batch_queues = has_batch_queues(store, &queue.topic);
         if let Some(entry) = restarts.last().filter(|_| !has_batch_queues) {
             let path = queue.folder().join(&layout::file_name(0));
             edits.extend(create_padded_file(

@@ -19,6 +19,7 @@ use crate::rocketmq::ids;
 use crate::rocketmq::options::{self, Settings};
 use crate::rocketmq::rules;
 use crate::rocketmq::startup::FILES_IGNORED;
+use crate::rocketmq::startup::metadata::config;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 use std::collections::BTreeMap;
 use std::iter::once;
@@ -38,6 +39,9 @@ pub fn required_repair(
     if !renames.is_empty() {
         return Ok(Some(Repair::new(ids::REPAIR_LOG_NAME_RIGHT, renames)));
     }
+    if let Some(repair) = repair_for_database(outcome, settings) {
+        return Ok(Some(repair));
+    }
     if let Some(rule) = outcome.end.rule.as_deref() {
         return repair_for_failed_rule(store, rule, &outcome.end, settings);
     }
@@ -50,6 +54,34 @@ pub fn required_repair(
         Some(location) => repair_for_file(store, location.file.clone(), settings),
         None => Ok(None),
     }
+}
+
+/// Returns the repair for a damaged file of a RocksDB database, which is replaced as a whole. The
+/// broker rebuilds the queues from the commit log, and takes the metadata from its JSON files.
+fn repair_for_database(outcome: &Outcome, settings: &Settings) -> Option<Repair> {
+    let rule = outcome.end.rule.as_deref();
+    let rejected = outcome.end.facts.get("path").and_then(Fact::as_text);
+    let rejected = rejected.map(StorePath::new);
+    if rule == Some(rules::CONFIG.id) {
+        let edits = vec![Edit::delete(config::database_of(&rejected?)?)];
+        return Some(Repair::new(ids::REPAIR_FOLDER_AWAY, edits));
+    }
+    let file = if rule == Some(rules::ROCKSDB_DAMAGED.id) {
+        rejected?
+    } else {
+        let mut findings = outcome.findings.iter();
+        let table = findings.find(|finding| finding.id == ids::ROCKSDB_TABLE)?;
+        table.place.as_ref()?.file.clone()
+    };
+    Some(if settings.has_rocksdb_queues() {
+        Repair::new(
+            ids::REPAIR_REBUILD_QUEUES,
+            vec![Edit::delete(file.parent())],
+        )
+    } else {
+        let edits = vec![setting_edit(options::DOUBLE_WRITE, false)];
+        Repair::new(ids::REPAIR_COPY_OFF, edits)
+    })
 }
 
 /// Returns the repair for a setting with which the broker cannot serve, whatever its files hold.

@@ -11,12 +11,13 @@ use crate::decode::num::{u64_of, usize_of};
 use crate::facts;
 use crate::model::finding::Hazard;
 use crate::model::versions::release::ReleaseRuleSet as _;
-use crate::model::{Finding, Location, Severity};
+use crate::model::{Facts, Finding, Location, Severity};
 use crate::rocketmq::format::{fastjson, layout};
 use crate::rocketmq::ids;
 use crate::rocketmq::release::SupportedRelease;
 use crate::rocketmq::rules;
 use crate::rocketmq::startup::{StartupContext, StartupResult};
+use crate::rocksdb::{Database, DatabaseResult};
 use crate::store::find::end_of_data;
 use crate::store::{ReadError, Store, StorePath};
 use serde_json::{Value, json};
@@ -63,7 +64,8 @@ impl StartupContext<'_> {
         let place = refused.and_then(|file| file.unreadable.last());
         match place.filter(|_| self.is_rule_enabled(&rules::CONFIG)) {
             Some(place) => {
-                let facts = facts! { path = &place.file, position = place.offset };
+                let mut facts = facts! { path = &place.file, position = place.offset };
+                facts.extend(database_facts(&place.file));
                 Err(self.record_startup_failure(&rules::CONFIG, Some(place.clone()), facts))
             }
             None => Ok(()),
@@ -88,6 +90,18 @@ pub struct LoadedConfig {
     pub deleted: bool,
     /// True if the file is unusable and its backup is corrupt, so the broker does not start.
     pub refused: bool,
+    /// The write-ahead log of the table's database, if the broker skips damaged changes in it.
+    pub(crate) damaged_log: Option<StorePath>,
+}
+
+/// Returns the folder of the database in `config/` that `file` belongs to. A database is one unit:
+/// none of its files can be restored or removed alone.
+pub(crate) fn database_of(file: &StorePath) -> Option<StorePath> {
+    Some(file.parent()).filter(|folder| folder.parent() == layout::config_dir())
+}
+
+fn database_facts(file: &StorePath) -> Facts {
+    database_of(file).map_or_else(Facts::new, |folder| facts! { folder = &folder })
 }
 
 /// Returns a finding for each metadata file or backup that cannot be parsed.
@@ -95,6 +109,7 @@ pub fn unparsable_config_findings(loaded: &[LoadedConfig]) -> impl Iterator<Item
     loaded.iter().flat_map(|file| {
         file.unreadable.iter().map(|place| {
             let mut facts = facts! { path = &place.file, at = place.offset };
+            facts.extend(database_facts(&place.file));
             facts.extend(
                 file.taken
                     .iter()
@@ -120,11 +135,12 @@ pub(crate) fn is_covered_by_backup(finding: &Finding) -> bool {
 pub fn load(store: &Store, release: SupportedRelease) -> Result<Vec<LoadedConfig>, ReadError> {
     let mut all = Vec::new();
     let in_rocksdb = config_in_rocksdb::has_metadata_database(store);
+    let v2 = config_v2::is_used(store).then(|| config_database::open(store, &config_v2::folder()));
     for name in release.policy().config.files {
         let loaded = if !in_rocksdb || config_in_rocksdb::files().all(|file| file != *name) {
             load_one(store, release, name)?
-        } else if config_v2::is_used(store) {
-            load_from_v2(store, name)?
+        } else if let Some(database) = &v2 {
+            load_from_v2(store, database, name)?
         } else {
             load_from_rocksdb(store, release, name)?
         };
@@ -174,17 +190,29 @@ fn load_from_rocksdb(
     }
     Ok(LoadedConfig {
         taken: Some(source),
+        damaged_log: table.damaged_log,
         said: json!({ table.name: table.entries, "dataVersion": { "counter": table.data_version } }),
         ..LoadedConfig::without_content(name)
     })
 }
 
-fn load_from_v2(store: &Store, name: &'static str) -> Result<LoadedConfig, ReadError> {
-    let table = config_database::locate_damage(store, config_v2::read_table(store, name))?;
-    Ok(match table {
-        Ok(said) => LoadedConfig {
+fn load_from_v2(
+    store: &Store,
+    database: &DatabaseResult<Database>,
+    name: &'static str,
+) -> Result<LoadedConfig, ReadError> {
+    let table = database
+        .as_ref()
+        .map_err(Clone::clone)
+        .and_then(|database| {
+            let damaged_log = database.skipped_log().cloned();
+            Ok((config_v2::read_table(database, name)?, damaged_log))
+        });
+    Ok(match config_database::locate_damage(store, table)? {
+        Ok((said, damaged_log)) => LoadedConfig {
             taken: Some(config_v2::folder()),
             said,
+            damaged_log,
             ..LoadedConfig::without_content(name)
         },
         Err(location) => LoadedConfig::of_damaged_database(name, location),
@@ -228,6 +256,7 @@ impl LoadedConfig {
             empty: Vec::new(),
             deleted: false,
             refused: false,
+            damaged_log: None,
         }
     }
 

@@ -60,27 +60,6 @@ pub fn has_metadata_database(store: &Store) -> bool {
         || config_v2::is_used(store)
 }
 
-/// Returns the write-ahead logs of the metadata in which the broker skips damaged changes.
-pub(crate) fn damaged_logs(store: &Store) -> Result<Vec<StorePath>, ReadError> {
-    let names = TABLES.iter().map(|names| names.folder);
-    let folders: Vec<_> = if config_v2::is_used(store) {
-        vec![config_v2::folder()]
-    } else if has_database(store, SHARED_DATABASE) {
-        vec![layout::config_dir().join(SHARED_DATABASE)]
-    } else {
-        let used = names.filter(|name| has_database(store, name));
-        used.map(|name| layout::config_dir().join(name)).collect()
-    };
-    let mut logs = Vec::new();
-    for folder in folders {
-        // A database that does not open stops the startup, which is reported as such.
-        if let Ok(database) = locate_damage(store, open(store, &folder))? {
-            logs.extend(database.skipped_log().cloned());
-        }
-    }
-    Ok(logs)
-}
-
 const SHARED_DATABASE: &str = "metadata";
 
 fn has_database(store: &Store, folder: &str) -> bool {
@@ -97,6 +76,8 @@ pub struct MetadataTable {
     pub entries: Map<String, Value>,
     /// The data version counter, which grows with every change.
     pub data_version: i64,
+    /// See [`super::config::LoadedConfig::damaged_log`].
+    pub(crate) damaged_log: Option<StorePath>,
 }
 
 /// Returns the names of the JSON files whose tables can be stored in RocksDB, in load order.
@@ -142,6 +123,7 @@ fn open_and_read_table(store: &Store, names: &MetadataTableNames) -> DatabaseRes
         name: names.table,
         entries,
         data_version,
+        damaged_log: database.skipped_log().cloned(),
     })
 }
 

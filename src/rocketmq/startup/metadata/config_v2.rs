@@ -13,11 +13,11 @@
 //!
 //! Source: `ConfigHelper`, `TopicConfigManagerV2`, `ConsumerOffsetManagerV2`.
 
-use super::config_database::{open, parse_json};
+use super::config_database::parse_json;
 use crate::decode::{Cursor, java};
 use crate::rocketmq::format::{layout, topics};
 use crate::rocketmq::options::{BROKER_NAME, CONFIG_VERSION};
-use crate::rocksdb::{ColumnFamily, DatabaseResult};
+use crate::rocksdb::{ColumnFamily, Database, DatabaseResult};
 use crate::store::{Store, StorePath};
 use serde_json::{Map, Value, json};
 
@@ -42,13 +42,12 @@ pub(super) fn is_used(store: &Store) -> bool {
 }
 
 /// Returns the table that replaces the JSON file `file`, in the form of that file.
-pub(super) fn read_table(store: &Store, file: &str) -> DatabaseResult<Value> {
+pub(super) fn read_table(database: &Database, file: &str) -> DatabaseResult<Value> {
     let (table, member) = match file {
         layout::TOPICS => (TOPICS, "topicConfigTable"),
         layout::GROUPS => (GROUPS, "subscriptionGroupTable"),
         _ => (OFFSETS, "offsetTable"),
     };
-    let database = open(store, &folder())?;
     let Some(family) = database.family("default") else {
         return Ok(Value::Null);
     };

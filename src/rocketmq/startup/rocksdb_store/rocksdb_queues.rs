@@ -35,6 +35,9 @@ use crate::store::{ReadAt, ReadError, Store, StorePath};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
+/// Each simulated startup verifies this many bytes of the newest tables of each column family.
+const VERIFIED_BYTES: u64 = 16 << 20;
+
 /// The state of the consume queues in RocksDB.
 pub(crate) struct RocksDbQueues {
     database: Rc<Database>,
@@ -565,9 +568,9 @@ pub(super) fn verify_max_offset_readable(database: Database) -> Result<Database,
     Ok(database)
 }
 
-/// Returns a finding for a damaged SST file that RocksDB's background compaction will hit during or
-/// after startup. Only each queue's last entry is probed, because the files with those entries are
-/// compacted next.
+/// Returns a finding for a damaged SST file, which RocksDB's background compaction will hit during
+/// or after startup. The newest tables are compacted next, and so are those with a queue's last
+/// entry. Damage in an older one shows as messages without an entry.
 pub(super) fn damaged_sst_file_finding(
     store: &Store,
     database: &Database,
@@ -576,21 +579,25 @@ pub(super) fn damaged_sst_file_finding(
     let last_units = queues.iter().filter_map(|(queue, bounds)| {
         Some((format::UNITS, format::unit_key(queue, bounds.max?.cq)))
     });
-    for (family, key) in last_units.chain([(format::OFFSETS, format::end_key())]) {
-        match database.family(family).map(|family| family.get(&key)) {
-            Some(Err(DatabaseError::Unread(error))) => return Err(error.into()),
-            Some(Err(DatabaseError::Damaged { file, .. })) => {
-                let (place, facts) = (
-                    Some(database_file_location(store, &file)),
-                    facts! { path = &file },
-                );
-                let finding = Finding::new(ids::ROCKSDB_TABLE, Severity::Error, place, facts);
-                return Ok(Some(finding.limiting()));
-            }
-            _ => {}
+    let mut probes = last_units.chain([(format::OFFSETS, format::end_key())]);
+    let verified = database
+        .verify_newest_tables(VERIFIED_BYTES)
+        .and_then(|()| {
+            probes.try_for_each(|(family, key)| match database.family(family) {
+                Some(family) => family.get(&key).map(drop),
+                None => Ok(()),
+            })
+        });
+    match verified {
+        Ok(()) => Ok(None),
+        Err(DatabaseError::Unread(error)) => Err(error.into()),
+        Err(DatabaseError::Damaged { file, .. }) => {
+            let place = Some(database_file_location(store, &file));
+            let facts = facts! { path = &file };
+            let id = ids::ROCKSDB_TABLE;
+            Ok(Some(Finding::new(id, Severity::Error, place, facts)))
         }
     }
-    Ok(None)
 }
 
 /// Reads a queue entry from the unmodified database.
