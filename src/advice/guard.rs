@@ -186,6 +186,19 @@ impl GuardVerdict {
         self.plan.problems.iter().flatten().any(may_need_step)
     }
 
+    /// Returns true if a reader will stop, or if a client will find no route to stored messages.
+    #[doc(hidden)]
+    pub fn stops_reader(&self) -> bool {
+        let problems = self.plan.problems.iter().flatten();
+        let remedies = problems.flat_map(|problem| &problem.remedies);
+        let mut effects = remedies.filter_map(|remedy| remedy.finding()?.effect());
+        self.plan.stops_reader()
+            || effects.any(|effect| {
+                (effect.when, effect.grade) == (When::AsMaster, Grade::Measured)
+                    && matches!(effect.harm, Harm::Unserved | Harm::BlockedConsumers)
+            })
+    }
+
     /// Yields the findings that the broker will hang or cannot write. No accepted loss covers them.
     pub fn outages(&self) -> impl Iterator<Item = &Finding> {
         let findings = self

@@ -80,6 +80,18 @@ pub trait StartupImpactAnalyzer {
         Ok(false)
     }
 
+    /// Returns true if the rehearsal of the first minute finds a reader that stops, as far as it
+    /// can without a search of the log.
+    #[doc(hidden)]
+    fn may_stop_reader(
+        &self,
+        _store: &Store,
+        _started: &RecoveryResult,
+        _options: &RecoveryOptions,
+    ) -> Result<bool, ReadError> {
+        Ok(false)
+    }
+
     /// Returns the part of a plan that may be applied without an operator, or `None` if the plan
     /// needs one.
     #[doc(hidden)]

@@ -23,6 +23,7 @@ pub(crate) mod language;
 pub(crate) mod protocol;
 pub(crate) mod report;
 pub(crate) mod rocketmq;
+pub(crate) mod rocketmq_losses;
 pub(crate) mod rocksdb;
 pub(crate) mod store;
 pub(crate) mod view_model;

@@ -23,6 +23,7 @@ mod combinations;
 pub(crate) mod damage;
 mod finishing;
 mod full_disk;
+mod growing_plan;
 mod only_copy;
 pub mod plans;
 mod ranking;

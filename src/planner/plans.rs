@@ -6,6 +6,7 @@
 
 use super::claims::second_startup_claim;
 use super::combinations::Combinations;
+use super::growing_plan::GrowingPlan;
 use super::ranking::{dominates, has_no_avoidable_harm, is_displaced_by, is_worth_offering};
 use super::safeguard::Safeguard;
 use super::trial::{PlanSimulator, SimulatedPlan, permanently_lost, without_files};
@@ -27,10 +28,6 @@ use std::collections::BTreeSet;
 use std::iter::once;
 use std::mem::take;
 use std::rc::Rc;
-
-/// Ends a search that keeps asking for new edits of files that it has already repaired. The number
-/// of files is not limited.
-const MAX_REPEATED_REPAIRS: usize = 64;
 
 /// Returns the single repairs that a user can combine by hand.
 pub fn available_repairs(
@@ -418,25 +415,10 @@ impl PlanSearch<'_> {
         mut base: SimulatedPlan,
         damaged: &mut Vec<Loss>,
     ) -> Result<SimulatedPlan, SimulationError> {
-        let mut required = base.plan.remedies.clone();
-        let mut repeated = 0usize;
-        while let Some(repair) = base.next_repair.take() {
-            let known = || required.iter().flat_map(|known| &known.edits);
-            let is_tried = |edit: &Edit| known().any(|known| known == edit);
-            let is_of_known_file = |edit: &Edit| known().any(|known| known.path() == edit.path());
-            if repair.edits.iter().all(is_of_known_file) {
-                repeated = repeated.saturating_add(1);
-                // If the broker asks for the same edits a second time, they have not helped.
-                if repeated > MAX_REPEATED_REPAIRS || repair.edits.iter().all(is_tried) {
-                    break;
-                }
-            }
-            match required.last_mut() {
-                Some(last) if last.id == repair.id => last.append(repair),
-                _ => required.push(repair),
-            }
+        let mut required = GrowingPlan::of(base.plan.remedies.clone());
+        while required.add(base.next_repair.take()) {
             damaged.clear();
-            base = self.simulate_plan(&required, NO_UNAVOIDABLE_LOSSES, &mut |loss| {
+            base = self.simulate_plan(&required.repairs, NO_UNAVOIDABLE_LOSSES, &mut |loss| {
                 collect_if_damaged(damaged, &loss)
             })?;
             self.revealed
@@ -477,15 +459,12 @@ impl PlanSearch<'_> {
         }
         combinations.skip_additions(&base.ineffective_repairs);
         while let Some(combination) = combinations.next() {
-            let mut repairs: Vec<Repair> = required.iter().chain(combination).cloned().collect();
-            let (mut attempt, mut started) = self.start_with_repairs(&repairs, &mut drop)?;
+            let mut plan = GrowingPlan::of(required.iter().chain(combination).cloned().collect());
+            let (mut attempt, mut started) = self.start_with_repairs(&plan.repairs, &mut drop)?;
             // An optional repair can make another necessary, as a filler does under the timer.
-            if base.plan.lacks.is_none()
-                && let Some(consequence) = attempt.next_repair.take()
-            {
+            while base.plan.lacks.is_none() && plan.add(attempt.next_repair.take()) {
                 drop(started);
-                repairs.push(consequence);
-                (attempt, started) = self.start_with_repairs(&repairs, &mut drop)?;
+                (attempt, started) = self.start_with_repairs(&plan.repairs, &mut drop)?;
             }
             combinations.skip_additions(&attempt.ineffective_repairs);
             // A second crash can only add harm, so a plan that will not be offered needs none.

@@ -68,7 +68,7 @@ pub(crate) fn assess_unrepaired(
 }
 
 /// Returns true if recovery or retention removes more than a torn write, if any file shows that
-/// a log or a queue lacks data, or if the disk is full.
+/// a log or a queue lacks data, if the disk is full, or if a reader may stop.
 fn may_lose_data(
     store: &Store,
     recovery: &RecoveryResult,
@@ -79,7 +79,7 @@ fn may_lose_data(
         finding.is_serious()
             && matches!(
                 finding.harm(),
-                Some(Harm::LostMessages | Harm::Unserved | Harm::Skipped)
+                Some(Harm::LostMessages | Harm::Unserved | Harm::Skipped | Harm::FailedWrites)
             )
     };
     let ends_below_watermark = |log: &PartitionFate| log.high_watermark.before > log.log_end.after;
@@ -92,6 +92,7 @@ fn may_lose_data(
         || (options.at.and_then(forecast)).is_some_and(|it| it.log_files_deleted() > 0)
         || analyzer.map_or(Ok(false), |it| {
             Ok(it.may_lack_log_end(store, recovery, options)?
-                || it.may_fail_silently(store, recovery)?)
+                || it.may_fail_silently(store, recovery)?
+                || it.may_stop_reader(store, recovery, options)?)
         })?)
 }

@@ -22,6 +22,7 @@
 //! | [`analysis`] | analysis of the result: losses, hazards and byte totals |
 //! | [`timer`] | recovery of the timer wheel, and its effect on scheduled messages |
 //! | [`consumer_offsets`] | the offsets at which consumers resume |
+//! | `rehearsal` | whether every reader gets through after the startup |
 //! | `redelivery` | delayed and transactional messages that are delivered twice after a crash |
 //! | `early_delivery` | delayed messages that are delivered before they are due |
 //! | `offset_resets` | queues that restart at offset 0 |
@@ -53,6 +54,7 @@ pub mod options;
 mod outlived_queues;
 mod records;
 mod redelivery;
+pub(crate) mod rehearsal;
 pub mod release;
 pub mod repairs;
 pub mod rules;
@@ -403,10 +405,9 @@ impl broker::StoreAnalyzer for RocketMq {
         visit: &mut dyn FnMut(Loss),
         progress: &mut dyn FnMut(Progress),
     ) -> Result<u64, ReadError> {
-        Ok(
-            advisor::visit_annotated_losses(original, recovered, options, visit, progress)?
-                .blocking,
-        )
+        let scan = advisor::visit_annotated_losses(original, recovered, options, visit, progress)?;
+        let stops = advisor::rehearse(original, recovered, options, &scan.defects)?;
+        Ok(stops.entries)
     }
 
     fn forecast_retention(
@@ -518,15 +519,6 @@ impl broker::RepairProposer for RocketMq {
         from: u64,
     ) -> Result<u64, ReadError> {
         repairs::irreplaceable::count_intact_messages(file, path, from)
-    }
-
-    fn objection_to(
-        &self,
-        store: &Store,
-        _options: &RecoveryOptions,
-        repair: &Repair,
-    ) -> Result<Option<Finding>, ReadError> {
-        repairs::irreplaceable::queue_ends_in_rocksdb(store, repair)
     }
 
     fn files_to_restore(

@@ -9,7 +9,7 @@ use super::format::layout::{self, Layout, QueueKey};
 use super::format::topics;
 use super::former_messages::Generation;
 use super::history::{History, may_have_joined_late};
-use super::open::replication;
+use super::open::{parts, replication};
 use super::options::Settings;
 use super::records;
 use super::release::Release;
@@ -20,7 +20,7 @@ use crate::decode::num::pos_of;
 use crate::facts;
 use crate::model::{Fact, Finding, Scope, Severity};
 use crate::rocketmq::ids;
-use crate::store::{ReadError, Store, StorePath};
+use crate::store::{ReadError, Store};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The queues of the input that restart at offset 0.
@@ -155,8 +155,7 @@ fn committed_queues_without_files(
     let committed_offsets = &tables.positions;
     for ((_group, topic), offsets) in committed_offsets {
         // Batch queues have their files in another folder, so they would all seem to be missing.
-        let has_batch_queues = store.is_dir(&StorePath::new("batchconsumequeue").join(topic));
-        if topics::is_internal(topic) || has_batch_queues {
+        if topics::is_internal(topic) || parts::has_batch_queues(store, topic) {
             continue;
         }
         // Consumers read only the queues that the topic table lists, so other offsets are stale.

@@ -218,8 +218,18 @@ impl<'s> StartupProblems<'s> {
         let problems = || self.problems.iter().enumerate();
         if fate == LossFate::Undelivered {
             let skips = |it: &Problem| it.finding_with_role(FindingRole::SkipsTimers).is_some();
-            return (self.problems.iter())
-                .position(|it| skips(it) || it.cause.kind == CauseKind::Undelivered);
+            let skips_queue = |finding: &Finding| {
+                finding.harm() == Some(Harm::Unserved)
+                    && finding.scopes.contains(&Scope::queue(name))
+            };
+            let position =
+                |matches: &dyn Fn(&Problem) -> bool| self.problems.iter().position(matches);
+            return position(&|it| {
+                it.findings
+                    .iter()
+                    .any(|it| skips_queue(it) && !leaves_messages_unserved(it))
+            })
+            .or_else(|| position(&|it| skips(it) || it.cause.kind == CauseKind::Undelivered));
         }
         let by_finding = |applies: &dyn Fn(&Finding) -> bool| {
             let findings = problems()

@@ -277,6 +277,16 @@ impl Plan {
         self.expect.starts && self.lacks.as_deref() != Some(NEVER_READY)
     }
 
+    /// Returns true if a reader stops under this plan: a consumer, the timer, a delay level or the
+    /// check of transactions.
+    #[doc(hidden)]
+    pub fn stops_reader(&self) -> bool {
+        self.stalls
+            || [Harm::BlockedConsumers, Harm::StuckTransactions]
+                .into_iter()
+                .any(|harm| self.amount_of(harm) > 0)
+    }
+
     /// Returns how much of a harm the plan does. An amount that is not known counts as the worst.
     pub(crate) fn amount_of(&self, harm: Harm) -> u64 {
         let expect = &self.expect;

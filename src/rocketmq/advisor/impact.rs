@@ -2,15 +2,18 @@
 
 use super::deleted_topics::{UnservedMessages, possibly_deleted_queues};
 use super::witnesses::Witnesses;
-use super::{claims, log_end, premises, visit_annotated_losses};
+use super::{
+    LossScan, claims, log_end, outliving_consumers, premises, rehearse, visit_annotated_losses,
+};
 use crate::broker::RecoveryOptions;
 use crate::broker::advisor::{SimulatedStartup, StartupImpact};
 use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::facts;
 use crate::model::effect::{Cure, When};
+use crate::model::harm::Harm;
 use crate::model::result::claim::contradiction;
 use crate::model::result::effects::{ReplicationRole, StartupSideEffects};
-use crate::model::result::losses::{Loss, LossCount, LossFate, Slot};
+use crate::model::result::losses::{Loss, LossCount, LossFate};
 use crate::model::result::plan::{ONLY_WITHOUT_REPLICAS, Repair};
 use crate::model::retention::RetentionForecast;
 use crate::model::{Fact, Finding, Progress, Scope, Severity, history};
@@ -26,15 +29,12 @@ use crate::rocketmq::offset_resets::{self, OffsetResets};
 use crate::rocketmq::open::detect_version::detect_version;
 use crate::rocketmq::open::{parts, replication};
 use crate::rocketmq::options::Settings;
-use crate::rocketmq::options::file::{
-    resolve_effective_settings, unset_format_finding, unset_size_finding,
-};
+use crate::rocketmq::options::file::{unset_format_finding, unset_size_finding};
+use crate::rocketmq::rehearsal::Stops;
 use crate::rocketmq::release::Release;
 use crate::rocketmq::startup::PROCESS_OFFSET;
 use crate::rocketmq::startup::metadata::config;
-use crate::rocketmq::{
-    consumer_offsets, delay_offsets, early_delivery, ids, redelivery, repairs, timer,
-};
+use crate::rocketmq::{consumer_offsets, delay_offsets, early_delivery, ids, repairs};
 use crate::store::ReadError;
 use std::collections::BTreeSet;
 
@@ -49,10 +49,8 @@ struct LossTotals {
     possibly_delivered: u64,
     /// True if the commit log loses a message that no replica sends again.
     log_lacks_messages: bool,
-    /// The queue offsets of the timer's damaged messages.
-    damaged_timers: Vec<i64>,
-    /// The damaged messages of the delay levels.
-    damaged_delays: Vec<Slot>,
+    /// The highest log offset at which a message is destroyed or missing.
+    last_destroyed: Option<i64>,
     unserved: Option<UnservedMessages>,
     /// The queues that lack the entry of an intact message.
     incomplete_queues: BTreeSet<QueueKey>,
@@ -78,18 +76,16 @@ impl LossTotals {
         if loss.topic == topics::HALF && loss.is_user_message() && loss.fate.is_loss() {
             self.undecided_transactions = self.undecided_transactions.saturating_add(1);
         }
-        match (loss.fate, loss.topic.as_str()) {
-            (LossFate::Damaged, topics::TIMER) => self.damaged_timers.push(loss.slot.offset()),
-            (LossFate::Damaged, topics::SCHEDULE) => self.damaged_delays.push(loss.slot),
-            (LossFate::Unreachable, topic) => {
-                let own = loss.physical_offset.zip(loss.store_timestamp);
-                self.first_unqueued = self.first_unqueued.into_iter().chain(own).min();
-                self.incomplete_queues.insert(QueueKey {
-                    topic: topic.to_owned(),
-                    id: loss.slot.queue_number(),
-                });
-            }
-            _ => {}
+        if !loss.readable {
+            self.last_destroyed = self.last_destroyed.max(loss.physical_offset);
+        }
+        if loss.fate == LossFate::Unreachable {
+            let own = loss.physical_offset.zip(loss.store_timestamp);
+            self.first_unqueued = self.first_unqueued.into_iter().chain(own).min();
+            self.incomplete_queues.insert(QueueKey {
+                topic: loss.topic.clone(),
+                id: loss.slot.queue_number(),
+            });
         }
         let is_timed = [topics::SCHEDULE, topics::TIMER].contains(&loss.topic.as_str());
         let is_unidentified = loss.fate == LossFate::Damaged && loss.uniq_key.is_none();
@@ -106,14 +102,14 @@ impl LossTotals {
     }
 }
 
-/// Passes each message that `startup` loses to `visit`. Returns their totals, and the defects of
-/// the recovered queues.
+/// Passes each message that `startup` loses to `visit`. Returns their totals, and what else the
+/// search has found.
 fn total_losses(
     startup: &SimulatedStartup<'_>,
     options: &RecoveryOptions,
     visit: &mut dyn FnMut(Loss),
     progress: &mut dyn FnMut(Progress),
-) -> Result<(LossTotals, QueueDefects), ReadError> {
+) -> Result<(LossTotals, LossScan), ReadError> {
     let mut totals = LossTotals {
         unserved: UnservedMessages::if_needed(startup),
         ..LossTotals::default()
@@ -123,8 +119,8 @@ fn total_losses(
         visit(loss);
     };
     let (store, recovery) = (startup.examined, startup.started);
-    let defects = visit_annotated_losses(store, recovery, options, count_and_visit, progress)?;
-    Ok((totals, defects))
+    let scan = visit_annotated_losses(store, recovery, options, count_and_visit, progress)?;
+    Ok((totals, scan))
 }
 
 /// The results of the analyses from which the impact of one startup is derived.
@@ -137,6 +133,8 @@ pub(super) struct ImpactAnalysis<'s> {
     is_slave: bool,
     losses: LossTotals,
     defects: QueueDefects,
+    skipped: Vec<Finding>,
+    stops: Stops,
     offsets: ConsumerOffsets,
     /// One finding for each queue or topic that the findings of `offsets` only count.
     items: Vec<Finding>,
@@ -160,8 +158,10 @@ impl<'s> ImpactAnalysis<'s> {
         };
         let release = Release::choose_or_newest(options.release.as_deref(), store, detect_version);
 
-        let (losses, defects) = total_losses(startup, options, visit, progress)?;
-        let (offsets, items) = if store.is_dir(&layout::config_dir()) {
+        let (losses, scan) = total_losses(startup, options, visit, progress)?;
+        let stops = rehearse(store, recovery, options, &scan.defects)?;
+        let is_config_lost = parts::is_config_lost(store, options);
+        let (offsets, items) = if store.is_dir(&layout::config_dir()) || is_config_lost {
             consumer_offsets::analyse_offsets_with_items(store, recovery, options, &release)?
         } else {
             Default::default()
@@ -183,7 +183,9 @@ impl<'s> ImpactAnalysis<'s> {
             role,
             is_slave,
             losses,
-            defects,
+            defects: scan.defects,
+            skipped: scan.skipped,
+            stops,
             offsets,
             items,
             retention,
@@ -197,10 +199,12 @@ impl<'s> ImpactAnalysis<'s> {
         let write_limit = premises::write_limit_finding(self.startup.edited, &self.retention);
         let unset = unset_format_finding(self.startup.asked, &self.settings)
             .or_else(|| unset_size_finding(self.startup.asked, &self.settings, &self.release));
-        let absent_config = parts::absent_config_finding(self.startup.edited);
+        let absent_config = parts::absent_config_finding(self.startup.edited)
+            .filter(|_| !self.startup.asked.has_no_backup);
         let mut findings = Vec::from_iter(self.findings(write_limit.as_ref()).cloned());
         findings.extend(unset.into_iter().chain(absent_config));
         findings.extend(self.contradictions()?);
+        findings.extend(self.unexplained_stop(&findings));
         findings.extend(self.possibly_deleted_topics(&findings)?);
         findings.extend(self.queues_without_history(&findings)?);
         let lacks_log_data = (findings.iter())
@@ -209,6 +213,7 @@ impl<'s> ImpactAnalysis<'s> {
             .replication_note_id(lacks_log_data)
             .map(|id| Finding::new(id, Severity::Warning, None, facts! {}));
         let claims = claims::claims(self.startup, &self.offsets, self.role, &mut findings);
+        findings.extend(self.outliving_consumers(&findings));
         let (mut resolved, findings): (Vec<_>, Vec<_>) =
             (findings.into_iter()).partition(|finding| self.is_resolved_by_master(finding));
         if !self.offsets_affect_delivery() {
@@ -240,7 +245,8 @@ impl<'s> ImpactAnalysis<'s> {
         ];
         Ok(StartupImpact {
             committed_offsets: self.offsets.committed_offsets(),
-            blocking: self.defects.blocking,
+            blocking: self.stops.entries,
+            required_repair: self.stops.repair.clone(),
             effects,
             claims,
             history: history::summarize(
@@ -269,6 +275,23 @@ impl<'s> ImpactAnalysis<'s> {
         })
     }
 
+    /// Says where consumers stop, if neither one of the `others` nor a lost message says why.
+    fn unexplained_stop(&self, others: &[Finding]) -> Option<Finding> {
+        let explains = |other: &Finding| other.harm() == Some(Harm::BlockedConsumers);
+        let is_explained = self.losses.count.lost() > 0 || others.iter().any(explains);
+        self.stops.consumers_finding().filter(|_| !is_explained)
+    }
+
+    /// Warns of the consumers that kept running, if the files suggest that the host went down.
+    fn outliving_consumers(&self, others: &[Finding]) -> Option<Finding> {
+        let end = self.offsets.commit_log?.max_offset;
+        let of_tail = [ids::CHECKPOINT_LATER, ids::LOG_ENDS_BEFORE_INDEX];
+        let lacks_tail = self.losses.last_destroyed >= Some(end) && !self.truncates()
+            || contradiction(others, &of_tail).is_some();
+        let has_consumers = self.offsets_affect_delivery() && !self.offsets.groups.is_empty();
+        outliving_consumers::finding(self.startup.found, lacks_tail).filter(|_| has_consumers)
+    }
+
     /// Asks for `config/` if only that can show whether some messages are lost.
     fn possibly_deleted_topics(&self, others: &[Finding]) -> Result<Option<Finding>, ReadError> {
         let (store, recovery) = (self.startup.edited, self.startup.started);
@@ -279,7 +302,7 @@ impl<'s> ImpactAnalysis<'s> {
         let queues = normalized_input(store, &[], recovery.memory.downcast_ref(), &self.settings)?;
         // An input with `lock` is the entire directory, so there may be no `config/` to ask for.
         let keeps_advice = store.get(&layout::lock_file()).is_some()
-            || self.defects.blocking > 0
+            || self.stops.entries > 0
             || !recovery.outcome.end.gets_ready()
             || others.iter().any(Finding::predicts_hang);
         unserved.finding(&queues, keeps_advice)
@@ -333,27 +356,14 @@ impl<'s> ImpactAnalysis<'s> {
             offsets: &self.offsets,
         };
         let mut findings = Vec::from_iter(witnesses.misordered_log_file()?);
-        findings.extend(witnesses.stalled_delay_level()?);
-        findings.extend(witnesses.timer_ahead_of_clock()?);
         findings.extend(witnesses.changed_broker_name());
         findings.extend(witnesses.unimported_offsets()?);
         findings.extend(witnesses.unbuilt_delay_queues()?);
-        findings.extend(witnesses.torn_delayed_message(&self.losses.damaged_delays)?);
-        if !self.losses.damaged_timers.is_empty() {
-            let settings = resolve_effective_settings(startup.asked, &self.settings);
-            let damaged = &self.losses.damaged_timers;
-            findings.extend(timer::stall_finding(&running, damaged, release, &settings)?);
-        }
         // A loss or a repair can explain absent messages, and a follower may never have had them.
         let is_repaired = !startup.remedies.is_empty() || self.defects.fillers > 0;
         if is_repaired || self.losses.count.lost() > 0 || self.role == ReplicationRole::Follower {
             return Ok(findings);
         }
-        findings.extend(redelivery::skipped_delayed_messages_finding(
-            startup.edited,
-            startup.started,
-            release,
-        )?);
         if !self.truncates() {
             let (store, outcome) = (startup.edited, &startup.started.outcome);
             findings.extend(log_end::index_after_log_end(
@@ -400,7 +410,7 @@ impl<'s> ImpactAnalysis<'s> {
         Ok(StartupSideEffects {
             redelivered,
             delivered_early,
-            transactions_stuck: defects.blocking_transactions,
+            transactions_stuck: self.stops.transaction_entries,
             transactions_changed: self.losses.undecided_transactions,
             offsets_shifted: shifted.user.saturating_add(self.resets.offsets),
             internal_offsets_shifted: shifted.internal,
@@ -480,6 +490,8 @@ impl<'s> ImpactAnalysis<'s> {
             .chain(write_limit)
             .chain(&self.resets.missing)
             .chain(&self.defects.restarted)
+            .chain(&self.stops.findings)
+            .chain(&self.skipped)
             .chain(&self.retention.findings)
             .chain(offset_findings)
             .chain(items)

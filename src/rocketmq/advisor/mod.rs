@@ -5,6 +5,7 @@ mod claims;
 mod deleted_topics;
 mod impact;
 mod log_end;
+mod outliving_consumers;
 mod premises;
 mod queue_gaps;
 mod served;
@@ -15,26 +16,28 @@ use super::analysis::losses::{self, QueueDefects};
 use super::consumer_offsets::tables::ConfigTables;
 use super::contents::inspect::settings_of;
 use super::contents::running::{BrokerStateAfterStartup, RunningBroker};
-use super::format::{layout, topics};
+use super::format::layout;
+use super::format::topics;
 use super::open::detect_version::detect_version;
 use super::open::replication;
 use super::options::Settings;
 use super::options::file::key_in_release;
+use super::redelivery::{LostRecords, SkippedMessages};
+use super::rehearsal::{Rehearsal, Stops};
 use super::release::Release;
 use super::startup::metadata::config;
-use super::{repairs, timer};
+use super::{consumer_offsets, repairs, timer};
 use crate::broker::advisor::{
     BrokerPremises, SimulatedStartup, StartupImpact, StartupImpactAnalyzer,
 };
 use crate::broker::faulted_files::FaultedFiles;
 use crate::broker::{RecoveryOptions, RecoveryResult};
-use crate::model::Progress;
 use crate::model::result::destruction::DestructionRules;
 use crate::model::result::effects::ReplicationRole;
 use crate::model::result::losses::{Loss, LossFate};
 use crate::model::result::plan::Repair;
 use crate::model::retention::RetentionForecast;
-use crate::rocketmq::startup::metadata::config_in_rocksdb::damaged_logs;
+use crate::model::{Finding, Progress};
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -93,15 +96,27 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
         log_end::is_contradicted(store, started)
     }
 
+    fn may_stop_reader(
+        &self,
+        store: &Store,
+        started: &RecoveryResult,
+        options: &RecoveryOptions,
+    ) -> Result<bool, ReadError> {
+        let (release, settings) = (simulated_release(started), settings_of(store, options));
+        let Some(rehearsal) = Rehearsal::new(store, started, options, &release, &settings) else {
+            return Ok(false);
+        };
+        Ok(!rehearsal.run_at_queue_ends()?.is_empty()
+            || consumer_offsets::may_lack_routes(store, started, &release)?)
+    }
+
     fn may_fail_silently(
         &self,
         store: &Store,
         started: &RecoveryResult,
     ) -> Result<bool, ReadError> {
         let write_limit = premises::write_limit_finding(store, &RetentionForecast::default());
-        Ok(write_limit.is_some()
-            || queue_gaps::may_lack_entries(started)?
-            || !damaged_logs(store)?.is_empty())
+        Ok(write_limit.is_some() || queue_gaps::may_lack_entries(started)?)
     }
 
     fn unattended_repairs(&self, plan: &[Repair]) -> Option<Vec<Repair>> {
@@ -162,15 +177,42 @@ pub(super) fn simulated_release(recovery: &RecoveryResult) -> Release {
     Release::parse(&recovery.outcome.broker.release).unwrap_or_else(|_| Release::assumed())
 }
 
+/// Walks every reader of the broker that has `started` on `store`.
+pub(super) fn rehearse(
+    store: &Store,
+    started: &RecoveryResult,
+    options: &RecoveryOptions,
+    defects: &QueueDefects,
+) -> Result<Stops, ReadError> {
+    let release = simulated_release(started);
+    let settings = Settings {
+        release: release.known,
+        ..settings_of(store, options)
+    };
+    let Some(rehearsal) = Rehearsal::new(store, started, options, &release, &settings) else {
+        return Ok(Stops::default());
+    };
+    let mut stops = rehearsal.run(&defects.unverified)?;
+    stops.findings.extend(rehearsal.light_queue_gap()?);
+    Ok(stops)
+}
+
+/// What the search for lost messages finds besides them.
+pub(super) struct LossScan {
+    pub defects: QueueDefects,
+    /// The findings that the broker has passed messages that it did not deliver.
+    pub skipped: Vec<Finding>,
+}
+
 /// Passes each lost message to `visit`, marked with whether consumers have already read it and
-/// whether another replica will send it again. Returns the defects of the recovered queues.
+/// whether another replica will send it again.
 pub(super) fn visit_annotated_losses(
     original: &Store,
     recovery: &RecoveryResult,
     options: &RecoveryOptions,
     visit: &mut dyn FnMut(Loss),
     progress: &mut dyn FnMut(Progress),
-) -> Result<QueueDefects, ReadError> {
+) -> Result<LossScan, ReadError> {
     let release = simulated_release(recovery);
     let settings = Settings {
         release: release.known,
@@ -207,7 +249,12 @@ pub(super) fn visit_annotated_losses(
     };
     let mut timed = Vec::new();
     let mut lacks_other_entries = false;
-    let mut sort_out = |loss| {
+    let mut lost = LostRecords::default();
+    let recent_from = running.map_or(0, |running| running.first_recent_log_offset());
+    let mut sort_out = |loss: Loss| {
+        if loss.fate.is_loss() {
+            lost.add(&loss, recent_from);
+        }
         if !lacks_other_entries && timer::lacks_only_queue_entry(&loss) {
             timed.push(loss);
         } else {
@@ -220,8 +267,18 @@ pub(super) fn visit_annotated_losses(
     if !lacks_other_entries && let Some(running) = running {
         timer::remove_enqueued(&mut timed, &running, &settings)?;
     }
-    timed.into_iter().for_each(annotate);
-    read_error.map_or(Ok(defects), Err)
+    (defects.filled.iter()).for_each(|queue| lost.add_filled(queue));
+    // A follower may never have had the record that handled a message.
+    let skipped = match running_follower {
+        Some(_) => SkippedMessages::default(),
+        None => SkippedMessages::find(original, recovery, &release, &lost)?,
+    };
+    timed.into_iter().chain(skipped.losses).for_each(annotate);
+    let scan = LossScan {
+        defects,
+        skipped: skipped.findings,
+    };
+    read_error.map_or(Ok(scan), Err)
 }
 
 /// Returns true if the lost message is after the end of the follower's data, which is where the

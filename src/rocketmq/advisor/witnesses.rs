@@ -4,9 +4,7 @@
 
 use crate::broker::advisor::SimulatedStartup;
 use crate::contents::consumer_offsets::ConsumerOffsets;
-use crate::decode::calendar::DAY_MS;
 use crate::facts;
-use crate::model::result::losses::Slot;
 use crate::model::{Fact, Facts, Finding, Location, Scope, Severity};
 use crate::rocketmq::analysis::retention::LogFileAges;
 use crate::rocketmq::consumer_offsets::tables::parse_committed_offsets;
@@ -17,12 +15,10 @@ use crate::rocketmq::open::parts::is_brokers_own_directory;
 use crate::rocketmq::options::{BROKER_NAME, CLUSTER_NAME, Settings};
 use crate::rocketmq::records;
 use crate::rocketmq::release::Release;
-use crate::rocketmq::startup::last_store_time;
 use crate::rocketmq::startup::metadata::config;
 use crate::rocketmq::startup::metadata::config_in_rocksdb::{
     has_metadata_database, version_counter,
 };
-use crate::rocketmq::timer::{offset_without_target, read_checkpoint};
 use crate::store::{ReadError, StorePath};
 use std::collections::BTreeSet;
 
@@ -109,52 +105,6 @@ impl Witnesses<'_> {
         }))
     }
 
-    /// Reports a delay level that resumes before the first entry of its queue in RocksDB.
-    /// `ScheduleMessageService#executeOnTimeUp` then throws and retries forever, because
-    /// `#correctDelayOffset` leaves out the levels that `delayOffset.json` lacks.
-    pub fn stalled_delay_level(&self) -> Result<Option<Finding>, ReadError> {
-        let (store, running) = (self.startup.edited, self.running);
-        if !self.has_rocksdb_store() || !layout::has_config(store) {
-            return Ok(None);
-        }
-        let stored = config::read_delay_queue_offsets(store, self.release.known)?;
-        let levels = running
-            .queues()
-            .filter(|queue| queue.topic == topics::SCHEDULE);
-        for queue in levels.filter(|queue| !stored.contains_key(&queue.id)) {
-            let first = running.offset_range(topics::SCHEDULE, queue.id).min_offset;
-            let entry = running.entry_ignoring_min_offset(topics::SCHEDULE, queue.id, 0)?;
-            if first > 0 && !entry.is_some_and(|entry| entry.is_valid()) {
-                let path = layout::delay_offset_file();
-                let level = queue.id.saturating_add(1);
-                let facts = facts! { path = &path, level = level, offset = first };
-                return Ok(Some(warning(ids::DELAY_OFFSET_UNSET, &path, facts)));
-            }
-        }
-        Ok(None)
-    }
-
-    /// Reports a pending delayed message among the `damaged` ones that names no target queue.
-    /// `ScheduleMessageService` retries it forever from 4.9.3, and drops it again from 5.0.
-    pub fn torn_delayed_message(&self, damaged: &[Slot]) -> Result<Option<Finding>, ReadError> {
-        if damaged.is_empty() || !self.release.is_since("4.9.3") || self.release.is_since("5.0.0") {
-            return Ok(None);
-        }
-        let delivered = config::read_delay_queue_offsets(self.startup.edited, self.release.known)?;
-        for slot in damaged {
-            let (id, number) = (slot.queue_number(), slot.offset());
-            if delivered.get(&id).is_none_or(|next| *next <= number)
-                && let Some(offset) =
-                    offset_without_target(&self.running, topics::SCHEDULE, id, number)?
-            {
-                let facts = facts! { level = id.saturating_add(1), offset = offset };
-                let stall = warning(ids::DELAY_STALLS, &layout::commit_log_dir(), facts);
-                return Ok(Some(stall.about(Scope::message_at(offset))));
-            }
-        }
-        Ok(None)
-    }
-
     /// Reports delay queues that a node with a controller builds only after it has joined. They
     /// exist in memory by then, and if the node truncates its log to match the master's,
     /// `ConsumeQueue#truncateDirtyLogicFiles` makes an empty queue skip every earlier message.
@@ -199,27 +149,6 @@ impl Witnesses<'_> {
         Ok(first.zip(file.taken).map(|((group, _), path)| {
             let facts = facts! { path = &path, group = Fact::group(group.as_str()) };
             warning(ids::POSITIONS_NOT_IMPORTED, &path, facts)
-        }))
-    }
-
-    /// Reports a timer that has read up to a future time, because the clock was once ahead. It
-    /// delivers nothing until the clock gets there.
-    pub fn timer_ahead_of_clock(&self) -> Result<Option<Finding>, ReadError> {
-        let has_timer =
-            self.release.known.policy().has_timer_wheel && self.settings.timer.wheel_enable;
-        let Some(startup) = self.startup.time_ms.filter(|_| has_timer) else {
-            return Ok(None);
-        };
-        // A startup time before the last message is only a question about the past.
-        let now = startup.max(last_store_time(&self.startup.started.outcome).unwrap_or(0));
-        let time = read_checkpoint(self.running.disk)?.last_read_time_ms;
-        let path = layout::config_dir().join("timercheck");
-        Ok((time.saturating_sub(now) > DAY_MS).then(|| {
-            warning(
-                ids::TIMER_AHEAD,
-                &path,
-                facts! { path = &path, time = time },
-            )
         }))
     }
 

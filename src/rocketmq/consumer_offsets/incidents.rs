@@ -6,6 +6,7 @@
 
 use super::admin_commands::TopicOptions;
 use super::resume::{is_below_minimum, is_reset_to_zero, message_span};
+use super::routes::{Routes, is_built_in_topic, missing_group_findings};
 use super::tables::{self, CommittedOffsets, ConfigTables};
 use super::{BrokerConfig, UNKNOWN_TIME, delayed};
 use crate::contents::consumer_offsets::{ConsumerOffsets, GroupProgress, MessageSpan, QueueEnds};
@@ -19,12 +20,12 @@ use crate::rocketmq::format::auxiliary::AuxiliaryStore;
 use crate::rocketmq::format::{fastjson, layout, topics};
 use crate::rocketmq::history::{History, may_have_joined_late};
 use crate::rocketmq::ids;
-use crate::rocketmq::open::parts::is_queue_unknown;
+use crate::rocketmq::open::parts::{is_config_lost, is_queue_unknown};
 use crate::rocketmq::options::DOUBLE_WRITE;
 use crate::rocketmq::startup::metadata::config::{self, LoadedConfig};
-use crate::rocketmq::startup::metadata::config_in_rocksdb::{damaged_logs, has_metadata_database};
+use crate::rocketmq::startup::metadata::config_in_rocksdb::has_metadata_database;
 use crate::store::{ReadError, Store, StorePath};
-use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 
 const MINUTE_MS: i64 = 60_000;
 /// A broker first saves the committed offsets this long after its startup.
@@ -49,7 +50,13 @@ pub fn add_findings(
     let mut items = Vec::new();
     let mut findings = committed_offset_findings(original, config, running, offsets, &mut items)?;
     add_unparsable_config_findings(&config.files, &mut findings);
-    findings.extend(damaged_logs(original)?.iter().map(damaged_log_finding));
+    let damaged_logs = config.files.iter().flat_map(|file| &file.damaged_log);
+    let damaged_logs: BTreeSet<_> = damaged_logs.collect();
+    findings.extend(damaged_logs.into_iter().map(damaged_log_finding));
+    let (of_others, of_first): (Vec<_>, Vec<_>) =
+        (missing_group_findings(config).into_iter()).partition(Finding::is_item);
+    findings.extend(of_first);
+    items.extend(of_others);
     let mut live_queues = offsets.topics.clone();
     live_queues.retain(|queue| !is_retired(&config.history, queue));
     findings.extend(late_dispatch_findings(
@@ -137,14 +144,20 @@ fn committed_offset_findings(
             &mut findings,
         );
     }
-    if shows_topic_table(original) {
+    if shows_topic_table(original) || is_config_lost(original, config.options) {
         let (retired, live): (Vec<_>, Vec<_>) = offsets
             .topics
             .iter()
             .cloned()
             .partition(|queue| is_retired(history, queue));
         for (queues, is_history) in [(live, false), (retired, true)] {
-            let own = report_missing_topics(files, tables, &queues, is_history, &mut findings);
+            let routes = Routes {
+                store: original,
+                running,
+                config,
+                queues: &queues,
+            };
+            let own = routes.report_missing_topics(is_history, &mut findings)?;
             items.extend(own.into_iter().filter(|_| !is_history));
             let own = report_hidden_queues(tables, files, &queues, is_history, &mut findings);
             items.extend(own.into_iter().filter(|_| !is_history));
@@ -377,121 +390,6 @@ fn report_missing_offsets(
             facts! { groups = count, group = Fact::group(first.as_str()), path = &place.file };
         findings.add_with_origin(id, Severity::Warning, place.clone(), facts, is_history);
     }
-}
-
-/// The name prefixes of the topics that the broker creates for itself or for each group.
-const BUILT_IN_TOPICS: [&str; 11] = [
-    "%DLQ%",
-    "%LMQ%",
-    "%RETRY%",
-    "BenchmarkTest",
-    "OFFSET_MOVED_EVENT",
-    "RMQ_SYS_",
-    "SCHEDULE_TOPIC_XXXX",
-    "SELF_TEST_TOPIC",
-    "TBW102",
-    "rmq_sys_",
-    "wheel_timer",
-];
-
-fn is_built_in_topic(topic: &str) -> bool {
-    BUILT_IN_TOPICS
-        .iter()
-        .any(|prefix| topic.starts_with(prefix))
-}
-
-/// The size of a topic that has messages but no configuration.
-#[derive(Default)]
-struct UnconfiguredTopic {
-    queue_count: i64,
-    messages: u64,
-}
-
-fn unconfigured_topics<'q>(
-    tables: &ConfigTables,
-    queues: &'q [QueueEnds],
-) -> BTreeMap<&'q str, UnconfiguredTopic> {
-    let mut topics: BTreeMap<&str, UnconfiguredTopic> = BTreeMap::new();
-    for queue in queues {
-        let messages = queue.max_offset.saturating_sub(queue.min_offset);
-        if is_built_in_topic(&queue.topic)
-            || tables.topics.contains_key(&queue.topic)
-            || messages <= 0
-        {
-            continue;
-        }
-        let topic = topics.entry(&queue.topic).or_default();
-        topic.queue_count = topic
-            .queue_count
-            .max(i64::from(queue.queue_id).saturating_add(1));
-        topic.messages = topic.messages.saturating_add(pos_of(messages));
-    }
-    topics
-}
-
-/// Reports topics that have messages in their queues but are missing from the broker's topic table.
-/// Returns an item for each, if there are several.
-fn report_missing_topics(
-    config_files: &[LoadedConfig],
-    tables: &ConfigTables,
-    queues: &[QueueEnds],
-    is_history: bool,
-    findings: &mut FindingCollector,
-) -> Vec<Finding> {
-    let topics_file = config_files.iter().find(|file| file.name == layout::TOPICS);
-    // A corrupt file without a usable backup has its own finding.
-    if topics_file.is_some_and(|file| !file.unreadable.is_empty() && file.taken.is_none()) {
-        return Vec::new();
-    }
-    let topics = unconfigured_topics(tables, queues);
-    let Some((&first_name, first_topic)) = topics.first_key_value() else {
-        return Vec::new();
-    };
-    let path = topics_file
-        .and_then(|file| file.taken.clone())
-        .unwrap_or_else(|| layout::config_dir().join(layout::TOPICS));
-    let messages = topics
-        .values()
-        .map(|topic| topic.messages)
-        .fold(0, u64::saturating_add);
-    let mut facts = facts! { path = &path, topic = Fact::topic(first_name), messages = messages };
-    let (id, dir) = if topics.len() == 1 {
-        facts.extend(facts! { queues = first_topic.queue_count });
-        (
-            ids::POSITIONS_TOPIC_GONE,
-            layout::consume_queue_dir().join(first_name),
-        )
-    } else {
-        facts.extend(facts! { topics = topics.len() });
-        (ids::POSITIONS_TOPICS_GONE, layout::consume_queue_dir())
-    };
-    findings
-        .about(Scope::file(&path))
-        .affecting(messages)
-        .add_with_origin(
-            id,
-            Severity::Warning,
-            Location::whole(&dir, 0),
-            facts,
-            is_history,
-        );
-    let item = |(name, topic): (&&str, &UnconfiguredTopic)| {
-        let facts = facts! {
-            path = &path,
-            topic = Fact::topic(*name),
-            messages = topic.messages,
-            queues = topic.queue_count,
-        };
-        Finding::new(ids::POSITIONS_TOPIC_GONE, Severity::Warning, None, facts)
-            .about(Scope::file(&path))
-            .about(Scope::topic(*name))
-            .into_item()
-    };
-    topics
-        .iter()
-        .filter(|_| topics.len() > 1)
-        .map(item)
-        .collect()
 }
 
 /// Reports unconsumed messages in queues that consumers do not read, because the topic's

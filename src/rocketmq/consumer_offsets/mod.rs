@@ -13,6 +13,7 @@
 //! | `retries` | reports growing retries and dead letters |
 //! | `controller` | reports messages that other replicas have not confirmed |
 //! | `delayed` | finds delayed messages that are delivered twice |
+//! | `routes` | reports topics and groups that the broker has forgotten |
 //! | `incidents` | diagnoses offsets that do not fit their queues |
 //! | `admin_commands` | determines the form and the options of the printed `mqadmin` commands |
 
@@ -27,6 +28,7 @@ mod reasons;
 mod resume;
 mod retention;
 mod retries;
+mod routes;
 pub mod tables;
 
 use super::contents::inspect::settings_of;
@@ -35,6 +37,7 @@ use super::contents::running::{BrokerStateAfterStartup, RunningBroker};
 use super::format::index_file::read_header;
 use super::format::{fastjson, layout};
 use super::history::History;
+use super::open::parts::has_batch_queues;
 use super::options::file::resolve_effective_settings;
 use super::records;
 use super::release::Release;
@@ -54,6 +57,7 @@ use crate::store::{ReadError, Store, StorePath};
 pub(crate) use duplicates::count_redelivered;
 pub use duplicates::delivered_twice;
 use retention::UnreadMessageRetention;
+pub(crate) use routes::may_lack_routes;
 use std::collections::BTreeSet;
 use tables::ConfigTables;
 
@@ -147,6 +151,12 @@ fn add_broker_offsets(
     offsets.topics = topic_status_rows(running, &config.tables)?;
     add_ranges_before_startup(&mut offsets.topics, original, outcome, memory)?;
     offsets.groups = consumer_progress_rows(running, &config.tables, config.release)?;
+    for row in &mut offsets.groups {
+        if has_batch_queues(original, &row.topic) {
+            (row.broker_offset, row.diff) = (None, None);
+            row.next = resume::resume_point_for_missing_queue();
+        }
+    }
     offsets.commit_log = Some(LogEnds {
         min_offset: memory.log.min_offset(),
         max_offset: memory.log.max_offset(),

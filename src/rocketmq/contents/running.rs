@@ -13,6 +13,7 @@ use crate::model::result::outcome::StageName;
 use crate::rocketmq::format::consume_queue::{self, UNIT, Unit};
 use crate::rocketmq::format::layout::QueueKey;
 use crate::rocketmq::format::{dledger, message};
+use crate::rocketmq::records::{self, Record};
 use crate::rocketmq::release::Release;
 use crate::rocketmq::startup::common::mapped_file_queue::{MappedFile, MappedFileQueue};
 use crate::rocketmq::startup::queues::consume_queues::{ConsumeQueue, ConsumeQueues};
@@ -45,12 +46,21 @@ pub(crate) struct BrokerStateAfterStartup {
     pub undelivered: BTreeSet<i64>,
     /// True if the timer's deliveries were simulated, and it will skip no new entry of its queue.
     pub timer_follows_queue: bool,
-    /// The log offset and the time of each message that the timer will try to deliver.
-    pub timer_deliveries: Vec<(i64, i64)>,
+    /// The pointers that the timer will follow.
+    pub timer_deliveries: Vec<TimerRead>,
     /// The keys of the destroyed messages that the timer had delivered, by their log offsets.
     pub destroyed_deliveries: BTreeMap<i64, MessageKeys>,
     /// In controller mode, the log range that was not dispatched until the broker became master.
     pub waited_from: Option<(i64, i64)>,
+}
+
+/// One read of the commit log by the timer.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct TimerRead {
+    pub pointer: Unit,
+    pub time: i64,
+    /// False if the timer only puts the message into its wheel, or cancels another with it.
+    pub delivers: bool,
 }
 
 /// The properties by which a producer knows its message.
@@ -77,10 +87,11 @@ impl BrokerStateAfterStartup {
         files.collect()
     }
 
-    /// Returns the minimum offset of a queue.
-    pub fn min_offset_of(&self, queue: &QueueKey) -> Option<i64> {
+    /// Returns the queue offsets that the broker serves from a queue.
+    pub fn offsets_of(&self, queue: &QueueKey) -> Option<Range<i64>> {
         let found = self.queues.find(queue.topic.as_bytes(), queue.id)?;
-        Some(self.queues.get(found)?.min_offset_in_queue())
+        let queue = self.queues.get(found)?;
+        Some(queue.min_offset_in_queue()..queue.max_offset_in_queue())
     }
 }
 
@@ -166,6 +177,35 @@ impl<'r> RunningBroker<'r> {
         queue.map_or_else(LogEnds::default, offset_range_of)
     }
 
+    /// Returns the queue offsets of the first and the last entry in a queue's last file.
+    pub fn ends_of_last_file(&self, key: &QueueKey) -> BTreeSet<i64> {
+        let queue = self.queue(&key.topic, key.id);
+        let last_file = queue.and_then(|queue| queue.files.files.last());
+        let written = last_file.filter(|file| file.wrote >= UNIT);
+        let positions = written.into_iter().flat_map(|file| {
+            [0, file.wrote.saturating_sub(UNIT)].map(|at| file.from.saturating_add(at.into()))
+        });
+        positions.map(|at| at / i64::from(UNIT)).collect()
+    }
+
+    /// Passes the record that `pointer` leads to to `read`. Returns `None` if there is none.
+    pub fn with_record<T>(
+        &self,
+        pointer: Unit,
+        read: impl FnOnce(&Record<'_>) -> T,
+    ) -> Result<Option<T>, ReadError> {
+        let Some((file, position)) = self.locate_message(pointer) else {
+            return Ok(None);
+        };
+        let path = self.disk.path(file.file);
+        let size = pos_of(pointer.size.into());
+        let mut window = records::window_for_one_record(self.disk.reader(file.file), size);
+        let offset = file.from.saturating_add(num::long_of(position));
+        let record = records::read_record_at(&mut window, &path, file.from, offset);
+        let record = record.map_err(|error| error.in_file(path.as_str()))?;
+        Ok(record.as_ref().map(read))
+    }
+
     /// Returns the store time of the message at a queue offset (`getMessageStoreTimeStamp`).
     pub fn store_time(
         &self,
@@ -189,13 +229,17 @@ impl<'r> RunningBroker<'r> {
     /// Returns the queue offset of the first message in the last 16 MiB of the log. That bounds the
     /// search for delayed and timed messages that an earlier startup has skipped.
     pub(crate) fn first_recent_offset(&self, topic: &str, queue_id: i32) -> Result<i64, ReadError> {
-        const RECENT_BYTES: i64 = 16 << 20;
-        let from = self.memory.log.max_offset().saturating_sub(RECENT_BYTES);
+        let from = self.first_recent_log_offset();
         let queue = self.offset_range(topic, queue_id);
         self.first_offset_where((queue.min_offset, queue.max_offset), |offset| {
             let entry = self.unit(topic, queue_id, offset)?;
             Ok(entry.is_some_and(|entry| entry.offset >= from))
         })
+    }
+
+    pub(crate) fn first_recent_log_offset(&self) -> i64 {
+        const RECENT_BYTES: i64 = 16 << 20;
+        self.memory.log.max_offset().saturating_sub(RECENT_BYTES)
     }
 
     /// Returns the store time of the first message in a log file.

@@ -11,6 +11,8 @@ pub const HALF: &str = "RMQ_SYS_TRANS_HALF_TOPIC";
 /// The topic whose records list the queue offsets of the half messages that have been committed or
 /// rolled back.
 pub const OP: &str = "RMQ_SYS_TRANS_OP_HALF_TOPIC";
+/// Holds the half messages whose producers were asked too often.
+pub(crate) const GIVEN_UP: &str = "TRANS_CHECK_MAX_TIME_TOPIC";
 /// A system topic that no application reads.
 pub const SELF_TEST: &str = "SELF_TEST_TOPIC";
 /// The prefix of the topics that hold messages for another delivery to a group.
@@ -30,13 +32,7 @@ pub fn is_deferred_delivery_topic(topic: &str) -> bool {
 /// Returns true for a system topic that only the broker reads, including those that hold delayed,
 /// scheduled and half messages.
 pub fn is_internal(topic: &str) -> bool {
-    [
-        SCHEDULE,
-        SELF_TEST,
-        "OFFSET_MOVED_EVENT",
-        "TRANS_CHECK_MAX_TIME_TOPIC",
-    ]
-    .contains(&topic)
+    [SCHEDULE, SELF_TEST, "OFFSET_MOVED_EVENT", GIVEN_UP].contains(&topic)
         || topic.starts_with("rmq_sys_")
         || topic.starts_with("RMQ_SYS_")
 }

@@ -2,6 +2,7 @@
 //!
 //! The callers decide which conclusions are unreliable without those parts.
 
+use crate::broker::RecoveryOptions;
 use crate::facts;
 use crate::model::{Finding, Scope, Severity};
 use crate::rocketmq::format::layout;
@@ -97,7 +98,12 @@ pub(crate) fn is_queue_unknown(store: &Store, topic: &str, id: i32) -> bool {
     store.has_loose_queues && lacks_queue(store, &format!("{topic}/{id}"))
 }
 
-/// Returns true for a hazard that names such a queue.
+/// Returns true if a topic has batch queues. They are not simulated, so their ends are unknown.
+pub(crate) fn has_batch_queues(store: &Store, topic: &str) -> bool {
+    store.is_dir(&StorePath::new("batchconsumequeue").join(topic))
+}
+
+/// Returns true for a hazard that names a queue that [is unknown](is_queue_unknown).
 pub(crate) fn is_about_unknown_queue(store: &Store, finding: &Finding) -> bool {
     let is_unknown =
         |scope: &Scope| matches!(scope, Scope::Queue { name } if lacks_queue(store, name));
@@ -122,6 +128,11 @@ pub(crate) fn absent_config_finding(store: &Store) -> Option<Finding> {
         && is_brokers_own_directory(store)
         && has_files(store, &layout::consume_queue_dir());
     is_absent.then(|| Finding::new(ids::CONFIG_ABSENT, Severity::Warning, None, facts! {}))
+}
+
+/// Returns true if that `config/` is gone for good, because there is nothing to restore it from.
+pub(crate) fn is_config_lost(store: &Store, options: &RecoveryOptions) -> bool {
+    options.has_no_backup && absent_config_finding(store).is_some()
 }
 
 #[doc(hidden)]

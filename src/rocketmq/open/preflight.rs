@@ -10,7 +10,7 @@ use crate::facts;
 use crate::model::{Fact, Finding, Location};
 use crate::rocketmq::format::layout;
 use crate::rocketmq::ids;
-use crate::rocketmq::options::{NAME_SERVERS, PORTS, Settings, file};
+use crate::rocketmq::options::{DOUBLE_WRITE, NAME_SERVERS, PORTS, Settings, file};
 use crate::rocketmq::release::Release;
 use crate::store::Store;
 
@@ -58,7 +58,19 @@ fn check_settings(options: &RecoveryOptions, release: &Release) -> Option<Findin
             "enableDLegerCommitLog=false",
         ));
     }
-    None
+    // `RocksDBLiteLifecycleManager#init` fails after the store has loaded. Only a settings file
+    // shows that the second setting is absent.
+    let is_unmet = release.is_since("5.5.0")
+        && options.is_set_by_config_file(DOUBLE_WRITE)
+        && settings.is_enabled(DOUBLE_WRITE)
+        && !settings.is_enabled("combineCQUseRocksdbForLmq")
+        && !(settings.get("storeType")).is_some_and(|it| it.eq_ignore_ascii_case("defaultRocksDB"));
+    is_unmet.then(|| {
+        Finding::unmet_setting_dependency(
+            "rocksdbCQDoubleWriteEnable=true",
+            "combineCQUseRocksdbForLmq=true",
+        )
+    })
 }
 
 /// Returns true if the broker accepts this value of `namesrvAddr`. Since 5.0 it may be blank.

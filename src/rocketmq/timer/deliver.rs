@@ -10,7 +10,7 @@
 use super::messages::{TIMER_QUEUE, read_scheduled};
 use super::recover::TimerStore;
 use crate::decode::num::{java_div, java_int, long_of};
-use crate::rocketmq::contents::running::RunningBroker;
+use crate::rocketmq::contents::running::{RunningBroker, TimerRead};
 use crate::rocketmq::format::consume_queue::Unit;
 use crate::rocketmq::format::timer::{
     LOG_RECORD, MAGIC_DELETE, MAGIC_ROLL, TimerLogRecord, WheelSlot,
@@ -72,17 +72,22 @@ pub struct TimerActivity {
 }
 
 impl TimerActivity {
-    /// Returns the log offset and the time of each message that the timer tries to deliver.
-    pub fn deliveries(&self, startup_time: i64) -> Vec<(i64, i64)> {
-        let entries = self.dequeued.messages.iter();
-        entries
-            .filter(|entry| !entry.is_cancellation() && !entry.needs_roll())
-            .map(|entry| (entry.queue_entry.offset, entry.slot_time))
-            .chain(
-                self.reenqueued
-                    .stuck_at
-                    .map(|offset| (offset, startup_time)),
-            )
+    /// Returns the pointers that the timer follows, to enqueue a message or to dequeue it.
+    pub fn reads(&self, startup_time: i64) -> Vec<TimerRead> {
+        let read = |pointer, time, delivers| TimerRead {
+            pointer,
+            time,
+            delivers,
+        };
+        let dequeued = self.dequeued.messages.iter().map(|entry| {
+            let delivers = !entry.is_cancellation() && !entry.needs_roll();
+            read(entry.queue_entry, entry.slot_time, delivers)
+        });
+        let enqueued = self.reenqueued.messages.iter();
+        let stuck = self.reenqueued.stuck_at;
+        dequeued
+            .chain(enqueued.map(|entry| read(entry.queue_entry, startup_time, false)))
+            .chain(stuck.map(|pointer| read(pointer, startup_time, true)))
             .collect()
     }
 }
@@ -96,8 +101,8 @@ pub struct ReenqueuedMessages {
     pub skipped_new_messages: i64,
     /// The number of messages that were not read because of [`MAX_MESSAGES_READ`].
     pub unexamined_count: i64,
-    /// The log offset of a message without a due time, which the timer cannot enqueue.
-    pub stuck_at: Option<i64>,
+    /// The entry of a message without a due time, which the timer cannot enqueue.
+    pub stuck_at: Option<Unit>,
 }
 
 /// Runs the timer after startup. It enqueues the unread messages first, and then drains the wheel.
@@ -135,7 +140,7 @@ fn enqueue_unread_timer_messages(
             continue;
         };
         let Some(due) = message.due else {
-            stuck_at = Some(queue_entry.offset);
+            stuck_at = Some(queue_entry);
             break;
         };
         let request = TimerRequest {

@@ -14,29 +14,27 @@ mod destroyed_copies;
 mod enqueued;
 mod fates;
 mod findings;
-mod foreign_records;
 mod log;
 mod loops;
 mod messages;
+mod pointers;
 mod recover;
-mod stall;
 mod wheel;
 
 pub(crate) use destroyed_copies::KeyIndex;
 pub(crate) use enqueued::{lacks_only_queue_entry, remove_enqueued};
 pub(crate) use log::timer_log_dir;
-pub(crate) use recover::read_checkpoint;
-pub(crate) use stall::{offset_without_target, stall_finding};
+pub(crate) use messages::TIMER_QUEUE;
+pub(crate) use pointers::clear_pointers;
+pub(crate) use recover::{checkpoint_file, read_checkpoint};
 
 use super::contents::inspect::settings_of;
-use super::contents::running::{BrokerStateAfterStartup, MessageKeys, RunningBroker};
+use super::contents::running::{BrokerStateAfterStartup, MessageKeys, RunningBroker, TimerRead};
 use super::format::auxiliary::AuxiliaryStore;
 use super::format::layout;
 use super::format::timer::WHEEL_LENGTH;
-use super::ids;
 use super::open::auxiliary;
 use super::options::Settings;
-use super::options::file::resolve_effective_settings;
 use super::release::Release;
 use super::startup::{TIMER_TOPIC, last_store_time};
 use crate::broker::{RecoveryOptions, RecoveryResult};
@@ -44,7 +42,6 @@ use crate::model::result::outcome::{Fate, FileFate};
 use crate::model::result::plan::Repair;
 use crate::model::{Finding, Outcome};
 use crate::store::{ReadError, Store, StorePath};
-use messages::TIMER_QUEUE;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -62,10 +59,7 @@ pub(crate) fn required_repair(
     if let Some(repair) = dangling::dangling_slot_repair(store, outcome, settings)? {
         return Ok(Some(repair));
     }
-    if let Some(repair) = loops::loop_repair(store, outcome, settings)? {
-        return Ok(Some(repair));
-    }
-    foreign_records::foreign_record_repair(store, outcome)
+    loops::loop_repair(store, outcome, settings)
 }
 
 /// The result of simulating the timer's startup.
@@ -81,7 +75,7 @@ struct TimerOutcome {
     /// See [`BrokerStateAfterStartup::timer_follows_queue`].
     follows_queue: bool,
     /// See [`BrokerStateAfterStartup::timer_deliveries`].
-    deliveries: Vec<(i64, i64)>,
+    deliveries: Vec<TimerRead>,
     /// See [`BrokerStateAfterStartup::destroyed_deliveries`].
     destroyed_deliveries: BTreeMap<i64, MessageKeys>,
 }
@@ -115,11 +109,8 @@ pub fn simulate_recovery(
         return Ok(());
     }
     let last_write = last_store_time(&recovery.outcome).unwrap_or(0);
-    let mut timer =
+    let timer =
         recover_and_predict_deliveries(original, &running, &settings, last_write, options.at)?;
-    if stall::skips_errors(release, &resolve_effective_settings(options, &settings)) {
-        (timer.findings).retain(|finding| finding.id != ids::TIMER_FOREIGN_RECORD);
-    }
     add_to_recovery(recovery, timer);
     Ok(())
 }
@@ -201,13 +192,11 @@ fn recover_and_predict_deliveries(
         fates::predict_message_deliveries(input, &timer, running, &timer_log, &activity, times)?;
     let warnings = findings::delivery_warnings(&timer, &prediction, &activity);
     let notes = findings::delivery_notes(&timer, &prediction, &activity, startup_time);
-    let foreign = foreign_records::foreign_record_finding(&timer, running, &activity)?;
-    outcome.findings.extend(foreign);
     outcome.findings.extend(warnings);
     outcome.findings.extend(notes);
     outcome.undelivered = prediction.lost.iter().map(|lost| lost.offset).collect();
     outcome.follows_queue = activity.reenqueued.skipped_new_messages == 0;
-    outcome.deliveries = activity.deliveries(now);
+    outcome.deliveries = activity.reads(now);
     for (offset, original) in prediction.originals_of_destroyed {
         let keys = MessageKeys {
             keys: original.keys,

@@ -65,29 +65,23 @@ use std::ops::Range;
 /// The number of bytes read between two progress reports.
 const PROGRESS_INTERVAL_BYTES: u64 = 8 << 20;
 
-/// Passes each lost message to `visit`. `original` is the input store, and `recovery` ran on it or
-/// on an edited copy. A failed startup loses only what it has truncated.
-///
-/// Returns the number of queue entries that point to bytes that a consumer cannot decode. At such
-/// an entry the consumer discards the rest of its pull, or continues decoding at the wrong byte.
-pub fn losses(
-    original: &Store,
-    recovery: &RecoveryResult,
-    settings: &Settings,
-    visit: &mut dyn FnMut(Loss),
-    progress: &mut dyn FnMut(Progress),
-) -> Result<u64, ReadError> {
-    Ok(scan_losses(original, recovery, settings, visit, progress)?.blocking)
+/// A damaged file name can imply any number of entries that point nowhere. This many in a row are
+/// enough to show that a reader stops.
+const MAX_UNINDEXED_ENTRIES: usize = 10_000;
+
+/// Consecutive entries of a recovered queue that are not known to point to a valid message.
+pub(crate) struct UnverifiedEntries {
+    pub queue: QueueKey,
+    pub numbers: Range<i64>,
 }
 
 /// What is wrong with the queues once the broker is ready, apart from lost messages.
 #[derive(Default)]
 pub(crate) struct QueueDefects {
-    /// The number of queue entries that point to bytes that a consumer cannot decode.
-    pub blocking: u64,
-    /// The number of undecodable entries that are in the half and op topics, which the broker's
-    /// transaction check reads.
-    pub blocking_transactions: u64,
+    /// The entries at which a reader may stop.
+    pub unverified: Vec<UnverifiedEntries>,
+    /// The queues that have an entry for a filler record.
+    pub filled: BTreeSet<QueueKey>,
     /// The number of entries of user topics that point to a filler record, which a repair wrote in
     /// place of a destroyed message.
     pub fillers: u64,
@@ -121,20 +115,30 @@ impl MessageCounts {
 }
 
 impl QueueDefects {
-    /// Adds the numbers of undecodable entries and of entries for fillers in a queue of `topic`.
-    fn add_entries(&mut self, topic: &str, blocking: u64, fillers: u64) {
-        self.blocking = self.blocking.saturating_add(blocking);
-        if [topics::HALF, topics::OP].contains(&topic) {
-            self.blocking_transactions = self.blocking_transactions.saturating_add(blocking);
+    fn add_unverified(&mut self, queue: &QueueKey, number: i64) {
+        let next = number.saturating_add(1);
+        match self.unverified.last_mut() {
+            Some(last) if last.numbers.end == number && last.queue == *queue => {
+                last.numbers.end = next;
+            }
+            _ => self.unverified.push(UnverifiedEntries {
+                queue: queue.clone(),
+                numbers: number..next,
+            }),
         }
-        if !topics::is_internal(topic) {
-            self.fillers = self.fillers.saturating_add(fillers);
+    }
+
+    fn add_filler(&mut self, queue: &QueueKey) {
+        if !topics::is_internal(&queue.topic) {
+            self.fillers = self.fillers.saturating_add(1);
+            self.filled.insert(queue.clone());
         }
     }
 }
 
-/// Passes each lost message to `visit`, like [`losses`], and returns all defects of the queues.
-/// A recovery without stages has no recovered store to compare, so nothing is reported for it.
+/// Passes each lost message to `visit`, and returns all defects of the queues. `recovery` ran on
+/// the `input` or on an edited copy. A failed startup loses only what it has truncated, and one
+/// without stages has no recovered store to compare.
 pub(crate) fn scan_losses(
     input: &Store,
     recovery: &RecoveryResult,
@@ -445,8 +449,9 @@ impl<'s> LossFinder<'_, 's> {
             let known_log_end = furthest.excluding(queue_index).max(data_end);
             if let Some(queue) = queues.get(queue_index) {
                 self.report_missing_records(queue, known_log_end)?;
-                let min_offset = memory.and_then(|memory| memory.min_offset_of(&queue.key));
-                self.count_defective_entries(queue, min_offset)?;
+                let served = memory.and_then(|memory| memory.offsets_of(&queue.key));
+                self.note_unverified_entries(queue, served.as_ref().map(|served| served.start))?;
+                self.note_unindexed_entries(queue, served.unwrap_or_default())?;
             }
         }
         Ok(())
@@ -809,15 +814,13 @@ impl<'s> LossFinder<'_, 's> {
         Ok(())
     }
 
-    /// Counts the recovered queue entries that point to undecodable bytes or to a filler record
-    /// written by a repair. `min_offset` is the first queue offset that the broker serves.
-    fn count_defective_entries(
+    /// Notes the recovered entries that point into the log, but not to a valid message of their
+    /// own. `min_offset` is the first queue offset that the broker serves.
+    fn note_unverified_entries(
         &mut self,
         queue: &mut QueueBeforeAndAfterRecovery<'s>,
         min_offset: Option<i64>,
     ) -> Result<(), ReadError> {
-        let mut blocking = 0u64;
-        let mut fillers = 0u64;
         for number in queue.unverified_entries().into_iter().flatten() {
             let Some(entry) = queue.recovered.entry(number)? else {
                 continue;
@@ -830,22 +833,43 @@ impl<'s> LossFinder<'_, 's> {
             if !is_served {
                 continue;
             }
-            if !self.recovered_log.is_decodable(entry)? {
-                // The running broker served an idle queue's expired entry in the same way.
-                let has_expired = entry.offset == 0 && entry != Unit::BLANK && self.log_start > 0;
-                if has_expired && queue.original.entry(number)? == Some(entry) {
-                    self.defects
-                        .stuck_at_zero
-                        .get_or_insert_with(|| queue.key.clone());
-                } else {
-                    blocking = blocking.saturating_add(1);
-                }
-            } else if self.recovered_log.is_filler(entry)? {
-                fillers = fillers.saturating_add(1);
+            // The running broker served an idle queue's expired entry in the same way.
+            let has_expired = entry.offset == 0 && self.log_start > 0;
+            if has_expired && queue.original.entry(number)? == Some(entry) {
+                (self.defects.stuck_at_zero).get_or_insert_with(|| queue.key.clone());
+                continue;
+            }
+            self.defects.add_unverified(&queue.key, number);
+            if self.recovered_log.is_filler(entry)? {
+                self.defects.add_filler(&queue.key);
             }
         }
-        self.defects
-            .add_entries(&queue.key.topic, blocking, fillers);
+        Ok(())
+    }
+
+    /// Notes the entries among the `served` ones that are empty or point past the end of the log.
+    fn note_unindexed_entries(
+        &mut self,
+        queue: &mut QueueBeforeAndAfterRecovery<'s>,
+        served: Range<i64>,
+    ) -> Result<(), ReadError> {
+        let indexed: Vec<_> = queue.recovered.ascending_entry_ranges().collect();
+        // The entries of the log files that were left out are not indexed either.
+        let mut next = match indexed.first() {
+            _ if !self.skips_old_files => served.start,
+            Some(first) => first.start,
+            None => served.end.saturating_sub(1),
+        };
+        for run in indexed.into_iter().chain([served.end..served.end]) {
+            let gap = next.max(served.start)..run.start.min(served.end);
+            for number in gap.take(MAX_UNINDEXED_ENTRIES) {
+                let entry = queue.recovered.entry(number)?;
+                if entry.is_none_or(|entry| entry.end() > self.log_end) {
+                    self.defects.add_unverified(&queue.key, number);
+                }
+            }
+            next = next.max(run.end);
+        }
         Ok(())
     }
 
@@ -935,7 +959,7 @@ fn is_followed_by_filler(original: &Store, record: &Record<'_>) -> Result<bool, 
 }
 
 /// Creates the loss of a message whose record is in the log. The caller sets its fate.
-fn loss_of_record(queue: &QueueKey, queue_offset: i64, record: &Record<'_>) -> Loss {
+pub(crate) fn loss_of_record(queue: &QueueKey, queue_offset: i64, record: &Record<'_>) -> Loss {
     let properties = DispatchProperties::parse(record.properties);
     let text = |bytes: &[u8]| message::decode_text(bytes).into_owned();
     Loss {
@@ -962,3 +986,5 @@ fn loss_without_details(queue: &QueueKey, queue_offset: i64) -> Loss {
 
 #[doc(hidden)]
 pub use crate::compat::rocketmq::analysis_losses::*;
+#[doc(hidden)]
+pub use crate::compat::rocketmq_losses::losses;

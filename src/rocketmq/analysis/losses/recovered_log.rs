@@ -145,25 +145,6 @@ impl<'s> RecoveredLog<'s> {
         })
     }
 
-    /// Returns true if a client can decode the bytes that a queue entry points to. The lengths and
-    /// ports must be valid, and a compressed body must be intact.
-    pub fn is_decodable(&mut self, unit: Unit) -> Result<bool, ReadError> {
-        let (file_index, offset) = match (self.file_at(unit.offset), self.files.first()) {
-            (Some(file_index), _) => (file_index, unit.offset),
-            // If the file at offset 0 is missing, the broker uses the first file that exists
-            // (`findMappedFileByOffset`).
-            (None, Some(first)) if unit.offset == 0 => (0, first.start),
-            // For any other missing file the broker returns nothing, so there is nothing to decode.
-            _ => return Ok(true),
-        };
-        self.record_satisfies(file_index, offset, |recovered| {
-            recovered.size == i64::from(unit.size)
-                && recovered.has_valid_lengths
-                && recovered.has_valid_ports
-                && (recovered.has_intact_body || !message::is_compressed(recovered.stored.sys_flag))
-        })
-    }
-
     /// Returns true if a queue entry points to a filler: a record that a repair wrote in place of a
     /// destroyed message.
     pub fn is_filler(&mut self, unit: Unit) -> Result<bool, ReadError> {

@@ -264,7 +264,8 @@ fn report_start(
     let expires = quick.deletes_expired_files().map_err(text_of)?;
     let mut warnings = wording.outages();
     // An accepted loss is itself a reason for `recover` to object.
-    if decision == GuardDecision::Harmless && (expires || wording.verdict.needs_diagnosis()) {
+    let may_object = wording.verdict.needs_diagnosis() || wording.verdict.stops_reader();
+    if decision == GuardDecision::Harmless && (expires || may_object) {
         // These apply if the time runs out during the diagnosis.
         send(&Report::Start(wording.start(decision, true, expires)));
         send(&Report::Objections(warnings));

@@ -104,14 +104,17 @@ impl Wording<'_> {
             .collect()
     }
 
-    /// Returns the warning that `recover` advises a step before the startup, if it does.
+    /// Returns the warning that `recover` advises a step before the startup, or that the store is
+    /// not ready although it may be started.
     pub fn objection(&self, analysis: &Analysis) -> Result<Option<String>, String> {
         let summary = self.assess(analysis)?;
         if matches!(
             summary.action,
             AdvisedAction::Start | AdvisedAction::Unknown
         ) {
-            return Ok(None);
+            let causes = self.causes(&summary).into_iter();
+            let causes = causes.filter(|_| self.verdict.stops_reader());
+            return Ok(causes.reduce(|all, cause| format!("{all} {cause}")));
         }
         let reason = summary.reason().to_string();
         let facts =

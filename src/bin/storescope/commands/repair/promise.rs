@@ -33,6 +33,9 @@ pub struct Promise {
     pub release: Option<String>,
     /// The most user messages that are lost, or `None` if the broker will not start.
     pub user_lost: Option<u64>,
+    /// True if no reader stops after the repair. The undo files of earlier releases do not say.
+    #[serde(default)]
+    frees_readers: bool,
     /// The number of intact messages in the edited files after the repair. It is `None` until they
     /// have been counted, and in the undo files of earlier releases.
     #[serde(default)]
@@ -57,6 +60,7 @@ impl Promise {
             retention: plan.retention.clone(),
             release: options.map_err(Error::other)?.release,
             user_lost: Self::user_lost_by(plan),
+            frees_readers: !plan.stops_reader(),
             intact_messages: None,
             all_nodes: None,
             notes: notes.into(),
@@ -110,13 +114,21 @@ impl Promise {
         let is_known = others.is_empty() && as_planned.options() == result.options();
         let analysis = if is_known { result } else { &as_planned };
         match Self::user_lost_as_it_is(analysis).map_err(unread)? {
-            Some(lost) if lost <= promised => Ok(()),
+            Some(lost) if lost <= promised => self.ensure_readers_pass(analysis),
             Some(lost) => {
                 let facts = facts! { lost = lost, promised = promised };
                 Err(Error::new(keys::REPAIR_BROKEN_LOSES, facts))
             }
             None => Err(Error::new(keys::REPAIR_BROKEN_UNCOUNTED, facts! {})),
         }
+    }
+
+    fn ensure_readers_pass(&self, result: &Analysis) -> Result<()> {
+        let mut plans = result.plans(&mut drop).map_err(unread)?.iter();
+        if self.frees_readers && plans.any(|plan| plan.is_unrepaired() && plan.stops_reader()) {
+            return Err(Error::new(keys::REPAIR_BROKEN_STOPS, facts! {}));
+        }
+        Ok(())
     }
 
     /// Like [`Self::user_lost_by`], for starting a store without any further repair.

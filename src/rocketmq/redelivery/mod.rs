@@ -3,10 +3,14 @@
 //! The broker writes `delayOffset.json` and the offsets of its transaction check only every few
 //! seconds, and since 5.1 it also batches op records. After a crash it therefore processes the last
 //! staged messages (those in the schedule and half topics) again, although their copies are already
-//! in the real topic. Conversely, `delayOffset.json` can outlive the copies that it counts.
+//! in the real topic. Conversely, those files can outlive what they count: see [`skipped`].
 //!
 //! Source: `ScheduleMessageService#executeOnTimeUp`, `TransactionalMessageServiceImpl#check` (4.9
 //! and 5.x).
+
+mod skipped;
+
+pub(super) use skipped::{LostRecords, SkippedMessages};
 
 use super::consumer_offsets::tables;
 use super::contents::running::RunningBroker;
@@ -16,7 +20,7 @@ use super::format::{layout, topics};
 use super::records::{self, Record};
 use super::release::Release;
 use super::startup::last_store_time;
-use super::startup::metadata::{config, config_in_rocksdb};
+use super::startup::metadata::config;
 use crate::broker::RecoveryResult;
 use crate::decode::num::{pos_of, u64_of};
 use crate::facts;
@@ -96,52 +100,6 @@ pub(crate) fn add_duplicate_delivery_findings(
     Ok(())
 }
 
-/// Reports the recent delayed messages that `delayOffset.json` counts as delivered, but whose real
-/// queue has no copy. Nothing is claimed for an input without the broker's topics.
-pub(super) fn skipped_delayed_messages_finding(
-    store: &Store,
-    recovery: &RecoveryResult,
-    release: &Release,
-) -> Result<Option<Finding>, ReadError> {
-    let has_topics = store
-        .get(&layout::config_dir().join(layout::TOPICS))
-        .is_some()
-        || config_in_rocksdb::has_metadata_database(store);
-    let running = RunningBroker::new(recovery, release);
-    let Some(running) = running.filter(|running| running.serves && has_topics) else {
-        return Ok(None);
-    };
-    let mut reader = QueueReader {
-        running,
-        window: None,
-    };
-    let delay_offsets = config::read_delay_queue_offsets(store, release.known)?;
-    let mut skipped = Vec::new();
-    for ((topic, id), mut messages) in reader.passed_delayed_messages(&delay_offsets)? {
-        // A queue that is younger than a message may be that of a topic that was created again.
-        let first = running.offset_range(&topic, id).min_offset;
-        let begins = running.store_time(&topic, id, first)?;
-        messages.retain(|message| begins.is_some_and(|time| time <= message.not_before));
-        let Some(since) = messages.iter().map(|message| message.not_before).min() else {
-            continue;
-        };
-        let keys: BTreeSet<&[u8]> = messages.iter().map(|it| &*it.key).collect();
-        let delivered = reader.find_keys_stored_since(&topic, id, since, &keys)?;
-        skipped.extend(
-            messages
-                .into_iter()
-                .filter(|it| !delivered.contains(&it.key)),
-        );
-    }
-    Ok(skipped.first().map(|first| {
-        let facts =
-            facts! { messages = skipped.len(), topic = Fact::topic(first.queue.0.as_str()) };
-        let place = Some(first.location.clone());
-        Finding::new(ids::DELAY_OFFSET_SKIPPED, Severity::Warning, place, facts)
-            .about(Scope::topic(first.queue.0.as_str()))
-    }))
-}
-
 /// Returns true if `outcome` reports that the delivery progress in `delayOffset.json` is lost.
 pub(super) fn are_delay_offsets_lost(outcome: &Outcome) -> bool {
     outcome
@@ -198,13 +156,13 @@ const NO_DUE_TIME: i64 = 0;
 struct DelayedOrHalfMessage {
     /// The real topic and queue.
     queue: (String, i32),
+    /// The queue id and the queue offset under which it is staged.
+    source: (i32, i64),
     key: Vec<u8>,
     /// The earliest time at which a copy of this message can have been stored.
     not_before: i64,
     location: Location,
 }
-
-type MessagesByQueue = BTreeMap<(String, i32), Vec<DelayedOrHalfMessage>>;
 
 impl DelayedOrHalfMessage {
     fn from_record(record: &Record<'_>, due: i64) -> Option<Self> {
@@ -215,6 +173,7 @@ impl DelayedOrHalfMessage {
                 message::decode_text(property("REAL_TOPIC")?).into_owned(),
                 queue_id,
             ),
+            source: (record.stored.queue_id, record.stored.queue_offset),
             key: property("UNIQ_KEY")?.to_vec(),
             not_before: record.store_timestamp?.max(due),
             location: record.place.clone(),
@@ -293,31 +252,6 @@ impl QueueReader<'_> {
             }
         }
         Ok(pending)
-    }
-
-    /// Returns the recent delayed messages of applications before `delay_offsets`.
-    fn passed_delayed_messages(
-        &mut self,
-        delay_offsets: &BTreeMap<i32, i64>,
-    ) -> Result<MessagesByQueue, ReadError> {
-        let running = self.running;
-        let mut passed = MessagesByQueue::new();
-        for (&id, &stored) in delay_offsets {
-            let end = stored.min(running.offset_range(topics::SCHEDULE, id).max_offset);
-            for offset in running.first_recent_offset(topics::SCHEDULE, id)?..end {
-                // A message can be delivered early, so its due time does not limit the search.
-                if let Some(record) = self.read(topics::SCHEDULE, id, offset)?
-                    && let Some(message) = DelayedOrHalfMessage::from_record(&record, NO_DUE_TIME)
-                    && !topics::is_internal(&message.queue.0)
-                {
-                    passed
-                        .entry(message.queue.clone())
-                        .or_default()
-                        .push(message);
-                }
-            }
-        }
-        Ok(passed)
     }
 
     /// Returns the half messages that the transaction check will ask producers about.

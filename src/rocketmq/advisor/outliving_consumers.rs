@@ -1,0 +1,25 @@
+//! Recognises a store whose host went down, and warns of the consumers that kept running.
+//!
+//! Such a consumer may have read messages that were only in the page cache. It keeps its offset in
+//! memory, and the broker corrects that only if it is still past the end of the queue at the next
+//! pull. A restarted consumer takes the committed offset instead.
+
+use crate::facts;
+use crate::model::{Finding, Severity};
+use crate::rocketmq::format::layout;
+use crate::rocketmq::ids;
+use crate::store::Store;
+
+/// `input` is the store before any repair. Its log `lacks_tail` if other files know later messages.
+pub(super) fn finding(input: &Store, lacks_tail: bool) -> Option<Finding> {
+    // The broker rewrites these files every few seconds without flushing them, so a power failure
+    // often leaves them empty.
+    let has_empty_file = [layout::CONSUMER_OFFSETS, layout::DELAY_OFFSETS]
+        .iter()
+        .filter_map(|name| input.get(&layout::config_dir().join(name)))
+        .any(|file| file.size() == 0);
+    let has_crashed = input.get(&layout::abort_file()).is_some();
+    let id = ids::CONSUMERS_OUTLIVE_HOST;
+    (has_crashed && (lacks_tail || has_empty_file))
+        .then(|| Finding::new(id, Severity::Warning, None, facts! {}))
+}

@@ -1,0 +1,271 @@
+//! Finds the delayed and half messages that the broker has passed, and will never deliver.
+//!
+//! After a power failure, the broker's stored progress can be ahead of the commit log. It then
+//! counts a message as handled, although the record that handled it never reached the disk.
+
+use super::{
+    DelayedOrHalfMessage, NO_DUE_TIME, QueueReader, TRANSACTION_QUEUE,
+    read_transaction_check_offsets,
+};
+use crate::broker::RecoveryResult;
+use crate::facts;
+use crate::model::result::losses::{Loss, LossFate, LossKind};
+use crate::model::{Fact, Finding, Scope, Severity};
+use crate::rocketmq::analysis::losses::loss_of_record;
+use crate::rocketmq::contents::running::RunningBroker;
+use crate::rocketmq::format::layout::{self, QueueKey};
+use crate::rocketmq::format::message::property_value;
+use crate::rocketmq::format::topics;
+use crate::rocketmq::ids;
+use crate::rocketmq::records::Record;
+use crate::rocketmq::release::Release;
+use crate::rocketmq::startup::last_store_time;
+use crate::rocketmq::startup::metadata::{config, config_in_rocksdb};
+use crate::store::{ReadError, Store};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The check stores an undecided half message again in each round, which is at most a minute by
+/// default. An older one was given up, as after a long outage.
+const MAX_HALF_AGE_MS: i64 = 10 * 60_000;
+/// The default of `transactionCheckMax`, as the property `TRANSACTION_CHECK_TIMES` has it.
+const LAST_CHECK: &[u8] = b"15";
+
+/// The keys of this many lost messages are kept. A queue that loses more counts as unknown.
+const MAX_LOST_KEYS: usize = 100_000;
+
+/// The lost messages, any of which can be the record that handled another.
+#[derive(Default)]
+pub(crate) struct LostRecords {
+    /// Each queue that loses messages, and whether the keys of all recent ones are known.
+    queues: BTreeMap<String, BTreeMap<i32, bool>>,
+    recent_keys: BTreeSet<Vec<u8>>,
+}
+
+impl LostRecords {
+    /// The recent part of the log begins at the offset `recent_from`.
+    pub fn add(&mut self, loss: &Loss, recent_from: i64) {
+        let queues = match self.queues.get_mut(&loss.topic) {
+            Some(queues) => queues,
+            None => self.queues.entry(loss.topic.clone()).or_default(),
+        };
+        let has_keys = queues.entry(loss.slot.queue_number()).or_insert(true);
+        match &loss.uniq_key {
+            _ if loss.physical_offset.is_some_and(|it| it < recent_from) => {}
+            Some(key) if self.recent_keys.len() < MAX_LOST_KEYS => {
+                self.recent_keys.insert(key.clone().into_bytes());
+            }
+            _ => *has_keys = false,
+        }
+    }
+
+    /// Adds a queue that has an entry for a filler, which has replaced an unknown message.
+    pub fn add_filled(&mut self, queue: &QueueKey) {
+        let queues = self.queues.entry(queue.topic.clone()).or_default();
+        queues.insert(queue.id, false);
+    }
+
+    /// Returns `None` for a queue that loses nothing.
+    fn has_keys_of(&self, topic: &str, id: i32) -> Option<bool> {
+        self.queues.get(topic)?.get(&id).copied()
+    }
+}
+
+/// The messages, and a finding for each reader that has skipped some.
+#[derive(Default)]
+pub(crate) struct SkippedMessages {
+    pub losses: Vec<Loss>,
+    pub findings: Vec<Finding>,
+}
+
+impl SkippedMessages {
+    /// Nothing is claimed for an input without the broker's topics.
+    pub fn find(
+        input: &Store,
+        recovery: &RecoveryResult,
+        release: &Release,
+        lost: &LostRecords,
+    ) -> Result<Self, ReadError> {
+        let mut skipped = Self::default();
+        let topics_file = input.get(&layout::config_dir().join(layout::TOPICS));
+        let has_topics = topics_file.is_some() || config_in_rocksdb::has_metadata_database(input);
+        let running = RunningBroker::new(recovery, release);
+        let Some(running) = running.filter(|running| running.serves && has_topics) else {
+            return Ok(skipped);
+        };
+        let reader = &mut QueueReader {
+            running,
+            window: None,
+        };
+        // A repair may have changed the progress.
+        let started_on = running.disk.to_store();
+        let delay_offsets = config::read_delay_queue_offsets(&started_on, release.known)?;
+        let delayed = reader.passed_delayed_messages(&delay_offsets)?;
+        let delayed = reader.without_copies(delayed, lost)?;
+        skipped.add(
+            reader,
+            ids::DELAY_OFFSET_SKIPPED,
+            topics::SCHEDULE,
+            &delayed,
+        )?;
+
+        let has_halves = running
+            .offset_range(topics::HALF, TRANSACTION_QUEUE)
+            .max_offset
+            > 0;
+        let mut own_queues = [topics::HALF, topics::OP].into_iter();
+        if has_halves
+            && own_queues.all(|topic| lost.has_keys_of(topic, TRANSACTION_QUEUE).is_none())
+            && let Some(next) = read_transaction_check_offsets(&started_on, release)?.half
+        {
+            let last_write = last_store_time(&recovery.outcome).unwrap_or(0);
+            let halves = reader.passed_halves(next, last_write.saturating_sub(MAX_HALF_AGE_MS))?;
+            let halves = reader.without_copies(halves, lost)?;
+            skipped.add(reader, ids::TRANSACTIONS_SKIPPED, topics::HALF, &halves)?;
+        }
+        Ok(skipped)
+    }
+
+    /// Adds the `messages` of the topic `staged_in`, and the finding `id` about them.
+    fn add(
+        &mut self,
+        reader: &mut QueueReader<'_>,
+        id: &str,
+        staged_in: &str,
+        messages: &[DelayedOrHalfMessage],
+    ) -> Result<(), ReadError> {
+        let mut losses = Vec::new();
+        for (id, offset) in messages.iter().map(|message| message.source) {
+            let record = reader.read(staged_in, id, offset)?;
+            let topic = staged_in.to_owned();
+            losses.extend(record.filter(Record::is_readable).map(|record| Loss {
+                fate: LossFate::Undelivered,
+                readable: true,
+                kind: Some(LossKind::User),
+                ..loss_of_record(&QueueKey { topic, id }, offset, &record)
+            }));
+        }
+        if let Some((message, loss)) = messages.first().zip(losses.first()) {
+            let topic = message.queue.0.as_str();
+            let facts = facts! { messages = losses.len(), topic = Fact::topic(topic) };
+            let finding = Finding::new(id, Severity::Warning, loss.place.clone(), facts);
+            let queues: BTreeSet<_> = losses.iter().map(Loss::queue_name).collect();
+            let scopes = queues.into_iter().map(Scope::queue);
+            (self.findings).push(scopes.fold(finding.about(Scope::topic(topic)), Finding::about));
+        }
+        self.losses.append(&mut losses);
+        Ok(())
+    }
+}
+
+impl QueueReader<'_> {
+    /// Returns the recent delayed messages of applications before `delay_offsets`.
+    fn passed_delayed_messages(
+        &mut self,
+        delay_offsets: &BTreeMap<i32, i64>,
+    ) -> Result<Vec<DelayedOrHalfMessage>, ReadError> {
+        let running = self.running;
+        let mut passed = Vec::new();
+        for (&id, &stored) in delay_offsets {
+            let end = stored.min(running.offset_range(topics::SCHEDULE, id).max_offset);
+            for offset in running.first_recent_offset(topics::SCHEDULE, id)?..end {
+                // A message can be delivered early, so its due time does not limit the search.
+                if let Some(record) = self.read(topics::SCHEDULE, id, offset)?
+                    && let Some(message) = DelayedOrHalfMessage::from_record(&record, NO_DUE_TIME)
+                    && !topics::is_internal(&message.queue.0)
+                {
+                    passed.push(message);
+                }
+            }
+        }
+        Ok(passed)
+    }
+
+    /// Returns the recent half messages before the offset `next` of the transaction check that have
+    /// neither a decision nor a later copy, and were last stored at the time `since` or later.
+    fn passed_halves(
+        &mut self,
+        next: i64,
+        since: i64,
+    ) -> Result<Vec<DelayedOrHalfMessage>, ReadError> {
+        let running = self.running;
+        let recent = |topic| -> Result<_, ReadError> {
+            let first = running.first_recent_offset(topic, TRANSACTION_QUEUE)?;
+            Ok(first..running.offset_range(topic, TRANSACTION_QUEUE).max_offset)
+        };
+        let mut decided = BTreeSet::new();
+        for offset in recent(topics::OP)? {
+            if let Some(record) = self.read(topics::OP, TRANSACTION_QUEUE, offset)? {
+                decided.extend(topics::parse_resolved_half_offsets(record.body()));
+            }
+        }
+        let is_passed = |offset: &i64| *offset < next && !decided.contains(offset);
+        if !recent(topics::HALF)?.any(|offset| is_passed(&offset)) {
+            return Ok(Vec::new());
+        }
+        let mut passed: BTreeMap<Vec<u8>, (i64, DelayedOrHalfMessage)> = BTreeMap::new();
+        let mut settled = BTreeSet::new();
+        for offset in recent(topics::HALF)? {
+            let Some(record) = self.read(topics::HALF, TRANSACTION_QUEUE, offset)? else {
+                continue;
+            };
+            let Some(mut half) = DelayedOrHalfMessage::from_record(&record, NO_DUE_TIME) else {
+                continue;
+            };
+            let checks = property_value(record.properties, "TRANSACTION_CHECK_TIMES");
+            if !is_passed(&offset) || checks == Some(LAST_CHECK) {
+                settled.insert(half.key);
+            } else {
+                // A commit can refer to an earlier copy.
+                let stored = half.not_before;
+                if let Some((_, earlier)) = passed.get(&half.key) {
+                    half.not_before = earlier.not_before;
+                }
+                passed.insert(half.key.clone(), (stored, half));
+            }
+        }
+        passed.retain(|key, (stored, _)| *stored >= since && !settled.contains(key));
+        let keys = passed.keys().map(Vec::as_slice).collect();
+        let given_up =
+            self.find_keys_stored_since(topics::GIVEN_UP, TRANSACTION_QUEUE, since, &keys)?;
+        let halves = passed.into_values().map(|(_, half)| half);
+        Ok(halves
+            .filter(|half| !given_up.contains(&half.key))
+            .collect())
+    }
+
+    /// Keeps the messages that have no copy in their real queue, and none among the `lost` ones.
+    fn without_copies(
+        &mut self,
+        messages: Vec<DelayedOrHalfMessage>,
+        lost: &LostRecords,
+    ) -> Result<Vec<DelayedOrHalfMessage>, ReadError> {
+        let running = self.running;
+        let mut by_queue: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        let messages = messages.into_iter();
+        for message in messages.filter(|message| !lost.recent_keys.contains(&message.key)) {
+            let queue = by_queue.entry(message.queue.clone());
+            queue.or_default().push(message);
+        }
+        by_queue.retain(|(topic, id), _| lost.has_keys_of(topic, *id) != Some(false));
+        let mut kept = Vec::new();
+        for ((topic, id), mut messages) in by_queue {
+            // A queue that is younger than a message may be that of a topic that was created again.
+            if lost.has_keys_of(&topic, id).is_none() {
+                let first = running.offset_range(&topic, id).min_offset;
+                let begins = running.store_time(&topic, id, first)?;
+                messages.retain(|message| begins.is_some_and(|time| time <= message.not_before));
+            }
+            let Some(since) = messages.iter().map(|message| message.not_before).min() else {
+                continue;
+            };
+            let keys: BTreeSet<&[u8]> = messages.iter().map(|it| &*it.key).collect();
+            let delivered = self.find_keys_stored_since(&topic, id, since, &keys)?;
+            kept.extend(
+                messages
+                    .into_iter()
+                    .filter(|it| !delivered.contains(&it.key)),
+            );
+        }
+        Ok(kept)
+    }
+}

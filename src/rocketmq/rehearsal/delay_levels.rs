@@ -1,0 +1,59 @@
+//! Walks each delay level from its offset in `delayOffset.json`.
+
+use super::Rehearsal;
+use crate::facts;
+use crate::model::{Finding, Location, Scope, Severity};
+use crate::rocketmq::format::{layout, topics};
+use crate::rocketmq::ids;
+use crate::rocketmq::startup::metadata::config::read_delay_queue_offsets;
+use crate::store::ReadError;
+
+impl Rehearsal<'_> {
+    /// Reports the first of the `obstacles` that a level has yet to pass. Each is a queue id, a
+    /// queue offset and a log offset.
+    pub(super) fn stalled_level(
+        &self,
+        obstacles: &[(i32, i64, i64)],
+    ) -> Result<Option<Finding>, ReadError> {
+        if obstacles.is_empty() {
+            return Ok(None);
+        }
+        let delivered = read_delay_queue_offsets(self.store, self.release.known)?;
+        let mut obstacles = obstacles.iter();
+        let pending = obstacles.find(|(id, number, _)| delivered.get(id) <= Some(number));
+        Ok(pending.map(|(id, _, offset)| {
+            let facts = facts! { level = id.saturating_add(1), offset = *offset };
+            let place = Some(Location::whole(&layout::commit_log_dir(), 0));
+            Finding::new(ids::DELAY_STALLS, Severity::Warning, place, facts)
+                .about(Scope::message_at(*offset))
+        }))
+    }
+
+    /// Reports a level that resumes before the first entry of its queue in RocksDB.
+    /// `ScheduleMessageService#executeOnTimeUp` then throws and retries forever, because
+    /// `#correctDelayOffset` leaves out the levels that `delayOffset.json` lacks.
+    pub(super) fn level_without_offset(&self) -> Result<Option<Finding>, ReadError> {
+        let is_affected = self.settings.has_rocksdb_queues() && self.release.is_since("5.3.3");
+        if !is_affected || !layout::has_config(self.store) {
+            return Ok(None);
+        }
+        let running = self.running;
+        let stored = read_delay_queue_offsets(self.store, self.release.known)?;
+        let levels = running
+            .queues()
+            .filter(|queue| queue.topic == topics::SCHEDULE);
+        for queue in levels.filter(|queue| !stored.contains_key(&queue.id)) {
+            let first = running.offset_range(topics::SCHEDULE, queue.id).min_offset;
+            let entry = running.entry_ignoring_min_offset(topics::SCHEDULE, queue.id, 0)?;
+            if first > 0 && !entry.is_some_and(|entry| entry.is_valid()) {
+                let path = layout::delay_offset_file();
+                let level = queue.id.saturating_add(1);
+                let facts = facts! { path = &path, level = level, offset = first };
+                let place = Some(Location::whole(&path, 0));
+                let id = ids::DELAY_OFFSET_UNSET;
+                return Ok(Some(Finding::new(id, Severity::Warning, place, facts)));
+            }
+        }
+        Ok(None)
+    }
+}

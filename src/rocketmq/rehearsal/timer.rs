@@ -1,0 +1,162 @@
+//! Walks the timer through the pointers that it will follow after the startup. It retries a failure
+//! for ever, unless `timerSkipUnknownError` is set, and skips only what it cannot decode.
+
+use super::rules::Reader;
+use super::target::Target;
+use super::{Rehearsal, Stops};
+use crate::decode::calendar::DAY_MS;
+use crate::decode::java;
+use crate::facts;
+use crate::model::{Finding, Location, Scope, Severity};
+use crate::rocketmq::contents::running::TimerRead;
+use crate::rocketmq::format::consume_queue::Unit;
+use crate::rocketmq::format::topics;
+use crate::rocketmq::ids;
+use crate::rocketmq::options::TIMER_SKIPS_ERRORS;
+use crate::rocketmq::options::file::{key_in_release, resolve_effective_settings};
+use crate::rocketmq::startup::last_store_time;
+use crate::rocketmq::timer::{self, TIMER_QUEUE};
+use crate::store::ReadError;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The default of `maxMessageSize`.
+const DEFAULT_SIZE_LIMIT: i32 = 4 << 20;
+/// The timer reads each message into a buffer that is this much larger than that limit
+/// (`TimerMessageStore#getMessageByCommitOffset`).
+const BUFFER_MARGIN: i32 = 100;
+
+impl Rehearsal<'_> {
+    /// `torn` has the log offsets of the messages in the timer's queue that name no destination.
+    pub(super) fn walk_timer(
+        &self,
+        torn: &[i64],
+        refills_log: bool,
+        stops: &mut Stops,
+    ) -> Result<(), ReadError> {
+        stops.findings.extend(self.timer_ahead_of_clock()?);
+        let reads = &self.running.memory.timer_deliveries;
+        let skip_setting = key_in_release(TIMER_SKIPS_ERRORS, self.release);
+        let is_set = |key| resolve_effective_settings(self.options, self.settings).is_enabled(key);
+        if reads.is_empty() || skip_setting.is_some_and(is_set) {
+            return Ok(());
+        }
+        stops.findings.extend(self.oversized_message(reads));
+        // The timer is safe once it has passed the last such message.
+        let torn = BTreeSet::from_iter(torn);
+        let failing = reads
+            .iter()
+            .filter(|read| read.delivers && torn.contains(&read.pointer.offset));
+        if let Some(last) = failing.max_by_key(|read| read.time) {
+            let id = skip_setting.map_or(ids::TIMER_CANNOT_SKIP, |_| ids::TIMER_STALLS);
+            let offset = last.pointer.offset;
+            let facts = facts! { offset = offset, time = last.time };
+            let place = Some(Location::whole(&timer::timer_log_dir(), 0));
+            let finding = Finding::new(id, Severity::Warning, place, facts);
+            (stops.findings).push(finding.about(Scope::message_at(offset)));
+        }
+        self.add_stale_pointers(reads, refills_log, stops)
+    }
+
+    /// Adds the pointers whose timed message is gone. A filler or a newer message has taken its
+    /// place, or a new one will.
+    fn add_stale_pointers(
+        &self,
+        reads: &[TimerRead],
+        refills_log: bool,
+        stops: &mut Stops,
+    ) -> Result<(), ReadError> {
+        let (mut replaced, mut past_end) = (BTreeSet::new(), BTreeSet::new());
+        for pointer in self.absent_from_queue(reads)? {
+            match Target::of(&self.running, pointer, Reader::Timer)? {
+                Target::WithoutDestination => replaced.insert(pointer.offset),
+                Target::PastEnd if !refills_log => past_end.insert(pointer.offset),
+                _ => continue,
+            };
+        }
+        let all = &replaced | &past_end;
+        let Some((place, repair)) = timer::clear_pointers(self.running.disk, self.settings, &all)?
+        else {
+            return Ok(());
+        };
+        stops.repair = Some(repair);
+        let kinds = [
+            (ids::TIMER_FOREIGN_RECORD, replaced),
+            (ids::TIMER_PAST_END, past_end),
+        ];
+        for (id, offsets) in kinds {
+            if let Some(first) = offsets.first() {
+                let facts = facts! { n = offsets.len(), offset = *first };
+                let finding = Finding::new(id, Severity::Warning, Some(place.clone()), facts);
+                (stops.findings).push(finding.about(Scope::message_at(*first)));
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the pointers that the timer's queue does not have. Reading that queue costs far less
+    /// than reading every waiting message.
+    fn absent_from_queue(&self, reads: &[TimerRead]) -> Result<Vec<Unit>, ReadError> {
+        let running = &self.running;
+        let pointers = reads.iter().map(|read| (read.pointer.offset, read.pointer));
+        let queue = running.offset_range(topics::TIMER, TIMER_QUEUE);
+        let offset_at = |number| {
+            let entry = running.unit(topics::TIMER, TIMER_QUEUE, number);
+            entry.map(|entry| entry.map(|entry| entry.offset))
+        };
+        let mut next = queue.min_offset;
+        let mut absent = Vec::new();
+        for (offset, pointer) in pointers.collect::<BTreeMap<_, _>>() {
+            if offset_at(next)? != Some(offset) {
+                let is_reached = |number| Ok(offset_at(number)? >= Some(offset));
+                next = running.first_offset_where((next, queue.max_offset), is_reached)?;
+            }
+            // Past its end, a queue file still has the entries that recovery has truncated.
+            if next < queue.max_offset && offset_at(next)? == Some(offset) {
+                next = next.saturating_add(1);
+            } else {
+                absent.push(pointer);
+            }
+        }
+        Ok(absent)
+    }
+
+    /// Reports a message that does not fit the timer's buffer. The broker accepts one whose body
+    /// is just within the limit. Only a settings file shows that limit.
+    fn oversized_message(&self, reads: &[TimerRead]) -> Option<Finding> {
+        let limit = match self.options.any_setting("maxMessageSize") {
+            Some(value) => java::parse_int(value),
+            None => self
+                .options
+                .file_settings
+                .as_ref()
+                .map(|_| DEFAULT_SIZE_LIMIT),
+        }?;
+        let pointers = reads.iter().map(|read| read.pointer);
+        let largest = pointers
+            .filter(|pointer| self.running.locate_message(*pointer).is_some())
+            .max_by_key(|pointer| pointer.size)?;
+        let facts = facts! { size = largest.size, limit = limit, offset = largest.offset };
+        (largest.size > limit.saturating_add(BUFFER_MARGIN)).then(|| {
+            Finding::new(ids::TIMER_MESSAGE_TOO_LARGE, Severity::Warning, None, facts)
+                .about(Scope::setting("maxMessageSize"))
+        })
+    }
+
+    /// Reports a timer that has read up to a future time, because the clock was once ahead. It
+    /// delivers nothing until the clock gets there.
+    fn timer_ahead_of_clock(&self) -> Result<Option<Finding>, ReadError> {
+        let has_timer =
+            self.release.known.policy().has_timer_wheel && self.settings.timer.wheel_enable;
+        let Some(startup) = self.options.at.filter(|_| has_timer) else {
+            return Ok(None);
+        };
+        // A startup time before the last message is only a question about the past.
+        let now = startup.max(last_store_time(self.outcome).unwrap_or(0));
+        let time = timer::read_checkpoint(self.running.disk)?.last_read_time_ms;
+        let path = timer::checkpoint_file();
+        let facts = facts! { path = &path, time = time };
+        let place = Some(Location::whole(&path, 0));
+        Ok((time.saturating_sub(now) > DAY_MS)
+            .then(|| Finding::new(ids::TIMER_AHEAD, Severity::Warning, place, facts)))
+    }
+}

@@ -1,0 +1,194 @@
+//! Every reader must get past the stored messages to a new one, after the steps of the advice.
+
+use crate::support::incidents::{action, json, operation};
+use crate::support::scratch::Scratch;
+use crate::support::steps::{assert_says, commands, run_printed, run_printed_repair, screen};
+use std::fs;
+
+fn only_copy(name: &str) -> Scratch {
+    operation(&format!("rocketmq-{name}"), "").with("--replicas 1")
+}
+
+fn reports(store: &Scratch, id: &str) -> bool {
+    let answer = json(store, "recover");
+    let all = [&answer["findings"], &answer["problems"]];
+    all.iter()
+        .any(|part| part.to_string().contains(&format!("\"{id}\"")))
+}
+
+fn guard_warnings(store: &Scratch) -> String {
+    let said = String::from_utf8(store.run("guard").stderr).unwrap();
+    let warnings = said.lines().filter(|line| line.contains("warning:"));
+    warnings.collect()
+}
+
+/// On RocketMQ 5.3.3, a consumer got nothing that was sent after the restart. It got all 110
+/// messages when `consumequeue/` was deleted first.
+#[test]
+fn a_phantom_entry_is_repaired_because_it_stops_consumers() {
+    let store = only_copy("phantom-entry");
+    assert_eq!(action(&store), "repair");
+    assert_says(&store, &["Consumers of Orders/0 will stop at entry 100"]);
+    assert!(guard_warnings(&store).contains("stuck"));
+    assert!(run_printed_repair(&store));
+    assert!(!reports(&store, "consumers-stop"));
+}
+
+/// New messages took those offsets, and the timer of RocketMQ 5.5.0 stopped.
+#[test]
+fn timer_pointers_past_the_end_of_the_log_are_cleared() {
+    let store = only_copy("timer-past-the-end");
+    assert!(reports(&store, "timer-past-end"));
+    assert!(guard_warnings(&store).contains("timer"));
+    assert!(run_printed_repair(&store));
+    assert!(!reports(&store, "timer-past-end"));
+}
+
+#[test]
+fn a_timer_that_skips_errors_passes_any_pointer() {
+    let store = only_copy("timer-past-the-end").with("--set timerSkipUnknownError=true");
+    assert!(!reports(&store, "timer-past-end"));
+}
+
+/// A shorter message has taken the place of a timed one. After a repair of the queues alone,
+/// RocketMQ 5.5.0 delivered none of 13 timed messages.
+#[test]
+fn timer_pointers_to_newer_messages_are_cleared() {
+    let store = only_copy("timer-overwritten");
+    assert!(reports(&store, "timer-foreign-record"));
+    assert!(run_printed_repair(&store));
+    assert!(!reports(&store, "timer-foreign-record"));
+    assert_eq!(action(&store), "start");
+}
+
+/// It has 4,387 bytes, and the limit is 4,096. RocketMQ 5.1.4 delivered no later timed message
+/// until the limit was raised.
+#[test]
+fn a_timed_message_that_exceeds_the_timers_buffer_asks_for_a_higher_limit() {
+    let store = only_copy("timed-message-too-large");
+    assert_says(&store, &["maxMessageSize"]);
+    let store = store.with("--set maxMessageSize=8192");
+    assert!(!reports(&store, "timer-message-too-large"));
+}
+
+/// Both copies of `topics.json` are zeroed. After the repair alone, 804 of 983 messages had no
+/// route.
+#[test]
+fn the_steps_continue_until_every_topic_has_a_route() {
+    let answer = json(&only_copy("topics-zeroed").with("--backup none"), "recover");
+    let commands = commands(&answer);
+    let created = commands.iter().filter_map(|line| line.split_once(" -t "));
+    assert_eq!(
+        Vec::from_iter(created.map(|(_, topic)| topic)),
+        [
+            "Delay -r 1 -w 1",
+            "Logs -r 1 -w 1",
+            "Orders -r 2 -w 2",
+            "Pay -r 2 -w 2",
+            "Tx -r 1 -w 1"
+        ]
+    );
+    assert!(commands[0].starts_with("storescope repair"));
+}
+
+#[test]
+fn a_topic_is_created_again_with_its_type() {
+    let answer = json(&only_copy("transaction-topic-lost"), "recover");
+    let expected = "-t Pay -r 2 -w 2 -a +message.type=TRANSACTION";
+    assert!(commands(&answer).iter().any(|it| it.ends_with(expected)));
+}
+
+/// `delayOffset.json` has passed two intact messages, whose delivered copies never reached the
+/// disk.
+#[test]
+fn delayed_messages_without_their_copies_are_exported() {
+    let store = only_copy("delayed-copies-lost");
+    run_printed(&store, "export").unwrap();
+    let exported = fs::read_to_string(store.folder.path().join("lost.jsonl")).unwrap();
+    assert_eq!(exported.lines().count(), 2);
+}
+
+/// Consumers that kept running skipped 14 of 28 new messages, and restarted ones skipped none.
+#[test]
+fn consumers_that_outlived_the_host_are_stopped_first() {
+    let step = "Stop the consumers that kept running";
+    let store = only_copy("consumers-outlive-host");
+    assert!(reports(&store, "consumers-outlive-host"));
+    assert_says(&store, &[step]);
+    fs::remove_file(store.store.join("abort")).unwrap();
+    assert!(!screen(&store).contains(step));
+}
+
+/// The store is undamaged, and the group skipped none of 24 new messages.
+#[test]
+fn a_batch_queue_has_an_unknown_end_and_keeps_its_offsets() {
+    let store = only_copy("batch-healthy");
+    assert!(!screen(&store).contains("skip"));
+    let plans = json(&store, "plan")["plans"].to_string();
+    assert!(!plans.contains("consumerOffset.json"), "{plans}");
+}
+
+/// RocketMQ 5.5.0 loaded the store, and exited after "rocksdbCQ is not ready for LMQ".
+#[test]
+fn double_write_alone_stops_the_startup_of_version_5_5() {
+    let store = only_copy("timer-overwritten");
+    let settings = store.store.join("../conf/broker.conf");
+    let text = fs::read_to_string(&settings).unwrap() + "\nrocksdbCQDoubleWriteEnable=true\n";
+    fs::write(&settings, &text).unwrap();
+    assert_says(&store, &["requires combineCQUseRocksdbForLmq=true"]);
+    fs::write(&settings, text + "combineCQUseRocksdbForLmq=true\n").unwrap();
+    assert!(!reports(&store, "setting-unmet"));
+}
+
+/// The check had asked about a transaction and stored it again, but that copy never reached the
+/// disk. RocketMQ 5.5.0 completed the other three.
+#[test]
+fn a_transaction_that_the_check_has_passed_is_exported() {
+    let store = only_copy("transaction-passed");
+    assert!(reports(&store, "transactions-skipped"));
+    assert_says(&store, &["has passed 1 undecided transaction"]);
+    run_printed(&store, "export").unwrap();
+    let exported = fs::read_to_string(store.folder.path().join("lost.jsonl")).unwrap();
+    assert_eq!(exported.lines().count(), 1);
+    assert!(exported.contains("own3x10"));
+}
+
+/// The queue's folder is an older copy. RocketMQ 4.9.7 served 8 messages too few.
+#[test]
+fn entries_that_a_light_queue_lacks_are_counted() {
+    let store = only_copy("light-queue-older");
+    assert!(reports(&store, "light-queue-gap"));
+    assert_says(&store, &["%LMQ%box/0 loses at least 8 messages"]);
+}
+
+#[test]
+fn lost_groups_are_created_again_if_the_broker_does_not_create_them() {
+    let store = only_copy("delayed-copies-lost").with("--backup none");
+    for name in ["subscriptionGroup.json", "subscriptionGroup.json.bak"] {
+        fs::write(store.store.join("config").join(name), "").unwrap();
+    }
+    assert!(!reports(&store, "group-gone"));
+    let store = store.with("--set autoCreateSubscriptionGroup=false");
+    assert!(reports(&store, "group-gone"));
+    let answer = json(&store, "recover");
+    assert!(
+        commands(&answer)
+            .iter()
+            .any(|it| it.contains("updateSubGroup"))
+    );
+}
+
+/// Without these steps, 200 of 200 messages had no route.
+#[test]
+fn topics_are_created_again_if_all_of_config_is_lost() {
+    let store = only_copy("topics-zeroed");
+    fs::remove_dir_all(store.store.join("config")).unwrap();
+    let creates_topics = |store: &Scratch| {
+        let answer = json(store, "recover");
+        commands(&answer)
+            .iter()
+            .any(|it| it.contains("updateTopic"))
+    };
+    assert!(!creates_topics(&store));
+    assert!(creates_topics(&store.with("--backup none")));
+}
