@@ -1,9 +1,6 @@
-//! The ids of Kafka's repairs and log lines, together with the shared ids.
+//! The ids of Kafka's repairs, together with the shared ids.
 
 pub(crate) use crate::model::ids::*;
-
-pub(crate) const LINE_DIRECTORY_COPIED: &str = "k-directory-copied";
-pub(crate) const LINE_OTHER_MODE: &str = "k-zookeeper-directory";
 
 pub(crate) const REPAIR_BATCH_EMPTIED: &str = "batch-emptied";
 pub(crate) const REPAIR_CHECKPOINTS_AWAY: &str = "checkpoints-away";

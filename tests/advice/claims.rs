@@ -283,7 +283,7 @@ fn a_dynamic_quorum_without_the_beginning_of_its_log_is_repaired() {
 fn delayed_messages_whose_copies_are_gone_end_the_all_clear() {
     let node = Node::restarted("rocketmq-5.3.3", "delay-skipped");
     node.assert_advice("start", "delay-offset-skipped");
-    assert!(node.sentence().contains(" 8 delayed"));
+    assert!(node.sentence().contains("lose 8 messages"));
 }
 
 /// The broker started, and served none of the messages of that file.

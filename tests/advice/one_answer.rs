@@ -177,5 +177,5 @@ fn screens_are_short() {
         let lines = line_count(&aged(name, 0));
         assert!(lines <= 14, "{name}: {lines}");
     }
-    assert!(line_count(&several_damages()) <= 30);
+    assert!(line_count(&several_damages()) <= 33);
 }

@@ -105,7 +105,10 @@ fn a_synchronous_master_restores_from_its_slave_and_gets_a_filler_only_without_o
         "{text}"
     );
     let mut fillers = local_plans(&store);
-    fillers.retain(|plan| steps(plan).any(|step| step["do"] == "write"));
+    let is_in_log = |path: &str| path.starts_with("commitlog");
+    fillers.retain(|plan| {
+        steps(plan).any(|step| step["do"] == "write" && is_in_log(step["path"].as_str().unwrap()))
+    });
     assert_eq!(fillers.len(), 1);
     assert!(
         fillers[0].to_string().contains("without replicas"),

@@ -74,7 +74,7 @@ fn a_group_is_reset_if_its_partition_starts_empty() {
         commands.any(|command| command.contains("--reset-offsets --to-offset 0"))
     };
     assert!(resets(
-        &aged("kafka-lost-partition", 0).with("--replicas 1")
+        &aged("kafka-lost-partition", 0).with("--replicas 1 --backup none")
     ));
 
     let store = only_copy("kafka-failure-already-repaired");
@@ -190,5 +190,5 @@ fn guard_warns_of_a_group_that_would_receive_nothing() {
     let store = operation("kafka-share-state-empty", "");
     let output = store.run("guard");
     let said = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
-    assert!(said.contains("workers would receive nothing"), "{said}");
+    assert!(said.contains("workers will receive nothing"), "{said}");
 }

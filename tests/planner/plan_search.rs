@@ -14,7 +14,7 @@ fn a_search_without_an_optimal_plan_simulates_few_startups() {
     // Each startup after the first changes the total, and begins at 1/3 of it, 2/4, 3/5 and so on.
     reports.dedup_by_key(|(_, total)| *total);
     reports.retain(|(bytes, total)| (1..100).any(|step| bytes * (step + 2) == total * step));
-    assert_eq!(1 + reports.len(), 15);
+    assert_eq!(1 + reports.len(), 40);
 
     let lost = plans.iter().map(|plan| plan.expect.user_lost());
     assert_eq!(lost.flatten().collect::<Vec<_>>(), [1_154, 12_904, 12_904]);

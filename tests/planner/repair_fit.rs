@@ -30,13 +30,15 @@ fn changes_queues(plan: &Value) -> bool {
 
 /// Without the database, an idle queue began again at 0, and a group skipped new messages.
 #[test]
-fn no_plan_deletes_rocksdb_queues_that_are_idle() {
+fn a_plan_that_deletes_idle_rocksdb_queues_resets_their_groups() {
     for store in aged(
         "rocketmq-rocksdb-repair-resets-idle",
         "5.5.1",
         1_794_461_386_384,
     ) {
-        assert!(!local_plans(&store).iter().any(changes_queues));
+        assert!(changes_queues(&local_plans(&store)[0]));
+        let steps = json(&store, "recover")["advice"]["steps"].to_string();
+        assert!(steps.contains("group g_push connect, set its"), "{steps}");
     }
 }
 

@@ -71,7 +71,8 @@ fn an_unread_database_is_a_limit_only_if_it_has_data() {
         ("kvStore/000004.log", "x"),
         ("kvStore/000009.sst", "x"),
     ];
-    assert_eq!(limits("", &files), ["path-not-read kvStore"]);
+    let id = "path-not-read";
+    assert_eq!(limits("", &files), [format!("{id} kvStore")]);
 }
 
 #[test]

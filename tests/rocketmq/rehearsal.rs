@@ -1,6 +1,6 @@
 //! Every reader must get past the stored messages to a new one, after the steps of the advice.
 
-use crate::support::incidents::{action, json, operation};
+use crate::support::incidents::{action, json, operation, overwrite};
 use crate::support::scratch::Scratch;
 use crate::support::steps::{assert_says, commands, run_printed, run_printed_repair, screen};
 use std::fs;
@@ -28,8 +28,19 @@ fn guard_warnings(store: &Scratch) -> String {
 fn a_phantom_entry_is_repaired_because_it_stops_consumers() {
     let store = only_copy("phantom-entry");
     assert_eq!(action(&store), "repair");
-    assert_says(&store, &["Consumers of Orders/0 will stop at entry 100"]);
+    assert_says(&store, &["consumers would get stuck", "Orders/0"]);
     assert!(guard_warnings(&store).contains("stuck"));
+    assert!(run_printed_repair(&store));
+    assert!(!reports(&store, "hazard-phantom"));
+}
+
+#[test]
+fn a_stop_that_no_finding_explains_is_stated_as_a_plain_fact() {
+    let store = only_copy("transaction-topic-lost");
+    let queue = "consumequeue/Orders/0/00000000000000000000";
+    let size_of_entry_3 = 3 * 20 + 8;
+    overwrite(&store.store.join(queue), size_of_entry_3, &[0, 0, 0, 7]);
+    assert_says(&store, &["Consumers of Orders/0 will stop at entry 3"]);
     assert!(run_printed_repair(&store));
     assert!(!reports(&store, "consumers-stop"));
 }
@@ -55,7 +66,7 @@ fn a_timer_that_skips_errors_passes_any_pointer() {
 #[test]
 fn timer_pointers_to_newer_messages_are_cleared() {
     let store = only_copy("timer-overwritten");
-    assert!(reports(&store, "timer-foreign-record"));
+    assert_says(&store, &["its timer would stop delivering"]);
     assert!(run_printed_repair(&store));
     assert!(!reports(&store, "timer-foreign-record"));
     assert_eq!(action(&store), "start");
@@ -181,8 +192,9 @@ fn lost_groups_are_created_again_if_the_broker_does_not_create_them() {
 /// Without these steps, 200 of 200 messages had no route.
 #[test]
 fn topics_are_created_again_if_all_of_config_is_lost() {
-    let store = only_copy("topics-zeroed");
-    fs::remove_dir_all(store.store.join("config")).unwrap();
+    let store = Scratch::unpack("advice/operations/rocketmq-transaction-passed")
+        .with("--broker rocketmq-5.5.0 --at 2027-01-02T21:45Z --replicas 1");
+    fs::remove_dir_all(store.store.join("store/config")).unwrap();
     let creates_topics = |store: &Scratch| {
         let answer = json(store, "recover");
         commands(&answer)

@@ -5,6 +5,7 @@ use super::findings::{identity, partition_of, problem_of, stated_scopes};
 use crate::model::effect::When;
 use crate::model::finding::FindingRole;
 use crate::model::harm::Harm;
+use crate::model::result::claim::ClaimSubject;
 use crate::model::result::problem::{Cause, CauseKind, Origin, Problem};
 use crate::model::{Finding, Outcome, Scope, ids};
 use crate::store::StorePath;
@@ -64,6 +65,8 @@ fn find_cause(
         queues.any(|scope| matches!(scope, Scope::Queue { .. }) && scopes.contains(scope))
     };
     let is_tail = |it: &Problem| it.as_it_is.as_ref().is_some_and(|cost| cost.is_lower_bound);
+    let is_about_absent_partitions =
+        |other: &Finding| ids::subject(&other.id) == Some(ClaimSubject::Partitions);
     let by_role = match ids::role(&finding.id) {
         Some(FindingRole::MissingLogFile) => {
             let previous = finding
@@ -89,6 +92,7 @@ fn find_cause(
                 find(&|it| is_of_queues && it.findings.iter().any(leaves_messages_unserved))
             })
             .or_else(|| find(&|it| it.origin == Origin::Fault && shares_queue(it)))
+            .or_else(|| find(&|it| it.findings.iter().any(is_about_absent_partitions)))
             .or_else(|| find(&|it| scopes.iter().any(|scope| hides_history_of(it, scope)))),
         // The timer loses the messages that a truncation removes from the commit log.
         Some(FindingRole::SkipsTimers) if ids::subject(&finding.id).is_none() => {

@@ -227,17 +227,19 @@ pub(super) fn report_out_of_range_commits(
 }
 
 /// Reports the groups whose partition the broker creates again without records. New records then
-/// reuse the offsets that these groups have passed.
+/// reuse the offsets that these groups have passed. An absent partition counts only if it
+/// `is_gone`, and was not merely left out of a copy.
 pub(super) fn report_commits_in_recreated_partitions(
     findings: &mut FindingCollector,
     rows: &[GroupProgress],
     loaded: &LoadedBroker,
+    is_gone: impl Fn(&StorePath) -> bool,
 ) {
     let recreated = loaded.recreated_partitions();
     let past_end = rows.iter().filter_map(|row| {
         let offset = row.consumer_offset.filter(|offset| *offset > 0)?;
         let dir = StorePath::new(&format!("{}-{}", row.topic, row.queue_id));
-        recreated.contains(&dir).then(|| {
+        (recreated.contains(&dir) && is_gone(&dir)).then(|| {
             let facts = facts! { offset = offset, start = 0i64, end = 0i64, left = 0i64 };
             GroupProgress {
                 next: next_delivery_with_unknown_offset(reasons::K_BEHIND_LOG, facts),

@@ -93,6 +93,7 @@ pub(crate) fn collect_consumer_offsets(
         &mut analysis.findings,
         &groups,
         loaded_broker,
+        |dir| options.has_no_backup || original.host.is_some() || original.is_dir(dir),
     );
     if (analysis.logs.keys()).any(|(topic, _)| topic == SHARE_STATE_TOPIC) {
         groups.extend(share_groups::share_group_rows(

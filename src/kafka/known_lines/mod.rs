@@ -25,6 +25,10 @@ use crate::server_log::catalog::{KnownLine, KnownLines, LogCatalog};
 use crate::server_log::host::{self, HostIds};
 use crate::server_log::launch;
 
+/// The ids of two failures whose cause can be checked in the files.
+pub(super) const LINE_DIRECTORY_COPIED: &str = "k-directory-copied";
+pub(super) const LINE_OTHER_MODE: &str = "k-zookeeper-directory";
+
 const METADATA_FILES: &[&str] = &["__cluster_metadata-0", "meta.properties"];
 const CHECKPOINTS: &[&str] = &[
     "recovery-point-offset-checkpoint",

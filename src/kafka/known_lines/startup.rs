@@ -211,9 +211,9 @@ fn identity_lines() -> Vec<KnownLine> {
             "INCONSISTENT_CLUSTER_ID",
             "InconsistentBrokerMetadataException",
         ]),
-        rejected(ids::LINE_DIRECTORY_COPIED, "recover")
+        rejected(super::LINE_DIRECTORY_COPIED, "recover")
             .matching(&["Duplicate directory ID * found"]),
-        rejected(ids::LINE_OTHER_MODE, "k-zookeeper-directory").matching(&[
+        rejected(super::LINE_OTHER_MODE, "k-zookeeper-directory").matching(&[
             "Found unexpected version in * ZK-based brokers",
             "Expected version 1, but got version 0",
         ]),

@@ -4,12 +4,12 @@
 use crate::broker::RecoveryOptions;
 use crate::broker::salvage::LoggedFailure;
 use crate::kafka::format::layout::META_PROPERTIES;
-use crate::kafka::ids;
 use crate::kafka::open::cluster::{is_zookeeper_directory, read_property};
 use crate::kafka::open::cluster_image::ClusterImage;
 use crate::kafka::open::preflight::runs_kraft;
 use crate::kafka::open::replicas::NodeReplicationState;
 use crate::kafka::options::file::{PROVIDED, VOTERS, ZOOKEEPER};
+use crate::kafka::{ids, known_lines};
 use crate::model::Fact;
 use crate::server_log::explain::ExplainedLine;
 use crate::store::{Store, StorePath};
@@ -53,10 +53,10 @@ fn is_shown_by_files(store: &Store, options: &RecoveryOptions, cause: &Explained
         ids::K_LOCK_HELD => is_on_host,
         ids::K_IDS_NODE => is_on_host || is_set("node.id") || is_set("broker.id"),
         ids::K_PARTITION_TWICE => is_on_host || store.has_several_directories(),
-        ids::LINE_DIRECTORY_COPIED => store.has_several_directories(),
+        known_lines::LINE_DIRECTORY_COPIED => store.has_several_directories(),
         ids::K_VOTERS_CHANGED => is_set(VOTERS),
         ids::K_OTHER_CLUSTER => has_expected_cluster_id(store, cause),
-        ids::LINE_OTHER_MODE => has_mode_of_settings(store, options),
+        known_lines::LINE_OTHER_MODE => has_mode_of_settings(store, options),
         // Without a level, it was another node that rejected the version.
         ids::K_METADATA_VERSION | ids::K_BOOTSTRAP_LEVEL => {
             options.release.is_some() && cause.facts.get("level").is_some()

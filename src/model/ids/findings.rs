@@ -152,7 +152,6 @@ findings! {
         pub(crate) DELAY_STALLS = "delay-stalls" as FollowsLogDamage in Topics,
         pub(crate) TIMER_CANNOT_SKIP = "timer-cannot-skip" as FollowsLogDamage in Timer,
         pub(crate) TIMER_FOREIGN_RECORD = "timer-foreign-record" as FollowsLogDamage in Timer,
-        pub(crate) TIMER_PAST_END = "timer-past-end" as FollowsLoss in Timer,
     }
     [AsMaster, Hang, Measured, Configure] {
         pub(crate) TIMER_STALLS = "timer-stalls" as FollowsLogDamage in Timer,
@@ -399,6 +398,7 @@ findings! {
     // Consumers get stuck, or read from the wrong position.
     [NextStartup, BlockedConsumers, Measured, Repair] {
         pub(crate) HAZARD_MIN_OFFSET = "hazard-min-offset",
+        pub(crate) TIMER_PAST_END = "timer-past-end" as FollowsLoss in Timer,
         pub(crate) HAZARD_PHANTOM = "hazard-phantom" as FollowsLoss,
         pub(crate) EXTENSION_SHORT = "extension-short",
         pub(crate) K_GROUPS_NOT_SERVED = "k-groups-not-served" as FollowsLoss in CommittedOffsets,

@@ -5,7 +5,7 @@
 //! pull. A restarted consumer takes the committed offset instead.
 
 use crate::facts;
-use crate::model::{Finding, Severity};
+use crate::model::{Finding, Scope, Severity};
 use crate::rocketmq::format::layout;
 use crate::rocketmq::ids;
 use crate::store::Store;
@@ -14,12 +14,14 @@ use crate::store::Store;
 pub(super) fn finding(input: &Store, lacks_tail: bool) -> Option<Finding> {
     // The broker rewrites these files every few seconds without flushing them, so a power failure
     // often leaves them empty.
-    let has_empty_file = [layout::CONSUMER_OFFSETS, layout::DELAY_OFFSETS]
-        .iter()
-        .filter_map(|name| input.get(&layout::config_dir().join(name)))
-        .any(|file| file.size() == 0);
-    let has_crashed = input.get(&layout::abort_file()).is_some();
+    let paths = [layout::CONSUMER_OFFSETS, layout::DELAY_OFFSETS];
+    let mut paths = paths.iter().map(|name| layout::config_dir().join(name));
+    let empty_file = paths.find(|path| input.get(path).is_some_and(|file| file.size() == 0));
+    input.get(&layout::abort_file())?;
     let id = ids::CONSUMERS_OUTLIVE_HOST;
-    (has_crashed && (lacks_tail || has_empty_file))
-        .then(|| Finding::new(id, Severity::Warning, None, facts! {}))
+    let finding = Finding::new(id, Severity::Warning, None, facts! {});
+    match empty_file {
+        _ if lacks_tail => Some(finding),
+        file => file.map(|path| finding.about(Scope::file(&path))),
+    }
 }

@@ -240,10 +240,12 @@ fn is_offsets_file_current(
 }
 
 /// Returns false if the topics may only have been left out of the input. A selection of files has
-/// no `lock` beside a `config/` that is empty or includes the consumers' filters.
+/// no `lock` beside a `config/` that has no JSON file or includes the consumers' filters.
 fn shows_topic_table(original: &Store) -> bool {
+    let mut entries = original.list(&layout::config_dir()).into_iter().flatten();
+    let has_json = entries.any(|entry| entry.name.contains(".json"));
     let is_entire_copy = original.is_dir(&layout::config_dir())
-        && (!layout::has_config(original) || has_config_file(original, layout::FILTERS))
+        && (!has_json || has_config_file(original, layout::FILTERS))
         && original.get(&layout::lock_file()).is_some();
     is_entire_copy
         || has_config_file(original, layout::TOPICS)

@@ -24,9 +24,9 @@ use crate::rocketmq::startup::metadata::{config, config_in_rocksdb};
 use crate::store::{ReadError, Store};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The check stores an undecided half message again in each round, which is at most a minute by
-/// default. An older one was given up, as after a long outage.
-const MAX_HALF_AGE_MS: i64 = 10 * 60_000;
+/// The check gives up a half message after `fileReservedTime`, which is at least an hour. It stores
+/// a younger one again in each round.
+const MAX_HALF_AGE_MS: i64 = 60 * 60_000;
 /// The default of `transactionCheckMax`, as the property `TRANSACTION_CHECK_TIMES` has it.
 const LAST_CHECK: &[u8] = b"15";
 
@@ -49,9 +49,11 @@ impl LostRecords {
             None => self.queues.entry(loss.topic.clone()).or_default(),
         };
         let has_keys = queues.entry(loss.slot.queue_number()).or_insert(true);
+        // Any other loss can have neighbours that have left no trace.
+        let is_only_unqueued = loss.fate == LossFate::Unreachable;
         match &loss.uniq_key {
             _ if loss.physical_offset.is_some_and(|it| it < recent_from) => {}
-            Some(key) if self.recent_keys.len() < MAX_LOST_KEYS => {
+            Some(key) if is_only_unqueued && self.recent_keys.len() < MAX_LOST_KEYS => {
                 self.recent_keys.insert(key.clone().into_bytes());
             }
             _ => *has_keys = false,

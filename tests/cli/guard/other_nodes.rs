@@ -103,7 +103,7 @@ fn a_master_that_lost_its_tail_is_held_until_it_is_repaired_from_its_slave() {
         site("rocketmq-master-lost-tail-slave"),
     );
     assert!(assert_warns(&master, "").contains("has a slave"));
-    assert_starts(&master, "--replicas 1");
+    assert!(assert_warns(&master, "--replicas 1").contains("The timer can stop"));
     assert_held(&master, "--set brokerRole=SYNC_MASTER");
     let log = assert_held(&master, "--replicas 2");
     let accept = format!("--replicas 2 --accept {}", token_in(&log));

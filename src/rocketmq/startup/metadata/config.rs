@@ -191,7 +191,10 @@ fn load_from_rocksdb(
     Ok(LoadedConfig {
         taken: Some(source),
         damaged_log: table.damaged_log,
-        said: json!({ table.name: table.entries, "dataVersion": { "counter": table.data_version } }),
+        said: json!({
+            table.name: table.entries,
+            "dataVersion": { "counter": table.data_version, "timestamp": table.changed_ms },
+        }),
         ..LoadedConfig::without_content(name)
     })
 }

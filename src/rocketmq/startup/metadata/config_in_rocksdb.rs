@@ -76,6 +76,8 @@ pub struct MetadataTable {
     pub entries: Map<String, Value>,
     /// The data version counter, which grows with every change.
     pub data_version: i64,
+    /// The time of the last change.
+    pub(crate) changed_ms: Option<i64>,
     /// See [`super::config::LoadedConfig::damaged_log`].
     pub(crate) damaged_log: Option<StorePath>,
 }
@@ -106,7 +108,7 @@ fn open_and_read_table(store: &Store, names: &MetadataTableNames) -> DatabaseRes
     };
     let folder = layout::config_dir().join(folder_name);
     let database = open(store, &folder)?;
-    let data_version = read_version_counter(&database, &version_family)?;
+    let version = read_version(&database, &version_family)?;
     let mut entries = match database.family(data_family) {
         Some(family) => read_entries(family)?,
         None => Map::new(),
@@ -122,20 +124,19 @@ fn open_and_read_table(store: &Store, names: &MetadataTableNames) -> DatabaseRes
         folder,
         name: names.table,
         entries,
-        data_version,
+        data_version: version.as_ref().map_or(0, version_counter),
+        changed_ms: version.and_then(|version| fastjson::long(version.get("timestamp")?)),
         damaged_log: database.skipped_log().cloned(),
     })
 }
 
-/// Reads the change counter of a table's data version. It is 0 if the version is missing or is not
-/// valid JSON.
-fn read_version_counter(database: &Database, family_name: &str) -> DatabaseResult<i64> {
+/// Returns a table's data version, unless it is missing or is not valid JSON.
+fn read_version(database: &Database, family_name: &str) -> DatabaseResult<Option<Value>> {
     let Some(family) = database.family(family_name) else {
-        return Ok(0);
+        return Ok(None);
     };
     let json = family.get(b"kvDataVersionKey")?;
-    let version = json.and_then(|json| parse_json(&json));
-    Ok(version.as_ref().map_or(0, version_counter))
+    Ok(json.and_then(|json| parse_json(&json)))
 }
 
 fn read_entries(family: &ColumnFamily) -> DatabaseResult<Map<String, Value>> {
