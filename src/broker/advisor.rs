@@ -92,6 +92,13 @@ pub trait StartupImpactAnalyzer {
         Ok(false)
     }
 
+    /// Returns true if `repair` gives up what another repair may save. It is then left out of each
+    /// combination, and joins it only if the result still needs it.
+    #[doc(hidden)]
+    fn comes_last(&self, _repair: &Repair) -> bool {
+        false
+    }
+
     /// Returns the part of a plan that may be applied without an operator, or `None` if the plan
     /// needs one.
     #[doc(hidden)]

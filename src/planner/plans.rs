@@ -435,11 +435,13 @@ impl PlanSearch<'_> {
         damaged: &[Loss],
         candidates: &mut Vec<Plan>,
     ) -> Result<u64, SimulationError> {
-        let required = &base.plan.remedies;
-        let (edited, options) = self.simulator.apply_repairs(required)?;
+        let broker = self.simulator.broker;
+        let mut required = base.plan.remedies.clone();
+        let analyzer = broker.impact_analyzer();
+        required.retain(|repair| !analyzer.is_some_and(|it| it.comes_last(repair)));
+        let (edited, options) = self.simulator.apply_repairs(&required)?;
         let examined = without_files(&edited, &self.simulator.skipped_files);
         let all_damage = [damaged, &base.unlisted_damage].concat();
-        let broker = self.simulator.broker;
         let optional = propose_repairs(broker, &edited, &examined, &options, &all_damage)?;
 
         let unavoidable_losses = count_unavoidable_losses(&base.plan, damaged, &optional);

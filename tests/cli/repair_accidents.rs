@@ -89,7 +89,7 @@ fn a_step_that_hides_intact_messages_is_noticed() {
 fn deleting_a_folder_does_not_follow_links_inside_it() {
     let store = rocketmq_case("clean-cq-deleted-one").with("--replicas 1");
     let disk = beside(&store, "disk2");
-    let topic = store.store.join("consumequeue/TopicA");
+    let topic = store.store.join("consumequeue/TopicB");
     fs::rename(&topic, &disk).unwrap();
     symlink(&disk, &topic).unwrap();
     let (original, on_disk) = (contents(&store.store), contents(&disk));

@@ -1,6 +1,6 @@
 //! Every reader must get past the stored messages to a new one, after the steps of the advice.
 
-use crate::support::incidents::{action, json, operation, overwrite};
+use crate::support::incidents::{action, incident, json, local_plans, operation, overwrite, steps};
 use crate::support::scratch::Scratch;
 use crate::support::steps::{assert_says, commands, run_printed, run_printed_repair, screen};
 use std::fs;
@@ -203,4 +203,15 @@ fn topics_are_created_again_if_all_of_config_is_lost() {
     };
     assert!(!creates_topics(&store));
     assert!(creates_topics(&store.with("--backup none")));
+}
+
+/// Starting as it is would truncate 2,720 timed messages, which the fillers save.
+#[test]
+fn a_repair_that_saves_timed_messages_keeps_their_pointers() {
+    let store = incident("rocketmq-5.3.3-page-zeroed").with("--at 2026-12-25T23:30Z --replicas 1");
+    let plans = local_plans(&store);
+    let paths = steps(&plans[0]).filter_map(|step| step["path"].as_str());
+    let cleared = paths.filter(|path| path.starts_with("timerlog")).count();
+    let destroyed = 9;
+    assert!(cleared <= destroyed, "{cleared}");
 }

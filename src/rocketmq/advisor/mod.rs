@@ -96,6 +96,10 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
         log_end::is_contradicted(store, started)
     }
 
+    fn comes_last(&self, repair: &Repair) -> bool {
+        repair.id == super::ids::REPAIR_TIMER_RECORDS_CLEARED
+    }
+
     fn may_stop_reader(
         &self,
         store: &Store,
