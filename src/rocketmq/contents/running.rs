@@ -185,7 +185,9 @@ impl<'r> RunningBroker<'r> {
         let positions = written.into_iter().flat_map(|file| {
             [0, file.wrote.saturating_sub(UNIT)].map(|at| file.from.saturating_add(at.into()))
         });
-        positions.map(|at| at / i64::from(UNIT)).collect()
+        positions
+            .filter_map(|at| at.checked_div(UNIT.into()))
+            .collect()
     }
 
     /// Passes the record that `pointer` leads to to `read`. Returns `None` if there is none.

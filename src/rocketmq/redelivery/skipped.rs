@@ -39,6 +39,9 @@ pub(crate) struct LostRecords {
     /// Each queue that loses messages, and whether the keys of all recent ones are known.
     queues: BTreeMap<String, BTreeMap<i32, bool>>,
     recent_keys: BTreeSet<Vec<u8>>,
+    /// True if the log itself is damaged, so that a record can be gone without a trace.
+    has_damage: bool,
+    has_unqueued: bool,
 }
 
 impl LostRecords {
@@ -49,11 +52,11 @@ impl LostRecords {
             None => self.queues.entry(loss.topic.clone()).or_default(),
         };
         let has_keys = queues.entry(loss.slot.queue_number()).or_insert(true);
-        // Any other loss can have neighbours that have left no trace.
-        let is_only_unqueued = loss.fate == LossFate::Unreachable;
+        self.has_damage |= loss.fate != LossFate::Unreachable;
+        self.has_unqueued |= loss.fate == LossFate::Unreachable;
         match &loss.uniq_key {
             _ if loss.physical_offset.is_some_and(|it| it < recent_from) => {}
-            Some(key) if is_only_unqueued && self.recent_keys.len() < MAX_LOST_KEYS => {
+            Some(key) if self.recent_keys.len() < MAX_LOST_KEYS => {
                 self.recent_keys.insert(key.clone().into_bytes());
             }
             _ => *has_keys = false,
@@ -64,11 +67,12 @@ impl LostRecords {
     pub fn add_filled(&mut self, queue: &QueueKey) {
         let queues = self.queues.entry(queue.topic.clone()).or_default();
         queues.insert(queue.id, false);
+        self.has_damage = true;
     }
 
     /// Returns `None` for a queue that loses nothing.
     fn has_keys_of(&self, topic: &str, id: i32) -> Option<bool> {
-        self.queues.get(topic)?.get(&id).copied()
+        Some(*self.queues.get(topic)?.get(&id)? && !self.has_damage)
     }
 }
 
@@ -88,6 +92,10 @@ impl SkippedMessages {
         lost: &LostRecords,
     ) -> Result<Self, ReadError> {
         let mut skipped = Self::default();
+        // The queues then describe another log, as after an earlier truncation.
+        if lost.has_damage && lost.has_unqueued {
+            return Ok(skipped);
+        }
         let topics_file = input.get(&layout::config_dir().join(layout::TOPICS));
         let has_topics = topics_file.is_some() || config_in_rocksdb::has_metadata_database(input);
         let running = RunningBroker::new(recovery, release);

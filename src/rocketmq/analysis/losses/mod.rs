@@ -860,7 +860,10 @@ impl<'s> LossFinder<'_, 's> {
             Some(first) => first.start,
             None => served.end.saturating_sub(1),
         };
-        for run in indexed.into_iter().chain([served.end..served.end]) {
+        for run in indexed
+            .into_iter()
+            .chain(std::iter::once(served.end..served.end))
+        {
             let gap = next.max(served.start)..run.start.min(served.end);
             for number in gap.take(MAX_UNINDEXED_ENTRIES) {
                 let entry = queue.recovered.entry(number)?;
