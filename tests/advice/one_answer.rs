@@ -68,7 +68,7 @@ fn a_repair_is_not_given_for_a_file_that_it_leaves_damaged() {
     assert_says(
         &store,
         &[
-            "4. config/consumerOffset.json",
+            "3. config/consumerOffset.json",
             "Repair the store (causes 1, 2)",
         ],
     );
