@@ -42,6 +42,8 @@ pub(crate) struct LostRecords {
     /// True if the log itself is damaged, so that a record can be gone without a trace.
     has_damage: bool,
     has_unqueued: bool,
+    /// True if a message of an application is destroyed, or is replaced by a filler.
+    has_destroyed: bool,
 }
 
 impl LostRecords {
@@ -53,6 +55,7 @@ impl LostRecords {
         };
         let has_keys = queues.entry(loss.slot.queue_number()).or_insert(true);
         self.has_damage |= loss.fate != LossFate::Unreachable;
+        self.has_destroyed |= loss.fate == LossFate::Damaged && !topics::is_internal(&loss.topic);
         self.has_unqueued |= loss.fate == LossFate::Unreachable;
         match &loss.uniq_key {
             _ if loss.physical_offset.is_some_and(|it| it < recent_from) => {}
@@ -67,7 +70,7 @@ impl LostRecords {
     pub fn add_filled(&mut self, queue: &QueueKey) {
         let queues = self.queues.entry(queue.topic.clone()).or_default();
         queues.insert(queue.id, false);
-        self.has_damage = true;
+        self.has_destroyed = true;
     }
 
     /// Returns `None` for a queue that loses nothing.
@@ -92,8 +95,8 @@ impl SkippedMessages {
         lost: &LostRecords,
     ) -> Result<Self, ReadError> {
         let mut skipped = Self::default();
-        // The queues then describe another log, as after an earlier truncation.
-        if lost.has_damage && lost.has_unqueued {
+        // The record that handled a message may then be one that nothing identifies.
+        if lost.has_destroyed || lost.has_damage && lost.has_unqueued {
             return Ok(skipped);
         }
         let topics_file = input.get(&layout::config_dir().join(layout::TOPICS));
