@@ -6,6 +6,9 @@
 
 use std::collections::BTreeMap;
 
+/// A UTF-8 byte order mark, read as ISO-8859-1. Java makes it part of the first key.
+pub(crate) const BYTE_ORDER_MARK: &str = "\u{ef}\u{bb}\u{bf}";
+
 /// A `\u` escape lacks its four hexadecimal digits, which makes Java reject the entire file.
 #[derive(Debug, PartialEq, Eq)]
 struct MalformedEscape {

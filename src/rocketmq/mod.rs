@@ -406,7 +406,9 @@ impl broker::StoreAnalyzer for RocketMq {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<u64, ReadError> {
         let scan = advisor::visit_annotated_losses(original, recovered, options, visit, progress)?;
-        let stops = advisor::rehearse(original, recovered, options, &scan.defects)?;
+        let stops = advisor::rehearse(original, recovered, options, |rehearsal| {
+            rehearsal.run(&scan.defects.unverified)
+        })?;
         Ok(stops.entries)
     }
 

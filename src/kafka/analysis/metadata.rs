@@ -179,6 +179,15 @@ pub(crate) fn truncation_finding(partitions: &[PartitionFate]) -> Option<Finding
     Some(finding)
 }
 
+/// Returns the releases that support a `metadata.version` level, unless `release` is one of them.
+pub(crate) fn releases_needed_for(level: i64, release: &Release) -> Option<String> {
+    match release_line_for_metadata_version(level) {
+        Some(line) if !release.is_since(line) => Some(format!(">= {line}")),
+        _ if level < OLDEST_LEVEL_SINCE_4 && release.is_since("4.0") => Some("<= 3.9".to_owned()),
+        _ => None,
+    }
+}
+
 /// Reports a `metadata.version` that this release does not support: one introduced by a later
 /// release, or one that 4.0 dropped. The node exits when it replays that version.
 pub(crate) fn unsupported_version_finding(
@@ -186,11 +195,7 @@ pub(crate) fn unsupported_version_finding(
     release: &Release,
 ) -> Option<Finding> {
     let level = image.version_level?;
-    let needs = match release_line_for_metadata_version(level) {
-        Some(line) if !release.is_since(line) => format!(">= {line}"),
-        _ if level < OLDEST_LEVEL_SINCE_4 && release.is_since("4.0") => "<= 3.9".to_owned(),
-        _ => return None,
-    };
+    let needs = releases_needed_for(level, release)?;
     let facts = facts! { level = level, release = Fact::word(release.asked.clone()), needs = Fact::word(needs) };
     let place = Location::whole(&StorePath::new(layout::METADATA_DIR), 0);
     Some(Finding::startup_blocker(

@@ -8,7 +8,7 @@
 //! | A container's variables, in a shell, YAML or JSON | `KAFKA_LOG_DIRS=/data`, `KAFKA_CFG_LOG_DIRS: /data` |
 
 use crate::broker::BrokerConf;
-use crate::decode::properties::stored_settings;
+use crate::decode::properties::{BYTE_ORDER_MARK, stored_settings};
 use crate::kafka::options::constraints;
 use crate::kafka::options::file::PROVIDED;
 use crate::store::ReadAt;
@@ -21,8 +21,6 @@ const MAX_OTHER_BYTES: usize = 1 << 20;
 
 /// The entry of `host_settings` whose value is the key that a byte order mark hides.
 pub(super) const HIDDEN_KEY: &str = "key after byte order mark";
-/// The byte order mark of UTF-8, as Java reads it from a properties file.
-const BYTE_ORDER_MARK: &str = "\u{ef}\u{bb}\u{bf}";
 
 /// Notes in `conf` the first key of its `file`, if Java takes a byte order mark for a part of it
 /// and no later line sets it.

@@ -159,7 +159,11 @@ impl<'s> ImpactAnalysis<'s> {
         let release = Release::choose_or_newest(options.release.as_deref(), store, detect_version);
 
         let (losses, scan) = total_losses(startup, options, visit, progress)?;
-        let stops = rehearse(store, recovery, options, &scan.defects)?;
+        let stops = rehearse(store, recovery, options, |rehearsal| {
+            let mut stops = rehearsal.run(&scan.defects.unverified)?;
+            stops.findings.extend(rehearsal.light_queue_gap()?);
+            Ok(stops)
+        })?;
         let is_config_lost = parts::is_config_lost(store, options);
         let (offsets, items) = if store.is_dir(&layout::config_dir()) || is_config_lost {
             consumer_offsets::analyse_offsets_with_items(store, recovery, options, &release)?

@@ -181,24 +181,32 @@ pub(super) fn simulated_release(recovery: &RecoveryResult) -> Release {
     Release::parse(&recovery.outcome.broker.release).unwrap_or_else(|_| Release::assumed())
 }
 
-/// Walks every reader of the broker that has `started` on `store`.
-pub(super) fn rehearse(
+/// Returns the release and the settings with which the broker has `started` on `store`.
+fn simulated_setup(
     store: &Store,
     started: &RecoveryResult,
     options: &RecoveryOptions,
-    defects: &QueueDefects,
-) -> Result<Stops, ReadError> {
+) -> (Release, Settings) {
     let release = simulated_release(started);
     let settings = Settings {
         release: release.known,
         ..settings_of(store, options)
     };
-    let Some(rehearsal) = Rehearsal::new(store, started, options, &release, &settings) else {
-        return Ok(Stops::default());
-    };
-    let mut stops = rehearsal.run(&defects.unverified)?;
-    stops.findings.extend(rehearsal.light_queue_gap()?);
-    Ok(stops)
+    (release, settings)
+}
+
+/// Puts a `question` to the rehearsal of the broker that has `started` on `store`.
+pub(super) fn rehearse(
+    store: &Store,
+    started: &RecoveryResult,
+    options: &RecoveryOptions,
+    question: impl FnOnce(&Rehearsal<'_>) -> Result<Stops, ReadError>,
+) -> Result<Stops, ReadError> {
+    let (release, settings) = simulated_setup(store, started, options);
+    match Rehearsal::new(store, started, options, &release, &settings) {
+        Some(rehearsal) => question(&rehearsal),
+        None => Ok(Stops::default()),
+    }
 }
 
 /// What the search for lost messages finds besides them.
@@ -217,11 +225,7 @@ pub(super) fn visit_annotated_losses(
     visit: &mut dyn FnMut(Loss),
     progress: &mut dyn FnMut(Progress),
 ) -> Result<LossScan, ReadError> {
-    let release = simulated_release(recovery);
-    let settings = Settings {
-        release: release.known,
-        ..settings_of(original, options)
-    };
+    let (release, settings) = simulated_setup(original, recovery, options);
     let tables = ConfigTables::of(&config::load(original, release.known)?, &release);
     let lowest_committed = LowestCommittedOffsets::new(&tables);
     let running_follower = match replication::replication_role(original, options, &settings) {
@@ -271,11 +275,12 @@ pub(super) fn visit_annotated_losses(
     if !lacks_other_entries && let Some(running) = running {
         timer::remove_enqueued(&mut timed, &running, &settings)?;
     }
-    (defects.filled.iter()).for_each(|queue| lost.add_filled(queue));
-    // A follower may never have had the record that handled a message.
-    let skipped = match running_follower {
-        Some(_) => SkippedMessages::default(),
-        None => SkippedMessages::find(original, recovery, &release, &lost)?,
+    // A follower may never have had the record that handled a message, and a filler can have
+    // replaced it.
+    let skipped = if running_follower.is_some() || defects.fillers > 0 {
+        SkippedMessages::default()
+    } else {
+        SkippedMessages::find(original, recovery, &release, &lost)?
     };
     timed.into_iter().chain(skipped.losses).for_each(annotate);
     let scan = LossScan {

@@ -218,10 +218,8 @@ impl Routes<'_> {
 
 /// Returns the attribute of a topic that holds messages like `record`, unless it is a plain one.
 fn type_attribute(record: &Record<'_>) -> Option<&'static str> {
-    /// `MessageSysFlag#TRANSACTION_COMMIT_TYPE`, and the bits of all transaction states.
-    const COMMITTED: (i32, i32) = (2 << 2, 3 << 2);
     let has = |name| message::property_value(record.properties, name).is_some();
-    if record.stored.sys_flag & COMMITTED.1 == COMMITTED.0 {
+    if message::transaction(record.stored.sys_flag) == message::Transaction::Commit {
         Some("+message.type=TRANSACTION")
     } else if has("REAL_TOPIC") || has("TIMER_DEQUEUE_MS") {
         Some("+message.type=DELAY")

@@ -7,12 +7,13 @@
 //! (4.4 to 5.5).
 
 use super::{
-    COMPACTION, CONFIG_VERSION, EXTENSION_SIZE, FLUSH_TYPE, INVENTORY, LOG_FOLDERS, NAME_SERVERS,
-    PREFERRED_QUEUES, SERVER_SIDE_RESET, Settings, TIMER, TIMER_SKIPS_ERRORS,
+    COMPACTION, CONFIG_VERSION, DEFAULT_MAX_MESSAGE_SIZE, EXTENSION_SIZE, FLUSH_TYPE, INVENTORY,
+    LOG_FOLDERS, NAME_SERVERS, PREFERRED_QUEUES, SERVER_SIDE_RESET, Settings, TIMER,
+    TIMER_SKIPS_ERRORS,
 };
 use crate::broker::RecoveryOptions;
 use crate::decode::java;
-use crate::decode::properties::has_malformed_unicode_escape;
+use crate::decode::properties::{BYTE_ORDER_MARK, has_malformed_unicode_escape};
 use crate::facts;
 use crate::model::{Fact, Facts, Finding, Scope, Severity};
 use crate::rocketmq::ids;
@@ -106,9 +107,6 @@ const CLAMPED_SETTINGS: [&str; 3] = [
     "timerPrecisionMs",
 ];
 const ROLES: [&str; 3] = ["ASYNC_MASTER", "SYNC_MASTER", "SLAVE"];
-
-/// A UTF-8 byte order mark, read as ISO-8859-1. Java makes it part of the first key.
-const BYTE_ORDER_MARK: &str = "\u{ef}\u{bb}\u{bf}";
 
 /// Returns the setting that a key names or is meant to name, if it is one that storescope uses.
 pub(crate) fn intended_setting(key: &str) -> Option<&'static str> {
@@ -510,7 +508,7 @@ fn numeric_setting(settings: &Settings, setting: &str) -> Option<i64> {
         "timerPrecisionMs" => settings.timer.precision_ms,
         "timerRollWindowSlot" => settings.timer.roll_window_slot,
         "mappedFileSizeTimerLog" => settings.timer.mapped_file_size_timer_log.into(),
-        "maxMessageSize" => 4 << 20,
+        "maxMessageSize" => DEFAULT_MAX_MESSAGE_SIZE.into(),
         "listenPort" => 10911,
         "haListenPort" => 10912,
         "brokerId" => 0,

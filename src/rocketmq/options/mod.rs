@@ -108,6 +108,8 @@ pub(crate) const CONFIG_VERSION: &str = "configManagerVersion";
 pub(crate) const DLEDGER_ID: &str = "dLegerSelfId";
 pub(crate) const ROOT_FOLDER: &str = "storePathRootDir";
 
+pub(crate) const DEFAULT_MAX_MESSAGE_SIZE: i32 = 4 << 20;
+
 /// The setting that says whether a message is flushed before it is acknowledged. It affects only
 /// what the advice may claim.
 pub(crate) const FLUSH_TYPE: &str = "flushDiskType";

@@ -42,7 +42,7 @@ pub(crate) struct LostRecords {
     /// True if the log itself is damaged, so that a record can be gone without a trace.
     has_damage: bool,
     has_unqueued: bool,
-    /// True if a message of an application is destroyed, or is replaced by a filler.
+    /// True if a message of an application is destroyed.
     has_destroyed: bool,
 }
 
@@ -64,13 +64,6 @@ impl LostRecords {
             }
             _ => *has_keys = false,
         }
-    }
-
-    /// Adds a queue that has an entry for a filler, which has replaced an unknown message.
-    pub fn add_filled(&mut self, queue: &QueueKey) {
-        let queues = self.queues.entry(queue.topic.clone()).or_default();
-        queues.insert(queue.id, false);
-        self.has_destroyed = true;
     }
 
     /// Returns `None` for a queue that loses nothing.

@@ -12,16 +12,14 @@ use crate::rocketmq::contents::running::TimerRead;
 use crate::rocketmq::format::consume_queue::Unit;
 use crate::rocketmq::format::topics;
 use crate::rocketmq::ids;
-use crate::rocketmq::options::TIMER_SKIPS_ERRORS;
 use crate::rocketmq::options::file::{key_in_release, resolve_effective_settings};
+use crate::rocketmq::options::{DEFAULT_MAX_MESSAGE_SIZE, TIMER_SKIPS_ERRORS};
 use crate::rocketmq::startup::last_store_time;
 use crate::rocketmq::timer::{self, TIMER_QUEUE};
 use crate::store::ReadError;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The default of `maxMessageSize`.
-const DEFAULT_SIZE_LIMIT: i32 = 4 << 20;
-/// The timer reads each message into a buffer that is this much larger than that limit
+/// The timer reads each message into a buffer that is this much larger than `maxMessageSize`
 /// (`TimerMessageStore#getMessageByCommitOffset`).
 const BUFFER_MARGIN: i32 = 100;
 
@@ -129,7 +127,7 @@ impl Rehearsal<'_> {
                 .options
                 .file_settings
                 .as_ref()
-                .map(|_| DEFAULT_SIZE_LIMIT),
+                .map(|_| DEFAULT_MAX_MESSAGE_SIZE),
         }?;
         let pointers = reads.iter().map(|read| read.pointer);
         let largest = pointers

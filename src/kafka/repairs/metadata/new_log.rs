@@ -3,11 +3,11 @@
 
 use super::encoding::{BatchStamp, ControlRecord, metadata_version_record};
 use crate::broker::RecoveryOptions;
+use crate::kafka::analysis::metadata::releases_needed_for;
 use crate::kafka::format::{checkpoint, layout, metadata_record, schema};
 use crate::kafka::open::bootstrap;
 use crate::kafka::open::cluster::{cluster_id_of_partitions, read_node_id, read_property};
 use crate::kafka::open::cluster_image::ClusterImage;
-use crate::kafka::open::detect_version::release_line_for_metadata_version;
 use crate::kafka::open::directories::metadata_directory;
 use crate::kafka::open::replicas::{ControllerEndpoint, standalone_endpoint};
 use crate::kafka::options::file::split_list;
@@ -112,10 +112,7 @@ impl<'s> SoleNode<'s> {
         let release = requested
             .and_then(Result::ok)
             .unwrap_or_else(Release::assumed);
-        let supports = |level: i64| {
-            release_line_for_metadata_version(level).is_none_or(|line| release.is_since(line))
-                && (level >= BASE_LEVEL.into() || !release.is_since("4.0"))
-        };
+        let supports = |level: i64| releases_needed_for(level, &release).is_none();
         let log_dirs = self.options.any_setting("log.dirs");
         // Before 3.7, a node may have several directories at any level.
         let has_several_directories =

@@ -80,8 +80,6 @@ pub(crate) struct UnverifiedEntries {
 pub(crate) struct QueueDefects {
     /// The entries at which a reader may stop.
     pub unverified: Vec<UnverifiedEntries>,
-    /// The queues that have an entry for a filler record.
-    pub filled: BTreeSet<QueueKey>,
     /// The number of entries of user topics that point to a filler record, which a repair wrote in
     /// place of a destroyed message.
     pub fillers: u64,
@@ -131,7 +129,6 @@ impl QueueDefects {
     fn add_filler(&mut self, queue: &QueueKey) {
         if !topics::is_internal(&queue.topic) {
             self.fillers = self.fillers.saturating_add(1);
-            self.filled.insert(queue.clone());
         }
     }
 }
