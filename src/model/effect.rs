@@ -99,6 +99,8 @@ pub enum FindingRole {
     /// The cluster's metadata does not assign a log to this node.
     UnknownToMetadata,
     MissingLogFile,
+    /// The log lacks its oldest files, and the step for that says to include or restore them.
+    LacksOlderFiles,
     OutdatedRepair,
     UnreadExpires,
     EarlierTruncation,

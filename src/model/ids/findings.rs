@@ -346,7 +346,7 @@ findings! {
         pub(crate) LOG_ENDS_BEFORE_INDEX = "log-ends-before-index" as LacksData in LogEnds,
     }
     [Past, LostMessages, Measured, Nothing] {
-        pub(crate) LOG_EMPTIED = "log-emptied" in LogEnds,
+        pub(crate) LOG_EMPTIED = "log-emptied" as LacksOlderFiles in LogEnds,
         pub(crate) K_LOG_ENDS_EARLY = "k-log-ends-early" as LacksData in LogEnds,
         pub(crate) K_PARTITIONS_ABSENT = "k-partitions-absent" in Partitions,
         pub(crate) K_SEGMENT_ABSENT = "k-segment-absent" as MissingLogFile in LogFiles,
@@ -363,7 +363,7 @@ findings! {
     [Past, LostMessages, Guessed, Nothing] {
         pub(crate) TRUNCATED_OVERWRITTEN = "truncated-overwritten" as EarlierTruncation,
         pub(crate) LOG_FILE_NEWER = "log-file-newer" in LogFiles,
-        pub(crate) LOG_START_MISSING = "log-start-missing" in LogFiles,
+        pub(crate) LOG_START_MISSING = "log-start-missing" as LacksOlderFiles in LogFiles,
         pub(crate) K_LOG_START_MISSING = "k-log-start-missing" in LogFiles,
     }
     [Past, LostMessages, Guessed, FreeSpace] {

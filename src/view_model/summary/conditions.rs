@@ -16,7 +16,11 @@ use crate::view_model::results::verdict::{advice_to_copy_older_files, describe_u
 pub(super) fn advice_conditions(context: &SummaryContext<'_>) -> Vec<Sentence> {
     let outcome = context.outcome;
     let language = context.language;
-    let mut conditions = vec![advice_to_copy_older_files(outcome, language)];
+    let mut conditions = Vec::new();
+    let mut problems = context.diagnosis.problems().iter();
+    if problems.all(|it| it.finding_with_role(FindingRole::LacksOlderFiles).is_none()) {
+        conditions.push(advice_to_copy_older_files(outcome, language));
+    }
     if context.diagnosis.is_limited()
         || outcome.is_limited() && context.diagnosis.action() == AdvisedAction::Start
     {
