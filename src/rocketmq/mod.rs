@@ -474,7 +474,8 @@ impl broker::RepairProposer for RocketMq {
         let settings = settings_of(store, options);
         let mut store_repair = repairs::required_repair(store, outcome, &settings).ok()?;
         if store_repair.is_none() {
-            store_repair = timer::required_repair(store, outcome, &settings).ok()?;
+            store_repair =
+                timer::required_repair(store, outcome, &settings, options.has_no_backup).ok()?;
         }
         let release = Release::parse(&outcome.broker.release).ok()?;
         let mut repair = store_repair

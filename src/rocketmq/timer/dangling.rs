@@ -36,6 +36,7 @@ pub(super) fn dangling_slot_repair(
     store: &Store,
     outcome: &Outcome,
     settings: &Settings,
+    has_no_backup: bool,
 ) -> Result<Option<Repair>, ReadError> {
     let mut findings = outcome.findings.iter();
     if !findings.any(|finding| finding.id == DANGLING_SLOTS) {
@@ -50,9 +51,9 @@ pub(super) fn dangling_slot_repair(
         process_offset,
         ..
     } = recover::recover_files(&Overlay::over(store), settings, startup_time)?;
-    // Without any record, the timer resumes at its checkpoint instead, and emptying the slots would
-    // discard their messages.
-    if log.files.files.is_empty() {
+    // Without any record, the timer resumes at its checkpoint instead. Only a restored log then
+    // brings the messages of these slots back, so they are emptied only if there is none.
+    if log.files.files.is_empty() && !has_no_backup {
         return Ok(None);
     }
     let dangling = dangling_slots(&wheel, curr_read_time_ms, process_offset);

@@ -55,8 +55,9 @@ pub(crate) fn required_repair(
     store: &Store,
     outcome: &Outcome,
     settings: &Settings,
+    has_no_backup: bool,
 ) -> Result<Option<Repair>, ReadError> {
-    if let Some(repair) = dangling::dangling_slot_repair(store, outcome, settings)? {
+    if let Some(repair) = dangling::dangling_slot_repair(store, outcome, settings, has_no_backup)? {
         return Ok(Some(repair));
     }
     loops::loop_repair(store, outcome, settings)
