@@ -112,7 +112,7 @@ impl Wording<'_> {
             summary.action,
             AdvisedAction::Start | AdvisedAction::Unknown
         ) {
-            let causes = self.causes(&summary).into_iter();
+            let causes = summary.causes.iter().map(|it| it.sentence.to_string());
             let causes = causes.filter(|_| self.verdict.stops_reader());
             return Ok(causes.reduce(|all, cause| format!("{all} {cause}")));
         }
