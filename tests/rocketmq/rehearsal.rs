@@ -1,6 +1,6 @@
 //! Every reader must get past the stored messages to a new one, after the steps of the advice.
 
-use crate::support::incidents::{action, incident, json, local_plans, operation, overwrite, steps};
+use crate::support::incidents::{LOG, action, incident, json, local_plans, operation, overwrite, steps};
 use crate::support::scratch::Scratch;
 use crate::support::steps::{assert_says, commands, run_printed, run_printed_repair, screen};
 use std::fs;
@@ -214,4 +214,30 @@ fn a_repair_that_saves_timed_messages_keeps_their_pointers() {
     let cleared = paths.filter(|path| path.starts_with("timerlog")).count();
     let destroyed = 9;
     assert!(cleared <= destroyed, "{cleared}");
+}
+
+#[test]
+fn a_lost_timer_log_leaves_no_pointer_that_the_timer_could_loop_on() {
+    let store = only_copy("delayed-copies-lost").with("--backup none");
+    fs::remove_dir_all(store.store.join("timerlog")).unwrap();
+    assert!(reports(&store, "hazard-timer-dangling"));
+    run_printed_repair(&store);
+    assert!(!reports(&store, "hazard-timer-dangling"));
+}
+
+#[test]
+fn light_queues_are_compared_unless_a_setting_moves_them() {
+    let setting = "--set combineCQUseRocksdbForLmq=false";
+    let store = only_copy("light-queue-older").with(setting);
+    assert!(reports(&store, "light-queue-gap"));
+}
+
+#[test]
+fn a_passed_transaction_is_reported_beside_a_destroyed_message() {
+    let store = only_copy("transaction-passed");
+    let log = store.store.join(LOG);
+    let size = |bytes: &[u8]| u32::from_be_bytes(bytes[..4].try_into().unwrap());
+    let end_of_first = u64::from(size(&fs::read(&log).unwrap()));
+    overwrite(&log, 88, &vec![0; end_of_first as usize - 88]);
+    assert!(reports(&store, "transactions-skipped"));
 }

@@ -364,7 +364,7 @@ impl<'s> ImpactAnalysis<'s> {
         findings.extend(witnesses.unimported_offsets()?);
         findings.extend(witnesses.unbuilt_delay_queues()?);
         // A loss or a repair can explain absent messages, and a follower may never have had them.
-        let is_repaired = !startup.remedies.is_empty() || self.defects.fillers > 0;
+        let is_repaired = !startup.remedies.is_empty() || self.defects.user_fillers() > 0;
         if is_repaired || self.losses.count.lost() > 0 || self.role == ReplicationRole::Follower {
             return Ok(findings);
         }
@@ -418,7 +418,7 @@ impl<'s> ImpactAnalysis<'s> {
             transactions_changed: self.losses.undecided_transactions,
             offsets_shifted: shifted.user.saturating_add(self.resets.offsets),
             internal_offsets_shifted: shifted.internal,
-            fillers: defects.fillers,
+            fillers: defects.user_fillers(),
             deleted_by_retention: self.retention.log_files_deleted(),
             replicas_diverge: u64::from(self.replicas_diverge() || self.is_slave_ahead()?),
             ..StartupSideEffects::default()

@@ -275,9 +275,11 @@ pub(super) fn visit_annotated_losses(
     if !lacks_other_entries && let Some(running) = running {
         timer::remove_enqueued(&mut timed, &running, &settings)?;
     }
-    // A follower may never have had the record that handled a message, and a filler can have
-    // replaced it.
-    let skipped = if running_follower.is_some() || defects.fillers > 0 {
+    for (queue, count) in &defects.fillers {
+        lost.add_unidentified(&queue.topic, queue.id, *count);
+    }
+    // A follower may never have had the record that handled a message.
+    let skipped = if running_follower.is_some() {
         SkippedMessages::default()
     } else {
         SkippedMessages::find(original, recovery, &release, &lost)?

@@ -30,45 +30,44 @@ const MAX_HALF_AGE_MS: i64 = 60 * 60_000;
 /// The default of `transactionCheckMax`, as the property `TRANSACTION_CHECK_TIMES` has it.
 const LAST_CHECK: &[u8] = b"15";
 
-/// The keys of this many lost messages are kept. A queue that loses more counts as unknown.
+/// The keys of this many lost messages are kept. The others count as unidentified.
 const MAX_LOST_KEYS: usize = 100_000;
 
 /// The lost messages, any of which can be the record that handled another.
 #[derive(Default)]
 pub(crate) struct LostRecords {
-    /// Each queue that loses messages, and whether the keys of all recent ones are known.
-    queues: BTreeMap<String, BTreeMap<i32, bool>>,
+    /// Each queue that loses messages, and the number of its recent ones without a known key.
+    unidentified: BTreeMap<String, BTreeMap<i32, usize>>,
     recent_keys: BTreeSet<Vec<u8>>,
-    /// True if the log itself is damaged, so that a record can be gone without a trace.
-    has_damage: bool,
-    has_unqueued: bool,
-    /// True if a message of an application is destroyed.
-    has_destroyed: bool,
 }
 
 impl LostRecords {
     /// The recent part of the log begins at the offset `recent_from`.
     pub fn add(&mut self, loss: &Loss, recent_from: i64) {
-        let queues = match self.queues.get_mut(&loss.topic) {
-            Some(queues) => queues,
-            None => self.queues.entry(loss.topic.clone()).or_default(),
-        };
-        let has_keys = queues.entry(loss.slot.queue_number()).or_insert(true);
-        self.has_damage |= loss.fate != LossFate::Unreachable;
-        self.has_destroyed |= loss.fate == LossFate::Damaged && !topics::is_internal(&loss.topic);
-        self.has_unqueued |= loss.fate == LossFate::Unreachable;
-        match &loss.uniq_key {
-            _ if loss.physical_offset.is_some_and(|it| it < recent_from) => {}
+        let unidentified = match &loss.uniq_key {
+            _ if loss.physical_offset.is_some_and(|it| it < recent_from) => 0,
             Some(key) if self.recent_keys.len() < MAX_LOST_KEYS => {
                 self.recent_keys.insert(key.clone().into_bytes());
+                0
             }
-            _ => *has_keys = false,
-        }
+            _ => 1,
+        };
+        self.add_unidentified(&loss.topic, loss.slot.queue_number(), unidentified);
+    }
+
+    /// Adds `count` records of a queue whose keys are unknown, such as those that fillers replace.
+    pub fn add_unidentified(&mut self, topic: &str, id: i32, count: usize) {
+        let queues = match self.unidentified.get_mut(topic) {
+            Some(queues) => queues,
+            None => self.unidentified.entry(topic.to_owned()).or_default(),
+        };
+        let total = queues.entry(id).or_default();
+        *total = total.saturating_add(count);
     }
 
     /// Returns `None` for a queue that loses nothing.
-    fn has_keys_of(&self, topic: &str, id: i32) -> Option<bool> {
-        Some(*self.queues.get(topic)?.get(&id)? && !self.has_damage)
+    fn unidentified_in(&self, topic: &str, id: i32) -> Option<usize> {
+        self.unidentified.get(topic)?.get(&id).copied()
     }
 }
 
@@ -88,10 +87,6 @@ impl SkippedMessages {
         lost: &LostRecords,
     ) -> Result<Self, ReadError> {
         let mut skipped = Self::default();
-        // The record that handled a message may then be one that nothing identifies.
-        if lost.has_destroyed || lost.has_damage && lost.has_unqueued {
-            return Ok(skipped);
-        }
         let topics_file = input.get(&layout::config_dir().join(layout::TOPICS));
         let has_topics = topics_file.is_some() || config_in_rocksdb::has_metadata_database(input);
         let running = RunningBroker::new(recovery, release);
@@ -120,7 +115,7 @@ impl SkippedMessages {
             > 0;
         let mut own_queues = [topics::HALF, topics::OP].into_iter();
         if has_halves
-            && own_queues.all(|topic| lost.has_keys_of(topic, TRANSACTION_QUEUE).is_none())
+            && own_queues.all(|topic| lost.unidentified_in(topic, TRANSACTION_QUEUE).is_none())
             && let Some(next) = read_transaction_check_offsets(&started_on, release)?.half
         {
             let last_write = last_store_time(&recovery.outcome).unwrap_or(0);
@@ -240,6 +235,9 @@ impl QueueReader<'_> {
     }
 
     /// Keeps the messages that have no copy in their real queue, and none among the `lost` ones.
+    ///
+    /// A lost record without a key can be the copy of any one message of its queue, and is counted
+    /// already. If such records are too few to explain all messages, every message is kept.
     fn without_copies(
         &mut self,
         messages: Vec<DelayedOrHalfMessage>,
@@ -252,11 +250,11 @@ impl QueueReader<'_> {
             let queue = by_queue.entry(message.queue.clone());
             queue.or_default().push(message);
         }
-        by_queue.retain(|(topic, id), _| lost.has_keys_of(topic, *id) != Some(false));
         let mut kept = Vec::new();
         for ((topic, id), mut messages) in by_queue {
+            let unidentified = lost.unidentified_in(&topic, id);
             // A queue that is younger than a message may be that of a topic that was created again.
-            if lost.has_keys_of(&topic, id).is_none() {
+            if unidentified.is_none() {
                 let first = running.offset_range(&topic, id).min_offset;
                 let begins = running.store_time(&topic, id, first)?;
                 messages.retain(|message| begins.is_some_and(|time| time <= message.not_before));
@@ -266,11 +264,12 @@ impl QueueReader<'_> {
             };
             let keys: BTreeSet<&[u8]> = messages.iter().map(|it| &*it.key).collect();
             let delivered = self.find_keys_stored_since(&topic, id, since, &keys)?;
-            kept.extend(
-                messages
-                    .into_iter()
-                    .filter(|it| !delivered.contains(&it.key)),
-            );
+            messages.retain(|message| !delivered.contains(&message.key));
+            // A torn record has lost its topic too, which is stored after the body.
+            let explained = [unidentified, lost.unidentified_in("", id)];
+            if messages.len() > explained.into_iter().flatten().sum() {
+                kept.append(&mut messages);
+            }
         }
         Ok(kept)
     }

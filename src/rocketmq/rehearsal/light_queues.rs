@@ -31,10 +31,7 @@ impl Rehearsal<'_> {
         let memory = self.running.memory;
         let are_elsewhere = memory.in_rocksdb
             || self.store.has_loose_queues
-            || self
-                .options
-                .any_setting("combineCQUseRocksdbForLmq")
-                .is_some();
+            || self.is_enabled("combineCQUseRocksdbForLmq");
         if are_elsewhere || multi_dispatch::find_evidence(self.store)?.is_none() {
             return Ok(None);
         }

@@ -28,6 +28,7 @@ use super::format::topics;
 use super::ids;
 use super::open::replication;
 use super::options::Settings;
+use super::options::file::resolve_effective_settings;
 use super::release::Release;
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::facts;
@@ -113,6 +114,10 @@ impl<'r> Rehearsal<'r> {
             release,
             settings,
         })
+    }
+
+    fn is_enabled(&self, setting: &str) -> bool {
+        resolve_effective_settings(self.options, self.settings).is_enabled(setting)
     }
 
     /// Walks every reader. It is certain to pass all queue entries but the `unverified` ones.

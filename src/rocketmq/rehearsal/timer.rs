@@ -12,7 +12,7 @@ use crate::rocketmq::contents::running::TimerRead;
 use crate::rocketmq::format::consume_queue::Unit;
 use crate::rocketmq::format::topics;
 use crate::rocketmq::ids;
-use crate::rocketmq::options::file::{key_in_release, resolve_effective_settings};
+use crate::rocketmq::options::file::key_in_release;
 use crate::rocketmq::options::{DEFAULT_MAX_MESSAGE_SIZE, TIMER_SKIPS_ERRORS};
 use crate::rocketmq::startup::last_store_time;
 use crate::rocketmq::timer::{self, TIMER_QUEUE};
@@ -34,8 +34,7 @@ impl Rehearsal<'_> {
         stops.findings.extend(self.timer_ahead_of_clock()?);
         let reads = &self.running.memory.timer_deliveries;
         let skip_setting = key_in_release(TIMER_SKIPS_ERRORS, self.release);
-        let is_set = |key| resolve_effective_settings(self.options, self.settings).is_enabled(key);
-        if reads.is_empty() || skip_setting.is_some_and(is_set) {
+        if reads.is_empty() || skip_setting.is_some_and(|key| self.is_enabled(key)) {
             return Ok(());
         }
         stops.findings.extend(self.oversized_message(reads));

@@ -33,7 +33,7 @@ pub(crate) use kinds::count_intact_user_messages;
 pub use misplaced_records::{MisplacedRecord, misplaced};
 
 use crate::broker::RecoveryResult;
-use crate::decode::num::{long_of, pos_of};
+use crate::decode::num::{long_of, pos_of, u64_of};
 use crate::model::edit::{self, Edit};
 use crate::model::result::losses::{Loss, LossEvidence, LossFate, Slot};
 use crate::model::{Finding, Location, Outcome, Progress};
@@ -80,9 +80,9 @@ pub(crate) struct UnverifiedEntries {
 pub(crate) struct QueueDefects {
     /// The entries at which a reader may stop.
     pub unverified: Vec<UnverifiedEntries>,
-    /// The number of entries of user topics that point to a filler record, which a repair wrote in
+    /// The number of entries of each queue that point to a filler record, which a repair wrote in
     /// place of a destroyed message.
-    pub fillers: u64,
+    pub fillers: BTreeMap<QueueKey, usize>,
     /// The messages whose queue offset changes during recovery.
     pub shifted: MessageCounts,
     /// The messages that are not at the queue offset in their header, even if they were not before.
@@ -127,9 +127,15 @@ impl QueueDefects {
     }
 
     fn add_filler(&mut self, queue: &QueueKey) {
-        if !topics::is_internal(&queue.topic) {
-            self.fillers = self.fillers.saturating_add(1);
-        }
+        let count = self.fillers.entry(queue.clone()).or_default();
+        *count = count.saturating_add(1);
+    }
+
+    /// Returns the number of fillers that the consumers of applications meet.
+    pub fn user_fillers(&self) -> u64 {
+        let queues = self.fillers.iter();
+        let of_users = queues.filter(|(queue, _)| !topics::is_internal(&queue.topic));
+        u64_of(of_users.map(|(_, count)| count).sum())
     }
 }
 
