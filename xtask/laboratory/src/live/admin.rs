@@ -18,6 +18,7 @@ const KAFKA_TOOLS: &[(&str, &str)] = &[
         "consumer.group.ConsumerGroupCommand",
     ),
     ("kafka-get-offsets.sh", "GetOffsetShell"),
+    ("kafka-leader-election.sh", "LeaderElectionCommand"),
     ("kafka-metadata-quorum.sh", "MetadataQuorumCommand"),
     ("kafka-share-groups.sh", "consumer.group.ShareGroupCommand"),
     ("kafka-topics.sh", "TopicCommand"),
@@ -42,8 +43,10 @@ pub fn bootstrap_servers(setup: &Setup) -> String {
     Vec::from_iter((1..=setup.nodes()).map(address)).join(",")
 }
 
+/// A command can first write the file that its tool reads.
 pub fn is_tool_command(line: &str) -> bool {
-    line.starts_with("mqadmin ") || line.starts_with("kafka-")
+    let mut parts = line.split(" && ");
+    parts.any(|part| part.starts_with("mqadmin ") || part.starts_with("kafka-"))
 }
 
 /// Quotes a word for the shell.

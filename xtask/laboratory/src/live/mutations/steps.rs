@@ -12,13 +12,14 @@ const MAX_ANALYSES: usize = 4;
 /// The steps after this one do without a backup.
 const WITHOUT_BACKUP: &str = "If you have nothing to restore from";
 /// With one of these, the advice states a loss whose size no file shows.
-const UNCOUNTED_LOSSES: [&str; 6] = [
+const UNCOUNTED_LOSSES: [&str; 7] = [
     "lose at least",
     "loses at least",
     "esend ",
     "earlier startup",
     "would start empty",
     "the absent segment",
+    "missing from the end of",
 ];
 const STALLS: [&str; 4] = ["stuck", " hang", "will stop", "will block"];
 
