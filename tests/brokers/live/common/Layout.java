@@ -3,6 +3,8 @@ import java.util.List;
 /** The layout of the run, as xtask/laboratory/src/live/layout.rs describes it. */
 final class Layout {
     static final int NODES = Integer.getInteger("live.nodes");
+    /** The others are gone for good. */
+    static final int LIVING_NODES = NODES - Integer.getInteger("live.gone", 0);
     /** This is the zero-based index of the node that a trial has damaged. */
     static final int DAMAGED_NODE = Integer.getInteger("live.damaged", 0);
     /** If this is true, the other nodes start and elect a leader before the damaged one. */

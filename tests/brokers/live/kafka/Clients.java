@@ -76,7 +76,10 @@ final class Clients {
         Map<String, Object> settings = new HashMap<>(overrides);
         // This node is the one that runs for longest.
         int node = Layout.is("shrunken") ? 1 : Layout.NODES;
-        settings.put("bootstrap.servers", "127.0.0.1:" + (9090 + 2 * node));
+        String servers = "127.0.0.1:" + (9090 + 2 * node);
+        // After a power cut, any one node can be gone.
+        settings.put("bootstrap.servers",
+            Layout.HAS_POWER_CUTS ? servers + ",127.0.0.1:9092" : servers);
         settings.put("enable.metrics.push", false);
         return settings;
     }

@@ -57,11 +57,31 @@ final class Drain {
             Harness.require("the other nodes to lead", () -> all(Drain::hasLeader));
             Harness.pause("peers-lead");
         }
-        if (Layout.NODES > 1) {
+        if (Layout.NODES > 1 && Layout.LIVING_NODES == Layout.NODES) {
             leadFromDamagedNode();
         }
         readEverything();
+        if (Layout.HAS_POWER_CUTS) {
+            probeEveryPartition();
+        }
         probeWorkloads();
+    }
+
+    private void probeEveryPartition() throws Exception {
+        try (var producer = Clients.producer(
+            Map.of("delivery.timeout.ms", 20_000, "request.timeout.ms", 10_000))) {
+            for (TopicPartition partition : partitions().keySet()) {
+                var record = new ProducerRecord<>(
+                    partition.topic(), partition.partition(), "probe", new byte[1]);
+                if (!partition.topic().startsWith("__")) {
+                    producer.send(record, (stored, error) -> {
+                        if (error != null) {
+                            events.write("blocked", "every producer on " + partition, error);
+                        }
+                    });
+                }
+            }
+        }
     }
 
     private void probeWorkloads() throws Exception {

@@ -30,7 +30,7 @@ final class Election {
             .invoke(admin, CONTROLLER, List.of(Clients.BROKER_NAME));
         Object group = ((Map<?, ?>) call(answer, "getReplicasInfoTable"))
             .get(Clients.BROKER_NAME);
-        return ((List<?>) call(group, "getInSyncReplicas")).size() == Layout.NODES;
+        return ((List<?>) call(group, "getInSyncReplicas")).size() >= Layout.LIVING_NODES;
     }
 
     /**

@@ -99,8 +99,8 @@ final class Traffic {
                 sendOne(Clients.HAS_TIMERS_AND_POP && count < SENDS - SENDS_PER_SECOND);
             } catch (Exception error) {
                 if (count < SENDS || Layout.HAS_POWER_CUTS) {
-                    // On a busy host a few sends time out. They count as unacknowledged.
-                    if (++failures > MOST_FAILURES && count < SENDS) {
+                    // Sends fail on a busy host, and after a failover. They are unacknowledged.
+                    if (++failures > MOST_FAILURES && !Layout.HAS_POWER_CUTS) {
                         throw error;
                     }
                     continue;

@@ -21,6 +21,7 @@ pub const EVENTS_FILE: &str = "events.tsv";
 pub const NEW_TRAFFIC_FILE: &str = "new-traffic.tsv";
 pub const COORDINATOR_CONF: &str = "coordinator.conf";
 const STARTUP_TIMEOUT: Duration = Duration::from_secs(240);
+const NO_FIRST_VOTERS: &str = "--no-initial-controllers";
 const KAFKA_CLUSTER_ID: &str = "q1Sh-9_ISia_zwGINzRvyQ";
 
 /// Returns where a node keeps its store in the folder of a run.
@@ -56,6 +57,8 @@ pub struct Cluster<'a> {
     /// The clients make this node the leader.
     pub damaged_node: usize,
     pub peers_first: bool,
+    /// This many nodes never start.
+    pub gone_nodes: usize,
 }
 
 impl<'a> Cluster<'a> {
@@ -87,6 +90,7 @@ impl<'a> Cluster<'a> {
             sandbox: Sandbox::new()?,
             damaged_node: 0,
             peers_first: setup.fails_over(),
+            gone_nodes: 0,
         })
     }
 
@@ -112,6 +116,7 @@ impl<'a> Cluster<'a> {
             format!("-Dlive.release={}", setup.release),
             format!("-Dlive.topology={}", setup.topology.name()),
             format!("-Dlive.nodes={}", setup.nodes()),
+            format!("-Dlive.gone={}", self.gone_nodes),
             format!("-Dlive.damaged={}", self.damaged_node),
             format!("-Dlive.peersFirst={}", self.peers_first),
         ];
@@ -164,20 +169,36 @@ impl<'a> Cluster<'a> {
 
     /// Prepares the empty log directory of a new Kafka node.
     pub fn format(&self, node: usize, settings: &Settings) -> Result<()> {
-        self.format_with(&self.write_conf(node, settings)?)
+        let conf = self.write_conf(node, settings)?;
+        if self.setup.has_separate_controller() {
+            return self.format_with(&conf, &[], &[NO_FIRST_VOTERS]);
+        }
+        // A directory ID is 16 bytes in Base64, and the lowest values are reserved.
+        let voter = |id| format!("{id}@127.0.0.1:{}:directory{id}AAAAAAAAAAAA", 9091 + 2 * id);
+        let voters = Vec::from_iter((1..=self.setup.nodes()).map(voter)).join(",");
+        self.format_with(&conf, &[], &["--initial-controllers", &voters])
+    }
+
+    /// Prepares the directories that a node of an existing cluster has lost.
+    pub fn format_again(&self, conf: &str) -> Result<()> {
+        self.format_with(conf, &["--ignore-formatted"], &[NO_FIRST_VOTERS])
     }
 
     /// Prepares the directory of a separate Kafka controller, if there is one.
     pub fn format_controller(&self) -> Result<()> {
         if self.setup.has_separate_controller() {
-            self.format_with(COORDINATOR_CONF)?;
+            self.format_with(COORDINATOR_CONF, &[], &["--standalone"])?;
         }
         Ok(())
     }
 
-    fn format_with(&self, conf: &str) -> Result<()> {
+    fn format_with(&self, conf: &str, options: &[&str], if_dynamic: &[&str]) -> Result<()> {
         let tool = "kafka.tools.StorageTool";
         let mut words = vec![tool, "format", "-t", KAFKA_CLUSTER_ID, "-c", conf];
+        words.extend(options);
+        if self.setup.has(Past::DynamicQuorum) {
+            words.extend(if_dynamic);
+        }
         if self.setup.has(Past::Workloads) {
             words.extend(["--feature", "share.version=1"]);
         }

@@ -26,10 +26,22 @@ struct Statement {
 impl ClusterAdvice {
     /// Returns the `repair` command of the steps, without the program's name.
     pub fn repair_command(&self) -> Option<&str> {
-        let mut own = self
-            .commands()
-            .filter_map(|line| line.strip_prefix("storescope "));
-        own.find(|line| line.starts_with("repair --all-nodes "))
+        self.own_commands("repair --all-nodes ").next()
+    }
+
+    pub fn export_commands(&self) -> impl Iterator<Item = &str> {
+        self.own_commands("export ")
+    }
+
+    fn own_commands(&self, start: &'static str) -> impl Iterator<Item = &str> {
+        let lines = self.commands();
+        let own = lines.filter_map(|line| line.strip_prefix("storescope "));
+        own.filter(move |line| line.starts_with(start))
+    }
+
+    pub fn has_step_with(&self, text: &str) -> bool {
+        let mut steps = self.advice.steps.iter();
+        steps.any(|step| step.sentence.contains(text))
     }
 
     pub fn tool_commands(&self) -> Vec<String> {

@@ -94,6 +94,14 @@ pub enum Past {
     Tiered,
     /// The traffic never ends, and the disks of all nodes are copied several times.
     PowerCuts,
+    /// Kafka's voters are in its metadata log, which a combined node keeps in its own directory.
+    DynamicQuorum,
+    /// RocketMQ's master has always waited for its slave.
+    SyncMaster,
+    /// The first node was killed during the traffic, and has returned.
+    Failover,
+    /// The first node has also lost the end of a log then, and nobody has repaired it.
+    UnrepairedRestart,
 }
 
 impl Past {
@@ -117,6 +125,10 @@ impl Past {
             Self::Workloads => "workloads",
             Self::Tiered => "tiered",
             Self::PowerCuts => "cuts",
+            Self::DynamicQuorum => "dynamic",
+            Self::SyncMaster => "sync",
+            Self::Failover => "failover",
+            Self::UnrepairedRestart => "unrepaired",
         }
     }
 
@@ -300,13 +312,20 @@ impl Setup {
         )
     }
 
+    pub fn has_metadata_directory(&self) -> bool {
+        match self.topology {
+            Topology::Replicated => self.has(Past::DynamicQuorum),
+            topology => topology == Topology::Separate,
+        }
+    }
+
     /// Returns the directories in the folder of a node. The first one holds messages.
     pub fn directories(&self, folder: &Path) -> Vec<PathBuf> {
         let names: &[&str] = match (self.broker, self.topology) {
             _ if !self.is_drawn() => return vec![folder.to_owned()],
             (Broker::RocketMq, _) => &["store"],
             (_, Topology::Disks) => &["disk1", "disk2"],
-            (_, Topology::Separate) => &["data", "meta"],
+            _ if self.has_metadata_directory() => &["data", "meta"],
             (Broker::Kafka, _) => &["data"],
         };
         names.iter().map(|name| folder.join(name)).collect()

@@ -55,10 +55,10 @@ use options::Kind;
 use readers::Readers;
 use recorder::Tools;
 use recording::Recording;
-use salvage::{guarded, replicated, resend};
+use salvage::resend;
 use std::{
     collections::BTreeMap,
-    path::{self, Path},
+    path,
     process::ExitCode,
     sync::{
         OnceLock,
@@ -111,13 +111,10 @@ pub fn run(options: &Options) -> Result<ExitCode> {
     let has_kafka = setups
         .iter()
         .any(|it| it.broker == oracle::Broker::Kafka && !it.is_old_kafka());
-    if has_kafka && matches!(options.kind, Kind::Plans | Kind::Replicas | Kind::Fillers) {
+    if has_kafka && matches!(options.kind, Kind::Plans | Kind::Fillers) {
         Readers::in_folder(&work).install()?;
     }
-    if matches!(
-        options.kind,
-        Kind::Plans | Kind::Guard | Kind::PowerCut | Kind::Mutations
-    ) {
+    if matches!(options.kind, Kind::Plans | Kind::PowerCut | Kind::Mutations) {
         for setup in &setups {
             installed(setup).fetch_tools(&setup.release)?;
         }
@@ -167,19 +164,18 @@ pub fn run(options: &Options) -> Result<ExitCode> {
     // A recording that has failed fails its own trials, and the others still run.
     let recording_of = |setup: &Setup| recordings[&setup.name()].as_ref();
 
-    let salvage = |header, trial: fn(&Path, &Recording, u32) -> table::Row| {
-        let rows = in_parallel(&trials, options.jobs, |(setup, seed)| {
-            match recording_of(setup) {
-                Ok(recording) => trial(&storescope, recording, *seed),
-                Err(error) => table::Row::of(setup, *seed, &work, |_| Err(error.as_str().into())),
-            }
-        });
-        table::report(header, &rows)
-    };
     Ok(exit_code(match options.kind {
-        Kind::Resend => salvage(resend::HEADER, resend::run),
-        Kind::Replicas => salvage(replicated::HEADER, replicated::run),
-        Kind::Guard => salvage(guarded::HEADER, guarded::run),
+        Kind::Resend => {
+            let rows = in_parallel(&trials, options.jobs, |(setup, seed)| {
+                match recording_of(setup) {
+                    Ok(recording) => resend::run(&storescope, recording, *seed),
+                    Err(error) => {
+                        table::Row::of(setup, *seed, &work, |_| Err(error.as_str().into()))
+                    }
+                }
+            });
+            table::report(resend::HEADER, &rows)
+        }
         _ => report::print(&in_parallel(&trials, options.jobs, |(setup, seed)| {
             let mut verdict = match recording_of(setup) {
                 Ok(recording) => trial::run(&storescope, recording, *seed),

@@ -20,8 +20,6 @@ pub enum Kind {
     Plans,
     Startup,
     Resend,
-    Replicas,
-    Guard,
     PowerCut,
     Unattended,
     Fillers,
@@ -36,17 +34,15 @@ impl Kind {
             "plans" => Self::Plans,
             "startup" => Self::Startup,
             "resend" => Self::Resend,
-            "replicas" => Self::Replicas,
-            "guard" => Self::Guard,
-            "power-cut" => Self::PowerCut,
+            "power-cut" | "replicas" | "guard" => Self::PowerCut,
             "unattended" => Self::Unattended,
             "fillers" => Self::Fillers,
             "metadata" => Self::Metadata,
             "mutations" => Self::Mutations,
             "ageing" => Self::Ageing,
             _ => {
-                let kinds = "plans, startup, resend, replicas, guard, power-cut, unattended, \
-                             fillers, metadata, mutations or ageing";
+                let kinds = "plans, startup, resend, power-cut, unattended, fillers, metadata, \
+                             mutations or ageing";
                 return Err(format!("--kind needs {kinds}").into());
             }
         })
@@ -68,16 +64,12 @@ impl Kind {
             (Self::Plans, _) => SEEDS_PER_DRAW,
             (Self::Startup, _) => 60,
             (Self::Resend, _) => 10,
-            (Self::Fillers, _) => 20,
+            (Self::Fillers | Self::Unattended, _) => 20,
             (Self::Metadata, _) => lost_metadata::SEEDS_PER_BLOCK,
             (Self::Mutations, Broker::RocketMq) => 200,
             (Self::Mutations, Broker::Kafka) => 100,
             (Self::Ageing, _) => 5,
-            (Self::PowerCut | Self::Unattended, _) => power_cut::SEEDS_PER_BLOCK,
-            (Self::Replicas, Broker::RocketMq) => 5,
-            (Self::Replicas, Broker::Kafka) => 6,
-            (Self::Guard, Broker::RocketMq) => 4,
-            (Self::Guard, Broker::Kafka) => 11,
+            (Self::PowerCut, _) => power_cut::SEEDS_PER_BLOCK,
         }
     }
 
@@ -309,7 +301,6 @@ impl Options {
                     None => Setup::draw(broker, &releases, self.topology, seed),
                 };
             }
-            Kind::Replicas | Kind::Guard => Topology::Replicated,
             Kind::Startup | Kind::Resend | Kind::Fillers => Topology::Single,
         };
         Ok(Setup {

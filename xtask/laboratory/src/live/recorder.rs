@@ -28,6 +28,8 @@ use std::{
 const EXPIRED_AGE: Duration = Duration::from_secs(4 * 24 * 3600);
 /// RocketMQ first looks for expired files a minute after its startup.
 const RETENTION_TIMEOUT: Duration = Duration::from_secs(150);
+/// By this time, the session of a killed node has expired.
+pub const FAILOVER_TIME: Duration = Duration::from_secs(13);
 const MOMENT_INTERVAL: Duration = Duration::from_secs(1);
 
 /// What a recording needs besides its setup.
@@ -86,11 +88,13 @@ pub fn record(
     Ok(())
 }
 
-/// Starts new nodes and their traffic. Returns the client, and the nodes by their indexes.
+/// Starts new nodes, and runs their traffic past its midway pause. Returns the client, and the
+/// nodes by their indexes. This process reaches the first node's folder as `first_store`.
 pub fn start_traffic(
     setup: &Setup,
     folder: &Path,
     cluster: Cluster,
+    first_store: &Path,
 ) -> Result<(Process, BTreeMap<usize, Process>)> {
     let mut recorder = Recorder {
         setup,
@@ -99,7 +103,19 @@ pub fn start_traffic(
         nodes: BTreeMap::new(),
         disks: None,
     };
-    Ok((recorder.start()?, recorder.nodes))
+    let mut client = recorder.start()?;
+    client.reach("midway")?;
+    if setup.has(Past::Failover) || setup.has(Past::UnrepairedRestart) {
+        recorder.nodes.remove(&0);
+        if setup.has(Past::UnrepairedRestart) {
+            let logs = records::read_store(setup.broker, first_store)?;
+            Damage::LostTail.apply(setup.broker, first_store, &logs, 1)?;
+        }
+        thread::sleep(FAILOVER_TIME);
+        recorder.start_nodes(0..1)?;
+    }
+    client.resume()?;
+    Ok((client, recorder.nodes))
 }
 
 impl Recorder<'_> {

@@ -77,6 +77,9 @@ fn of_rocketmq_node(setup: &Setup, node: usize, store: &str) -> Settings {
              reviveQueueNum=1",
             10912 + 10 * node
         ),
+        _ if node == 0 && setup.has(Past::SyncMaster) => {
+            "brokerId=0\nbrokerRole=SYNC_MASTER".into()
+        }
         _ if node == 0 => "brokerId=0\nbrokerRole=ASYNC_MASTER".into(),
         _ => format!("brokerId={node}\nbrokerRole=SLAVE"),
     }));
@@ -141,10 +144,22 @@ fn of_kafka_node(setup: &Setup, node: usize, directories: &[String]) -> Settings
     if setup.has(Past::Workloads) || setup.has(Past::Tiered) {
         all.extend(for_tiered_storage(nodes));
     }
-    if let (Topology::Separate, [data, metadata]) = (setup.topology, directories) {
+    if let (true, [data, metadata]) = (setup.has_metadata_directory(), directories) {
         all.extend(parse(&format!(
             "log.dirs={data}\nmetadata.log.dir={metadata}"
         )));
+    }
+    for_kind_of_quorum(setup, all)
+}
+
+/// A dynamic quorum's settings have only the addresses of its voters.
+fn for_kind_of_quorum(setup: &Setup, mut all: Settings) -> Settings {
+    if setup.has(Past::DynamicQuorum)
+        && let Some(voters) = all.remove("controller.quorum.voters")
+    {
+        let addresses = voters.split(',').filter_map(|it| it.split('@').nth(1));
+        let addresses = Vec::from_iter(addresses).join(",");
+        all.insert("controller.quorum.bootstrap.servers".into(), addresses);
     }
     all
 }
@@ -196,7 +211,7 @@ pub fn of_added_broker(first: &Settings, directory: &Path) -> Settings {
 /// Returns the settings of the name server, ZooKeeper or the separate controller, if there is one.
 pub fn of_coordinator(setup: &Setup, directory: &Path) -> Settings {
     let directory = directory.display();
-    parse(&match (setup.broker, setup.topology) {
+    let all = parse(&match (setup.broker, setup.topology) {
         (_, Topology::Controller) => format!(
             "listenPort=9876
              enableControllerInNamesrv=true
@@ -226,7 +241,8 @@ pub fn of_coordinator(setup: &Setup, directory: &Path) -> Settings {
             setup.has(Past::Tiered)
         ),
         (Broker::Kafka, _) => String::new(),
-    })
+    });
+    for_kind_of_quorum(setup, all)
 }
 
 /// Returns the settings that make a store look after seconds as it would after minutes.

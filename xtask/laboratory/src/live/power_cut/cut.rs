@@ -89,6 +89,9 @@ impl<'a> Cut<'a> {
             let detail = fault.apply(setup.broker, &store, &logs, random.u32(..))?;
             details += &format!("node {node}: {detail}\n");
         }
+        for (node, loss) in self.scenario().losses {
+            loss.apply(setup, &self.folder, node)?;
+        }
         Ok(fs::write(self.folder.join(DAMAGE_FILE), details)?)
     }
 }

@@ -1,6 +1,6 @@
 //! Checks that the running nodes have equal logs, including internal, compacted and tiered ones.
 
-use super::survivors::Survivors;
+use super::{loss::METADATA_LOG, survivors::Survivors};
 use crate::{
     Result,
     live::{
@@ -18,8 +18,6 @@ use std::{
     time::Duration,
 };
 
-/// An idle controller appends to this log twice a second, so its copies are rarely equal.
-const METADATA_LOG: &str = "__cluster_metadata-0";
 const QUEUE_ENTRY_BYTES: usize = 20;
 /// A slave that starts first needs 20 s to learn of its master, connect and report its offset.
 const CATCH_UP_TIME: Duration = Duration::from_secs(30);
@@ -70,6 +68,7 @@ fn partition_differences(stores: &[PathBuf], unique_keys: &BTreeSet<i64>) -> Res
                 }
             }
         }
+        // An idle controller appends to this log twice a second, so its copies are rarely equal.
         logs.remove(METADATA_LOG);
         nodes.push(logs);
     }

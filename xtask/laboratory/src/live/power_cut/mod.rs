@@ -4,8 +4,10 @@
 mod cut;
 mod equality;
 mod host;
+mod loss;
 mod rack;
 mod repair;
+mod routine;
 mod scenario;
 mod ssh;
 mod startup;
@@ -21,12 +23,13 @@ use super::{
     events::Observation,
     files, in_parallel,
     java::Installation,
-    layout::Setup,
+    layout::{Past, Setup},
     sandbox::{self, BROKER_USER},
     table::Row,
 };
 use crate::Result;
 use cut::Cut;
+use host::Host;
 use startup::Startup;
 use std::{collections::BTreeMap, fs, path::Path, thread, time::Duration};
 use survivors::Survivors;
@@ -36,6 +39,7 @@ pub const HEADER: &[&str] = &[
     "topology",
     "nodes",
     "each lacked",
+    "held",
     "repair",
     "kept",
     "only exported",
@@ -83,11 +87,24 @@ pub fn run(
                 return unattended::run_trial(program, &cut, installed(setup), &folder, row);
             }
             row.cells
-                .extend([setup.topology.name().into(), cut.scenario().describe()]);
+                .extend([describe(setup), cut.scenario().describe()]);
             recorded[&first_seed(seed)].clone()?;
             run_trial(program, &cut, installed(setup), &folder, row)
         })
     }))
+}
+
+fn describe(setup: &Setup) -> String {
+    use Past::*;
+    let drawn = [DynamicQuorum, SyncMaster, Failover, UnrepairedRestart];
+    let mut parts = vec![setup.topology.name()];
+    parts.extend(
+        drawn
+            .iter()
+            .filter(|&&it| setup.has(it))
+            .map(|it| it.name()),
+    );
+    parts.join(", ")
 }
 
 fn run_trial(
@@ -100,20 +117,18 @@ fn run_trial(
     let (setup, traffic) = (cut.setup, cut.traffic()?);
     let survivors = Survivors::of(cut, &traffic)?;
     row.cells.push(format!("{:?}", survivors.lacking));
-    let order = survivors.nodes_from_shortest();
+    let scenario = cut.scenario();
+    let gone = scenario.gone_node();
+    let mut order = survivors.nodes_from_shortest();
+    order.retain(|&node| Some(node) != gone);
     files::recreate(folder)?;
-    let hosts = host::restore(cut, folder, order[0])?;
+    let mut hosts = host::restore(cut, folder, &order)?;
+    hosts.iter().try_for_each(Host::reboot)?;
     let mut cluster = Cluster::new(setup, installation, folder)?.with_user(BROKER_USER);
     cluster.damaged_node = order[0];
     cluster.peers_first = false;
+    cluster.gone_nodes = usize::from(gone.is_some());
     sandbox::give_to_broker(folder)?;
-
-    let repair = repair::run(program, setup, &cluster, folder, &hosts)?;
-    row.cells.push(
-        repair
-            .status
-            .map_or("none".into(), |status| format!("status {status}")),
-    );
 
     thread::sleep(SHORTEST_OUTAGE.saturating_sub(cut.age()?));
     let mut client = cluster.start_client("Drain", &[])?;
@@ -123,10 +138,20 @@ fn run_trial(
         setup,
         cluster: &cluster,
         failures: &mut row.failures,
+        startups: 0,
     };
-    let nodes = startup.run(&hosts, &order, &mut client)?;
+    row.cells.push(match scenario.starts_unrepaired {
+        true => format!("{} of {}", startup.try_unrepaired(&hosts)?, hosts.len()),
+        false => "-".into(),
+    });
+    let repair = repair::run(program, setup, &cluster, folder, &hosts, gone)?;
+    let status = repair.status.map(|status| format!("status {status}"));
+    row.cells.push(status.unwrap_or("none".into()));
+
+    hosts.swap(0, repair.first_host.unwrap_or(0));
+    let mut nodes = startup.run(&hosts, &mut client)?;
     if let Err(error) = admin::carry_out(&cluster, setup, &repair.tool_commands) {
-        row.failures.push(error.to_string());
+        startup.failures.push(error.to_string());
     }
     client.resume()?;
     client.reach("done")?;
@@ -145,16 +170,17 @@ fn run_trial(
         verdict.exported.to_string(),
         verdict.uncommitted.to_string(),
     ]);
-    row.failures.extend(verdict.failures);
-    let stores: Vec<_> = (0..setup.nodes())
-        .map(|node| cluster::store_of(folder, node))
-        .collect();
-    row.failures.extend(equality::differences(
+    startup.failures.extend(verdict.failures);
+    let stores = Vec::from_iter(order.iter().map(|&node| cluster::store_of(folder, node)));
+    startup.failures.extend(equality::differences(
         setup.broker,
         &stores,
         &traffic,
         &survivors,
     )?);
+    if let Some(routine) = scenario.routine {
+        routine.run(&mut startup, &hosts, &mut nodes)?;
+    }
     for mut node in nodes {
         if !node.is_running()? {
             return Err(node.failure("has exited"));

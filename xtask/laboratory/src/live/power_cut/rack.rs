@@ -70,7 +70,10 @@ pub fn record(work: &Path, setup: &Setup, installation: &Installation, seed: u32
 
 fn mount_points(setup: &Setup, folder: &Path) -> Vec<PathBuf> {
     let stores = (0..setup.nodes()).map(|node| cluster::store_of(folder, node));
-    let has_coordinator = matches!(setup.topology, Topology::Dedicated | Topology::ZooKeeper);
+    let has_coordinator = matches!(
+        setup.topology,
+        Topology::Dedicated | Topology::ZooKeeper | Topology::Controller
+    );
     stores
         .chain(has_coordinator.then(|| cluster::coordinator_of(folder)))
         .collect()
@@ -81,9 +84,8 @@ impl<'a> Rack<'a> {
         let disks = Disks::create(&mount_points(setup, folder))?;
         let mut cluster = Cluster::new(setup, installation, folder)?;
         cluster.use_mounts(disks.namespace());
-        let (mut client, nodes) = recorder::start_traffic(setup, folder, cluster)?;
-        client.reach("midway")?;
-        client.resume()?;
+        let first_store = disks.reach(&cluster::store_of(folder, 0));
+        let (mut client, nodes) = recorder::start_traffic(setup, folder, cluster, &first_store)?;
         client.reach("loaded")?;
         for disk in mount_points(setup, folder) {
             disks.write_back(&disk)?;

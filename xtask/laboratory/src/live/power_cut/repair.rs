@@ -1,4 +1,4 @@
-//! Asks `replicas` about all hosts through ssh, and runs the `repair` command that it prints.
+//! Asks `replicas` about all hosts through ssh, and follows the steps that come before the start.
 
 use super::{
     host::Host,
@@ -10,14 +10,17 @@ use crate::{
         admin::quote,
         cluster::Cluster,
         cluster_advice::{self, ClusterAdvice},
-        layout::Setup,
+        files,
+        layout::{Setup, Topology},
         salvage::export,
     },
+    oracle::Broker,
 };
 use std::{
     collections::BTreeSet,
     fs,
     path::{self, Path},
+    process::Command,
 };
 
 #[derive(Default)]
@@ -30,6 +33,17 @@ pub struct Repair {
     pub tool_commands: Vec<String>,
     /// These are the ids of the messages in the undo folders.
     pub exported: BTreeSet<String>,
+    /// The steps say to start this host before the others.
+    pub first_host: Option<usize>,
+}
+
+/// Returns what `--gone` takes for a node.
+fn id_of(setup: &Setup, node: usize) -> String {
+    match (setup.broker, setup.topology) {
+        (_, Topology::DLedger) => format!("n{node}"),
+        (Broker::RocketMq, Topology::Replicated) => node.to_string(),
+        _ => (node + 1).to_string(),
+    }
 }
 
 /// Leaves each command, its answer and its log in `folder`.
@@ -39,6 +53,7 @@ pub fn run(
     cluster: &Cluster,
     folder: &Path,
     hosts: &[Host],
+    gone: Option<usize>,
 ) -> Result<Repair> {
     let _servers = ssh::start_servers(cluster, folder, hosts)?;
     let program = quote(&path::absolute(program)?.to_string_lossy());
@@ -54,21 +69,42 @@ pub fn run(
         }
     };
     let node = |host: &Host| quote(&format!("{}:{}", host.name, host.conf.display()));
-    let question = format!(
+    let mut question = format!(
         "replicas {} --rsh {} --remote-program {program} --broker {}",
         hosts.iter().map(node).collect::<Vec<_>>().join(" "),
         quote(REMOTE_SHELL),
         setup.release_name()
     );
-    let (_, comparison) = call("replicas", &question)?;
+    question.extend(gone.map(|node| format!(" --gone {}", id_of(setup, node))));
+    let (_, mut comparison) = call("replicas", &question)?;
+    if comparison.has_step_with("kafka-storage.sh format") {
+        for host in hosts {
+            cluster.format_again(&host.conf.to_string_lossy())?;
+        }
+        (_, comparison) = call("replicas-formatted", &question)?;
+    }
+    if comparison.has_step_with("set `brokerId=0`") {
+        hosts[0].change_settings("brokerId=0\nbrokerRole=ASYNC_MASTER")?;
+        (_, comparison) = call("replicas-promoted", &question)?;
+    }
+    for arguments in comparison.export_commands() {
+        let mut export = Command::new("sh");
+        export.args(["-c", &format!("exec {program} {arguments}")]);
+        files::output_with_status(export.current_dir(&hosts[0].home), &[0, 1])?;
+    }
     let printed = comparison.repair_command();
     let (status, answer) = printed
         .map(|line| call("repair", line))
         .transpose()?
         .unzip();
     let answer = answer.unwrap_or(comparison);
+    if !answer.has_step_with("Start ") {
+        return Err("the steps do not end with a start".into());
+    }
+    let starts_first = |host: &Host| answer.has_step_with(&format!("Start `{}:", host.name));
     Ok(Repair {
         status,
+        first_host: hosts.iter().position(starts_first),
         sentences: answer.sentences(),
         tool_commands: answer.tool_commands(),
         exported: exported(hosts)?,

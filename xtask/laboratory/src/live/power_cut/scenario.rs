@@ -1,5 +1,6 @@
 //! What a seed selects: the layout, each node's moments of writeback, and further faults.
 
+use super::{loss::Loss, routine::Routine};
 use crate::{
     Result,
     live::{
@@ -9,14 +10,35 @@ use crate::{
     oracle::Broker,
 };
 use fastrand::Rng;
-use std::{collections::BTreeSet, ops::Range, time::Duration};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    ops::Range,
+    time::Duration,
+};
 
-const LAYOUTS: [(Broker, Topology); 5] = [
-    (Broker::Kafka, Topology::Replicated),
-    (Broker::Kafka, Topology::Dedicated),
-    (Broker::Kafka, Topology::ZooKeeper),
-    (Broker::RocketMq, Topology::Replicated),
-    (Broker::RocketMq, Topology::DLedger),
+const LAYOUTS: [(Broker, Topology, Option<Past>); 8] = [
+    (Broker::Kafka, Topology::Replicated, None),
+    (Broker::RocketMq, Topology::Replicated, None),
+    (
+        Broker::Kafka,
+        Topology::Replicated,
+        Some(Past::DynamicQuorum),
+    ),
+    (
+        Broker::RocketMq,
+        Topology::Replicated,
+        Some(Past::SyncMaster),
+    ),
+    (Broker::Kafka, Topology::Dedicated, None),
+    (Broker::RocketMq, Topology::DLedger, None),
+    (Broker::Kafka, Topology::ZooKeeper, None),
+    (Broker::RocketMq, Topology::Controller, None),
+];
+const EARLIER_OUTAGES: [Option<Past>; 4] = [
+    None,
+    None,
+    Some(Past::Failover),
+    Some(Past::UnrepairedRestart),
 ];
 pub const CUTS_PER_CLUSTER: u32 = 4;
 pub const SEEDS_PER_BLOCK: u32 = CUTS_PER_CLUSTER * LAYOUTS.len() as u32;
@@ -31,7 +53,12 @@ const FAULTS: [Damage; 4] = [
 ];
 
 pub fn layout(seed: u32) -> (Broker, Topology) {
-    LAYOUTS[(seed / CUTS_PER_CLUSTER) as usize % LAYOUTS.len()]
+    let (broker, topology, _) = LAYOUTS[index_of_layout(seed)];
+    (broker, topology)
+}
+
+fn index_of_layout(seed: u32) -> usize {
+    (seed / CUTS_PER_CLUSTER) as usize % LAYOUTS.len()
 }
 
 /// Returns the seeds whose cuts are taken from the same running cluster as that of `seed`.
@@ -40,10 +67,11 @@ pub fn seeds_of_cluster(seed: u32) -> Range<u32> {
     first..first.saturating_add(CUTS_PER_CLUSTER)
 }
 
-/// Consecutive clusters take the releases in turn.
+/// The first seed of a cluster draws its release and its history.
 pub fn setup(releases: &[&str], seed: u32) -> Result<Setup> {
-    let (broker, topology) = layout(seed);
-    let turn = (seed / CUTS_PER_CLUSTER) as usize % releases.len();
+    let (broker, topology, feature) = LAYOUTS[index_of_layout(seed)];
+    let mut random = Rng::with_seed(!u64::from(seeds_of_cluster(seed).start));
+    let turn = random.usize(..releases.len());
     let mut in_turn = releases[turn..].iter().chain(releases);
     let release = in_turn.find(|release| topology.runs_on(release));
     let release =
@@ -57,6 +85,10 @@ pub fn setup(releases: &[&str], seed: u32) -> Result<Setup> {
     let mut history = BTreeSet::from([Past::PowerCuts]);
     history.extend((broker == Broker::Kafka).then_some(Past::Compaction));
     history.extend(setup.can_run_workloads().then_some(Past::Tiered));
+    history.extend(feature);
+    let is_dynamic = topology == Topology::Dedicated && random.bool();
+    history.extend(is_dynamic.then_some(Past::DynamicQuorum));
+    history.extend(EARLIER_OUTAGES[random.usize(..EARLIER_OUTAGES.len())]);
     setup.history = Some(history);
     Ok(setup)
 }
@@ -78,10 +110,16 @@ pub struct Scenario {
     pub faults: Vec<(usize, Damage)>,
     /// The cut waits for the next commit log file, and then for this long.
     pub after_roll: Option<Duration>,
+    pub losses: BTreeMap<usize, Loss>,
+    /// Supervisors start the nodes under `guard` before the operator arrives.
+    pub starts_unrepaired: bool,
+    /// The repaired cluster goes through this.
+    pub routine: Option<Routine>,
 }
 
 impl Scenario {
-    /// The cuts of a cluster damage no node, one and two. Before the last cut, a node stops.
+    /// The cuts of a cluster damage no node, one and two. Before the last cut, a node stops. The
+    /// first cut has a routine instead of losses.
     pub fn draw(setup: &Setup, seed: u32) -> Self {
         let mut random = Rng::with_seed(seed.into());
         if setup.nodes() == 1 {
@@ -119,6 +157,12 @@ impl Scenario {
             writebacks,
             faults,
             after_roll: None,
+            losses: match turn {
+                0 => BTreeMap::new(),
+                _ => Loss::draw(setup, &mut random),
+            },
+            starts_unrepaired: random.u8(..3) == 0,
+            routine: random.choice(Routine::ALL).filter(|_| turn == 0),
         }
     }
 
@@ -134,7 +178,19 @@ impl Scenario {
             writebacks: random.bool().then_some(writeback).into_iter().collect(),
             faults: Vec::new(),
             after_roll: follows_roll.then(|| TRAFFIC_TIME.mul_f64(random.f64())),
+            losses: BTreeMap::new(),
+            starts_unrepaired: false,
+            routine: None,
         }
+    }
+
+    pub fn gone_node(&self) -> Option<usize> {
+        let found = self.losses.iter().find(|(_, loss)| **loss == Loss::Life);
+        found.map(|(node, _)| *node)
+    }
+
+    pub fn has_lost_messages(&self, node: usize) -> bool {
+        matches!(self.losses.get(&node), Some(Loss::Data | Loss::Life))
     }
 
     pub fn describe(&self) -> String {
@@ -144,6 +200,10 @@ impl Scenario {
             .map(|node| format!("{node} damaged"))
             .collect();
         parts.extend(self.stopped.map(|node| format!("{node} stopped")));
+        let losses = self.losses.iter();
+        parts.extend(losses.map(|(node, loss)| format!("{node} {}", loss.name())));
+        parts.extend(self.starts_unrepaired.then(|| "guard first".into()));
+        parts.extend(self.routine.map(|it| format!("then {}", it.name())));
         parts.extend(
             self.after_roll
                 .map(|time| format!("{:.1} s after a roll", time.as_secs_f64())),
@@ -161,19 +221,30 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_block_has_each_layout_with_a_stopped_node_and_one_with_tiered_storage() -> Result<()> {
-        for block in 0..4 {
-            let (mut with_stopped_node, mut is_tiered) = (Vec::new(), false);
-            for seed in block * SEEDS_PER_BLOCK..(block + 1) * SEEDS_PER_BLOCK {
-                let releases = ["3.9.2", "4.1.1"];
-                let drawn = setup(&releases, seed)?;
-                assert_eq!(drawn, setup(&releases, seeds_of_cluster(seed).start)?);
-                is_tiered |= drawn.has(Past::Tiered);
-                with_stopped_node
-                    .extend(Scenario::draw(&drawn, seed).stopped.map(|_| layout(seed)));
-            }
-            assert_eq!(with_stopped_node, LAYOUTS);
-            assert!(is_tiered);
+    fn the_seeds_draw_every_fault_and_always_leave_one_broker_its_files() -> Result<()> {
+        let releases = ["3.9.2", "4.1.1"];
+        let (mut histories, mut faults) = (BTreeSet::new(), String::new());
+        for seed in 0..4 * SEEDS_PER_BLOCK {
+            let drawn = setup(&releases, seed)?;
+            assert_eq!(drawn, setup(&releases, seeds_of_cluster(seed).start)?);
+            let scenario = Scenario::draw(&drawn, seed);
+            assert!((0..drawn.nodes()).any(|node| !scenario.losses.contains_key(&node)));
+            assert_eq!(scenario.stopped.is_some(), seed % CUTS_PER_CLUSTER == 3);
+            faults += &scenario.describe();
+            histories.extend(drawn.history.into_iter().flatten());
+        }
+        use Past::*;
+        let expected = [
+            Tiered,
+            DynamicQuorum,
+            SyncMaster,
+            Failover,
+            UnrepairedRestart,
+        ];
+        assert!(histories.is_superset(&expected.into()));
+        let losses = [Loss::Metadata, Loss::Data, Loss::Life].map(Loss::name);
+        for name in losses.into_iter().chain(Routine::ALL.map(Routine::name)) {
+            assert!(faults.contains(name), "{name}");
         }
         Ok(())
     }

@@ -7,6 +7,7 @@ use crate::{
         cluster::Cluster,
         guard::{self, EXIT_HELD, UNDECIDED},
         layout::{Setup, Topology},
+        recorder::FAILOVER_TIME,
         sandbox::Process,
     },
     oracle::Broker,
@@ -20,41 +21,62 @@ use std::{
 const STARTUP_TIMEOUT: Duration = Duration::from_secs(240);
 /// A node that waits for a leader is held after this time, well before the others give up on it.
 const GUARD_TIMEOUT: &str = "--timeout=25";
+const MAY_START: &str = "storescope guard: the broker may start";
+const UNREPAIRED_TIME: Duration = Duration::from_secs(10);
 
 pub struct Startup<'a> {
     pub program: &'a Path,
     pub setup: &'a Setup,
     pub cluster: &'a Cluster<'a>,
     pub failures: &'a mut Vec<String>,
+    pub startups: usize,
 }
 
 impl Startup<'_> {
-    /// Starts as few of the brokers in `order` as can elect a leader, and the rest once those run.
-    pub fn run(
-        &mut self,
-        hosts: &[Host],
-        order: &[usize],
-        client: &mut Process,
-    ) -> Result<Vec<Process>> {
+    /// Starts the `hosts` in order: as few as can elect a leader, and the rest once those run.
+    pub fn run(&mut self, hosts: &[Host], client: &mut Process) -> Result<Vec<Process>> {
         let quorum = match (self.setup.broker, self.setup.topology) {
-            (Broker::Kafka, Topology::Replicated) | (_, Topology::DLedger) => 2,
+            (Broker::Kafka, Topology::Replicated)
+            | (_, Topology::DLedger | Topology::Dedicated) => 2,
             _ => 1,
         };
-        let mut first: Vec<_> = order.iter().map(|&node| &hosts[node]).collect();
+        let mut first = Vec::from_iter(hosts);
         let rest = first.split_off(quorum);
-        let controller = hosts.get(self.setup.nodes());
-        first.extend(controller);
         let mut nodes = self.start_together(&first)?;
+        let mut await_master = || client.resume().and_then(|()| client.reach("damaged-leads"));
         if self.setup.topology == Topology::DLedger {
-            client.resume()?;
-            client.reach("damaged-leads")?;
+            await_master()?;
         }
         nodes.extend(self.start_together(&rest)?);
+        // A controller elects no node that was out of sync, so it may have waited for the other.
+        if self.setup.topology == Topology::Controller {
+            await_master()?;
+        }
         Ok(nodes)
     }
 
+    /// Starts all nodes at once, lets those run for a while that `guard` does not hold, and kills
+    /// them. Returns how many were held.
+    pub fn try_unrepaired(&mut self, hosts: &[Host]) -> Result<usize> {
+        let started = hosts.iter().map(|host| self.start(host, None));
+        let mut nodes = started.collect::<Result<Vec<_>>>()?;
+        let mut held = 0;
+        for node in &mut nodes {
+            node.prints(MAY_START, STARTUP_TIMEOUT)?;
+        }
+        for node in &mut nodes {
+            node.prints(self.cluster.started_message(), UNREPAIRED_TIME)?;
+            held += usize::from(node.status()?.and_then(|it| it.code()) == Some(EXIT_HELD));
+        }
+        drop(nodes);
+        if held < hosts.len() {
+            thread::sleep(FAILOVER_TIME);
+        }
+        Ok(held)
+    }
+
     /// A held node fails the trial. It then gets its token, so that the rest can still be judged.
-    fn start_together(&mut self, hosts: &[&Host]) -> Result<Vec<Process>> {
+    pub fn start_together(&mut self, hosts: &[&Host]) -> Result<Vec<Process>> {
         let started = hosts.iter().map(|host| self.start(host, None));
         let mut nodes = started.collect::<Result<Vec<_>>>()?;
         let deadline = Instant::now() + STARTUP_TIMEOUT;
@@ -82,7 +104,7 @@ impl Startup<'_> {
         Err("the nodes did not start in time".into())
     }
 
-    fn start(&self, host: &Host, token: Option<&str>) -> Result<Process> {
+    fn start(&mut self, host: &Host, token: Option<&str>) -> Result<Process> {
         let mut words = guard::words(self.program, self.setup, self.cluster)?;
         if (self.setup.broker, self.setup.topology) == (Broker::RocketMq, Topology::Replicated) {
             // No file of an asynchronous master shows that it has a slave.
@@ -90,7 +112,8 @@ impl Startup<'_> {
         }
         words.extend(token.map(|token| format!("--accept={token}")));
         words.extend([GUARD_TIMEOUT.into(), "--".into()]);
-        let log = format!("{}{}", host.name, token.map_or("", |_| "-accepted"));
+        self.startups += 1;
+        let log = format!("startup{}-{}", self.startups, host.name);
         self.cluster
             .start_wrapped(&words, &host.conf.to_string_lossy(), &log)
     }

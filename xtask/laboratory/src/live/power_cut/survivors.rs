@@ -43,7 +43,9 @@ impl Survivors {
         for node in 0..cut.setup.nodes() {
             let cached = records::read_store(broker, &cut.cached(node))?;
             let mut own: Vec<_> = acknowledged().collect();
-            if broker == Broker::RocketMq {
+            if broker == Broker::RocketMq && cut.scenario().has_lost_messages(node) {
+                own.clear();
+            } else if broker == Broker::RocketMq {
                 let evidence = Evidence::collect(broker, &cached, &cut.store(node), traffic)?;
                 own.retain(|(id, _)| evidence.survives(id));
             } else {

@@ -45,7 +45,7 @@ pub(super) fn run_trial(
 ) -> Result<()> {
     row.cells.push(cut.scenario().describe());
     files::recreate(folder)?;
-    let host = host::restore(cut, folder, 0)?.remove(0);
+    let host = host::restore(cut, folder, &[0])?.remove(0);
     let cluster = Cluster::new(cut.setup, installation, folder)?.with_user(BROKER_USER);
     sandbox::give_to_broker(folder)?;
     thread::sleep(SHORTEST_OUTAGE.saturating_sub(cut.age()?));

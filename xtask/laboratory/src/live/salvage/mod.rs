@@ -2,10 +2,6 @@
 
 pub mod delivery;
 pub mod export;
-pub mod guarded;
-pub mod replicated;
 pub mod resend;
-mod scenario;
 pub mod session;
-mod supervisor;
 mod truncation;

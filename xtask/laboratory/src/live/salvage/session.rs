@@ -82,12 +82,6 @@ impl<'a> Session<'a> {
         self.client.resume()?;
         self.client.reach("done")
     }
-
-    /// Reads everything once more, and describes where Kafka's other clients differ from Java's.
-    pub fn compare_clients(&mut self) -> Result<Vec<String>> {
-        let mismatches = self.cluster.read_with_every_client(&mut self.client)?;
-        Ok(mismatches.iter().map(ToString::to_string).collect())
-    }
 }
 
 /// Returns the settings of a node whose store is in `folder`.
