@@ -21,6 +21,7 @@
 //! | `check` | Joins the findings of a check with the problems. |
 //! | `replicas` | Makes the same decisions for a cluster. |
 //! | `guard` | Decides whether an unattended startup is held back. |
+//! | `unseen_loss` | Decides whether only another node can show that it is safe. |
 //! | `unattended` | Decides whether a repair needs an operator. |
 
 mod all_clear;
@@ -36,6 +37,7 @@ pub(crate) mod replicas;
 mod status;
 mod steps;
 mod unattended;
+mod unseen_loss;
 
 pub use crate::model::result::problem::Problem;
 pub(crate) use all_clear::{AllClear, Objection};
@@ -52,6 +54,7 @@ pub use status::Status;
 pub use steps::AdvisedStep;
 pub(crate) use steps::StepKind;
 pub use unattended::{RepairRefusal, UnattendedRepair};
+pub use unseen_loss::{Boot, UnseenCause, UnseenLoss};
 
 #[doc(hidden)]
 pub use crate::compat::advice::Verdict;

@@ -1,5 +1,15 @@
 //! Everything that is decided about a cluster, without its words. As for one store, the action, the
 //! costs and the steps follow from a list of problems.
+//!
+//! The nodes may start if no problem needs anything. Each problem breaks one of five conditions.
+//!
+//! | condition | added by |
+//! |---|---|
+//! | The nodes are distinct, complete and of one cluster. | `add_problems_of_input` |
+//! | Every majority of the voters has the newest metadata. | `add_problems_of_metadata` |
+//! | Every node that can be elected has all messages. | `add_refusals`, `add_problems_of_logs` |
+//! | Some node can be elected. | `add_problems_of_election` |
+//! | Each node is ready. | `add_problems_of_nodes` |
 
 use crate::contents::node_report::NodeProblem;
 use crate::contents::replicas::{
@@ -29,6 +39,8 @@ pub(crate) struct ClusterProblem<'c> {
 pub(crate) enum ClusterCause<'c> {
     /// Two inputs are the same files, or different stores with this ID in common.
     SameNode(Option<IdentityKind>),
+    /// Some directories of a node are not in the input.
+    PartialNode,
     MetadataFork(i64),
     /// Nothing shows that the nodes are replicas of each other.
     Unconfirmed,
@@ -38,7 +50,11 @@ pub(crate) enum ClusterCause<'c> {
     WipedQuorum,
     /// The same, but no repair can do that yet.
     LostQuorum(QuorumObstacle),
+    /// Fewer voters have lost it, but with their votes one can be elected whose copy is shorter.
+    WipedVoter,
     Fork,
+    /// The copies differ in old entries, and agree again afterwards.
+    OldFork,
     /// A copy that can come to lead lacks entries, or its startup truncates some.
     Incomplete,
     /// Only copies that cannot come to lead differ.
@@ -50,6 +66,14 @@ pub(crate) enum ClusterCause<'c> {
     Altered,
     Recreated,
     Absent,
+    /// The nodes that remain are no majority of the voters.
+    NoMajority,
+    /// The master is gone, and nothing promotes a slave.
+    NoMaster,
+    /// Every replica of some partitions is gone.
+    NoReplica,
+    /// Partitions may wait for a node that is gone.
+    NoLeader,
     /// `guard` would hold a node for entries that no other has either, until a repair records that.
     Held,
     FailedStartup,
@@ -59,7 +83,7 @@ pub(crate) enum ClusterCause<'c> {
 /// What a problem needs, in the order of the steps.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Need {
-    /// No repair can begin until the operator has removed the cause.
+    /// No node may start until the operator has removed the cause.
     Obstacle,
     /// The operator must supply a node, or settle what the files do not show.
     Decision,
@@ -70,13 +94,24 @@ pub(crate) enum Need {
 }
 
 impl ClusterProblem<'_> {
-    /// Returns true if starting as it is loses messages or stops a service, or if no repair can
-    /// begin.
+    /// Returns true if starting as it is loses messages or stops a service, or is ruled out.
     pub fn is_serious(&self) -> bool {
         match self.cause {
             ClusterCause::Own(problem) if problem.is_serious => true,
-            ClusterCause::FailedStartup | ClusterCause::WipedQuorum => true,
+            ClusterCause::FailedStartup
+            | ClusterCause::WipedQuorum
+            | ClusterCause::NoMaster
+            | ClusterCause::NoReplica => true,
             _ => self.lost.as_it_is > Some(0) || self.need() == Need::Obstacle,
+        }
+    }
+
+    /// Returns the number of messages that the steps export, because no log can keep them.
+    pub fn exported(&self) -> u64 {
+        match self.cause {
+            ClusterCause::Fork | ClusterCause::Refused(_) => self.lost.as_it_is.unwrap_or(0),
+            ClusterCause::Holes => sum_of(&self.logs, |repair| repair.after_hole),
+            _ => 0,
         }
     }
 
@@ -85,20 +120,30 @@ impl ClusterProblem<'_> {
         let mut copies = self.logs.iter().flat_map(|log| &log.nodes);
         match self.cause {
             Cause::SameNode(_)
+            | Cause::PartialNode
+            | Cause::NoMajority
             | Cause::MetadataFork(_)
             | Cause::LostQuorum(_)
             | Cause::Unconfirmed
             | Cause::Refused(_) => Need::Obstacle,
-            Cause::Unequal | Cause::Altered | Cause::Recreated | Cause::Absent => Need::Decision,
+            Cause::Unequal
+            | Cause::Altered
+            | Cause::Recreated
+            | Cause::Absent
+            | Cause::NoReplica => Need::Decision,
             Cause::Interrupted
             | Cause::WipedQuorum
+            | Cause::WipedVoter
             | Cause::Fork
             | Cause::Incomplete
             | Cause::Held => Need::Repair,
             Cause::Lagging if copies.any(|copy| copy.fix > ReplicaFix::Fetch) => Need::Repair,
             Cause::Lagging if self.logs.iter().any(|log| log.altered > 0) => Need::Repair,
-            Cause::Lagging | Cause::Holes | Cause::LostTail => Need::Nothing,
-            Cause::FailedStartup => Need::OwnSteps,
+            Cause::Holes if self.exported() > 0 => Need::Repair,
+            Cause::Lagging | Cause::Holes | Cause::LostTail | Cause::OldFork | Cause::NoLeader => {
+                Need::Nothing
+            }
+            Cause::FailedStartup | Cause::NoMaster => Need::OwnSteps,
             Cause::Own(problem) => match problem.action {
                 AdvisedAction::Start => Need::Nothing,
                 AdvisedAction::Repair => Need::Repair,
@@ -114,19 +159,19 @@ impl<'c> ClusterDiagnosis<'c> {
             comparison,
             problems: Vec::new(),
         };
-        diagnosis.add_obstacles();
-        if !comparison.wiped_voters.is_empty() {
-            let obstacle = comparison.quorum_obstacle;
-            let cause = obstacle.map_or(ClusterCause::WipedQuorum, ClusterCause::LostQuorum);
-            diagnosis.add(cause, Vec::new(), comparison.wiped_voters.clone());
+        diagnosis.add_problems_of_input();
+        diagnosis.add_problems_of_metadata();
+        // A partition in a directory that was left out would count as empty.
+        let is_partial = diagnosis.has(ClusterCause::PartialNode);
+        if !is_partial {
+            diagnosis.add_refusals();
         }
-        if !comparison.is_unconfirmed {
+        diagnosis.add_for_nodes(ClusterCause::Interrupted, |node| node.interrupted);
+        if !comparison.is_unconfirmed && !is_partial {
             diagnosis.add_problems_of_logs();
         }
         diagnosis.add_if(ClusterCause::Recreated, !comparison.recreated.is_empty());
-        let lacks_nodes =
-            !comparison.absent_nodes.is_empty() || comparison.unnamed_absent_nodes > 0;
-        diagnosis.add_if(ClusterCause::Absent, lacks_nodes);
+        diagnosis.add_problems_of_election();
         diagnosis.add_problems_of_nodes();
         let is_down = comparison.nodes.iter().all(|node| !node.running);
         if is_down
@@ -186,15 +231,45 @@ impl<'c> ClusterDiagnosis<'c> {
         }
     }
 
-    fn add_obstacles(&mut self) {
+    fn add_problems_of_input(&mut self) {
         let comparison = self.comparison;
         for same in &comparison.same_nodes {
             let cause = ClusterCause::SameNode(same.identity);
             self.add(cause, Vec::new(), same.nodes.into());
         }
+        // The step for a lost quorum asks for every directory too.
+        if comparison.quorum_obstacle != Some(QuorumObstacle::UnknownDirectory) {
+            self.add_for_nodes(ClusterCause::PartialNode, |node| node.lacks_directories);
+        }
+    }
+
+    fn add_problems_of_metadata(&mut self) {
+        let comparison = self.comparison;
         if let Some(offset) = comparison.metadata_forks_at {
             self.add_if(ClusterCause::MetadataFork(offset), true);
         }
+        let cause = match comparison.quorum_obstacle {
+            _ if comparison.wiped_voters.is_empty() => return,
+            Some(obstacle) => ClusterCause::LostQuorum(obstacle),
+            None if comparison.is_wiped_minority => ClusterCause::WipedVoter,
+            None => ClusterCause::WipedQuorum,
+        };
+        self.add(cause, Vec::new(), comparison.wiped_voters.clone());
+    }
+
+    fn add_problems_of_election(&mut self) {
+        let (comparison, gone) = (self.comparison, &self.comparison.gone);
+        let lacks_nodes =
+            !comparison.absent_nodes.is_empty() || comparison.unnamed_absent_nodes > 0;
+        self.add_if(ClusterCause::Absent, lacks_nodes);
+        self.add_if(ClusterCause::NoMajority, gone.lacks_majority);
+        self.add_if(ClusterCause::NoMaster, gone.lacks_master);
+        self.add_if(ClusterCause::NoReplica, !gone.lost.is_empty());
+        self.add_if(ClusterCause::NoLeader, !gone.waiting.is_empty());
+    }
+
+    fn add_refusals(&mut self) {
+        let comparison = self.comparison;
         self.add_if(ClusterCause::Unconfirmed, comparison.is_unconfirmed);
         let mut kinds = Vec::new();
         for refusal in comparison.logs.iter().filter_map(|log| log.repair.refusal) {
@@ -214,7 +289,6 @@ impl<'c> ClusterDiagnosis<'c> {
                 });
             }
         }
-        self.add_for_nodes(ClusterCause::Interrupted, |node| node.interrupted);
     }
 
     fn add_problems_of_logs(&mut self) {
@@ -236,6 +310,7 @@ impl<'c> ClusterDiagnosis<'c> {
         add(Cause::Holes, &|repair| all_if(!repair.holes.is_empty()));
         add(Cause::LostTail, &|repair| all_if(repair.lost_tail > 0));
         add(Cause::Altered, &|repair| all_if(repair.is_ambiguous));
+        add(Cause::OldFork, &|repair| all_if(repair.old_fork.is_some()));
         add(Cause::Lagging, &|repair| {
             let nodes = repair
                 .receives
@@ -259,9 +334,10 @@ impl<'c> ClusterDiagnosis<'c> {
         let is_repaired = self.needs(Need::Repair);
         let mut own: BTreeMap<_, (&NodeProblem, BTreeSet<usize>)> = BTreeMap::new();
         for (index, node) in self.comparison.nodes.iter().enumerate() {
-            // What a voter lacks besides its metadata shows only once it has that.
-            let is_wiped = self.comparison.wiped_voters.contains(&index);
-            for problem in node.report.problems.iter().filter(|_| !is_wiped) {
+            // What else a node lacks shows only once it has its metadata and all its directories.
+            let is_complete =
+                !self.comparison.wiped_voters.contains(&index) && !node.lacks_directories;
+            for problem in node.report.problems.iter().filter(|_| is_complete) {
                 let is_harmless = problem.action == AdvisedAction::Start;
                 let is_explained = !problem.logs.is_empty()
                     && problem.logs.iter().all(|log| explained.contains(log))
@@ -298,8 +374,9 @@ impl<'c> ClusterDiagnosis<'c> {
         match worst {
             _ if !self.comparison.same_nodes.is_empty() => AdvisedAction::Unknown,
             _ if self.comparison.metadata_forks_at.is_some() => AdvisedAction::Unknown,
+            _ if self.has(ClusterCause::PartialNode) => AdvisedAction::Unknown,
             Some(ReplicaFix::Replace) => AdvisedAction::Restore,
-            _ if self.is_refused() => AdvisedAction::Unknown,
+            _ if self.needs(Need::Obstacle) => AdvisedAction::Unknown,
             _ if self.needs(Need::Repair) => AdvisedAction::Repair,
             _ if is_unexplained || self.needs(Need::OwnSteps) => AdvisedAction::Unknown,
             _ => AdvisedAction::Start,
@@ -316,22 +393,33 @@ impl<'c> ClusterDiagnosis<'c> {
 
     /// Returns true if the cluster could lose its topics, whose messages no count includes.
     pub(crate) fn risks_topics(&self) -> bool {
-        self.comparison.metadata_forks_at.is_some() || !self.comparison.wiped_voters.is_empty()
+        let comparison = self.comparison;
+        comparison.metadata_forks_at.is_some()
+            || !comparison.wiped_voters.is_empty() && !comparison.is_wiped_minority
     }
 
-    /// Returns true if no repair can begin.
+    /// Returns true if no repair can begin. A log that cannot be made equal blocks no other.
     pub fn is_refused(&self) -> bool {
-        self.needs(Need::Obstacle)
+        let has_other_work = self.comparison.has_partitions && self.needs(Need::Repair);
+        self.problems.iter().any(|problem| match problem.cause {
+            ClusterCause::Refused(_) => !has_other_work,
+            ClusterCause::NoMajority => false,
+            _ => problem.need() == Need::Obstacle,
+        })
     }
 
     /// Returns true if a repair would copy no entry, and every replica has been compared.
     pub fn has_equal_logs(&self) -> bool {
-        let is_of_node =
-            |cause| matches!(cause, ClusterCause::Own(_) | ClusterCause::FailedStartup);
-        let mut problems = self.problems.iter();
+        use ClusterCause::{FailedStartup, NoMajority, NoMaster, NoReplica, Own};
         let mut logs = self.comparison.logs.iter();
         logs.all(|log| log.repair.receives.is_empty())
-            && problems.all(|problem| problem.need() == Need::Nothing || is_of_node(problem.cause))
+            && self.problems.iter().all(|problem| {
+                problem.need() == Need::Nothing
+                    || matches!(
+                        problem.cause,
+                        Own(_) | FailedStartup | NoMajority | NoMaster | NoReplica
+                    )
+            })
     }
 
     /// Returns a log and a node whose copy a repair would change. A running node may have got more
@@ -339,16 +427,18 @@ impl<'c> ClusterDiagnosis<'c> {
     pub fn first_unrepaired_copy(&self) -> Option<(&'c str, &'c str)> {
         let nodes = &self.comparison.nodes;
         let is_stopped = |node: usize| nodes.get(node).is_some_and(|node| !node.running);
-        self.comparison.logs.iter().find_map(|log| {
-            let copies = log.repair.copies.iter();
-            let wiped = self.comparison.wiped_voters.iter().filter(|_| log.metadata);
-            let node = copies
-                .filter(|copy| is_stopped(copy.source))
-                .map(|copy| copy.node)
-                .chain(log.repair.loses_fork.iter().chain(wiped).copied())
-                .next()?;
-            Some((log.name.as_str(), nodes.get(node)?.name.as_str()))
-        })
+        let logs = self.comparison.logs.iter();
+        logs.filter(|log| log.repair.refusal.is_none())
+            .find_map(|log| {
+                let copies = log.repair.copies.iter();
+                let wiped = self.comparison.wiped_voters.iter().filter(|_| log.metadata);
+                let node = copies
+                    .filter(|copy| is_stopped(copy.source))
+                    .map(|copy| copy.node)
+                    .chain(log.repair.loses_fork.iter().chain(wiped).copied())
+                    .next()?;
+                Some((log.name.as_str(), nodes.get(node)?.name.as_str()))
+            })
     }
 
     /// Returns true if the logs are equal, and every node may be started.
@@ -360,17 +450,23 @@ impl<'c> ClusterDiagnosis<'c> {
                 .all(|problem| problem.need() == Need::Nothing)
     }
 
-    /// Returns true if the nodes differ, or if one of them does not start.
+    /// Returns true if the nodes differ, or if they may not start as they are.
     pub(super) fn needs_attention(&self) -> bool {
         let comparison = self.comparison;
         comparison.differing_logs().next().is_some()
             || comparison.has_unexplained_difference()
-            || comparison
-                .nodes
-                .iter()
-                .any(|node| !node.starts || node.interrupted)
-            || self.has(ClusterCause::WipedQuorum)
-            || self.is_refused()
+            || comparison.nodes.iter().any(|node| !node.starts)
+            || self.has(ClusterCause::NoReplica)
+            || self.action() != AdvisedAction::Start
+    }
+
+    /// Returns the user messages that the steps keep in the logs, and those that they only export.
+    pub(crate) fn saved_and_exported(&self) -> (u64, u64) {
+        let (lost, remaining) = self.lost();
+        let exported = self.problems.iter().map(ClusterProblem::exported);
+        let exported = exported.fold(0, u64::saturating_add);
+        let saved = lost.saturating_sub(remaining).saturating_sub(exported);
+        (saved, exported)
     }
 
     /// Returns the user messages that are lost as it is, and after the steps.
@@ -388,16 +484,15 @@ impl<'c> ClusterDiagnosis<'c> {
     }
 }
 
+/// Adds up a count of the logs that hold user messages.
+fn sum_of(logs: &[&ComparedLog], count: fn(&LogRepair) -> u64) -> u64 {
+    let repairs = logs.iter().map(|log| &log.repair);
+    let of_users = repairs.filter(|repair| !repair.is_internal);
+    of_users.map(count).fold(0, u64::saturating_add)
+}
+
 fn lost_by(cause: ClusterCause<'_>, logs: &[&ComparedLog], has_partitions: bool) -> StatedLoss {
-    let sum = |count: fn(&LogRepair) -> u64| {
-        let repairs = logs.iter().map(|log| &log.repair);
-        Some(
-            repairs
-                .filter(|repair| !repair.is_internal)
-                .map(count)
-                .fold(0, u64::saturating_add),
-        )
-    };
+    let sum = |count| Some(sum_of(logs, count));
     let both = |lost| (lost, lost);
     let (as_it_is, advised) = match cause {
         ClusterCause::Fork => (sum(|repair| repair.forked), Some(0)),
@@ -411,7 +506,10 @@ fn lost_by(cause: ClusterCause<'_>, logs: &[&ComparedLog], has_partitions: bool)
                 .map(|hole| hole.end.abs_diff(hole.start))
                 .fold(0, u64::saturating_add)
         })),
-        ClusterCause::Lagging => both(Some(0)),
+        ClusterCause::Holes if sum(|repair| repair.after_hole) > Some(0) => {
+            (sum(|repair| repair.after_hole), Some(0))
+        }
+        ClusterCause::Lagging | ClusterCause::OldFork | ClusterCause::NoLeader => both(Some(0)),
         ClusterCause::Refused(Refusal::OtherEpochs { .. }) => {
             let lost = logs
                 .iter()

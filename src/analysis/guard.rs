@@ -2,7 +2,7 @@
 //! startup, because no plan is searched.
 
 use super::Analysis;
-use crate::advice::{GuardVerdict, RepairRefusal, UnattendedRepair};
+use crate::advice::{Boot, GuardVerdict, RepairRefusal, UnattendedRepair, UnseenLoss};
 use crate::broker::{BadRequest, RecoveryOptions};
 use crate::input;
 use crate::lab::SimulationError;
@@ -46,6 +46,15 @@ impl Analysis {
         ))
     }
 
+    /// Returns what only another node can rule out. `boot` is that of the store's host.
+    #[doc(hidden)]
+    pub fn unseen_loss(&self, boot: Option<&Boot>) -> Result<Option<UnseenLoss>, BadRequest> {
+        let (store, started) = (self.store(), self.startup(&mut drop)?);
+        let salvager = input::model_for(store, self.options()).salvager();
+        let state = salvager.map(|it| it.replica_state(store, started, self.options()));
+        Ok(state.and_then(|state| UnseenLoss::find(store, &started.outcome, state, boot)))
+    }
+
     /// Returns this node's id and the name of its commit log among the other nodes, as far as the
     /// files and the settings show them.
     #[doc(hidden)]
@@ -75,6 +84,12 @@ impl GuardAnalysis {
             plan,
             fingerprints,
         ))
+    }
+
+    /// See [`Analysis::unseen_loss`].
+    #[doc(hidden)]
+    pub fn unseen_loss(&self, boot: Option<&Boot>) -> Result<Option<UnseenLoss>, BadRequest> {
+        self.partial.unseen_loss(boot)
     }
 
     /// Returns true if the broker treats its last shutdown as a crash.

@@ -17,6 +17,7 @@
 //! | `open` | Opens a store on disk. |
 //! | `recording` | Writes the results of an assessment into an outcome. |
 //! | `repaired` | Analyses the store that a plan produces. |
+//! | `summary_files` | Finds and reads the summaries of nodes. |
 
 mod assessment;
 mod check;
@@ -33,6 +34,7 @@ pub(crate) mod nodes_in_input;
 mod open;
 mod recording;
 mod repaired;
+pub(crate) mod summary_files;
 
 pub use compare::ReplicaError;
 pub use evidence::{collect_evidence, collect_evidence_in_scope};
@@ -68,9 +70,10 @@ use std::rc::Rc;
 /// What a program needs to connect [`ClusterNode`]s across hosts. None of it opens a store.
 #[doc(hidden)]
 pub mod nodes {
+    pub use super::summary_files::read_summaries;
     pub use crate::cluster::equalize::Equalizer;
     pub use crate::cluster::summary::NodeSummary;
-    pub use crate::cluster::{compare_peers, peer};
+    pub use crate::cluster::{compare_peers, compare_remaining_peers, peer};
 }
 
 /// How long plans stay valid. They expire because the files that retention deletes depend on the

@@ -7,7 +7,7 @@ use super::staging::Staging;
 use super::{RecoveryOptions, RecoveryResult};
 use crate::contents::filter::Filter;
 use crate::contents::log_records::{LogPoint, LogRecord};
-use crate::contents::replicas::IdentityKind;
+use crate::contents::replicas::{IdentityKind, ReplicaState};
 use crate::model::edit::Edit;
 use crate::model::result::damage::RecordInspection;
 use crate::model::result::plan::Plan;
@@ -122,6 +122,17 @@ pub trait Salvager {
         _options: &RecoveryOptions,
     ) -> Result<Membership, ReadError> {
         Ok(Membership::default())
+    }
+
+    /// Returns how far the node relies on the others. Unlike `membership`, it reads no log.
+    #[doc(hidden)]
+    fn replica_state(
+        &self,
+        _store: &Store,
+        _started: &RecoveryResult,
+        _options: &RecoveryOptions,
+    ) -> ReplicaState {
+        ReplicaState::default()
     }
 
     /// Stages the `files` of another node's `copy` of the metadata, on a voter that has none.

@@ -8,12 +8,14 @@ use super::patches::{Damage, LogPlan};
 use super::peer::{Detail, InProcess, Peer, as_peers};
 use super::survey::Survey;
 use super::wiped_quorum::{WipedQuorum, absent_majority};
+use super::{gone, unflushed};
 use crate::broker::RecoveryOptions;
-use crate::contents::replicas::{ComparedNode, ReplicaComparison, ReplicaFix};
+use crate::contents::replicas::{ComparedLog, ComparedNode, ReplicaComparison, ReplicaFix};
 use crate::contents::rows::Explanation;
 use crate::model::{Fact, Progress};
 use crate::store::Store;
 use crate::{facts, operations};
+use std::collections::BTreeSet;
 
 /// One node to compare.
 pub struct Node {
@@ -54,17 +56,27 @@ pub fn compare(
 
 /// Like [`compare`], for nodes that may be on other hosts or in summary files.
 pub fn compare_peers(peers: &mut [&mut dyn Peer]) -> Result<ReplicaComparison, Explanation> {
-    comparison_of(&Survey::take(peers, |_| Detail::Problems)?)
+    compare_remaining_peers(peers, &BTreeSet::new())
+}
+
+/// Like [`compare_peers`], if the nodes with the IDs in `gone` will never return with their data.
+pub fn compare_remaining_peers(
+    peers: &mut [&mut dyn Peer],
+    gone: &BTreeSet<String>,
+) -> Result<ReplicaComparison, Explanation> {
+    comparison_of(&Survey::take(peers, gone, |_| Detail::Problems)?)
 }
 
 pub(super) fn comparison_of(survey: &Survey) -> Result<ReplicaComparison, Explanation> {
-    let (wiped_voters, quorum_obstacle) = match WipedQuorum::find(survey) {
-        Some(quorum) => (quorum.voters, quorum.copy.err()),
+    let (wiped_voters, is_wiped_minority, quorum_obstacle) = match WipedQuorum::find(survey) {
+        Some(quorum) => (quorum.voters, quorum.is_minority, quorum.copy.err()),
         None => Default::default(),
     };
     let same_nodes = same_nodes(&survey.nodes, |nodes| survey.have_same_ends(nodes));
     if wiped_voters.is_empty()
         && same_nodes.is_empty()
+        && survey.gone.is_empty()
+        && survey.nodes.iter().all(|node| !node.lacks_directories)
         && survey.recreated.is_empty()
         && survey.logs.iter().all(|log| log.copies.len() < 2)
     {
@@ -79,6 +91,7 @@ pub(super) fn comparison_of(survey: &Survey) -> Result<ReplicaComparison, Explan
             (compared.compared_from, compared.estimated) = (log.compared_from(), log.is_estimated);
             if log.is_replicated() {
                 compared.repair = LogPlan::of(log, Base::Newest, Damage::Keep).result;
+                disregard_old_fork(&mut compared);
             }
             logs.push(compared);
         }
@@ -102,6 +115,8 @@ pub(super) fn comparison_of(survey: &Survey) -> Result<ReplicaComparison, Explan
             starts: node.starts,
             running: node.is_running,
             held: node.is_held,
+            host_went_down: node.host_went_down,
+            lacks_directories: node.lacks_directories,
             interrupted: node.is_interrupted,
             report: node.report.clone().unwrap_or_default(),
         });
@@ -114,12 +129,30 @@ pub(super) fn comparison_of(survey: &Survey) -> Result<ReplicaComparison, Explan
         metadata_forks_at: results.iter().find_map(CopiesComparison::metadata_fork),
         wiped_voters,
         quorum_obstacle,
-        absent_voters: absent_majority(&survey.nodes),
+        absent_voters: absent_majority(survey),
         absent_nodes: survey.absent_nodes.iter().cloned().collect(),
         unnamed_absent_nodes: survey.unnamed_absent_nodes,
         same_nodes,
+        is_wiped_minority,
+        gone: gone::assess(survey)?,
+        resend_from_ms: unflushed::resend_from_ms(survey),
         identity: (survey.nodes.iter()).find_map(|node| Some(node.unique_id()?.0)),
     })
+}
+
+/// No repair replaces a copy for a fork after which it agrees with the others again.
+fn disregard_old_fork(log: &mut ComparedLog) {
+    let repair = &log.repair;
+    for (node, copy) in log.nodes.iter_mut().enumerate() {
+        let is_kept = repair.refusal.is_none() && !repair.loses_fork.contains(&node);
+        if repair.old_fork.is_some() && is_kept && copy.fix == ReplicaFix::Replace {
+            copy.fix = if repair.receives.contains(&node) {
+                ReplicaFix::Fetch
+            } else {
+                ReplicaFix::None
+            };
+        }
+    }
 }
 
 fn user_topics_of(survey: &Survey, node: usize) -> Option<usize> {

@@ -1,6 +1,7 @@
 //! Compares the copies of one log, and works out which should lead and whether the others catch up
 //! without a repair.
 
+use super::history::{Authority, authority};
 use super::identity::are_connected;
 use super::merge::{ReplicaLogCursor, advance_together};
 use super::summary::{NodeSummary, Run};
@@ -39,6 +40,7 @@ pub(super) fn are_known_replicas<'c>(
 struct ReplicaStats {
     node: usize,
     info: LogReplicationInfo,
+    authority: Authority,
     /// Retention has deleted the entries before this offset.
     retained_from: i64,
     /// The end of the log after startup, or `None` if the node does not start.
@@ -81,7 +83,8 @@ struct LogDivergence {
 }
 
 impl ReplicaStats {
-    fn new(Replica { node, log, .. }: &Replica, lost_start: Option<i64>) -> Self {
+    fn new(copy: &Replica, lost_start: Option<i64>) -> Self {
+        let Replica { node, log, .. } = copy;
         let ends = once(i64::MIN).chain(log.runs.iter().map(|run| run.end));
         let damage = log
             .runs
@@ -94,6 +97,7 @@ impl ReplicaStats {
         Self {
             node: *node,
             info: log.info,
+            authority: authority(copy),
             retained_from: lost_start.unwrap_or(log.info.start),
             kept_end: log.kept_end,
             last: log.runs.last().copied(),
@@ -328,18 +332,14 @@ impl CopiesComparison {
     }
 
     /// Returns the sort key for choosing the leader; the highest wins. If the copies have diverged,
-    /// the one with the newest last entry wins, because clients have been using it. Otherwise the
-    /// most complete copy wins.
+    /// it is the one whose history a repair keeps. Otherwise the most complete copy wins.
     fn leader_rank(&self, replica: &ReplicaStats) -> impl Ord + use<> {
         let mut shortfalls = self
             .replicas
             .iter()
             .flat_map(|replica| replica.lacks.values());
         let has_fork = shortfalls.any(|lacks| lacks.fork.is_some());
-        let history = replica.last.as_ref().filter(|_| has_fork).map(|last| {
-            let time = (!replica.info.is_elected).then_some(last.time_ms);
-            (last.epoch, time)
-        });
+        let history = has_fork.then_some(replica.authority);
         let completeness = (
             replica.lacks.is_empty(),
             replica.log_end_before_startup(),

@@ -4,6 +4,8 @@
 //! 2. Where none has them, one node applies the repair of an only copy.
 //! 3. The others get the result, so that all have the same fillers and markers.
 //! 4. Each node chooses its own repair for everything else.
+//!
+//! A log whose copies cannot be made equal stays as it is on every node.
 
 use super::compare::comparison_of;
 use super::history::Base;
@@ -24,6 +26,8 @@ pub struct Equalizer {
     survey: Survey,
     /// The nodes that may still get entries from another after the repair.
     fetching: BTreeSet<usize>,
+    /// The logs whose copies cannot be made equal.
+    refused: BTreeSet<String>,
 }
 
 impl Equalizer {
@@ -32,12 +36,30 @@ impl Equalizer {
         peers: &mut [&mut dyn Peer],
         detail: Detail,
     ) -> Result<(Self, ReplicaComparison)> {
-        let survey = Survey::take(peers, |_| detail)?;
+        Self::compare_remaining(peers, &BTreeSet::new(), detail)
+    }
+
+    /// Like [`Self::compare`], if the nodes with the IDs in `gone` will never return.
+    pub fn compare_remaining(
+        peers: &mut [&mut dyn Peer],
+        gone: &BTreeSet<String>,
+        detail: Detail,
+    ) -> Result<(Self, ReplicaComparison)> {
+        let survey = Survey::take(peers, gone, |_| detail)?;
         let comparison = comparison_of(&survey)?;
         let may_fetch = |node: &usize| survey.logs_of(*node).any(|log| !log.is_closed);
         let mut fetching: BTreeSet<_> = (0..survey.nodes.len()).filter(may_fetch).collect();
         fetching.extend(comparison.logs.iter().flat_map(|log| &log.repair.fetching));
-        Ok((Self { survey, fetching }, comparison))
+        let refused = comparison
+            .logs
+            .iter()
+            .filter(|log| log.repair.refusal.is_some());
+        let equalizer = Self {
+            survey,
+            fetching,
+            refused: refused.map(|log| log.name.clone()).collect(),
+        };
+        Ok((equalizer, comparison))
     }
 
     /// Stages the changes on every node. The comparison must have shown no obstacle.
@@ -46,21 +68,30 @@ impl Equalizer {
         peers: &mut [&mut dyn Peer],
         progress: &mut dyn FnMut(Progress),
     ) -> Result<()> {
-        let with_metadata = match WipedQuorum::find(&self.survey).map(|quorum| quorum.copy) {
-            Some(Ok(copy)) => Some(copy.stage(peers)?),
-            Some(Err(_obstacle)) => return Err(garbled(&self.survey.names.join(", "))),
+        let gone = &self.survey.gone;
+        let with_metadata = match WipedQuorum::find(&self.survey) {
+            Some(WipedQuorum { voters, copy, .. }) => {
+                let copy = copy.map_err(|_obstacle| garbled(&self.survey.names.join(", ")))?;
+                Some(copy.stage(peers, &voters, gone)?)
+            }
             None => None,
         };
-        let copied = copy_and_check(
-            peers,
-            with_metadata.as_ref().unwrap_or(&self.survey),
-            (&BTreeMap::new(), Damage::Keep),
-            progress,
-        )?;
-        let repairers = repair_on_one_node(peers, &copied)?;
-        if !repairers.is_empty() || copied.logs.iter().any(SharedLog::has_damaged_replica) {
-            let repaired = Survey::take(peers, |_| Detail::Startup)?;
-            copy_and_check(peers, &repaired, (&repairers, Damage::Remove), progress)?;
+        let first_pass = Pass {
+            repairers: &BTreeMap::new(),
+            damage: Damage::Keep,
+            refused: &self.refused,
+        };
+        let survey = with_metadata.as_ref().unwrap_or(&self.survey);
+        let copied = copy_and_check(peers, survey, first_pass, progress)?;
+        let repairers = repair_on_one_node(peers, &copied, &self.refused)?;
+        if !repairers.is_empty() || first_pass.logs(&copied).any(SharedLog::has_damaged_replica) {
+            let repaired = Survey::take(peers, gone, |_| Detail::Startup)?;
+            let second_pass = Pass {
+                repairers: &repairers,
+                damage: Damage::Remove,
+                ..first_pass
+            };
+            copy_and_check(peers, &repaired, second_pass, progress)?;
         }
         ask_each(peers, |node| {
             let shared = copied
@@ -76,7 +107,8 @@ impl Equalizer {
 
     /// Compares the nodes after the repair, with each one's remaining problems.
     pub fn verify(&self, peers: &mut [&mut dyn Peer]) -> Result<ReplicaComparison> {
-        comparison_of(&Survey::take(peers, |node| self.detail_for(node))?)
+        let detail = |node| self.detail_for(node);
+        comparison_of(&Survey::take(peers, &self.survey.gone, detail)?)
     }
 
     fn detail_for(&self, node: usize) -> Detail {
@@ -88,19 +120,29 @@ impl Equalizer {
     }
 }
 
-/// The node that has repaired each log, and what to do with the remaining damage.
-type Pass<'p> = (&'p BTreeMap<String, usize>, Damage);
+/// One round of copying.
+#[derive(Clone, Copy)]
+struct Pass<'p> {
+    /// The node that has repaired each log.
+    repairers: &'p BTreeMap<String, usize>,
+    damage: Damage,
+    refused: &'p BTreeSet<String>,
+}
 
-fn plans<'s>(survey: &'s Survey, (repairers, damage): Pass<'_>) -> Vec<(&'s str, LogPlan)> {
-    let logs = survey.logs.iter().filter(|log| log.is_replicated());
-    let plans = logs.map(|log| {
-        let base = repairers
-            .get(&log.name)
-            .copied()
-            .map_or(Base::Newest, Base::Repaired);
-        (log.name.as_str(), LogPlan::of(log, base, damage))
-    });
-    plans.collect()
+impl Pass<'_> {
+    fn logs(self, survey: &Survey) -> impl Iterator<Item = &SharedLog> {
+        let logs = survey.logs.iter();
+        logs.filter(move |log| log.is_replicated() && !self.refused.contains(&log.name))
+    }
+
+    fn plans(self, survey: &Survey) -> Vec<(&str, LogPlan)> {
+        let plans = self.logs(survey).map(|log| {
+            let repairer = self.repairers.get(&log.name).copied();
+            let base = repairer.map_or(Base::Newest, Base::Repaired);
+            (log.name.as_str(), LogPlan::of(log, base, self.damage))
+        });
+        plans.collect()
+    }
 }
 
 /// Copies the entries, and returns the survey of the result. Each node has then read what it has
@@ -117,7 +159,7 @@ fn copy_and_check(
             facts! { node = Fact::path(node), log = Fact::path(log) },
         )
     };
-    let planned = plans(survey, pass);
+    let mut planned = pass.plans(survey);
     if let Some((log, refusal)) = planned
         .iter()
         .find_map(|(log, plan)| Some((log, plan.result.refusal?)))
@@ -128,9 +170,15 @@ fn copy_and_check(
         .iter()
         .map(|(log, plan)| ((*log, plan.id.clone()), plan.end))
         .collect();
+    if pass.damage == Damage::Keep {
+        planned
+            .iter_mut()
+            .for_each(|(_, plan)| plan.export_old_forks());
+    }
     copy(peers, planned, progress)?;
-    let result = Survey::take(peers, |_| Detail::Entries)?;
-    for (log, plan) in plans(&result, (pass.0, Damage::Keep)) {
+    let result = Survey::take(peers, &survey.gone, |_| Detail::Entries)?;
+    let damage = Damage::Keep;
+    for (log, plan) in (Pass { damage, ..pass }).plans(&result) {
         if let Some(node) = plan.changes.into_keys().next() {
             return Err(unequal(log, survey.name(node)));
         }
@@ -210,6 +258,7 @@ pub(super) fn copy(
 fn repair_on_one_node(
     peers: &mut [&mut dyn Peer],
     survey: &Survey,
+    refused: &BTreeSet<String>,
 ) -> Result<BTreeMap<String, usize>> {
     let proposals = ask_each(peers, |node| {
         let may_repair = |log: &&SharedLog| {
@@ -217,6 +266,7 @@ fn repair_on_one_node(
             // A partition can lack a transaction's marker without any damage.
             log.is_closed
                 && log.is_replicated()
+                && !refused.contains(&log.name)
                 && log.copies.iter().any(|copy| {
                     copy.node == node
                         && Some(copy.log.end()) == end

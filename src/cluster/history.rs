@@ -2,6 +2,9 @@
 //!
 //! The history begins as the copy with the newest epoch, or else as the master's. Each other copy
 //! then adds the entries that are still missing, unless they belong to a fork.
+//!
+//! A Kafka cluster that once restarted without a repair can have copies that differ in old batches
+//! of one epoch, and agree again afterwards. Nothing shows which are right, so both stay.
 
 use super::summary::Run;
 use super::survey::{Replica, SharedLog};
@@ -9,6 +12,7 @@ use crate::broker::replication::{EpochStarts, epoch_at};
 use crate::contents::replicas::Refusal;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 /// Which copy the history begins with.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -30,6 +34,8 @@ pub(super) struct History<'l> {
     pub slots: BTreeMap<i64, Slot<'l>>,
     pub epochs: EpochStarts,
     pub refusal: Option<Refusal>,
+    /// The offsets at which a node keeps entries that differ from the history.
+    pub old_forks: Vec<(usize, Range<i64>)>,
     base: Base,
 }
 
@@ -55,8 +61,11 @@ enum Relation {
     New,
 }
 
-/// Returns what entitles a copy to win a fork.
-fn authority(copy: &Replica) -> impl Ord + use<> {
+/// What entitles a copy to win a fork: its newest known epoch and that of its last entry if the
+/// leader is elected, and otherwise its role as the master.
+pub(super) type Authority = (Option<(Option<i64>, Option<i64>)>, bool);
+
+pub(super) fn authority(copy: &Replica) -> Authority {
     let log = &copy.log;
     let last = log.runs.iter().rfind(|run| !run.is_filler);
     let newest = log.known_epochs().last().map(|(epoch, _)| *epoch);
@@ -82,6 +91,7 @@ impl<'l> History<'l> {
             slots: BTreeMap::new(),
             epochs: epochs.unwrap_or_default(),
             refusal: None,
+            old_forks: Vec::new(),
             base,
         };
         // A filler has a place only where no copy has the entries themselves.
@@ -116,6 +126,11 @@ impl<'l> History<'l> {
 
     pub fn slot_of(&self, run: &Run) -> Option<&Slot<'l>> {
         self.slots.get(&self.log.cell_of(run.offset))
+    }
+
+    pub fn is_in_old_fork(&self, copy: &Replica, run: &Run) -> bool {
+        let mut forks = self.old_forks.iter();
+        forks.any(|(node, offsets)| *node == copy.node && offsets.contains(&run.offset))
     }
 
     pub fn end(&self) -> Option<i64> {
@@ -239,35 +254,40 @@ impl<'l> History<'l> {
             matches!(relation, Relation::Same | Relation::SameInOtherEpoch)
         };
         let has_common_entry = runs.iter().any(is_common);
-        let mut conflicts = runs
-            .iter()
-            .filter(|(_, relation)| *relation == Relation::Conflicts)
-            .peekable();
-        if !has_common_entry && conflicts.peek().is_some() {
+        let is_conflict = |(_, relation): &(&Run, Relation)| *relation == Relation::Conflicts;
+        if !has_common_entry && runs.iter().any(is_conflict) {
             self.refusal = Some(Refusal::Unrelated { node });
             return false;
         }
-        let own = authority(copy);
-        let equals: Vec<_> = self
-            .joined
-            .iter()
-            .filter(|other| authority(other) <= own)
-            .map(|other| other.node)
-            .collect();
-        let undecided = conflicts.find(|(run, _)| {
-            self.rival_of(run)
-                .is_some_and(|slot| equals.contains(&slot.source.node))
-        });
-        if let Some((run, _)) = undecided {
-            self.refusal = Some(Refusal::NoWinner {
-                node,
-                offset: run.offset,
-            });
-        }
+        self.note_undecided_forks(copy, runs);
         // The caller has made sure that all nodes belong together, unless it repairs only one.
         has_common_entry
             || !matches!(self.base, Base::Only(_))
             || self.log.copies.iter().all(|copy| copy.log.id.is_some())
+    }
+
+    /// Records the forks of `copy` from copies that have no more authority.
+    fn note_undecided_forks(&mut self, copy: &Replica, runs: &[(&Run, Relation)]) {
+        let (node, own) = (copy.node, authority(copy));
+        let equals = self.joined.iter().filter(|other| authority(other) <= own);
+        let equals: Vec<_> = equals.map(|other| other.node).collect();
+        for stretch in runs.split_inclusive(|(_, relation)| *relation == Relation::Same) {
+            let undecided = stretch.iter().find(|(run, relation)| {
+                let is_with_equal = |slot: &Slot<'_>| equals.contains(&slot.source.node);
+                *relation == Relation::Conflicts && self.rival_of(run).is_some_and(is_with_equal)
+            });
+            match (undecided, stretch) {
+                (None, _) => {}
+                (_, [(first, _), .., (next, Relation::Same)]) if !copy.log.info.needs_overlap => {
+                    self.old_forks.push((node, first.offset..next.offset));
+                }
+                (Some((run, _)), _) => {
+                    let offset = run.offset;
+                    self.refusal = Some(Refusal::NoWinner { node, offset });
+                    return;
+                }
+            }
+        }
     }
 
     fn add(&mut self, source: &'l Replica, run: &'l Run) {

@@ -9,7 +9,7 @@ use crate::facts;
 use crate::input;
 use crate::model::Fact;
 use crate::store::{ReadError, Store};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Returns the names of the group whose logs a store replicates, if its files or its settings file
 /// show it.
@@ -41,6 +41,25 @@ pub(super) fn ensure_same_cluster(
                 return Err(Explanation::new("other-broker", facts));
             }
             ensure_same_names((earlier_name, &earlier.group), (name, &node.group))?;
+        }
+    }
+    Ok(())
+}
+
+/// Returns an error if one of the nodes has an ID that was declared as `gone`.
+pub(super) fn ensure_none_is_gone(
+    names: &[String],
+    nodes: &[NodeSummary],
+    gone: &BTreeSet<String>,
+) -> Result<(), Explanation> {
+    for (name, node) in names.iter().zip(nodes) {
+        let configured = node.membership.quorum.controller_id.as_ref();
+        let id = node.unique_id().map(|(_, id)| id);
+        if let Some(id) = id.or(node.id.as_ref()).or(configured)
+            && gone.contains(id)
+        {
+            let facts = facts! { node = Fact::path(name), id = Fact::word(id.clone()) };
+            return Err(Explanation::new("gone-is-given", facts));
         }
     }
     Ok(())

@@ -5,7 +5,9 @@ use super::identity::unread;
 use super::index::{Block, Cuts, LogIndex};
 use super::peer::{self, Entries, LogPatches, Reply, Request, garbled};
 use super::summary::{LogSummary, NodeSummary, Run};
-use crate::broker::replication::{LogFiles, Membership, PieceOrigin, QuorumCopy, Splice, piece_at};
+use crate::broker::replication::{
+    LogFiles, Membership, PieceOrigin, QuorumCopy, Splice, end_of, piece_at,
+};
 use crate::broker::salvage::{LogReplica as _, Salvager};
 use crate::broker::staging::{StagedEdits, Staging};
 use crate::broker::{RecoveryOptions, RecoveryResult};
@@ -13,6 +15,7 @@ use crate::contents::filter::Filter;
 use crate::contents::rows::Explanation;
 use crate::decode::num::{long_of, u64_of, usize_of};
 use crate::model::edit::{self, Edit};
+use crate::model::finding::FindingRole;
 use crate::model::result::outcome::EndKind;
 use crate::model::{Fact, Progress};
 use crate::operations::salvager_for;
@@ -125,6 +128,11 @@ impl LocalLogs {
         node.has_partitions = outcome.broker.has_partitions();
         node.starts = outcome.end.gets_ready();
         node.is_running = outcome.end.is_locked_out();
+        let state = (self.salvager).replica_state(&self.store, started, &self.options);
+        node.may_lack_tail =
+            outcome.shows_crash() && !node.is_running && !state.flushes_each_message;
+        let mut findings = outcome.findings.iter();
+        node.lacks_directories = findings.any(|finding| finding.is(FindingRole::OmittedDirectory));
         self.log_ends = node.starts.then(|| self.salvager.log_ends(started));
     }
 
@@ -189,6 +197,10 @@ impl LocalLogs {
             epochs: files.map(LogFiles::recorded_epochs).unwrap_or_default(),
             runs: index.runs(cuts),
             ends_in_damage: index.ends_in_damage,
+            has_unused_tail: index.blocks.last().is_some_and(|last| {
+                let file = self.store.get(&last.place.file);
+                file.is_some_and(|file| file.size() > end_of(&last.place))
+            }),
         }
     }
 

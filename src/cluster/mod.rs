@@ -15,9 +15,11 @@
 //! | `alignment` | Divides the copies at the same offsets, until their digests can be compared. |
 //! | `estimate` | Does the same approximately, for summary files. |
 //! | `wiped_quorum` | Gives a majority of voters that has lost the metadata another node's copy. |
-//! | `merge`, `differences`, `compare` | Work out what each copy lacks, and what becomes of it if the nodes start as they are. |
+//! | `gone` | Works out what the cluster lacks without the nodes that will never return. |
+//! | `unflushed` | Finds the time from which acknowledged messages may be on no disk. |
 //! | `history` | Chooses the entries that every copy should have. |
 //! | `patches` | Derives the changes of each copy from them. |
+//! | `merge`, `differences`, `compare` | Work out what each copy lacks, and what becomes of it if the nodes start as they are. |
 //! | `equalize` | Moves the entries between the nodes, until all copies are equal. |
 //! | `repair` | Does that for one node only, as a repair of its plan. |
 //! | `logs`, `nodes` | Compare the logs, or the committed offsets, of any two stores. |
@@ -27,6 +29,7 @@ mod compare;
 mod differences;
 pub mod equalize;
 mod estimate;
+mod gone;
 mod history;
 mod identity;
 mod index;
@@ -39,9 +42,10 @@ pub mod peer;
 mod repair;
 pub mod summary;
 mod survey;
+mod unflushed;
 mod wiped_quorum;
 
-pub use compare::{Node, compare, compare_peers};
+pub use compare::{Node, compare, compare_peers, compare_remaining_peers};
 pub use identity::ensure_same_group;
 pub(crate) use identity::unread;
 pub(crate) use repair::plan_repair_from_replicas;

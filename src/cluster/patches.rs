@@ -34,6 +34,8 @@ pub(super) struct LogPlan {
     pub transfers: BTreeMap<i64, Transfer>,
     /// The runs that are exported. Two nodes can have the same fork.
     exported: BTreeSet<(i64, u64)>,
+    /// Each version of the entries in which the copies go on differing, with a node that has it.
+    old_forks: BTreeMap<(i64, u64), (usize, i64)>,
 }
 
 pub(super) struct Transfer {
@@ -63,7 +65,10 @@ impl LogPlan {
             history.end_at(offset);
         }
         (plan.id, plan.end) = (log.id().cloned(), history.end());
-        plan.result.refusal = history.refusal.or_else(|| refusal_for(&history));
+        plan.result.refusal = unread_epochs(&history)
+            .or(history.refusal)
+            .or_else(|| refusal_for(&history));
+        plan.note_old_forks(&history);
         for copy in &log.copies {
             let is_detached = history.detached.iter().any(|other| other.node == copy.node);
             let gaps = gaps_of(&history, copy, is_detached);
@@ -75,7 +80,47 @@ impl LogPlan {
                 _ => plan.equalize_copy(&history, copy, gaps, damage),
             }
         }
+        if !matches!(base, Base::Only(_)) && !plan.transfers.is_empty() {
+            plan.trim_longest_copies(&history);
+        }
         plan
+    }
+
+    /// Removes the zeros after the last entry of the copies that receive no tail, so that they end
+    /// as the others will. Only a log of byte offsets keeps its files at their full size.
+    fn trim_longest_copies(&mut self, history: &History<'_>) {
+        for copy in &history.joined {
+            let log = &copy.log;
+            let is_plain = !log.info.needs_overlap && !log.is_damaged() && !copy.is_running;
+            if is_plain
+                && log.has_unused_tail
+                && Some(log.end()) == history.end()
+                && !self.changes.contains_key(&copy.node)
+            {
+                self.add_patch(history, copy, &Gap::after(log.end()), true);
+            }
+        }
+    }
+
+    /// Adds the export of the old forks. They outlast the repair, so it is done only on request.
+    pub fn export_old_forks(&mut self) {
+        for ((offset, _), (node, end)) in &self.old_forks {
+            let changes = self.changes.entry(*node).or_default();
+            changes.exports.push(*offset..*end);
+        }
+    }
+
+    fn note_old_forks(&mut self, history: &History<'_>) {
+        for (_, offsets) in &history.old_forks {
+            self.result.old_fork.get_or_insert_with(|| offsets.clone());
+            for copy in &history.joined {
+                let runs = history.runs_of(copy).filter(|run| !run.is_filler);
+                for run in runs.filter(|run| offsets.contains(&run.offset)) {
+                    let version = self.old_forks.entry((run.offset, run.hash));
+                    version.or_insert((copy.node, run.end));
+                }
+            }
+        }
     }
 
     fn count_what_no_node_has(&mut self, history: &History<'_>) {
@@ -89,6 +134,8 @@ impl LogPlan {
             .slots
             .values()
             .any(|slot| slot.is_ambiguous && slot.run.offset >= log.compacted_to());
+        let exported = history.slots.range(exported_from(history)..);
+        self.result.after_hole = count_messages(exported.map(|(_, slot)| slot));
         let end = log.copies.iter().map(|copy| copy.log.end()).max();
         let confirmed = log
             .copies
@@ -107,15 +154,13 @@ impl LogPlan {
             .slots
             .values()
             .filter(|slot| slot.run.offset >= kept_end);
+        let exported_from = exported_from(history);
         let lost: Vec<_> = before_end
             .chain(truncated)
-            .filter(|slot| !slot.run.is_filler)
+            .filter(|slot| !slot.run.is_filler && slot.run.offset < exported_from)
             .collect();
         if copy.may_lead && !copy.is_running && !lost.is_empty() {
-            let messages = lost
-                .iter()
-                .map(|slot| slot.run.messages)
-                .fold(0, u64::saturating_add);
+            let messages = count_messages(lost.into_iter());
             self.result.at_risk = self.result.at_risk.max(Some(messages));
         }
     }
@@ -235,6 +280,17 @@ impl Gap<'_> {
     }
 }
 
+fn count_messages<'h>(slots: impl Iterator<Item = &'h Slot<'h>>) -> u64 {
+    let runs = slots.map(|slot| slot.run).filter(|run| !run.is_filler);
+    runs.map(|run| run.messages).fold(0, u64::saturating_add)
+}
+
+/// Returns the offset from which no repair can keep the entries in the log.
+fn exported_from(history: &History<'_>) -> i64 {
+    let hole = history.log.is_dledger.then(|| first_fatal_hole(history));
+    hole.flatten().unwrap_or(i64::MAX)
+}
+
 /// Returns true if the history lacks the messages of `run`.
 fn is_lost(history: &History<'_>, run: &Run) -> bool {
     !run.is_filler
@@ -264,7 +320,7 @@ fn gaps_of<'h>(history: &'h History<'h>, copy: &'h Replica, is_detached: bool) -
     let mut gaps = Vec::new();
     for run in history.runs_of(copy) {
         gap.is_damaged |= run.follows_damage;
-        if is_kept(history, run) {
+        if is_kept(history, run) || history.is_in_old_fork(copy, run) {
             (gap.offsets.end, gap.next) = (run.offset, history.slot_of(run));
             gaps.push(std::mem::replace(&mut gap, Gap::after(run.end)));
         } else {
@@ -322,6 +378,20 @@ fn first_fatal_hole(history: &History<'_>) -> Option<i64> {
     let mut slots = history.slots.values();
     let fatal = slots.find(|slot| slot.hole > 0 && slot.run.offset > kept_end)?;
     (log.is_closed && log.has(|info| info.needs_overlap)).then_some(fatal.run.offset)
+}
+
+/// Controller mode decides by the epoch files, which `storePathEpochFile` can put elsewhere.
+fn unread_epochs(history: &History<'_>) -> Option<Refusal> {
+    let log = history.log;
+    let has_controller = !log.is_dledger && log.has(|info| info.is_elected && info.needs_overlap);
+    if !has_controller || log.copies.iter().any(|copy| !copy.log.epochs.is_empty()) {
+        return None;
+    }
+    let mut copies = log.copies.iter();
+    let differing = copies.find(|copy| !gaps_of(history, copy, false).is_empty())?;
+    Some(Refusal::UnreadEpochs {
+        node: differing.node,
+    })
 }
 
 fn refusal_for(history: &History<'_>) -> Option<Refusal> {

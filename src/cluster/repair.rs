@@ -66,7 +66,7 @@ fn stage(nodes: &mut [LocalLogs], first_replica: usize) -> peer::Result<Repair> 
     });
     let mut peers: Vec<_> = peers.collect();
     let peers = &mut as_peers(&mut peers);
-    let survey = Survey::take(peers, |_| Detail::Entries)?;
+    let survey = Survey::take(peers, &BTreeSet::new(), |_| Detail::Entries)?;
     let mut repair = Repair::new(ids::REPAIR_FROM_LOCAL_COPY, Vec::new());
     let mut plans = Vec::new();
     for log in &survey.logs {

@@ -41,6 +41,15 @@ pub struct NodeSummary {
     pub is_interrupted: bool,
     /// True if `guard` would hold the node, because the others may have what it has lost.
     pub is_held: bool,
+    /// True if `guard` would wait for another leader, because the node's host has gone down.
+    #[serde(default)]
+    pub host_went_down: bool,
+    /// True if the node has crashed, and acknowledges messages before they are on disk.
+    #[serde(default)]
+    pub(crate) may_lack_tail: bool,
+    /// True if some of the node's directories are not in the input.
+    #[serde(default)]
+    pub(crate) lacks_directories: bool,
     pub(crate) membership: Membership,
     pub(crate) logs: BTreeMap<String, LogSummary>,
     pub(crate) report: Option<NodeReport>,
@@ -66,6 +75,9 @@ pub struct LogSummary {
     pub(crate) epochs: EpochStarts,
     pub(crate) runs: Vec<Run>,
     pub(crate) ends_in_damage: bool,
+    /// True if the file of the last entry goes on after it, as with zeros after a power failure.
+    #[serde(default)]
+    pub(crate) has_unused_tail: bool,
 }
 
 /// Consecutive intact entries of one kind. Every total is a sum, so runs can be joined.
@@ -233,8 +245,10 @@ struct SummaryFile<T> {
 }
 
 impl NodeSummary {
-    /// A summary file names its format within this many bytes.
-    pub const HEAD_BYTES: u64 = 1024;
+    /// A summary file names its format within this many bytes, which leave room for a login banner.
+    pub const HEAD_BYTES: u64 = 16 << 10;
+    /// The size limit of a summary file, after decompression.
+    pub(crate) const MAX_BYTES: u64 = 256 << 20;
 
     /// Returns the content of a summary file.
     pub fn to_json(&self) -> String {
@@ -248,8 +262,7 @@ impl NodeSummary {
 
     /// Returns true if a file that begins with `head` is meant to be a summary.
     pub fn is_start_of_file(head: &[u8]) -> bool {
-        let text = decode_text_file(head);
-        text.trim_start().starts_with('{') && text.contains(FORMAT)
+        after_banner(&decode_text_file(head)).is_some_and(|json| json.contains(FORMAT))
     }
 
     /// Parses the summary file `name`. The text key of an error is `nodes.<id>`.
@@ -262,13 +275,15 @@ impl NodeSummary {
             )
         };
         let text = decode_text_file(bytes);
+        // A login script can print something before the summary, and after it.
+        let json = || serde_json::Deserializer::from_str(after_banner(&text).unwrap_or(&text));
         // The header is parsed first, because the rest may differ in another version.
-        let header: SummaryFile<()> = serde_json::from_str(&text).map_err(damaged)?;
+        let header = SummaryFile::<()>::deserialize(&mut json()).map_err(damaged)?;
         if header.format != FORMAT || header.version != VERSION {
             let facts = facts! { path = path(), version = header.version };
             return Err(Explanation::new("summary-version", facts));
         }
-        let mut summary: Self = serde_json::from_str(&text).map_err(damaged)?;
+        let mut summary = Self::deserialize(&mut json()).map_err(damaged)?;
         // Without an origin, only equal content shows that a file is a copy of another.
         if summary.origin.is_none() {
             summary.origin = Some(hex(&Sha256::digest(summary.to_json())));
@@ -284,8 +299,21 @@ impl NodeSummary {
         }
     }
 
+    pub(crate) fn is_dledger(&self) -> bool {
+        matches!(self.identity, Some((IdentityKind::DledgerId, _)))
+    }
+
     /// Returns true if the older files of a large log were not read.
     pub fn is_partial(&self) -> bool {
         self.logs.values().any(|log| log.read_from.is_some())
     }
+}
+
+/// Returns `text` from its first line that begins a JSON object.
+fn after_banner(text: &str) -> Option<&str> {
+    let mut rest = text.trim_start();
+    while !rest.starts_with('{') {
+        rest = rest.split_once('\n')?.1.trim_start();
+    }
+    Some(rest)
 }

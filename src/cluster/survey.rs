@@ -1,13 +1,16 @@
 //! Collects the copies of each log from the summaries of all nodes.
 
 use super::alignment;
-use super::identity::ensure_same_cluster;
+use super::identity::{ensure_none_is_gone, ensure_same_cluster};
 use super::index::Cuts;
 use super::peer::{Detail, Peer, Reply, Request, Result, ask_each, garbled};
 use super::summary::{LogSummary, NodeSummary};
 use crate::broker::replication::{Assignment, Membership};
 use crate::broker::salvage::LogReplicationInfo;
 use std::collections::{BTreeMap, BTreeSet};
+
+/// The ID of a RocketMQ master whose role is fixed.
+const MASTER_ID: &str = "0";
 
 /// All nodes, with the runs of their logs divided at the same offsets.
 pub(super) struct Survey {
@@ -21,6 +24,12 @@ pub(super) struct Survey {
     pub absent_nodes: BTreeSet<String>,
     /// The number of further nodes that the settings imply.
     pub unnamed_absent_nodes: usize,
+    /// The IDs of the nodes that will never return with their data. They do not count as absent.
+    pub gone: BTreeSet<String>,
+    /// True if the nodes have fixed roles, and none is the master.
+    pub lacks_master: bool,
+    /// What the newest copy of the metadata says about each log.
+    pub assignments: BTreeMap<String, Assignment>,
 }
 
 /// One log on all nodes that have it.
@@ -30,6 +39,8 @@ pub(super) struct SharedLog {
     /// Each copy has at most one run between two of these offsets.
     pub cuts: Cuts,
     pub is_tiered: bool,
+    /// DLedger has no fillers and no epoch file.
+    pub is_dledger: bool,
     /// True if every known replica was given, and none is running.
     pub is_closed: bool,
     /// True if some runs were divided by an estimate.
@@ -98,7 +109,11 @@ impl SharedLog {
 
 impl Survey {
     /// Asks each node for its summary, and then for as many digests as the comparison needs.
-    pub fn take(peers: &mut [&mut dyn Peer], detail: impl Fn(usize) -> Detail) -> Result<Self> {
+    pub fn take(
+        peers: &mut [&mut dyn Peer],
+        gone: &BTreeSet<String>,
+        detail: impl Fn(usize) -> Detail,
+    ) -> Result<Self> {
         let names: Vec<_> = peers.iter().map(|peer| peer.name().to_owned()).collect();
         let replies = ask_each(peers, |node| Some(Request::Summary(detail(node))))?;
         let mut nodes = Vec::new();
@@ -111,12 +126,13 @@ impl Survey {
             }
         }
         ensure_same_cluster(&names, &nodes)?;
-        let mut survey = Self::of(names, nodes);
+        ensure_none_is_gone(&names, &nodes, gone)?;
+        let mut survey = Self::of(names, nodes, gone.clone());
         alignment::align(&mut survey.logs, peers)?;
         Ok(survey)
     }
 
-    fn of(names: Vec<String>, mut nodes: Vec<NodeSummary>) -> Self {
+    fn of(names: Vec<String>, mut nodes: Vec<NodeSummary>, gone: BTreeSet<String>) -> Self {
         let memberships = nodes.iter().map(|node| &node.membership);
         let node_count = memberships.clone().map(|known| known.node_count).max();
         let newest = memberships.max_by_key(|known| (known.metadata_position(), known.is_complete));
@@ -129,11 +145,19 @@ impl Survey {
         }
         let mut copies = by_name.values().flatten();
         let lacks_master = copies.all(|copy| !copy.log.info.is_elected && !copy.may_lead);
+        // Once a node is gone, the operator may have to promote any other.
+        for copy in by_name.values_mut().flatten().filter(|_| !gone.is_empty()) {
+            copy.may_lead |= copy.log.info.is_elected || lacks_master;
+        }
+        let is_master_absent = lacks_master && !gone.contains(MASTER_ID);
         let mut survey = Self {
             unnamed_absent_nodes: node_count
                 .unwrap_or(0)
-                .saturating_sub(nodes.len())
-                .max(lacks_master.into()),
+                .saturating_sub(nodes.len().saturating_add(gone.len()))
+                .max(is_master_absent.into()),
+            gone,
+            lacks_master,
+            assignments: BTreeMap::new(),
             names,
             nodes,
             logs: Vec::new(),
@@ -143,11 +167,14 @@ impl Survey {
         for (name, copies) in by_name {
             survey.add_log(&name, copies, newest.assignments.get(&name));
         }
+        survey.assignments = newest.assignments;
         survey
     }
 
     fn add_log(&mut self, name: &str, copies: Vec<Replica>, assignment: Option<&Assignment>) {
-        let is_absent = |id: &&String| self.nodes.iter().all(|node| node.id.as_ref() != Some(id));
+        let is_absent = |id: &&String| {
+            !self.gone.contains(*id) && self.nodes.iter().all(|node| node.id.as_ref() != Some(id))
+        };
         let replicas = assignment.iter().flat_map(|known| &known.replicas);
         let absent: Vec<_> = replicas.filter(is_absent).cloned().collect();
         let is_given = absent.is_empty() && self.unnamed_absent_nodes == 0;
@@ -162,6 +189,7 @@ impl Survey {
             copies,
             cuts: Cuts::new(),
             is_tiered: assignment.is_some_and(|known| known.is_tiered),
+            is_dledger: self.nodes.iter().any(NodeSummary::is_dledger),
             is_estimated: false,
         }));
     }

@@ -1,8 +1,8 @@
 //! Gives voters that have lost the metadata the newest copy that another node has.
 //!
 //! If they are a majority, they elect one of their own and begin a new history. Every other voter
-//! and broker then truncates its copy to match. The log needs its snapshots, so whole files are
-//! copied.
+//! and broker then truncates its copy to match. If they are fewer, they can still elect a voter
+//! that lacks the newest records. The log needs its snapshots, so entire files are copied.
 
 use super::peer::{Detail, Peer, Reply, Request, Result, ask_each, garbled};
 use super::summary::NodeSummary;
@@ -15,15 +15,16 @@ use crate::facts;
 use crate::model::Fact;
 use std::collections::BTreeSet;
 
-/// The voters without the metadata, if no majority is known to have it.
+/// The voters without the metadata, if a majority may lack the newest copy.
 pub(super) struct WipedQuorum<'s> {
     pub voters: BTreeSet<usize>,
+    /// True if they are too few to begin a new history, even with the voters that were not given.
+    pub is_minority: bool,
     pub copy: std::result::Result<MetadataCopy<'s>, QuorumObstacle>,
 }
 
 /// The copy that the wiped voters get.
 pub(super) struct MetadataCopy<'s> {
-    voters: BTreeSet<usize>,
     source: usize,
     known: &'s Membership,
     /// The newest election that any node knows of. A broker rejects the leader of an older one.
@@ -46,7 +47,7 @@ fn is_unseen(node: &NodeSummary) -> bool {
 
 /// Returns the IDs of the voters. Once a dynamic quorum has lost every log, only the settings of
 /// its controllers show them.
-fn voter_ids(nodes: &[NodeSummary]) -> BTreeSet<&String> {
+pub(super) fn voter_ids(nodes: &[NodeSummary]) -> BTreeSet<&String> {
     let all = nodes.iter().map(|node| &node.membership);
     let informed = all.clone().filter(|known| !known.quorum.voters.is_empty());
     match informed.max_by_key(|known| known.metadata_position()) {
@@ -64,9 +65,10 @@ fn voter<'n>(nodes: &'n [NodeSummary], id: &String) -> Option<(usize, &'n NodeSu
 }
 
 /// Returns the IDs of the voters that were not given, if they alone can elect a leader.
-pub(super) fn absent_majority(nodes: &[NodeSummary]) -> Vec<String> {
-    let ids = voter_ids(nodes);
-    let absent = ids.iter().filter(|id| voter(nodes, id).is_none());
+pub(super) fn absent_majority(survey: &Survey) -> Vec<String> {
+    let ids = voter_ids(&survey.nodes);
+    let remaining = ids.iter().filter(|id| !survey.gone.contains(**id));
+    let absent = remaining.filter(|id| voter(&survey.nodes, id).is_none());
     let absent: Vec<_> = absent.map(|id| (*id).clone()).collect();
     if absent.len() > ids.len() / 2 {
         absent
@@ -76,8 +78,8 @@ pub(super) fn absent_majority(nodes: &[NodeSummary]) -> Vec<String> {
 }
 
 impl<'s> WipedQuorum<'s> {
-    /// Returns `None` unless the cluster has run before, and wiped voters may elect a leader. A
-    /// voter that was not given may be wiped too.
+    /// Returns `None` unless the cluster has run before, and wiped voters may help to elect a
+    /// leader without the newest metadata. A voter that was not given may be wiped too.
     pub fn find(survey: &'s Survey) -> Option<Self> {
         let nodes = || survey.nodes.iter().enumerate();
         let ids = voter_ids(&survey.nodes);
@@ -91,16 +93,30 @@ impl<'s> WipedQuorum<'s> {
         let absent = ids.len().saturating_sub(given.clone().count());
         let mut copies = survey.logs.iter().flat_map(|log| &log.copies);
         let has_run = has_metadata || copies.any(|copy| !copy.log.runs.is_empty());
-        if voters.is_empty() || voters.len().saturating_add(absent) <= ids.len() / 2 || !has_run {
-            return None;
-        }
         let intact = nodes().filter(|(_, node)| node.membership.is_complete && !is_wiped(node));
         let newest = intact.max_by_key(|(_, node)| node.membership.metadata_position());
+        let newest_position = newest.map(|(_, node)| node.membership.metadata_position());
+        // The log of a running voter grows while it is read, so it never counts as shorter.
+        let up_to_date = given.clone().filter(|(index, node)| {
+            let is_newest = Some(node.membership.metadata_position()) >= newest_position;
+            !voters.contains(index) && (node.is_running || is_newest)
+        });
+        let is_majority = |count: usize| count > ids.len() / 2;
+        let is_minority = !is_majority(voters.len().saturating_add(absent));
+        let is_safe = is_minority && !is_majority(ids.len().saturating_sub(up_to_date.count()));
+        if voters.is_empty() || is_safe || !has_run {
+            return None;
+        }
         let epochs = nodes().map(|(_, node)| node.membership.quorum.election_epoch);
-        let stopped = given.filter(|(_, node)| !node.is_running).count();
+        // Any node may have the newest copy, also a broker.
+        let is_unknown =
+            |id: &&String| !survey.gone.contains(*id) && voter(&survey.nodes, id).is_none();
+        let is_unavailable = ids.iter().any(is_unknown)
+            || !survey.absent_nodes.is_empty()
+            || nodes().any(|(_, node)| node.is_running);
         let any_wiped = |test: fn(&NodeSummary) -> bool| wiped.clone().any(|(_, node)| test(node));
         let copy = match newest {
-            _ if stopped < ids.len() => Err(QuorumObstacle::VoterUnavailable),
+            _ if is_unavailable => Err(QuorumObstacle::VoterUnavailable),
             _ if any_wiped(is_unseen) => Err(QuorumObstacle::UnknownDirectory),
             None => Err(QuorumObstacle::NoCopy),
             _ if any_wiped(|node| node.membership.quorum.is_unformatted) => {
@@ -110,32 +126,46 @@ impl<'s> WipedQuorum<'s> {
                 Err(QuorumObstacle::UnknownDirectory)
             }
             Some((source, node)) => Ok(MetadataCopy {
-                voters: voters.clone(),
                 source,
                 known: &node.membership,
                 epoch: epochs.max().unwrap_or(0),
             }),
         };
-        Some(Self { voters, copy })
+        // A voter whose metadata is only not in the input, or is fetched from a running one, needs
+        // no repair.
+        let is_doubtful = matches!(
+            copy,
+            Err(QuorumObstacle::VoterUnavailable | QuorumObstacle::UnknownDirectory)
+        );
+        (!is_minority || !is_doubtful).then_some(Self {
+            voters,
+            is_minority,
+            copy,
+        })
     }
 }
 
 impl MetadataCopy<'_> {
-    /// Stages the copy on every wiped voter, and returns the survey of the result. Each voter has
+    /// Stages the copy on the wiped `voters`, and returns the survey of the result. Each voter has
     /// then replayed the copy, which verifies its checksums.
-    pub fn stage(&self, peers: &mut [&mut dyn Peer]) -> Result<Survey> {
+    pub fn stage(
+        &self,
+        peers: &mut [&mut dyn Peer],
+        voters: &BTreeSet<usize>,
+        gone: &BTreeSet<String>,
+    ) -> Result<Survey> {
         let known = self.known;
         for (name, size) in &known.quorum.files {
-            self.send_file(peers, name, *size)?;
+            self.send_file(peers, voters, name, *size)?;
         }
         let mut quorum = known.quorum.clone();
         quorum.election_epoch = self.epoch;
-        self.ask_voters(peers, || Request::AdoptMetadata(quorum.clone()))?;
-        let result = Survey::take(peers, |_| Detail::Startup)?;
+        ask(peers, voters, || Request::AdoptMetadata(quorum.clone()))?;
+        let result = Survey::take(peers, gone, |_| Detail::Startup)?;
         for (index, node) in result.nodes.iter().enumerate() {
             let own = &node.membership;
             let has_copy = own.is_complete && own.metadata_end == known.metadata_end;
-            if self.voters.contains(&index) && !has_copy {
+            if voters.contains(&index) && !has_copy {
                 let facts = facts! { node = Fact::path(result.name(index)) };
                 return Err(Explanation::new("metadata-not-copied", facts));
             }
@@ -143,7 +173,13 @@ impl MetadataCopy<'_> {
         Ok(result)
     }
 
-    fn send_file(&self, peers: &mut [&mut dyn Peer], name: &str, size: u64) -> Result<()> {
+    fn send_file(
+        &self,
+        peers: &mut [&mut dyn Peer],
+        voters: &BTreeSet<usize>,
+        name: &str,
+        size: u64,
+    ) -> Result<()> {
         let mut position = 0;
         while position < size
             && let Some(source) = peers.get_mut(self.source)
@@ -154,12 +190,16 @@ impl MetadataCopy<'_> {
                 _ => return Err(garbled(source.name())),
             };
             position = position.saturating_add(u64_of(part.bytes.len()));
-            self.ask_voters(peers, || Request::Accept(part.clone()))?;
+            ask(peers, voters, || Request::Accept(part.clone()))?;
         }
         Ok(())
     }
+}
 
-    fn ask_voters(&self, peers: &mut [&mut dyn Peer], request: impl Fn() -> Request) -> Result<()> {
-        ask_each(peers, |node| self.voters.contains(&node).then(&request)).map(drop)
-    }
+fn ask(
+    peers: &mut [&mut dyn Peer],
+    nodes: &BTreeSet<usize>,
+    request: impl Fn() -> Request,
+) -> Result<()> {
+    ask_each(peers, |node| nodes.contains(&node).then(&request)).map(drop)
 }

@@ -1,5 +1,6 @@
 //! A node's own diagnosis in words, as a comparison of nodes shows it. Summary files store it.
 
+use crate::model::Finding;
 use crate::model::result::advice::AdvisedAction;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -11,7 +12,9 @@ pub type Translations = BTreeMap<String, String>;
 #[serde(rename_all = "camelCase", default)]
 pub struct NodeReport {
     pub problems: Vec<NodeProblem>,
-    /// What to do once the broker runs.
+    /// The findings whose remedies follow the startup. Those of all nodes are worded together.
+    pub later_findings: Vec<Finding>,
+    /// The same in words, as the summaries of earlier releases have it.
     pub after_startup: Option<NodeStep>,
 }
 

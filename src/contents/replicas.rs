@@ -2,7 +2,7 @@
 
 use super::node_report::NodeReport;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 /// How the name of a summary file usually ends.
@@ -29,7 +29,7 @@ pub struct ReplicaComparison {
     /// cannot reconcile.
     #[serde(default)]
     pub metadata_forks_at: Option<i64>,
-    /// The voters without the metadata, if no majority is known to have it.
+    /// The voters without the metadata, if a majority may lack the newest copy.
     #[serde(default)]
     pub wiped_voters: BTreeSet<usize>,
     /// Why a repair cannot give them another node's copy yet.
@@ -50,6 +50,43 @@ pub struct ReplicaComparison {
     /// What tells the nodes of this cluster apart, if the input shows that.
     #[serde(default)]
     pub identity: Option<IdentityKind>,
+    /// True if the `wiped_voters` are too few to begin a new history by themselves.
+    #[serde(default)]
+    pub is_wiped_minority: bool,
+    #[serde(default)]
+    pub gone: GoneNodes,
+    /// If every node has crashed, the time from which acknowledged messages may be on no disk.
+    #[serde(default)]
+    pub resend_from_ms: Option<i64>,
+}
+
+/// The nodes that will never return with their data, and what that means for the others.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+#[non_exhaustive]
+pub struct GoneNodes {
+    pub ids: Vec<String>,
+    /// The partitions that may have no leader until an unclean election.
+    pub waiting: Vec<String>,
+    /// The partitions that have no other replica.
+    pub lost: Vec<String>,
+    /// True if the remaining voters are too few to elect a leader.
+    pub lacks_majority: bool,
+    /// True if only slaves remain, and nothing promotes one.
+    pub lacks_master: bool,
+}
+
+/// What a node's own files show about its reliance on the other nodes.
+#[derive(Clone, Debug, Default)]
+#[doc(hidden)]
+pub struct ReplicaState {
+    pub(crate) has_replicas: bool,
+    /// The logs that another node is known to be able to lead. The commit log has an empty name.
+    pub(crate) led_elsewhere: BTreeSet<String>,
+    /// The end of each log that has messages, if the node has lost the metadata that assigns them.
+    pub(crate) without_metadata: BTreeMap<String, i64>,
+    /// True if the node acknowledges a message only once it is on disk.
+    pub(crate) flushes_each_message: bool,
 }
 
 /// What keeps a repair from restoring the metadata of wiped voters.
@@ -57,7 +94,7 @@ pub struct ReplicaComparison {
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub enum QuorumObstacle {
-    /// A voter is running, or was not given.
+    /// A node is running, or was not given.
     VoterUnavailable,
     /// No node has an intact copy.
     NoCopy,
@@ -103,6 +140,12 @@ pub struct ComparedNode {
     /// True if `guard` would hold the node, because the others may have what it has lost.
     #[serde(default)]
     pub held: bool,
+    /// True if `guard` would wait for another leader, because the node's host has gone down.
+    #[serde(default, rename = "hostWentDown")]
+    pub host_went_down: bool,
+    /// True if some of the node's directories are not in the input.
+    #[serde(default, rename = "lacksDirectories")]
+    pub lacks_directories: bool,
     /// The number of user topics in the node's copy of the metadata, if it has one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub topics: Option<usize>,
@@ -178,6 +221,13 @@ pub struct LogRepair {
     #[serde(rename = "ambiguous")]
     pub is_ambiguous: bool,
     pub refusal: Option<Refusal>,
+    /// The first offsets at which the copies differ, although they agree again afterwards. They
+    /// stay as they are.
+    #[serde(default)]
+    pub old_fork: Option<Range<i64>>,
+    /// The messages after a hole that no filler can close. They are exported and truncated.
+    #[serde(default)]
+    pub after_hole: u64,
 }
 
 /// Offsets whose entries `node` gets from the node `source`.
@@ -226,6 +276,8 @@ pub enum Refusal {
     StaleFolder { node: usize },
     /// The epoch file of RocketMQ's controller mode is older than that of `other`.
     OtherEpochs { node: usize, other: usize },
+    /// No store has that epoch file, so the settings keep it elsewhere.
+    UnreadEpochs { node: usize },
 }
 
 impl Refusal {
@@ -235,6 +287,7 @@ impl Refusal {
             | Self::NoWinner { node, .. }
             | Self::Detached { node, .. }
             | Self::StaleFolder { node }
+            | Self::UnreadEpochs { node }
             | Self::OtherEpochs { node, .. } => node,
         }
     }

@@ -402,7 +402,7 @@ impl<'b> BrokerList<'b> {
     }
 
     /// Returns the folders that look like a store, the shallowest first.
-    fn store_folders(self, input: &Store) -> Vec<StorePath> {
+    pub(crate) fn store_folders(self, input: &Store) -> Vec<StorePath> {
         let mut folders: Vec<StorePath> = std::iter::once(StorePath::new(""))
             .chain(input.dirs().cloned())
             .filter(|folder| {

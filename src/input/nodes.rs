@@ -70,7 +70,8 @@ pub(crate) fn files_named_as_summaries(expanded: &Store) -> Vec<NamedFile> {
     expanded
         .files()
         .filter(|(path, _)| {
-            path.as_str().ends_with(SUMMARY_ENDING) && !path.name().starts_with("._")
+            let name = path.name().trim_end_matches(".gz");
+            name.ends_with(SUMMARY_ENDING) && !name.starts_with("._")
         })
         .map(|(path, file)| (path.to_string(), file.clone()))
         .collect()

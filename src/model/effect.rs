@@ -101,6 +101,8 @@ pub enum FindingRole {
     MissingLogFile,
     /// The log lacks its oldest files, and the step for that says to include or restore them.
     LacksOlderFiles,
+    /// The broker has a directory that is not in the input.
+    OmittedDirectory,
     OutdatedRepair,
     UnreadExpires,
     EarlierTruncation,
@@ -125,6 +127,8 @@ pub enum FindingRole {
     LacksData,
     /// Lost messages in the same log would explain it.
     FollowsLoss,
+    /// The broker's stored progress has passed messages that it never delivered.
+    PassedMessages,
     /// The timer never delivers some messages.
     SkipsTimers,
     /// A check for destroyed data could not be completed.

@@ -29,7 +29,7 @@ pub enum Severity {
 }
 
 /// One observation about a store, such as damage, a risk or a limit of the analysis.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Finding {
     /// An id such as `file.unknown`. Its text key in [`crate::language`] is `finding.<id>`.

@@ -74,7 +74,8 @@ impl PlanSearch<'_> {
         for _ in 0..=MAX_EXTENSIONS {
             let follow_up = self.follow_up_of(plan)?;
             if follow_up.is_unrepaired() {
-                return Ok(serves_no_fewer_messages(&follow_up, plan));
+                let lost = follow_up.user_lost_apart_from_passed();
+                return Ok(follow_up.is_served() && lost <= plan.expect.user_lost());
             }
             let repairs = [plan.remedies.as_slice(), &follow_up.remedies].concat();
             let mut extended = self.simulate_plan(&repairs, unavoidable, &mut drop)?.plan;

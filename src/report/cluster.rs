@@ -59,11 +59,12 @@ fn redact(comparison: &mut ReplicaComparison) {
                 problem.sentence.insert(tag.clone(), labels.cause.clone());
             }
         }
-        if let Some(step) = &mut node.report.after_startup {
-            *step = NodeStep {
+        let later = std::mem::take(&mut node.report.later_findings);
+        if !later.is_empty() || node.report.after_startup.is_some() {
+            node.report.after_startup = Some(NodeStep {
                 sentence: translations(keys::CLUSTER_REPORT_OWN_STEP),
                 commands: Vec::new(),
-            };
+            });
         }
     }
     let problems = comparison
@@ -74,6 +75,8 @@ fn redact(comparison: &mut ReplicaComparison) {
     let mut aliases = Aliases::default();
     for name in names
         .chain(&mut comparison.recreated)
+        .chain(&mut comparison.gone.waiting)
+        .chain(&mut comparison.gone.lost)
         .chain(problems.flat_map(|problem| &mut problem.logs))
     {
         // A commit log has no partition number, and the same name in every store.

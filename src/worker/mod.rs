@@ -19,7 +19,8 @@ mod losses;
 mod session;
 mod verify;
 
-use crate::analysis::nodes_in_input::{compare_nodes_in, summary_files};
+use crate::analysis::nodes_in_input::compare_nodes_in;
+use crate::analysis::summary_files::summary_files;
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::course::simulation::simulate_figure;
 use crate::input::OpenedStore;

@@ -110,7 +110,7 @@ const EXCEPTIONS: &[(&str, &[(&str, &str)])] = &[
         "The error has already become a finding, or the caller of this function reports the same error.",
         &[
             ("input/archives", "open_archive"),
-            ("bin/storescope/nodes/open", "read"),
+            ("bin/storescope/settings_file", "read"),
             ("analysis/recording", "count_losses"),
             ("store/disk/mod", "open"),
         ],

@@ -62,16 +62,6 @@ fn assert_is_made_equal(cluster: &Cluster) {
     assert_eq!(cluster.files(), files);
 }
 
-fn exported(cluster: &Cluster) -> usize {
-    let files = fs::read_dir(cluster.path("undo"))
-        .unwrap()
-        .map(|entry| entry.unwrap().path());
-    let exports = files.filter(|path| path.extension().unwrap() == "jsonl");
-    exports
-        .map(|path| fs::read_to_string(path).unwrap().lines().count())
-        .sum()
-}
-
 /// Started as they were, these clusters lost 1,022, 34 and 274 records that a node had.
 #[test]
 fn kafka_nodes_on_other_hosts_get_each_others_tails() {
@@ -161,7 +151,11 @@ fn dledger_exports_what_follows_damage_that_every_node_has() {
     }
     cluster.expect(REPAIR, 1);
     cluster.assert_equal_logs();
-    assert!(exported(&cluster) > 300, "{}", exported(&cluster));
+    assert!(
+        cluster.exported("undo").len() > 300,
+        "{}",
+        cluster.exported("undo").len()
+    );
 }
 
 #[test]
@@ -228,12 +222,12 @@ fn the_newest_epoch_wins_and_the_other_records_are_exported() {
     let cluster = Cluster::unpack("kafka-diverged");
     cluster.expect(REPAIR, 1);
     cluster.assert_equal_logs();
-    let count = exported(&cluster);
+    let count = cluster.exported("undo").len();
     assert!(count >= 340, "{count}");
     assert_eq!(ends(&cluster.comparison())[1], Some(97));
     cluster.expect(REVERT, 0);
     cluster.expect(REPAIR, 1);
-    assert_eq!(exported(&cluster), count);
+    assert_eq!(cluster.exported("undo").len(), count);
 }
 
 /// 14 records differ, of which two are the broker's own.
@@ -244,7 +238,7 @@ fn the_master_wins_and_its_slave_exports_only_its_own_messages() {
     cluster.expect(REPAIR, 1);
     assert!(cluster.logs(0) == master);
     cluster.assert_equal_logs();
-    assert_eq!(exported(&cluster), 12);
+    assert_eq!(cluster.exported("undo").len(), 12);
 }
 
 #[track_caller]
@@ -373,4 +367,39 @@ fn dledger_logs_outside_their_stores_are_repaired_there() {
         fs::rename(moved.path(node).join("log"), moved.path(&data(node))).unwrap();
         assert!(moved.logs(index) == usual.logs(index));
     }
+}
+
+#[test]
+fn controller_mode_asks_for_epoch_files_that_are_kept_elsewhere() {
+    let cluster = Cluster::unpack("rocketmq-controller-fork");
+    for store in &cluster.stores {
+        for name in ["epochFileCheckpoint", "epochFileCheckpoint.bak"] {
+            let path = cluster.path(store).join(name);
+            if path.exists() {
+                fs::remove_file(path).unwrap();
+            }
+        }
+    }
+    assert_is_refused(&cluster, "unread-epochs");
+}
+
+/// A repair of these disks alone would save 78 records. With all disks, it saves 244.
+#[test]
+fn one_disk_of_several_is_not_the_node() {
+    let cluster = Cluster::with_nodes("kafka-two-disks-each", "k1/d1 k2/d1 k3/d1");
+    assert_is_refused(&cluster, "partial-node");
+    assert!(!cluster.expect("replicas", 1).contains("--all-nodes"));
+    let complete = Cluster::with_nodes("kafka-two-disks-each", "k1 k2 k3");
+    assert!(complete.expect("replicas", 1).contains("saves 244"));
+}
+
+/// Strimzi deletes `quorum-state` before every startup.
+#[test]
+fn files_that_an_image_rewrites_do_not_cancel_a_repair() {
+    let cluster = Cluster::unpack("kafka-all-short");
+    cluster.expect(REPAIR, 0);
+    fs::remove_file(cluster.path("n1/data/__cluster_metadata-0/quorum-state")).unwrap();
+    let identity = cluster.path("n1/data/meta.properties");
+    fs::write(&identity, fs::read(&identity).unwrap()).unwrap();
+    assert_eq!(guard_status(&cluster, "n1/data"), Some(0));
 }

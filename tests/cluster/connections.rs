@@ -169,3 +169,39 @@ fn a_repair_is_not_reverted_without_all_its_nodes() {
     assert!(cluster.expect(REVERT, 3).contains("n3/data"));
     cluster.assert_equal_logs();
 }
+
+#[test]
+fn only_the_end_of_a_hosts_errors_is_kept() {
+    let mut cluster = Cluster::unpack("kafka-all-short");
+    on_second_host(
+        &mut cluster,
+        "head -c 30000000 /dev/zero | tr '\\0' x >&2; echo ' at last' >&2",
+    );
+    let said = cluster.expect("replicas", 3);
+    assert!(
+        said.contains("x at last") && said.len() < 4096,
+        "{}",
+        said.len()
+    );
+}
+
+#[test]
+fn a_path_can_begin_in_the_home_directory() {
+    let mut cluster = Cluster::unpack("kafka-all-short");
+    for script in [DIRECT, r#"HOME=$PWD; export HOME; cd /; exec "$@""#] {
+        on_second_host(&mut cluster, script);
+        cluster.nodes[1] = "n2:~/data".to_owned();
+        assert_eq!(cluster.comparison()["advice"]["action"], "repair");
+    }
+}
+
+#[test]
+fn after_sudo_the_undo_folder_is_one_that_any_user_can_write() {
+    let mut cluster = Cluster::unpack("kafka-all-short");
+    let program = cluster.path("program");
+    std::os::unix::fs::symlink(env!("CARGO_BIN_EXE_storescope"), &program).unwrap();
+    cluster.reach_with(r#"exec ../program "$2""#);
+    *cluster.nodes.last_mut().unwrap() = "sudo -u kafka storescope".to_owned();
+    let said = cluster.expect("replicas", 1);
+    assert!(said.contains("--undo /var/tmp/"), "{said}");
+}

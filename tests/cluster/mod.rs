@@ -9,6 +9,10 @@ mod distinct_nodes;
 #[cfg(unix)]
 mod elections;
 #[cfg(unix)]
+mod forks;
+#[cfg(unix)]
+mod gone;
+#[cfg(unix)]
 mod identity;
 #[cfg(unix)]
 mod quorum;
@@ -18,3 +22,5 @@ mod replicas;
 mod reports;
 #[cfg(unix)]
 mod summaries;
+#[cfg(unix)]
+mod totals;

@@ -1,8 +1,11 @@
 //! A KRaft quorum must start with the newest metadata on a majority of its voters.
 
-use crate::support::cluster::{Cluster, REPAIR, REVERT, problem_ids};
+use crate::support::cluster::{Cluster, REPAIR, REVERT, printed, problem_ids};
+use crate::support::scratch::json_lines;
+use crate::support::steps::commands;
 use crate::support::texts::shows;
 use serde_json::{Value, json};
+use std::collections::BTreeSet;
 use std::fs;
 
 const LOG: &str = "meta/__cluster_metadata-0/00000000000000000000.log";
@@ -69,6 +72,67 @@ fn without_any_copy_the_topics_are_stated_as_lost() {
     let cluster = two_voters_wiped();
     fs::remove_dir_all(cluster.path("k3/meta/__cluster_metadata-0")).unwrap();
     assert_is_refused(&cluster, "cluster.step.no-metadata");
+
+    let exports = commands(&cluster.comparison())
+        .into_iter()
+        .map(str::to_owned)
+        .collect::<Vec<_>>();
+    for export in exports.iter().filter(|it| it.contains(" export ")) {
+        cluster.shell(export);
+    }
+    let place = |row: &Value| ["topic", "partition", "offset"].map(|name| row[name].to_string());
+    let exported: Vec<_> = cluster.exported("").iter().map(place).collect();
+    let mut everything = BTreeSet::new();
+    for node in &cluster.nodes {
+        let output = cluster.run_alone(&format!("export {node}"));
+        everything.extend(json_lines(&output).iter().map(place));
+    }
+    assert!(!exported.is_empty());
+    assert_eq!(exported.len(), everything.len());
+    assert_eq!(BTreeSet::from_iter(exported), everything);
+}
+
+#[test]
+fn a_node_with_partitions_and_no_metadata_is_held_until_another_leads() {
+    let cluster = two_voters_wiped();
+    let guard = |options: &str| {
+        let call = format!("guard k1/d1 k1/meta --conf k1/server.properties{options}");
+        cluster.run_alone(&call).status.code()
+    };
+    assert_eq!(guard(""), Some(4));
+    let held = cluster.run_alone("guard k1/d1 k1/meta --conf k1/server.properties");
+    assert!(printed(&held).contains("/k1 HOST:PATH..."), "{held:?}");
+    assert_eq!(guard(" --check-replicas true"), Some(0));
+    cluster.run(REPAIR);
+    assert_eq!(guard(""), Some(0));
+}
+
+/// The wiped voter would vote for the one whose log is shorter.
+#[test]
+fn one_wiped_voter_gets_the_log_if_another_lacks_its_end() {
+    let cluster = two_voters_wiped();
+    cluster.run(REPAIR);
+    fs::remove_dir_all(cluster.path("undo")).unwrap();
+    fs::remove_dir_all(cluster.path("k1/meta/__cluster_metadata-0")).unwrap();
+    let log = fs::read(cluster.path("k3").join(LOG)).unwrap();
+    let end_of =
+        |at: usize| at + 12 + u32::from_be_bytes(log[at + 8..at + 12].try_into().unwrap()) as usize;
+    let mut last = 0;
+    while end_of(last) < log.len() {
+        last = end_of(last);
+    }
+    fs::write(cluster.path("k2").join(LOG), &log[..last]).unwrap();
+    assert_eq!(problem_ids(&cluster.comparison())[0], "wiped-voter");
+    cluster.run(REPAIR);
+    assert!(fs::read(cluster.path("k1").join(LOG)).unwrap() == log);
+}
+
+#[test]
+fn a_voter_that_is_gone_does_not_keep_the_metadata_from_being_copied() {
+    let cluster = Cluster::with_nodes("kafka-two-voters-wiped", "k1 k3");
+    cluster.expect(&format!("{REPAIR} --gone 2"), 0);
+    let [first, third] = ["k1", "k3"].map(|node| fs::read(cluster.path(node).join(LOG)).unwrap());
+    assert!(first == third);
 }
 
 #[test]

@@ -100,7 +100,7 @@ fn a_damaged_follower_catches_up() {
 }
 
 #[test]
-fn equal_nodes_need_nothing() {
+fn equal_nodes_need_no_copy() {
     let twin = incident("kafka-replica-1-later");
     let identity = twin.store.join("meta.properties");
     let text = fs::read_to_string(&identity).unwrap();
@@ -110,7 +110,9 @@ fn equal_nodes_need_nothing() {
         log_named(&json(&nodes, "replicas"), "orders-2")["best"],
         json!([0, 1])
     );
-    assert_eq!(nodes.run("replicas").status.code(), Some(0));
+    let comparison = json(&nodes, "replicas");
+    let mut logs = comparison["logs"].as_array().unwrap().iter();
+    assert!(logs.all(|log| log["repair"]["receives"] == json!([])));
 }
 
 /// The slave ends at 21739 and the master begins at 49152. The real slave never caught up.

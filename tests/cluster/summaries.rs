@@ -1,8 +1,10 @@
 //! Summary files stand for their nodes in a comparison.
 
+use crate::support::archives::{gz, zip_of};
 use crate::support::cluster::{Cluster, problem_ids};
 use crate::support::scratch::cases;
 use crate::support::texts::shows;
+use rawzip::CompressionMethod;
 use serde_json::Value;
 use std::fs;
 
@@ -82,5 +84,48 @@ fn a_damaged_or_later_summary_is_an_error() {
     ] {
         fs::write(cluster.path("0.summary"), content).unwrap();
         assert!(shows(&cluster.expect("replicas", 3), key), "{key}");
+    }
+}
+
+#[test]
+fn summaries_are_read_as_people_send_them() {
+    let mut cluster = Cluster::unpack("rocketmq-master-behind");
+    summarize(&mut cluster);
+    let expected = conclusions(&cluster);
+    let [first, second] =
+        ["0", "1"].map(|it| fs::read(cluster.path(&format!("{it}.summary"))).unwrap());
+    let banner = "Welcome {user}\r\n".repeat(200);
+    let after_login = [banner.as_bytes(), &first, b"\r\nlogout\r\n"].concat();
+    let zip = |files: &[(&str, &[u8])]| {
+        let entries: Vec<_> = files
+            .iter()
+            .map(|(name, bytes)| (*name, Some(*bytes)))
+            .collect();
+        zip_of(&entries, CompressionMethod::DEFLATE)
+    };
+    fs::create_dir(cluster.path("all")).unwrap();
+    for (name, content) in [
+        ("login.txt", after_login),
+        ("0.summary.gz", gz(&first)),
+        ("one.zip", zip(&[("0.summary", &first[..])])),
+        (
+            "both.zip",
+            zip(&[("0.summary", &first), ("1.summary", &second)]),
+        ),
+        ("all/0.summary.gz", gz(&first)),
+        ("all/1.summary", second.clone()),
+        ("all/notes.txt", b"From both hosts".to_vec()),
+    ] {
+        fs::write(cluster.path(name), content).unwrap();
+    }
+    for nodes in [
+        "login.txt 1.summary",
+        "0.summary.gz 1.summary",
+        "one.zip 1.summary",
+        "both.zip",
+        "all",
+    ] {
+        cluster.nodes = nodes.split(' ').map(str::to_owned).collect();
+        assert_eq!(conclusions(&cluster), expected, "{nodes}");
     }
 }

@@ -1,6 +1,8 @@
 //! Every reader must get past the stored messages to a new one, after the steps of the advice.
 
-use crate::support::incidents::{LOG, action, incident, json, local_plans, operation, overwrite, steps};
+use crate::support::incidents::{
+    LOG, action, incident, json, local_plans, operation, overwrite, steps,
+};
 use crate::support::scratch::Scratch;
 use crate::support::steps::{assert_says, commands, run_printed, run_printed_repair, screen};
 use std::fs;

@@ -179,6 +179,27 @@ impl Cluster {
         logs
     }
 
+    /// Returns the lines of the `.jsonl` files in `folder`.
+    pub fn exported(&self, folder: &str) -> Vec<Value> {
+        let files = fs::read_dir(self.path(folder)).unwrap();
+        let files = files.map(|entry| entry.unwrap().path());
+        let exports = files.filter(|path| path.extension().is_some_and(|it| it == "jsonl"));
+        let text: String = exports.map(|it| fs::read_to_string(it).unwrap()).collect();
+        let lines = text.lines().map(|line| serde_json::from_str(line).unwrap());
+        lines.collect()
+    }
+
+    /// Runs a printed command with `sh`, which finds storescope.
+    #[track_caller]
+    pub fn shell(&self, command: &str) -> String {
+        let script = format!("storescope() {{ \"$0\" \"$@\"; }}\n{command}");
+        let mut shell = Command::new("sh");
+        shell.args(["-c", &script, env!("CARGO_BIN_EXE_storescope")]);
+        let output = shell.current_dir(&self.scratch.store).output().unwrap();
+        assert!(output.status.success(), "{command}: {output:?}");
+        String::from_utf8(output.stdout).unwrap()
+    }
+
     #[track_caller]
     pub fn assert_equal_logs(&self) {
         let first = self.logs(0);

@@ -8,6 +8,7 @@ use super::node_address::NodeOptions;
 use super::output_file::{NULL_DEVICE, OutputFile};
 use super::paths::{are_several_nodes, group_into_stores};
 use super::repair_mode::Mode;
+use super::settings_file::{has_settings_name, is_settings_file};
 use super::store_options::{RecoveryOptionsBuilder, parse_comparison_options};
 use super::terminal::{self, ResultWriter, queue_note};
 use super::values;
@@ -213,6 +214,11 @@ pub fn parse(arguments: Vec<OsString>) -> Result<ParseResult, String> {
     };
     let (name, matches) = matches.subcommand().ok_or("a command is missing")?;
     if let Some(spec) = COMMANDS.iter().find(|spec| spec.name == name) {
+        if let Some(index) = index_of_settings_path(spec, matches, &arguments) {
+            arguments.insert(index, format!("--{}", flags::CONF).into());
+            arguments.extend((!broker_command.is_empty()).then(|| "--".into()));
+            return parse([arguments, broker_command].concat());
+        }
         let is_checker = spec.command == Command::Guard && matches.contains_id(flags::READER);
         if is_checker {
             exit_with_parent();
@@ -240,6 +246,35 @@ pub fn parse(arguments: Vec<OsString>) -> Result<ParseResult, String> {
     Ok(ParseResult::Text(
         String::from_utf8_lossy(&script).into_owned(),
     ))
+}
+
+/// Returns where PATH is among the `arguments`, if it is a settings file. It stands for `--conf`.
+fn index_of_settings_path(
+    spec: &CommandSpec,
+    matches: &ArgMatches,
+    arguments: &[OsString],
+) -> Option<usize> {
+    let [path] = &path_arguments(matches)[..] else {
+        return None;
+    };
+    let is_settings = match spec.command {
+        Command::Explain | Command::Replicas => false,
+        // `guard` opens files only in its child process.
+        Command::Guard => has_settings_name(path) && path.is_file(),
+        _ => is_settings_file(path),
+    };
+    let has = |name| matches.get_many::<String>(name).is_some();
+    if !is_settings || has(flags::CONF) || has(flags::ALL_NODES) {
+        return None;
+    }
+    let mut index = 2;
+    while let Some(word) = arguments.get(index).filter(|word| *word != "--") {
+        if word == path.as_os_str() {
+            return Some(index);
+        }
+        index += 1 + usize::from(takes_value(&word.to_string_lossy()));
+    }
+    None
 }
 
 /// Returns the message for a syntax error. It quotes an argument, so the arguments are parsed again
@@ -468,7 +503,7 @@ fn parse_nodes(
     if !matches!(command, Command::Replicas | Command::Open) {
         return Ok(NodeOptions::default());
     }
-    let nodes = NodeOptions::parse(paths, |name| given.value(name))?;
+    let nodes = NodeOptions::parse(paths, |name| given.values(name))?;
     *paths = nodes.local_paths();
     Ok(nodes)
 }

@@ -18,6 +18,7 @@ pub const EXCEL: &str = "excel";
 pub const FILTER: &str = "filter";
 pub const FORCE: &str = "force";
 pub const FULL: &str = "full";
+pub const GONE: &str = "gone";
 pub const IN_PLACE: &str = "in-place";
 pub const JSON: &str = "json";
 pub const LANGUAGE: &str = "language";

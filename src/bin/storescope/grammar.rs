@@ -138,6 +138,7 @@ does not start; 3 the store could not be read, or the arguments are wrong.",
             flags::REVERT,
             flags::FORCE,
             flags::ALL_NODES,
+            flags::GONE,
             flags::RSH,
             flags::REMOTE_PROGRAM,
             flags::TIMEOUT,
@@ -244,6 +245,7 @@ start; 3 the store could not be read, or the arguments are wrong.",
         about: "Compare the nodes of a broker group or cluster, and say how to make them equal",
         paths: "NODE...",
         options: &[
+            flags::GONE,
             flags::RSH,
             flags::REMOTE_PROGRAM,
             flags::TIMEOUT,
@@ -261,8 +263,8 @@ Examples:
 
 A NODE is a store or its settings file, here or at HOST:PATH, or the file of `storescope summary`.
 
-Exit status: 0 the nodes have the same messages; 1 they differ; 3 a store could not be read, or the
-arguments are wrong.",
+Exit status: 0 the nodes have the same messages and may start; 1 they differ, or something must be
+done first; 3 a store could not be read, or the arguments are wrong.",
     },
     CommandSpec {
         command: Command::Summary,
@@ -348,6 +350,7 @@ the arguments are wrong.",
             flags::NO_REDACT,
             flags::WORDS,
             flags::FULL,
+            flags::GONE,
             flags::RSH,
             flags::REMOTE_PROGRAM,
             flags::TIMEOUT,
@@ -376,7 +379,7 @@ The names behind the aliases are written to case.names.json. The exit status is 
         name: "open",
         about: "Serve the page on this machine, for one store or several nodes",
         paths: "[PATH]...",
-        options: &[flags::PORT, flags::RSH, flags::REMOTE_PROGRAM, flags::TIMEOUT, flags::READER],
+        options: &[flags::PORT, flags::GONE, flags::RSH, flags::REMOTE_PROGRAM, flags::TIMEOUT, flags::READER],
         details: "\
 Examples:
   storescope open /data/store
@@ -388,7 +391,7 @@ Several nodes are named as for `replicas`.",
 ];
 
 /// Each option's name, the name of its value if it takes one, and its help.
-pub const OPTIONS: [(&str, Option<&str>, &str); 48] = [
+pub const OPTIONS: [(&str, Option<&str>, &str); 49] = [
     (
         flags::VERBOSE,
         None,
@@ -470,6 +473,11 @@ pub const OPTIONS: [(&str, Option<&str>, &str); 48] = [
         flags::ALL_NODES,
         None,
         "Make the logs of these nodes equal; --undo and --revert then take a folder",
+    ),
+    (
+        flags::GONE,
+        Some("ID"),
+        "The node with this ID will never return with its data; can be repeated",
     ),
     (
         flags::RSH,

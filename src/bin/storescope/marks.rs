@@ -21,6 +21,14 @@ pub const INTERRUPTED: &str = ".storescope-repair";
 /// for which that is true.
 pub const EQUAL: &str = ".storescope-equal";
 
+/// The ends of the names of files that images rewrite or delete before each startup.
+const REWRITTEN_BY_IMAGES: [&str; 4] = [
+    "quorum-state",
+    "bootstrap.checkpoint",
+    ".properties",
+    ".conf",
+];
+
 /// The command that has set a mark.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum RepairKind {
@@ -191,19 +199,23 @@ pub fn is_equal_to_other_nodes(store: &Store) -> Result<bool, ReadError> {
     let expected = fingerprint(store).into_bytes();
     let mut found = vec![0; expected.len().min(mark.size() as usize)];
     mark.read_exact_at(0, &mut found)?;
-    Ok(found == expected)
+    // Earlier releases left no file out.
+    Ok(found == expected || found == fingerprint_without(store, &[]).into_bytes())
 }
 
 /// Identifies the sizes and times of a store's files. Every startup changes some.
 pub fn fingerprint(store: &Store) -> String {
+    fingerprint_without(store, &REWRITTEN_BY_IMAGES)
+}
+
+fn fingerprint_without(store: &Store, endings: &[&str]) -> String {
     let mut hash = Sha256::new();
     for (path, file) in store.files() {
-        if file.size() > 0 && ![INTERRUPTED, EQUAL].contains(&path.name()) {
-            hash.update(format!(
-                "{path} {} {}\n",
-                file.size(),
-                file.modified().unwrap_or(0)
-            ));
+        let is_left_out = [INTERRUPTED, EQUAL].contains(&path.name())
+            || endings.iter().any(|ending| path.name().ends_with(ending));
+        if file.size() > 0 && !is_left_out {
+            let modified = file.modified().unwrap_or(0);
+            hash.update(format!("{path} {} {modified}\n", file.size()));
         }
     }
     hex(&hash.finalize())

@@ -2,6 +2,7 @@
 
 use crate::flags;
 use crate::guard_options::parse_timeout;
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Duration;
@@ -42,7 +43,7 @@ impl Address {
             )),
             Some((host, path)) => Ok(Self {
                 name,
-                host: Some(host.to_owned()),
+                host: Some(host.replace(['[', ']'], "")),
                 path: path.into(),
             }),
         }
@@ -72,6 +73,8 @@ impl Address {
 #[derive(Clone, Default)]
 pub struct NodeOptions {
     pub addresses: Vec<Address>,
+    /// The IDs of the nodes that will never return with their data.
+    pub gone: BTreeSet<String>,
     /// How long a connection may be silent.
     pub timeout: Duration,
     /// The options as they were typed, for a suggested command.
@@ -81,11 +84,19 @@ pub struct NodeOptions {
 }
 
 impl NodeOptions {
-    /// `value_of` returns the value of an option that was given.
+    /// `values_of` returns every value that an option was given, in order.
     pub fn parse<'a>(
         paths: &[PathBuf],
-        value_of: impl Fn(&'static str) -> Option<&'a str>,
+        values_of: impl Fn(&'static str) -> Vec<&'a str>,
     ) -> Result<Self, String> {
+        let value_of = |name| values_of(name).pop();
+        let ids = values_of(flags::GONE)
+            .into_iter()
+            .flat_map(|ids| ids.split(','));
+        let gone: BTreeSet<_> = ids.map(|id| id.trim().to_owned()).collect();
+        if gone.contains("") {
+            return Err("--gone takes the ID of a node, such as 3".to_owned());
+        }
         let shell = value_of(flags::RSH).unwrap_or("ssh");
         let words = shlex::split(shell).filter(|words| !words.is_empty());
         let mut remote_shell = words
@@ -102,12 +113,29 @@ impl NodeOptions {
             timeout: value_of(flags::TIMEOUT).map_or(Ok(DEFAULT_TIMEOUT), parse_timeout)?,
             typed: names
                 .filter_map(|name| Some((format!("--{name}"), value_of(name)?.to_owned())))
+                .chain(
+                    gone.iter()
+                        .map(|id| (format!("--{}", flags::GONE), id.clone())),
+                )
                 .collect(),
+            gone,
             remote_shell,
             remote_program: value_of(flags::REMOTE_PROGRAM)
                 .unwrap_or("storescope")
                 .to_owned(),
         })
+    }
+
+    /// After `sudo -u`, the program cannot write to the folder in which the login begins.
+    pub fn suggested_undo_folder(&self) -> &'static str {
+        let mut words = self.remote_program.split(' ');
+        if words.next() == Some("sudo")
+            && words.any(|word| word.starts_with("-u") || word.starts_with("--user"))
+        {
+            "/var/tmp/storescope-undo"
+        } else {
+            "undo"
+        }
     }
 
     pub fn local_paths(&self) -> Vec<PathBuf> {
@@ -145,6 +173,8 @@ mod tests {
             ("kafka@k1:/data:1", Some("kafka@k1")),
             ("pod/kafka-0:/data", Some("pod/kafka-0")),
             ("[::1]:data", Some("::1")),
+            ("root@[::1]:data", Some("root@::1")),
+            ("k1:data[1]:x", Some("k1")),
             (r"C:\data", None),
             ("./k1:data", None),
             ("/copies/12:30", None),

@@ -1,6 +1,7 @@
 //! A broker's settings file on this host, and the installation around it.
 
-use std::fs;
+use std::fs::{self, File};
+use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 use storescope::broker::{BrokerConf, BrokerModel, InstalledVersion, RecoveryOptions};
 use storescope::input::{self, JAR_FOLDERS};
@@ -11,6 +12,26 @@ pub use storescope::input::UNKNOWN_VALUE;
 
 /// `config/kraft/server.properties` is this many levels below its installation.
 const MAX_LEVELS: usize = 3;
+
+/// Returns true if `path` is named like a broker's settings. A log directory's identity is not one.
+pub fn has_settings_name(path: &Path) -> bool {
+    let ending = path.extension().unwrap_or_default();
+    (ending == "conf" || ending == "properties") && !path.ends_with("meta.properties")
+}
+
+/// An archive can hold a settings file as it is, but also has zeros. A file that cannot be read is
+/// taken for a store, whose opening reports the error.
+pub fn is_settings_file(path: &Path) -> bool {
+    const MAX_BYTES: u64 = 1 << 20;
+    let read = || -> io::Result<Vec<u8>> {
+        let mut bytes = Vec::new();
+        File::open(path)?.take(MAX_BYTES).read_to_end(&mut bytes)?;
+        Ok(bytes)
+    };
+    let is_settings =
+        |bytes: Vec<u8>| !bytes.contains(&0) && SettingsFile::parse(path, bytes).is_ok();
+    path.is_file() && !path.ends_with("meta.properties") && read().is_ok_and(is_settings)
+}
 
 #[derive(Clone)]
 pub struct SettingsFile {

@@ -3,11 +3,14 @@
 use super::quorum_copy;
 use crate::broker::RecoveryOptions;
 use crate::broker::replication::{Assignment, Membership};
+use crate::contents::replicas::ReplicaState;
 use crate::decode::java;
 use crate::decode::num::{pos_of, usize_of};
+use crate::kafka::analysis::consumer::LoadedBroker;
 use crate::kafka::open::cluster::read_node_id;
 use crate::kafka::open::cluster_image::ClusterImage;
 use crate::kafka::options::{REMOTE_STORAGE, REPLICATION_SETTINGS, UNCLEAN_ELECTION};
+use crate::model::result::effects::ReplicationRole;
 use crate::store::{ReadError, Store};
 
 pub(super) fn read(store: &Store, options: &RecoveryOptions) -> Result<Membership, ReadError> {
@@ -53,4 +56,30 @@ pub(super) fn read(store: &Store, options: &RecoveryOptions) -> Result<Membershi
         assignments: assignments.collect(),
         quorum,
     })
+}
+
+pub(super) fn replica_state(
+    store: &Store,
+    loaded: &LoadedBroker,
+    options: &RecoveryOptions,
+) -> ReplicaState {
+    use ReplicationRole::{Elected, Follower, Source};
+    let served = loaded.partitions.iter().filter(|log| !log.is_stray);
+    // The broker's defaults only suggest replicas, and any topic can have a single one.
+    let knows_roles = loaded.knows_topic_settings || options.replicas.is_some();
+    let led_elsewhere = served
+        .clone()
+        .filter(|log| knows_roles && matches!(log.replication, Follower | Elected));
+    let lacks_metadata = loaded.has_other_controllers && quorum_copy::is_blank(store, options);
+    let unassigned = served
+        .clone()
+        .filter(|log| lacks_metadata && log.end > 0)
+        .map(|log| (log.dir.to_string(), log.end));
+    let mut roles = served.map(|log| log.replication);
+    ReplicaState {
+        has_replicas: roles.any(|role| matches!(role, Follower | Elected | Source)),
+        led_elsewhere: led_elsewhere.map(|log| log.dir.to_string()).collect(),
+        without_metadata: unassigned.collect(),
+        flushes_each_message: false,
+    }
 }

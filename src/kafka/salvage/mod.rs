@@ -25,6 +25,7 @@ use crate::broker::salvage::{
 use crate::broker::staging::Staging;
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::contents::log_records::{LogPoint, LogRecord};
+use crate::contents::replicas::ReplicaState;
 use crate::decode::properties::properties;
 use crate::facts;
 use crate::kafka::ids;
@@ -143,6 +144,17 @@ impl Salvager for KafkaSalvager {
         options: &RecoveryOptions,
     ) -> Result<Membership, ReadError> {
         membership::read(store, options)
+    }
+
+    fn replica_state(
+        &self,
+        store: &Store,
+        started: &RecoveryResult,
+        options: &RecoveryOptions,
+    ) -> ReplicaState {
+        let loaded = started.memory.downcast_ref::<LoadedBroker>();
+        let state = loaded.map(|loaded| membership::replica_state(store, loaded, options));
+        state.unwrap_or_default()
     }
 
     fn adopt_metadata(

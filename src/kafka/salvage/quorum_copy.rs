@@ -26,42 +26,58 @@ pub(super) fn describe(
 ) -> Result<QuorumCopy, ReadError> {
     let dir = StorePath::new(layout::METADATA_DIR);
     let folder = store.only_folder(&dir);
-    let copied = || folder.files().filter(|(path, _)| is_copied(path));
-    let has_records = copied().any(|(path, file)| {
-        file.size() > 0
-            && ![layout::FIRST_RAFT_SNAPSHOT, layout::LEADER_EPOCHS].contains(&path.name())
-    });
+    let copied = folder.files().filter(|(path, _)| is_copied(path));
     let state = store
         .get(&dir.join(layout::QUORUM_STATE))
         .map(|file| read_small_file(&**file))
         .transpose()?;
     let elected = state.and_then(|bytes| QuorumState::read(&bytes)?.leader_epoch());
     let log_epoch = image.map_or(0, |image| image.last_epoch.into());
-    let is_empty = !has_records && missing_directories_finding(store, options, None).is_none();
-    let directory = metadata_directory(store, options);
-    let home = match directory {
-        Some(index) => store.directories.get(index).map_or(store, |(_, home)| home),
-        None => store,
-    };
-    let identity = StorePath::new(layout::META_PROPERTIES);
+    let is_formatted = home_of_log(store, options)
+        .get(&StorePath::new(layout::META_PROPERTIES))
+        .is_some();
     let configured_id = options.settings.get("node.id");
     Ok(QuorumCopy {
         voters: read_voters(store, options, image)
             .iter()
             .map(i64::to_string)
             .collect(),
-        is_blank: is_empty && is_kraft_meta_properties(home, &identity),
+        is_blank: is_blank(store, options),
         controller_id: configured_id
             .filter(|_| has_role(options, "controller"))
             .map(|id| id.trim().to_owned()),
-        is_unformatted: is_empty && home.get(&identity).is_none(),
-        has_unknown_directory: directory.is_none() && store.has_several_directories(),
+        is_unformatted: !is_formatted && is_empty(store, options),
+        has_unknown_directory: metadata_directory(store, options).is_none()
+            && store.has_several_directories(),
         log_epoch,
         election_epoch: log_epoch.max(elected.unwrap_or(0)),
-        files: copied()
+        files: copied
             .map(|(path, file)| (path.to_string(), file.size()))
             .collect(),
     })
+}
+
+/// Returns true if the node is formatted for KRaft, and is known to have no metadata record.
+pub(super) fn is_blank(store: &Store, options: &RecoveryOptions) -> bool {
+    let identity = StorePath::new(layout::META_PROPERTIES);
+    is_empty(store, options) && is_kraft_meta_properties(home_of_log(store, options), &identity)
+}
+
+fn is_empty(store: &Store, options: &RecoveryOptions) -> bool {
+    let folder = store.only_folder(&StorePath::new(layout::METADATA_DIR));
+    let has_records = folder.files().any(|(path, file)| {
+        is_copied(path)
+            && file.size() > 0
+            && ![layout::FIRST_RAFT_SNAPSHOT, layout::LEADER_EPOCHS].contains(&path.name())
+    });
+    !has_records && missing_directories_finding(store, options, None).is_none()
+}
+
+/// Returns the directory in which the metadata log belongs.
+fn home_of_log<'s>(store: &'s Store, options: &RecoveryOptions) -> &'s Store {
+    let directory =
+        metadata_directory(store, options).and_then(|index| store.directories.get(index));
+    directory.map_or(store, |(_, home)| home)
 }
 
 /// Returns true for the log's segments, snapshots and epochs. Every startup rebuilds the rest.

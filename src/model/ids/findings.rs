@@ -236,8 +236,8 @@ findings! {
     [Past, Unserved, Measured, Nothing] {
         pub(crate) QUEUE_RESTARTED = "queue-restarted" in Topics,
         pub(crate) TIMER_SKIPPED = "timer-skipped" as MissesDeliveredCopy in Timer,
-        pub(crate) DELAY_OFFSET_SKIPPED = "delay-offset-skipped" in CommittedOffsets,
-        pub(crate) TRANSACTIONS_SKIPPED = "transactions-skipped" in CommittedOffsets,
+        pub(crate) DELAY_OFFSET_SKIPPED = "delay-offset-skipped" as PassedMessages in CommittedOffsets,
+        pub(crate) TRANSACTIONS_SKIPPED = "transactions-skipped" as PassedMessages in CommittedOffsets,
         pub(crate) K_STRAY = "k-stray",
         pub(crate) POSITIONS_STORE_TYPE_CHANGED = "positions-store-type-changed",
     }
@@ -522,8 +522,8 @@ findings! {
     // Files are missing from the input, or cannot be read. Only a limiting warning withholds the
     // advice.
     [Never, Nothing, Measured, ProvideFiles] {
-        pub(crate) K_DIRECTORIES_MISSING = "k-directories-missing",
-        pub(crate) K_DIRECTORY_UNKNOWN = "k-directory-unknown",
+        pub(crate) K_DIRECTORIES_MISSING = "k-directories-missing" as OmittedDirectory,
+        pub(crate) K_DIRECTORY_UNKNOWN = "k-directory-unknown" as OmittedDirectory,
         pub(crate) K_METADATA_ELSEWHERE = "k-metadata-elsewhere",
         pub(crate) LOG_ELSEWHERE = "log-elsewhere",
         pub(crate) LOG_ROOT_MISSING = "log-root-missing",

@@ -277,6 +277,17 @@ impl Plan {
         self.expect.starts && self.lacks.as_deref() != Some(NEVER_READY)
     }
 
+    /// Returns the lost user messages, without those that the broker had passed before. Damage
+    /// hides some of those, so a repaired store can show more than its plan did.
+    #[doc(hidden)]
+    pub fn user_lost_apart_from_passed(&self) -> Option<u64> {
+        let problems = self.problems.iter().flatten();
+        let passed =
+            problems.filter(|it| it.finding_with_role(FindingRole::PassedMessages).is_some());
+        let passed = passed.filter_map(Problem::lost_as_it_is).sum();
+        Some(self.expect.user_lost()?.saturating_sub(passed))
+    }
+
     /// Returns true if a reader stops under this plan: a consumer, the timer, a delay level or the
     /// check of transactions.
     #[doc(hidden)]

@@ -20,12 +20,16 @@ use crate::broker::salvage::{
 };
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::contents::log_records::{LogPoint, LogRecord};
-use crate::contents::replicas::IdentityKind;
+use crate::contents::replicas::{IdentityKind, ReplicaState};
 use crate::facts;
 use crate::model::history::MAX_LISTED;
 use crate::model::result::damage::RecordInspection;
+use crate::model::result::effects::ReplicationRole;
 use crate::model::{Fact, Finding, Progress, Severity};
+use crate::rocketmq::contents::inspect::settings_of;
 use crate::rocketmq::ids;
+use crate::rocketmq::open::replication::replication_role;
+use crate::rocketmq::options::{FLUSH_TYPE, SYNC_FLUSH};
 use crate::server_log;
 use crate::server_log::explain::ExplainedLine;
 use crate::store::{ReadError, Store, StorePath, read_range};
@@ -149,6 +153,25 @@ impl Salvager for RocketMqSalvager {
             node_count: peers.map_or(0, |peers| peers.trim().split_terminator(';').count()),
             ..Membership::default()
         })
+    }
+
+    fn replica_state(
+        &self,
+        store: &Store,
+        _started: &RecoveryResult,
+        options: &RecoveryOptions,
+    ) -> ReplicaState {
+        let role = replication_role(store, options, &settings_of(store, options));
+        let can_follow = matches!(role, ReplicationRole::Follower | ReplicationRole::Elected);
+        // DLedger flushes in the background, whatever the setting says.
+        let flush_type = options.settings.get(FLUSH_TYPE);
+        let flush_type = flush_type.filter(|_| layout::dledger_dir(store).is_none());
+        ReplicaState {
+            has_replicas: can_follow || role == ReplicationRole::Source,
+            led_elsewhere: can_follow.then(String::new).into_iter().collect(),
+            flushes_each_message: flush_type.is_some_and(|value| value == SYNC_FLUSH),
+            ..ReplicaState::default()
+        }
     }
 
     fn lock_file(&self) -> Option<StorePath> {

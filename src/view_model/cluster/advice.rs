@@ -83,7 +83,7 @@ fn advice_tone(comparison: &ReplicaComparison, action: AdvisedAction) -> Tone {
         .any(|copy| copy.fix != ReplicaFix::None && (copy.damaged > 0 || copy.forked > 0));
     match action {
         _ if comparison.metadata_forks_at.is_some() => Tone::Lost,
-        _ if comparison.quorum_obstacle.is_some() => Tone::Lost,
+        _ if comparison.quorum_obstacle.is_some() || !comparison.gone.lost.is_empty() => Tone::Lost,
         AdvisedAction::Start if logs_are_equal => Tone::Verified,
         AdvisedAction::Start if !has_hidden_loss => Tone::Trusted,
         AdvisedAction::Start | AdvisedAction::Configure | AdvisedAction::Unknown => Tone::Warn,
@@ -126,6 +126,8 @@ pub fn json_of(words: &ClusterWords<'_>, steps: &[DescribedStep]) -> serde_json:
         "uncompared": Vec::from_iter(comparison.uncompared_logs()),
         "metadataForksAt": comparison.metadata_forks_at,
         "absentNodes": comparison.absent_nodes,
+        "gone": comparison.gone,
+        "resendFromMs": comparison.resend_from_ms,
         "problems": words.stated_problems(),
         "advice": { "action": action, "sentence": sentence, "leader": leader, "steps": steps },
     })

@@ -61,17 +61,21 @@ fn worst_harm(words: &ClusterWords<'_>) -> String {
 
 fn remedy(words: &ClusterWords<'_>) -> Sentence {
     let diagnosis = words.diagnosis;
-    let (lost, remaining) = diagnosis.lost();
+    let (_, remaining) = diagnosis.lost();
+    let (saved, exported) = diagnosis.saved_and_exported();
     let mut facts = facts! {};
-    if lost > remaining {
-        facts.extend(facts! { saved = words.messages(lost.saturating_sub(remaining)) });
+    if saved > 0 {
+        facts.extend(facts! { saved = words.messages(saved) });
+    }
+    if exported > 0 {
+        facts.extend(facts! { exported = words.messages(exported) });
     }
     if remaining > 0 {
         facts.extend(facts! { rest = words.messages(remaining) });
     }
     if diagnosis.action() == AdvisedAction::Start {
         words.sentence(keys::CLUSTER_INCIDENT_START, facts)
-    } else if diagnosis.is_refused() || !diagnosis.needs(Need::Repair) {
+    } else if diagnosis.needs(Need::Obstacle) || !diagnosis.needs(Need::Repair) {
         match words
             .steps()
             .into_iter()
@@ -83,7 +87,7 @@ fn remedy(words: &ClusterWords<'_>) -> Sentence {
                 .then(step.title),
             None => words.sentence(keys::CLUSTER_INCIDENT_BY_HAND, facts),
         }
-    } else if diagnosis.has(ClusterCause::Fork) {
+    } else if exported > 0 || diagnosis.has(ClusterCause::Fork) {
         words.sentence(keys::CLUSTER_INCIDENT_RESEND, facts)
     } else {
         words.sentence(keys::CLUSTER_INCIDENT_REPAIR, facts)

@@ -6,17 +6,21 @@
 //! |---|---|
 //! | `node_report` | One node's own diagnosis, for another host. |
 //! | [`words`] | The headline, the problems and the notes. |
-//! | `steps` | What to do. |
+//! | `commands` | The commands in the steps. |
+//! | `obstacles` | The steps that only an operator can take. |
+//! | `steps` | What to do, in order. |
 //! | [`advice`] | The same as a paragraph, and as JSON. |
 //! | `incident` | The title and the opening of a report. |
 //! | [`summary`] | The same for the Result screen and the report. |
 //! | `nodes` | The nodes that the page offers. |
 
 pub mod advice;
+mod commands;
 mod incident;
 pub(crate) mod node_report;
 #[doc(hidden)]
 pub mod nodes;
+mod obstacles;
 mod steps;
 pub mod summary;
 pub mod words;

@@ -1,7 +1,7 @@
 //! Words a node's own diagnosis in every language, because it is shown on another host.
 
-use crate::advice::{Problem, concerns_log_entries};
-use crate::contents::node_report::{NodeProblem, NodeReport, NodeStep, ProblemLabels};
+use crate::advice::{Problem, StepKind, concerns_log_entries};
+use crate::contents::node_report::{NodeProblem, NodeReport, ProblemLabels};
 use crate::language::Language;
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::problem::Remedy;
@@ -37,14 +37,11 @@ pub(crate) fn describe(
                 problem.labels.insert(tag(), labels);
             }
         }
-        let start = summary.steps.iter().find(|step| step.starts_broker);
-        if let Some(start) = start.filter(|step| !step.detail.is_empty()) {
-            let commands = start.commands.iter().map(|command| command.words.clone());
-            let step = report.after_startup.get_or_insert_with(|| NodeStep {
-                sentence: Default::default(),
-                commands: commands.collect(),
-            });
-            step.sentence.insert(tag(), start.detail.to_string());
+    }
+    for step in diagnosed.diagnosis.steps() {
+        if let StepKind::Start(later) = &step.kind {
+            let findings = later.iter().flatten().filter_map(Remedy::finding);
+            report.later_findings.extend(findings.cloned());
         }
     }
     report

@@ -1,113 +1,79 @@
-//! Words the steps for a cluster, each with its command.
+//! Puts the steps for a cluster in order, each with its command.
 
-use super::words::{ClusterWords, NODE_PLACEHOLDER, repair_command, split_host, texts_of};
+use super::commands::{step, unclean_election};
+use super::words::{ClusterWords, repair_command};
 use crate::advice::replicas::{ClusterCause, ClusterProblem, Need};
-use crate::contents::replicas::{ComparedLog, IdentityKind, Refusal, ReplicaLogStatus};
 use crate::facts;
 use crate::language::{Sentence, keys};
-use crate::model::Fact;
-use crate::view_model::summary::{DescribedStep, Invocation, ShellCommand};
+use crate::model::Facts;
+use crate::view_model::summary::{DescribedStep, ShellCommand, steps_for_findings};
 use std::collections::{BTreeMap, BTreeSet};
-
-const CONNECTION_OPTIONS: [&str; 3] = ["--rsh", "--remote-program", "--timeout"];
 
 impl ClusterWords<'_> {
     /// Returns what to do. Each step assumes that those before it were done.
     pub fn steps(&self) -> Vec<DescribedStep> {
-        let mut steps = Vec::new();
-        for (index, problem) in self
+        let by_hand = self
             .with_need(Need::Obstacle)
-            .chain(self.with_need(Need::Decision))
-        {
-            let exports = problem
-                .logs
-                .iter()
-                .flat_map(|log| self.exports_of_fork(log));
-            steps.extend(exports.map(|(text, command)| step(text, vec![index], Some(command))));
-            let sentences = match texts_of(problem.cause).2 {
-                _ if matches!(problem.cause, ClusterCause::MetadataFork(_)) => {
-                    vec![self.way_past_metadata_fork()]
-                }
-                Some(key) => vec![self.sentence(key, self.facts_of(problem))],
-                None => problem
-                    .logs
-                    .iter()
-                    .filter_map(|log| self.way_past_refusal(log))
-                    .collect(),
-            };
-            steps.extend(
-                sentences
-                    .into_iter()
-                    .map(|sentence| step(sentence, vec![index], None)),
-            );
+            .chain(self.with_need(Need::Decision));
+        let mut steps: Vec<_> = by_hand
+            .flat_map(|(index, problem)| self.steps_by_hand(index, problem))
+            .collect();
+        if !self.diagnosis.is_refused() {
+            steps.extend(self.steps_of_repair());
         }
-        let indexes = |need| self.with_need(need).map(|(index, _)| index).collect();
-        if self.diagnosis.is_refused() {
-            let logs = &self.diagnosis.comparison.logs;
-            if logs
-                .iter()
-                .any(|log| log.truncated_by_newest_epoch().is_some())
-            {
-                let resend = self.sentence(keys::CLUSTER_STEP_RESEND_FORK, facts! {});
-                steps.push(step(resend, indexes(Need::Obstacle), None));
-            }
-            let command = self.invocation.command("replicas", &[]);
-            steps.push(step(
-                self.sentence(keys::CLUSTER_STEP_AGAIN, facts! {}),
-                indexes(Need::Obstacle),
-                Some(command),
-            ));
+        if self.diagnosis.needs(Need::Obstacle) {
+            steps.extend(self.steps_to_new_comparison());
             return steps;
         }
-        if self.diagnosis.has(ClusterCause::Interrupted) {
-            let finish = self.sentence(keys::CLUSTER_STEP_FINISH, facts! {});
-            steps.push(step(finish, Vec::new(), None));
+        steps.extend(self.steps_on_single_nodes());
+        steps.extend(self.startup_steps());
+        // The offsets in a node's own steps are those of its copy as it is.
+        if !self.advises_repair() {
+            steps.extend(self.election_step());
+            steps.extend(self.steps_for_running_nodes());
         }
-        let absent_voters = &self.diagnosis.comparison.absent_voters;
+        steps.extend(self.steps_for_producers());
+        steps
+    }
+
+    fn indexes_where(&self, test: impl Fn(&ClusterProblem<'_>) -> bool) -> Vec<usize> {
+        let problems = self.diagnosis.problems.iter().enumerate();
+        let matching = problems.filter(|(_, problem)| test(problem));
+        matching.map(|(index, _)| index).collect()
+    }
+
+    fn plain_step(&self, key: &str, facts: Facts) -> DescribedStep {
+        step(self.sentence(key, facts), Vec::new(), [])
+    }
+
+    fn steps_of_repair(&self) -> Vec<DescribedStep> {
+        let (diagnosis, mut steps) = (self.diagnosis, Vec::new());
+        if diagnosis.has(ClusterCause::Interrupted) {
+            steps.push(self.plain_step(keys::CLUSTER_STEP_FINISH, facts! {}));
+        }
+        let absent_voters = &diagnosis.comparison.absent_voters;
         if !absent_voters.is_empty() {
             let facts = facts! { ids = absent_voters.join(", ") };
-            let check = self.sentence(keys::CLUSTER_STEP_CHECK_VOTERS, facts);
-            steps.push(step(check, Vec::new(), None));
+            steps.push(self.plain_step(keys::CLUSTER_STEP_CHECK_VOTERS, facts));
         }
-        if self.diagnosis.has(ClusterCause::WipedQuorum) {
-            steps.push(step(
-                self.sentence(keys::CLUSTER_STEP_MOUNT, facts! {}),
-                Vec::new(),
-                None,
-            ));
+        if !diagnosis.comparison.wiped_voters.is_empty() {
+            steps.push(self.plain_step(keys::CLUSTER_STEP_MOUNT, facts! {}));
         }
-        if self.advises_repair() {
-            steps.push(self.repair_step());
+        steps.extend(self.advises_repair().then(|| self.repair_step()));
+        steps
+    }
+
+    fn steps_to_new_comparison(&self) -> Vec<DescribedStep> {
+        let obstacles = || self.indexes_where(|problem| problem.need() == Need::Obstacle);
+        let mut steps = Vec::new();
+        let mut logs = self.diagnosis.comparison.logs.iter();
+        if logs.any(|log| log.truncated_by_newest_epoch().is_some()) {
+            let resend = self.sentence(keys::CLUSTER_STEP_RESEND_FORK, facts! {});
+            steps.push(step(resend, obstacles(), []));
         }
-        let nodes = self
-            .with_need(Need::OwnSteps)
-            .filter(|(_, problem)| self.precaution_for(problem).is_none())
-            .flat_map(|(_, problem)| &problem.nodes);
-        let names: BTreeSet<_> = nodes.map(|node| self.name(*node)).collect();
-        if !names.is_empty() {
-            let facts = facts! { nodes = names.into_iter().collect::<Vec<_>>().join(", ") };
-            steps.push(step(
-                self.sentence(keys::CLUSTER_STEP_OWN, facts),
-                indexes(Need::OwnSteps),
-                None,
-            ));
-        }
-        steps.extend(self.precautions());
-        steps.extend(self.startup_steps());
-        let gone = self.with_need(Need::Nothing).filter(|(_, problem)| {
-            matches!(problem.cause, ClusterCause::LostTail | ClusterCause::Holes)
-                && problem.lost.advised != Some(0)
-        });
-        let gone: Vec<_> = gone.map(|(index, _)| index).collect();
-        if !gone.is_empty() {
-            // A node that has given up an older history still has the high watermarks of that one.
-            let key = if self.is_repaired {
-                keys::CLUSTER_STEP_PRODUCERS_AFTER_REPAIR
-            } else {
-                keys::CLUSTER_STEP_PRODUCERS
-            };
-            steps.push(step(self.sentence(key, facts! {}), gone, None));
-        }
+        let again = self.sentence(keys::CLUSTER_STEP_AGAIN, facts! {});
+        let command = self.invocation.command("replicas", &[]);
+        steps.push(step(again, obstacles(), [command]));
         steps
     }
 
@@ -133,7 +99,7 @@ impl ClusterWords<'_> {
             .collect();
         let title = self.sentence(keys::CLUSTER_STEP_REPAIR, facts! {});
         let command = repair_command(self.invocation, "--in-place --undo");
-        step(title.then(detail), problems, Some(command))
+        step(title.then(detail), problems, [command])
     }
 
     fn precaution_for<'p>(&self, problem: &ClusterProblem<'p>) -> Option<&'p str> {
@@ -153,201 +119,110 @@ impl ClusterWords<'_> {
         let steps = by_text.into_iter().map(|(text, (problems, nodes))| {
             let nodes: Vec<_> = nodes.into_iter().map(|node| self.name(node)).collect();
             let facts = facts! { nodes = nodes.join(", "), problem = text.to_owned() };
-            step(self.sentence(keys::CLUSTER_OWN, facts), problems, None)
+            step(self.sentence(keys::CLUSTER_OWN, facts), problems, [])
         });
         steps.collect()
     }
 
+    fn steps_on_single_nodes(&self) -> Vec<DescribedStep> {
+        let mut steps = Vec::new();
+        let (mut problems, mut names) = (Vec::new(), BTreeSet::new());
+        for (index, problem) in self.with_need(Need::OwnSteps) {
+            if problem.cause == ClusterCause::NoMaster {
+                steps.extend(self.steps_by_hand(index, problem));
+            } else if self.precaution_for(problem).is_none() {
+                problems.push(index);
+                names.extend(problem.nodes.iter().map(|node| self.name(*node)));
+            }
+        }
+        if !names.is_empty() {
+            let facts = facts! { nodes = names.into_iter().collect::<Vec<_>>().join(", ") };
+            steps.push(step(
+                self.sentence(keys::CLUSTER_STEP_OWN, facts),
+                problems,
+                [],
+            ));
+        }
+        steps.extend(self.precautions());
+        steps
+    }
+
     fn startup_steps(&self) -> Vec<DescribedStep> {
+        let mut steps = Vec::new();
+        if !self.diagnosis.comparison.gone.ids.is_empty() {
+            let facts = facts! { ids = self.gone_ids() };
+            steps.push(self.plain_step(keys::CLUSTER_STEP_KEEP_AWAY, facts));
+        }
         let key = if self.advises_repair() {
             keys::CLUSTER_STEP_START_REPAIRED
         } else {
             keys::CLUSTER_STEP_START
         };
-        let mut steps = vec![DescribedStep {
+        steps.push(DescribedStep {
             starts_broker: true,
-            ..step(self.sentence(key, facts! {}), Vec::new(), None)
-        }];
-        // The offsets in a node's own steps are those of its copy as it is.
-        let nodes = self
-            .diagnosis
-            .comparison
-            .nodes
-            .iter()
-            .filter(|_| !self.advises_repair());
-        for own in nodes.filter_map(|node| node.report.after_startup.as_ref()) {
-            let known = || steps.iter().flat_map(|step| &step.commands);
-            let new = own
-                .commands
-                .iter()
-                .filter(|words| known().all(|command| command.words != **words));
-            let commands: Vec<_> = new
-                .map(|words| ShellCommand {
-                    subcommand: None,
-                    words: words.clone(),
-                })
-                .collect();
-            let sentence = Sentence::plain(self.translated(&own.sentence));
-            let is_new =
-                own.commands.is_empty() && steps.iter().all(|step| step.sentence != sentence);
-            if is_new || !commands.is_empty() {
-                steps.push(DescribedStep {
-                    commands,
-                    ..step(sentence, Vec::new(), None)
-                });
+            ..self.plain_step(key, facts! {})
+        });
+        steps
+    }
+
+    /// An unclean election loses nothing only if every copy that can win it is complete.
+    fn election_step(&self) -> Option<DescribedStep> {
+        let waiting = &self.diagnosis.comparison.gone.waiting;
+        (!waiting.is_empty() && self.diagnosis.has_equal_logs()).then(|| {
+            let text = self.sentence(keys::CLUSTER_STEP_ELECT, facts! { ids = self.gone_ids() });
+            let problems = self.indexes_where(|problem| problem.cause == ClusterCause::NoLeader);
+            step(text, problems, [unclean_election(waiting)])
+        })
+    }
+
+    /// Merges what the nodes themselves advise for the time after the startup.
+    fn steps_for_running_nodes(&self) -> Vec<DescribedStep> {
+        let nodes = self.diagnosis.comparison.nodes.iter();
+        let reports = nodes.map(|node| &node.report);
+        let findings: Vec<_> = reports.clone().flat_map(|it| &it.later_findings).collect();
+        let mut steps = steps_for_findings(&findings, self.language);
+        for stored in reports.filter_map(|report| report.after_startup.as_ref()) {
+            let commands = stored.commands.iter().map(|words| ShellCommand {
+                subcommand: None,
+                words: words.clone(),
+            });
+            let sentence = Sentence::plain(self.translated(&stored.sentence));
+            let own = step(sentence, Vec::new(), commands);
+            if !steps.contains(&own) {
+                steps.push(own);
             }
         }
         steps
     }
 
-    /// Names the node whose metadata has the topics. If several have some, it counts them.
-    fn way_past_metadata_fork(&self) -> Sentence {
-        if let Some(node) = self.diagnosis.only_node_with_topics() {
-            return self.sentence(
-                keys::CLUSTER_STEP_METADATA,
-                facts! { node = Fact::path(self.name(node)) },
-            );
-        }
-        let nodes = &self.diagnosis.comparison.nodes;
-        let search = self.sentence(keys::NEXT_NODES_FORKED, facts! {});
-        if nodes.iter().all(|node| node.topics <= Some(0)) {
-            return search;
-        }
-        let counts: Vec<_> = nodes
-            .iter()
-            .filter_map(|node| Some(format!("{} ({})", node.name, node.topics?)))
-            .collect();
-        search.then(self.sentence(
-            keys::CLUSTER_STEP_TOPICS,
-            facts! { nodes = counts.join(", ") },
-        ))
-    }
-
-    /// Returns the steps that save what the other nodes truncate when they follow the newest epoch.
-    fn exports_of_fork(&self, log: &ComparedLog) -> Vec<(Sentence, ShellCommand)> {
-        let (Some((_, from)), Some(Refusal::OtherEpochs { other, .. })) =
-            (log.truncated_by_newest_epoch(), log.repair.refusal)
-        else {
-            return Vec::new();
+    /// Says what to send again: the messages that are known to be on no node, and those that can be
+    /// gone without a trace.
+    fn steps_for_producers(&self) -> Vec<DescribedStep> {
+        let lost_by = |cause| {
+            self.indexes_where(|problem| {
+                problem.cause == cause
+                    && (problem.lost.advised != Some(0) || problem.exported() > 0)
+            })
         };
-        let copies = log.nodes.iter().enumerate();
-        let losers = copies.filter(|(node, copy)| {
-            let is_like_newest = log.nodes.get(other).is_some_and(|newest| {
-                (newest.end, newest.missing) == (copy.end, copy.missing) && copy.forks_at.is_none()
-            });
-            *node != other && copy.end > Some(from) && !is_like_newest
+        let (mut known, mut tails) = (
+            lost_by(ClusterCause::Holes),
+            lost_by(ClusterCause::LostTail),
+        );
+        let since = self.diagnosis.comparison.resend_from_ms;
+        if since.is_none() {
+            known.append(&mut tails);
+        }
+        // A node that has given up an older history still has the high watermarks of that one.
+        let key = if self.is_repaired {
+            keys::CLUSTER_STEP_PRODUCERS_AFTER_REPAIR
+        } else {
+            keys::CLUSTER_STEP_PRODUCERS
+        };
+        let of_known = (!known.is_empty()).then(|| step(self.sentence(key, facts! {}), known, []));
+        let of_tails = since.map(|time| {
+            let text = self.sentence(keys::CLUSTER_STEP_RESEND_SINCE, facts! { time = time });
+            step(text, tails, [])
         });
-        let exports = losers.filter_map(|(node, copy)| {
-            let arguments = [
-                format!("--filter at:{from}..{}", copy.end?.saturating_sub(1)),
-                format!("-o fork-{}.jsonl", node.saturating_add(1)),
-            ];
-            let command = self.command_on_node(node, "export", &arguments);
-            let facts = facts! { node = Fact::path(self.name(node)), offset = from };
-            Some((
-                self.sentence(keys::CLUSTER_STEP_EXPORT_FORK, facts),
-                command,
-            ))
-        });
-        exports.collect()
-    }
-
-    /// Returns a command for the host of one node, which takes neither a host name nor `--rsh`.
-    fn command_on_node(
-        &self,
-        node: usize,
-        name: &'static str,
-        arguments: &[String],
-    ) -> ShellCommand {
-        let mut own = self.invocation.clone();
-        own.paths = vec![match self.invocation.paths.get(node) {
-            Some(address) if address != NODE_PLACEHOLDER => split_host(address)
-                .map_or(address.as_str(), |(_, path)| path)
-                .to_owned(),
-            _ => Invocation::PLACEHOLDER.to_owned(),
-        }];
-        own.options
-            .retain(|(option, _)| !CONNECTION_OPTIONS.contains(&option.as_str()));
-        if let [path] = own.paths.as_slice()
-            && is_settings_name(path)
-        {
-            own.options.insert(0, ("--conf".to_owned(), path.clone()));
-            own.paths.clear();
-        }
-        own.command(
-            name,
-            &arguments.iter().map(String::as_str).collect::<Vec<_>>(),
-        )
-    }
-
-    /// Says how to get past the refusal of a log, if it has one.
-    pub fn way_past_refusal(&self, log: &ComparedLog) -> Option<Sentence> {
-        let name = |node| Fact::path(self.name(node));
-        let refusal = log.repair.refusal?;
-        let (key, mut facts) = match refusal {
-            Refusal::Unrelated { .. } => (keys::CLUSTER_STEP_CHOOSE, facts! {}),
-            Refusal::NoWinner { offset, .. } => {
-                (keys::CLUSTER_STEP_CHOOSE, facts! { offset = offset })
-            }
-            Refusal::Detached {
-                end, other, start, ..
-            } => (
-                keys::CLUSTER_STEP_JOIN,
-                facts! { offset = end.saturating_sub(1), other = name(other), file = format!("{start:020}") },
-            ),
-            Refusal::StaleFolder { .. } => (keys::CLUSTER_STEP_STALE, facts! {}),
-            Refusal::OtherEpochs { other, .. } => {
-                (keys::CLUSTER_STEP_EPOCHS, facts! { other = name(other) })
-            }
-        };
-        facts.extend(facts! { log = Fact::path(&log.name), node = name(refusal.node()) });
-        // Retention can empty a partition, but never a commit log.
-        let has_entries = |node| {
-            log.nodes
-                .get(node)
-                .is_some_and(|copy: &ReplicaLogStatus| copy.start < copy.end)
-        };
-        let otherwise = match refusal {
-            Refusal::Detached { other, .. }
-                if has_entries(other) || self.diagnosis.comparison.has_partitions =>
-            {
-                self.sentence(keys::CLUSTER_STEP_GIVE_UP, facts.clone())
-            }
-            Refusal::Detached { .. } => self.sentence(keys::CLUSTER_STEP_EMPTY, facts.clone()),
-            _ => Sentence::default(),
-        };
-        let replaces_store = match refusal {
-            Refusal::Detached { other, .. } => has_entries(other),
-            Refusal::Unrelated { .. } | Refusal::NoWinner { .. } => true,
-            Refusal::StaleFolder { .. } | Refusal::OtherEpochs { .. } => false,
-        };
-        let identity = match self
-            .diagnosis
-            .comparison
-            .identity
-            .filter(|_| replaces_store)
-        {
-            Some(IdentityKind::BrokerIdentity) => Some(keys::CLUSTER_STEP_KEEP_BROKER_IDENTITY),
-            Some(IdentityKind::DledgerId) => Some(keys::CLUSTER_STEP_KEEP_DLEDGER_ID),
-            Some(IdentityKind::NodeId) | None => None,
-        };
-        let identity = identity.map_or_else(Sentence::default, |key| self.sentence(key, facts! {}));
-        Some(self.sentence(key, facts).then(otherwise).then(identity))
-    }
-}
-
-fn is_settings_name(path: &str) -> bool {
-    path.ends_with(".conf") || path.ends_with(".properties")
-}
-
-fn step(sentence: Sentence, problems: Vec<usize>, command: Option<ShellCommand>) -> DescribedStep {
-    let (title, detail) = sentence.clone().split_first_sentence();
-    DescribedStep {
-        title,
-        detail,
-        sentence,
-        problems,
-        commands: command.into_iter().collect(),
-        ..DescribedStep::default()
+        of_known.into_iter().chain(of_tails).collect()
     }
 }

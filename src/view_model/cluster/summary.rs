@@ -79,10 +79,10 @@ fn cost_labels(words: &ClusterWords<'_>, problem: &ClusterProblem<'_>) -> CostLa
         }
         ClusterCause::WipedQuorum => (text(keys::CLUSTER_COST_TOPICS), text(keys::HARM_AVOIDED)),
         ClusterCause::FailedStartup => (text(keys::HARM_FAILS), text(keys::HARM_BY_HAND)),
-        ClusterCause::Refused(_) if problem.lost.as_it_is > Some(0) => {
+        _ if problem.exported() > 0 || problem.cause == ClusterCause::Fork => {
             (count(problem.lost.as_it_is), text(keys::HARM_EXPORTED))
         }
-        ClusterCause::Fork => (count(problem.lost.as_it_is), text(keys::HARM_EXPORTED)),
+        ClusterCause::WipedVoter => (count(None), text(keys::HARM_AVOIDED)),
         _ => (count(problem.lost.as_it_is), count(problem.lost.advised)),
     };
     // The steps for the other problems follow only once the obstacles are removed.

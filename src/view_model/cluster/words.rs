@@ -52,11 +52,20 @@ pub fn invocation_for_copies(comparison: &ReplicaComparison) -> Invocation {
     }
 }
 
-/// Splits `HOST:PATH`. Returns `None` for a plain path, which may begin with a Windows drive.
+/// Splits `HOST:PATH`. Returns `None` for a plain path, which may begin with a Windows drive. An
+/// IPv6 address keeps its brackets only after a user's name.
 pub fn split_host(text: &str) -> Option<(&str, &str)> {
-    let bracketed = text
-        .strip_prefix('[')
-        .and_then(|rest| rest.split_once("]:"));
+    let bracketed = match text.split_once("]:") {
+        Some((host, path)) if host.starts_with('[') => Some((host.get(1..)?, path)),
+        Some((host, path))
+            if host
+                .split_once("@[")
+                .is_some_and(|(user, _)| !user.contains(':')) =>
+        {
+            Some((text.get(..=host.len())?, path))
+        }
+        _ => None,
+    };
     let (host, path) = bracketed.or_else(|| text.split_once(':'))?;
     let is_drive = host.len() == 1 && (cfg!(windows) || path.starts_with('\\'));
     let is_path = host.is_empty() || host.starts_with(['/', '.', '\\']);
@@ -74,30 +83,45 @@ pub fn repair_command(invocation: &Invocation, option: &str) -> ShellCommand {
 impl ClusterWords<'_> {
     pub fn headline(&self) -> Sentence {
         let (diagnosis, comparison) = (self.diagnosis, self.diagnosis.comparison);
-        let (lost, remaining) = diagnosis.lost();
-        let saved = lost.saturating_sub(remaining);
+        let (lost, _) = diagnosis.lost();
+        let (saved, exported) = diagnosis.saved_and_exported();
+        let is_blocked = diagnosis.needs(Need::Obstacle);
         let key = match diagnosis.action() {
             _ if !comparison.same_nodes.is_empty() => keys::CLUSTER_HEAD_SAME_NODE,
             _ if comparison.metadata_forks_at.is_some() => keys::CLUSTER_HEAD_METADATA_FORK,
-            _ if comparison.quorum_obstacle.is_some() => keys::CLUSTER_HEAD_LOST_QUORUM,
-            _ if diagnosis.is_refused() && lost > 0 => keys::CLUSTER_HEAD_REFUSED_LOSES,
-            _ if diagnosis.is_refused() => keys::CLUSTER_HEAD_REFUSED,
+            _ if diagnosis.risks_topics() && comparison.quorum_obstacle.is_some() => {
+                keys::CLUSTER_HEAD_LOST_QUORUM
+            }
+            _ if diagnosis.has(ClusterCause::PartialNode) => keys::CLUSTER_HEAD_PARTIAL_NODE,
+            _ if diagnosis.has(ClusterCause::NoMajority) => keys::CLUSTER_HEAD_NO_MAJORITY,
             _ if diagnosis.has(ClusterCause::WipedQuorum) => keys::CLUSTER_HEAD_WIPED_QUORUM,
+            _ if is_blocked && lost > 0 => keys::CLUSTER_HEAD_REFUSED_LOSES,
+            _ if is_blocked => keys::CLUSTER_HEAD_REFUSED,
             _ if self.advises_repair() && saved > 0 => keys::CLUSTER_HEAD_SAVES,
+            _ if self.advises_repair() && exported > 0 => keys::CLUSTER_HEAD_EXPORTS,
             _ if self.advises_repair() => keys::CLUSTER_HEAD_REPAIR,
             _ if diagnosis.has(ClusterCause::Altered) || diagnosis.has(ClusterCause::Recreated) => {
                 keys::REPLICAS_NOT_EQUAL
             }
             _ if diagnosis.has(ClusterCause::Unequal) => keys::CLUSTER_HEAD_UNEQUAL,
+            _ if diagnosis.has(ClusterCause::NoMaster) => keys::CLUSTER_HEAD_NO_MASTER,
             action if action != AdvisedAction::Start => keys::CLUSTER_HEAD_NOT_READY,
+            _ if diagnosis.has(ClusterCause::NoReplica) => keys::CLUSTER_HEAD_NO_REPLICA,
             _ if diagnosis.has(ClusterCause::Absent) => keys::CLUSTER_HEAD_ABSENT,
             _ if lost > 0 => keys::CLUSTER_HEAD_LOSES,
+            _ if diagnosis.has(ClusterCause::NoLeader) => keys::CLUSTER_HEAD_NO_LEADER,
+            _ if !comparison.gone.ids.is_empty() => keys::CLUSTER_HEAD_REMAINING,
+            _ if diagnosis.has(ClusterCause::OldFork) => keys::CLUSTER_HEAD_OLD_FORK,
             _ if diagnosis.has(ClusterCause::Lagging) => keys::CLUSTER_HEAD_LAGGING,
             _ if comparison.uncompared_logs().next().is_some() => keys::REPLICAS_SAME_WHERE_SHARED,
             _ => keys::REPLICAS_SAME,
         };
         let mut facts =
             facts! { lost = self.messages(lost), saved = saved, nodes = self.broker_count() };
+        facts.extend(facts! { n = comparison.gone.lost.len() });
+        if exported > 0 {
+            facts.extend(facts! { exported = exported });
+        }
         facts.extend(self.own_harm().into_iter().flatten());
         self.sentence(key, facts)
     }
@@ -200,8 +224,12 @@ impl ClusterWords<'_> {
 
     fn facts_with_cost(&self, problem: &ClusterProblem<'_>) -> Facts {
         let mut facts = self.facts_of(problem);
-        if let Some(lost @ 1..) = problem.lost.as_it_is {
-            facts.extend(facts! { lost = self.messages(lost) });
+        match (problem.cause, problem.lost.as_it_is) {
+            (ClusterCause::Holes, _) if let exported @ 1.. = problem.exported() => {
+                facts.extend(facts! { exported = self.messages(exported) });
+            }
+            (_, Some(lost @ 1..)) => facts.extend(facts! { lost = self.messages(lost) }),
+            _ => {}
         }
         facts
     }
@@ -219,6 +247,10 @@ impl ClusterWords<'_> {
             (ClusterCause::MetadataFork(offset), _) => facts! { offset = offset },
             (ClusterCause::Altered, Some(log)) => facts! { log = Fact::path(&log.name), n = log.altered, offset = log.altered_at.unwrap_or(0) },
             (ClusterCause::Holes, Some(log)) => facts! { offset = log.repair.holes.first().map_or(0, |hole| hole.start) },
+            (ClusterCause::OldFork, Some(log)) => facts! { offset = log.repair.old_fork.as_ref().map_or(0, |fork| fork.start) },
+            (ClusterCause::NoMajority | ClusterCause::NoMaster, _) => facts! { ids = self.gone_ids() },
+            (ClusterCause::NoReplica, _) => facts! { ids = self.gone_ids(), logs = self.list(comparison.gone.lost.iter().map(String::as_str)) },
+            (ClusterCause::NoLeader, _) => facts! { ids = self.gone_ids(), logs = self.list(comparison.gone.waiting.iter().map(String::as_str)) },
             (ClusterCause::Recreated, _) => facts! { logs = self.list(comparison.recreated.iter().map(String::as_str)) },
             (ClusterCause::Absent, _) => facts! {
                 ids = self.list(comparison.absent_nodes.iter().map(String::as_str)),
@@ -232,6 +264,10 @@ impl ClusterWords<'_> {
         facts
     }
 
+    pub(super) fn gone_ids(&self) -> String {
+        self.diagnosis.comparison.gone.ids.join(", ")
+    }
+
     /// Says what the comparison has left out.
     pub fn notes(&self) -> Vec<Sentence> {
         let comparison = self.diagnosis.comparison;
@@ -239,6 +275,11 @@ impl ClusterWords<'_> {
             self.list(comparison.logs.iter().filter(test).map(|log| &*log.name))
         };
         let running = comparison.nodes.iter().filter(|node| node.running);
+        // If only one host went down, its node soon finds another leader.
+        let rebooted = comparison.nodes.iter().filter(|node| node.host_went_down);
+        let is_stuck =
+            rebooted.clone().count() > 1 && self.diagnosis.action() == AdvisedAction::Start;
+        let waiting = rebooted.filter(|_| is_stuck);
         let notes = [
             (
                 keys::CLUSTER_NOTE_OLDER,
@@ -267,6 +308,10 @@ impl ClusterWords<'_> {
             (
                 keys::CLUSTER_NOTE_FETCHING,
                 logs(|log| !log.repair.fetching.is_empty()),
+            ),
+            (
+                keys::CLUSTER_NOTE_GUARD,
+                self.list(waiting.map(|node| &*node.name)),
             ),
         ];
         let notes = notes.into_iter().filter(|(_, names)| !names.is_empty());
@@ -365,6 +410,11 @@ pub(super) fn texts_of(cause: ClusterCause<'_>) -> (&str, &'static str, Option<&
             };
             ("same-node", text, Some(step))
         }
+        Cause::PartialNode => (
+            "partial-node",
+            keys::CLUSTER_PARTIAL_NODE,
+            Some(keys::CLUSTER_STEP_ALL_DIRECTORIES),
+        ),
         Cause::MetadataFork(_) => ("metadata-fork", keys::REPLICAS_FORKED, None),
         Cause::Unconfirmed => (
             "unconfirmed",
@@ -378,7 +428,11 @@ pub(super) fn texts_of(cause: ClusterCause<'_>) -> (&str, &'static str, Option<&
         Cause::Refused(Refusal::Detached { .. }) => ("detached", keys::CLUSTER_DETACHED, None),
         Cause::Refused(Refusal::StaleFolder { .. }) => ("stale-folder", keys::CLUSTER_STALE, None),
         Cause::Refused(Refusal::OtherEpochs { .. }) => ("other-epochs", keys::CLUSTER_EPOCHS, None),
+        Cause::Refused(Refusal::UnreadEpochs { .. }) => {
+            ("unread-epochs", keys::CLUSTER_UNREAD_EPOCHS, None)
+        }
         Cause::Interrupted => ("interrupted-repair", keys::CLUSTER_INTERRUPTED, None),
+        Cause::OldFork => ("old-fork", keys::CLUSTER_OLD_FORK, None),
         Cause::Fork => ("fork", keys::CLUSTER_FORK, None),
         Cause::Incomplete => ("incomplete-copies", keys::CLUSTER_INCOMPLETE, None),
         Cause::Lagging => ("lagging-copies", keys::CLUSTER_LAGGING, None),
@@ -400,6 +454,23 @@ pub(super) fn texts_of(cause: ClusterCause<'_>) -> (&str, &'static str, Option<&
             keys::CLUSTER_ABSENT,
             Some(keys::CLUSTER_STEP_ADD),
         ),
+        Cause::NoMajority => (
+            "no-majority",
+            keys::CLUSTER_NO_MAJORITY,
+            Some(keys::CLUSTER_STEP_REPLACE_VOTER),
+        ),
+        Cause::NoMaster => (
+            "no-master",
+            keys::CLUSTER_NO_MASTER,
+            Some(keys::CLUSTER_STEP_PROMOTE),
+        ),
+        Cause::NoReplica => (
+            "no-replica",
+            keys::CLUSTER_NO_REPLICA,
+            Some(keys::CLUSTER_STEP_NO_REPLICA),
+        ),
+        Cause::NoLeader => ("no-leader", keys::CLUSTER_NO_LEADER, None),
+        Cause::WipedVoter => ("wiped-voter", keys::CLUSTER_WIPED_VOTER, None),
         Cause::WipedQuorum => ("wiped-quorum", keys::CLUSTER_WIPED_QUORUM, None),
         Cause::LostQuorum(obstacle) => {
             let step = match obstacle {

@@ -2,6 +2,7 @@
 
 use crate::language::escape::shell_word;
 use crate::model::result::basis::Subject;
+use std::collections::BTreeSet;
 use std::fmt;
 
 /// The option with which a command answers for the store after its repair.
@@ -94,6 +95,18 @@ impl Invocation {
         let settings = self.options.iter().rfind(|(option, _)| option == "--conf");
         if let Some((_, file)) = settings.filter(|_| self.is_named_by_settings) {
             shared.paths = vec![file.clone()];
+        } else if self.paths.len() > 1 {
+            // Each path would be taken for a node of its own.
+            let parts = self
+                .paths
+                .iter()
+                .map(|path| path.trim_end_matches('/').rsplit_once('/'));
+            let parents: BTreeSet<_> = parts.map(|parts| Some(parts?.0)).collect();
+            shared.paths = match (Vec::from_iter(parents).as_slice(), settings) {
+                ([Some(parent)], _) if !parent.is_empty() => vec![(*parent).to_owned()],
+                (_, Some((_, file))) => vec![file.clone()],
+                _ => vec![Self::PLACEHOLDER.to_owned()],
+            };
         }
         shared.paths.push(OTHER_NODES.to_owned());
         shared.other_stores.clear();

@@ -130,6 +130,49 @@ fn advise_on_finding(finding: &Finding, language: Language) -> Sentence {
     }
 }
 
+/// Returns one step for each kind of the `findings` of several nodes. A command that two nodes need
+/// appears once, and one command covers all partitions of a group.
+pub(crate) fn steps_for_findings(findings: &[&Finding], language: Language) -> Vec<DescribedStep> {
+    let kind_of = |finding: &Finding| {
+        let joint = Language::English.find(&FindingText::JointCommand.key(&finding.id));
+        joint.map_or_else(|| finding.id.clone(), str::to_owned)
+    };
+    let mut kinds: Vec<(String, Vec<&Finding>)> = Vec::new();
+    for finding in findings {
+        let own = kind_of(finding);
+        match kinds.iter_mut().find(|(kind, _)| *kind == own) {
+            Some((_, known)) => known.push(finding),
+            None => kinds.push((own, vec![finding])),
+        }
+    }
+    let steps = kinds.into_iter().filter_map(|(_, findings)| {
+        let commands = broker_commands(findings.iter().copied());
+        // The commands have the values of the other findings.
+        let worded = if commands.is_empty() {
+            MAX_SENTENCES
+        } else {
+            1
+        };
+        let mut sentences = Vec::new();
+        for finding in &findings {
+            let sentence = advise_on_finding(finding, language);
+            if sentences.len() < worded && !sentence.is_empty() && !sentences.contains(&sentence) {
+                sentences.push(sentence);
+            }
+        }
+        let sentence = join_sentences(sentences.into_iter())?;
+        let (title, detail) = sentence.clone().split_first_sentence();
+        Some(DescribedStep {
+            sentence,
+            title,
+            detail,
+            commands,
+            ..DescribedStep::default()
+        })
+    });
+    steps.collect()
+}
+
 /// One step while it is being worded.
 struct StepWords<'a> {
     context: &'a SummaryContext<'a>,

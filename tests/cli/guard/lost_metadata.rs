@@ -62,12 +62,15 @@ fn a_sole_controller_without_its_metadata_log_is_held() {
 
 #[test]
 fn metadata_that_another_voter_or_directory_may_have_is_not_lost() {
-    for setting in [
-        "controller.quorum.voters=1@a:1,2@b:1,3@c:1",
-        "metadata.log.dir=/elsewhere",
+    for (setting, flags) in [
+        (
+            "controller.quorum.voters=1@a:1,2@b:1,3@c:1",
+            "--check-replicas true",
+        ),
+        ("metadata.log.dir=/elsewhere", ""),
     ] {
         let store = operation("kafka-metadata-log-gone", "").with(&format!("--set {setting}"));
-        let (status, log) = guard(&store, "");
+        let (status, log) = guard(&store, flags);
         assert_eq!(status, STARTED, "{log}");
         assert_eq!(stated_losses(&store)[0], 0, "{setting}");
     }

@@ -2,6 +2,8 @@
 
 mod decision;
 mod hidden_messages;
+#[cfg(target_os = "linux")]
+mod host_down;
 mod lost_metadata;
 mod other_nodes;
 mod process;
@@ -106,6 +108,17 @@ fn queue_gap() -> Scratch {
 /// A store of a few kilobytes with one flipped bit, after which 4 intact messages are truncated.
 fn small_damaged() -> Scratch {
     Scratch::unpack("rocketmq/4.9.3/crash-crc-last-file/store").with("--broker rocketmq-4.9.3")
+}
+
+/// Dates the last write. If the host has booted since, it went down with the broker.
+fn written_at(store: Scratch, time: SystemTime) -> Scratch {
+    for path in times_of_files(&store.store).into_keys() {
+        std::fs::File::open(path)
+            .unwrap()
+            .set_modified(time)
+            .unwrap();
+    }
+    store
 }
 
 fn times_of_files(folder: &Path) -> BTreeMap<PathBuf, SystemTime> {

@@ -5,8 +5,12 @@ use crate::support::incidents::{LOG, json, node_of_site, overwrite, site};
 use crate::support::scratch::{run, stdout};
 use std::fs;
 
+/// Only the processes of these nodes have died.
 fn node(name: &str) -> Scratch {
-    node_of_site("kafka-cluster-one-damaged", name)
+    written_at(
+        node_of_site("kafka-cluster-one-damaged", name),
+        SystemTime::now(),
+    )
 }
 
 /// Runs `guard` with a shell script as its replica check.

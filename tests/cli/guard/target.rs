@@ -216,3 +216,16 @@ fn settings_that_name_the_directory_apply_even_with_another_node_id() {
     );
     assert_eq!(host.run("recover kafka/data").status.code(), Some(2));
 }
+
+#[test]
+fn a_settings_file_as_path_stands_for_its_store() {
+    let mut store = damaged();
+    let settings = store.folder.path().join("broker.conf");
+    let root = store.store.display();
+    let text = format!("storePathRootDir={root}\nstorePathCommitLog={root}/commitlog\n");
+    std::fs::write(&settings, text).unwrap();
+    store.store = settings;
+    assert_held(&store, "");
+    let answer = crate::support::incidents::json(&store, "recover");
+    assert_eq!(answer["advice"]["action"], "repair");
+}

@@ -3,7 +3,7 @@
 use super::screen::{LABEL_COLUMNS, label_first_row, screen_width, wrap_shell_command};
 use crate::args::Args;
 use crate::node_address::Address;
-use crate::nodes::open::is_settings_file;
+use crate::settings_file::is_settings_file;
 use crate::wrap;
 use std::path::Path;
 use std::process::ExitCode;
@@ -60,7 +60,7 @@ pub fn invocation<'n>(args: &Args, names: impl Iterator<Item = &'n str>) -> Invo
             .chain(args.nodes.typed.clone())
             .collect(),
         scans_entire_log: args.scans_entire_log,
-        undo_file: "undo".to_owned(),
+        undo_file: args.nodes.suggested_undo_folder().to_owned(),
         ..Invocation::default()
     }
 }

@@ -12,8 +12,8 @@ use std::process::ExitCode;
 use std::slice;
 use storescope::Analysis;
 use storescope::advice::Status;
-use storescope::analysis::nodes::compare_peers;
 use storescope::analysis::nodes::peer::{InProcess, Peer, Saved};
+use storescope::analysis::nodes::{compare_remaining_peers, read_summaries};
 use storescope::contents::replicas::ReplicaComparison;
 
 /// Prints what is wrong with the cluster, what that costs, and what to do.
@@ -30,12 +30,8 @@ pub fn with_comparison(
     args: &Args,
     print: impl FnOnce(&ReplicaComparison) -> ExitCode,
 ) -> ExitCode {
-    let nodes = match &args.nodes.addresses[..] {
-        [Address { host: None, .. }] => find_nodes(args),
-        addresses => addresses.iter().map(|node| open_node(args, node)).collect(),
-    };
-    match nodes {
-        Ok(nodes) if nodes.len() < 2 => usage_error(
+    match open_nodes(args) {
+        Ok(nodes) if nodes.is_empty() || nodes.len() + args.nodes.gone.len() < 2 => usage_error(
             "replicas needs the stores of at least two nodes, or one folder that holds them",
         ),
         nodes => match nodes.and_then(|nodes| compare(args, nodes)) {
@@ -45,34 +41,50 @@ pub fn with_comparison(
     }
 }
 
-fn open_node(args: &Args, address: &Address) -> Result<Box<dyn Peer>, String> {
-    if let Some(node) = node_elsewhere(args, address)? {
-        return Ok(node);
+fn open_nodes(args: &Args) -> Result<Vec<Box<dyn Peer>>, String> {
+    if let [Address { host: None, .. }] = &args.nodes.addresses[..] {
+        let found = find_nodes(args)?;
+        if found.len() > 1 || args.nodes.gone.is_empty() {
+            return Ok(found);
+        }
     }
-    let own = open::arguments(&address.path, &open::shared_options(args))?;
-    let node = with_read_progress(|progress| OpenNode::open(&address.name, own, progress));
-    Ok(as_peer(node.map_err(|why| explain(args, &why))?))
+    let mut nodes = Vec::new();
+    for address in &args.nodes.addresses {
+        let elsewhere = nodes_elsewhere(args, address)?;
+        if elsewhere.is_empty() {
+            let own = open::arguments(&address.path, &open::shared_options(args))?;
+            let node = with_read_progress(|progress| OpenNode::open(&address.name, own, progress));
+            nodes.push(as_peer(node.map_err(|why| explain(args, &why))?));
+        }
+        nodes.extend(elsewhere);
+    }
+    Ok(nodes)
 }
 
-/// Opens a node on another host, or a summary file. Returns `None` for a store on this host.
-pub fn node_elsewhere(args: &Args, address: &Address) -> Result<Option<Box<dyn Peer>>, String> {
+/// Opens a node on another host, or the summaries in a file. There are none for a store on this
+/// host.
+pub fn nodes_elsewhere(args: &Args, address: &Address) -> Result<Vec<Box<dyn Peer>>, String> {
     if address.host.is_some() {
         let link = Link::connect(args, address).map_err(|why| explain(args, &why))?;
-        return Ok(Some(Box::new(link)));
+        return Ok(vec![Box::new(link)]);
     }
-    let name = address.name.clone();
-    let summary = open::saved_summary(args, &address.path)?;
-    Ok(summary.map(|summary| Box::new(Saved { name, summary }) as Box<dyn Peer>))
+    let summaries = open::summaries_in_file(args, &address.path)?;
+    Ok(summaries.into_iter().map(boxed).collect())
 }
 
-/// Opens the nodes whose stores are all below the first path.
+fn boxed(summary: Saved) -> Box<dyn Peer> {
+    Box::new(summary)
+}
+
+/// Opens the nodes whose stores or summaries are all below the first path.
 pub fn find_nodes(args: &Args) -> Result<Vec<Box<dyn Peer>>, String> {
     let files = input::list_files(slice::from_ref(&args.path))?;
     let options = args.startup_options();
     let nodes = with_read_progress(|progress| {
         Analysis::nodes_from_files(files.clone(), &options, progress)
     });
-    if nodes.is_empty() && args.path.is_file() {
+    let summaries = read_summaries(files.clone()).map_err(|why| explain(args, &why))?;
+    if nodes.is_empty() && summaries.is_empty() && args.path.is_file() {
         input::report_unreadable(input::open_listed(files, &options)?.opened());
     }
     let nodes = nodes.into_iter().map(|(mut name, analysis)| {
@@ -82,7 +94,8 @@ pub fn find_nodes(args: &Args) -> Result<Vec<Box<dyn Peer>>, String> {
         }
         in_process(args, &name, analysis)
     });
-    nodes.collect()
+    let summaries = summaries.into_iter().map(|summary| Ok(boxed(summary)));
+    nodes.chain(summaries).collect()
 }
 
 /// Returns a node that this process answers for.
@@ -104,5 +117,5 @@ pub fn compare(args: &Args, mut nodes: Vec<Box<dyn Peer>>) -> Result<ReplicaComp
         .iter_mut()
         .map(|node| &mut **node as &mut dyn Peer)
         .collect();
-    compare_peers(&mut peers).map_err(|why| explain(args, &why))
+    compare_remaining_peers(&mut peers, &args.nodes.gone).map_err(|why| explain(args, &why))
 }

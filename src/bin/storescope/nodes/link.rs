@@ -1,27 +1,34 @@
 //! The connection to the program that runs on one node. Every error names that node.
 
+use super::complaints::Complaints;
 use super::messages::{Answer, GREETING, Order, PROTOCOL};
 use super::open::{failure, shared_options};
+use super::prompt::{TerminalSettings, is_prompting};
 use super::wire::{Wire, WireError};
 use crate::args::Args;
 use crate::node_address::{Address, SERVE_COMMAND};
 use crate::progress::with_node_progress;
-use std::io::{self, BufRead, BufReader};
+use crate::terminal::print_stderr_line;
+use std::io;
 use std::process::{Child, Stdio};
-use std::sync::mpsc::{self, Receiver};
 use std::thread;
 use std::time::{Duration, Instant};
 use storescope::analysis::nodes::peer::{Peer, Reply, Request, Result, garbled};
 use storescope::contents::rows::Explanation;
 use storescope::facts;
+use storescope::language::{Language, keys};
 use storescope::model::Fact;
+
+/// The text of EACCES. The program on a node does not translate it.
+const DENIED: &str = "Permission denied";
 
 pub struct Link {
     pub address: Address,
     child: Child,
     wire: Wire,
-    /// The lines of the command's standard error, which say why it has ended.
-    complaints: Receiver<String>,
+    complaints: Complaints,
+    terminal: TerminalSettings,
+    language: Language,
     has_answered: bool,
     is_broken: bool,
 }
@@ -48,6 +55,7 @@ impl Link {
 
     fn spawn(args: &Args, address: &Address) -> io::Result<Self> {
         let mut command = args.nodes.command_for(address)?;
+        let terminal = TerminalSettings::save();
         let mut child = command
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
@@ -58,13 +66,6 @@ impl Link {
         else {
             return Err(io::ErrorKind::BrokenPipe.into());
         };
-        let (sender, complaints) = mpsc::channel();
-        thread::Builder::new().spawn(move || {
-            let mut lines = BufReader::new(errors)
-                .split(b'\n')
-                .map_while(io::Result::ok);
-            lines.try_for_each(|line| sender.send(String::from_utf8_lossy(&line).trim().to_owned()))
-        })?;
         Ok(Self {
             address: address.clone(),
             child,
@@ -74,7 +75,9 @@ impl Link {
                 Some(format!("{GREETING}{PROTOCOL}")),
                 args.nodes.timeout,
             )?,
-            complaints,
+            complaints: Complaints::read_from(errors)?,
+            terminal,
+            language: args.language,
             has_answered: false,
             is_broken: false,
         })
@@ -87,13 +90,38 @@ impl Link {
     }
 
     pub fn answer(&mut self) -> Result<Answer> {
-        let received = with_node_progress(self.name(), |progress| self.wire.receive(progress));
+        let received = with_node_progress(self.name(), |progress| self.wait(progress));
         self.is_broken |= received.is_err();
         self.has_answered |= received.is_ok();
         match received.map_err(|error| self.explain(error))? {
+            Answer::Failed(why) if self.address.host.is_some() && why.contains(DENIED) => {
+                let hint = self.language.plain(keys::NODES_LINK_DENIED, &facts! {});
+                Err(failure(
+                    self.name(),
+                    format!("{}. {hint}", why.trim_end_matches('.')),
+                ))
+            }
             Answer::Failed(why) => Err(failure(self.name(), why)),
             answer => Ok(answer),
         }
+    }
+
+    /// A node whose disk hangs still sends heartbeats, so it is named if they show no progress.
+    fn wait(&self, progress: &mut dyn FnMut(u64)) -> std::result::Result<Answer, WireError> {
+        let timeout = self.wire.timeout;
+        let (mut read, mut since) = (None, None);
+        let mut watch = |bytes| {
+            if read.replace(bytes) != Some(bytes) {
+                since = Some(Instant::now());
+            } else if since.take_if(|since| since.elapsed() >= timeout).is_some() {
+                let facts = facts! { node = Fact::path(self.name()), n = timeout.as_secs() };
+                let note = self.language.plain(keys::NODES_LINK_STALLED, &facts);
+                print_stderr_line(&format!("note: {note}"));
+            }
+            progress(bytes);
+        };
+        let is_logging_in = || !self.has_answered && is_prompting(self.child.id());
+        self.wire.receive(&mut watch, &is_logging_in)
     }
 
     /// Returns true if the connection has failed, as opposed to the node's work.
@@ -109,7 +137,7 @@ impl Link {
                 ("link.incompatible", facts! {})
             }
             WireError::Greeting(line) => ("link.banner", facts! { text = line }),
-            WireError::Closed => match self.last_complaints() {
+            WireError::Closed => match self.complaints.last_lines() {
                 why if self.has_answered => ("link.dropped", facts! { why = why }),
                 why if why.contains(&format!("subcommand '{SERVE_COMMAND}'")) => {
                     ("link.incompatible", facts! {})
@@ -119,19 +147,6 @@ impl Link {
         };
         facts.extend(facts! { node = Fact::path(self.name()) });
         Explanation::new(id, facts)
-    }
-
-    fn last_complaints(&self) -> String {
-        const MAX_LINES: usize = 4;
-        let deadline = Instant::now() + Duration::from_secs(1);
-        let mut lines = Vec::new();
-        while let Some(left) = deadline.checked_duration_since(Instant::now())
-            && let Ok(line) = self.complaints.recv_timeout(left)
-        {
-            lines.extend(Some(line).filter(|line| !line.is_empty()));
-        }
-        let last = lines[lines.len().saturating_sub(MAX_LINES)..].join(" ");
-        last.trim_end_matches('.').to_owned()
     }
 }
 
@@ -161,7 +176,8 @@ impl Drop for Link {
         while matches!(self.child.try_wait(), Ok(None)) {
             if Instant::now() > deadline {
                 // It may have ended since, and there is nothing else to try.
-                return drop(self.child.kill());
+                let killed = self.child.kill().and_then(|()| self.child.wait());
+                return drop(killed.and_then(|_status| self.terminal.restore()));
             }
             thread::sleep(Duration::from_millis(5));
         }

@@ -7,10 +7,14 @@
 //! | `open` | Opens a node's store on its own host. |
 //! | `messages` | What the two programs say to each other. |
 //! | `wire` | Sends those messages over a pipe, and notices if it fails. |
+//! | `complaints` | Keeps the end of a command's standard error. |
+//! | `prompt` | Notices that ssh is asking the user something. |
 //! | `link` | The connection to one node. |
 
+mod complaints;
 pub mod link;
 pub mod messages;
 pub mod open;
 mod origin;
+mod prompt;
 pub mod wire;

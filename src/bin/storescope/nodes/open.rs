@@ -2,15 +2,14 @@
 
 use super::origin;
 use crate::args::{self, Args, ParseResult};
-use crate::settings_file::SettingsFile;
-use crate::{failed_reads, flags, input, marks};
+use crate::settings_file::is_settings_file;
+use crate::{clock, failed_reads, flags, input, marks};
 use std::ffi::OsString;
-use std::fs::{self, File};
-use std::io::{self, Read};
 use std::path::Path;
+use storescope::advice::UnseenCause;
 use storescope::analysis::ClusterNode;
-use storescope::analysis::nodes::NodeSummary;
-use storescope::analysis::nodes::peer::{self, Detail, Reply, Request};
+use storescope::analysis::nodes::peer::{self, Detail, Reply, Request, Saved};
+use storescope::analysis::nodes::{NodeSummary, read_summaries};
 use storescope::contents::rows::Explanation;
 use storescope::model::{Fact, Progress};
 use storescope::view_model::compare::nodes::explain_why_not_comparable;
@@ -46,38 +45,22 @@ pub fn arguments(path: &Path, options: &[String]) -> Result<Args, String> {
     }
 }
 
-/// An archive can hold a settings file as it is, but also has zeros. A file that cannot be read is
-/// taken for a store, whose opening reports the error.
-pub fn is_settings_file(path: &Path) -> bool {
-    matches!(head_of(path), Ok(Some(head)) if !head.contains(&0))
-        && SettingsFile::read(path).is_ok()
-}
-
-/// Reads the start of a regular file. Returns `None` for anything else, such as a folder or a pipe.
-fn head_of(path: &Path) -> Result<Option<Vec<u8>>, String> {
-    let read = || -> io::Result<Vec<u8>> {
-        let mut head = Vec::new();
-        File::open(path)?
-            .take(NodeSummary::HEAD_BYTES)
-            .read_to_end(&mut head)?;
-        Ok(head)
-    };
-    path.is_file()
-        .then(read)
-        .transpose()
-        .map_err(|error| format!("{}: {error}", path.display()))
-}
-
-/// Reads the summary at `path`, if that is one.
-pub fn saved_summary(args: &Args, path: &Path) -> Result<Option<NodeSummary>, String> {
-    if !head_of(path)?.is_some_and(|head| NodeSummary::is_start_of_file(&head)) {
-        return Ok(None);
+/// Reads the summaries in the file at `path`. There are none if it is a folder, a pipe, or an
+/// archive of a store.
+pub fn summaries_in_file(args: &Args, path: &Path) -> Result<Vec<Saved>, String> {
+    /// A larger archive is taken for a store, because a look into it would take long.
+    const MAX_ARCHIVE_BYTES: u64 = 16 << 20;
+    let size = path.metadata().map_or(0, |meta| meta.len());
+    let is_named = path.to_string_lossy().contains(".summary");
+    if !path.is_file() || size > MAX_ARCHIVE_BYTES && !is_named {
+        return Ok(Vec::new());
     }
-    let name = path.display().to_string();
-    let bytes = fs::read(path).map_err(|error| format!("{name}: {error}"))?;
-    NodeSummary::from_json(&name, &bytes)
-        .map(Some)
-        .map_err(|why| explain(args, &why))
+    let files = input::list_files(&[path.to_owned()])?;
+    let mut summaries = read_summaries(files).map_err(|why| explain(args, &why))?;
+    if let [only] = &mut summaries[..] {
+        only.name = path.display().to_string();
+    }
+    Ok(summaries)
 }
 
 pub fn explain(args: &Args, why: &Explanation) -> String {
@@ -151,13 +134,24 @@ impl OpenNode {
             .map_err(|why| failure(&self.name, why.to_string()))
     }
 
+    /// Returns true if `guard` would wait for another leader, because this host has gone down.
+    fn waits_after_boot(&self) -> peer::Result<bool> {
+        let analysis = self.node.analysis();
+        let boot = clock::last_boot().filter(|_| origin::of_store(analysis.store()).is_some());
+        let unseen = analysis.unseen_loss(boot.as_ref());
+        let unseen = unseen.map_err(|why| failure(&self.name, why.to_string()))?;
+        Ok(unseen.is_some_and(|it| it.cause == UnseenCause::HostWentDown && !it.logs.is_empty()))
+    }
+
     /// Adds what the marks in the store say. It fails if a file could not be read, because that may
     /// have the entries that seem to be lost.
     pub fn complete(&self, summary: &mut NodeSummary) -> peer::Result<()> {
         let store = self.node.analysis().store();
         summary.origin.clone_from(&self.origin);
         summary.is_interrupted = !self.is_being_repaired && marks::is_interrupted(store);
-        summary.is_held &= !self.is_being_repaired && !self.is_marked_equal()?;
+        let is_released = self.is_being_repaired || self.is_marked_equal()?;
+        summary.is_held &= !is_released;
+        summary.host_went_down = !is_released && self.waits_after_boot()?;
         failed_reads::require_none(store, self.args.language)
             .map_err(|why| failure(&self.name, why))
     }

@@ -2,14 +2,12 @@
 //! whatever path, host name or summary.
 
 use crate::args::Args;
+use crate::clock::BOOT_ID;
 use sha2::{Digest, Sha256};
 use std::fs::{self, Metadata};
 use std::path::Path;
 use storescope::decode::hex;
 use storescope::store::Store;
-
-/// Tells apart Linux hosts whose disks were cloned from one image.
-const BOOT_ID: &str = "/proc/sys/kernel/random/boot_id";
 
 /// Returns `None` unless the store is in a folder of this host.
 pub fn of_store(store: &Store) -> Option<String> {
@@ -29,6 +27,7 @@ fn of_path(path: &Path) -> Option<String> {
         return None;
     };
     let mut hash = Sha256::new();
+    // This tells apart hosts whose disks were cloned from one image.
     match fs::read(BOOT_ID) {
         Ok(boot) => hash.update(boot),
         Err(_other_system) => hash.update(format!("{real_path:?}")),

@@ -116,17 +116,29 @@ impl Wire {
         Ok(())
     }
 
-    /// Waits for the next message. `progress` gets the bytes that the other side has read.
-    pub fn receive<M: Message>(&self, progress: &mut dyn FnMut(u64)) -> Result<M, WireError> {
-        loop {
-            match self.incoming.recv_timeout(self.timeout) {
-                Ok(Event::Alive(mib)) => progress(u64::from(mib) << 20),
+    /// Waits for the next message. `progress` gets the bytes that the other side has read. The
+    /// time during which `is_excused` returns true does not count as silence.
+    pub fn receive<M: Message>(
+        &self,
+        progress: &mut dyn FnMut(u64),
+        is_excused: &dyn Fn() -> bool,
+    ) -> Result<M, WireError> {
+        let interval = self.timeout.min(HEARTBEAT_INTERVAL);
+        let mut silence = Duration::ZERO;
+        while silence < self.timeout {
+            match self.incoming.recv_timeout(interval) {
+                Ok(Event::Alive(mib)) => {
+                    silence = Duration::ZERO;
+                    progress(u64::from(mib) << 20);
+                }
                 Ok(Event::Frame(frame)) => return decode(frame),
                 Ok(Event::Failed(error)) => return Err(error),
-                Err(RecvTimeoutError::Timeout) => return Err(WireError::Silent),
+                Err(RecvTimeoutError::Timeout) if is_excused() => {}
+                Err(RecvTimeoutError::Timeout) => silence += interval,
                 Err(RecvTimeoutError::Disconnected) => return Err(WireError::Closed),
             }
         }
+        Err(WireError::Silent)
     }
 
     /// Closes the outgoing pipe, at which the other side ends.

@@ -5,7 +5,8 @@ use super::worker_process::HostSettings;
 use crate::args::Args;
 use crate::commands::{cluster_screen, replicas};
 use crate::node_address::Address;
-use crate::nodes::open::{arguments, is_settings_file, shared_options};
+use crate::nodes::open::{arguments, shared_options};
+use crate::settings_file::is_settings_file;
 use crate::{input, terminal};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -82,23 +83,21 @@ impl ServedNodes {
         for (store_name, paths) in named {
             let typed: Vec<_> = paths.iter().map(|path| path.to_string_lossy()).collect();
             let name = typed.join(", ");
-            let place =
-                if let Some(peer) = replicas::node_elsewhere(args, &Address::parse(&paths[0])?)? {
-                    peers.push(Ok(peer));
-                    NodePlace::Elsewhere
-                } else {
-                    let mut own = arguments_of_node(args, paths)?;
-                    let store = ServedStore::new(store_name, &own);
-                    peers.push(replicas::in_process(
-                        args,
-                        &name,
-                        input::open_for_command(&mut own)?,
-                    ));
-                    let fragment = store.route.fragment();
-                    stores.push(store);
-                    NodePlace::Served(fragment)
-                };
-            nodes.push(Node { name, place });
+            let elsewhere = replicas::nodes_elsewhere(args, &Address::parse(&paths[0])?)?;
+            if elsewhere.is_empty() {
+                let mut own = arguments_of_node(args, paths)?;
+                let store = ServedStore::new(store_name, &own);
+                let analysis = input::open_for_command(&mut own)?;
+                peers.push(replicas::in_process(args, &name, analysis));
+                let place = NodePlace::Served(store.route.fragment());
+                stores.push(store);
+                nodes.push(Node { name, place });
+            }
+            for peer in elsewhere {
+                let (name, place) = (peer.name().to_owned(), NodePlace::Elsewhere);
+                nodes.push(Node { name, place });
+                peers.push(Ok(peer));
+            }
         }
         let peers: Result<_, String> = peers.into_iter().collect();
         let comparison = peers.and_then(|peers| replicas::compare(args, peers));

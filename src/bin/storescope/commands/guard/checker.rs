@@ -6,10 +6,11 @@ use crate::args::Args;
 use crate::commands::repair::unattended::Repairer;
 use crate::marks::{self, Mark};
 use crate::terminal::EXIT_FAILED;
-use crate::{failed_reads, input, paths};
+use crate::{clock, failed_reads, input, paths};
+use std::collections::BTreeSet;
 use std::io::{self, Write};
 use std::process;
-use storescope::advice::{GuardDecision, GuardVerdict};
+use storescope::advice::{AcceptedLosses, GuardDecision, GuardVerdict, UnseenCause, UnseenLoss};
 use storescope::facts;
 use storescope::language::keys;
 use storescope::model::Outcome;
@@ -103,18 +104,28 @@ fn decide(
     let outcome = quick.startup(&mut drop).map_err(text_of)?;
     require_result(args, &analysis, outcome)?;
     let mut verdict = quick.verdict(&mut drop).map_err(text_of)?;
+    let boot = clock::last_boot();
+    let mut unseen = quick.unseen_loss(boot.as_ref()).map_err(text_of)?;
     // A mark that cannot be read releases no hold. The store records that error.
     if marks::is_equal_to_other_nodes(analysis.store()) == Ok(true) {
         verdict.lost_on_master = None;
         verdict.awaited_logs.clear();
+        unseen.take_if(|unseen| unseen.cause == UnseenCause::HostWentDown);
     }
+    unseen.take_if(|unseen| is_accepted(args, outcome, &verdict, unseen));
     let wording = Wording {
         args,
         outcome,
         verdict: &verdict,
-        awaited_logs: awaited_logs(args, &analysis, outcome, &verdict),
+        awaited_logs: awaited_logs(args, &analysis, outcome, &verdict, unseen.as_ref()),
+        unseen,
     };
     let decision = verdict.decide(&args.guard.accepted);
+    let lacks_metadata = wording.has_unseen(UnseenCause::MetadataGone);
+    if lacks_metadata && decision != GuardDecision::Hold && args.guard.replica_check.is_none() {
+        send(&Report::Hold(wording.hold_without_leader()));
+        return save_capsule(args, &quick, &mut analysis, true).map(|()| Round::Decided);
+    }
     let is_held = decision == GuardDecision::Hold;
     let advised = if is_held {
         send(&Report::Hold(wording.hold()));
@@ -211,34 +222,54 @@ fn require_result(args: &Args, analysis: &Analysis, outcome: &Outcome) -> Result
     Ok(())
 }
 
+/// A token for the store's own loss accepts starting without another leader too.
+fn is_accepted(
+    args: &Args,
+    outcome: &Outcome,
+    verdict: &GuardVerdict,
+    unseen: &UnseenLoss,
+) -> bool {
+    let tokens = &args.guard.accepted.tokens;
+    let has_own_loss = verdict.decide(&AcceptedLosses::default()) == GuardDecision::Hold;
+    tokens.contains(&unseen.token)
+        || has_own_loss && tokens.contains(&verdict.token())
+        || !verdict.awaited_logs.is_empty()
+            && tokens.contains(&verdict.token_without_leader(outcome))
+}
+
 /// Returns the logs that another node must lead, unless a token accepts starting without one.
 fn awaited_logs(
     args: &Args,
     analysis: &Analysis,
     outcome: &Outcome,
     verdict: &GuardVerdict,
+    unseen: Option<&UnseenLoss>,
 ) -> Vec<String> {
     let tokens = &args.guard.accepted.tokens;
-    let is_accepted = tokens.contains(&verdict.token_without_leader(outcome));
+    let mut logs = BTreeSet::new();
+    if !tokens.contains(&verdict.token_without_leader(outcome)) {
+        logs.extend(&verdict.awaited_logs);
+    }
+    // Without a check, a host that went down only gets a sentence.
+    if let Some(unseen) = unseen
+        && (args.guard.replica_check.is_some() || unseen.cause == UnseenCause::MetadataGone)
+    {
+        logs.extend(&unseen.logs);
+    }
     let name = |log: &String| match log.as_str() {
         "" => (analysis.node_names().group).unwrap_or_else(|| UNNAMED_COMMIT_LOG.to_owned()),
         _ => log.clone(),
     };
-    let logs = verdict.awaited_logs.iter();
-    logs.filter(|_| !is_accepted).map(name).collect()
+    logs.into_iter().map(name).collect()
 }
 
 /// Reports that the startup is safe only if another node leads, if that is so.
 fn report_condition(wording: &Wording<'_>, analysis: &Analysis) {
-    let Wording { args, verdict, .. } = wording;
-    match args.guard.replica_check {
-        _ if wording.awaited_logs.is_empty() => {}
-        None => send(&Report::Condition(wording.condition())),
-        Some(_) => {
-            let node = analysis.node_names().id.unwrap_or_default();
-            let token = verdict.token_without_leader(wording.outcome);
-            send(&Report::AwaitLeader(wording.awaited_leader(node, &token)));
-        }
+    if wording.args.guard.replica_check.is_some() && !wording.awaited_logs.is_empty() {
+        let node = analysis.node_names().id.unwrap_or_default();
+        send(&Report::AwaitLeader(wording.awaited_leader(node)));
+    } else if let Some(condition) = wording.condition() {
+        send(&Report::Condition(condition));
     }
 }
 

@@ -9,7 +9,7 @@ use crate::store_options::names_the_store;
 use std::path::Path;
 use std::slice;
 use storescope::Analysis;
-use storescope::advice::{GuardDecision, GuardVerdict, OtherCopy};
+use storescope::advice::{GuardDecision, GuardVerdict, OtherCopy, UnseenCause, UnseenLoss};
 use storescope::facts;
 use storescope::language::keys;
 use storescope::model::result::advice::AdvisedAction;
@@ -24,8 +24,9 @@ pub struct Wording<'w> {
     pub args: &'w Args,
     pub outcome: &'w Outcome,
     pub verdict: &'w GuardVerdict,
-    /// The logs that this node must fetch again, by the names that the other nodes know.
+    /// The logs that another node must lead, by the names that the other nodes know.
     pub awaited_logs: Vec<String>,
+    pub unseen: Option<UnseenLoss>,
 }
 
 impl Wording<'_> {
@@ -124,9 +125,23 @@ impl Wording<'_> {
         Ok(Some(parts.join(" ")))
     }
 
-    /// Returns the sentence on which a startup without `--check-replicas` depends.
-    pub fn condition(&self) -> String {
-        self.plain(keys::GUARD_CONDITION, &facts! { logs = self.named_logs() })
+    pub fn has_unseen(&self, cause: UnseenCause) -> bool {
+        self.unseen.as_ref().is_some_and(|it| it.cause == cause)
+    }
+
+    /// Returns the sentences on which a startup depends if it does not wait for a leader.
+    pub fn condition(&self) -> Option<String> {
+        let facts = facts! { logs = self.named_logs() };
+        let keys = [
+            (keys::GUARD_CONDITION, !self.awaited_logs.is_empty()),
+            (
+                keys::GUARD_HOST_DOWN,
+                self.has_unseen(UnseenCause::HostWentDown),
+            ),
+        ];
+        let applicable = keys.into_iter().filter(|(_, applies)| *applies);
+        let sentences = applicable.map(|(key, _)| self.plain(key, &facts));
+        sentences.reduce(|all, sentence| format!("{all} {sentence}"))
     }
 
     /// Returns what a held startup would lose, and how to accept that.
@@ -151,24 +166,40 @@ impl Wording<'_> {
     }
 
     /// Returns what to ask the other nodes, and the hold if none of them leads.
-    pub fn awaited_leader(&self, node: String, token: &str) -> AwaitedLeader {
-        let language = self.args.language;
-        let plans = slice::from_ref(&self.verdict.plan);
-        let seconds = self.args.guard.timeout.as_secs_f64().to_string();
-        let mut lines =
-            vec![self.first_line(keys::GUARD_HELD_LEADER, facts! { seconds = seconds })];
-        lines.extend(self.causes(&summary(self.outcome, Some(plans), &[], language)));
-        let repair = self.invocation(token).repair_command_for_all_nodes();
-        lines.extend(self.step(keys::GUARD_REPAIR_WITHOUT_LEADER, &repair));
+    pub fn awaited_leader(&self, node: String) -> AwaitedLeader {
         AwaitedLeader {
             node,
             logs: self.awaited_logs.join(" "),
             confirmation: self.plain(keys::GUARD_CONFIRMED, &facts! { logs = self.named_logs() }),
-            hold: Hold {
-                lines,
-                accept: self.accept(token),
-            },
+            hold: self.hold_without_leader(),
         }
+    }
+
+    /// What the files show comes first, so that its token stays the same after a reboot.
+    pub fn hold_without_leader(&self) -> Hold {
+        let (verdict, language) = (self.verdict, self.args.language);
+        let unseen = self
+            .unseen
+            .as_ref()
+            .filter(|_| verdict.awaited_logs.is_empty());
+        let (key, token) = match unseen {
+            Some(unseen) if unseen.cause == UnseenCause::MetadataGone => {
+                (keys::GUARD_HELD_METADATA, unseen.token.clone())
+            }
+            Some(unseen) => (keys::GUARD_HELD_HOST_DOWN, unseen.token.clone()),
+            None => (
+                keys::GUARD_HELD_LEADER,
+                verdict.token_without_leader(self.outcome),
+            ),
+        };
+        let seconds = self.args.guard.timeout.as_secs_f64().to_string();
+        let mut lines = vec![self.first_line(key, facts! { seconds = seconds })];
+        let plans = slice::from_ref(&verdict.plan);
+        lines.extend(self.causes(&summary(self.outcome, Some(plans), &[], language)));
+        let repair = self.invocation(&token).repair_command_for_all_nodes();
+        lines.extend(self.step(keys::GUARD_REPAIR_WITHOUT_LEADER, &repair));
+        let accept = self.accept(&token);
+        Hold { lines, accept }
     }
 
     fn accept(&self, token: &str) -> String {

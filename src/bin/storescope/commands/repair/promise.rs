@@ -131,13 +131,14 @@ impl Promise {
         Ok(())
     }
 
-    /// Like [`Self::user_lost_by`], for starting a store without any further repair.
+    /// Returns what a promise must cover if a store is started without any further repair.
     pub fn user_lost_as_it_is(
         store: &Analysis,
     ) -> std::result::Result<Option<u64>, SimulationError> {
         let plans = with_read_progress(|progress| store.plans(progress))?;
         let unrepaired = plans.iter().find(|plan| plan.is_unrepaired());
-        Ok(unrepaired.and_then(Self::user_lost_by))
+        let served = unrepaired.filter(|plan| plan.is_served());
+        Ok(served.and_then(Plan::user_lost_apart_from_passed))
     }
 
     pub fn read(undo: &UndoFile) -> Result<Self> {

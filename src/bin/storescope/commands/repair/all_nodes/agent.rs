@@ -10,6 +10,7 @@ use crate::nodes::wire::{Wire, WireError};
 use crate::store_writer::undo_fit::Direction;
 use crate::store_writer::{Error, Listing};
 use std::io::{self, Write};
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::Duration;
 use storescope::analysis::nodes::peer::Request;
@@ -42,7 +43,7 @@ fn converse() -> Result<()> {
                 _,
             ) => {
                 wire.timeout = timeout;
-                open::arguments(&path, &options).map(|args| {
+                open::arguments(&expand_home(path), &options).map(|args| {
                     agent = Some(Agent {
                         name,
                         args,
@@ -64,9 +65,22 @@ fn converse() -> Result<()> {
     Ok(())
 }
 
+/// No shell has seen the path. A login begins in the home directory, and `sudo` changes only
+/// `HOME`, so the current directory comes first.
+fn expand_home(path: PathBuf) -> PathBuf {
+    let Ok(rest) = path.strip_prefix("~") else {
+        return path;
+    };
+    let here = Path::new(".").join(rest);
+    match std::env::home_dir() {
+        Some(home) if !here.exists() => home.join(rest),
+        _ => here,
+    }
+}
+
 /// Returns `None` when the other side has closed the connection.
 fn next_order(wire: &Wire) -> Result<Option<Order>> {
-    match wire.receive(&mut drop) {
+    match wire.receive(&mut drop, &|| false) {
         Ok(order) => Ok(Some(order)),
         Err(WireError::Closed) => Ok(None),
         Err(WireError::Silent) => Err(Error::other("no request has arrived in time")),

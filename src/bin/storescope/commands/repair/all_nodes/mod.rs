@@ -48,7 +48,7 @@ pub fn run(args: &Args) -> ExitCode {
         }
         Mode::InPlace(folder) | Mode::Revert { undo: folder, .. } => folder,
     };
-    if args.nodes.addresses.len() < 2 {
+    if args.nodes.addresses.len() + args.nodes.gone.len() < 2 {
         return usage_error("--all-nodes needs at least two nodes");
     }
     let mut cluster = Cluster {
@@ -123,8 +123,8 @@ impl Cluster<'_> {
         if self.was_changed {
             self.change(&self.members_of_earlier_run()?, &Change::Complete)?;
         }
-        let (equalizer, before) =
-            Equalizer::compare(&mut as_peers(&mut self.links), Detail::Startup)?;
+        let (peers, gone) = (&mut as_peers(&mut self.links), &self.args.nodes.gone);
+        let (equalizer, before) = Equalizer::compare_remaining(peers, gone, Detail::Startup)?;
         if !self.was_changed {
             if ClusterDiagnosis::new(&before).is_refused() {
                 return Ok(report::refused(self.args, &before));
@@ -137,7 +137,9 @@ impl Cluster<'_> {
                 .collect();
             self.change(&stopped, &Change::Repair(self.names_of(&stopped)))?;
         }
-        let after = equalizer.verify(&mut as_peers(&mut self.links))?;
+        let mut after = equalizer.verify(&mut as_peers(&mut self.links))?;
+        // The repaired files may no longer show the crash.
+        after.resend_from_ms = before.resend_from_ms;
         let diagnosis = ClusterDiagnosis::new(&after);
         match self.verify(&diagnosis) {
             Ok(()) => {}

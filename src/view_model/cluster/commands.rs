@@ -1,0 +1,85 @@
+//! Builds the commands in the steps for a cluster.
+
+use super::words::{ClusterWords, NODE_PLACEHOLDER, split_host};
+use crate::language::Sentence;
+use crate::language::escape::shell_word;
+use crate::view_model::summary::{DescribedStep, Invocation, ShellCommand};
+
+const CLUSTER_OPTIONS: [&str; 4] = ["--rsh", "--remote-program", "--timeout", "--gone"];
+
+impl ClusterWords<'_> {
+    /// Returns a command for the host of one node, which takes neither a host name nor `--rsh`.
+    pub(super) fn command_on_node(
+        &self,
+        node: usize,
+        name: &'static str,
+        arguments: &[String],
+    ) -> ShellCommand {
+        let mut own = self.invocation.clone();
+        own.paths = vec![match self.invocation.paths.get(node) {
+            Some(address) if address != NODE_PLACEHOLDER => split_host(address)
+                .map_or(address.as_str(), |(_, path)| path.trim_start_matches("~/"))
+                .to_owned(),
+            _ => Invocation::PLACEHOLDER.to_owned(),
+        }];
+        own.options
+            .retain(|(option, _)| !CLUSTER_OPTIONS.contains(&option.as_str()));
+        if let [path] = own.paths.as_slice()
+            && is_settings_name(path)
+        {
+            own.options.insert(0, ("--conf".to_owned(), path.clone()));
+            own.paths.clear();
+        }
+        own.command(
+            name,
+            &arguments.iter().map(String::as_str).collect::<Vec<_>>(),
+        )
+    }
+}
+
+fn is_settings_name(path: &str) -> bool {
+    path.ends_with(".conf") || path.ends_with(".properties")
+}
+
+/// Returns the command that elects a leader for each of the `partitions` that has none, even if it
+/// is not in sync.
+pub(super) fn unclean_election(partitions: &[String]) -> ShellCommand {
+    let partitions = partitions.iter().filter_map(|name| name.rsplit_once('-'));
+    let entries = partitions.enumerate().map(|(index, (topic, number))| {
+        let separator = if index == 0 { "" } else { "," };
+        let topic = serde_json::Value::from(topic);
+        shell_word(&format!(
+            r#"{separator}{{"topic":{topic},"partition":{number}}}"#
+        ))
+    });
+    let mut words = vec![r#"printf %s '{"partitions":['"#.to_owned()];
+    words.extend(entries);
+    let rest = [
+        "']}' > elect.json &&",
+        "kafka-leader-election.sh",
+        "--bootstrap-server HOST:PORT",
+        "--election-type unclean",
+        "--path-to-json-file elect.json",
+    ];
+    words.extend(rest.map(str::to_owned));
+    ShellCommand {
+        subcommand: None,
+        words,
+    }
+}
+
+pub(super) fn step(
+    sentence: Sentence,
+    problems: Vec<usize>,
+    commands: impl IntoIterator<Item = ShellCommand>,
+) -> DescribedStep {
+    let (title, detail) = sentence.clone().split_first_sentence();
+    DescribedStep {
+        title,
+        detail,
+        sentence,
+        problems,
+        commands: commands.into_iter().collect(),
+        ..DescribedStep::default()
+    }
+}

@@ -1,0 +1,58 @@
+//! The totals of a cluster promise no more than the steps keep, and each step appears once.
+
+use crate::support::cluster::{Cluster, REPAIR};
+use crate::support::texts::shows;
+use std::fs;
+
+/// 46 acknowledged records were on no disk, and no file showed that.
+#[test]
+fn after_all_nodes_crashed_the_steps_say_from_when_to_send_again() {
+    let cluster = Cluster::with_nodes("kafka-loss-without-a-trace", "k1 k2 k3 k4");
+    let key = "cluster.step.resend-since.partitions";
+    assert!(cluster.comparison()["resendFromMs"].is_i64());
+    for said in [cluster.expect("replicas", 1), cluster.expect(REPAIR, 0)] {
+        assert!(shows(&said, key), "{said}");
+    }
+}
+
+#[test]
+fn a_node_that_stopped_cleanly_has_every_acknowledged_message() {
+    let cluster = Cluster::unpack("rocketmq-master-behind");
+    assert!(cluster.comparison()["resendFromMs"].is_i64());
+    fs::remove_file(cluster.path("m/store/abort")).unwrap();
+    assert!(cluster.comparison()["resendFromMs"].is_null());
+}
+
+/// The repair truncates the logs, and exports 109 user messages.
+#[test]
+fn exported_messages_are_not_counted_as_saved() {
+    let cluster = Cluster::with_nodes("rocketmq-dledger-shared-hole", "n0 n1 n2");
+    let said = cluster.expect("replicas", 1);
+    assert!(
+        said.contains("exports up to 1") && !said.contains("saves 1"),
+        "{said}"
+    );
+    cluster.expect(REPAIR, 1);
+    assert_eq!(cluster.exported("undo").len(), 109);
+}
+
+/// Three nodes each see some of the group's partitions.
+#[test]
+fn a_group_is_reset_by_one_command() {
+    let cluster = Cluster::with_nodes("kafka-commits-outlive-records", "c1 c2 c3 k1 k2 k3 k4");
+    let said = cluster.expect(REPAIR, 0);
+    assert_eq!(said.matches("--reset-offsets").count(), 1, "{said}");
+    assert!(said.contains("orders,0,291 orders,3,297"), "{said}");
+    assert_eq!(said.matches("find-hanging --broker-id").count(), 1);
+}
+
+#[test]
+fn a_node_that_is_not_ready_sets_the_status() {
+    let cluster = Cluster::unpack("rocketmq-master-behind");
+    cluster.expect(REPAIR, 0);
+    cluster.expect("replicas", 0);
+    for name in ["topics.json", "topics.json.bak"] {
+        fs::write(cluster.path("m/store/config").join(name), [0; 100]).unwrap();
+    }
+    assert!(cluster.expect("replicas", 1).starts_with("Do not start"));
+}
