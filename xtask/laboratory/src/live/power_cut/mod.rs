@@ -131,8 +131,12 @@ fn run_trial(
     sandbox::give_to_broker(folder)?;
 
     thread::sleep(SHORTEST_OUTAGE.saturating_sub(cut.age()?));
-    let mut client = cluster.start_client("Drain", &[])?;
-    client.reach("ready")?;
+    // The client also runs the name server, the controller or ZooKeeper.
+    let start_client = || -> Result<_> {
+        let mut client = cluster.start_client("Drain", &[])?;
+        client.reach("ready")?;
+        Ok(client)
+    };
     let mut startup = Startup {
         program,
         setup,
@@ -141,7 +145,10 @@ fn run_trial(
         startups: 0,
     };
     row.cells.push(match scenario.starts_unrepaired {
-        true => format!("{} of {}", startup.try_unrepaired(&hosts)?, hosts.len()),
+        true => {
+            let _client = start_client()?;
+            format!("{} of {}", startup.try_unrepaired(&hosts)?, hosts.len())
+        }
         false => "-".into(),
     });
     let repair = repair::run(program, setup, &cluster, folder, &hosts, gone)?;
@@ -149,7 +156,12 @@ fn run_trial(
     row.cells.push(status.unwrap_or("none".into()));
 
     hosts.swap(0, repair.first_host.unwrap_or(0));
+    let mut client = start_client()?;
     let mut nodes = startup.run(&hosts, &mut client)?;
+    if repair.allows_token {
+        let stated = startup::needs_token(&hosts[0]);
+        startup.failures.retain(|failure| *failure != stated);
+    }
     if let Err(error) = admin::carry_out(&cluster, setup, &repair.tool_commands) {
         startup.failures.push(error.to_string());
     }

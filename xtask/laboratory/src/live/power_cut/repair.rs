@@ -8,11 +8,13 @@ use crate::{
     Result,
     live::{
         admin::quote,
-        cluster::Cluster,
+        cluster::{COORDINATOR_CONF, Cluster},
         cluster_advice::{self, ClusterAdvice},
         files,
         layout::{Setup, Topology},
+        records,
         salvage::export,
+        sandbox,
     },
     oracle::Broker,
 };
@@ -22,6 +24,9 @@ use std::{
     path::{self, Path},
     process::Command,
 };
+
+const UNCLEAN_MASTER: &str = "enableElectUncleanMaster=true";
+const COPY_A_STORE: &str = "Give it a copy of the most complete store";
 
 #[derive(Default)]
 pub struct Repair {
@@ -35,6 +40,8 @@ pub struct Repair {
     pub exported: BTreeSet<String>,
     /// The steps say to start this host before the others.
     pub first_host: Option<usize>,
+    /// The steps say that this host may need a token.
+    pub allows_token: bool,
 }
 
 /// Returns what `--gone` takes for a node.
@@ -68,6 +75,14 @@ pub fn run(
             _ => Err(process.failure(&format!("of `{name}` gave no advice ({status})"))),
         }
     };
+    let export = |answer: &ClusterAdvice| -> Result<()> {
+        for arguments in answer.export_commands() {
+            let mut shell = Command::new("sh");
+            shell.args(["-c", &format!("exec {program} {arguments}")]);
+            files::output_with_status(shell.current_dir(&hosts[0].home), &[0, 1])?;
+        }
+        Ok(())
+    };
     let node = |host: &Host| quote(&format!("{}:{}", host.name, host.conf.display()));
     let mut question = format!(
         "replicas {} --rsh {} --remote-program {program} --broker {}",
@@ -76,39 +91,63 @@ pub fn run(
         setup.release_name()
     );
     question.extend(gone.map(|node| format!(" --gone {}", id_of(setup, node))));
-    let (_, mut comparison) = call("replicas", &question)?;
+    let mut first = call("replicas", &question);
+    if first.is_err() && fs::read_to_string(folder.join("replicas.log"))?.contains(COPY_A_STORE) {
+        copy_to_empty_dledger_nodes(hosts)?;
+        first = call("replicas-copied", &question);
+    }
+    let (_, mut comparison) = first?;
     if comparison.has_step_with("kafka-storage.sh format") {
         for host in hosts {
             cluster.format_again(&host.conf.to_string_lossy())?;
         }
         (_, comparison) = call("replicas-formatted", &question)?;
     }
-    if comparison.has_step_with("set `brokerId=0`") {
-        hosts[0].change_settings("brokerId=0\nbrokerRole=ASYNC_MASTER")?;
-        (_, comparison) = call("replicas-promoted", &question)?;
-    }
-    for arguments in comparison.export_commands() {
-        let mut export = Command::new("sh");
-        export.args(["-c", &format!("exec {program} {arguments}")]);
-        files::output_with_status(export.current_dir(&hosts[0].home), &[0, 1])?;
-    }
+    export(&comparison)?;
     let printed = comparison.repair_command();
     let (status, answer) = printed
         .map(|line| call("repair", line))
         .transpose()?
         .unzip();
+    answer.iter().try_for_each(export)?;
     let answer = answer.unwrap_or(comparison);
-    if !answer.has_step_with("Start ") {
-        return Err("the steps do not end with a start".into());
+    if answer.has_step_with("set brokerId=0") {
+        hosts[0].change_settings("brokerId=0\nbrokerRole=ASYNC_MASTER")?;
     }
-    let starts_first = |host: &Host| answer.has_step_with(&format!("Start `{}:", host.name));
+    if answer.has_step_with("Set brokerRole=ASYNC_MASTER") {
+        hosts[0].change_settings("brokerRole=ASYNC_MASTER")?;
+    }
+    if answer.has_step_with(UNCLEAN_MASTER) {
+        let conf = folder.join(COORDINATOR_CONF);
+        fs::write(&conf, fs::read_to_string(&conf)? + UNCLEAN_MASTER)?;
+    }
+    if !answer.has_step_with("Start ") {
+        return Err("no step starts the nodes".into());
+    }
+    let starts_first = |host: &Host| answer.has_step_with(&format!("Start {}:", host.name));
     Ok(Repair {
         status,
+        allows_token: answer.has_step_with("accept the token"),
         first_host: hosts.iter().position(starts_first),
         sentences: answer.sentences(),
         tool_commands: answer.tool_commands(),
         exported: exported(hosts)?,
     })
+}
+
+/// The last host has the most complete store.
+fn copy_to_empty_dledger_nodes(hosts: &[Host]) -> Result<()> {
+    let store = |host: &Host| host.disk.join("store");
+    let log = |host: &Host| host.name.replace("node", "dledger-n");
+    let source = hosts.last().ok_or("there is no host")?;
+    for host in hosts {
+        if records::commit_log_files(&host.disk)?.is_empty() {
+            files::copy_store(&store(source), &store(host))?;
+            fs::rename(store(host).join(log(source)), store(host).join(log(host)))?;
+            sandbox::give_to_broker(&host.disk)?;
+        }
+    }
+    Ok(())
 }
 
 fn exported(hosts: &[Host]) -> Result<BTreeSet<String>> {

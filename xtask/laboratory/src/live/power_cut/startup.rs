@@ -6,7 +6,7 @@ use crate::{
     live::{
         cluster::Cluster,
         guard::{self, EXIT_HELD, UNDECIDED},
-        layout::{Setup, Topology},
+        layout::{Past, Setup, Topology},
         recorder::FAILOVER_TIME,
         sandbox::Process,
     },
@@ -22,7 +22,12 @@ const STARTUP_TIMEOUT: Duration = Duration::from_secs(240);
 /// A node that waits for a leader is held after this time, well before the others give up on it.
 const GUARD_TIMEOUT: &str = "--timeout=25";
 const MAY_START: &str = "storescope guard: the broker may start";
+const SLAVE_CONNECTION_TIME: Duration = Duration::from_secs(20);
 const UNREPAIRED_TIME: Duration = Duration::from_secs(10);
+
+pub fn needs_token(host: &Host) -> String {
+    format!("{} needs a token", host.name)
+}
 
 pub struct Startup<'a> {
     pub program: &'a Path,
@@ -51,6 +56,10 @@ impl Startup<'_> {
         // A controller elects no node that was out of sync, so it may have waited for the other.
         if self.setup.topology == Topology::Controller {
             await_master()?;
+        }
+        // A synchronous master fails every send until its slave has connected.
+        if self.setup.has(Past::SyncMaster) {
+            thread::sleep(SLAVE_CONNECTION_TIME);
         }
         Ok(nodes)
     }
@@ -89,7 +98,7 @@ impl Startup<'_> {
                 }
                 all_are_up &= output.contains(self.cluster.started_message());
                 let Some(status) = status else { continue };
-                let failure = format!("{} needs a token", host.name);
+                let failure = needs_token(host);
                 if status.code() != Some(EXIT_HELD) || self.failures.contains(&failure) {
                     return Err(node.failure("has exited"));
                 }
