@@ -41,6 +41,8 @@ pub(crate) enum ClusterCause<'c> {
     SameNode(Option<IdentityKind>),
     /// Some directories of a node are not in the input.
     PartialNode,
+    /// A node has lost a directory, and can get no copy until that is formatted.
+    Unformatted,
     MetadataFork(i64),
     /// Nothing shows that the nodes are replicas of each other.
     Unconfirmed,
@@ -70,6 +72,8 @@ pub(crate) enum ClusterCause<'c> {
     NoMajority,
     /// The master is gone, and nothing promotes a slave.
     NoMaster,
+    /// A synchronous master has no slave left.
+    NoSlave,
     /// Every replica of some partitions is gone.
     NoReplica,
     /// Partitions may wait for a node that is gone.
@@ -101,6 +105,7 @@ impl ClusterProblem<'_> {
             ClusterCause::FailedStartup
             | ClusterCause::WipedQuorum
             | ClusterCause::NoMaster
+            | ClusterCause::NoSlave
             | ClusterCause::NoReplica => true,
             _ => self.lost.as_it_is > Some(0) || self.need() == Need::Obstacle,
         }
@@ -121,6 +126,7 @@ impl ClusterProblem<'_> {
         match self.cause {
             Cause::SameNode(_)
             | Cause::PartialNode
+            | Cause::Unformatted
             | Cause::NoMajority
             | Cause::MetadataFork(_)
             | Cause::LostQuorum(_)
@@ -143,7 +149,7 @@ impl ClusterProblem<'_> {
             Cause::Lagging | Cause::Holes | Cause::LostTail | Cause::OldFork | Cause::NoLeader => {
                 Need::Nothing
             }
-            Cause::FailedStartup | Cause::NoMaster => Need::OwnSteps,
+            Cause::FailedStartup | Cause::NoMaster | Cause::NoSlave => Need::OwnSteps,
             Cause::Own(problem) => match problem.action {
                 AdvisedAction::Start => Need::Nothing,
                 AdvisedAction::Repair => Need::Repair,
@@ -241,6 +247,14 @@ impl<'c> ClusterDiagnosis<'c> {
         if comparison.quorum_obstacle != Some(QuorumObstacle::UnknownDirectory) {
             self.add_for_nodes(ClusterCause::PartialNode, |node| node.lacks_directories);
         }
+        // The steps for a lost quorum say how to format its voters.
+        let voters = &comparison.wiped_voters;
+        let nodes = comparison.nodes.iter().enumerate();
+        let empty = nodes.filter(|(index, node)| node.unformatted && !voters.contains(index));
+        let empty: BTreeSet<_> = empty.map(|(index, _)| index).collect();
+        if !empty.is_empty() {
+            self.add(ClusterCause::Unformatted, Vec::new(), empty);
+        }
     }
 
     fn add_problems_of_metadata(&mut self) {
@@ -264,6 +278,7 @@ impl<'c> ClusterDiagnosis<'c> {
         self.add_if(ClusterCause::Absent, lacks_nodes);
         self.add_if(ClusterCause::NoMajority, gone.lacks_majority);
         self.add_if(ClusterCause::NoMaster, gone.lacks_master);
+        self.add_if(ClusterCause::NoSlave, gone.lacks_slave);
         self.add_if(ClusterCause::NoReplica, !gone.lost.is_empty());
         self.add_if(ClusterCause::NoLeader, !gone.waiting.is_empty());
     }
@@ -335,8 +350,9 @@ impl<'c> ClusterDiagnosis<'c> {
         let mut own: BTreeMap<_, (&NodeProblem, BTreeSet<usize>)> = BTreeMap::new();
         for (index, node) in self.comparison.nodes.iter().enumerate() {
             // What else a node lacks shows only once it has its metadata and all its directories.
-            let is_complete =
-                !self.comparison.wiped_voters.contains(&index) && !node.lacks_directories;
+            let is_complete = !self.comparison.wiped_voters.contains(&index)
+                && !node.lacks_directories
+                && !node.unformatted;
             for problem in node.report.problems.iter().filter(|_| is_complete) {
                 let is_harmless = problem.action == AdvisedAction::Start;
                 let is_explained = !problem.logs.is_empty()
@@ -410,14 +426,14 @@ impl<'c> ClusterDiagnosis<'c> {
 
     /// Returns true if a repair would copy no entry, and every replica has been compared.
     pub fn has_equal_logs(&self) -> bool {
-        use ClusterCause::{FailedStartup, NoMajority, NoMaster, NoReplica, Own};
+        use ClusterCause::{FailedStartup, NoMajority, NoMaster, NoReplica, NoSlave, Own};
         let mut logs = self.comparison.logs.iter();
         logs.all(|log| log.repair.receives.is_empty())
             && self.problems.iter().all(|problem| {
                 problem.need() == Need::Nothing
                     || matches!(
                         problem.cause,
-                        Own(_) | FailedStartup | NoMajority | NoMaster | NoReplica
+                        Own(_) | FailedStartup | NoMajority | NoMaster | NoSlave | NoReplica
                     )
             })
     }
@@ -471,11 +487,20 @@ impl<'c> ClusterDiagnosis<'c> {
 
     /// Returns the user messages that are lost as it is, and after the steps.
     pub(crate) fn lost(&self) -> (u64, u64) {
+        // The nodes of one commit log have the same messages, so their own losses overlap.
+        let overlaps = |problem: &ClusterProblem<'_>| {
+            matches!(problem.cause, ClusterCause::Own(_)) && !self.comparison.has_partitions
+        };
         let sum = |share: fn(StatedLoss) -> Option<u64>| {
-            self.problems
-                .iter()
-                .filter_map(|problem| share(problem.lost))
-                .fold(0, u64::saturating_add)
+            let with_node = |node| {
+                let problems = self.problems.iter();
+                problems
+                    .filter(|problem| !overlaps(problem) || problem.nodes.contains(&node))
+                    .filter_map(|problem| share(problem.lost))
+                    .fold(0, u64::saturating_add)
+            };
+            let nodes = 0..self.comparison.nodes.len();
+            nodes.map(with_node).max().unwrap_or(0)
         };
         (
             sum(|lost| lost.as_it_is),

@@ -152,6 +152,7 @@ impl ClusterNode {
         self.staged(match detail {
             Detail::Entries | Detail::Startup => self.staged.1.options.replicas,
             Detail::ProblemsOfEqualCopy if self.logs.identity().has_partitions => Some(1),
+            Detail::ProblemsOfOnlyCopy => Some(1),
             Detail::Problems | Detail::ProblemsOfEqualCopy => given,
         })
     }
@@ -173,13 +174,18 @@ impl ClusterNode {
             };
             summary.report = Some(analysis.with_diagnosis(&outcome, describe));
         }
-        if detail == Detail::Problems
+        if matches!(detail, Detail::Problems | Detail::ProblemsOfOnlyCopy)
             && summary
                 .report
                 .iter()
                 .any(|report| !report.problems.is_empty())
         {
-            let verdict = analysis
+            // `guard` goes by the node's settings, and does not know that the others are gone.
+            let guarded = match detail {
+                Detail::ProblemsOfOnlyCopy => &self.original,
+                _ => &analysis,
+            };
+            let verdict = guarded
                 .guard()
                 .verdict(progress)
                 .map_err(|why| failed(&self.name, why))?;
@@ -247,7 +253,8 @@ impl ClusterNode {
         self.logs.stage(logs, edits.iter()).map_err(unread)
     }
 
-    /// Chooses the best plan that leaves the entries of the `shared` logs as they are.
+    /// Chooses the advised plan, or else the best, that leaves the entries of the `shared` logs as
+    /// they are.
     fn choose_own_plan(
         &mut self,
         shared: &BTreeSet<String>,
@@ -261,13 +268,16 @@ impl ClusterNode {
         let diagnosis = analysis
             .diagnosis(progress)
             .map_err(|why| failed(&self.name, why))?;
-        if diagnosis.action() == AdvisedAction::Unknown || diagnosis.advised_plan().is_none() {
+        let is_known = diagnosis.action() != AdvisedAction::Unknown;
+        let Some(advised) = diagnosis.advised_plan().filter(|_| is_known) else {
             return Ok(());
-        }
+        };
         let plans = analysis
             .plans(progress)
             .map_err(|why| failed(&self.name, why))?;
-        for (index, plan) in plans.iter().enumerate() {
+        let mut plans: Vec<_> = plans.iter().enumerate().collect();
+        plans.sort_by_key(|(index, _)| *index != advised);
+        for (index, plan) in plans {
             if plan.is_served() && !plan.needs_a_backup() && !plan.has_failed_verification() {
                 let edits: Vec<_> = plan.steps().cloned().collect();
                 let changed = self.logs.changed_by(&edits).map_err(unread)?;

@@ -103,7 +103,12 @@ pub struct QuorumCopy {
     pub(crate) voters: Vec<String>,
     /// True if the node is known to have no record of that log, not even a damaged one.
     pub(crate) is_blank: bool,
-    /// The node's ID by its settings, if they make it a controller.
+    /// True if only the end of the log is damaged, which a startup truncates.
+    pub(crate) has_torn_tail: bool,
+    /// The node's ID by its settings.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) configured_id: Option<String>,
+    /// The same, if they make it a controller.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) controller_id: Option<String>,
     /// True if the node has no record of that log, and must be formatted before it can get one.

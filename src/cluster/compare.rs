@@ -117,6 +117,7 @@ pub(super) fn comparison_of(survey: &Survey) -> Result<ReplicaComparison, Explan
             held: node.is_held,
             host_went_down: node.host_went_down,
             lacks_directories: node.lacks_directories,
+            unformatted: node.is_unformatted,
             interrupted: node.is_interrupted,
             report: node.report.clone().unwrap_or_default(),
         });

@@ -112,7 +112,9 @@ impl Equalizer {
     }
 
     fn detail_for(&self, node: usize) -> Detail {
-        if self.fetching.contains(&node) {
+        if self.survey.nodes.len() == 1 {
+            Detail::ProblemsOfOnlyCopy
+        } else if self.fetching.contains(&node) {
             Detail::Problems
         } else {
             Detail::ProblemsOfEqualCopy

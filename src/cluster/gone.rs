@@ -22,6 +22,7 @@ pub(super) fn assess(survey: &Survey) -> Result<GoneNodes, Explanation> {
         ids: survey.gone.iter().cloned().collect(),
         lacks_majority: lacks_majority(survey),
         lacks_master: survey.lacks_master && survey.unnamed_absent_nodes == 0,
+        lacks_slave: matches!(survey.nodes.as_slice(), [only] if only.waits_for_slave),
         ..GoneNodes::default()
     };
     for (name, assignment) in &survey.assignments {

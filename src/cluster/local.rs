@@ -106,10 +106,10 @@ impl LocalLogs {
             return Err(unread(error.clone()));
         }
         if outcome.end.kind == EndKind::Unreadable {
-            return Err(Explanation::new(
-                "no-store",
-                facts! { path = Fact::path(name) },
-            ));
+            let mut names = store.files().map(|(path, _)| path.name());
+            let is_wiped = store.host.is_some() && !names.any(|name| name.starts_with("00000"));
+            let id = if is_wiped { "wiped-store" } else { "no-store" };
+            return Err(Explanation::new(id, facts! { path = Fact::path(name) }));
         }
         let skipped = match input::model_for(store, options).impact_analyzer() {
             Some(analyzer) if outcome.has_large_log() && !reads_all => {
@@ -131,8 +131,13 @@ impl LocalLogs {
         let state = (self.salvager).replica_state(&self.store, started, &self.options);
         node.may_lack_tail =
             outcome.shows_crash() && !node.is_running && !state.flushes_each_message;
+        node.waits_for_slave = state.waits_for_slave;
         let mut findings = outcome.findings.iter();
         node.lacks_directories = findings.any(|finding| finding.is(FindingRole::OmittedDirectory));
+        node.is_unformatted = (outcome.hazards()).any(|it| it.is(FindingRole::Unformatted));
+        if node.is_unformatted && node.id.is_none() {
+            node.id.clone_from(&node.membership.quorum.configured_id);
+        }
         self.log_ends = node.starts.then(|| self.salvager.log_ends(started));
     }
 

@@ -63,6 +63,8 @@ pub enum Detail {
     Problems,
     /// The same for a node that can fetch nothing, because all its replicas have the same entries.
     ProblemsOfEqualCopy,
+    /// The same for the last node of a cluster, whatever role its settings give it.
+    ProblemsOfOnlyCopy,
 }
 
 #[derive(Debug, Serialize, Deserialize)]

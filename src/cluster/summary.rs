@@ -50,6 +50,10 @@ pub struct NodeSummary {
     /// True if some of the node's directories are not in the input.
     #[serde(default)]
     pub(crate) lacks_directories: bool,
+    #[serde(default)]
+    pub(crate) is_unformatted: bool,
+    #[serde(default)]
+    pub(crate) waits_for_slave: bool,
     pub(crate) membership: Membership,
     pub(crate) logs: BTreeMap<String, LogSummary>,
     pub(crate) report: Option<NodeReport>,

@@ -115,6 +115,10 @@ impl Survey {
         detail: impl Fn(usize) -> Detail,
     ) -> Result<Self> {
         let names: Vec<_> = peers.iter().map(|peer| peer.name().to_owned()).collect();
+        let detail = |node| match detail(node) {
+            Detail::Problems if names.len() == 1 => Detail::ProblemsOfOnlyCopy,
+            other => other,
+        };
         let replies = ask_each(peers, |node| Some(Request::Summary(detail(node))))?;
         let mut nodes = Vec::new();
         for (name, (_, reply)) in names.iter().zip(replies) {

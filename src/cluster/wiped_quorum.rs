@@ -27,7 +27,8 @@ pub(super) struct WipedQuorum<'s> {
 pub(super) struct MetadataCopy<'s> {
     source: usize,
     known: &'s Membership,
-    /// The newest election that any node knows of. A broker rejects the leader of an older one.
+    /// It follows the newest election that any node knows of. A broker rejects the leader of an
+    /// older one, and a voter exits if it is told that it leads its own epoch.
     epoch: i64,
 }
 
@@ -36,6 +37,11 @@ fn is_wiped(node: &NodeSummary) -> bool {
     let (known, quorum) = (&node.membership, &node.membership.quorum);
     let is_destroyed = !quorum.files.is_empty() && known.metadata_end <= Some(0);
     quorum.is_blank || quorum.is_unformatted || is_destroyed
+}
+
+/// Returns true if the copy of the metadata lacks no record before its last intact one.
+fn is_usable(known: &Membership) -> bool {
+    known.is_complete || known.quorum.has_torn_tail
 }
 
 /// Returns true if the input has no file of the node's metadata. Those may be in a directory that
@@ -93,7 +99,7 @@ impl<'s> WipedQuorum<'s> {
         let absent = ids.len().saturating_sub(given.clone().count());
         let mut copies = survey.logs.iter().flat_map(|log| &log.copies);
         let has_run = has_metadata || copies.any(|copy| !copy.log.runs.is_empty());
-        let intact = nodes().filter(|(_, node)| node.membership.is_complete && !is_wiped(node));
+        let intact = nodes().filter(|(_, node)| is_usable(&node.membership) && !is_wiped(node));
         let newest = intact.max_by_key(|(_, node)| node.membership.metadata_position());
         let newest_position = newest.map(|(_, node)| node.membership.metadata_position());
         // The log of a running voter grows while it is read, so it never counts as shorter.
@@ -128,7 +134,7 @@ impl<'s> WipedQuorum<'s> {
             Some((source, node)) => Ok(MetadataCopy {
                 source,
                 known: &node.membership,
-                epoch: epochs.max().unwrap_or(0),
+                epoch: epochs.max().unwrap_or(0).saturating_add(1),
             }),
         };
         // A voter whose metadata is only not in the input, or is fetched from a running one, needs
@@ -164,7 +170,7 @@ impl MetadataCopy<'_> {
         let result = Survey::take(peers, gone, |_| Detail::Startup)?;
         for (index, node) in result.nodes.iter().enumerate() {
             let own = &node.membership;
-            let has_copy = own.is_complete && own.metadata_end == known.metadata_end;
+            let has_copy = is_usable(own) && own.metadata_end == known.metadata_end;
             if voters.contains(&index) && !has_copy {
                 let facts = facts! { node = Fact::path(result.name(index)) };
                 return Err(Explanation::new("metadata-not-copied", facts));

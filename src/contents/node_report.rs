@@ -14,7 +14,9 @@ pub struct NodeReport {
     pub problems: Vec<NodeProblem>,
     /// The findings whose remedies follow the startup. Those of all nodes are worded together.
     pub later_findings: Vec<Finding>,
-    /// The same in words, as the summaries of earlier releases have it.
+    /// This many intact messages stay lost, and can be exported.
+    pub exportable: u64,
+    /// The later findings in words, as the summaries of earlier releases have it.
     pub after_startup: Option<NodeStep>,
 }
 

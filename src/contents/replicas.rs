@@ -74,6 +74,9 @@ pub struct GoneNodes {
     pub lacks_majority: bool,
     /// True if only slaves remain, and nothing promotes one.
     pub lacks_master: bool,
+    /// True if only a master remains, and it acknowledges nothing without a slave.
+    #[serde(default)]
+    pub lacks_slave: bool,
 }
 
 /// What a node's own files show about its reliance on the other nodes.
@@ -87,6 +90,8 @@ pub struct ReplicaState {
     pub(crate) without_metadata: BTreeMap<String, i64>,
     /// True if the node acknowledges a message only once it is on disk.
     pub(crate) flushes_each_message: bool,
+    /// True if it does so only once a slave has the message, however few nodes run.
+    pub(crate) waits_for_slave: bool,
 }
 
 /// What keeps a repair from restoring the metadata of wiped voters.
@@ -146,6 +151,9 @@ pub struct ComparedNode {
     /// True if some of the node's directories are not in the input.
     #[serde(default, rename = "lacksDirectories")]
     pub lacks_directories: bool,
+    /// True if a directory of the node is empty, and has not been formatted.
+    #[serde(default)]
+    pub unformatted: bool,
     /// The number of user topics in the node's copy of the metadata, if it has one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub topics: Option<usize>,

@@ -92,3 +92,27 @@ fn a_slave_is_promoted_if_its_master_is_gone() {
     let said = cluster.expect("replicas --gone 0", 1);
     assert!(shows(&said, "cluster.step.promote"), "{said}");
 }
+
+/// The slave's own plan truncated at the damage, to fetch the rest from a master that is gone.
+#[test]
+fn the_last_slave_is_repaired_as_an_only_copy() {
+    let cluster = Cluster::with_nodes("rocketmq-master-behind", "s/store");
+    let file = cluster.path("s/store/commitlog/00000000000000262144");
+    let mut bytes = fs::read(&file).unwrap();
+    bytes[8192..12288].fill(0);
+    fs::write(file, bytes).unwrap();
+    let length = || cluster.logs(0)["commitlog"].len();
+    let before = length();
+    let said = cluster.expect(&format!("{REPAIR} --gone 0"), 1);
+    assert_eq!(length(), before, "{said}");
+}
+
+/// On RocketMQ 4.9.7, every send failed and every new transaction was rolled back.
+#[test]
+fn a_synchronous_master_must_stop_waiting_for_a_slave_that_is_gone() {
+    let cluster = Cluster::with_nodes("rocketmq-master-behind", "m/store");
+    let has_problem = || problem_ids(&comparison(&cluster, "--gone 1")).contains(&"no-slave");
+    assert!(has_problem());
+    cluster.shell("sed -i s/=SYNC_MASTER/=ASYNC_MASTER/ m/broker.conf");
+    assert!(!has_problem());
+}

@@ -24,3 +24,4 @@ mod reports;
 mod summaries;
 #[cfg(unix)]
 mod totals;
+mod wiped_nodes;

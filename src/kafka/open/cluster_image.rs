@@ -42,6 +42,8 @@ pub struct ClusterImage {
     pub first_hole: Option<Location>,
     /// True if a segment ends inside a batch, as it does if the last writes did not reach the disk.
     has_torn_segment: bool,
+    /// The value of `end` before the first hole, if that is a corrupt batch in a segment.
+    end_before_corruption: Option<i64>,
     /// The newest snapshot, if it ends before its footer.
     pub(crate) torn_snapshot: Option<Location>,
     /// True if the newest snapshot does not set `metadata.version`.
@@ -189,6 +191,12 @@ impl ClusterImage {
         image.has_dangling_record |= replay.skips_damage && replay.open_transaction.is_some();
         let is_empty = image.end <= 0 && image.first_hole.is_none();
         Ok((!is_empty).then_some(image))
+    }
+
+    /// Returns true if no intact batch follows the first hole, so that the log is merely shorter.
+    /// That is known only after [`Self::read_past_damage`].
+    pub(crate) fn ends_at_first_hole(&self) -> bool {
+        self.end_before_corruption == Some(self.end)
     }
 
     /// Returns true if the log has lost records, which may have changed the in-sync replicas.
@@ -464,13 +472,19 @@ impl MetadataReplay {
         loop {
             let position = batches.position();
             let is_at_end = position >= file.size();
+            let intact_end =
+                (is_segment && self.image.first_hole.is_none()).then_some(self.image.end);
             match self.replay_next_batch(&mut batches, source) {
                 Ok(BatchReplay::Advanced) => continue,
                 Ok(BatchReplay::NoCompleteBatch) => {
                     self.image.has_torn_segment |= is_segment && !is_at_end
                 }
                 Err(BrokerException::Read(error)) => return Err(error),
-                Err(_) => self.record_first_gap(path, position),
+                Err(_) => {
+                    self.record_first_gap(path, position);
+                    let known = self.image.end_before_corruption;
+                    self.image.end_before_corruption = known.or(intact_end);
+                }
             }
             if !self.skips_damage || is_at_end {
                 return Ok(position);

@@ -77,6 +77,7 @@ pub(super) fn replica_state(
         .map(|log| (log.dir.to_string(), log.end));
     let mut roles = served.map(|log| log.replication);
     ReplicaState {
+        waits_for_slave: false,
         has_replicas: roles.any(|role| matches!(role, Follower | Elected | Source)),
         led_elsewhere: led_elsewhere.map(|log| log.dir.to_string()).collect(),
         without_metadata: unassigned.collect(),

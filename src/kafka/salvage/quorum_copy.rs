@@ -36,16 +36,19 @@ pub(super) fn describe(
     let is_formatted = home_of_log(store, options)
         .get(&StorePath::new(layout::META_PROPERTIES))
         .is_some();
-    let configured_id = options.settings.get("node.id");
+    let configured_id = options
+        .settings
+        .get("node.id")
+        .map(|id| id.trim().to_owned());
     Ok(QuorumCopy {
         voters: read_voters(store, options, image)
             .iter()
             .map(i64::to_string)
             .collect(),
         is_blank: is_blank(store, options),
-        controller_id: configured_id
-            .filter(|_| has_role(options, "controller"))
-            .map(|id| id.trim().to_owned()),
+        controller_id: (configured_id.clone()).filter(|_| has_role(options, "controller")),
+        configured_id,
+        has_torn_tail: image.is_some_and(|it| it.ends_at_first_hole() && !it.has_dangling_record),
         is_unformatted: !is_formatted && is_empty(store, options),
         has_unknown_directory: metadata_directory(store, options).is_none()
             && store.has_several_directories(),

@@ -166,10 +166,13 @@ impl Salvager for RocketMqSalvager {
         // DLedger flushes in the background, whatever the setting says.
         let flush_type = options.settings.get(FLUSH_TYPE);
         let flush_type = flush_type.filter(|_| layout::dledger_dir(store).is_none());
+        let configured_role = options.any_setting("brokerRole");
         ReplicaState {
             has_replicas: can_follow || role == ReplicationRole::Source,
             led_elsewhere: can_follow.then(String::new).into_iter().collect(),
             flushes_each_message: flush_type.is_some_and(|value| value == SYNC_FLUSH),
+            waits_for_slave: !can_follow
+                && configured_role.is_some_and(|it| it.trim() == "SYNC_MASTER"),
             ..ReplicaState::default()
         }
     }

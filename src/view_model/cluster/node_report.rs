@@ -39,9 +39,13 @@ pub(crate) fn describe(
         }
     }
     for step in diagnosed.diagnosis.steps() {
-        if let StepKind::Start(later) = &step.kind {
-            let findings = later.iter().flatten().filter_map(Remedy::finding);
-            report.later_findings.extend(findings.cloned());
+        match &step.kind {
+            StepKind::Start(later) => {
+                let findings = later.iter().flatten().filter_map(Remedy::finding);
+                report.later_findings.extend(findings.cloned());
+            }
+            StepKind::ExportIntact(count) => report.exportable = *count,
+            _ => {}
         }
     }
     report
@@ -108,7 +112,17 @@ fn without_words(diagnosed: &Diagnosed<'_>, cause: &ListedCause, only_log: &str)
     });
     let logs: Vec<_> = logs.collect::<Option<_>>().unwrap_or_default();
     // The comparison itself shows what can be restored from the other nodes.
-    let is_needed = |remedy: &&Remedy| match remedy.action() {
+    let action_of = |remedy: &Remedy| match remedy {
+        // No step of a cluster names another plan, so its repair applies this one.
+        Remedy::Offer { plan, .. }
+            if diagnosed.diagnosis.advised_plan() == Some(*plan)
+                && problems().any(|problem| problem.lost_as_it_is() > Some(0)) =>
+        {
+            AdvisedAction::Repair
+        }
+        _ => remedy.action(),
+    };
+    let is_needed = |remedy: &&Remedy| match action_of(remedy) {
         AdvisedAction::Start => false,
         AdvisedAction::Restore => logs.is_empty(),
         _ => true,
@@ -125,7 +139,7 @@ fn without_words(diagnosed: &Diagnosed<'_>, cause: &ListedCause, only_log: &str)
         sentence: Default::default(),
         action: remedies
             .min_by_key(|remedy| remedy.urgency())
-            .map_or(AdvisedAction::Start, Remedy::action),
+            .map_or(AdvisedAction::Start, action_of),
         labels: Default::default(),
         is_serious: cause.costs.tone == Tone::Lost,
         rank: 0,

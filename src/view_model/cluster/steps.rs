@@ -3,9 +3,11 @@
 use super::commands::{step, unclean_election};
 use super::words::{ClusterWords, repair_command};
 use crate::advice::replicas::{ClusterCause, ClusterProblem, Need};
+use crate::contents::replicas::{IdentityKind, Refusal};
 use crate::facts;
 use crate::language::{Sentence, keys};
-use crate::model::Facts;
+use crate::model::finding::FindingRole;
+use crate::model::{Fact, Facts};
 use crate::view_model::summary::{DescribedStep, ShellCommand, steps_for_findings};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -26,6 +28,7 @@ impl ClusterWords<'_> {
             return steps;
         }
         steps.extend(self.steps_on_single_nodes());
+        steps.extend(self.export_step().filter(|_| !self.advises_repair()));
         steps.extend(self.startup_steps());
         // The offsets in a node's own steps are those of its copy as it is.
         if !self.advises_repair() {
@@ -67,6 +70,10 @@ impl ClusterWords<'_> {
         let obstacles = || self.indexes_where(|problem| problem.need() == Need::Obstacle);
         let mut steps = Vec::new();
         let mut logs = self.diagnosis.comparison.logs.iter();
+        let mut refusals = logs.clone().map(|log| log.repair.refusal);
+        if refusals.any(|refusal| matches!(refusal, Some(Refusal::OtherEpochs { .. }))) {
+            steps.extend(self.unclean_master_step());
+        }
         if logs.any(|log| log.truncated_by_newest_epoch().is_some()) {
             let resend = self.sentence(keys::CLUSTER_STEP_RESEND_FORK, facts! {});
             steps.push(step(resend, obstacles(), []));
@@ -128,7 +135,10 @@ impl ClusterWords<'_> {
         let mut steps = Vec::new();
         let (mut problems, mut names) = (Vec::new(), BTreeSet::new());
         for (index, problem) in self.with_need(Need::OwnSteps) {
-            if problem.cause == ClusterCause::NoMaster {
+            if matches!(
+                problem.cause,
+                ClusterCause::NoMaster | ClusterCause::NoSlave
+            ) {
                 steps.extend(self.steps_by_hand(index, problem));
             } else if self.precaution_for(problem).is_none() {
                 problems.push(index);
@@ -147,9 +157,27 @@ impl ClusterWords<'_> {
         steps
     }
 
+    /// The copies are equal by now, so one export has the messages of all.
+    fn export_step(&self) -> Option<DescribedStep> {
+        let nodes = self.diagnosis.comparison.nodes.iter();
+        let counts = nodes.map(|node| node.report.exportable).enumerate();
+        let (node, count) = counts.rev().max_by_key(|(_, count)| *count)?;
+        (count > 0).then(|| {
+            let facts = facts! { n = count, node = Fact::path(self.name(node)) };
+            let arguments = ["--lost", "-o lost.jsonl"].map(str::to_owned);
+            let command = self.command_on_node(node, "export", &arguments);
+            let text = self.sentence(keys::CLUSTER_STEP_EXPORT_INTACT, facts);
+            step(text, Vec::new(), [command])
+        })
+    }
+
     fn startup_steps(&self) -> Vec<DescribedStep> {
-        let mut steps = Vec::new();
-        if !self.diagnosis.comparison.gone.ids.is_empty() {
+        let (comparison, mut steps) = (self.diagnosis.comparison, Vec::new());
+        // Kafka's consumers detect a truncation by the leader epoch.
+        if !comparison.has_partitions && comparison.resend_from_ms.is_some() {
+            steps.push(self.plain_step(keys::CLUSTER_STEP_STOP_CONSUMERS, facts! {}));
+        }
+        if !comparison.gone.ids.is_empty() {
             let facts = facts! { ids = self.gone_ids() };
             steps.push(self.plain_step(keys::CLUSTER_STEP_KEEP_AWAY, facts));
         }
@@ -162,7 +190,16 @@ impl ClusterWords<'_> {
             starts_broker: true,
             ..self.plain_step(key, facts! {})
         });
+        if !comparison.gone.ids.is_empty() {
+            steps.extend(self.unclean_master_step());
+        }
         steps
+    }
+
+    /// Only RocketMQ's controller knows whether the node that must lead was in sync.
+    fn unclean_master_step(&self) -> Option<DescribedStep> {
+        (self.diagnosis.comparison.identity == Some(IdentityKind::BrokerIdentity))
+            .then(|| self.plain_step(keys::CLUSTER_STEP_UNCLEAN_MASTER, facts! {}))
     }
 
     /// An unclean election loses nothing only if every copy that can win it is complete.
@@ -179,7 +216,12 @@ impl ClusterWords<'_> {
     fn steps_for_running_nodes(&self) -> Vec<DescribedStep> {
         let nodes = self.diagnosis.comparison.nodes.iter();
         let reports = nodes.map(|node| &node.report);
-        let findings: Vec<_> = reports.clone().flat_map(|it| &it.later_findings).collect();
+        let mut findings: Vec<_> = reports.clone().flat_map(|it| &it.later_findings).collect();
+        // The step for the producers covers a commit log that lacks the messages from some time on.
+        let comparison = self.diagnosis.comparison;
+        if comparison.resend_from_ms.is_some() && !comparison.has_partitions {
+            findings.retain(|it| !(it.is(FindingRole::LacksData) && it.facts.contains_key("from")));
+        }
         let mut steps = steps_for_findings(&findings, self.language);
         for stored in reports.filter_map(|report| report.after_startup.as_ref()) {
             let commands = stored.commands.iter().map(|words| ShellCommand {

@@ -105,6 +105,7 @@ impl ClusterWords<'_> {
             }
             _ if diagnosis.has(ClusterCause::Unequal) => keys::CLUSTER_HEAD_UNEQUAL,
             _ if diagnosis.has(ClusterCause::NoMaster) => keys::CLUSTER_HEAD_NO_MASTER,
+            _ if diagnosis.has(ClusterCause::NoSlave) => keys::CLUSTER_HEAD_NO_SLAVE,
             action if action != AdvisedAction::Start => keys::CLUSTER_HEAD_NOT_READY,
             _ if diagnosis.has(ClusterCause::NoReplica) => keys::CLUSTER_HEAD_NO_REPLICA,
             _ if diagnosis.has(ClusterCause::Absent) => keys::CLUSTER_HEAD_ABSENT,
@@ -415,6 +416,11 @@ pub(super) fn texts_of(cause: ClusterCause<'_>) -> (&str, &'static str, Option<&
             keys::CLUSTER_PARTIAL_NODE,
             Some(keys::CLUSTER_STEP_ALL_DIRECTORIES),
         ),
+        Cause::Unformatted => (
+            "not-formatted",
+            keys::CLUSTER_UNFORMATTED,
+            Some(keys::CLUSTER_STEP_FORMAT_NODE),
+        ),
         Cause::MetadataFork(_) => ("metadata-fork", keys::REPLICAS_FORKED, None),
         Cause::Unconfirmed => (
             "unconfirmed",
@@ -463,6 +469,11 @@ pub(super) fn texts_of(cause: ClusterCause<'_>) -> (&str, &'static str, Option<&
             "no-master",
             keys::CLUSTER_NO_MASTER,
             Some(keys::CLUSTER_STEP_PROMOTE),
+        ),
+        Cause::NoSlave => (
+            "no-slave",
+            keys::CLUSTER_NO_SLAVE,
+            Some(keys::CLUSTER_STEP_ASYNC_MASTER),
         ),
         Cause::NoReplica => (
             "no-replica",

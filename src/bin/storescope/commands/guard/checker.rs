@@ -110,7 +110,7 @@ fn decide(
     if marks::is_equal_to_other_nodes(analysis.store()) == Ok(true) {
         verdict.lost_on_master = None;
         verdict.awaited_logs.clear();
-        unseen.take_if(|unseen| unseen.cause == UnseenCause::HostWentDown);
+        unseen = None;
     }
     unseen.take_if(|unseen| is_accepted(args, outcome, &verdict, unseen));
     let wording = Wording {

@@ -146,7 +146,10 @@ impl Cluster<'_> {
             Err(why) if self.links.iter().any(Link::is_broken) => return Err(why),
             Err(why) => return Ok(report::unverified(self.args, self.folder, &why)),
         }
-        self.finish(diagnosis.has_equal_logs())?;
+        // The mark also lets a node start without metadata, so some node must be known to have it.
+        let has_metadata =
+            after.absent_voters.is_empty() || after.nodes.iter().any(|node| node.topics > Some(0));
+        self.finish(diagnosis.has_equal_logs() && has_metadata)?;
         Ok(report::repaired(
             self.args,
             self.folder,

@@ -1,0 +1,74 @@
+//! A node that has lost a directory gets its copies before any node starts.
+
+use crate::support::cluster::{Cluster, REPAIR, problem_ids};
+use crate::support::texts::shows;
+
+#[test]
+fn an_unformatted_broker_is_formatted_first_and_counts_as_given() {
+    let cluster = Cluster::with_nodes("kafka-commits-outlive-records", "c1 c2 c3 k1 k2 k3 k4");
+    cluster.shell("for folder in k4/*/; do rm -r $folder && mkdir $folder; done");
+    let comparison = cluster.comparison();
+    let problems = problem_ids(&comparison);
+    assert!(problems.contains(&"not-formatted"), "{problems:?}");
+    assert!(!problems.contains(&"absent-nodes"), "{problems:?}");
+    let said = cluster.expect("replicas", 1);
+    assert!(shows(&said, "cluster.step.format-node"), "{said}");
+    assert!(!said.contains("Start the nodes"), "{said}");
+}
+
+#[test]
+fn an_empty_dledger_node_is_told_to_take_a_copy() {
+    let cluster = Cluster::with_nodes("rocketmq-dledger-shared-hole", "n0/broker.conf n1 n2");
+    cluster.shell(
+        "rm -r n0/store && mkdir n0/store && echo storePathRootDir=$PWD/n0/store >> n0/broker.conf",
+    );
+    let said = cluster.expect("replicas", 3);
+    assert!(shows(&said, "nodes.wiped-store"), "{said}");
+}
+
+/// On Kafka 4.1.1, the former leader exited when a follower told it that it led its own epoch.
+#[test]
+fn a_wiped_voter_begins_in_an_epoch_that_no_node_knows() {
+    let cluster = Cluster::with_nodes("kafka-two-voters-wiped", "k1 k2 k3");
+    let epochs = || -> Vec<i64> {
+        let found = cluster.shell("find . -name quorum-state -exec cat {} ';' -exec echo ';'");
+        let states = found.lines().map(serde_json::from_str::<serde_json::Value>);
+        states
+            .map(|it| it.unwrap()["leaderEpoch"].as_i64().unwrap())
+            .collect()
+    };
+    let known = epochs().into_iter().max().unwrap();
+    cluster.run(REPAIR);
+    assert_eq!(
+        epochs().iter().filter(|&&epoch| epoch == known + 1).count(),
+        2
+    );
+}
+
+#[test]
+fn a_repair_of_all_nodes_releases_a_broker_without_metadata() {
+    let cluster = Cluster::with_nodes("kafka-commits-outlive-records", "c1 c2 c3 k1 k2 k3 k4");
+    cluster.shell("find k4 -name __cluster_metadata-0 -prune -exec rm -r {} +");
+    let guard = || {
+        cluster
+            .run_alone("guard k4 --conf k4/server.properties")
+            .status
+            .code()
+    };
+    assert_eq!(guard(), Some(4));
+    cluster.run(REPAIR);
+    assert_eq!(guard(), Some(0));
+}
+
+/// After a power cut, the copies on all brokers ended in zeros, and the topics were called lost.
+#[test]
+fn a_copy_of_the_metadata_that_ends_in_zeros_is_still_a_source() {
+    let cluster = Cluster::with_nodes("kafka-two-voters-wiped", "k1 k2 k3");
+    let log = "meta/__cluster_metadata-0/00000000000000000000.log";
+    cluster.shell(&format!(
+        "truncate -s -30 k3/{log} && truncate -s +600 k3/{log}"
+    ));
+    assert_eq!(problem_ids(&cluster.comparison())[0], "wiped-quorum");
+    let said = cluster.run(REPAIR);
+    assert!(cluster.path("k1").join(log).exists(), "{said:?}");
+}
