@@ -524,6 +524,15 @@ impl broker::RepairProposer for RocketMq {
         repairs::irreplaceable::count_intact_messages(file, path, from)
     }
 
+    fn objection_to(
+        &self,
+        store: &Store,
+        _options: &RecoveryOptions,
+        repair: &Repair,
+    ) -> Result<Option<Finding>, ReadError> {
+        repairs::irreplaceable::queue_ends_in_rocksdb(store, repair)
+    }
+
     fn files_to_restore(
         &self,
         store: &Store,

@@ -30,15 +30,13 @@ fn changes_queues(plan: &Value) -> bool {
 
 /// Without the database, an idle queue began again at 0, and a group skipped new messages.
 #[test]
-fn a_plan_that_deletes_idle_rocksdb_queues_resets_their_groups() {
+fn no_plan_deletes_intact_rocksdb_queues_that_are_idle() {
     for store in aged(
         "rocketmq-rocksdb-repair-resets-idle",
         "5.5.1",
         1_794_461_386_384,
     ) {
-        assert!(changes_queues(&local_plans(&store)[0]));
-        let steps = json(&store, "recover")["advice"]["steps"].to_string();
-        assert!(steps.contains("group g_push connect, set its"), "{steps}");
+        assert!(!local_plans(&store).iter().any(changes_queues));
     }
 }
 

@@ -1,15 +1,20 @@
 //! Tells which files of a store no repair may discard, and what they hold.
 
+use super::idle_queues::queues_absent_from_log;
+use super::kept_queues::deletes_rocksdb_queues;
 use crate::broker::Expendable;
 use crate::decode::java;
 use crate::decode::num::long_of;
+use crate::facts;
 use crate::model::result::plan::Repair;
+use crate::model::{Fact, Finding, Location, Severity};
 use crate::rocketmq::analysis::losses::file_names::start_offset_from_messages;
 use crate::rocketmq::format::auxiliary::{AuxiliaryStore, is_dledger_data};
 use crate::rocketmq::format::layout::{self, FileRole};
 use crate::rocketmq::ids;
 use crate::rocketmq::records::{self, ScanItem};
-use crate::store::{ReadAt, ReadError, StorePath};
+use crate::rocketmq::startup::rocksdb_store::rocksdb_queues::{has_intact_tables, idle_queue_ends};
+use crate::store::{ReadAt, ReadError, Store, StorePath};
 
 /// Only the broker's own files, in the places where it reads them, are expendable. Intact messages
 /// are so only if the master sends them again.
@@ -52,4 +57,22 @@ pub(crate) fn count_intact_messages(
         true
     })?;
     Ok(count)
+}
+
+/// Reports the idle queues whose end only the RocksDB database records, if `repair` deletes that.
+/// Unlike queue files, a part of it cannot be kept. A damaged database must go all the same.
+pub(crate) fn queue_ends_in_rocksdb(
+    store: &Store,
+    repair: &Repair,
+) -> Result<Option<Finding>, ReadError> {
+    if !deletes_rocksdb_queues(store, repair) || !has_intact_tables(store)? {
+        return Ok(None);
+    }
+    let idle = idle_queue_ends(store, records::log_start(store))?;
+    let idle = queues_absent_from_log(store, idle.into_keys())?;
+    Ok(idle.first().map(|first| {
+        let facts = facts! { queues = idle.len(), queue = Fact::queue(first.label()) };
+        let place = Some(Location::whole(&layout::consume_queue_dir(), 0));
+        Finding::new(ids::QUEUE_ENDS_IN_ROCKSDB, Severity::Error, place, facts)
+    }))
 }

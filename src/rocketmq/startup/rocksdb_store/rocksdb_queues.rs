@@ -721,6 +721,12 @@ pub(crate) fn idle_queue_ends(
         .collect())
 }
 
+/// Returns true if the queue database opens, and its newest tables pass their checksums.
+pub(crate) fn has_intact_tables(store: &Store) -> Result<bool, ReadError> {
+    let verified = open_database(store).and_then(|it| it.verify_newest_tables(VERIFIED_BYTES));
+    Ok(damaged_as_missing(verified)?.is_some())
+}
+
 /// Opens the queue database in whichever of its possible directories has one.
 pub(crate) fn open_database(store: &Store) -> Result<Database, DatabaseError> {
     let folders = format::FOLDERS.map(StorePath::new);
