@@ -105,6 +105,8 @@ pub struct QuorumCopy {
     pub(crate) is_blank: bool,
     /// True if only the end of the log is damaged, which a startup truncates.
     pub(crate) has_torn_tail: bool,
+    /// True if the quorum knows its voters by the IDs of their directories.
+    pub(crate) is_dynamic: bool,
     /// The node's ID by its settings.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) configured_id: Option<String>,

@@ -132,9 +132,10 @@ impl LocalLogs {
         node.may_lack_tail =
             outcome.shows_crash() && !node.is_running && !state.flushes_each_message;
         node.waits_for_slave = state.waits_for_slave;
-        let mut findings = outcome.findings.iter();
-        node.lacks_directories = findings.any(|finding| finding.is(FindingRole::OmittedDirectory));
-        node.is_unformatted = (outcome.hazards()).any(|it| it.is(FindingRole::Unformatted));
+        let has = |role| outcome.findings.iter().any(|finding| finding.is(role));
+        node.lacks_directories = has(FindingRole::OmittedDirectory);
+        node.is_unformatted =
+            has(FindingRole::Unformatted) || has(FindingRole::UnformattedDirectory);
         if node.is_unformatted && node.id.is_none() {
             node.id.clone_from(&node.membership.quorum.configured_id);
         }

@@ -109,7 +109,11 @@ impl<'s> WipedQuorum<'s> {
         });
         let is_majority = |count: usize| count > ids.len() / 2;
         let is_minority = !is_majority(voters.len().saturating_add(absent));
-        let is_safe = is_minority && !is_majority(ids.len().saturating_sub(up_to_date.count()));
+        // With another directory ID, a voter would stay an observer until a repair restores it.
+        let is_dynamic = newest.is_some_and(|(_, node)| node.membership.quorum.is_dynamic);
+        let is_safe = is_minority
+            && !is_dynamic
+            && !is_majority(ids.len().saturating_sub(up_to_date.count()));
         if voters.is_empty() || is_safe || !has_run {
             return None;
         }

@@ -101,6 +101,8 @@ pub enum FindingRole {
     MissingLogFile,
     /// The log lacks its oldest files, and the step for that says to include or restore them.
     LacksOlderFiles,
+    /// One of several directories is empty, and has not been formatted.
+    UnformattedDirectory,
     /// The broker has a directory that is not in the input.
     OmittedDirectory,
     OutdatedRepair,

@@ -72,3 +72,18 @@ fn a_copy_of_the_metadata_that_ends_in_zeros_is_still_a_source() {
     let said = cluster.run(REPAIR);
     assert!(cluster.path("k1").join(log).exists(), "{said:?}");
 }
+
+/// The repair filled that directory, and Kafka 4.1.1 then exited without its `meta.properties`.
+#[test]
+fn one_empty_directory_of_several_is_formatted_first() {
+    let nodes = "k2/server.properties k3/server.properties";
+    let cluster = Cluster::with_nodes("kafka-dead-node", nodes);
+    cluster.shell(
+        r#"rm -r k3/d2 && mkdir k3/d2 && for node in $PWD/k2 $PWD/k3; do
+            printf '\nlog.dirs=%s/d1,%s/d2\nmetadata.log.dir=%s/meta\n' $node $node $node \
+                >> $node/server.properties
+        done"#,
+    );
+    let said = cluster.expect(&format!("{REPAIR} --gone 1"), 3);
+    assert!(shows(&said, "cluster.step.format-node"), "{said}");
+}

@@ -48,6 +48,7 @@ pub(super) fn describe(
         is_blank: is_blank(store, options),
         controller_id: (configured_id.clone()).filter(|_| has_role(options, "controller")),
         configured_id,
+        is_dynamic: image.is_some_and(|it| !it.voter_directories.is_empty()),
         has_torn_tail: image.is_some_and(|it| it.ends_at_first_hole() && !it.has_dangling_record),
         is_unformatted: !is_formatted && is_empty(store, options),
         has_unknown_directory: metadata_directory(store, options).is_none()

@@ -84,7 +84,7 @@ findings! {
         pub(crate) K_IDS_BESIDE = "k-ids-beside",
         pub(crate) K_IDS_NODE = "k-ids-node" in Identity,
         pub(crate) K_DIRECTORY_NESTED = "k-directory-nested" in Identity,
-        pub(crate) K_DIRECTORY_UNFORMATTED = "k-directory-unformatted",
+        pub(crate) K_DIRECTORY_UNFORMATTED = "k-directory-unformatted" as UnformattedDirectory,
         pub(crate) MEMBER_NAME_DIFFERS = "member-name-differs",
         pub(crate) K_OTHER_CLUSTER = "k-other-cluster",
         pub(crate) K_PARTITION_TWICE = "k-partition-twice",
