@@ -160,7 +160,7 @@ pub(crate) fn steps_for_findings(findings: &[&Finding], language: Language) -> V
                 sentences.push(sentence);
             }
         }
-        let sentence = join_sentences(sentences.into_iter())?;
+        let sentence = join_sentences(sentences)?;
         let (title, detail) = sentence.clone().split_first_sentence();
         Some(DescribedStep {
             sentence,
