@@ -90,7 +90,7 @@ fn repair_keeps_its_promise(analysis: &Analysis) -> Verdict {
     (opened.store, opened.findings) = (edit::apply(analysis.store(), &steps).unwrap(), Vec::new());
     let repaired = Analysis::new(opened, &options, AssessmentScope::default());
     let after = unrepaired(&repaired);
-    let (lost, promised) = (after.expect.user_lost(), plan.expect.user_lost());
+    let (lost, promised) = (after.user_lost_apart_from_passed(), plan.expect.user_lost());
     let is_verified = plan.notes.iter().all(|note| note.id != "plan-unverified");
     if !is_verified
         || !after.is_served()

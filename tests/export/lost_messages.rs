@@ -192,7 +192,12 @@ fn the_finding_the_losses_and_the_export_count_the_same_truncated_messages() {
 
     let losses = json_lines(&store.run("losses --user-messages --json"));
     let readable = losses.iter().filter(|loss| loss["readable"] == true);
-    assert_eq!((losses.len(), readable.count()), (intact + 3, intact));
+    // These are intact before the truncation, and their delivered copies were overwritten.
+    let passed = 34;
+    assert_eq!(
+        (losses.len(), readable.count()),
+        (intact + passed + 3, intact + passed)
+    );
 
     let output = store.run("export --lost");
     assert_eq!(json_lines(&output).len(), intact + 79);

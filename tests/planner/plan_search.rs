@@ -19,5 +19,5 @@ fn a_search_without_an_optimal_plan_simulates_few_startups() {
     let lost = plans.iter().map(|plan| plan.expect.user_lost());
     let mut lost = Vec::from_iter(lost.flatten());
     lost.dedup();
-    assert_eq!(lost, [1_154, 12_904]);
+    assert_eq!(lost, [1_170, 12_938]);
 }

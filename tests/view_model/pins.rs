@@ -359,7 +359,7 @@ fn an_earlier_truncation_is_drawn_and_its_figures_say_what_they_count() {
     assert!(has_class(&picture, "earlier-truncation"));
     let headline = summary.headline.to_string().replace('\u{202f}', "");
     assert!(
-        headline.contains("12901") && headline.contains("In all, the next startup loses 12904"),
+        headline.contains("12901") && headline.contains("In all, the next startup loses 12938"),
         "{headline}"
     );
 }

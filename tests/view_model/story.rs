@@ -268,7 +268,7 @@ fn a_figure_that_differs_from_the_other_views_says_what_it_counts() {
     let restarted = screen("incidents/rocketmq-restarted-after-zeroed-page");
     assert!(
         restarted.contains("12 901 messages that can still be saved")
-            && restarted.contains("In all, the next startup loses 12 904 messages"),
+            && restarted.contains("In all, the next startup loses 12 938 messages"),
         "{restarted}"
     );
     let damaged = screen("advice/all_clear/rocketmq-several-damages");

@@ -56,7 +56,8 @@ fn three_dropped_nodes_are_compared_and_each_can_be_analysed() -> Result<()> {
     // The first and the last were both recorded on node 3.
     let identity = nodes[0].0.join("meta.properties");
     let text = fs::read_to_string(&identity)?;
-    fs::write(identity, text.replace("node.id=3", "node.id=2"))?;
+    let text = text.replace("node.id=3", "node.id=2");
+    fs::write(identity, text.replace("directory.id=", "#"))?;
     let paths: Vec<_> = nodes.iter().map(|node| &node.0).collect();
     let browser = start_page()?;
     browser.open_until(
