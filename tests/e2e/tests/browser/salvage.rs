@@ -53,11 +53,12 @@ fn three_dropped_nodes_are_compared_and_each_can_be_analysed() -> Result<()> {
         .into_iter()
         .map(stores::incident)
         .collect::<Result<Vec<_>>>()?;
-    // The first and the last were both recorded on node 3.
+    // The first and the last were both recorded on node 3. The first gets the IDs of node 2.
     let identity = nodes[0].0.join("meta.properties");
     let text = fs::read_to_string(&identity)?;
     let text = text.replace("node.id=3", "node.id=2");
-    fs::write(identity, text.replace("directory.id=", "#"))?;
+    let text = text.replace("YXQF-JNPLF66TMok1eJh6w", "YSmiwd4wV8UEa9627SJ1RA");
+    fs::write(identity, text)?;
     let paths: Vec<_> = nodes.iter().map(|node| &node.0).collect();
     let browser = start_page()?;
     browser.open_until(
