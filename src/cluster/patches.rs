@@ -34,7 +34,7 @@ pub(super) struct LogPlan {
     pub transfers: BTreeMap<i64, Transfer>,
     /// The runs that are exported. Two nodes can have the same fork.
     exported: BTreeSet<(i64, u64)>,
-    /// Each version of the entries in which the copies go on differing, with a node that has it.
+    /// Each version of the entries that still differ after the repair, with a node that has it.
     old_forks: BTreeMap<(i64, u64), (usize, i64)>,
 }
 

@@ -79,7 +79,7 @@ pub struct LogSummary {
     pub(crate) epochs: EpochStarts,
     pub(crate) runs: Vec<Run>,
     pub(crate) ends_in_damage: bool,
-    /// True if the file of the last entry goes on after it, as with zeros after a power failure.
+    /// True if the file has bytes after the last entry, as with zeros after a power failure.
     #[serde(default)]
     pub(crate) has_unused_tail: bool,
 }

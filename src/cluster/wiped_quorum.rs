@@ -28,7 +28,7 @@ pub(super) struct MetadataCopy<'s> {
     source: usize,
     known: &'s Membership,
     /// It follows the newest election that any node knows of. A broker rejects the leader of an
-    /// older one, and a voter exits if it is told that it leads its own epoch.
+    /// older one, and a voter exits if another node names it as the leader of its epoch.
     epoch: i64,
 }
 

@@ -75,7 +75,6 @@ pub struct GoneNodes {
     /// True if only slaves remain, and nothing promotes one.
     pub lacks_master: bool,
     /// True if only a master remains, and it acknowledges nothing without a slave.
-    #[serde(default)]
     pub lacks_slave: bool,
 }
 

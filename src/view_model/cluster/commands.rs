@@ -1,9 +1,8 @@
 //! Builds the commands in the steps for a cluster.
 
 use super::words::{ClusterWords, NODE_PLACEHOLDER, split_host};
-use crate::language::Sentence;
 use crate::language::escape::shell_word;
-use crate::view_model::summary::{DescribedStep, Invocation, ShellCommand};
+use crate::view_model::summary::{Invocation, ShellCommand};
 
 const CLUSTER_OPTIONS: [&str; 4] = ["--rsh", "--remote-program", "--timeout", "--gone"];
 
@@ -65,21 +64,5 @@ pub(super) fn unclean_election(partitions: &[String]) -> ShellCommand {
     ShellCommand {
         subcommand: None,
         words,
-    }
-}
-
-pub(super) fn step(
-    sentence: Sentence,
-    problems: Vec<usize>,
-    commands: impl IntoIterator<Item = ShellCommand>,
-) -> DescribedStep {
-    let (title, detail) = sentence.clone().split_first_sentence();
-    DescribedStep {
-        title,
-        detail,
-        sentence,
-        problems,
-        commands: commands.into_iter().collect(),
-        ..DescribedStep::default()
     }
 }

@@ -111,7 +111,6 @@ fn without_words(diagnosed: &Diagnosed<'_>, cause: &ListedCause, only_log: &str)
         })
     });
     let logs: Vec<_> = logs.collect::<Option<_>>().unwrap_or_default();
-    // The comparison itself shows what can be restored from the other nodes.
     let action_of = |remedy: &Remedy| match remedy {
         // No step of a cluster names another plan, so its repair applies this one.
         Remedy::Offer { plan, .. }
@@ -122,6 +121,7 @@ fn without_words(diagnosed: &Diagnosed<'_>, cause: &ListedCause, only_log: &str)
         }
         _ => remedy.action(),
     };
+    // The comparison itself shows what can be restored from the other nodes.
     let is_needed = |remedy: &&Remedy| match action_of(remedy) {
         AdvisedAction::Start => false,
         AdvisedAction::Restore => logs.is_empty(),

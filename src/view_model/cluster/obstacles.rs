@@ -1,6 +1,5 @@
 //! Words the steps for the problems that only an operator can resolve.
 
-use super::commands::step;
 use super::words::{ClusterWords, texts_of};
 use crate::advice::replicas::{ClusterCause, ClusterProblem};
 use crate::contents::replicas::{
@@ -10,7 +9,7 @@ use crate::facts;
 use crate::language::escape::shell_word;
 use crate::language::{Sentence, keys};
 use crate::model::Fact;
-use crate::view_model::summary::{DescribedStep, ShellCommand};
+use crate::view_model::summary::{DescribedStep, ShellCommand, step};
 use std::collections::BTreeMap;
 
 impl ClusterWords<'_> {

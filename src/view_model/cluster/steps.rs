@@ -1,6 +1,6 @@
 //! Puts the steps for a cluster in order, each with its command.
 
-use super::commands::{step, unclean_election};
+use super::commands::unclean_election;
 use super::words::{ClusterWords, repair_command};
 use crate::advice::replicas::{ClusterCause, ClusterProblem, Need};
 use crate::contents::replicas::{IdentityKind, Refusal};
@@ -8,7 +8,7 @@ use crate::facts;
 use crate::language::{Sentence, keys};
 use crate::model::finding::FindingRole;
 use crate::model::{Fact, Facts};
-use crate::view_model::summary::{DescribedStep, ShellCommand, steps_for_findings};
+use crate::view_model::summary::{DescribedStep, ShellCommand, step, steps_for_findings};
 use std::collections::{BTreeMap, BTreeSet};
 
 impl ClusterWords<'_> {

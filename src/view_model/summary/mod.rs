@@ -31,7 +31,7 @@ pub use invocation::{Invocation, ShellCommand};
 pub use placeholders::{describe_placeholders, store_placeholders};
 pub use problems::ListedCause;
 pub use steps::DescribedStep;
-pub(crate) use steps::steps_for_findings;
+pub(crate) use steps::{step, steps_for_findings};
 
 use super::Tone;
 use super::common::broker_terms::broker_specific_text_key;

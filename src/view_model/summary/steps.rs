@@ -130,6 +130,23 @@ fn advise_on_finding(finding: &Finding, language: Language) -> Sentence {
     }
 }
 
+/// Returns a step whose title is its first sentence.
+pub(crate) fn step(
+    sentence: Sentence,
+    problems: Vec<usize>,
+    commands: impl IntoIterator<Item = ShellCommand>,
+) -> DescribedStep {
+    let (title, detail) = sentence.clone().split_first_sentence();
+    DescribedStep {
+        title,
+        detail,
+        sentence,
+        problems,
+        commands: commands.into_iter().collect(),
+        ..DescribedStep::default()
+    }
+}
+
 /// Returns one step for each kind of the `findings` of several nodes. A command that two nodes need
 /// appears once, and one command covers all partitions of a group.
 pub(crate) fn steps_for_findings(findings: &[&Finding], language: Language) -> Vec<DescribedStep> {
@@ -160,15 +177,7 @@ pub(crate) fn steps_for_findings(findings: &[&Finding], language: Language) -> V
                 sentences.push(sentence);
             }
         }
-        let sentence = join_sentences(sentences)?;
-        let (title, detail) = sentence.clone().split_first_sentence();
-        Some(DescribedStep {
-            sentence,
-            title,
-            detail,
-            commands,
-            ..DescribedStep::default()
-        })
+        Some(step(join_sentences(sentences)?, Vec::new(), commands))
     });
     steps.collect()
 }
