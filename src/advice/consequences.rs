@@ -201,7 +201,7 @@ impl Diagnosis {
 
     /// Returns true if retention would delete data that must be kept, and not only what has expired
     /// as usual.
-    pub(crate) fn must_extend_retention(&self) -> bool {
+    fn must_extend_retention(&self) -> bool {
         let problems = self
             .problems
             .iter()

@@ -1,8 +1,9 @@
 //! Everything that is decided about one store, without its words.
 
 use super::grounds::{Doubt, Grounds};
-use super::status::Question;
-use super::{AdvisedStep, Headline, Ledger, Problem, Status};
+use super::status::Concern;
+use super::steps::Procedure;
+use super::{AdvisedStep, Headline, Ledger, Problem, Question, Status};
 use crate::model::harm::Harm;
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::basis::Basis;
@@ -20,7 +21,7 @@ pub struct Diagnosis {
     pub(super) as_it_is: Option<Ledger>,
     pub(super) advised: Option<Ledger>,
     pub(super) end: EndKind,
-    steps: Vec<AdvisedStep>,
+    procedure: Procedure,
     basis: Basis,
     headline: Headline,
     /// The worst harm that only the steps prevent, if the broker may be started.
@@ -40,14 +41,14 @@ impl Diagnosis {
         Self {
             action: grounds.action,
             end: outcome.end.kind,
-            steps: grounds.steps(),
+            procedure: grounds.procedure(),
             headline: grounds.headline(),
             harm_without_steps: grounds.harm_without_steps(),
             advised_plan: grounds.advised_plan_index(),
             exportable_messages: grounds.exportable_messages(),
             is_limited: grounds.doubt == Some(Doubt::Limited),
-            status: grounds.status_for(Question::Startup),
-            status_of_plans: grounds.status_for(Question::Plans),
+            status: grounds.status_for(Concern::Startup),
+            status_of_plans: grounds.status_for(Concern::Plans),
             advised: grounds.advised(),
             as_it_is: grounds.as_it_is(),
             basis: grounds.basis,
@@ -77,9 +78,20 @@ impl Diagnosis {
         self.advised.as_ref()
     }
 
-    /// Returns what to do. Each step assumes that those before it were done.
+    /// Returns what to do. Each step assumes that those before it were done. If the steps restore
+    /// files, the analysis with `RecoveryOptions::has_no_backup` has those that need no copy.
     pub fn steps(&self) -> &[AdvisedStep] {
-        &self.steps
+        &self.procedure.steps
+    }
+
+    /// Returns what the steps assume, the most important first.
+    pub(crate) fn questions(&self) -> &[Question] {
+        &self.procedure.questions
+    }
+
+    /// Returns the steps for an operator who lacks the copy on which [`Self::steps`] rely.
+    pub(crate) fn steps_without_copy(&self) -> &[AdvisedStep] {
+        &self.procedure.steps_without_copy
     }
 
     /// Returns what the advice assumes, and which absent input would change the action.

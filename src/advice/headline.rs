@@ -181,18 +181,19 @@ impl Grounds<'_> {
             .min()
             .unwrap_or(HarmClass::Minor);
         counted.retain(|(harm, _)| class_of(*harm) == worst);
-        counted.sort_by_key(|(harm, _)| !self.is_avoided(*harm));
+        counted.sort_by_key(|(harm, _)| (*harm == Harm::Retention, !self.is_avoided(*harm)));
         stated.retain(|(_, harm)| harm.class() == worst);
         stated.sort_by_key(|(finding, _)| finding.rank());
 
         let mut findings = self.urgent_findings();
         findings.retain(|finding| finding.harm().is_none_or(|harm| harm.class() <= worst));
+        // The count of the lost messages says more than that of the missing offsets.
+        findings.retain(|finding| counted.is_empty() || !finding.is(FindingRole::LacksData));
         let reason = match counted.first() {
-            // One setting stops retention, whereas these consumers stay stuck.
+            // One setting stops retention, whereas a fault's harm stays.
             Some((Harm::Retention, _))
-                if let Some((finding, harm)) = stated
-                    .iter()
-                    .find(|(_, harm)| *harm == Harm::BlockedConsumers) =>
+                if let Some((finding, harm)) =
+                    stated.iter().find(|(it, _)| !it.is_about_expiry()) =>
             {
                 findings.push(finding);
                 WaitReason::Uncounted(*harm)

@@ -14,6 +14,7 @@
 //! | `grounds` | Derives the action from the problems. |
 //! | `all_clear` | Proves that a startup is harmless. |
 //! | `headline` | Chooses what the first line says. |
+//! | `question` | Finds the unsettled premises that would change the steps. |
 //! | `steps` | Puts the remedies in the order in which to apply them. |
 //! | `status` | Gives the exit status of each answer. |
 //! | `diagnosis` | Holds all of these decisions. |
@@ -33,6 +34,7 @@ mod guard;
 mod headline;
 mod ledger;
 pub(crate) mod problems;
+mod question;
 pub(crate) mod replicas;
 mod status;
 mod steps;
@@ -49,6 +51,7 @@ pub use guard::{AcceptedLosses, GuardDecision, GuardVerdict, LostOnMaster, Other
 pub(crate) use headline::{Headline, RepairEffect, WaitReason};
 pub use ledger::Ledger;
 pub use problems::omit_intended_effects;
+pub(crate) use question::{Assumption, Question};
 pub use replicas::ClusterDiagnosis;
 pub use status::Status;
 pub use steps::AdvisedStep;

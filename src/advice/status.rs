@@ -45,7 +45,7 @@ impl Status {
     pub fn of_losses(outcome: &Outcome, count: Option<&LossCount>) -> Self {
         let mut plan = Plan::default();
         plan.expect.losses = count.copied();
-        Grounds::new(outcome, Some(&[plan])).status_for(Question::Losses)
+        Grounds::new(outcome, Some(&[plan])).status_for(Concern::Losses)
     }
 
     /// Returns the status of a search for damage.
@@ -62,10 +62,10 @@ impl Status {
     }
 }
 
-/// What a command asks about a store. A problem that matters to one question also matters to those
+/// What a command asks about a store. A problem that matters to one concern also matters to those
 /// that follow it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Question {
+pub(super) enum Concern {
     /// Will messages be lost?
     Losses,
     /// Is there anything to do before the startup?
@@ -75,18 +75,18 @@ pub(super) enum Question {
 }
 
 impl Problem {
-    /// Returns the first question to which the problem matters.
-    fn matters_to(&self) -> Option<Question> {
+    /// Returns the first concern to which the problem matters.
+    fn matters_to(&self) -> Option<Concern> {
         let loses = self.as_it_is.as_ref().is_some_and(|it| it.loses_data());
         let mut remedies = self.remedies.iter();
         let is_open =
             remedies.any(|it| it.action() != AdvisedAction::Start || *it == Remedy::DoWithout);
         let own = if loses {
-            Some(Question::Losses)
+            Some(Concern::Losses)
         } else if self.breaks_claim || is_open {
-            Some(Question::Plans)
+            Some(Concern::Plans)
         } else {
-            (self.cause.kind != CauseKind::Finding).then_some(Question::Startup)
+            (self.cause.kind != CauseKind::Finding).then_some(Concern::Startup)
         };
         let findings = self
             .findings
@@ -101,36 +101,36 @@ impl Problem {
     }
 }
 
-fn finding_matters_to(finding: &Finding) -> Option<Question> {
+fn finding_matters_to(finding: &Finding) -> Option<Concern> {
     let is_hazard = finding.hazard.is_some();
     if finding.limits || is_hazard && finding.severity == Severity::Error {
-        return Some(Question::Losses);
+        return Some(Concern::Losses);
     }
     // A risk of the first hour after startup is no fault of the store.
     let has_cost = is_hazard && !finding.is_later() || finding.is(FindingRole::EarlierTruncation);
-    has_cost.then_some(Question::Startup)
+    has_cost.then_some(Concern::Startup)
 }
 
 impl Grounds<'_> {
-    pub(super) fn status_for(&self, question: Question) -> Status {
+    pub(super) fn status_for(&self, concern: Concern) -> Status {
         let end = &self.outcome.end;
-        let is_of_startup = question == Question::Startup;
+        let is_of_startup = concern == Concern::Startup;
         match end.kind {
             EndKind::Unreadable if is_of_startup => Status::NoResult,
             // The process is running, because it hangs only after `load()` has returned true.
             EndKind::Hangs if is_of_startup && end.after_load => Status::NeedsAttention,
             _ if end.fails() => Status::NoStartup,
-            _ => Status::attention_if(self.needs_attention(question)),
+            _ => Status::attention_if(self.needs_attention(concern)),
         }
     }
 
-    fn needs_attention(&self, question: Question) -> bool {
-        let matters = |problem: &Problem| problem.matters_to().is_some_and(|it| it <= question);
+    fn needs_attention(&self, concern: Concern) -> bool {
+        let matters = |problem: &Problem| problem.matters_to().is_some_and(|it| it <= concern);
         let is_uncounted = self.unrepaired.is_none_or(|it| it.expect.losses.is_none());
         self.problems.iter().any(matters)
-            || question > Question::Losses && !self.basis.depends_on().is_empty()
-            || question < Question::Startup && is_uncounted
-            || question == Question::Startup && !self.is_recorded && self.had_saved_cost()
+            || concern > Concern::Losses && !self.basis.depends_on().is_empty()
+            || concern < Concern::Startup && is_uncounted
+            || concern == Concern::Startup && !self.is_recorded && self.had_saved_cost()
     }
 
     /// Returns true if the release that saved the analysis counted a cost. Those releases counted

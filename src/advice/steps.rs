@@ -2,11 +2,14 @@
 
 use super::grounds::{Doubt, Grounds};
 use super::problems::serves_without_copy;
+use super::question::{Assumption, Question};
 use crate::model::effect::{ClaimSubject, Cure};
 use crate::model::finding::FindingRole;
+use crate::model::harm::Harm;
 use crate::model::result::advice::AdvisedAction;
-use crate::model::result::claim::ClaimState;
-use crate::model::result::plan::Plan;
+use crate::model::result::basis::PremiseState;
+use crate::model::result::damage::DamageKind;
+use crate::model::result::plan::{FROM_BACKUP, Plan};
 use crate::model::result::problem::{Problem, Remedy};
 use crate::model::{Facts, Finding, Severity, ids};
 
@@ -33,16 +36,13 @@ impl AdvisedStep {
         }
     }
 
-    pub(crate) fn exports_lost_messages(&self) -> bool {
-        match &self.kind {
-            StepKind::Apply(remedies) => remedies.contains(&Remedy::Export),
-            kind => matches!(kind, StepKind::ExportIntact(_)),
-        }
+    pub(crate) fn lists_losses(&self) -> bool {
+        matches!(&self.kind, StepKind::Apply(remedies) if remedies.contains(&Remedy::ListLosses))
     }
 
     /// Returns true if the step starts the broker.
     pub fn starts_broker(&self) -> bool {
-        matches!(self.kind, StepKind::Start(_))
+        matches!(self.kind, StepKind::Start)
     }
 }
 
@@ -55,20 +55,29 @@ pub(crate) enum StepKind {
     CheckLimits,
     /// The earlier steps change the store or the settings, so the analysis must be repeated.
     AnalyseAgain,
-    /// The node has crashed, and its replicas may have gone down with it.
+    /// The other nodes decide what to do.
     CompareNodes,
-    /// There is no copy to restore, and the later steps do without one.
-    WithoutCopy,
-    /// There is no copy to restore, and the broker cannot serve without one.
-    Salvage,
-    /// The metadata is lost. If the cluster has several brokers, only their records can be saved.
-    ExportEachBroker,
-    /// The metadata is lost, and can be rebuilt if the user says that this is the only node.
-    AnalyseAsOnlyCopy,
+    /// A torn write may come from a full disk, and the broker's disk was not seen.
+    CheckSpace,
     /// Export this many intact messages that stay lost, before the startup destroys them.
     ExportIntact(u64),
-    /// Start the broker, and then apply the remedies of each kind.
-    Start(Vec<Vec<Remedy>>),
+    /// Keep everything that would expire because time has passed.
+    KeepExpired(Vec<Remedy>),
+    Start,
+    /// Remedies of one kind that need a running broker.
+    AfterStartup(Vec<Remedy>),
+    /// Send the messages again that an earlier startup truncated.
+    Resend,
+}
+
+/// What to do, and what that assumes.
+#[derive(Default)]
+pub(crate) struct Procedure {
+    pub steps: Vec<AdvisedStep>,
+    /// The most important comes first.
+    pub questions: Vec<Question>,
+    /// The way to the startup without any other copy. It is empty unless the `steps` rely on one.
+    pub steps_without_copy: Vec<AdvisedStep>,
 }
 
 /// The parts of the steps, in their order.
@@ -78,12 +87,15 @@ enum Phase {
     First,
     Export,
     Restore,
+    /// It fills a gap from a copy, although the startup does not depend on that.
+    FillGap,
     /// It changes what a repair would find.
     Prepare,
     ListLosses,
     Repair,
     Settings,
     Precaution,
+    Downtime,
     AfterStartup,
 }
 
@@ -100,10 +112,12 @@ impl Phase {
             Remedy::ListLosses => Self::ListLosses,
             Remedy::Repair { .. } | Remedy::Offer { .. } => Self::Repair,
             Remedy::Settings { .. } => Self::Settings,
+            _ if remedy.is_for_downtime() => Self::Downtime,
             _ if remedy.follows_startup() => Self::AfterStartup,
             _ => match remedy.action() {
                 AdvisedAction::Restore => Self::Restore,
                 AdvisedAction::Configure => Self::Prepare,
+                _ if remedy.finding().is_some_and(is_gap_in_log) => Self::FillGap,
                 _ if remedy.finding().is_some_and(is_about_absent_data) => Self::Prepare,
                 _ => Self::Precaution,
             },
@@ -112,92 +126,170 @@ impl Phase {
 }
 
 impl Grounds<'_> {
-    /// Returns what to do. Unless the analysis is incomplete, the last step starts the broker, or
-    /// repeats the analysis that will say when to.
-    pub(super) fn steps(&self) -> Vec<AdvisedStep> {
-        let for_all = |kind| AdvisedStep {
-            kind,
-            problems: self.indexes_where(Problem::is_cause),
+    /// Returns what to do. Unless the analysis is incomplete, the steps lead to the startup, or
+    /// repeat the analysis that will say when it is time.
+    pub(super) fn procedure(&self) -> Procedure {
+        let only = |kind| Procedure {
+            steps: vec![self.for_all_causes(kind)],
+            ..Procedure::default()
         };
-        match (self.doubt, self.advised_plan()) {
-            (Some(Doubt::Limited), _) => vec![for_all(StepKind::CheckLimits)],
-            (Some(Doubt::NotAssessed), _) => vec![for_all(StepKind::Assess)],
-            (None, Some(_)) => self.steps_to_startup(),
-            (None, None) => {
-                let mut steps = self.steps_in(Phase::First);
-                let needs_copy = self
-                    .remedies()
-                    .any(|it| Phase::of(it) == Phase::First && it.needs_copy());
-                steps.extend(needs_copy.then(|| follow_up(&steps, StepKind::Salvage)));
-                if self.action != AdvisedAction::Unknown {
-                    steps.push(for_all(StepKind::AnalyseAgain));
-                }
-                steps
-            }
+        let mut procedure = match (self.doubt, self.advised_plan()) {
+            (Some(Doubt::Limited), _) => only(StepKind::CheckLimits),
+            (Some(Doubt::NotAssessed), _) => only(StepKind::Assess),
+            (None, Some(_)) => self.procedure_of_plan(),
+            (None, None) => self.procedure_past_obstacles(),
+        };
+        self.add_premises(&mut procedure.questions);
+        procedure
+    }
+
+    fn procedure_past_obstacles(&self) -> Procedure {
+        let mut steps = self.steps_in(Phase::First);
+        if self.action != AdvisedAction::Unknown {
+            steps.push(self.for_all_causes(StepKind::AnalyseAgain));
+        }
+        let mut remedies = self.remedies().filter(|it| Phase::of(it) == Phase::First);
+        // Nothing is known about the need for a copy before such an obstacle is removed.
+        let needs_copy =
+            !self.remedies().any(Remedy::precedes_plans) && remedies.any(Remedy::needs_copy);
+        Procedure {
+            steps,
+            questions: Vec::from_iter(needs_copy.then(|| self.question(Assumption::HasNeededCopy))),
+            ..Procedure::default()
         }
     }
 
-    fn steps_to_startup(&self) -> Vec<AdvisedStep> {
-        let mut steps = self.steps_in(Phase::Export);
-        // This precedes the repairs, because a filler would replace what another node still has.
-        steps.extend(self.needs_comparison().then(|| AdvisedStep {
-            kind: StepKind::CompareNodes,
-            problems: self.indexes_where(Problem::is_log_fault),
-        }));
-        let restores = self.steps_in(Phase::Restore);
+    /// Follows the advised plan. The steps do without another copy only if no file shows one, and
+    /// if a repair then makes a difference.
+    fn procedure_of_plan(&self) -> Procedure {
+        let mut procedure = Procedure {
+            steps: self.steps_in(Phase::Export),
+            ..Procedure::default()
+        };
+        let mut restores = self.steps_in(Phase::Restore);
+        let needs_no_copy = restores.is_empty();
+        restores.extend(self.steps_in(Phase::FillGap));
+        let again = self.for_all_causes(StepKind::AnalyseAgain);
         if self
             .note_of_local_plan(FindingRole::OffersRebuild)
             .is_some()
         {
-            let for_all = |kind| AdvisedStep {
-                kind,
-                problems: self.indexes_where(Problem::is_cause),
-            };
+            (procedure.questions).push(self.question(Assumption::NotOnlyNode));
             // A startup would end the chance of a rebuild, so no step leads to one unless advised.
             if matches!(
                 self.action,
                 AdvisedAction::Restore | AdvisedAction::Configure
             ) {
-                steps.extend(restores.into_iter().chain(self.steps_in(Phase::Prepare)));
-                steps
-                    .extend([StepKind::ExportEachBroker, StepKind::AnalyseAsOnlyCopy].map(for_all));
-                return steps;
+                (procedure.questions).push(self.question(Assumption::MetadataSurvives));
+                procedure.steps.extend(restores);
+                procedure.steps.extend(self.steps_in(Phase::Prepare));
+                procedure.steps.push(again);
+                return procedure;
             }
-            steps.push(for_all(StepKind::AnalyseAsOnlyCopy));
         }
-        if let Some(remedy) = self.note_of_local_plan(FindingRole::PrecedesRebuild) {
-            steps.insert(
-                0,
-                follow_up(&self.steps_in(Phase::Repair), StepKind::Apply(vec![remedy])),
-            );
+        let own = self.steps_to_startup();
+        let repairs = own.iter().any(|step| step.repair().is_some());
+        let assumption = if self.presumes_only_copy() {
+            Assumption::HasReplica
+        } else if needs_no_copy && self.basis.has_replicas() && !restores.is_empty() {
+            restores.extend(own);
+            return self.with_own_steps(procedure, restores);
+        } else if needs_no_copy {
+            let may_restore = self.has_restorable_loss() || !restores.is_empty();
+            (procedure.questions).extend(may_restore.then(|| self.question_without_copy()));
+            return self.with_own_steps(procedure, own);
+        } else if !serves_without_copy(self.plans, &self.problems) {
+            Assumption::HasNeededCopy
+        } else if self.basis.has_replicas() || !repairs {
+            Assumption::HasCopy
+        } else {
+            procedure.questions.push(self.question_without_copy());
+            return self.with_own_steps(procedure, own);
+        };
+        procedure.questions.push(self.question(assumption));
+        procedure.steps.extend(match assumption {
+            Assumption::HasReplica => vec![self.for_all_causes(StepKind::CompareNodes)],
+            _ => restores.into_iter().chain([again]).collect(),
+        });
+        if assumption != Assumption::HasNeededCopy {
+            procedure.steps_without_copy = own;
         }
-        if !restores.is_empty() {
-            let again = follow_up(&restores, StepKind::AnalyseAgain);
-            if !serves_without_copy(self.plans, &self.problems) {
-                let salvage = follow_up(&restores, StepKind::Salvage);
-                steps.extend(restores.into_iter().chain([salvage, again]));
-                return steps;
-            }
-            let otherwise = follow_up(&restores, StepKind::WithoutCopy);
-            steps.extend(restores.into_iter().chain([again, otherwise]));
+        procedure
+    }
+
+    /// Asks whether there is a copy after all, and knows what it would restore.
+    fn question_without_copy(&self) -> Question {
+        let kinds = [Phase::Restore, Phase::FillGap].map(|phase| self.remedies_by_kind(phase));
+        Question {
+            restores: kinds.concat().concat(),
+            ..self.question(Assumption::NoCopy)
         }
+    }
+
+    /// Completes a procedure that has at most exported something with the store's `own` steps.
+    fn with_own_steps(&self, mut procedure: Procedure, own: Vec<AdvisedStep>) -> Procedure {
+        let is_exported = !procedure.steps.is_empty();
+        let saves =
+            own.iter().any(|step| step.repair().is_some()) && self.avoided(Harm::LostMessages) > 0;
+        let resend = (is_exported && !saves).then(|| follow_up(&procedure.steps, StepKind::Resend));
+        if is_exported && saves {
+            (procedure.questions).push(self.question(Assumption::StaysStopped));
+        }
+        procedure.steps.extend(own.into_iter().chain(resend));
+        procedure
+    }
+
+    /// Returns true if the broker may be started with losses that a copy would avoid.
+    fn has_restorable_loss(&self) -> bool {
+        let mut repairs = self.plans.iter().flat_map(|plan| &plan.remedies);
+        self.action == AdvisedAction::Start
+            && self.remedies().any(|it| *it == Remedy::ListLosses)
+            && self.plans.iter().any(Plan::needs_a_backup)
+            && !repairs.any(|repair| repair.id == FROM_BACKUP)
+    }
+
+    /// Returns the steps that need no file from elsewhere.
+    fn steps_to_startup(&self) -> Vec<AdvisedStep> {
+        let mut steps = Vec::from_iter(self.check_of_space());
+        let repairs = self.steps_in(Phase::Repair);
+        let check = self.note_of_local_plan(FindingRole::PrecedesRebuild);
+        steps.extend(check.map(|remedy| follow_up(&repairs, StepKind::Apply(vec![remedy]))));
         steps.extend(self.steps_in(Phase::Prepare));
         let lists = self.steps_in(Phase::ListLosses);
-        let no_rebuild = self.note_of_local_plan(FindingRole::RulesOutRebuild);
-        steps.extend(no_rebuild.map(|remedy| follow_up(&lists, StepKind::Apply(vec![remedy]))));
         let intact = self.intact_messages_that_stay_lost();
         let export = (intact > 0 && !lists.is_empty() && self.exportable_messages().is_none())
             .then(|| follow_up(&lists, StepKind::ExportIntact(intact)));
-        steps.extend(lists.into_iter().chain(export));
-        let phases = [Phase::Repair, Phase::Settings, Phase::Precaution];
-        steps.extend(phases.into_iter().flat_map(|phase| self.steps_in(phase)));
+        steps.extend(lists.into_iter().chain(export).chain(repairs));
+        steps.extend(self.steps_in(Phase::Settings));
+        steps.extend(self.steps_in(Phase::Precaution));
+        let expiring = self.remedies_by_kind(Phase::Downtime).concat();
+        steps.extend((!expiring.is_empty()).then(|| self.step(expiring, StepKind::KeepExpired)));
+        steps.push(follow_up(&[], StepKind::Start));
         let mut later = self.remedies_by_kind(Phase::AfterStartup);
         later.extend(self.remedy_after_rebuild().map(|remedy| vec![remedy]));
-        steps.push(follow_up(
-            &self.steps_in(Phase::AfterStartup),
-            StepKind::Start(later),
-        ));
+        steps.extend((later.into_iter()).map(|kind| self.step(kind, StepKind::AfterStartup)));
         steps
+    }
+
+    /// On a full disk, Kafka's recovery of a torn segment can lose every topic. Only an option, or
+    /// the broker's installation around the files, shows that the usage is that of its own disk.
+    fn check_of_space(&self) -> Option<AdvisedStep> {
+        let problems = self.indexes_where(|it| it.cause.damage == Some(DamageKind::TornWrite));
+        let is_seen =
+            self.basis.space.state == PremiseState::Given || self.outcome.installed_jar().is_some();
+        (self.outcome.broker.has_partitions() && !is_seen && !problems.is_empty()).then_some(
+            AdvisedStep {
+                kind: StepKind::CheckSpace,
+                problems,
+            },
+        )
+    }
+
+    fn for_all_causes(&self, kind: StepKind) -> AdvisedStep {
+        AdvisedStep {
+            kind,
+            problems: self.indexes_where(Problem::is_cause),
+        }
     }
 
     /// Returns what the best plan without other files says to do in its note with `role`.
@@ -218,16 +310,6 @@ impl Grounds<'_> {
         self.note_of_local_plan(FindingRole::FollowsRebuild)
     }
 
-    /// Returns true if replicas that were not given may have lost another tail than this node. Its
-    /// own files need not show that.
-    fn needs_comparison(&self) -> bool {
-        let mut claims = self.unrepaired.iter().flat_map(|plan| &plan.claims);
-        let is_compared = claims.any(|claim| {
-            claim.subject == ClaimSubject::OtherNodes && claim.state != ClaimState::Unchecked
-        });
-        self.outcome.follows_crash() && self.basis.has_replicas() && !is_compared
-    }
-
     fn intact_messages_that_stay_lost(&self) -> u64 {
         let losses = Plan::best_local(self.plans).and_then(|plan| plan.expect.losses);
         losses.map_or(0, |losses| {
@@ -245,6 +327,14 @@ impl Grounds<'_> {
         // No plan was simulated without the obstacle that comes first, so one may still exist.
         if remedies.iter().any(|it| it.precedes_plans()) {
             remedies.retain(|it| **it != Remedy::Unblock);
+        }
+        // Partitions that the metadata lacks are back once its log is restored.
+        let has = |remedy: &Remedy, role| remedy.finding().is_some_and(|it| it.is(role));
+        if remedies
+            .iter()
+            .any(|it| has(it, FindingRole::MissingMetadata))
+        {
+            remedies.retain(|it| !has(it, FindingRole::UnknownToMetadata));
         }
         if self.remedies().any(extends_retention) {
             remedies.retain(|remedy| !remedy.keeps_expired_data());
@@ -272,19 +362,24 @@ impl Grounds<'_> {
 
     /// Returns one step for each kind of remedy in `phase`.
     fn steps_in(&self, phase: Phase) -> Vec<AdvisedStep> {
-        let step = |kind: Vec<_>| AdvisedStep {
-            problems: self.indexes_where(|problem| {
-                problem.remedies.iter().any(|remedy| {
-                    kind.contains(remedy)
-                        || remedy.keeps_expired_data() && kind.iter().any(extends_retention)
-                })
-            }),
-            kind: StepKind::Apply(kind),
-        };
-        self.remedies_by_kind(phase).into_iter().map(step).collect()
+        let kinds = self.remedies_by_kind(phase).into_iter();
+        kinds.map(|kind| self.step(kind, StepKind::Apply)).collect()
     }
 
-    fn indexes_where(&self, matches: impl Fn(&Problem) -> bool) -> Vec<usize> {
+    /// Returns a step for the problems that have one of `remedies`.
+    fn step(&self, remedies: Vec<Remedy>, kind: fn(Vec<Remedy>) -> StepKind) -> AdvisedStep {
+        AdvisedStep {
+            problems: self.indexes_where(|problem| {
+                problem.remedies.iter().any(|remedy| {
+                    remedies.contains(remedy)
+                        || remedy.keeps_expired_data() && remedies.iter().any(extends_retention)
+                })
+            }),
+            kind: kind(remedies),
+        }
+    }
+
+    pub(super) fn indexes_where(&self, matches: impl Fn(&Problem) -> bool) -> Vec<usize> {
         let problems = self.problems.iter().enumerate();
         Vec::from_iter(
             problems
@@ -292,6 +387,13 @@ impl Grounds<'_> {
                 .map(|(index, _)| index),
         )
     }
+}
+
+/// Returns true if a log lacks a file between two others, which only a copy can bring back.
+fn is_gap_in_log(finding: &Finding) -> bool {
+    finding.is(FindingRole::LacksData)
+        && finding.has_cure(Cure::Nothing)
+        && ids::subject(&finding.id) == Some(ClaimSubject::LogFiles)
 }
 
 fn is_about_absent_data(finding: &Finding) -> bool {

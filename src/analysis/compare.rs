@@ -46,6 +46,13 @@ impl Analysis {
             .collect()
     }
 
+    /// Returns true if a node without messages votes in an election with other nodes. It can then
+    /// help to elect a leader that lacks what they have.
+    #[doc(hidden)]
+    pub fn is_empty_voter(store: &Store, options: &RecoveryOptions) -> Result<bool, ReadError> {
+        crate::operations::salvager_for(store, options)?.votes_while_empty(store, options)
+    }
+
     /// Checks that plans for this store may copy from `replica`, which the user calls `name`.
     #[doc(hidden)]
     pub fn check_replica(&self, name: &str, replica: &Self) -> Result<(), ReplicaError> {

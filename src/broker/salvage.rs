@@ -114,6 +114,19 @@ pub trait Salvager {
         Ok(None)
     }
 
+    /// Returns true if a node without messages votes for a leader among several nodes.
+    #[doc(hidden)]
+    fn votes_while_empty(
+        &self,
+        store: &Store,
+        options: &RecoveryOptions,
+    ) -> Result<bool, ReadError> {
+        let quorum = self.membership(store, options)?.quorum;
+        // A container formats an empty directory just before it starts the node.
+        let is_empty = quorum.is_blank || quorum.is_unformatted;
+        Ok(quorum.voters.len() > 1 && quorum.controller_id.is_some() && is_empty)
+    }
+
     /// Returns what the node knows about the others.
     #[doc(hidden)]
     fn membership(

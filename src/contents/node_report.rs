@@ -60,6 +60,9 @@ pub struct ProblemLabels {
     pub after_steps: Vec<String>,
     /// What to do before the startup, if that is one step which no repair of all nodes takes.
     pub precaution: Option<String>,
+    /// True if only the time since the shutdown causes the problem.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_downtime: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

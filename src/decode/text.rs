@@ -23,6 +23,11 @@ pub(crate) fn decode_text_file_tail(head: &[u8], tail: &[u8]) -> String {
         .unwrap_or(text)
 }
 
+/// Returns true if a file begins with a byte order mark of UTF-16, as PowerShell writes it.
+pub(crate) fn is_utf16(head: &[u8]) -> bool {
+    encoding_of(head).0 != UTF_8
+}
+
 fn encoding_of(head: &[u8]) -> (&'static Encoding, usize) {
     Encoding::for_bom(head).unwrap_or((UTF_8, 0))
 }

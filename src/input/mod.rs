@@ -120,7 +120,8 @@ impl<'b> BrokerList<'b> {
     }
 
     /// Replaces the archives in the input by their files.
-    pub(crate) fn expand_archives(
+    #[doc(hidden)]
+    pub fn expand_archives(
         self,
         input: Store,
         progress: &mut dyn FnMut(Progress),

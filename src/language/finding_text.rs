@@ -47,8 +47,14 @@ kinds! {
     WaitHeadline = "summary.wait",
     /// The summary's headline if the advice is to start it.
     StartHeadline = "summary.start",
-    /// What the operator should do.
+    /// What the summary's headline adds to a count of lost messages.
+    AlsoHeadline = "summary.also",
+    /// The cost in a table, if no simulation counts it.
+    CostLabel = "cost-label",
+    /// What the operator should do: one order, and its reason.
     Next = "next",
+    /// When that order does not apply, and what to do then.
+    Otherwise = "otherwise",
     /// Which files the operator should restore. It takes precedence over `Next`.
     Restore = "restore",
     /// The broker's own command for that. It is left out if the finding lacks one of its values.

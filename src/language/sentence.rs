@@ -96,6 +96,16 @@ impl Sentence {
         self
     }
 
+    /// Yields each sentence of the text.
+    pub(crate) fn sentences(self) -> impl Iterator<Item = Self> {
+        let mut rest = self;
+        std::iter::from_fn(move || {
+            let (first, following) = std::mem::take(&mut rest).split_first_sentence();
+            rest = following;
+            Some(first).filter(|first| !first.is_empty())
+        })
+    }
+
     /// Returns the text up to its first full stop outside code.
     pub(crate) fn first_sentence(self) -> Self {
         self.split_first_sentence().0
@@ -125,6 +135,10 @@ impl Sentence {
             first.0.push(span);
         }
         rest.0.extend(spans);
+        // A sentence in bold leaves its space at the start of the next span.
+        if let Some(span) = rest.0.first_mut().filter(|span| span.text.trim() != "") {
+            span.text = span.text.trim_start().to_owned();
+        }
         (first, rest)
     }
 

@@ -107,6 +107,8 @@ pub enum FindingRole {
     OmittedDirectory,
     OutdatedRepair,
     UnreadExpires,
+    /// Data or committed offsets expire, only because time has passed.
+    Expires,
     EarlierTruncation,
     /// Loose files were put where the broker would look for them.
     PlacedFiles,

@@ -197,6 +197,10 @@ impl Finding {
         }
     }
 
+    pub(crate) fn is_about_expiry(&self) -> bool {
+        self.is(FindingRole::Expires) || self.is(FindingRole::UnreadExpires)
+    }
+
     pub(crate) fn is_caused_by_downtime(&self) -> bool {
         self.marks.is_caused_by_downtime
     }

@@ -115,6 +115,7 @@ impl Safeguard<'_> {
 
 fn obstacle_finding(path: &StorePath, messages: u64) -> Finding {
     let id = match messages {
+        0 if path.name().starts_with("._") => ids::MACOS_FILE,
         0 => ids::FOREIGN_DATA,
         _ => ids::MISPLACED_MESSAGES,
     };

@@ -1,9 +1,12 @@
 //! The report of a cluster: what happened, the picture of its logs, the problems and the steps.
 
 use super::document::{Block, Column, Document, MAX_ROWS};
-use super::first_page::{redaction_notice, write_author_notes, write_problems};
+use super::first_page::{
+    redaction_notice, write_author_notes, write_problems, write_recommendation,
+};
 use super::picture::{WIDTH, svg_file};
 use super::{Format, ReportOptions, html, markdown};
+use crate::advice::ClusterDiagnosis;
 use crate::contents::node_report::{NodeStep, Translations};
 use crate::contents::replicas::ReplicaComparison;
 use crate::evidence::aliases::Aliases;
@@ -11,7 +14,10 @@ use crate::facts;
 use crate::language::escape::escape_control_keeping_lines;
 use crate::language::{Language, Sentence, keys, numbers};
 use crate::view_model::cluster::advice;
-use crate::view_model::cluster::summary::ClusterSummary;
+use crate::view_model::cluster::incident::ClusterIncident;
+use crate::view_model::cluster::summary::cluster_summary;
+use crate::view_model::cluster::words::{ClusterWords, invocation_for_copies};
+use crate::view_model::summary::DescribedStep;
 use crate::view_model::{compare, diagram};
 use serde_json::json;
 
@@ -94,8 +100,8 @@ fn translations(key: &str) -> Translations {
 
 /// Returns the picture with the verdict, and with the problems as the key to its pins.
 fn saved_picture(comparison: &ReplicaComparison, language: Language) -> String {
-    let summary = ClusterSummary::new(comparison, language);
-    let mut heading = vec![("name", summary.advice.headline.to_string())];
+    let summary = cluster_summary(comparison, language, &invocation_for_copies(comparison));
+    let mut heading = vec![("name", summary.headline.to_string())];
     heading.extend(
         (1..)
             .zip(&summary.causes)
@@ -109,26 +115,25 @@ fn saved_picture(comparison: &ReplicaComparison, language: Language) -> String {
 
 fn blocks(comparison: &ReplicaComparison, options: &ReportOptions) -> Vec<Block> {
     let language = options.language;
-    let summary = ClusterSummary::new(comparison, language);
+    let words = ClusterWords {
+        diagnosis: &ClusterDiagnosis::new(comparison),
+        language,
+        invocation: &invocation_for_copies(comparison),
+        is_repaired: false,
+    };
+    let (summary, incident) = (words.summary(), ClusterIncident::new(&words));
     let mut document = Document {
         language,
-        blocks: vec![
-            Block::Title(summary.incident.title),
-            metadata(comparison, options),
-        ],
+        blocks: vec![Block::Title(incident.title), metadata(comparison, options)],
     };
-    document.paragraph(summary.incident.opening);
+    document.paragraph(incident.opening);
     document.push(Block::Picture(diagram::replicas::draw(
         comparison, language, WIDTH,
     )));
     write_problems(&summary.causes, &mut document);
-    document.heading(keys::REPORT_RECOMMENDATION);
-    document.push(Block::Headline(
-        summary.advice.tone,
-        summary.advice.headline,
-    ));
-    document.push(Block::Steps(summary.advice.steps));
-    document.paragraph(summary.notes);
+    // This report has no appendix for the commands.
+    let with_commands = |step: &DescribedStep| advice::with_commands(step.clone(), language);
+    write_recommendation(&summary, with_commands, &mut document);
     write_author_notes(options, &mut document);
     document.push(Block::SmallPrint(
         language

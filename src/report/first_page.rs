@@ -13,7 +13,7 @@ use crate::model::result::outcome::EndKind;
 use crate::model::versions::release::VersionSource;
 use crate::view_model::Tone;
 use crate::view_model::results::{consumer_offsets, losses, reconcile, startup_time};
-use crate::view_model::summary::{ListedCause, Summary, edited_notice};
+use crate::view_model::summary::{DescribedStep, ListedCause, Summary, edited_notice};
 
 /// The first page shows at most this many warnings and topics. The appendix has the rest.
 const MAX_WARNINGS: usize = 6;
@@ -50,7 +50,8 @@ pub(super) fn write_first_page(
         document.heading(keys::REPORT_IMPACT);
         document.paragraph([impact]);
     }
-    write_recommendation(summary, document);
+    // The appendix has the commands.
+    write_recommendation(summary, |step| step.in_prose.clone(), document);
     write_author_notes(report.options, document);
     for (figure, records) in report.figures {
         document.push(Block::Figure(
@@ -140,22 +141,19 @@ fn title(report: &ReportContext<'_>, summary: &Summary) -> String {
     report.language.plain(key, &facts)
 }
 
-/// Adds the advice in words. The appendix has the commands.
-fn write_recommendation(summary: &Summary, document: &mut Document) {
+/// Adds the advice, with each step as `word` gives it.
+pub(super) fn write_recommendation(
+    summary: &Summary,
+    word: impl Fn(&DescribedStep) -> Sentence,
+    document: &mut Document,
+) {
     document.heading(keys::REPORT_RECOMMENDATION);
     document.push(Block::Headline(summary.tone, summary.headline.clone()));
     document.paragraph(summary.branches.clone());
-    if summary.steps.iter().any(|step| !step.in_prose.is_empty()) {
-        let steps = summary.steps.iter().map(|step| {
-            if step.in_prose.is_empty() {
-                step.sentence.clone()
-            } else {
-                step.in_prose.clone()
-            }
-        });
-        document.push(Block::Steps(steps.collect()));
+    if summary.fix.is_some() {
+        document.push(Block::Steps(summary.steps.iter().map(word).collect()));
     }
-    document.paragraph(summary.conditions_beside_steps());
+    document.paragraph(summary.conditions.clone());
 }
 
 /// Says whether the report contains the real names.

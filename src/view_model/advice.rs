@@ -1,11 +1,9 @@
 //! The advice and the problems of a diagnosis, for the JSON output and the `check` command.
 
-use super::summary::{
-    DescribedStep, Diagnosed, Invocation, stated_premises, summary, with_diagnosis,
-};
+use super::summary::{Diagnosed, Invocation, stated_premises, summary, with_diagnosis};
 use crate::advice::Problem;
 use crate::language::{Language, Sentence};
-use crate::model::result::advice::{Advice, StatedLoss, StatedProblem, StatedStep};
+use crate::model::result::advice::{Advice, StatedLoss, StatedProblem};
 use crate::model::result::claim::StatedClaim;
 use crate::model::result::plan::Plan;
 use crate::model::{Finding, Location, Outcome, Scope};
@@ -24,7 +22,7 @@ impl Diagnosed<'_> {
             depends_on: basis.depends_on(),
             claims: claims.map(StatedClaim::from).collect(),
             action: summary.action,
-            steps: summary.steps.iter().map(stated_step).collect(),
+            steps: summary.stated_steps(),
             sentence: summary.paragraph().to_string(),
         }
     }
@@ -53,15 +51,6 @@ impl Diagnosed<'_> {
             .into_iter()
             .map(state)
             .collect()
-    }
-}
-
-fn stated_step(step: &DescribedStep) -> StatedStep {
-    let commands = Vec::from_iter(step.commands.iter().map(ToString::to_string));
-    StatedStep {
-        sentence: step.sentence.to_string(),
-        command: Some(commands.join("\n")).filter(|lines| !lines.is_empty()),
-        problems: step.problems.clone(),
     }
 }
 

@@ -1,8 +1,7 @@
 //! Sorts every finding under its problem, and says what has been checked.
 
 use super::diagram::{DiagramInput, damage};
-use super::summary::{Summary, Warning};
-use crate::advice::Diagnosis;
+use super::summary::{Diagnosed, Summary, Warning};
 pub use crate::advice::check::ProblemClass;
 use crate::decode::num::pos_of;
 use crate::facts;
@@ -59,16 +58,19 @@ pub struct FindingsByProblem {
 
 impl FindingsByProblem {
     /// Sorts the findings of the startup, and the `checked` ones of a full check, under the causes
-    /// of the `summary` that was made from `plans`.
-    pub fn new(
+    /// of the `summary` that words `diagnosed`.
+    pub fn of(
+        diagnosed: Diagnosed<'_>,
         summary: Option<&Summary>,
-        plans: Option<&[Plan]>,
         checked: &[Finding],
         input: &DiagramInput<'_>,
     ) -> Self {
-        let (outcome, language) = (input.outcome, input.language);
-        let diagnosis = Diagnosis::new(outcome, plans);
-        let plans = plans.unwrap_or_default();
+        let Diagnosed {
+            diagnosis,
+            outcome,
+            plans,
+        } = diagnosed;
+        let language = input.language;
         let causes = summary.map_or(&[][..], |summary| &summary.causes);
         let warnings = summary.map_or(&[][..], |summary| &summary.warnings);
         let findings = checked

@@ -18,6 +18,7 @@ use crate::model::result::basis::{PremiseState, Subject};
 use crate::model::result::check_report::CheckReport;
 use crate::model::versions::release::VersionSource;
 use crate::model::{Fact, Finding, Outcome, Severity, Step};
+use std::collections::BTreeMap;
 
 /// Stores the English text in the outcome's result and findings, so that a reader of the JSON
 /// output does not have to look up text keys.
@@ -69,22 +70,36 @@ pub fn check_lines(report: &CheckReport, language: Language) -> Vec<String> {
 
 /// Like [`check_lines`], with one entry for each problem and without the notes.
 pub fn problem_lines(report: &CheckReport, language: Language) -> Vec<String> {
+    /// More problems of one kind than this share an entry, unless each has bytes of its own.
+    const MAX_ALIKE: usize = 3;
+    let problems = report.problems.iter().flatten();
+    let problems = problems.filter_map(|problem| {
+        let cause = report.findings.get(*problem.findings.first()?)?;
+        Some((cause, problem.findings.len().saturating_sub(1)))
+    });
+    let has_bytes = |it: &Finding| it.place.as_ref().is_some_and(|place| place.length > 0);
+    let mut alike: BTreeMap<&str, usize> = BTreeMap::new();
+    for (cause, _) in problems.clone().filter(|(cause, _)| !has_bytes(cause)) {
+        let count = alike.entry(&cause.id).or_default();
+        *count = count.saturating_add(1);
+    }
+    alike.retain(|_, count| *count > MAX_ALIKE);
+    let remark = |key, n: usize| {
+        (n > 0).then(|| format!("         {}", language.plain(key, &facts! { n = n })))
+    };
     let mut lines = Vec::new();
-    for problem in report.problems.iter().flatten() {
-        let mut findings = problem
-            .findings
-            .iter()
-            .filter_map(|index| report.findings.get(*index));
-        lines.extend(
-            findings
-                .next()
-                .into_iter()
-                .flat_map(|cause| finding_lines(cause, language)),
-        );
-        if let n @ 1.. = findings.count() {
-            lines.push(format!(
-                "         {}",
-                language.plain(keys::SCREEN_RELATED_FINDINGS, &facts! { n = n })
+    for (cause, related) in problems {
+        let shared = alike
+            .get_mut(cause.id.as_str())
+            .filter(|_| !has_bytes(cause));
+        // The first of a kind takes the count, and leaves zero for the others.
+        let count = shared.map_or(1, std::mem::take);
+        if count > 0 {
+            lines.extend(finding_lines(cause, language));
+            lines.extend(remark(keys::SCREEN_RELATED_FINDINGS, related));
+            lines.extend(remark(
+                keys::SCREEN_SIMILAR_PROBLEMS,
+                count.saturating_sub(1),
             ));
         }
     }

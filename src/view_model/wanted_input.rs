@@ -1,13 +1,11 @@
 //! Names the files that the input lacks, and that could change the answer.
 
 use super::browse::inventory::{Inventory, KindState};
-use super::summary::{DescribedStep, Summary};
-use crate::advice::Diagnosis;
+use super::summary::Diagnosed;
+use crate::advice::Assumption;
 use crate::language::keys;
-use crate::model::Outcome;
 use crate::model::effect::Cure;
 use crate::model::ids::{file_roles, node_roles};
-use crate::model::result::plan::Plan;
 use crate::model::result::problem::{Origin, Problem, Remedy};
 
 /// Something that the user can add to the input.
@@ -33,35 +31,41 @@ impl WantedInput {
     }
 }
 
-/// Returns what could change the `summary` that was made from `outcome` and `plans`.
-pub fn wanted_inputs(outcome: &Outcome, plans: &[Plan], summary: &Summary) -> Vec<WantedInput> {
-    let diagnosis = Diagnosis::new(outcome, Some(plans));
-    let basis = diagnosis.basis();
-    let kinds = Inventory::of(outcome).kinds;
-    let lacks = |role| {
-        kinds
-            .iter()
-            .any(|kind| kind.id == role && kind.state != KindState::Provided)
-    };
-    let lacks_config = !outcome.broker.has_partitions() && lacks(file_roles::CONFIG);
-    // The absence of `config/` alone can make the files decisive.
-    let lacks_more = basis.files.is_decisive && (!lacks_config || lacks(file_roles::CONSUME_QUEUE));
-    let needs_role = basis.role.is_decisive && basis.role.id == node_roles::UNKNOWN;
-    let needs_settings = needs_role || diagnosis.problems().iter().any(depends_on_settings);
-    let needs_node =
-        basis.role.is_decisive || summary.steps.iter().any(DescribedStep::compares_nodes);
-    [
-        (WantedInput::RestOfStore, lacks_more),
-        (WantedInput::Config, lacks_config),
-        (
-            WantedInput::Settings,
-            needs_settings && !basis.settings.is_settled(),
-        ),
-        (WantedInput::OtherNode, needs_node),
-    ]
-    .into_iter()
-    .filter_map(|(input, is_wanted)| is_wanted.then_some(input))
-    .collect()
+impl Diagnosed<'_> {
+    /// Returns what could change the answer.
+    pub fn wanted_inputs(self) -> Vec<WantedInput> {
+        let Self {
+            diagnosis, outcome, ..
+        } = self;
+        let basis = diagnosis.basis();
+        let kinds = Inventory::of(outcome).kinds;
+        let lacks = |role| {
+            kinds
+                .iter()
+                .any(|kind| kind.id == role && kind.state != KindState::Provided)
+        };
+        let lacks_config = !outcome.broker.has_partitions() && lacks(file_roles::CONFIG);
+        // The absence of `config/` alone can make the files decisive.
+        let lacks_more =
+            basis.files.is_decisive && (!lacks_config || lacks(file_roles::CONSUME_QUEUE));
+        let needs_role = basis.role.is_decisive && basis.role.id == node_roles::UNKNOWN;
+        let needs_settings = needs_role || diagnosis.problems().iter().any(depends_on_settings);
+        let mut questions = diagnosis.questions().iter();
+        let needs_node = basis.role.is_decisive
+            || questions.any(|it| it.assumption == Assumption::OtherNodesRun);
+        [
+            (WantedInput::RestOfStore, lacks_more),
+            (WantedInput::Config, lacks_config),
+            (
+                WantedInput::Settings,
+                needs_settings && !basis.settings.is_settled(),
+            ),
+            (WantedInput::OtherNode, needs_node),
+        ]
+        .into_iter()
+        .filter_map(|(input, is_wanted)| is_wanted.then_some(input))
+        .collect()
+    }
 }
 
 /// Returns true if a problem comes from retention, or if a setting cures it. The broker may
@@ -78,3 +82,6 @@ fn depends_on_settings(problem: &Problem) -> bool {
                 .iter()
                 .any(|remedy| matches!(remedy, Remedy::Settings { .. })))
 }
+
+#[doc(hidden)]
+pub use crate::compat::view_model::wanted_input::*;

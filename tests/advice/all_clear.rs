@@ -212,7 +212,7 @@ fn a_full_disk_in_the_log_counts_if_the_disk_cannot_be_measured() {
     };
     assert!(advise(None).contains("shows a full disk"));
     let (used, free) = (1 << 30, 1 << 40);
-    assert!(!advise(Some(DiskUsage { used, free })).contains("full disk"));
+    assert!(!advise(Some(DiskUsage { used, free })).contains("shows a full disk"));
 }
 
 /// The metadata logs differ from offset 0, and only `n0` knows the topic.

@@ -87,7 +87,7 @@ fn a_zookeeper_broker_takes_its_role_from_the_settings_or_the_option() {
             (action, role)
         );
         assert_eq!(
-            sentence(&advice).contains("--replicas"),
+            sentence(&advice).contains("only copy"),
             depends_on != json!([])
         );
         assert_eq!(advice["dependsOn"], depends_on);

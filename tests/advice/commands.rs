@@ -51,7 +51,7 @@ fn more_than_twenty_commands_are_saved_to_a_file_first() {
         }
     }
     let text = screen(&store);
-    assert!(text.contains("Fix First save the commands"), "{text}");
+    assert!(text.contains(" 1. Save the commands"), "{text}");
     assert!(
         text.contains("--commands") && !text.contains("mqadmin updateTopic -n"),
         "{text}"

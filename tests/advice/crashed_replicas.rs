@@ -40,7 +40,10 @@ fn a_crashed_master_is_compared_first() {
     assert_is_compared_first(&master);
     assert_says(
         &master,
-        &["Note If the other nodes went down too", "HOST:PATH..."],
+        &[
+            "Note This advice assumes that the other nodes stayed up",
+            "HOST:PATH...",
+        ],
     );
     assert!(!screen(&master).contains(" Fix "));
     assert_eq!(master.run("recover").status.code(), Some(0));

@@ -159,9 +159,9 @@ fn after_restoring<'f>(name: &str, mut faults: Vec<&'f Fault>) -> Vec<&'f Fault>
         let advice = json(&damaged(name, &faults), "recover")["advice"].take();
         let steps = advice["steps"].as_array().unwrap().iter();
         let steps = String::from_iter(steps.map(|step| step["sentence"].to_string()));
-        let (asked, _) = steps
-            .split_once("analyse the store again")
-            .unwrap_or_default();
+        let before = |words| Some(steps.split_once(words)?.0);
+        let asked = before("analyse the store again").or(before("Analyse the store again"));
+        let asked = asked.unwrap_or_default();
         let count = faults.len();
         faults.retain(|fault| !asked.contains(&fault.subject));
         if faults.len() == count {
@@ -182,7 +182,7 @@ fn judge(name: &str, faults: &[Fault], has_backup: bool) -> Result<[bool; 2], St
         faults = after_restoring(name, faults);
     }
     let mut store = damaged(name, &faults);
-    let asks_for_backup = screen(&store).contains("If you have nothing to restore from");
+    let asks_for_backup = screen(&store).contains("nothing to restore from");
     let [_, stated] = stated_losses(&store);
     let without_row = is_kafka(&store).then(|| losses_without_row(name, &store));
     let at_risk = losses(&store);

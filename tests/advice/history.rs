@@ -343,10 +343,11 @@ fn a_failed_startup_has_losses() {
 
 /// Two months later, the timer also loses messages, but no advice prevents that.
 #[test]
-fn the_cause_is_about_the_setting_that_the_headline_asks_for() {
+fn the_downtime_explains_the_setting_that_the_steps_ask_for() {
     let output = aged("rocketmq-abandoned-group", 55).run("recover");
-    let (headline, rest) = stdout(&output).split_once("Cause").unwrap();
-    let (cause, _) = rest.split_once("Fix").unwrap();
-    assert!(headline.contains("retention would delete"), "{headline}");
-    assert!(cause.contains("etention"), "{cause}");
+    let (headline, rest) = stdout(&output).split_once("\nDowntime").unwrap();
+    let (downtime, steps) = rest.split_once("\nFix").unwrap();
+    assert!(headline.starts_with("Do not start"), "{headline}");
+    assert!(downtime.contains("etention"), "{downtime}");
+    assert_eq!(steps.matches("fileReservedTime=").count(), 1, "{steps}");
 }

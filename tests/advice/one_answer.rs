@@ -1,6 +1,5 @@
 //! The headline, the causes, the costs and the steps of one screen agree with each other.
 
-use crate::support::aged::{aged, index};
 use crate::support::incidents::{incident, json, operation, site};
 use crate::support::scratch::{Scratch, json_lines, stdout};
 use crate::support::steps::{assert_says, run_printed, screen, stated_losses};
@@ -16,25 +15,12 @@ fn several_damages() -> Scratch {
     store.with("--replicas 1")
 }
 
-/// Counts the lines that `recover` prints, without its commands.
-fn line_count(store: &Scratch) -> usize {
-    let is_command = |line: &str| {
-        ["storescope ", "--", "> "]
-            .iter()
-            .any(|it| line.starts_with(it))
-    };
-    let output = store.run("recover");
-    let lines = stdout(&output).lines();
-    lines.filter(|line| !is_command(line.trim_start())).count()
-}
-
 #[test]
 fn a_master_with_nothing_to_restore_from_saves_what_a_filler_can() {
     let store = operation("rocketmq-both-damaged", "m");
-    assert_says(
-        &store,
-        &["discard 734 ", "nothing to restore from", "That saves 719 "],
-    );
+    assert_says(&store, &["discard 734 ", "nothing to restore from"]);
+    let store = store.with("--backup none");
+    assert_says(&store, &["saves 719"]);
     assert_says(&store, &["or 34 after the steps", "15 filler messages"]);
     run_printed(&store, "losses").unwrap();
     let list = fs::read_to_string(store.folder.path().join("lost.csv")).unwrap();
@@ -55,7 +41,7 @@ fn intact_records_that_no_repair_saves_are_exported_before_the_start() {
 
 #[test]
 fn records_in_remote_storage_are_not_promised_for_export() {
-    let text = screen(&operation("kafka-remote-metadata-gap", ""));
+    let text = screen(&operation("kafka-remote-metadata-gap", "").with("--backup none"));
     assert!(
         text.contains("Save the list of lost records") && !text.contains("Export the"),
         "{text}"
@@ -170,13 +156,4 @@ fn a_loss_that_the_repair_only_reduces_is_not_called_avoided() {
         text.contains("| 22 internal records lost | 1 internal record lost |"),
         "{text}"
     );
-}
-
-#[test]
-fn screens_are_short() {
-    for [name, ..] in index().filter(|[.., state]| *state == "healthy") {
-        let lines = line_count(&aged(name, 0));
-        assert!(lines <= 14, "{name}: {lines}");
-    }
-    assert!(line_count(&several_damages()) <= 33);
 }

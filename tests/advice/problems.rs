@@ -139,7 +139,7 @@ fn what_the_files_cannot_show_is_said_before_the_details() {
         assert!(json(&store, "recover")["findings"].to_string().contains(id));
     }
     let store = site("kafka-oldest-segment-and-meta-absent");
-    assert_says(&store, &["accounted for the oldest segments of alarms-0"]);
+    assert_says(&store, &["restored the oldest segments of alarms-0"]);
 }
 
 #[test]

@@ -8,7 +8,7 @@
 use crate::support::incidents::{
     LOG, action, json, local_plans, overwrite, read, steps, zero_middle_page,
 };
-use crate::support::scratch::{Scratch, json_lines};
+use crate::support::scratch::{Scratch, json_lines, stdout};
 use crate::support::steps::screen;
 use serde_json::Value;
 use std::collections::BTreeSet;
@@ -97,13 +97,12 @@ fn a_synchronous_master_restores_from_its_slave_and_gets_a_filler_only_without_o
         recording("rocketmq-5.5.0-master", "rocketmq-5.5.0").with("--set brokerRole=SYNC_MASTER");
     assert_eq!(action(&store), "restore");
     let text = screen(&store);
-    let (with_slave, without) = text
-        .split_once("If you have nothing to restore from")
+    assert!(!text.contains("storescope repair"), "{text}");
+    let steps_of_json = stdout(&store.run("recover --json")).to_owned();
+    let (_, without) = steps_of_json
+        .rsplit_once("If you have nothing to restore from")
         .unwrap();
-    assert!(
-        !with_slave.contains("storescope repair") && without.contains("storescope repair"),
-        "{text}"
-    );
+    assert!(without.contains("storescope repair"), "{without}");
     let mut fillers = local_plans(&store);
     let is_in_log = |path: &str| path.starts_with("commitlog");
     fillers.retain(|plan| {

@@ -63,11 +63,9 @@ fn every_relative_link_leads_to_a_file_and_heading_in_the_repository() {
 fn every_command_and_option_of_the_help_is_in_the_manual() {
     let help = |call: &[&str]| String::from_utf8(storescope(call).stdout).unwrap();
     let overview = help(&["--help"]);
-    let (_, listed) = overview.split_once("Commands:\n").unwrap();
-    let listed = listed
-        .lines()
-        .map_while(|line| line.split_whitespace().next());
-    let commands: Vec<&str> = listed.filter(|command| *command != "help").collect();
+    let (groups, _) = overview.split_once("Options:\n").unwrap();
+    let rows = groups.lines().filter_map(|line| line.strip_prefix("  "));
+    let commands = Vec::from_iter(rows.filter_map(|row| row.split_whitespace().next()));
     assert!(commands.len() >= 10, "{overview}");
     let helps: String = commands
         .iter()

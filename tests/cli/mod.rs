@@ -5,6 +5,7 @@ mod commands;
 mod folder;
 #[cfg(target_os = "linux")]
 mod guard;
+mod help;
 mod host;
 #[cfg(target_os = "linux")]
 mod interrupted_repairs;
@@ -24,3 +25,5 @@ pub mod screen;
 #[cfg(unix)]
 mod snapshots;
 mod text_input;
+#[cfg(unix)]
+mod wrong_input;

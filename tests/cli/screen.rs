@@ -30,10 +30,8 @@ pub fn checked_screen(name: &str, store: &Scratch, language: &str) -> String {
         text.lines().count() <= max_lines && text.lines().all(|line| display_width(line) <= 100);
     // `invariants` compares the commands of the other language with the English ones.
     let may_start = language != "en" || text.starts_with("Start the broker");
-    assert!(
-        fits && (may_start || text.contains("  storescope ")),
-        "{name}:\n{text}"
-    );
+    let leads_on = text.contains("  storescope ") || text.contains(". Start the broker.");
+    assert!(fits && (may_start || leads_on), "{name}:\n{text}");
     assert!(
         !String::from_utf8_lossy(&output.stderr).contains("storescope:"),
         "{name}: {output:?}"

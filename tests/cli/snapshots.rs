@@ -40,17 +40,33 @@ fn mask_paths_and_version(text: &str, store: &Scratch) -> String {
         .replace("`[version]`", "[version]")
 }
 
-/// Replaces the rest of the basis after the premise about disk usage. It names the user who
+/// Replaces the end of the basis, from its premise about the files' owners. That names the user who
 /// unpacked the store, which also moves the line breaks.
 fn mask_owner(text: &str) -> String {
-    let first_after = |from: usize, needles: [&'static str; 2]| {
-        let find = |needle| Some((from + text[from..].find(needle)?, needle));
-        needles.into_iter().filter_map(find).min().unwrap()
+    let first_after = |from: usize, needles: &[&str]| {
+        let find = |needle: &&str| Some(from + text[from..].find(needle)?);
+        needles.iter().filter_map(find).min().unwrap()
     };
-    let (basis, _) = first_after(0, ["Basis", "依据"]);
-    let (start, last_word) = first_after(basis, ["usage.", "定。"]);
-    let (end, _) = first_after(start, ["\n\n", "\n---"]);
-    format!("{}{last_word} [owner]{}", &text[..start], &text[end..])
+    let basis = first_after(0, &["Basis", "依据"]);
+    let end = first_after(basis, &["\n\n", "\n---"]);
+    let words = Vec::from_iter(text[basis..end].split_whitespace()).join(" ");
+    let owners = [
+        "Give --user",
+        "Give `--user",
+        "Root owns",
+        "The broker must run",
+        "broker 不以",
+        "文件属",
+        "broker 须",
+    ]
+    .into_iter();
+    let start = owners.filter_map(|it| words.find(it)).min().unwrap();
+    format!(
+        "{}{}[owner]{}",
+        &text[..basis],
+        &words[..start],
+        &text[end..]
+    )
 }
 
 /// Replaces the time at which a report was created. That is the only time in it that is on or after

@@ -120,7 +120,7 @@ fn recover_lists_the_partitions_worst_first() {
     let said = String::from_utf8(said).unwrap();
     let mut lines = said
         .lines()
-        .skip_while(|line| !line.ends_with("partitions") || line.starts_with(' '));
+        .skip_while(|line| !line.ends_with("partitions") || !line.starts_with(char::is_numeric));
     let mut next = || lines.next().unwrap_or_else(|| panic!("{said}"));
     let partitions = on_disk.case.golden["partitions"].as_array().unwrap().len();
     assert!(next().starts_with(&partitions.to_string()));

@@ -166,7 +166,8 @@ fn the_steps_begin_with_the_mount_and_end_with_what_is_gone() {
         let steps = answer["advice"]["steps"].as_array().unwrap();
         let [first, last] = [&steps[0], steps.last().unwrap()].map(Value::to_string);
         assert!(first.contains("mounted"), "{first}");
-        assert_eq!(first.contains("migration"), name == ZOOKEEPER_VOLUME);
+        let advice = answer["advice"]["sentence"].to_string();
+        assert_eq!(advice.contains("migration"), name == ZOOKEEPER_VOLUME);
         assert!(
             last.contains("retention") && last.contains("ACLs, credentials and quotas"),
             "{last}"
@@ -185,10 +186,11 @@ fn without_the_users_word_the_steps_lead_to_the_rebuild_and_not_to_a_startup() {
         let host = Host::new(name, "");
         assert!(!host.offers_rebuild("") && host.plans_mention("", "plan-rebuild-if-alone"));
         let answer = host.json("recover");
-        let [export, again] = commands(&answer)[..] else {
+        let [as_only_node, export, again] = commands(&answer)[..] else {
             panic!("{}", answer["advice"]);
         };
-        assert!(export.starts_with("storescope export") && again.ends_with("--replicas 1"));
+        assert!(as_only_node.ends_with("--replicas 1") && export.starts_with("storescope export"));
+        assert!(again.starts_with("storescope recover"));
         assert!(
             !answer["advice"]["steps"]
                 .to_string()

@@ -82,7 +82,7 @@ fn a_group_is_reset_if_its_partition_starts_empty() {
     let other_id = "version: 0\ntopic_id: 7Xx6LjJYQIuZNeOaB7BkfQ";
     fs::write(store.store.join("orders-0/partition.metadata"), other_id).unwrap();
     assert!(resets(&store));
-    assert_says(&store, &["write this ID into its partition.metadata"]);
+    assert_says(&store, &["write that ID into its partition.metadata"]);
 }
 
 /// Kafka 4.0.0 exited on level 4.
@@ -190,5 +190,5 @@ fn guard_warns_of_a_group_that_would_receive_nothing() {
     let store = operation("kafka-share-state-empty", "");
     let output = store.run("guard");
     let said = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
-    assert!(said.contains("workers will receive nothing"), "{said}");
+    assert!(said.contains("\"workers\" will receive nothing"), "{said}");
 }

@@ -115,7 +115,7 @@ fn epochs_that_nothing_determines_must_be_restored() {
 #[test]
 fn lost_remote_metadata_costs_the_records_in_remote_storage() {
     let store = site("kafka-rlm-page");
-    assert_says(&store, &["tiered-0", "Restore __remote_log_metadata-0"]);
+    assert_says(&store, &["tiered-0", "restore __remote_log_metadata-0"]);
     let plans = json(&store, "plan");
     let mut plans = plans["plans"].as_array().unwrap().iter();
     let as_it_is = plans.find(|plan| plan["steps"] == json!([])).unwrap();
@@ -168,7 +168,7 @@ fn a_share_group_past_the_log_end_gets_its_own_command() {
 #[test]
 fn truncated_share_state_is_named_by_its_group() {
     let store = site("kafka-share-page");
-    let headline = "Do not start the broker yet: share group workers would receive 173 finished";
+    let headline = "Do not start the broker yet: share group \"workers\" would receive 173";
     assert!(screen(&store).starts_with(headline), "{}", screen(&store));
     assert_eq!(row_of(&store, "workers")["next"]["again"]["messages"], 173);
 }
@@ -202,21 +202,21 @@ fn share_state_that_is_truncated_entirely_stops_its_group() {
 #[test]
 fn a_share_group_without_state_receives_nothing_until_it_is_reset() {
     let store = operation("kafka-share-state-empty", "");
-    let stops = "share group workers will receive nothing from jobs-0";
-    assert_says(&store, &[stops, "only from version 4.2"]);
-    assert!(!screen(&store).contains("may arrive again"));
-    assert_eq!(commands(&json(&store, "recover")), [""; 0]);
+    let stops = "share group \"workers\" will receive nothing from jobs-0";
+    assert_says(&store, &[stops, "upgrade to Kafka 4.2"]);
+    assert!(!screen(&store).contains("arrive again"));
+    let tool_commands = |store: &Scratch| stdout(&store.run("recover --commands")).to_owned();
+    assert_eq!(tool_commands(&store), "");
 
-    let answer = json(&store.with("--broker kafka-4.2.0"), "recover");
     let reset = "kafka-share-groups.sh --bootstrap-server HOST:PORT --group workers --topic jobs:0 \
-                 --reset-offsets --to-earliest --execute";
-    assert_eq!(commands(&answer), [reset]);
+                 --reset-offsets --to-earliest --execute\n";
+    assert_eq!(tool_commands(&store.with("--broker kafka-4.2.0")), reset);
 }
 
 /// On Kafka 4.1.1, a reader with `earliest` looped, and never got the records after the gap.
 #[test]
 fn a_gap_in_the_remote_metadata_stops_consumers_before_the_later_records() {
-    let store = operation("kafka-remote-metadata-gap", "");
+    let store = operation("kafka-remote-metadata-gap", "").with("--backup none");
     let parts = [
         "will not get past offset 432",
         "the 172 records after that gap",

@@ -31,8 +31,9 @@ fn consumed_segments_are_deleted_only_on_request_and_the_group_resumes() {
     assert_eq!(segments.len(), 6, "{segments:?}");
     let plans = stdout(&store.run("plan")).to_owned();
     assert!(shows(&plans, "finding.plan-deletes-consumed"), "{plans}");
-    let steps = json(&store, "recover")["advice"]["steps"].to_string();
-    assert!(steps.contains(&format!("plan {number} of")), "{steps}");
+    let advice = json(&store, "recover")["advice"].take();
+    let (notes, steps) = (advice["sentence"].to_string(), advice["steps"].to_string());
+    assert!(notes.contains(&format!("plan {number} of")), "{notes}");
     assert!(!steps.contains("storescope repair"), "{steps}");
 
     let undo = store.folder.path().join("undo.zip").display().to_string();

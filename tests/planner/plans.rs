@@ -213,7 +213,7 @@ fn metadata_that_has_lost_records_does_not_make_a_follower() {
         let unsettled = advice(&store);
         assert_eq!(unsettled["dependsOn"], serde_json::json!(["role"]));
         let sentence = unsettled["sentence"].as_str().unwrap();
-        assert!(sentence.contains("plan STORE OTHER_STORE"), "{sentence}");
+        assert!(sentence.contains("storescope replicas"), "{sentence}");
         assert!(!truncates(&store));
         assert!(truncates(&store.with("--replicas 2")));
     }

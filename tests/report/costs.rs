@@ -57,7 +57,7 @@ fn retention_hides_no_loss_and_takes_one_step() {
     let text = first_page(&after_downtime("rocketmq-older-topics-file"));
     let (_, advice) = text.split_once("## Recommendation").unwrap();
     assert!(
-        advice.contains("Either way, at least 7 messages will be lost"),
+        advice.contains("at least 7 messages are missing or damaged"),
         "{text}"
     );
     assert_eq!(advice.matches("fileReservedTime=").count(), 1, "{text}");
@@ -108,7 +108,7 @@ fn retention_hides_no_stuck_group() {
         .find(|line| line.starts_with("Do not start"))
         .unwrap();
     assert!(
-        headline.contains("would receive nothing") && headline.contains("retention"),
+        headline.contains("would receive nothing") && text.contains("Set log.retention.ms=-1"),
         "{text}"
     );
 }

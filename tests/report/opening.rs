@@ -73,7 +73,7 @@ fn a_remedy_by_hand_is_spelled_out() {
         &[
             "meta.properties is missing",
             "startup would fail",
-            "Restore meta.properties from a backup",
+            "restore meta.properties from a backup",
         ],
     );
 }

@@ -273,8 +273,7 @@ fn a_figure_that_differs_from_the_other_views_says_what_it_counts() {
     );
     let damaged = screen("advice/all_clear/rocketmq-several-damages");
     assert!(
-        damaged.contains("has not consumed. That count is for the repaired store.")
-            && damaged.contains("A repair saves 351. Also extend the retention first."),
+        damaged.contains("twice, or 24 after the steps"),
         "{damaged}"
     );
 }

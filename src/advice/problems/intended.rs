@@ -5,15 +5,18 @@ use crate::model::effect::Cure;
 use crate::model::result::plan::Plan;
 use crate::model::result::problem::CauseKind;
 use crate::model::{Finding, Outcome};
+use crate::store::StorePath;
 
 /// Returns true if `finding` only asks the operator to look into a file that `edits` have changed.
 pub(super) fn is_intended<'e>(finding: &Finding, edits: impl Iterator<Item = &'e Edit>) -> bool {
-    let Some(place) = finding.place.as_ref() else {
+    let Some(place) = (finding.place.as_ref()).filter(|it| !it.file.as_str().is_empty()) else {
         return false;
     };
     let mut edited = edits.filter_map(Edit::path);
-    finding.has_cure(Cure::Precaution)
-        && edited.any(|path| place.file == *path || place.file.below(path).is_some())
+    let overlaps = |path: &StorePath| {
+        place.file == *path || place.file.below(path).is_some() || path.below(&place.file).is_some()
+    };
+    finding.has_cure(Cure::Precaution) && edited.any(overlaps)
 }
 
 /// Removes from the analysis of a repaired store the problems that only describe its `edits`.

@@ -127,9 +127,27 @@ fn find_cause(
         .or_else(|| {
             find(&|it| {
                 it.scope == own.scope
-                    && (it.id() == finding.id || is_about_same_file && it.origin != Origin::Input)
+                    && (it.id() == finding.id
+                        || is_about_same_file && it.origin != Origin::Input
+                        || lacks_segment(it) && lacks_segment(own))
             })
         })
+}
+
+/// Returns true if the cause is a file that shows that a partition had more segments.
+fn lacks_segment(problem: &Problem) -> bool {
+    let subject = (problem.findings.first()).and_then(|finding| ids::subject(&finding.id));
+    matches!(problem.scope, Scope::Partition { .. })
+        && problem.origin == Origin::Fault
+        && problem.cause.kind == CauseKind::Finding
+        && matches!(
+            subject,
+            Some(ClaimSubject::LogEnds | ClaimSubject::LogFiles)
+        )
+        && problem
+            .findings
+            .iter()
+            .all(|it| it.harm() == Some(Harm::LostMessages))
 }
 
 /// Returns true if `finding` only says again what ends the startup.

@@ -40,7 +40,7 @@ use crate::model::harm::Harm;
 use crate::model::result::outcome::EndKind;
 use crate::model::result::plan::Plan;
 use crate::model::result::problem::{Cause, CauseKind, Problem, Remedy};
-use crate::model::{Fact, Finding, Location, Outcome, Severity};
+use crate::model::{Fact, Finding, Location, Outcome, Severity, ids};
 use crate::store::StorePath;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -139,7 +139,8 @@ pub(super) fn seriousness(problem: &Problem) -> impl Ord + use<> {
         )
     });
     let stops = problem.cause.kind == CauseKind::Failure
-        || problem.findings.iter().any(Finding::predicts_hang);
+        || problem.findings.iter().any(Finding::predicts_hang)
+        || has(|it| it.finding().and_then(Finding::harm) == Some(Harm::FailedStartup));
     let lost = problem.lost_as_it_is().or(problem.lost_as_advised());
     let urgency = problem.remedies.iter().map(Remedy::urgency).min();
     let harm = problem.findings.iter().filter_map(Finding::harm).min();
@@ -164,15 +165,15 @@ pub(super) fn seriousness(problem: &Problem) -> impl Ord + use<> {
 /// Marks the problem that keeps the startup from being simulated.
 fn ask_for_other_input(outcome: &Outcome, problems: &mut Vec<Problem>) {
     let mut findings = outcome.findings.iter();
-    if let Some(empty) = findings.find(|it| it.is_about_preallocated_log()) {
-        problems.retain(|it| it.cause.kind != CauseKind::Failure && !it.findings.contains(empty));
-        problems.insert(0, findings::problem_of(outcome, empty));
+    if let Some(cause) = findings.find(|it| explains_lack_of_store(it)) {
+        problems.retain(|it| it.cause.kind != CauseKind::Failure && !it.findings.contains(cause));
+        problems.insert(0, findings::problem_of(outcome, cause));
     }
     let has =
         |problem: &Problem, matches: fn(&Finding) -> bool| problem.findings.iter().any(matches);
     let index = (problems
         .iter()
-        .position(|it| has(it, Finding::is_about_preallocated_log)))
+        .position(|it| has(it, explains_lack_of_store)))
     .or_else(|| {
         problems
             .iter()
@@ -185,6 +186,10 @@ fn ask_for_other_input(outcome: &Outcome, problems: &mut Vec<Problem>) {
     if let Some(problem) = problems.get_mut(index.unwrap_or(0)) {
         problem.remedies.push(Remedy::OtherInput);
     }
+}
+
+fn explains_lack_of_store(finding: &Finding) -> bool {
+    finding.is_about_preallocated_log() || finding.id == ids::ONLY_A_LOG
 }
 
 fn read_error(outcome: &Outcome) -> Problem {

@@ -2,7 +2,7 @@
 
 use super::clock::now_ms;
 use super::exit::exit_with_parent;
-use super::grammar::{COMMANDS, COMPLETIONS, CommandSpec, OPTIONS, STORE_OPTIONS, build_cli};
+use super::grammar::{COMMANDS, COMPLETIONS, CommandSpec, OPTIONS, STORE_OPTIONS};
 use super::guard_options::GuardOptions;
 use super::node_address::NodeOptions;
 use super::output_file::{NULL_DEVICE, OutputFile};
@@ -12,7 +12,7 @@ use super::settings_file::{has_settings_name, is_settings_file};
 use super::store_options::{RecoveryOptionsBuilder, parse_comparison_options};
 use super::terminal::{self, ResultWriter, queue_note};
 use super::values;
-use crate::{flags, host};
+use crate::{flags, help, host};
 use clap::ArgMatches;
 use std::ffi::OsString;
 use std::io::{IsTerminal, stdout};
@@ -197,7 +197,7 @@ pub struct ComparisonTarget {
 /// What the arguments ask the program to do.
 pub enum ParseResult {
     Call(Box<Args>),
-    /// The help, the version or a completion script.
+    /// The help, the version, the manual page or a completion script.
     Text(String),
     /// A syntax error with its usage lines.
     Usage(String),
@@ -205,9 +205,14 @@ pub enum ParseResult {
 
 /// Parses a command line. The error is a message about an invalid value.
 pub fn parse(arguments: Vec<OsString>) -> Result<ParseResult, String> {
+    if arguments.get(1..).is_some_and(|words| words == [help::MAN]) {
+        return help::manual_page()
+            .map(ParseResult::Text)
+            .map_err(|error| error.to_string());
+    }
     let mut arguments = move_command_to_front(arguments);
     let broker_command = split_off_broker_command(&mut arguments);
-    let matches = match build_cli().try_get_matches_from(&arguments) {
+    let matches = match help::parser().try_get_matches_from(&arguments) {
         Ok(matches) => matches,
         Err(error) if !error.use_stderr() => return Ok(ParseResult::Text(error.to_string())),
         Err(error) => return Ok(ParseResult::Usage(usage_message(&arguments, error))),
@@ -241,11 +246,7 @@ pub fn parse(arguments: Vec<OsString>) -> Result<ParseResult, String> {
     }
     // The only other subcommand prints a completion script.
     let shell: &clap_complete::Shell = matches.get_one("shell").ok_or("a shell is missing")?;
-    let mut script = Vec::new();
-    clap_complete::generate(*shell, &mut build_cli(), "storescope", &mut script);
-    Ok(ParseResult::Text(
-        String::from_utf8_lossy(&script).into_owned(),
-    ))
+    Ok(ParseResult::Text(help::completions(*shell)))
 }
 
 /// Returns where PATH is among the `arguments`, if it is a settings file. It stands for `--conf`.
@@ -283,7 +284,7 @@ fn usage_message(arguments: &[OsString], error: clap::Error) -> String {
     let escaped = arguments
         .iter()
         .map(|word| escape_control(&word.to_string_lossy()).into_owned());
-    let escaped_error = build_cli().try_get_matches_from(escaped).err();
+    let escaped_error = help::parser().try_get_matches_from(escaped).err();
     escaped_error.unwrap_or(error).to_string()
 }
 

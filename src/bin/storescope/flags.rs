@@ -14,6 +14,7 @@ pub const CREATE: &str = "create";
 pub const CSV: &str = "csv";
 pub const DELETE: &str = "delete";
 pub const DISK_USAGE: &str = "disk-usage";
+pub const DRY_RUN: &str = "dry-run";
 pub const EXCEL: &str = "excel";
 pub const FILTER: &str = "filter";
 pub const FORCE: &str = "force";

@@ -1,11 +1,9 @@
-//! The commands and options, with their help.
+//! The commands and options, with the texts of their help.
 //!
 //! Every command accepts every option, as scripts may rely on that. An option that a command does
-//! not use is hidden in its help, and causes a warning.
+//! not use causes a warning.
 
 use crate::flags;
-use clap::{Arg, ArgAction, value_parser};
-use std::path::PathBuf;
 
 /// A subcommand that works on a store.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -32,13 +30,15 @@ pub enum Command {
 pub struct CommandSpec {
     pub command: Command,
     pub name: &'static str,
-    about: &'static str,
+    /// The heading under which the help lists it.
+    pub group: &'static str,
+    pub about: &'static str,
     /// The positional arguments as the usage line shows them.
-    paths: &'static str,
+    pub paths: &'static str,
     /// The options that the command uses besides [`STORE_OPTIONS`].
-    options: &'static [&'static str],
+    pub options: &'static [&'static str],
     /// The examples and the exit statuses.
-    details: &'static str,
+    pub details: &'static str,
 }
 
 impl CommandSpec {
@@ -67,6 +67,7 @@ pub const COMMANDS: [CommandSpec; 16] = [
     CommandSpec {
         command: Command::Recover,
         name: "recover",
+        group: "Diagnose",
         about: "Say whether to start the broker, what it would lose, and why",
         paths: "PATH...",
         options: &[
@@ -90,6 +91,7 @@ needs attention; 2 it does not start; 3 the store could not be read, or the argu
     CommandSpec {
         command: Command::Explain,
         name: "explain",
+        group: "Diagnose",
         about: "Say what a broker's log or stack trace means, and which files to bring",
         paths: "[FILE]...",
         options: &[flags::JSON, flags::LANGUAGE, flags::OUTPUT],
@@ -104,6 +106,7 @@ a broker's log, or the arguments are wrong.",
     CommandSpec {
         command: Command::Plan,
         name: "plan",
+        group: "Repair",
         about: "Compare the ways to start the broker, or write a repair script",
         paths: "PATH... [REPLICA]...",
         options: &[
@@ -129,9 +132,11 @@ does not start; 3 the store could not be read, or the arguments are wrong.",
     CommandSpec {
         command: Command::Repair,
         name: "repair",
+        group: "Repair",
         about: "Show a plan's changes, or apply them to a copy or to the store itself",
         paths: "PATH... [REPLICA]...",
         options: &[
+            flags::DRY_RUN,
             flags::COPY,
             flags::IN_PLACE,
             flags::UNDO,
@@ -150,7 +155,7 @@ does not start; 3 the store could not be read, or the arguments are wrong.",
         ],
         details: "\
 Examples:
-  storescope repair /data/store
+  storescope repair /data/store --dry-run
   storescope repair /data/store --in-place --undo /other-disk/undo.zip
   storescope repair /data/store --revert /other-disk/undo.zip
   storescope repair /data/store --copy /other-disk/store
@@ -160,11 +165,13 @@ Only --in-place and --revert change the store. After an interruption, run the sa
 
 Exit status: 0 nothing to repair, or the result was verified and `recover` advises starting it, or
 the repair was reverted; 1 the changes were only printed, or the result is incomplete, is not as
-promised or needs attention; 3 the store was not changed, because of a refusal or an error.",
+promised or needs attention, or a step remains; 3 the store was not changed, because of a refusal or
+an error.",
     },
     CommandSpec {
         command: Command::Guard,
         name: "guard",
+        group: "Prevent",
         about: "Run the broker's command, unless its startup would lose intact data for good",
         paths: "[PATH]...",
         options: &[
@@ -191,6 +198,7 @@ back.",
     CommandSpec {
         command: Command::Losses,
         name: "losses",
+        group: "Diagnose",
         about: "List every message that consumers would not receive",
         paths: "PATH...",
         options: &[
@@ -218,6 +226,7 @@ not be read, or the arguments are wrong.",
     CommandSpec {
         command: Command::Export,
         name: "export",
+        group: "Repair",
         about: "Print intact messages with their bodies as JSON Lines, reading past any damage",
         paths: "PATH...",
         options: &[
@@ -242,6 +251,7 @@ start; 3 the store could not be read, or the arguments are wrong.",
     CommandSpec {
         command: Command::Replicas,
         name: "replicas",
+        group: "Diagnose",
         about: "Compare the nodes of a broker group or cluster, and say how to make them equal",
         paths: "NODE...",
         options: &[
@@ -269,6 +279,7 @@ done first; 3 a store could not be read, or the arguments are wrong.",
     CommandSpec {
         command: Command::Summary,
         name: "summary",
+        group: "Share",
         about: "Write a small file that stands for this node in `replicas`",
         paths: "PATH... -o FILE",
         options: &[flags::FULL, flags::LANGUAGE, flags::OUTPUT],
@@ -281,6 +292,7 @@ The file has the names of topics and groups, but no keys or bodies.",
     CommandSpec {
         command: Command::Offsets,
         name: "offsets",
+        group: "Diagnose",
         about: "Show where each consumer group resumes, or compare two nodes",
         paths: "PATH [PATH]...",
         options: &[flags::JSON, flags::LANGUAGE, flags::OUTPUT],
@@ -297,6 +309,7 @@ start; 3 the store could not be read, or the arguments are wrong.",
     CommandSpec {
         command: Command::Check,
         name: "check",
+        group: "Diagnose",
         about: "Find damage and inconsistencies, including those that recovery ignores",
         paths: "PATH...",
         options: &[flags::VERBOSE, flags::JSON, flags::FULL, flags::LANGUAGE, flags::OUTPUT],
@@ -310,6 +323,7 @@ are wrong.",
     CommandSpec {
         command: Command::Dump,
         name: "dump",
+        group: "Diagnose",
         about: "Print every message as one line of JSON",
         paths: "PATH...",
         options: &[flags::JSON, flags::OUTPUT],
@@ -320,6 +334,7 @@ Example:
     CommandSpec {
         command: Command::Compare,
         name: "compare",
+        group: "Diagnose",
         about: "Compare two stores, or one store under two versions or settings",
         paths: "PATH [PATH]...",
         options: &[
@@ -342,6 +357,7 @@ the arguments are wrong.",
     CommandSpec {
         command: Command::Report,
         name: "report",
+        group: "Share",
         about: "Write an incident report as .html, .md, .json or .svg",
         paths: "PATH... -o FILE",
         options: &[
@@ -365,6 +381,7 @@ The exit status is that of `recover`, or for several nodes that of `replicas`.",
     CommandSpec {
         command: Command::Capsule,
         name: "capsule",
+        group: "Share",
         about: "Save the analysis in one small .zip or .html that opens like the store",
         paths: "PATH... -o FILE",
         options: &[flags::OUTPUT, flags::NO_REDACT, flags::FULL],
@@ -377,6 +394,7 @@ The names behind the aliases are written to case.names.json. The exit status is 
     CommandSpec {
         command: Command::Open,
         name: "open",
+        group: "Diagnose",
         about: "Serve the page on this machine, for one store or several nodes",
         paths: "[PATH]...",
         options: &[flags::PORT, flags::GONE, flags::RSH, flags::REMOTE_PROGRAM, flags::TIMEOUT, flags::READER],
@@ -391,12 +409,8 @@ Several nodes are named as for `replicas`.",
 ];
 
 /// Each option's name, the name of its value if it takes one, and its help.
-pub const OPTIONS: [(&str, Option<&str>, &str); 49] = [
-    (
-        flags::VERBOSE,
-        None,
-        "Also print every finding; recover adds every recovery step",
-    ),
+pub const OPTIONS: [(&str, Option<&str>, &str); 50] = [
+    (flags::VERBOSE, None, "Also print every finding"),
     (flags::JSON, None, "Print JSON"),
     (
         flags::COMMANDS,
@@ -443,6 +457,11 @@ pub const OPTIONS: [(&str, Option<&str>, &str); 49] = [
         flags::SH,
         None,
         "Print a script that applies the best plan to a copy of the store",
+    ),
+    (
+        flags::DRY_RUN,
+        None,
+        "Only print the changes, as without --copy and --in-place",
     ),
     (
         flags::COPY,
@@ -547,7 +566,7 @@ pub const OPTIONS: [(&str, Option<&str>, &str); 49] = [
     (
         flags::TIMEOUT,
         Some("SECONDS"),
-        "The time limit for guard's checks [default: 60], or for a silent host [default: 30]",
+        "The time limit for a silent host [default: 30]",
     ),
     (
         flags::MAX_LOSS,
@@ -627,114 +646,3 @@ pub const OPTIONS: [(&str, Option<&str>, &str); 49] = [
         "The startup time, such as 2026-12-17T23:00+08:00 [default: now]",
     ),
 ];
-
-const PATH_HELP: &str = "A RocketMQ store, a Kafka log directory, an archive of one, or a capsule";
-
-const LOG_HELP: &str = "A log, a folder or archive of logs, or - for standard input";
-
-const EXAMPLES: &str = "\
-Start here:
-  storescope recover PATH    what the next startup will do, and what to do about it
-  storescope open PATH       the same in a browser
-  storescope explain FILE    what a broker's log means, if you have no store at hand
-
-PATH is a RocketMQ store, a Kafka log directory, an archive of one, or a capsule.
-Only `repair --in-place` and `repair --revert` change it.
-`storescope COMMAND --help` shows a command's options and examples.";
-
-/// Builds the clap definition of the command line.
-pub fn build_cli() -> clap::Command {
-    let shell = Arg::new("shell").value_name("SHELL").required(true);
-    let completions = clap::Command::new(COMPLETIONS)
-        .about("Print a completion script for a shell")
-        .arg(shell.value_parser(value_parser!(clap_complete::Shell)))
-        .after_help("Example:\n  source <(storescope completions bash)");
-    clap::Command::new("storescope")
-        .bin_name("storescope")
-        .about(
-            "Predicts what a RocketMQ or Kafka broker will do with its files at the next startup",
-        )
-        .version(storescope::tool::version())
-        .subcommand_required(true)
-        .subcommands(COMMANDS.iter().map(build_subcommand))
-        .subcommand(completions)
-        .after_help(EXAMPLES)
-}
-
-/// Builds the clap command for `spec`. It accepts every option, but its help lists only those that
-/// it uses.
-fn build_subcommand(spec: &CommandSpec) -> clap::Command {
-    let usage = spec.paths;
-    let (value_name, path_help, others_help) = match spec.command {
-        Command::Explain => ("FILE", LOG_HELP, "Another log of the same broker"),
-        _ => (
-            "PATH",
-            PATH_HELP,
-            "Another directory of the same broker, or another node",
-        ),
-    };
-    let path_argument = |id: &'static str| {
-        Arg::new(id)
-            .value_name(value_name)
-            .value_parser(value_parser!(PathBuf))
-    };
-    let path = path_argument("path")
-        .help(path_help)
-        .default_value((spec.command == Command::Explain).then_some("-"));
-    let path = match spec.command {
-        Command::Open | Command::Explain | Command::Guard => path,
-        _ => path.required_unless_present(flags::CONF),
-    };
-    // Further paths are a separate argument, so that options may come between the first path and
-    // the others.
-    let others = path_argument("others")
-        .help(others_help)
-        .action(ArgAction::Append);
-    let options = OPTIONS.iter().map(|(name, value, help)| {
-        let is_internal = help.is_empty();
-        build_option(name, *value)
-            .help(help)
-            .hide(is_internal || !spec.uses_option(name))
-    });
-    let command = match spec.command {
-        Command::Guard => " [-- COMMAND...]",
-        _ => "",
-    };
-    clap::Command::new(spec.name)
-        .about(spec.about)
-        .override_usage(format!(
-            "storescope {} {usage} [OPTIONS]{command}",
-            spec.name
-        ))
-        .arg(path)
-        .arg(others)
-        .args(options)
-        .after_help(spec.details)
-}
-
-/// Builds a repeatable clap option. The position of each use is kept, because `--with` splits the
-/// options between two compared startups.
-fn build_option(name: &'static str, value: Option<&'static str>) -> Arg {
-    let short = match name {
-        flags::OUTPUT => Some('o'),
-        flags::VERBOSE => Some('v'),
-        _ => None,
-    };
-    let option = Arg::new(name)
-        .long(name)
-        .short(short)
-        .action(ArgAction::Append)
-        .help_heading(STORE_OPTIONS.contains(&name).then_some("Store options"));
-    match value {
-        Some(value) => option.value_name(value).allow_hyphen_values(true),
-        None => option.num_args(0).default_missing_value(""),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn the_grammar_is_consistent() {
-        super::build_cli().debug_assert();
-    }
-}

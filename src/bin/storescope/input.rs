@@ -8,9 +8,11 @@ use super::progress::{with_listing_progress, with_read_progress};
 use super::store_options::names_the_store;
 use super::stream;
 use super::terminal::{print_error, queue_note};
+use super::undo_path;
 use std::path::PathBuf;
 use storescope::Analysis;
 use storescope::analysis::ReplicaError;
+use storescope::analysis::nodes::read_summaries;
 use storescope::broker::RecoveryOptions;
 use storescope::language::{Language, keys};
 use storescope::model::finding::FindingRole;
@@ -92,8 +94,17 @@ fn invocation(args: &Args, opened: &OpenedStore) -> Invocation {
             || (args.host.as_ref()).is_some_and(|host| host.paths().len() > args.paths.len()),
         scans_entire_log: args.scans_entire_log,
         is_archived: opened.capsule.is_none() && args.paths.iter().all(|path| path.is_file()),
-        ..Invocation::default()
+        undo_file: undo_path::for_store(args),
     }
+}
+
+/// Returns true if the input has no store, but what `storescope summary` has written.
+pub fn is_summary(args: &Args, analysis: &Analysis) -> bool {
+    let opened = analysis.opened();
+    opened.stores.is_empty()
+        && opened.capsule.is_none()
+        && !is_stream(&args.path)
+        && read_summaries(opened.store.clone()).is_ok_and(|summaries| !summaries.is_empty())
 }
 
 /// Returns true if the broker's host has the log in a directory that the settings do not name.

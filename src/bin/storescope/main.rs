@@ -17,6 +17,7 @@ mod failed_reads;
 mod flags;
 mod grammar;
 mod guard_options;
+mod help;
 mod host;
 mod input;
 mod marks;
@@ -32,6 +33,7 @@ mod store_options;
 mod store_writer;
 mod stream;
 mod terminal;
+mod undo_path;
 mod unfinished_file;
 mod values;
 mod wrap;
@@ -111,6 +113,10 @@ fn run_command(args: Args) -> ExitCode {
 /// Opens the store that the arguments name, and runs `command` on it.
 fn with_store(mut args: Args, command: impl FnOnce(&Args, Analysis) -> ExitCode) -> ExitCode {
     match input::open_for_command(&mut args) {
+        Ok(analysis) if !args.json && input::is_summary(&args, &analysis) => usage_error(&format!(
+            "{} is the summary of a node, and not its store; compare it with the other nodes by `storescope replicas`",
+            args.path.display()
+        )),
         Ok(analysis) => {
             input::note_unfinished_repair(&args, &analysis);
             command(&args, analysis)

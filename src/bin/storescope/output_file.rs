@@ -93,6 +93,15 @@ pub fn folder_of(path: &Path) -> &Path {
     parent.unwrap_or(Path::new("."))
 }
 
+/// Names the files of a command that prints nothing else.
+pub fn written_note<'p>(paths: impl IntoIterator<Item = &'p Path>, language: Language) -> String {
+    let paths: Vec<_> = paths
+        .into_iter()
+        .map(|it| it.display().to_string())
+        .collect();
+    language.plain(keys::SCREEN_WROTE, &facts! { path = paths.join(", ") })
+}
+
 /// Fails if creating or writing `path` would change `stores` or any other store.
 pub fn ensure_outside_stores(
     stores: &[PathBuf],

@@ -40,6 +40,13 @@ impl Mode {
             }
             _ => Err("give only one of --copy DIR, --in-place --undo FILE and --revert FILE"),
         };
+        let mode = match (mode, value_of(flags::DRY_RUN)) {
+            (Ok(Self::Revert { .. }), Some(_)) => {
+                Err("--dry-run cannot show what --revert would do")
+            }
+            (Ok(_), Some(_)) => Ok(Self::Print),
+            (mode, _) => mode,
+        };
         mode.map_err(str::to_owned)
     }
 }

@@ -28,9 +28,31 @@ pub fn is_settings_file(path: &Path) -> bool {
         File::open(path)?.take(MAX_BYTES).read_to_end(&mut bytes)?;
         Ok(bytes)
     };
-    let is_settings =
-        |bytes: Vec<u8>| !bytes.contains(&0) && SettingsFile::parse(path, bytes).is_ok();
+    let is_settings = |bytes: Vec<u8>| {
+        if is_utf16(&bytes) {
+            return has_settings_name(path);
+        }
+        !bytes.contains(&0)
+            && (has_settings_name(path) || !has_dated_line(&bytes))
+            && SettingsFile::parse(path, bytes).is_ok()
+    };
     path.is_file() && !path.ends_with("meta.properties") && read().is_ok_and(is_settings)
+}
+
+/// A broker's log prints the settings too, but its own lines begin with a date.
+fn has_dated_line(bytes: &[u8]) -> bool {
+    let mut lines = bytes.split(|byte| *byte == b'\n');
+    lines.any(|line| {
+        let line = line.strip_prefix(b"[").unwrap_or(line);
+        matches!(
+            line,
+            [b'0'..=b'9', b'0'..=b'9', b'0'..=b'9', b'0'..=b'9', b'-', ..]
+        )
+    })
+}
+
+fn is_utf16(bytes: &[u8]) -> bool {
+    matches!(bytes, [0xff, 0xfe, ..] | [0xfe, 0xff, ..])
 }
 
 #[derive(Clone)]
@@ -51,7 +73,11 @@ impl SettingsFile {
         let name = path.to_string_lossy();
         let (broker, conf) = input::read_conf_with_broker(&StorePath::new(&name), &bytes)
             .ok_or_else(|| {
-                format!("{name} contains no settings for a broker, or those of several")
+                if is_utf16(&bytes) {
+                    format!("{name} is in UTF-16, which no broker can read; save it as UTF-8 without a byte order mark")
+                } else {
+                    format!("{name} contains no settings for a broker, or those of several")
+                }
             })?;
         let path = path.to_owned();
         Ok(Self {

@@ -563,6 +563,10 @@ mod summary {
         pub fn split_headline(&self, _language: Language) -> (&'static str, Sentence) {
             (self.lead, self.reason())
         }
+
+        pub fn conditions_beside_steps(&self) -> Vec<Sentence> {
+            self.conditions.clone()
+        }
     }
 }
 
@@ -611,4 +615,56 @@ pub(crate) mod explained_log {
 
 pub(crate) mod replica_advice {
     pub use crate::view_model::cluster::advice::{ReplicaAdvice, json, replica_advice};
+}
+
+pub(crate) mod wanted_input {
+    use crate::model::Outcome;
+    use crate::model::result::plan::Plan;
+    use crate::view_model::summary::{Summary, with_diagnosis};
+    use crate::view_model::wanted_input::WantedInput;
+
+    pub fn wanted_inputs(outcome: &Outcome, plans: &[Plan], _: &Summary) -> Vec<WantedInput> {
+        with_diagnosis(outcome, Some(plans), |diagnosed| diagnosed.wanted_inputs())
+    }
+}
+
+pub(crate) mod cluster_summary {
+    use crate::contents::replicas::ReplicaComparison;
+    use crate::language::{Language, Sentence};
+    use crate::view_model::cluster::advice::{ReplicaAdvice, replica_advice};
+    use crate::view_model::cluster::summary::cluster_summary;
+    use crate::view_model::cluster::words::invocation_for_copies;
+    use crate::view_model::summary::{DescribedStep, Invocation, ListedCause};
+
+    #[non_exhaustive]
+    pub struct ClusterSummary {
+        pub advice: ReplicaAdvice,
+        pub causes: Vec<ListedCause>,
+        pub steps: Vec<DescribedStep>,
+        pub notes: Vec<Sentence>,
+    }
+
+    impl ClusterSummary {
+        pub fn new(comparison: &ReplicaComparison, language: Language) -> Self {
+            Self::with_commands(comparison, language, &invocation_for_copies(comparison))
+        }
+
+        pub fn with_commands(
+            comparison: &ReplicaComparison,
+            language: Language,
+            invocation: &Invocation,
+        ) -> Self {
+            let summary = cluster_summary(comparison, language, invocation);
+            Self {
+                advice: replica_advice(comparison, language),
+                causes: summary.causes,
+                steps: summary.steps,
+                notes: summary
+                    .branches
+                    .into_iter()
+                    .chain(summary.conditions)
+                    .collect(),
+            }
+        }
+    }
 }

@@ -3,11 +3,14 @@
 use crate::advice::Diagnosis;
 use crate::facts;
 use crate::language::{Language, Sentence, keys};
-use crate::model::Severity;
 use crate::model::result::check_report::CheckReport;
 use crate::model::result::plan::Plan;
+use crate::model::{Finding, Severity};
 use crate::view_model::diagram::DiagramInput;
-use crate::view_model::problems::{ListedProblem, ProblemClass, by_kind, problem};
+use crate::view_model::problems::{
+    FindingsByProblem, ListedProblem, ProblemClass, by_kind, problem,
+};
+use crate::view_model::summary::{Summary, with_diagnosis};
 
 /// Lists the same findings as `storescope check`. `plans` are empty until they have been assessed.
 pub fn list_problems(
@@ -49,4 +52,18 @@ pub fn headline<'p>(
         _ => keys::PROBLEMS_COUNT_AT_STARTUP,
     };
     language.sentence(key, &facts! { n = n, startup = startup })
+}
+
+#[doc(hidden)]
+impl FindingsByProblem {
+    pub fn new(
+        summary: Option<&Summary>,
+        plans: Option<&[Plan]>,
+        checked: &[Finding],
+        input: &DiagramInput<'_>,
+    ) -> Self {
+        with_diagnosis(input.outcome, plans, |diagnosed| {
+            Self::of(diagnosed, summary, checked, input)
+        })
+    }
 }

@@ -6,7 +6,6 @@
 use super::ledger::{PartitionByteTotals, RecoveryByteTotals};
 use crate::broker::RecoveryOptions;
 use crate::decode::num::{long_len, long_of, u64_of};
-use crate::facts;
 use crate::kafka::format::layout;
 use crate::kafka::ids;
 use crate::kafka::options::file::CLEANER_ENABLED;
@@ -186,7 +185,9 @@ impl StartupContext<'_> {
             .filter(|(_, name)| self.is_late_checkpoint_malformed(name))
             .map(|(id, name)| {
                 let place = Location::whole(&StorePath::new(name), 0);
-                Finding::startup_blocker(id, Some(place), facts! {})
+                let bytes = self.read_late_checkpoint(name).unwrap_or_default();
+                let facts = crate::kafka::startup::editing_mistake(&bytes);
+                Finding::startup_blocker(id, Some(place), facts)
             })
             .collect()
     }

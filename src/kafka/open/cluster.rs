@@ -168,7 +168,7 @@ pub fn read_property(store: &Store, path: &StorePath, name: &str) -> Option<Stri
     let bytes = read_small_file(&**store.get(path)?).ok()?;
     let text = String::from_utf8_lossy(&bytes);
     let mut values = text.lines().filter_map(|line| line.split_once('='));
-    let found = values.find(|(key, _)| key.trim() == name);
+    let found = values.rfind(|(key, _)| key.trim() == name);
     found.map(|(_, value)| value.trim().to_owned())
 }
 

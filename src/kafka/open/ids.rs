@@ -8,6 +8,7 @@ use super::cluster::{self, startup_refusal_finding};
 use crate::broker::RecoveryOptions;
 use crate::decode::java;
 use crate::decode::properties::properties;
+use crate::decode::text::is_utf16;
 use crate::facts;
 use crate::kafka::format::layout::{self, METADATA_DIR};
 use crate::kafka::ids;
@@ -188,6 +189,9 @@ fn single_directory_finding(
             (ids::NOT_FORMATTED, facts! {})
         }
         MetaPropertiesError::Missing => (ids::K_IDS_MISSING, facts! {}),
+        MetaPropertiesError::Unreadable(_) if is_in_utf16(store, path) => {
+            (ids::K_IDS_ENCODING, facts! {})
+        }
         MetaPropertiesError::Unreadable(key) => (ids::K_IDS_UNREADABLE, facts! { key = key }),
         // A single directory's node id can conflict only with a configured one.
         MetaPropertiesError::Node { stored } => (
@@ -332,6 +336,11 @@ fn parse_uuid(text: &str) -> Result<u128, &'static str> {
 
 #[doc(hidden)]
 pub use crate::compat::kafka::open_ids::*;
+
+fn is_in_utf16(store: &Store, path: &StorePath) -> bool {
+    let bytes = store.get(path).map(|file| read_small_file(&**file));
+    matches!(bytes, Some(Ok(bytes)) if is_utf16(&bytes))
+}
 
 #[cfg(test)]
 mod tests {

@@ -40,17 +40,18 @@ pub(super) fn describe(
         .settings
         .get("node.id")
         .map(|id| id.trim().to_owned());
+    let is_empty = is_empty(store, options);
     Ok(QuorumCopy {
         voters: read_voters(store, options, image)
             .iter()
             .map(i64::to_string)
             .collect(),
-        is_blank: is_blank(store, options),
+        is_blank: is_empty && is_formatted_for_kraft(store, options),
         controller_id: (configured_id.clone()).filter(|_| has_role(options, "controller")),
         configured_id,
         is_dynamic: image.is_some_and(|it| !it.voter_directories.is_empty()),
         has_torn_tail: image.is_some_and(|it| it.ends_at_first_hole() && !it.has_dangling_record),
-        is_unformatted: !is_formatted && is_empty(store, options),
+        is_unformatted: !is_formatted && is_empty,
         has_unknown_directory: metadata_directory(store, options).is_none()
             && store.has_several_directories(),
         log_epoch,
@@ -63,8 +64,12 @@ pub(super) fn describe(
 
 /// Returns true if the node is formatted for KRaft, and is known to have no metadata record.
 pub(super) fn is_blank(store: &Store, options: &RecoveryOptions) -> bool {
+    is_empty(store, options) && is_formatted_for_kraft(store, options)
+}
+
+fn is_formatted_for_kraft(store: &Store, options: &RecoveryOptions) -> bool {
     let identity = StorePath::new(layout::META_PROPERTIES);
-    is_empty(store, options) && is_kraft_meta_properties(home_of_log(store, options), &identity)
+    is_kraft_meta_properties(home_of_log(store, options), &identity)
 }
 
 fn is_empty(store: &Store, options: &RecoveryOptions) -> bool {

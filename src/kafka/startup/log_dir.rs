@@ -307,7 +307,7 @@ impl StartupContext<'_> {
             Ok(_) => Some(CheckpointOffsets::new()),
             Err(error) => {
                 let (offsets, malformed_in) = self.read_checkpoint_of_each_directory(&path)?;
-                self.handle_malformed_checkpoint(location, &error, malformed_in)?;
+                self.handle_malformed_checkpoint(location, &bytes, &error, malformed_in)?;
                 offsets
             }
         };
@@ -347,10 +347,12 @@ impl StartupContext<'_> {
     fn handle_malformed_checkpoint(
         &mut self,
         location: Location,
+        bytes: &[u8],
         error: &TextFileError,
         directories: Vec<Option<StorePath>>,
     ) -> StartupResult {
-        let facts = super::malformed_file_message_args(&location.file, error);
+        let mut facts = super::malformed_file_message_args(&location.file, error);
+        facts.extend(super::editing_mistake(bytes));
         let is_fatal = self
             .policy
             .legacy

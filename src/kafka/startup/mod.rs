@@ -43,6 +43,7 @@ use super::format::checkpoint::TextFileError;
 use super::options::Settings;
 use super::release::{ReleaseBehavior, SupportedRelease};
 use super::rules;
+use crate::decode::text::is_utf16;
 use crate::facts;
 use crate::model::replay::trace::{Change, TraceRecorder};
 use crate::model::result::outcome::EntryCounts;
@@ -128,6 +129,17 @@ pub(crate) fn bad_file_name_exception(path: &StorePath) -> BrokerException {
         place: Some(Location::whole(path, 0)),
         facts: facts! { path = path, name = Fact::path(path.name()) },
     })
+}
+
+/// Returns what an editor has probably done to a malformed checkpoint: its `encoding`, or the
+/// number of a `blank` line.
+pub(crate) fn editing_mistake(bytes: &[u8]) -> Facts {
+    if is_utf16(bytes) {
+        return facts! { encoding = Fact::word("UTF-16") };
+    }
+    let mut lines = (1usize..).zip(bytes.split_inclusive(|byte| *byte == b'\n'));
+    let blank = lines.find(|(_, line)| line.trim_ascii().is_empty());
+    blank.map_or_else(Facts::new, |(number, _)| facts! { blank = number })
 }
 
 /// Returns the arguments for the error message about a malformed text file.

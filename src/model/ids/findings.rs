@@ -72,6 +72,7 @@ findings! {
         pub(crate) K_INNER_LOG_DIRECTORY = "k-inner-log-directory",
         pub(crate) MISPLACED_MESSAGES = "misplaced-messages",
         pub(crate) FOREIGN_DATA = "foreign-data",
+        pub(crate) MACOS_FILE = "macos-file",
         pub(crate) QUEUE_ENDS_IN_ROCKSDB = "queue-ends-in-rocksdb",
         pub(crate) K_TIERED_EPOCHS = "k-tiered-epochs",
     }
@@ -105,6 +106,7 @@ findings! {
     [NextStartup, FailedStartup, Measured, Restore] {
         pub(crate) K_IDS_MISSING = "k-ids-missing",
         pub(crate) K_IDS_UNREADABLE = "k-ids-unreadable",
+        pub(crate) K_IDS_ENCODING = "k-ids-encoding",
         pub(crate) K_METADATA_OTHER_CLUSTER = "k-metadata-other-cluster",
         pub(crate) K_ONLY_SNAPSHOT_TORN = "k-only-snapshot-torn",
         pub(crate) K_TOPIC_TWICE = "k-topic-twice",
@@ -311,7 +313,7 @@ findings! {
         pub(crate) POSITIONS_UNCONFIRMED = "positions-unconfirmed",
         pub(crate) POSITIONS_NOT_IMPORTED = "positions-not-imported" in CommittedOffsets,
         pub(crate) K_POSITION_BEFORE_LOG = "k-position-before-log",
-        pub(crate) K_POSITIONS_EXPIRE = "k-positions-expire",
+        pub(crate) K_POSITIONS_EXPIRE = "k-positions-expire" as Expires,
     }
     [AsMaster, Skipped, Measured, AfterStartup] {
         pub(crate) POSITIONS_BEYOND_AGAIN = "positions-beyond-again" as FollowsLoss in CommittedOffsets,
@@ -502,14 +504,14 @@ findings! {
 
     // Data that has expired or was set aside is deleted.
     [Running, Retention, Measured, Precaution] {
-        pub(crate) K_RETENTION = "k-retention",
+        pub(crate) K_RETENTION = "k-retention" as Expires,
         pub(crate) K_STRAYS = "k-strays",
     }
     [Running, Retention, Guessed, Nothing] {
         pub(crate) K_AGE_UNCHECKED = "k-age-unchecked" as GaveUp,
     }
     [AsMaster, Retention, Measured, Precaution] {
-        pub(crate) CLEAN_UP_OLD = "clean-up-old",
+        pub(crate) CLEAN_UP_OLD = "clean-up-old" as Expires,
     }
     [Running, Retention, Measured, Nothing] {
         pub(crate) CLEAN_UP_COPIED = "clean-up-copied",

@@ -233,6 +233,13 @@ impl Problem {
         harms.any(|(harm, amount)| harm.ranks_plans() && after(*harm) < *amount)
     }
 
+    /// Returns true if only the time since the shutdown causes the problem.
+    pub(crate) fn is_downtime(&self) -> bool {
+        self.cause.kind == CauseKind::Finding
+            && self.findings.first().is_some_and(Finding::is_about_expiry)
+            && self.remedies.iter().all(Remedy::is_for_downtime)
+    }
+
     pub(crate) fn is_log_fault(&self) -> bool {
         matches!(self.scope, Scope::LogRange { .. })
     }
@@ -506,9 +513,18 @@ impl Remedy {
         self.finding().and_then(Finding::harm) == Some(Harm::Retention)
     }
 
+    /// Returns true if the step only keeps what would expire.
+    pub fn is_for_downtime(&self) -> bool {
+        self.finding().is_some_and(Finding::is_about_expiry)
+    }
+
     /// Returns true if the step needs a running broker.
     pub fn follows_startup(&self) -> bool {
-        let is_later = |it: &Finding| it.has_cure(Cure::AfterStartup) || it.has_cure(Cure::Resend);
+        let is_later = |finding: &Finding| {
+            finding.has_cure(Cure::AfterStartup)
+                || finding.has_cure(Cure::Resend)
+                || finding.is(FindingRole::PassedMessages)
+        };
         self.finding().is_some_and(is_later)
     }
 }

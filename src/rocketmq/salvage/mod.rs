@@ -148,11 +148,14 @@ impl Salvager for RocketMqSalvager {
         store: &Store,
         options: &RecoveryOptions,
     ) -> Result<Membership, ReadError> {
-        let peers = layout::dledger_dir(store).and(options.any_setting("dLegerPeers"));
         Ok(Membership {
-            node_count: peers.map_or(0, |peers| peers.trim().split_terminator(';').count()),
+            node_count: layout::dledger_dir(store).map_or(0, |_| dledger_peer_count(options)),
             ..Membership::default()
         })
+    }
+
+    fn votes_while_empty(&self, _: &Store, options: &RecoveryOptions) -> Result<bool, ReadError> {
+        Ok(super::uses_dledger(options) && dledger_peer_count(options) > 1)
     }
 
     fn replica_state(
@@ -192,6 +195,11 @@ impl Salvager for RocketMqSalvager {
             .into_iter()
             .collect()
     }
+}
+
+fn dledger_peer_count(options: &RecoveryOptions) -> usize {
+    let peers = options.any_setting("dLegerPeers");
+    peers.map_or(0, |peers| peers.trim().split_terminator(';').count())
 }
 
 /// Returns the names of the broker group and its cluster, from the identity file of controller mode

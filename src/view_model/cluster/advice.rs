@@ -4,12 +4,12 @@ use super::words::{ClusterWords, invocation_for};
 use crate::advice::ClusterDiagnosis;
 use crate::advice::replicas::{ClusterCause, Need};
 use crate::contents::node_report::NodeReport;
-use crate::contents::replicas::{ComparedNode, ReplicaComparison, ReplicaFix};
+use crate::contents::replicas::{ComparedNode, ReplicaComparison};
 use crate::facts;
 use crate::language::{Language, Sentence, keys};
-use crate::model::result::advice::{AdvisedAction, StatedStep};
+use crate::model::result::advice::AdvisedAction;
 use crate::view_model::Tone;
-use crate::view_model::summary::DescribedStep;
+use crate::view_model::summary::{DescribedStep, Summary};
 use std::collections::BTreeSet;
 
 /// The advice for a group of replicas.
@@ -43,31 +43,31 @@ pub fn with_words<T>(
 
 /// Returns the advice for a comparison.
 pub fn replica_advice(comparison: &ReplicaComparison, language: Language) -> ReplicaAdvice {
-    with_words(comparison, language, advice_in)
+    with_words(comparison, language, |words| {
+        advice_in(words, words.summary())
+    })
 }
 
-pub(super) fn advice_in(words: &ClusterWords<'_>) -> ReplicaAdvice {
+fn advice_in(words: &ClusterWords<'_>, summary: Summary) -> ReplicaAdvice {
     let (comparison, action) = (words.diagnosis.comparison, words.diagnosis.action());
     let leaders: BTreeSet<_> = comparison.differing_logs().map(|log| log.leader).collect();
     // One node that is given twice still gets its comparison.
     let mut obstacles = words.with_need(Need::Obstacle);
     let is_undecided = action == AdvisedAction::Unknown
         && obstacles.any(|(_, problem)| !matches!(problem.cause, ClusterCause::SameNode(_)));
-    let with_commands = |step: DescribedStep| {
-        let commands = step.commands.iter().map(|command| {
-            words.language.sentence(
-                keys::CLUSTER_STEP_COMMAND,
-                &facts! { command = command.to_string() },
-            )
-        });
-        commands.fold(step.sentence, Sentence::then)
-    };
+    let causes = summary.causes.into_iter().map(|cause| cause.sentence);
+    let steps = summary.steps.into_iter();
     ReplicaAdvice {
         action,
-        tone: advice_tone(comparison, action),
-        headline: words.headline(),
-        causes: [words.causes(), words.notes()].concat(),
-        steps: words.steps().into_iter().map(with_commands).collect(),
+        tone: summary.tone,
+        headline: summary.headline,
+        causes: causes
+            .chain(summary.branches)
+            .chain(summary.conditions)
+            .collect(),
+        steps: steps
+            .map(|step| with_commands(step, words.language))
+            .collect(),
         leader: leaders
             .first()
             .copied()
@@ -75,20 +75,15 @@ pub(super) fn advice_in(words: &ClusterWords<'_>) -> ReplicaAdvice {
     }
 }
 
-fn advice_tone(comparison: &ReplicaComparison, action: AdvisedAction) -> Tone {
-    let logs_are_equal = comparison.differing_logs().next().is_none();
-    let has_hidden_loss = comparison
-        .differing_logs()
-        .flat_map(|log| &log.nodes)
-        .any(|copy| copy.fix != ReplicaFix::None && (copy.damaged > 0 || copy.forked > 0));
-    match action {
-        _ if comparison.metadata_forks_at.is_some() => Tone::Lost,
-        _ if comparison.quorum_obstacle.is_some() || !comparison.gone.lost.is_empty() => Tone::Lost,
-        AdvisedAction::Start if logs_are_equal => Tone::Verified,
-        AdvisedAction::Start if !has_hidden_loss => Tone::Trusted,
-        AdvisedAction::Start | AdvisedAction::Configure | AdvisedAction::Unknown => Tone::Warn,
-        AdvisedAction::Repair | AdvisedAction::Restore => Tone::Lost,
-    }
+/// Returns a step for a text that has no separate place for its commands.
+pub(crate) fn with_commands(step: DescribedStep, language: Language) -> Sentence {
+    let commands = step.commands.iter().map(|command| {
+        language.sentence(
+            keys::CLUSTER_STEP_COMMAND,
+            &facts! { command = command.to_string() },
+        )
+    });
+    commands.fold(step.sentence, Sentence::then)
 }
 
 /// Returns the comparison and its advice as the JSON of `storescope replicas`.
@@ -100,19 +95,12 @@ pub fn json(comparison: &ReplicaComparison) -> serde_json::Value {
 
 /// Like [`json`], with these words and these steps.
 pub fn json_of(words: &ClusterWords<'_>, steps: &[DescribedStep]) -> serde_json::Value {
-    let (comparison, advice) = (words.diagnosis.comparison, advice_in(words));
+    let summary = words.summary_with(words.headline(), steps.to_vec());
+    let (comparison, steps) = (words.diagnosis.comparison, summary.stated_steps());
+    let advice = advice_in(words, summary);
     let (action, leader) = (advice.action, advice.leader);
     let parts = advice.causes.into_iter().chain(advice.steps);
     let sentence = parts.fold(advice.headline, Sentence::then).to_string();
-    let steps = steps.iter().map(|step| {
-        let commands: Vec<_> = step.commands.iter().map(ToString::to_string).collect();
-        StatedStep {
-            sentence: step.sentence.to_string(),
-            command: (!commands.is_empty()).then(|| commands.join("\n")),
-            problems: step.problems.clone(),
-        }
-    });
-    let steps: Vec<_> = steps.collect();
     // A node's own problems are among the `problems`.
     let nodes = comparison.nodes.iter().map(|node| ComparedNode {
         report: NodeReport::default(),

@@ -23,21 +23,11 @@ impl ClusterWords<'_> {
         }];
         own.options
             .retain(|(option, _)| !CLUSTER_OPTIONS.contains(&option.as_str()));
-        if let [path] = own.paths.as_slice()
-            && is_settings_name(path)
-        {
-            own.options.insert(0, ("--conf".to_owned(), path.clone()));
-            own.paths.clear();
-        }
         own.command(
             name,
             &arguments.iter().map(String::as_str).collect::<Vec<_>>(),
         )
     }
-}
-
-fn is_settings_name(path: &str) -> bool {
-    path.ends_with(".conf") || path.ends_with(".properties")
 }
 
 /// Returns the command that elects a leader for each of the `partitions` that has none, even if it

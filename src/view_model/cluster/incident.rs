@@ -14,7 +14,7 @@ pub(crate) struct ClusterIncident {
 }
 
 impl ClusterIncident {
-    pub(super) fn new(words: &ClusterWords<'_>) -> Self {
+    pub(crate) fn new(words: &ClusterWords<'_>) -> Self {
         let diagnosis = words.diagnosis;
         let cause = match diagnosis
             .problems

@@ -9,14 +9,14 @@
 //! | `commands` | The commands in the steps. |
 //! | `obstacles` | The steps that only an operator can take. |
 //! | `steps` | What to do, in order. |
+//! | [`summary`] | All of these in the structure of every answer. |
 //! | [`advice`] | The same as a paragraph, and as JSON. |
 //! | `incident` | The title and the opening of a report. |
-//! | [`summary`] | The same for the Result screen and the report. |
 //! | `nodes` | The nodes that the page offers. |
 
 pub mod advice;
 mod commands;
-mod incident;
+pub(crate) mod incident;
 pub(crate) mod node_report;
 #[doc(hidden)]
 pub mod nodes;

@@ -32,16 +32,20 @@ pub(crate) fn describe(
                     AdvisedAction::Start | AdvisedAction::Configure
                 ) && problem.logs.is_empty()
                 {
-                    labels.precaution = precaution(&summary.steps, cause);
+                    labels.precaution = precaution(
+                        own_steps(&summary.steps, &summary.steps_without_copy),
+                        cause,
+                    );
                 }
                 problem.labels.insert(tag(), labels);
             }
         }
     }
-    for step in diagnosed.diagnosis.steps() {
+    let diagnosis = diagnosed.diagnosis;
+    for step in own_steps(diagnosis.steps(), diagnosis.steps_without_copy()) {
         match &step.kind {
-            StepKind::Start(later) => {
-                let findings = later.iter().flatten().filter_map(Remedy::finding);
+            StepKind::AfterStartup(remedies) => {
+                let findings = remedies.iter().filter_map(Remedy::finding);
                 report.later_findings.extend(findings.cloned());
             }
             StepKind::ExportIntact(count) => report.exportable = *count,
@@ -49,6 +53,15 @@ pub(crate) fn describe(
         }
     }
     report
+}
+
+/// Returns the steps that need no other node, because the cluster's own steps copy from those.
+fn own_steps<'s, T>(steps: &'s [T], without_copy: &'s [T]) -> &'s [T] {
+    if without_copy.is_empty() {
+        steps
+    } else {
+        without_copy
+    }
 }
 
 fn labels(
@@ -68,25 +81,27 @@ fn labels(
         as_it_is: cause.costs.as_it_is.clone(),
         after_steps: cause.costs.after_steps.clone(),
         precaution: None,
+        is_downtime: cause.is_downtime,
     }
 }
 
 /// Returns the step for `cause`, if it is the only one before the startup.
 fn precaution(steps: &[DescribedStep], cause: &ListedCause) -> Option<String> {
-    let mut own = steps.iter().filter(|step| {
-        !step.starts_broker
-            && step
-                .problems
-                .iter()
-                .any(|index| cause.problems.contains(index))
-    });
+    let before_startup = steps.iter().take_while(|step| !step.starts_broker);
+    let mut own =
+        before_startup.filter(|step| step.problems.iter().any(|it| cause.problems.contains(it)));
     let step = own.next().filter(|_| own.next().is_none())?;
     // The sentence alone is no substitute for a command of the broker's own tools.
     let is_complete = step
         .commands
         .iter()
         .all(|command| command.subcommand.is_some());
-    is_complete.then(|| step.in_prose.to_string())
+    is_complete.then(|| {
+        step.in_prose
+            .clone()
+            .then(step.otherwise.clone())
+            .to_string()
+    })
 }
 
 fn problems_of<'d>(

@@ -8,11 +8,22 @@ use crate::contents::replicas::{
 use crate::facts;
 use crate::language::escape::shell_word;
 use crate::language::{Sentence, keys};
-use crate::model::Fact;
+use crate::model::{Fact, Facts};
 use crate::view_model::summary::{DescribedStep, ShellCommand, step};
 use std::collections::BTreeMap;
 
 impl ClusterWords<'_> {
+    /// Returns the step with the text `key`, and with its exception if it has one.
+    pub(super) fn plain_step(&self, key: &str, facts: Facts) -> DescribedStep {
+        let name = key.strip_prefix("cluster.step.");
+        let otherwise = name.map(|name| format!("cluster.otherwise.{name}"));
+        let otherwise = otherwise.and_then(|key| self.language.find_sentence(&key, &facts));
+        DescribedStep {
+            otherwise: otherwise.unwrap_or_default(),
+            ..step(self.sentence(key, facts), Vec::new(), [])
+        }
+    }
+
     /// Returns the steps for the problem at `index`.
     pub(super) fn steps_by_hand(
         &self,
@@ -24,18 +35,25 @@ impl ClusterWords<'_> {
         let mut steps: Vec<_> = exports
             .map(|(text, command)| step(text, vec![index], [command]))
             .collect();
-        let sentences = match texts_of(problem.cause).2 {
-            _ if matches!(problem.cause, ClusterCause::MetadataFork(_)) => {
-                vec![self.way_past_metadata_fork()]
-            }
-            Some(key) => vec![self.sentence(key, self.facts_of(problem))],
-            None => logs.filter_map(|log| self.way_past_refusal(log)).collect(),
-        };
-        steps.extend(
-            sentences
-                .into_iter()
-                .map(|text| step(text, vec![index], [])),
+        let may_be_unmounted = matches!(
+            problem.cause,
+            ClusterCause::Unformatted
+                | ClusterCause::LostQuorum(QuorumObstacle::Unformatted | QuorumObstacle::NoCopy)
         );
+        let own = |key| self.plain_step(key, self.facts_of(problem));
+        let mut orders =
+            Vec::from_iter(may_be_unmounted.then(|| own(keys::CLUSTER_STEP_CHECK_VOLUMES)));
+        match texts_of(problem.cause).2 {
+            _ if matches!(problem.cause, ClusterCause::MetadataFork(_)) => {
+                orders.push(step(self.way_past_metadata_fork(), Vec::new(), []));
+            }
+            Some(key) => orders.push(own(key)),
+            None => orders.extend(logs.filter_map(|log| self.step_past_refusal(log))),
+        }
+        steps.extend(orders.into_iter().map(|order| DescribedStep {
+            problems: vec![index],
+            ..order
+        }));
         if problem.cause == ClusterCause::LostQuorum(QuorumObstacle::NoCopy) {
             let exports = self.exports_of_all_records().into_iter();
             steps.extend(exports.map(|(node, commands)| {
@@ -133,6 +151,11 @@ impl ClusterWords<'_> {
 
     /// Says how to get past the refusal of a log, if it has one.
     pub fn way_past_refusal(&self, log: &ComparedLog) -> Option<Sentence> {
+        let step = self.step_past_refusal(log)?;
+        Some(step.sentence.then(step.otherwise))
+    }
+
+    fn step_past_refusal(&self, log: &ComparedLog) -> Option<DescribedStep> {
         let name = |node| Fact::path(self.name(node));
         let refusal = log.repair.refusal?;
         let (key, mut facts) = match refusal {
@@ -186,6 +209,18 @@ impl ClusterWords<'_> {
             Some(IdentityKind::NodeId) | None => None,
         };
         let identity = identity.map_or_else(Sentence::default, |key| self.sentence(key, facts! {}));
-        Some(self.sentence(key, facts).then(otherwise).then(identity))
+        // The identity belongs to the text that replaces a store.
+        let (reason, otherwise) = match refusal {
+            Refusal::Detached { .. } => (Sentence::default(), otherwise.then(identity)),
+            _ => (identity, otherwise),
+        };
+        let order = self.plain_step(key, facts);
+        // Only RocketMQ's nodes have fixed roles or a controller that elects them.
+        let own = Some(order.otherwise).filter(|_| !self.diagnosis.comparison.has_partitions);
+        Some(DescribedStep {
+            otherwise: own.unwrap_or_default().then(otherwise),
+            starts_broker: matches!(refusal, Refusal::OtherEpochs { .. }),
+            ..step(order.sentence.then(reason), Vec::new(), [])
+        })
     }
 }

@@ -6,8 +6,9 @@ use crate::advice::replicas::{ClusterCause, ClusterProblem, Need};
 use crate::contents::replicas::{IdentityKind, Refusal};
 use crate::facts;
 use crate::language::{Sentence, keys};
+use crate::model::Fact;
+use crate::model::effect::Cure;
 use crate::model::finding::FindingRole;
-use crate::model::{Fact, Facts};
 use crate::view_model::summary::{DescribedStep, ShellCommand, step, steps_for_findings};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -39,14 +40,24 @@ impl ClusterWords<'_> {
         steps
     }
 
+    /// Returns what the steps assume, the most important first.
+    pub(super) fn questions(&self) -> Vec<DescribedStep> {
+        let absent = self.indexes_where(|problem| problem.cause == ClusterCause::Absent);
+        let resends = self.diagnosis.comparison.resend_from_ms.is_some()
+            && !self.diagnosis.needs(Need::Obstacle);
+        let questions = [
+            (keys::QUESTION_NODES_RETURN, !absent.is_empty(), absent),
+            (keys::QUESTION_HOSTS_DOWN, resends, Vec::new()),
+        ];
+        let open = questions.into_iter().filter(|(_, is_open, _)| *is_open);
+        open.map(|(key, _, problems)| step(self.sentence(key, facts! {}), problems, []))
+            .collect()
+    }
+
     fn indexes_where(&self, test: impl Fn(&ClusterProblem<'_>) -> bool) -> Vec<usize> {
         let problems = self.diagnosis.problems.iter().enumerate();
         let matching = problems.filter(|(_, problem)| test(problem));
         matching.map(|(index, _)| index).collect()
-    }
-
-    fn plain_step(&self, key: &str, facts: Facts) -> DescribedStep {
-        step(self.sentence(key, facts), Vec::new(), [])
     }
 
     fn steps_of_repair(&self) -> Vec<DescribedStep> {
@@ -133,7 +144,7 @@ impl ClusterWords<'_> {
 
     fn steps_on_single_nodes(&self) -> Vec<DescribedStep> {
         let mut steps = Vec::new();
-        let (mut problems, mut names) = (Vec::new(), BTreeSet::new());
+        let mut by_node: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
         for (index, problem) in self.with_need(Need::OwnSteps) {
             if matches!(
                 problem.cause,
@@ -141,18 +152,20 @@ impl ClusterWords<'_> {
             ) {
                 steps.extend(self.steps_by_hand(index, problem));
             } else if self.precaution_for(problem).is_none() {
-                problems.push(index);
-                names.extend(problem.nodes.iter().map(|node| self.name(*node)));
+                for node in &problem.nodes {
+                    by_node.entry(*node).or_default().push(index);
+                }
             }
         }
-        if !names.is_empty() {
-            let facts = facts! { nodes = names.into_iter().collect::<Vec<_>>().join(", ") };
-            steps.push(step(
+        steps.extend(by_node.into_iter().map(|(node, problems)| {
+            let facts = facts! { node = Fact::path(self.name(node)) };
+            let command = self.command_on_node(node, "recover", &[]);
+            step(
                 self.sentence(keys::CLUSTER_STEP_OWN, facts),
                 problems,
-                [],
-            ));
-        }
+                [command],
+            )
+        }));
         steps.extend(self.precautions());
         steps
     }
@@ -220,7 +233,7 @@ impl ClusterWords<'_> {
         // The step for the producers covers a commit log that lacks the messages from some time on.
         let comparison = self.diagnosis.comparison;
         if comparison.resend_from_ms.is_some() && !comparison.has_partitions {
-            findings.retain(|it| !(it.is(FindingRole::LacksData) && it.facts.contains_key("from")));
+            findings.retain(|it| !(it.is(FindingRole::LacksData) && it.has_cure(Cure::Resend)));
         }
         let mut steps = steps_for_findings(&findings, self.language);
         for stored in reports.filter_map(|report| report.after_startup.as_ref()) {
@@ -265,6 +278,19 @@ impl ClusterWords<'_> {
             let text = self.sentence(keys::CLUSTER_STEP_RESEND_SINCE, facts! { time = time });
             step(text, tails, [])
         });
-        of_known.into_iter().chain(of_tails).collect()
+        // After the repair, its report names the file.
+        let forks = self.indexes_where(|it| it.cause == ClusterCause::Fork && it.exported() > 0);
+        let of_forks = (!forks.is_empty() && self.advises_repair()).then(|| {
+            step(
+                self.sentence(keys::CLUSTER_STEP_RESEND_EXPORT, facts! {}),
+                forks,
+                [],
+            )
+        });
+        of_forks
+            .into_iter()
+            .chain(of_known)
+            .chain(of_tails)
+            .collect()
     }
 }

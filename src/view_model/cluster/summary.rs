@@ -1,59 +1,80 @@
-//! The diagnosis of a cluster in the form of one store's summary: problems with both costs, and
-//! steps with titles.
+//! The diagnosis of a cluster in the structure of every answer.
 
-use super::advice::{ReplicaAdvice, advice_in};
-use super::incident::ClusterIncident;
-use super::words::{ClusterWords, invocation_for_copies};
+use super::words::ClusterWords;
 use crate::advice::ClusterDiagnosis;
 use crate::advice::replicas::{ClusterCause, ClusterProblem, Need};
-use crate::contents::replicas::ReplicaComparison;
+use crate::contents::replicas::{ReplicaComparison, ReplicaFix};
 use crate::facts;
 use crate::language::{Language, Sentence, keys};
+use crate::model::result::advice::AdvisedAction;
 use crate::view_model::Tone;
-use crate::view_model::summary::{CostLabels, DescribedStep, Invocation, ListedCause};
+use crate::view_model::summary::{
+    Answer, CostLabels, DescribedStep, Invocation, ListedCause, Summary,
+};
 
 #[doc(hidden)]
-pub struct ClusterSummary {
-    pub advice: ReplicaAdvice,
-    pub causes: Vec<ListedCause>,
-    pub steps: Vec<DescribedStep>,
-    pub notes: Vec<Sentence>,
-    pub(crate) incident: ClusterIncident,
+pub use crate::compat::view_model::cluster_summary::*;
+
+/// Returns the answer for all nodes. Its commands name them as `invocation` does.
+#[doc(hidden)]
+pub fn cluster_summary(
+    comparison: &ReplicaComparison,
+    language: Language,
+    invocation: &Invocation,
+) -> Summary {
+    let words = ClusterWords {
+        diagnosis: &ClusterDiagnosis::new(comparison),
+        language,
+        invocation,
+        is_repaired: false,
+    };
+    words.summary()
 }
 
-impl ClusterSummary {
-    /// Describes nodes whose files were copies, so its commands have a placeholder for each.
-    pub fn new(comparison: &ReplicaComparison, language: Language) -> Self {
-        Self::with_commands(comparison, language, &invocation_for_copies(comparison))
+impl ClusterWords<'_> {
+    pub fn summary(&self) -> Summary {
+        self.summary_with(self.headline(), self.steps())
     }
 
-    pub fn with_commands(
-        comparison: &ReplicaComparison,
-        language: Language,
-        invocation: &Invocation,
-    ) -> Self {
-        let words = ClusterWords {
-            diagnosis: &ClusterDiagnosis::new(comparison),
-            language,
-            invocation,
-            is_repaired: false,
-        };
-        let problems = words.diagnosis.problems.iter().zip(words.causes());
+    /// Like [`Self::summary`], for a repair that has changed the headline or the steps.
+    pub fn summary_with(&self, headline: Sentence, steps: Vec<DescribedStep>) -> Summary {
+        let problems = self.diagnosis.problems.iter().zip(self.causes());
         let causes = problems
             .enumerate()
             .map(|(index, (problem, sentence))| ListedCause {
                 sentence,
-                brief: words.brief_cause(problem),
+                brief: self.brief_cause(problem),
                 problems: vec![index],
-                costs: cost_labels(&words, problem),
+                costs: cost_labels(self, problem),
+                is_downtime: self.own_labels(problem).is_some_and(|it| it.is_downtime),
             });
-        Self {
-            advice: advice_in(&words),
+        let action = self.diagnosis.action();
+        let answer = Answer {
+            action,
+            tone: tone(self.diagnosis.comparison, action),
+            headline,
             causes: causes.collect(),
-            steps: words.steps(),
-            notes: words.notes(),
-            incident: ClusterIncident::new(&words),
-        }
+            questions: self.questions(),
+            steps,
+            notes: self.notes(),
+        };
+        answer.into_summary(self.language)
+    }
+}
+
+fn tone(comparison: &ReplicaComparison, action: AdvisedAction) -> Tone {
+    let logs_are_equal = comparison.differing_logs().next().is_none();
+    let has_hidden_loss = comparison
+        .differing_logs()
+        .flat_map(|log| &log.nodes)
+        .any(|copy| copy.fix != ReplicaFix::None && (copy.damaged > 0 || copy.forked > 0));
+    match action {
+        _ if comparison.metadata_forks_at.is_some() => Tone::Lost,
+        _ if comparison.quorum_obstacle.is_some() || !comparison.gone.lost.is_empty() => Tone::Lost,
+        AdvisedAction::Start if logs_are_equal => Tone::Verified,
+        AdvisedAction::Start if !has_hidden_loss => Tone::Trusted,
+        AdvisedAction::Start | AdvisedAction::Configure | AdvisedAction::Unknown => Tone::Warn,
+        AdvisedAction::Repair | AdvisedAction::Restore => Tone::Lost,
     }
 }
 

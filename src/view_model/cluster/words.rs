@@ -4,7 +4,7 @@ use crate::advice::ClusterDiagnosis;
 use crate::advice::replicas::{ClusterCause, ClusterProblem, Need};
 use crate::contents::node_report::{ProblemLabels, Translations};
 use crate::contents::replicas::{
-    ComparedLog, IdentityKind, QuorumObstacle, Refusal, ReplicaComparison,
+    ComparedLog, ComparedNode, IdentityKind, QuorumObstacle, Refusal, ReplicaComparison,
 };
 use crate::facts;
 use crate::language::escape::shell_word;
@@ -150,7 +150,7 @@ impl ClusterWords<'_> {
         }
     }
 
-    fn nodes_of(&self, problem: &ClusterProblem<'_>) -> String {
+    pub(super) fn nodes_of(&self, problem: &ClusterProblem<'_>) -> String {
         self.list(problem.nodes.iter().map(|node| self.name(*node)))
     }
 
@@ -275,12 +275,9 @@ impl ClusterWords<'_> {
         let logs = |test: fn(&&ComparedLog) -> bool| {
             self.list(comparison.logs.iter().filter(test).map(|log| &*log.name))
         };
-        let running = comparison.nodes.iter().filter(|node| node.running);
         // If only one host went down, its node soon finds another leader.
         let rebooted = comparison.nodes.iter().filter(|node| node.host_went_down);
-        let is_stuck =
-            rebooted.clone().count() > 1 && self.diagnosis.action() == AdvisedAction::Start;
-        let waiting = rebooted.filter(|_| is_stuck);
+        let is_stuck = rebooted.count() > 1 && self.diagnosis.action() == AdvisedAction::Start;
         let notes = [
             (
                 keys::CLUSTER_NOTE_OLDER,
@@ -292,7 +289,7 @@ impl ClusterWords<'_> {
             ),
             (
                 keys::CLUSTER_NOTE_RUNNING,
-                self.list(running.map(|node| &*node.name)),
+                self.nodes_where(|node| node.running),
             ),
             (
                 keys::REPLICAS_UNCOMPARED,
@@ -312,7 +309,7 @@ impl ClusterWords<'_> {
             ),
             (
                 keys::CLUSTER_NOTE_GUARD,
-                self.list(waiting.map(|node| &*node.name)),
+                self.nodes_where(|node| node.host_went_down && is_stuck),
             ),
         ];
         let notes = notes.into_iter().filter(|(_, names)| !names.is_empty());
@@ -321,12 +318,27 @@ impl ClusterWords<'_> {
             .collect()
     }
 
-    pub(super) fn name(&self, node: usize) -> &str {
-        self.diagnosis
-            .comparison
-            .nodes
-            .get(node)
-            .map_or("", |node| &node.name)
+    /// Returns the name of a node, which is only its host unless another node shares that.
+    pub fn name(&self, node: usize) -> &str {
+        fn host_of(node: &ComparedNode) -> Option<&str> {
+            Some(split_host(&node.name)?.0)
+        }
+        let nodes = &self.diagnosis.comparison.nodes;
+        let is_unique =
+            |host: &&str| nodes.iter().filter(|it| host_of(it) == Some(host)).count() == 1;
+        let own = nodes.get(node);
+        own.map_or("", |node| {
+            host_of(node).filter(is_unique).unwrap_or(&node.name)
+        })
+    }
+
+    fn nodes_where(&self, test: impl Fn(&ComparedNode) -> bool) -> String {
+        let nodes = self.diagnosis.comparison.nodes.iter().enumerate();
+        self.list(
+            nodes
+                .filter(|(_, node)| test(node))
+                .map(|(index, _)| self.name(index)),
+        )
     }
 
     fn list<'n>(&self, mut names: impl Iterator<Item = &'n str>) -> String {

@@ -241,5 +241,10 @@ pub fn headline(groups: &[ConsumerGroup<'_>], language: Language) -> Sentence {
 /// Returns what to do about a finding, if anything is needed.
 pub fn remedy(finding: &Finding, language: Language) -> Option<Sentence> {
     let remedy = language.finding_text(&[FindingText::Next], finding);
-    remedy.filter(|_| finding.is_serious())
+    let otherwise = language.finding_text(&[FindingText::Otherwise], finding);
+    Some(
+        remedy
+            .filter(|_| finding.is_serious())?
+            .then(otherwise.unwrap_or_default()),
+    )
 }

@@ -199,8 +199,16 @@ fn describe_entry_changes(
 
 /// Says which missing part of the store to restore before startup, if any.
 pub(crate) fn restore_advice(outcome: &Outcome, language: Language) -> Option<Sentence> {
-    let mut findings = outcome.findings.iter();
-    findings.find_map(|finding| language.finding_text(&[FindingText::Restore], finding))
+    language.finding_text(&[FindingText::Restore], finding_to_restore(outcome)?)
+}
+
+fn finding_to_restore(outcome: &Outcome) -> Option<&Finding> {
+    let has_text = |it: &&Finding| {
+        Language::English
+            .find(&FindingText::Restore.key(&it.id))
+            .is_some()
+    };
+    outcome.findings.iter().find(has_text)
 }
 
 /// If the input may contain only the newest log files, tells the user which older files to copy
@@ -214,23 +222,30 @@ pub(crate) fn advice_to_copy_older_files(outcome: &Outcome, language: Language) 
 /// Says what to do when there is no repair plan to follow. The text never advises starting the
 /// broker, because that is only known to be safe after the repair plans have been assessed.
 pub(crate) fn advice_without_plans(outcome: &Outcome, language: Language) -> Sentence {
-    let is_only_a_log = outcome
-        .findings
-        .iter()
-        .any(|finding| finding.id == ids::ONLY_A_LOG);
-    if is_only_a_log {
-        return language.sentence(keys::NEXT_ONLY_A_LOG, &Facts::new());
-    }
-    if matches!(outcome.end.kind, EndKind::Started | EndKind::Hangs)
-        && let Some(restore) = restore_advice(outcome, language)
-    {
-        return restore;
-    }
-    if let Some(rule) = &outcome.end.rule
-        && let Some(next) = language.find_sentence(&FindingText::Next.key(rule), &outcome.end.facts)
-    {
-        return next;
-    }
+    let (order, otherwise) = order_without_plans(outcome, language);
+    order.then(otherwise)
+}
+
+/// Returns the two parts of [`advice_without_plans`]: the order, and when it does not apply.
+pub(crate) fn order_without_plans(outcome: &Outcome, language: Language) -> (Sentence, Sentence) {
+    let texts = |kind: FindingText, id: &str, facts: &Facts| {
+        let otherwise = language.find_sentence(&FindingText::Otherwise.key(id), facts);
+        Some((
+            language.find_sentence(&kind.key(id), facts)?,
+            otherwise.unwrap_or_default(),
+        ))
+    };
+    let end = &outcome.end;
+    let log = outcome.findings.iter().find(|it| it.id == ids::ONLY_A_LOG);
+    let restore = finding_to_restore(outcome)
+        .filter(|_| matches!(end.kind, EndKind::Started | EndKind::Hangs));
+    let own = (log.and_then(|log| texts(FindingText::Next, &log.id, &log.facts)))
+        .or_else(|| texts(FindingText::Restore, &restore?.id, &restore?.facts))
+        .or_else(|| texts(FindingText::Next, end.rule.as_ref()?, &end.facts));
+    own.unwrap_or_else(|| (general_order(outcome, language), Sentence::default()))
+}
+
+fn general_order(outcome: &Outcome, language: Language) -> Sentence {
     let key = match outcome.end.kind {
         EndKind::Refused => keys::NEXT_REFUSED,
         EndKind::Hangs => keys::NEXT_HANGS,

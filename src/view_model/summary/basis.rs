@@ -2,20 +2,30 @@
 //! premise decides the action.
 
 use super::{SummaryContext, join_sentences};
+use crate::advice::Assumption;
 use crate::facts;
 use crate::language::{FindingText, Language, Sentence, keys};
 use crate::model::ids::{self, node_roles};
 use crate::model::result::advice::AdvisedAction;
-use crate::model::result::basis::{Basis, Premise, StatedPremise, Subject};
-use crate::model::result::premises::FILES_INCOMPLETE;
+use crate::model::result::basis::{Basis, Premise, PremiseState, StatedPremise, Subject};
+use crate::model::result::premises::FILES_COMPLETE;
 
-/// Returns one short sentence for each premise, and one for the log that was read on the host.
+/// Returns one short sentence for each premise, and one for the log that was read on the host. The
+/// version is always named, the role unless the question asks for it, and any other premise only if
+/// no option has given it and there is something to say.
 pub(super) fn basis_line(context: &SummaryContext<'_>) -> Sentence {
     let language = context.language;
     let premises = context.diagnosis.basis().premises().into_iter();
     let findings = context.outcome.findings.iter();
     let log = findings.filter(|finding| finding.id == ids::SERVER_LOG_READ);
+    let mut questions = context.diagnosis.questions().iter();
+    let asks_role = questions.any(|it| it.assumption == Assumption::NotOnlyNode);
     premises
+        .filter(|(subject, premise)| match subject {
+            Subject::Version => true,
+            Subject::Role => !asks_role,
+            _ => premise.state != PremiseState::Given && premise.id != FILES_COMPLETE,
+        })
         .map(|(_, premise)| {
             language.sentence(&format!("basis.{}.short", premise.id), &premise.facts)
         })
@@ -43,34 +53,7 @@ pub fn stated_premises(basis: &Basis, language: Language) -> Vec<StatedPremise> 
         .collect()
 }
 
-/// Returns the action for each possible value of the decisive premises, and the option or command
-/// that settles them.
-pub(super) fn branches(context: &SummaryContext<'_>) -> Option<Sentence> {
-    let Basis {
-        version,
-        files,
-        role,
-        ..
-    } = context.diagnosis.basis();
-    if context.diagnosis.action() == AdvisedAction::Unknown {
-        return None;
-    }
-    let of_premises = [files, role]
-        .into_iter()
-        .filter(|premise| premise.is_decisive && premise.id != FILES_INCOMPLETE);
-    let of_premises = of_premises
-        .map(|premise| context.sentence(&format!("branches.{}", premise.id), &premise.facts));
-    let version_key = match version.facts.contains_key("other") {
-        true => keys::BRANCHES_VERSION,
-        false => keys::BRANCHES_VERSION_UNTRIED,
-    };
-    let of_version = version
-        .is_decisive
-        .then(|| context.sentence(version_key, &version.facts));
-    join_sentences(of_premises.chain(of_version))
-}
-
-/// Names the value that the advice takes for each premise that [`branches`] has.
+/// Names the value that the advice takes for each premise that could change it.
 pub(super) fn assumptions(context: &SummaryContext<'_>) -> Sentence {
     let premises = context.diagnosis.basis().premises().into_iter();
     let clauses: Vec<_> = premises
@@ -106,17 +89,17 @@ pub(super) fn version_caveat(context: &SummaryContext<'_>) -> Option<Sentence> {
 
 /// Says that the files cannot show messages that a crash kept from reaching the disk.
 pub(super) fn unflushed_caveat(context: &SummaryContext<'_>) -> Option<Sentence> {
-    let time = context.diagnosis.basis().unflushed_after?;
-    Some(context.sentence(keys::BASIS_UNFLUSHED, &facts! { time = time }))
-}
-
-/// Says that a replica can have the messages that never reached this node's disk. A node that is
-/// known to have replicas gets a step instead.
-pub(super) fn replica_ahead_caveat(context: &SummaryContext<'_>) -> Option<Sentence> {
     let basis = context.diagnosis.basis();
-    let may_lag = basis.unflushed_after.is_some() && basis.role.id == node_roles::UNKNOWN;
-    (may_lag && context.diagnosis.action() == AdvisedAction::Start)
-        .then(|| context.text(keys::BASIS_REPLICA_AHEAD))
+    let facts = facts! { time = basis.unflushed_after? };
+    // A node that is known to have replicas is asked about them instead.
+    let may_lag =
+        basis.role.id == node_roles::UNKNOWN && context.diagnosis.action() == AdvisedAction::Start;
+    let key = if may_lag {
+        keys::BASIS_UNFLUSHED_OR_REPLICA
+    } else {
+        keys::BASIS_UNFLUSHED
+    };
+    Some(context.sentence(key, &facts))
 }
 
 /// Names the disk that was found to be full, which for a copy is not the broker's.

@@ -1,14 +1,15 @@
 //! Words the cause of one problem, and what follows from it.
 
+use super::names::{list_names, mentions, same_applies_to, subject_of};
 use super::{SummaryContext, join_sentences};
 use crate::facts;
 use crate::language::{FindingText, Sentence, TextStyle, keys};
+use crate::model::Finding;
 use crate::model::Scope;
 use crate::model::finding::FindingRole;
 use crate::model::replay::reserved_names::is_built_in_group;
 use crate::model::result::damage::DamageKind;
 use crate::model::result::problem::{Cause, CauseKind, Problem, Remedy};
-use crate::model::{Fact, Finding};
 use crate::store::StorePath;
 use std::collections::BTreeSet;
 
@@ -58,7 +59,10 @@ fn files_like_rejected(context: &SummaryContext<'_>, problem: &Problem) -> Sente
     if problem.cause.kind != CauseKind::Failure || others.is_empty() {
         return Sentence::default();
     }
-    let names = context.list_names(others.iter().map(|place| place.file.as_str()));
+    let names = list_names(
+        others.iter().map(|place| place.file.as_str()),
+        context.language,
+    );
     context.sentence(keys::CAUSE_REPAIRED_ALIKE, &facts! { names = names })
 }
 
@@ -101,24 +105,20 @@ pub(super) fn describe_consequences(context: &SummaryContext<'_>, problem: &Prob
         let others = findings
             .clone()
             .filter(|it| it.id == first.id && subject_of(it) != subject_of(first));
-        let others = context.same_applies_to(&sentence, others.filter_map(subject_of));
+        let others = same_applies_to(&sentence, others.filter_map(subject_of), context.language);
         sentence.then(others)
     };
     let first_of_kind = findings.clone().filter(|it| seen.insert(&it.id));
-    join_sentences(first_of_kind.map(describe)).unwrap_or_default()
+    let (of_repair, of_startup): (Vec<_>, Vec<_>) =
+        first_of_kind.partition(|finding| finding.is_after_repair());
+    let [of_repair, of_startup] =
+        [of_repair, of_startup].map(|findings| join_sentences(findings.into_iter().map(describe)));
+    let of_repair = of_repair.map(|text| context.text(keys::SUMMARY_AFTER_REPAIR).then(text));
+    join_sentences(of_startup.into_iter().chain(of_repair)).unwrap_or_default()
 }
 
 fn is_of_brokers_own_group(finding: &Finding) -> bool {
     matches!(finding.scopes.first(), Some(Scope::Group { name }) if is_built_in_group(name))
-}
-
-/// Returns the name of what a finding is about.
-pub(super) fn subject_of(finding: &Finding) -> Option<&str> {
-    let names = ["group", "queue", "topic", "path", "key"].into_iter();
-    let mut names = names.filter_map(|name| finding.facts.get(name).and_then(Fact::as_text));
-    names
-        .next()
-        .or_else(|| Some(finding.place.as_ref()?.file.as_str()))
 }
 
 /// Returns the finding whose text words the cause. The findings about one file can say the same in
@@ -146,6 +146,7 @@ fn describe_own_finding(context: &SummaryContext<'_>, problem: &Problem) -> Sent
         return context.language.finding(finding);
     }
     let sentence = describe_finding(context, &[FindingText::Statement], finding, problem);
+    let sentence = context.language.noting_repair(finding, sentence);
     match subject_of(finding).is_some_and(|name| mentions(&sentence, name)) {
         true => sentence,
         false => with_file(context, sentence, problem),
@@ -165,10 +166,7 @@ fn describe_finding(
     facts.extend(unserved.clone());
     let of_message = language.find_sentence(&FindingText::Cause.key(&finding.id), &facts);
     let sentence = of_message.filter(|_| !unserved.is_empty());
-    language.noting_repair(
-        finding,
-        sentence.unwrap_or_else(|| language.brief_finding(kinds, finding)),
-    )
+    sentence.unwrap_or_else(|| language.brief_finding(kinds, finding))
 }
 
 /// Describes the rule that ends the startup. The text's lead is left out, because the headline
@@ -218,19 +216,6 @@ fn with_file(context: &SummaryContext<'_>, sentence: Sentence, problem: &Problem
         Some(file) => sentence.then(context.sentence(keys::CAUSE_SEE, &facts! { path = file })),
         None => sentence,
     }
-}
-
-/// Returns true if `name` is in `sentence`, and not only as a part of a longer name.
-pub(super) fn mentions(sentence: &Sentence, name: &str) -> bool {
-    let text = sentence.to_string();
-    let is_in_name = |c: char| c.is_ascii_alphanumeric() || c == '_';
-    let mut parts = text.split(name).peekable();
-    while let Some((before, after)) = parts.next().zip(parts.peek()) {
-        if !before.ends_with(is_in_name) && !after.starts_with(is_in_name) {
-            return true;
-        }
-    }
-    name.is_empty()
 }
 
 /// Capitalizes the first word, unless it is a name such as `messageDelayLevel`.

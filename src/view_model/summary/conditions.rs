@@ -1,6 +1,7 @@
 //! The conditions under which the advice holds, and what it does not cover.
 
-use super::{SummaryContext, basis};
+use super::{SummaryContext, basis, join_sentences};
+use crate::advice::AdvisedStep;
 use crate::facts;
 use crate::language::{FindingText, Language, Sentence, keys};
 use crate::model::effect::Cure;
@@ -37,18 +38,35 @@ pub(super) fn advice_conditions(context: &SummaryContext<'_>) -> Vec<Sentence> {
             conditions.push(context.sentence(keys::ADVICE_UNEXAMINED, &facts));
         }
     }
+    conditions.extend(other_repairs(context));
     conditions.extend(basis::disk_caveat(context));
     conditions.extend(basis::doubts(context));
     conditions.extend(untested_version_caveat(context));
     conditions.extend(basis::version_caveat(context));
     conditions.extend(basis::unflushed_caveat(context));
-    conditions.extend(basis::replica_ahead_caveat(context));
     conditions.retain(|condition| !condition.is_empty());
     conditions
 }
 
+/// Names a repair that could not be verified, and says why lost metadata cannot be rebuilt.
+fn other_repairs(context: &SummaryContext<'_>) -> Vec<Sentence> {
+    let lists_losses = context
+        .diagnosis
+        .steps()
+        .iter()
+        .any(AdvisedStep::lists_losses);
+    let saved = Some(context.saved_by_unverified_repair()).filter(|n| *n > 0 && lists_losses);
+    let unverified = saved.map(|n| context.count_sentence(keys::FIX_UNVERIFIED_REPAIR, n));
+    let notes = Plan::best_local(context.plans)
+        .into_iter()
+        .flat_map(|plan| &plan.notes);
+    let no_rebuild = notes.filter(|note| note.is(FindingRole::RulesOutRebuild));
+    let no_rebuild = no_rebuild.map(|note| context.language.finding(note));
+    unverified.into_iter().chain(no_rebuild).collect()
+}
+
 /// Names the side effects that are worse after `plan` than if the store is started as it is.
-fn price_of_repair(context: &SummaryContext<'_>, plan: &Plan) -> Vec<Sentence> {
+fn price_of_repair(context: &SummaryContext<'_>, plan: &Plan) -> Option<Sentence> {
     let effects = [
         (Harm::EarlyDelivery, keys::EFFECT_DELIVERED_EARLY),
         (Harm::ShiftedOffsets, keys::EFFECT_OFFSETS_SHIFTED),
@@ -56,23 +74,14 @@ fn price_of_repair(context: &SummaryContext<'_>, plan: &Plan) -> Vec<Sentence> {
     ];
     let describe = |(harm, key)| {
         let amount = plan.amount_of(harm);
-        (amount > context.unrepaired?.amount_of(harm)).then(|| {
-            context
-                .text(keys::SUMMARY_AFTER_REPAIR)
-                .then(context.count_sentence(key, amount))
-        })
+        (amount > context.unrepaired?.amount_of(harm)).then(|| context.count_sentence(key, amount))
     };
     let fillers = |plan: &Plan| plan.expect.effects.map_or(0, |effects| effects.fillers);
     let new_fillers = fillers(plan).saturating_sub(context.unrepaired.map_or(0, fillers));
-    let of_fillers = (new_fillers > 0).then(|| {
-        let sentence = context.count_sentence(keys::EFFECT_FILLERS_SHORT, new_fillers);
-        context.text(keys::SUMMARY_AFTER_REPAIR).then(sentence)
-    });
-    effects
-        .into_iter()
-        .filter_map(describe)
-        .chain(of_fillers)
-        .collect()
+    let of_fillers =
+        (new_fillers > 0).then(|| context.count_sentence(keys::EFFECT_FILLERS_SHORT, new_fillers));
+    let effects = join_sentences(effects.into_iter().filter_map(describe).chain(of_fillers))?;
+    Some(context.text(keys::SUMMARY_AFTER_REPAIR).then(effects))
 }
 
 /// Returns the short forms of the conditions that come from the advised plan itself. The plan's own
@@ -85,6 +94,7 @@ pub fn plan_conditions(plan: &Plan, language: Language) -> Vec<Sentence> {
         plans::describe_consumer_problems(plan, language)
     };
     let steps = [
+        FindingRole::OffersRebuild,
         FindingRole::RulesOutRebuild,
         FindingRole::PrecedesRebuild,
         FindingRole::FollowsRebuild,

@@ -3,7 +3,7 @@
 use super::SummaryContext;
 use crate::advice::{Consequence, Problem};
 use crate::facts;
-use crate::language::keys;
+use crate::language::{FindingText, keys};
 use crate::model::harm::Harm;
 use crate::model::result::outcome::EndKind;
 use crate::view_model::Tone;
@@ -24,11 +24,24 @@ pub struct CostLabels {
 pub(super) fn cost_labels(context: &SummaryContext<'_>, problems: &[&Problem]) -> CostLabels {
     let consequences = context.diagnosis.consequences(problems);
     let is_serious = consequences.iter().any(Consequence::is_serious);
-    labels(
-        context,
-        consequences,
-        if is_serious { Tone::Lost } else { Tone::Warn },
-    )
+    let is_counted = problems.iter().any(|it| it.lost_as_it_is() > Some(0));
+    let findings = problems.iter().flat_map(|problem| &problem.findings);
+    let mut stated = findings.filter_map(|it| context.finding_text(FindingText::CostLabel, it));
+    let stated = stated.next().filter(|_| !is_counted);
+    let tone = if is_serious || stated.is_some() {
+        Tone::Lost
+    } else {
+        Tone::Warn
+    };
+    let mut labels = labels(context, consequences, tone);
+    if let Some(label) = stated {
+        let is_unchanged = labels.after_steps == labels.as_it_is;
+        labels.as_it_is = vec![label.to_string()];
+        if is_unchanged {
+            labels.after_steps.clone_from(&labels.as_it_is);
+        }
+    }
+    labels
 }
 
 /// Returns the costs of the problems that call for no step, such as the redeliveries of any crash.

@@ -1,5 +1,6 @@
 //! Words the costs that neither the headline nor the causes state.
 
+use super::headline::repeats_in_headline;
 use super::{SummaryContext, join_sentences};
 use crate::advice::{Headline, Ledger, WaitReason};
 use crate::facts;
@@ -20,7 +21,10 @@ pub(super) fn describe(context: &SummaryContext<'_>) -> Option<Sentence> {
             *n > 0 && context.lost_user_message_count() > 0 && diagnosis.saved_messages() == 0
         })
         .map(|n| context.count_sentence(keys::RECONCILE_UNCONSUMED, n));
-    let redelivered = redeliveries(context, is_in_headline(Harm::Redelivery));
+    let redelivered = redeliveries(
+        context,
+        is_in_headline(Harm::Redelivery) || repeats_in_headline(context) > 0,
+    );
     join_sentences([unconsumed, next_crash, redelivered].into_iter().flatten())
 }
 

@@ -1,7 +1,7 @@
 //! Words the first line of a summary, and gives it a colour.
 
 use super::SummaryContext;
-use crate::advice::{AllClear, Headline, Objection, RepairEffect, WaitReason};
+use crate::advice::{AdvisedStep, AllClear, Headline, Ledger, Objection, RepairEffect, WaitReason};
 use crate::facts;
 use crate::language::{FindingText, Sentence, keys};
 use crate::model::Finding;
@@ -18,6 +18,8 @@ pub(super) fn headline(context: &SummaryContext<'_>) -> (Tone, Sentence) {
     let (tone, mut headline) = action_and_reason(context);
     if repairs_before_start(context) && !leads_with_repair(context) {
         headline = headline.then(context.text(keys::SUMMARY_REPAIR_FIRST));
+    } else if acts_before_start(context) {
+        headline = headline.then(context.text(keys::SUMMARY_STEPS_FIRST));
     }
     (tone, headline)
 }
@@ -45,6 +47,16 @@ pub(super) fn lead(context: &SummaryContext<'_>, headline: &Sentence) -> &'stati
 /// Returns true if the broker may be started, but a step corrects its offsets first.
 fn repairs_before_start(context: &SummaryContext<'_>) -> bool {
     context.diagnosis.action() == AdvisedAction::Start && context.applied_plan().is_some()
+}
+
+/// Returns true if the headline permits the startup with a loss, and does not say that other steps
+/// precede it.
+fn acts_before_start(context: &SummaryContext<'_>) -> bool {
+    let (diagnosis, first) = (context.diagnosis, context.diagnosis.steps().first());
+    matches!(diagnosis.headline(), Headline::Start(_))
+        && context.lost_user_message_count() > 0
+        && context.applied_plan().is_none()
+        && first.is_some_and(|step| !step.starts_broker())
 }
 
 fn leads_with_repair(context: &SummaryContext<'_>) -> bool {
@@ -153,22 +165,67 @@ fn action_and_reason(context: &SummaryContext<'_>) -> (Tone, Sentence) {
             let own = findings.find_map(|it| context.finding_text(FindingText::WaitHeadline, it));
             let headline = own.unwrap_or_else(|| wait_headline(context, *reason));
             let rest = match *repair {
-                Some(effect) => describe_repair(context, effect),
+                Some(effect) => describe_repair(context, effect, *reason),
                 None => unavoidable_losses(context, *reason),
             };
-            let is_unsaid = context.diagnosis.must_extend_retention()
-                && !matches!(reason, WaitReason::Harm(Harm::Retention, _));
-            let retention = is_unsaid.then(|| context.text(keys::SUMMARY_ALSO_RETENTION));
             (
                 Tone::Lost,
-                headline.then(rest).then(retention.unwrap_or_default()),
+                headline.then(rest).then(further_harm(context, *reason)),
             )
         }
     }
 }
 
+/// Names a harm that no count of lost messages includes.
+fn further_harm(context: &SummaryContext<'_>, reason: WaitReason) -> Sentence {
+    let problems = context.diagnosis.problems().iter();
+    let problems = problems.filter(|it| it.is_cause() && matches!(reason, WaitReason::Harm(..)));
+    let mut findings = problems.flat_map(|problem| &problem.findings);
+    let text = findings.find_map(|it| context.finding_text(FindingText::AlsoHeadline, it));
+    text.unwrap_or_default()
+}
+
 fn all_clear_headline(context: &SummaryContext<'_>, _proof: &AllClear) -> (Tone, Sentence) {
-    (Tone::Verified, context.text(keys::SUMMARY_START))
+    let is_empty = context.outcome.ledger.total.bytes == 0;
+    let remark = is_empty.then(|| context.text(keys::SUMMARY_NO_MESSAGES));
+    let headline = context.text(keys::SUMMARY_START);
+    (Tone::Verified, headline.then(remark.unwrap_or_default()))
+}
+
+/// Says when the precautions are due, and what a fault repeats in spite of them.
+fn precaution_headline(context: &SummaryContext<'_>) -> Sentence {
+    let diagnosis = context.diagnosis;
+    if diagnosis
+        .steps()
+        .first()
+        .is_some_and(AdvisedStep::starts_broker)
+    {
+        return context.text(keys::SUMMARY_START_AFTER_STEPS);
+    }
+    match repeats_in_headline(context) {
+        0 => context.text(keys::SUMMARY_START_PRECAUTION),
+        n => {
+            let facts = context.amount(n, diagnosis.has_uncounted_redeliveries());
+            context.sentence(keys::SUMMARY_START_REPEATS, &facts)
+        }
+    }
+}
+
+/// Counts the redeliveries, if a fault causes some and the headline has nothing worse to say.
+pub(super) fn repeats_in_headline(context: &SummaryContext<'_>) -> u64 {
+    let diagnosis = context.diagnosis;
+    let causes = diagnosis.problems().iter().filter(|it| it.is_cause());
+    let mut costs = causes.flat_map(|problem| &problem.as_it_is);
+    let is_named = matches!(diagnosis.headline(), Headline::Start(Objection::Precaution))
+        && context.applied_plan().is_none()
+        && context.lost_user_message_count() == 0
+        && !diagnosis
+            .steps()
+            .first()
+            .is_some_and(AdvisedStep::starts_broker)
+        && costs.any(|cost| cost.of(Harm::Redelivery) > 0);
+    let ledger = diagnosis.as_it_is().filter(|_| is_named);
+    ledger.map_or(0, Ledger::redelivered)
 }
 
 fn start_headline(context: &SummaryContext<'_>, objection: &Objection) -> Sentence {
@@ -191,7 +248,7 @@ fn start_headline(context: &SummaryContext<'_>, objection: &Objection) -> Senten
             let premise = &context.diagnosis.basis().files;
             context.sentence(&format!("summary.start.{}", premise.id), &premise.facts)
         }
-        Objection::Precaution => context.text(keys::SUMMARY_START_PRECAUTION),
+        Objection::Precaution => precaution_headline(context),
         Objection::Expiry(files) => context.count_sentence(keys::SUMMARY_START_EXPIRY, files),
         Objection::NoLog => context.text(keys::SUMMARY_START_NO_LOG),
         Objection::Unsimulated => context.text(keys::SUMMARY_START_UNSIMULATED),
@@ -312,7 +369,20 @@ fn unavoidable_losses(context: &SummaryContext<'_>, reason: WaitReason) -> Sente
     }
 }
 
-fn describe_repair(context: &SummaryContext<'_>, effect: RepairEffect) -> Sentence {
+/// Counts the redeliveries after the repair, if the headline is about those and it reduces them.
+fn remaining_repeats(context: &SummaryContext<'_>, reason: WaitReason) -> Option<u64> {
+    let WaitReason::Harm(Harm::Redelivery, before) = reason else {
+        return None;
+    };
+    let after = context.diagnosis.advised()?.redelivered();
+    (after < before).then_some(after)
+}
+
+fn describe_repair(
+    context: &SummaryContext<'_>,
+    effect: RepairEffect,
+    reason: WaitReason,
+) -> Sentence {
     match effect {
         RepairEffect::Saves(saved) if saved == context.lost_user_message_count() => {
             context.count_sentence(keys::SUMMARY_SAVES_ALL, saved)
@@ -322,7 +392,11 @@ fn describe_repair(context: &SummaryContext<'_>, effect: RepairEffect) -> Senten
             context.count_sentence(keys::SUMMARY_REPAIR_PREVENTS_AND_SAVES, saved)
         }
         RepairEffect::Prevents => context.text(keys::SUMMARY_REPAIR_PREVENTS),
-        RepairEffect::LimitsHarm => context.text(keys::SUMMARY_REPAIR_LIMITS),
+        RepairEffect::LimitsHarm => match remaining_repeats(context, reason) {
+            Some(0) => context.text(keys::SUMMARY_REPAIR_PREVENTS),
+            Some(n) => context.count_sentence(keys::SUMMARY_REPAIR_REDUCES, n),
+            None => context.text(keys::SUMMARY_REPAIR_LIMITS),
+        },
     }
 }
 

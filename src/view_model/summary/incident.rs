@@ -2,7 +2,7 @@
 //! one sentence each.
 
 use super::cause::describe_cause;
-use super::steps::describe_step;
+use super::steps::describe_steps;
 use super::{Diagnosed, Invocation, SummaryContext, basis};
 use crate::advice::{AdvisedStep, Consequence, Headline, Objection, Problem, StepKind};
 use crate::facts;
@@ -12,6 +12,7 @@ use crate::model::harm::Harm;
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::outcome::EndKind;
 use crate::model::result::problem::{Origin, Remedy};
+use std::slice;
 
 /// The opening of a report.
 pub(crate) struct Incident {
@@ -79,13 +80,16 @@ fn cause(context: &SummaryContext<'_>) -> Sentence {
             .sentence(keys::INCIDENT_CAUSE_OTHER, &facts)
             .then(cause.first_sentence());
     }
-    let mut problems = context.diagnosis.problems().iter();
-    match problems.find(|problem| problem.is_cause()) {
+    let causes = context
+        .diagnosis
+        .problems()
+        .iter()
+        .filter(|it| it.is_cause());
+    let (downtime, faults): (Vec<_>, Vec<_>) = causes.partition(|it| it.is_downtime());
+    let mut problems = faults.into_iter().chain(downtime);
+    match problems.next() {
         Some(problem) => {
-            if let more @ 1.. = problems
-                .filter(|other| other.is_cause() && other.id() == problem.id())
-                .count()
-            {
+            if let more @ 1.. = problems.filter(|other| other.id() == problem.id()).count() {
                 facts.extend(facts! { n = more.saturating_add(1) });
             }
             context
@@ -211,23 +215,28 @@ fn remedy(context: &SummaryContext<'_>) -> Sentence {
     let action = diagnosis.action();
     let with_step = |key, is_wanted: &dyn Fn(&AdvisedStep) -> bool| {
         let steps = diagnosis.steps().iter().filter(|step| is_wanted(step));
-        let mut sentences = steps.map(|step| describe_step(context, &[], step).in_prose);
+        let steps = steps.flat_map(|step| describe_steps(context, &[], slice::from_ref(step)));
+        let mut sentences = steps.map(|step| step.in_prose);
         let first = sentences.find(|sentence| !sentence.is_empty())?;
         Some(context.text(key).then(first.first_sentence()))
     };
     let decides = |step: &AdvisedStep| applies(step, |remedy| remedy.action() == action);
     let is_by_hand = |step: &AdvisedStep| applies(step, |remedy| remedy.finding().is_some());
+    // Steps that assume no copy repair the store, although the action is to restore it.
+    let repairs_instead =
+        context.applied_plan().is_some() && !diagnosis.steps().iter().any(decides);
     match (action, diagnosis.headline()) {
         (AdvisedAction::Unknown, _) => with_step(keys::INCIDENT_COMPLETE, &|_| true)
             .unwrap_or_else(|| context.text(keys::INCIDENT_NO_ADVICE)),
         (_, Headline::CopyNow(_)) => context.text(keys::INCIDENT_EXPORT),
-        (AdvisedAction::Restore | AdvisedAction::Configure, _) => {
+        (AdvisedAction::Restore | AdvisedAction::Configure, _) if !repairs_instead => {
             with_step(keys::INCIDENT_WAIT, &decides)
                 .unwrap_or_else(|| context.text(keys::INCIDENT_WAIT_FOR_STEPS))
         }
         (_, Headline::CheckOtherNodes | Headline::StartInOrder(_)) => {
             context.text(keys::INCIDENT_COMPARE)
         }
+        _ if diagnosis.steps().iter().any(compares_nodes) => context.text(keys::INCIDENT_COMPARE),
         _ if action == AdvisedAction::Repair || context.applied_plan().is_some() => repair(context),
         (_, Headline::Start(Objection::Harm(Harm::Refetch, _))) => {
             context.text(keys::INCIDENT_REFETCH)
@@ -239,13 +248,12 @@ fn remedy(context: &SummaryContext<'_>) -> Sentence {
             context.text(keys::INCIDENT_NO_STEP)
         }
         _ => with_step(keys::INCIDENT_PRECAUTION, &is_by_hand)
-            .or_else(|| with_step(keys::INCIDENT_PRECAUTION, &compares_nodes))
             .unwrap_or_else(|| context.text(keys::INCIDENT_START_WITH_CARE)),
     }
 }
 
 fn applies(step: &AdvisedStep, matches: impl Fn(&Remedy) -> bool) -> bool {
-    matches!(&step.kind, StepKind::Apply(remedies) if remedies.iter().any(matches))
+    matches!(&step.kind, StepKind::Apply(remedies) | StepKind::KeepExpired(remedies) if remedies.iter().any(&matches))
 }
 
 fn compares_nodes(step: &AdvisedStep) -> bool {

@@ -68,11 +68,38 @@ impl Invocation {
         if self.scans_entire_log && (plans || ["check", "recover"].contains(&name)) {
             words.push("--full".to_owned());
         }
-        words.extend(arguments.iter().map(|it| (*it).to_owned()));
+        words.extend(
+            arguments
+                .iter()
+                .map(|argument| self.outside_store(argument)),
+        );
         ShellCommand {
             subcommand: Some(name),
             words,
         }
+    }
+
+    /// Puts the file that `argument` writes beside the undo file, if the command is run inside the
+    /// store. A script stays where the next command looks for it.
+    fn outside_store(&self, argument: &str) -> String {
+        let name = self.undo_file.trim_start_matches("../");
+        let above = self.undo_file.strip_suffix(name).unwrap_or_default();
+        let is_output = |(before, file): &(&str, &str)| {
+            (before.ends_with("-o") || before.ends_with('>')) && file.strip_suffix(".sh").is_none()
+        };
+        match argument.rsplit_once(' ').filter(is_output) {
+            Some((before, file)) => format!("{before} {above}{file}"),
+            None => argument.to_owned(),
+        }
+    }
+
+    /// Returns the command that explains the input as a broker's log.
+    pub(super) fn explanation_command(&self) -> ShellCommand {
+        let of_log = Self {
+            paths: self.paths.clone(),
+            ..Self::default()
+        };
+        of_log.command("explain", &[])
     }
 
     /// Returns the command that compares this node with the others.

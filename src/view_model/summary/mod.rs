@@ -1,6 +1,8 @@
-//! The summary of a result: the action, the causes, the steps, then the numbers. The page, the
-//! terminal and the report all show it. It only words what the [`Diagnosis`] has decided.
+//! The summary of a result: the headline, the causes, one question, the steps, and the downtime.
+//! The page, the terminal and the report all show it, for one store and for a cluster. It only
+//! words what the [`Diagnosis`] has decided.
 
+mod answer;
 mod basis;
 mod cause;
 mod commands;
@@ -13,14 +15,18 @@ pub mod happened;
 mod headline;
 mod incident;
 mod invocation;
+mod names;
 mod options;
 mod past;
 mod placeholders;
 mod problems;
+mod questions;
 mod sites;
+mod step;
 mod steps;
 mod warnings;
 
+pub(crate) use answer::Answer;
 pub use basis::{role_label, stated_premises};
 pub use conditions::plan_conditions;
 pub use consequence::consequence;
@@ -30,8 +36,8 @@ pub(crate) use incident::Incident;
 pub use invocation::{Invocation, ShellCommand};
 pub use placeholders::{describe_placeholders, store_placeholders};
 pub use problems::ListedCause;
-pub use steps::DescribedStep;
-pub(crate) use steps::{step, steps_for_findings};
+pub(crate) use step::steps_for_findings;
+pub use step::{DescribedStep, step};
 
 use super::Tone;
 use super::common::broker_terms::broker_specific_text_key;
@@ -39,11 +45,10 @@ use super::diagram::pin::Pin;
 use crate::advice::{AdvisedStep, Diagnosis, Ledger, Problem};
 use crate::facts;
 use crate::language::{FindingText, Language, Sentence, keys};
-use crate::model::result::advice::AdvisedAction;
+use crate::model::result::advice::{AdvisedAction, StatedStep};
 use crate::model::result::losses::LossCount;
 use crate::model::result::plan::Plan;
 use crate::model::{Facts, Finding, Outcome, ids};
-use std::collections::BTreeSet;
 
 /// The localized result of an assessment, in the order in which it is shown.
 #[derive(Clone, Debug, PartialEq)]
@@ -57,10 +62,9 @@ pub struct Summary {
     pub headline: Sentence,
     /// The words with which the headline gives the action. [`Self::reason`] has the rest.
     pub lead: &'static str,
-    /// The rest of the headline, if an unsettled premise decides the action: what to do in each
-    /// case, and how to settle it.
+    /// The [`Self::question`] for a text without commands.
     pub branches: Option<Sentence>,
-    /// What is wrong, in which file and at which offset, and what that costs.
+    /// What is wrong, in which file and at which offset, and what that costs. The downtime is last.
     pub causes: Vec<ListedCause>,
     /// Where a picture shows each of the causes.
     pub pins: Vec<Pin>,
@@ -68,8 +72,13 @@ pub struct Summary {
     pub other_costs: Option<CostLabels>,
     /// The costs that neither the headline nor the causes state, such as redeliveries.
     pub further_costs: Option<Sentence>,
+    /// What the steps assume, each with what to do otherwise. Only the first is asked, and the
+    /// [`Self::conditions`] have the others.
+    pub questions: Vec<DescribedStep>,
     /// What to do, in order.
     pub steps: Vec<DescribedStep>,
+    /// What to do without the copy on which the steps rely. It is empty if they need none.
+    pub steps_without_copy: Vec<DescribedStep>,
     /// The causes as one paragraph.
     pub cause: Option<Sentence>,
     /// The steps as one paragraph, without their commands. It is `None` if the broker can simply be
@@ -119,11 +128,32 @@ impl Summary {
         rest.cloned().fold(self.headline.clone(), Sentence::then)
     }
 
-    /// Returns the conditions for a view that also shows the steps.
-    pub fn conditions_beside_steps(&self) -> Vec<Sentence> {
-        let mut conditions = self.conditions.clone();
-        conditions.retain(|condition| self.steps.iter().all(|step| step.in_prose != *condition));
-        conditions
+    /// Returns the unsettled premise that would change the steps the most.
+    pub fn question(&self) -> Option<&DescribedStep> {
+        self.questions.first()
+    }
+
+    /// Returns true if there is nothing to do but to start.
+    pub fn only_starts(&self) -> bool {
+        self.steps.iter().all(|step| step.starts_broker)
+    }
+
+    /// Returns the `steps` of the JSON output, which have the commands for either answer to each
+    /// question. An operator who has no copy continues after the question.
+    pub(crate) fn stated_steps(&self) -> Vec<StatedStep> {
+        let parts = match self.steps_without_copy.as_slice() {
+            [] => [self.questions.as_slice(), &self.steps, &[]],
+            own => [self.steps.as_slice(), &self.questions, own],
+        };
+        let state = |step: &DescribedStep| {
+            let commands: Vec<_> = step.commands.iter().map(ToString::to_string).collect();
+            StatedStep {
+                sentence: step.sentence.to_string(),
+                command: (!commands.is_empty()).then(|| commands.join("\n")),
+                problems: step.problems.clone(),
+            }
+        };
+        parts.into_iter().flatten().map(state).collect()
     }
 
     /// Returns the numbers of the causes that a step is for.
@@ -135,7 +165,8 @@ impl Summary {
 
     /// Returns the steps' commands for the broker's own tools. [`Self::fix`] names storescope's.
     pub fn broker_commands(&self) -> impl Iterator<Item = String> {
-        let commands = self.steps.iter().flat_map(|step| &step.commands);
+        let steps = self.steps.iter().chain(&self.steps_without_copy);
+        let commands = steps.flat_map(|step| &step.commands);
         commands
             .filter(|it| it.subcommand.is_none())
             .map(ToString::to_string)
@@ -213,41 +244,42 @@ impl Diagnosed<'_> {
     ) -> Summary {
         let context = SummaryContext::new(self, language, invocation);
         let (tone, headline) = headline::headline(&context);
-        let branches = basis::branches(&context);
+        let diagnosis = self.diagnosis;
         let causes = problems::listed_causes(&context);
-        let steps = steps::describe_steps(&context, &causes);
+        let [steps, without_copy] = [diagnosis.steps(), diagnosis.steps_without_copy()]
+            .map(|steps| steps::describe_steps(&context, &causes, steps));
         let options = options::plan_comparison_rows(&context);
-        // Where nothing is wrong with this node, the comparison is a condition and no fix.
-        let (notes, fixes): (Vec<_>, Vec<_>) = steps
-            .iter()
-            .partition(|step| step.compares_nodes() && causes.is_empty());
-        let mut conditions = conditions::advice_conditions(&context);
-        conditions.extend(notes.iter().map(|step| step.in_prose.clone()));
-        Summary {
-            action: self.diagnosis.action(),
+        let lead = headline::lead(&context, &headline);
+        let answer = Answer {
+            action: diagnosis.action(),
             // Advice to start is shown as a warning if it depends on an unsettled premise.
             tone: match tone {
-                Tone::Verified | Tone::Trusted if branches.is_some() => Tone::Warn,
+                Tone::Verified | Tone::Trusted if !diagnosis.basis().depends_on().is_empty() => {
+                    Tone::Warn
+                }
                 tone => tone,
             },
-            lead: headline::lead(&context, &headline),
             headline,
-            branches,
-            cause: join_causes(&context, &causes),
-            pins: problems::pins(&context, &causes),
+            causes,
+            questions: questions::describe_questions(&context),
+            steps,
+            notes: conditions::advice_conditions(&context),
+        };
+        let summary = answer.into_summary(language);
+        Summary {
+            lead,
+            pins: problems::pins(&context, &summary.causes),
             other_costs: cost_labels::other_costs(&context),
             further_costs: further_costs::describe(&context),
-            causes,
-            fix: join_sentences(fixes.iter().map(|step| step.in_prose.clone())),
-            steps,
-            is_fix_export: self.diagnosis.exportable_messages().is_some(),
-            conditions,
+            steps_without_copy: answer::Said::default().only_new_steps(without_copy),
+            is_fix_export: diagnosis.exportable_messages().is_some(),
             lost: context.lost_user_message_count(),
             is_lower_bound: context.is_lower_bound(),
             numbers: options::impact_counts(&context, &options),
             options,
             warnings: warnings::warnings(&context, hazards),
             basis: basis::basis_line(&context),
+            ..summary
         }
     }
 
@@ -315,18 +347,6 @@ pub(crate) fn with_diagnosis<T>(
         outcome,
         plans: plans.unwrap_or_default(),
     })
-}
-
-/// Joins the causes, with numbers if there are several.
-fn join_causes(context: &SummaryContext<'_>, causes: &[ListedCause]) -> Option<Sentence> {
-    join_sentences((1..).zip(causes).map(|(n, cause)| {
-        match causes.len() {
-            1 => cause.sentence.clone(),
-            _ => context
-                .count_sentence(keys::OPTION_NUMBER, n)
-                .then(cause.sentence.clone()),
-        }
-    }))
 }
 
 /// Returns the notice that heads every view and export of an edited store, or `None` if the files
@@ -417,15 +437,6 @@ impl<'r> SummaryContext<'r> {
         amount(n, is_lower_bound, self.language)
     }
 
-    /// Joins `names`, and says how many `more` there are.
-    fn join_names(&self, names: Vec<String>, more: usize) -> String {
-        let names = names.join(self.language.text(keys::LOSSES_AND));
-        match more {
-            0 => names,
-            _ => (self.language).plain(keys::CAUSE_MORE_NAMES, &facts! { names = names, n = more }),
-        }
-    }
-
     /// Joins clauses with commas, and the last one with a conjunction.
     fn join_clauses(&self, mut clauses: Vec<String>) -> String {
         let last = clauses.pop().unwrap_or_default();
@@ -437,34 +448,23 @@ impl<'r> SummaryContext<'r> {
             .plain(keys::INCIDENT_AND, &facts! { first = first, last = last })
     }
 
-    /// Lists the first few different `names`.
-    fn list_names<'n>(&self, names: impl Iterator<Item = &'n str>) -> String {
-        const MAX_NAMES: usize = 8;
-        let mut seen = BTreeSet::new();
-        let mut names = names.filter(|name| seen.insert(*name));
-        let first = Vec::from_iter(names.by_ref().take(MAX_NAMES).map(str::to_owned));
-        self.join_names(first, names.count())
-    }
-
-    /// Says that `sentence` also holds for those of `names` that it does not mention.
-    fn same_applies_to<'n>(
-        &self,
-        sentence: &Sentence,
-        names: impl Iterator<Item = &'n str>,
-    ) -> Sentence {
-        let names = self.list_names(names.filter(|name| !cause::mentions(sentence, name)));
-        self.sentence(keys::CAUSE_SAME, &facts! { names = names })
-    }
-
     fn advised_plan(&self) -> Option<&'r Plan> {
         self.plans.get(self.diagnosis.advised_plan()?)
     }
 
-    /// Returns the plan that a step applies. If a restore is advised, that is the plan for an
-    /// operator who has nothing to restore from.
+    /// Returns the plan that a step applies.
     fn applied_plan(&self) -> Option<&'r Plan> {
         let mut steps = self.diagnosis.steps().iter();
         self.plans.get(steps.find_map(AdvisedStep::repair)?)
+    }
+
+    /// Returns how many more messages a repair would save that is not advised, because it failed
+    /// its verification.
+    fn saved_by_unverified_repair(&self) -> u64 {
+        let lost = |plan: Option<&Plan>| plan?.expect.user_lost();
+        let unverified = self.plans.iter().find(|it| it.has_failed_verification());
+        let losses = lost(self.advised_plan()).zip(lost(unverified));
+        losses.map_or(0, |(advised, least)| advised.saturating_sub(least))
     }
 
     /// Counts the user messages that are lost or altered if the store is started unchanged. The

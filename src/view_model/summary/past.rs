@@ -12,8 +12,8 @@ use crate::view_model::Tone;
 use crate::view_model::common::broker_terms::broker_specific_text_key;
 
 impl Summary {
-    /// Says what would have happened at the outcome's startup time, and drops the step that starts
-    /// the broker.
+    /// Says what would have happened at the outcome's startup time, and drops the steps from the
+    /// startup on.
     pub fn in_the_past(
         mut self,
         outcome: &Outcome,
@@ -44,7 +44,8 @@ impl Summary {
         if matches!(self.tone, Tone::Verified | Tone::Trusted) {
             self.tone = Tone::Plain;
         }
-        self.steps.retain(|step| !step.starts_broker);
+        let start = self.steps.iter().position(|step| step.starts_broker);
+        self.steps.truncate(start.unwrap_or(usize::MAX));
         self
     }
 }

@@ -1,16 +1,18 @@
 //! Lists the problems that the advice answers, each with its cost. Problems of one kind share an
 //! entry.
 
-use super::SummaryContext;
-use super::cause::{describe_cause, describe_consequences, mentions, subject_of};
+use super::cause::{describe_cause, describe_consequences};
 use super::cost_labels::{CostLabels, cost_labels};
+use super::names::{join_names, list_names, mentions, same_applies_to, subject_of};
 use super::sites::site_of;
+use super::{SummaryContext, join_sentences};
 use crate::decode::num::long_of;
 use crate::facts;
 use crate::language::{Sentence, keys, numbers};
 use crate::model::Facts;
+use crate::model::finding::FindingRole;
 use crate::model::harm::Harm;
-use crate::model::result::problem::{CauseKind, Cost, Problem, total_costs};
+use crate::model::result::problem::{CauseKind, Cost, Problem, Remedy, total_costs};
 use crate::view_model::diagram::pin::Pin;
 use crate::view_model::results::losses::topic_label;
 use std::cmp::Reverse;
@@ -31,20 +33,47 @@ pub struct ListedCause {
     /// The indexes of its problems among those of the [`crate::Diagnosis`].
     pub problems: Vec<usize>,
     pub costs: CostLabels,
+    /// True if it is what expires only because time has passed.
+    pub is_downtime: bool,
 }
 
-/// Returns the entries, the most serious first.
+/// Some problems with their indexes.
+type Entry<'p> = Vec<(usize, &'p Problem)>;
+
+/// Returns the entries, the most serious first, and then one for the downtime.
 pub(super) fn listed_causes(context: &SummaryContext<'_>) -> Vec<ListedCause> {
-    let causes = context.diagnosis.problems().iter().enumerate();
-    let mut entries: Vec<Vec<(usize, &Problem)>> = Vec::new();
-    for (index, problem) in causes.filter(|(_, problem)| problem.is_cause()) {
-        let is_alike = |entry: &&mut Vec<(usize, &Problem)>| {
-            entry
-                .first()
-                .is_some_and(|(_, first)| match problem.is_log_fault() {
-                    true => first.is_log_fault(),
-                    false => !first.is_log_fault() && kinds_in(first) == kinds_in(problem),
-                })
+    let problems = context.diagnosis.problems().iter().enumerate();
+    let causes = problems.filter(|(_, problem)| problem.is_cause());
+    let (downtime, faults): (Entry<'_>, _) = causes.partition(|(_, it)| it.is_downtime());
+    let mut costs = BTreeSet::new();
+    let describe = |(number, entry): (usize, Entry<'_>)| {
+        let (indexes, problems): (_, Vec<_>) = entry.into_iter().unzip();
+        let brief = describe_causes(context, &problems);
+        // An equal cost of another cause is no repetition, so it gets that cause's number.
+        let cost = describe_cost(context, &brief, &problems, None).to_string();
+        let number = (!costs.insert(cost)).then_some(number);
+        ListedCause {
+            sentence: with_effects(context, brief.clone(), &problems, number),
+            brief,
+            problems: indexes,
+            costs: cost_labels(context, &problems),
+            is_downtime: false,
+        }
+    };
+    let faults = (1..).zip(entries(faults)).map(describe);
+    faults.chain(describe_downtime(context, downtime)).collect()
+}
+
+/// Puts problems of one kind into one entry.
+fn entries(problems: Entry<'_>) -> Vec<Entry<'_>> {
+    let mut entries: Vec<Entry<'_>> = Vec::new();
+    for (index, problem) in problems {
+        let is_alike = |entry: &&mut Entry<'_>| {
+            entry.first().is_some_and(|(_, first)| {
+                first.is_log_fault() == problem.is_log_fault()
+                    && (problem.is_log_fault() || kinds_in(first) == kinds_in(problem))
+                    || is_symptom_of(problem, first)
+            })
         };
         let separate = if problem.is_log_fault() {
             MAX_FAULTS
@@ -56,17 +85,37 @@ pub(super) fn listed_causes(context: &SummaryContext<'_>) -> Vec<ListedCause> {
             None => entries.push(vec![(index, problem)]),
         }
     }
-    let describe = |entry: Vec<_>| {
-        let (indexes, problems): (_, Vec<_>) = entry.into_iter().unzip();
-        let brief = describe_causes(context, &problems);
-        ListedCause {
-            sentence: with_effects(context, brief.clone(), &problems),
-            brief,
-            problems: indexes,
-            costs: cost_labels(context, &problems),
-        }
-    };
-    entries.into_iter().map(describe).collect()
+    entries
+}
+
+/// Returns true if the startup fails at the file that `obstacle` explains.
+fn is_symptom_of(failure: &Problem, obstacle: &Problem) -> bool {
+    let file = |problem: &Problem| problem.places.first().map(|place| place.file.clone());
+    failure.cause.kind == CauseKind::Failure
+        && obstacle.remedies.iter().any(Remedy::precedes_plans)
+        && file(failure).is_some_and(|own| Some(own) == file(obstacle))
+}
+
+/// Says what expires. The loss of unread messages says more than that of the files that hold them.
+fn describe_downtime(context: &SummaryContext<'_>, problems: Entry<'_>) -> Option<ListedCause> {
+    let (indexes, all): (Vec<_>, Vec<_>) = problems.iter().copied().unzip();
+    let is_unread = |it: &Problem| it.finding_with_role(FindingRole::UnreadExpires).is_some();
+    let has_unread = all.iter().any(|problem| is_unread(problem));
+    let named = problems
+        .into_iter()
+        .filter(|(_, it)| !has_unread || is_unread(it));
+    let kinds = entries(named.collect()).into_iter().map(|entry| {
+        let problems: Vec<_> = entry.into_iter().map(|(_, problem)| problem).collect();
+        describe_causes(context, &problems)
+    });
+    let sentence = join_sentences(kinds)?;
+    Some(ListedCause {
+        brief: sentence.clone(),
+        sentence,
+        problems: indexes,
+        costs: cost_labels(context, &all),
+        is_downtime: true,
+    })
 }
 
 /// Returns the pin of each entry.
@@ -93,14 +142,21 @@ fn kinds_in(problem: &Problem) -> BTreeSet<&str> {
 
 /// Says what is wrong, what that costs, and what follows from the first of `problems`.
 pub(super) fn describe_problems(context: &SummaryContext<'_>, problems: &[&Problem]) -> Sentence {
-    with_effects(context, describe_causes(context, problems), problems)
+    with_effects(context, describe_causes(context, problems), problems, None)
 }
 
-fn with_effects(context: &SummaryContext<'_>, cause: Sentence, problems: &[&Problem]) -> Sentence {
+fn with_effects(
+    context: &SummaryContext<'_>,
+    cause: Sentence,
+    problems: &[&Problem],
+    number: Option<usize>,
+) -> Sentence {
     let consequences = problems
         .first()
         .map(|first| describe_consequences(context, first));
-    with_cost(context, cause, problems)
+    let cost = describe_cost(context, &cause, problems, number);
+    cause
+        .then(cost)
         .then(cost_without_leader(context, problems))
         .then(consequences.unwrap_or_default())
 }
@@ -128,26 +184,28 @@ fn describe_causes(context: &SummaryContext<'_>, problems: &[&Problem]) -> Sente
                 .or_else(|| Some(problem.places.first()?.file.as_str())),
         });
     if first.is_log_fault() && !others.is_empty() {
-        let facts = facts! { n = problems.len(), names = context.list_names(names) };
+        let facts = facts! { n = problems.len(), names = list_names(names, context.language) };
         return context.sentence(keys::CAUSE_MORE_FAULTS, &facts);
     }
     let cause = describe_cause(context, first);
-    let others = context.same_applies_to(&cause, names.skip(1));
+    let others = same_applies_to(&cause, names.skip(1), context.language);
     cause.then(others)
 }
 
-/// Appends how many messages `problems` lose as it is, and after the advised repair.
-fn with_cost(context: &SummaryContext<'_>, cause: Sentence, problems: &[&Problem]) -> Sentence {
+/// Says how many messages `problems` lose as it is, and after the advised repair. It refers to the
+/// `cause` by its `number`, if it has one.
+fn describe_cost(
+    context: &SummaryContext<'_>,
+    cause: &Sentence,
+    problems: &[&Problem],
+    number: Option<usize>,
+) -> Sentence {
     let [as_it_is, repaired] = total_costs(problems);
     let is_repaired = context
         .advised_plan()
         .is_some_and(|plan| !plan.is_unrepaired() && !plan.is_optional);
     let repaired = repaired.filter(|_| is_repaired);
-    let cause = cause.then(describe_altered(
-        context,
-        as_it_is.as_ref(),
-        repaired.as_ref(),
-    ));
+    let altered = describe_altered(context, as_it_is.as_ref(), repaired.as_ref());
     let lost = |cost: &Cost| cost.of(Harm::LostMessages);
     let rest = repaired.as_ref().map(lost);
     let (key, cost) = match (as_it_is.filter(|cost| lost(cost) > 0), repaired) {
@@ -156,14 +214,15 @@ fn with_cost(context: &SummaryContext<'_>, cause: Sentence, problems: &[&Problem
         (Some(cost), _) if rest == Some(0) => (keys::COST_ALL_SAVED, cost),
         (Some(cost), _) => (keys::COST_SOME_SAVED, cost),
         (None, Some(cost)) if lost(&cost) > 0 => (keys::COST_AFTER_REPAIR, cost),
-        (None, _) => return cause,
+        (None, _) => return altered,
     };
     let mut facts = context.amount(lost(&cost), cost.is_lower_bound);
-    facts.extend(losing_names(context, &cost, &cause));
+    facts.extend(losing_names(context, &cost, cause));
+    facts.extend(number.map(|number| ("number".into(), number.into())));
     facts.extend(facts! { rest = rest.unwrap_or(0) });
     let amount = context.sentence(keys::COST_AMOUNT, &facts).to_string();
     facts.extend(facts! { amount = amount });
-    cause.then(context.sentence(key, &facts))
+    altered.then(context.sentence(key, &facts))
 }
 
 /// Says how many messages consumers receive altered, and what the repair does about them.
@@ -207,7 +266,11 @@ fn losing_names(context: &SummaryContext<'_>, cost: &Cost, cause: &Sentence) -> 
                     numbers::grouped(long_of(**lost))
                 )
             });
-            context.join_names(named.collect(), losing.len().saturating_sub(MAX_NAMES))
+            join_names(
+                &named.collect::<Vec<_>>(),
+                losing.len().saturating_sub(MAX_NAMES),
+                language,
+            )
         }
     };
     facts! { names = names }

@@ -1,493 +1,348 @@
-//! Words the steps of the advice, each with its commands.
+//! Words the steps for one store, each with its commands.
 
-use super::cause::subject_of;
-use super::commands::{broker_commands, has_command};
 use super::invocation::{AFTER_REPAIR, ShellCommand};
+use super::names::join_names;
 use super::problems::ListedCause;
-use super::{SummaryContext, join_sentences};
+use super::step::{step, steps_for_kind};
+use super::{DescribedStep, SummaryContext, join_sentences};
 use crate::advice::{AdvisedStep, StepKind};
 use crate::facts;
 use crate::language::{FindingText, Language, Sentence, keys};
 use crate::model::edit::Edit;
 use crate::model::finding::FindingRole;
 use crate::model::result::advice::AdvisedAction;
-use crate::model::result::plan::{FROM_BACKUP, Plan};
+use crate::model::result::plan::Plan;
 use crate::model::result::problem::Remedy;
-use crate::model::{Facts, Finding};
+use crate::model::{Facts, Finding, ids};
 use crate::view_model::results::plans;
-use crate::view_model::results::verdict::advice_without_plans;
-use std::mem::{replace, take};
-use std::slice;
+use crate::view_model::results::verdict::order_without_plans;
 
-/// A step has a sentence for this many findings, and only names the subjects of the others.
-const MAX_SENTENCES: usize = 3;
-
-/// One thing to do.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct DescribedStep {
-    pub sentence: Sentence,
-    /// The form for a paragraph without commands. It is empty if it would only say to start the
-    /// broker.
-    pub in_prose: Sentence,
-    /// The part of `sentence` that names the action, without the numbers of the causes.
-    pub title: Sentence,
-    /// Its other parts.
-    pub detail: Sentence,
-    pub starts_broker: bool,
-    pub commands: Vec<ShellCommand>,
-    /// The indexes of the problems that it is for.
-    pub problems: Vec<usize>,
-}
-
-impl DescribedStep {
-    /// Returns true if the step compares this node with its replicas.
-    pub fn compares_nodes(&self) -> bool {
-        let mut commands = self.commands.iter();
-        commands.any(|command| command.subcommand == Some("replicas"))
-    }
-}
-
-/// Where the steps are shown.
-#[derive(Clone, Copy)]
-enum StepForm<'c> {
-    /// Each stands above its commands, and refers to these causes by their numbers.
-    Listed(&'c [ListedCause]),
-    /// They are one paragraph, which names storescope's commands and shows none.
-    Prose,
-}
-
+/// Words `steps`, which refer to the `causes` by their numbers.
 pub(super) fn describe_steps(
     context: &SummaryContext<'_>,
     causes: &[ListedCause],
+    steps: &[AdvisedStep],
 ) -> Vec<DescribedStep> {
-    let steps = context.diagnosis.steps().iter();
-    steps
-        .map(|step| describe_step(context, causes, step))
-        .filter(|step| !step.sentence.is_empty())
-        .collect()
-}
-
-pub(super) fn describe_step(
-    context: &SummaryContext<'_>,
-    causes: &[ListedCause],
-    step: &AdvisedStep,
-) -> DescribedStep {
-    let [mut listed, prose] = [StepForm::Listed(causes), StepForm::Prose].map(|form| {
-        let mut words = StepWords {
+    let describe = |step: &AdvisedStep| {
+        let problems = &step.problems;
+        let words = StepWords {
             context,
-            form,
-            step: DescribedStep {
-                problems: step.problems.clone(),
-                ..DescribedStep::default()
-            },
+            causes,
+            steps,
+            problems,
         };
-        words.add_step(&step.kind);
-        words.step
-    });
-    let remedies = match &step.kind {
-        StepKind::Apply(remedies) => Vec::from_iter(remedies),
-        StepKind::Start(later) => Vec::from_iter(later.iter().flatten()),
-        _ => Vec::new(),
+        let described = words.describe(&step.kind).into_iter();
+        let described = described.map(|own| DescribedStep {
+            problems: problems.clone(),
+            starts_broker: step.starts_broker(),
+            ..own
+        });
+        described.collect::<Vec<_>>()
     };
-    let findings = remedies.into_iter().filter_map(Remedy::finding);
-    let export = findings
-        .clone()
-        .find_map(|finding| Language::English.find(&FindingText::ExportOptions.key(&finding.id)));
-    listed
-        .commands
-        .extend(export.map(|options| context.invocation.command("export", &[options])));
-    listed.commands.extend(broker_commands(findings));
-    DescribedStep {
-        in_prose: prose.sentence,
-        starts_broker: step.starts_broker(),
-        ..listed
-    }
+    let described = steps.iter().flat_map(describe);
+    described.filter(|step| !step.sentence.is_empty()).collect()
 }
 
-/// Returns how many more messages a repair would save that is not advised, because it failed its
-/// verification.
-fn saved_by_unverified_repair(context: &SummaryContext<'_>) -> u64 {
-    let lost = |plan: Option<&Plan>| plan?.expect.user_lost();
-    let unverified = context.plans.iter().find(|it| it.has_failed_verification());
-    let losses = lost(context.advised_plan()).zip(lost(unverified));
-    losses.map_or(0, |(advised, least)| advised.saturating_sub(least))
-}
-
-/// Says what to do about a finding.
-fn advise_on_finding(finding: &Finding, language: Language) -> Sentence {
-    let kinds = [FindingText::Restore, FindingText::Next, FindingText::Fix];
-    match language.finding_text(&kinds, finding) {
-        // The setting is needed with or without the repair, which changes only the count.
-        Some(advice) if finding.is(FindingRole::UnreadExpires) && finding.is_after_repair() => {
-            advice.then(language.sentence(keys::FIX_COUNT_AFTER_REPAIR, &facts! {}))
-        }
-        Some(advice) => language.noting_repair(finding, advice),
-        // The full text of such a finding says what to do. That of any other would only repeat it.
-        None if AdvisedAction::for_finding(finding).is_some() || finding.blocks_startup() => {
-            language.finding(finding)
-        }
-        None => Sentence::default(),
-    }
-}
-
-/// Returns a step whose title is its first sentence.
-pub(crate) fn step(
-    sentence: Sentence,
-    problems: Vec<usize>,
-    commands: impl IntoIterator<Item = ShellCommand>,
+/// Returns the text `key` above its `command`. Its prose names the command instead.
+pub(super) fn worded_with_command(
+    context: &SummaryContext<'_>,
+    key: &str,
+    mut facts: Facts,
+    command: Option<ShellCommand>,
 ) -> DescribedStep {
-    let (title, detail) = sentence.clone().split_first_sentence();
+    let sentence = context.sentence(key, &facts);
+    let name = command.as_ref().and_then(|command| command.subcommand);
+    facts.extend(name.map_or_else(
+        Facts::new,
+        |name| facts! { command = format!("storescope {name}") },
+    ));
     DescribedStep {
-        title,
-        detail,
-        sentence,
-        problems,
-        commands: commands.into_iter().collect(),
-        ..DescribedStep::default()
+        in_prose: context.sentence(key, &facts),
+        ..step(sentence, Vec::new(), command)
     }
 }
 
-/// Returns one step for each kind of the `findings` of several nodes. A command that two nodes need
-/// appears once, and one command covers all partitions of a group.
-pub(crate) fn steps_for_findings(findings: &[&Finding], language: Language) -> Vec<DescribedStep> {
-    let kind_of = |finding: &Finding| {
-        let joint = Language::English.find(&FindingText::JointCommand.key(&finding.id));
-        joint.map_or_else(|| finding.id.clone(), str::to_owned)
-    };
-    let mut kinds: Vec<(String, Vec<&Finding>)> = Vec::new();
-    for finding in findings {
-        let own = kind_of(finding);
-        match kinds.iter_mut().find(|(kind, _)| *kind == own) {
-            Some((_, known)) => known.push(finding),
-            None => kinds.push((own, vec![finding])),
-        }
-    }
-    let steps = kinds.into_iter().filter_map(|(_, findings)| {
-        let commands = broker_commands(findings.iter().copied());
-        // The commands have the values of the other findings.
-        let worded = if commands.is_empty() {
-            MAX_SENTENCES
-        } else {
-            1
-        };
-        let mut sentences = Vec::new();
-        for finding in &findings {
-            let sentence = advise_on_finding(finding, language);
-            if sentences.len() < worded && !sentence.is_empty() && !sentences.contains(&sentence) {
-                sentences.push(sentence);
-            }
-        }
-        Some(step(join_sentences(sentences)?, Vec::new(), commands))
-    });
-    steps.collect()
+fn plain(sentence: Sentence) -> DescribedStep {
+    step(sentence, Vec::new(), [])
 }
 
-/// One step while it is being worded.
+/// One advised step while it is being worded.
 struct StepWords<'a> {
     context: &'a SummaryContext<'a>,
-    form: StepForm<'a>,
-    step: DescribedStep,
+    causes: &'a [ListedCause],
+    /// All steps for the same answer.
+    steps: &'a [AdvisedStep],
+    problems: &'a [usize],
 }
 
 impl StepWords<'_> {
-    fn add(&mut self, sentence: Sentence) {
-        let step = &mut self.step;
-        step.sentence = take(&mut step.sentence).then(sentence.clone());
-        match step.title.is_empty() {
-            true => step.title = sentence,
-            false => step.detail = take(&mut step.detail).then(sentence),
-        }
-    }
-
-    fn add_text(&mut self, key: &str) {
-        self.add(self.context.text(key));
-    }
-
-    /// Adds the text `key` with one of storescope's commands.
-    fn add_command(&mut self, key: &str, facts: Facts, name: &'static str, arguments: &[&str]) {
-        self.add_with_command(key, facts, self.context.invocation.command(name, arguments));
-    }
-
-    fn add_with_command(&mut self, key: &str, mut facts: Facts, command: ShellCommand) {
-        let name = command.subcommand.unwrap_or_default();
-        let title = self.context.sentence(key, &facts);
-        match self.form {
-            StepForm::Prose => facts.extend(facts! { command = format!("storescope {name}") }),
-            StepForm::Listed(causes) => facts.extend(self.cause_numbers(causes)),
-        }
-        let step = &mut self.step;
-        step.sentence = take(&mut step.sentence).then(self.context.sentence(key, &facts));
-        step.detail = replace(&mut step.title, title).then(take(&mut step.detail));
-        step.commands.push(command);
-    }
-
-    /// Returns the numbers of the causes that the step is for, unless it is for all of them.
-    fn cause_numbers(&self, causes: &[ListedCause]) -> Facts {
-        let is_own = |cause: &ListedCause| {
-            cause
-                .problems
-                .iter()
-                .any(|it| self.step.problems.contains(it))
-        };
-        let own = (1usize..).zip(causes).filter(|(_, cause)| is_own(cause));
-        let numbers = Vec::from_iter(own.map(|(number, _)| number.to_string()));
-        if numbers.len() == causes.len() {
-            return Facts::new();
-        }
-        facts! { count = numbers.len(), causes = self.context.join_names(numbers, 0) }
-    }
-
-    fn add_step(&mut self, kind: &StepKind) {
+    fn describe(&self, kind: &StepKind) -> Vec<DescribedStep> {
         let context = self.context;
-        match kind {
-            StepKind::Apply(remedies) => match remedies.as_slice() {
-                [remedy] => self.add_remedy(remedy),
-                _ => self.add_findings(remedies),
-            },
-            StepKind::Assess if context.outcome.end.gets_ready() => self.add_text(keys::FIX_ASSESS),
-            StepKind::Assess => self.add(advice_without_plans(context.outcome, context.language)),
-            StepKind::CheckLimits => self.add_limits(),
-            StepKind::AnalyseAgain => self.add_command(keys::FIX_AGAIN, facts! {}, "recover", &[]),
+        let one = match kind {
+            StepKind::Apply(remedies) | StepKind::AfterStartup(remedies) => {
+                return self.describe_remedies(remedies);
+            }
+            StepKind::CheckLimits => return self.limits(),
+            StepKind::Assess if context.outcome.end.gets_ready() => self.text(keys::FIX_ASSESS),
+            StepKind::Assess => self.without_plans(),
+            StepKind::AnalyseAgain => self.run(keys::FIX_AGAIN, facts! {}, "recover", &[]),
             StepKind::CompareNodes => {
-                let command = context.invocation.comparison_command();
-                self.add_with_command(keys::FIX_COMPARE_NODES, facts! {}, command);
+                let command = Some(context.invocation.comparison_command());
+                worded_with_command(context, keys::FIX_COMPARE_NODES, facts! {}, command)
             }
-            StepKind::WithoutCopy => self.add_text(keys::FIX_WITHOUT_COPY),
-            StepKind::Salvage => {
-                self.add_command(
-                    keys::FIX_SALVAGE,
-                    facts! {},
-                    "export",
-                    &["-o messages.jsonl"],
-                );
+            StepKind::CheckSpace => self.text(keys::FIX_CHECK_SPACE),
+            StepKind::ExportIntact(n) => self.export_intact(*n),
+            StepKind::KeepExpired(remedies) => self.keep_expired(remedies),
+            StepKind::Start if self.steps.len() == 1 => DescribedStep {
+                in_prose: Sentence::default(),
+                ..self.text(keys::FIX_START)
+            },
+            StepKind::Start => self.text(keys::FIX_START),
+            StepKind::Resend => self.text(keys::FIX_RESEND),
+        };
+        vec![one]
+    }
+
+    fn text(&self, key: &str) -> DescribedStep {
+        plain(self.context.text(key))
+    }
+
+    /// Returns the text `key` with one of storescope's commands.
+    fn run(&self, key: &str, facts: Facts, name: &'static str, options: &[&str]) -> DescribedStep {
+        let command = self.context.invocation.command(name, options);
+        worded_with_command(self.context, key, facts, Some(command))
+    }
+
+    fn describe_remedies(&self, remedies: &[Remedy]) -> Vec<DescribedStep> {
+        let context = self.context;
+        let one = match remedies {
+            [] | [Remedy::DoWithout, ..] => return Vec::new(),
+            [Remedy::First { .. } | Remedy::ByHand { .. }, ..] => return self.by_hand(remedies),
+            [Remedy::CompleteInput, ..] => return self.limits(),
+            [Remedy::Settings { plan }, ..] => return self.settings(*plan),
+            [Remedy::Restore, ..] => {
+                let best = context.plans.first().into_iter();
+                let orders = best.flat_map(|plan| plans::instructions(plan, context.language));
+                return orders.map(plain).collect();
             }
-            StepKind::ExportEachBroker => {
-                let key = keys::FIX_EXPORT_SEVERAL_BROKERS;
-                self.add_command(key, facts! {}, "export", &["-o messages.jsonl"]);
+            [
+                Remedy::OtherInput | Remedy::RemoveObstacle | Remedy::Unblock,
+                ..,
+            ] => self.without_plans(),
+            [Remedy::Repair { plan }, ..] => self.repair(*plan),
+            [Remedy::Offer { plan, .. }, ..] => self.offer(*plan),
+            [Remedy::Export, ..] => {
+                let options = ["--lost", "-o lost.jsonl"];
+                self.run(keys::FIX_EXPORT, facts! {}, "export", &options)
             }
-            StepKind::AnalyseAsOnlyCopy => {
-                let key = keys::FIX_AGAIN_AS_ONLY_COPY;
-                self.add_command(key, facts! {}, "recover", &["--replicas 1"]);
-            }
-            StepKind::ExportIntact(n) => {
-                let arguments = self.after_applied_plan(&["--lost", "-o lost.jsonl"]);
-                self.add_command(
-                    keys::FIX_EXPORT_INTACT,
-                    facts! { n = *n },
-                    "export",
-                    &arguments,
-                );
-            }
-            StepKind::Start(later) if later.is_empty() && matches!(self.form, StepForm::Prose) => {}
-            StepKind::Start(later) => {
-                self.add_text(keys::FIX_START);
-                later.iter().for_each(|kind| self.add_findings(kind));
-            }
+            [Remedy::ListLosses, ..] => self.list_of_losses(),
+        };
+        vec![one]
+    }
+
+    fn without_plans(&self) -> DescribedStep {
+        let context = self.context;
+        if context
+            .outcome
+            .findings
+            .iter()
+            .any(|it| it.id == ids::ONLY_A_LOG)
+        {
+            let command = Some(context.invocation.explanation_command());
+            return worded_with_command(context, keys::FIX_EXPLAIN, facts! {}, command);
+        }
+        let (order, otherwise) = order_without_plans(context.outcome, context.language);
+        DescribedStep {
+            otherwise,
+            ..plain(order)
         }
     }
 
-    fn add_remedy(&mut self, remedy: &Remedy) {
+    fn by_hand(&self, remedies: &[Remedy]) -> Vec<DescribedStep> {
         let context = self.context;
-        let language = context.language;
-        match remedy {
-            Remedy::First { finding } if finding.is(FindingRole::FullDisk) => {
-                self.add_findings(slice::from_ref(remedy));
-                self.mention_space_release();
-            }
-            Remedy::First { .. } | Remedy::ByHand { .. } => {
-                self.add_findings(slice::from_ref(remedy))
-            }
-            Remedy::OtherInput | Remedy::RemoveObstacle | Remedy::Unblock => {
-                self.add(advice_without_plans(context.outcome, language));
-            }
-            Remedy::DoWithout => {}
-            Remedy::CompleteInput => self.add_limits(),
-            Remedy::Restore => {
-                let best = context.plans.first().into_iter();
-                best.flat_map(|plan| plans::instructions(plan, language))
-                    .for_each(|it| self.add(it));
-            }
-            Remedy::Repair { plan } => self.add_repair(*plan),
-            Remedy::Settings { plan } => self.add_settings(*plan),
-            Remedy::Offer { plan, .. } => {
-                let repairs = context
-                    .plans
-                    .get(*plan)
-                    .into_iter()
-                    .flat_map(|it| &it.remedies);
-                repairs.for_each(|repair| self.add(plans::repair_instruction(repair, language)));
-                // The command's own sentence only refers to what precedes it.
-                let words = (self.step.title.clone(), self.step.detail.clone());
-                self.add_repair_command(keys::FIX_OFFER, facts! {}, *plan);
-                (self.step.title, self.step.detail) = words;
-            }
-            Remedy::Export => {
-                self.add_command(
-                    keys::FIX_EXPORT,
-                    facts! {},
-                    "export",
-                    &["--lost", "-o lost.jsonl"],
-                );
-            }
-            Remedy::ListLosses => {
-                if let saved @ 1.. = saved_by_unverified_repair(context) {
-                    self.add(context.count_sentence(keys::FIX_UNVERIFIED_REPAIR, saved));
-                } else if context.diagnosis.action() == AdvisedAction::Start {
-                    self.add_lack_of_repair();
-                }
-                self.add_list_of_losses();
+        let findings: Vec<_> = remedies.iter().filter_map(Remedy::finding).collect();
+        let mut steps = steps_for_kind(&findings, context.language);
+        if let Some((last, finding)) = steps.last_mut().zip(findings.first()) {
+            let options = Language::English.find(&FindingText::ExportOptions.key(&finding.id));
+            let export = options.map(|options| context.invocation.command("export", &[options]));
+            last.commands.splice(..0, export);
+            if finding.is(FindingRole::FullDisk) {
+                last.otherwise = self.space_release();
             }
         }
+        steps
     }
 
     /// Names the plan that deletes consumed messages. It gets no command, which would be pasted.
-    fn mention_space_release(&mut self) {
-        for (number, plan) in (1usize..).zip(self.context.plans) {
-            if let Some(note) = plan.space_release() {
-                let mut facts = note.facts.clone();
-                facts.extend(facts! { plan = number });
-                self.add(self.context.sentence(keys::FIX_RELEASE_SPACE, &facts));
-            }
+    fn space_release(&self) -> Sentence {
+        let plans = (1usize..).zip(self.context.plans);
+        let offers = plans.filter_map(|(number, plan)| {
+            let mut facts = plan.space_release()?.facts.clone();
+            facts.extend(facts! { plan = number });
+            Some(self.context.sentence(keys::FIX_RELEASE_SPACE, &facts))
+        });
+        join_sentences(offers).unwrap_or_default()
+    }
+
+    /// Returns one step for everything that would expire.
+    fn keep_expired(&self, remedies: &[Remedy]) -> DescribedStep {
+        let findings: Vec<_> = remedies.iter().filter_map(Remedy::finding).collect();
+        let kinds = findings.chunk_by(|one, other| one.id == other.id);
+        let firsts = kinds.filter_map(|kind| {
+            let step = steps_for_kind(kind, self.context.language)
+                .into_iter()
+                .next()?;
+            Some(step.sentence)
+        });
+        plain(join_sentences(firsts).unwrap_or_default())
+    }
+
+    /// Returns the list for producers. It omits what a later step saves, which would arrive twice.
+    fn list_of_losses(&self) -> DescribedStep {
+        let context = self.context;
+        let options = self.after_applied_plan(&["--user-messages", "--csv", "> lost.csv"]);
+        if options.contains(&AFTER_REPAIR) {
+            return self.run(keys::FIX_LIST_REMAINING, facts! {}, "losses", &options);
+        }
+        let list = self.run(keys::FIX_LIST_LOSSES, facts! {}, "losses", &options);
+        match context.losses.readable {
+            _ if context.diagnosis.action() != AdvisedAction::Start => list,
+            _ if context.saved_by_unverified_repair() > 0 => list,
+            0 => list.with_reason(context.text(keys::FIX_BEYOND_REPAIR)),
+            _ => list.with_reason(context.text(keys::FIX_NO_KNOWN_REPAIR)),
         }
     }
 
-    /// Adds the list for producers. It omits what a later step saves, which would arrive twice.
-    fn add_list_of_losses(&mut self) {
-        let arguments = self.after_applied_plan(&["--user-messages", "--csv", "> lost.csv"]);
-        let key = if arguments.contains(&AFTER_REPAIR) {
-            keys::FIX_LIST_REMAINING
-        } else {
-            keys::FIX_LIST_LOSSES
-        };
-        self.add_command(key, facts! {}, "losses", &arguments);
-        let steps = self.context.diagnosis.steps();
-        if steps.iter().any(AdvisedStep::exports_lost_messages) {
-            self.add_text(keys::FIX_SEND_ONCE);
-        }
+    fn export_intact(&self, n: u64) -> DescribedStep {
+        let options = self.after_applied_plan(&["--lost", "-o lost.jsonl"]);
+        let export = self.run(
+            keys::FIX_EXPORT_INTACT,
+            facts! { n = n },
+            "export",
+            &options,
+        );
+        let is_listed = self.steps.iter().any(AdvisedStep::lists_losses);
+        let reason = is_listed.then(|| self.context.text(keys::FIX_SEND_ONCE));
+        export.with_reason(reason.unwrap_or_default())
     }
 
-    /// Returns the `arguments` of a command that selects what stays lost after the steps.
-    fn after_applied_plan(&self, arguments: &[&'static str]) -> Vec<&'static str> {
+    /// Returns the `options` of a command that selects what stays lost after the steps.
+    fn after_applied_plan(&self, options: &[&'static str]) -> Vec<&'static str> {
         let is_repaired =
             Plan::best_local(self.context.plans).is_some_and(|plan| !plan.is_unrepaired());
         let option = is_repaired.then_some(AFTER_REPAIR);
-        option
-            .into_iter()
-            .chain(arguments.iter().copied())
-            .collect()
-    }
-
-    /// Adds the remedies for findings of one kind.
-    fn add_findings(&mut self, remedies: &[Remedy]) {
-        let findings = remedies.iter().filter_map(|remedy| remedy.finding());
-        let (mut own, items): (Vec<_>, Vec<_>) = findings.partition(|it| !it.is_item());
-        let has_commands = own.iter().chain(&items).any(|finding| has_command(finding));
-        if own.is_empty() {
-            own = items;
-        }
-        let language = self.context.language;
-        let mut sentences = Vec::from_iter(own.iter().map(|it| advise_on_finding(it, language)));
-        sentences.dedup();
-        // The commands have the values of the other findings.
-        let worded = if has_commands { 1 } else { MAX_SENTENCES };
-        let are_all_worded = sentences.len() <= worded;
-        let sentence = join_sentences(sentences.into_iter().take(worded)).unwrap_or_default();
-        let others = own
-            .into_iter()
-            .filter(|_| !are_all_worded && !sentence.is_empty())
-            .filter_map(subject_of);
-        let others = self.context.same_applies_to(&sentence, others);
-        let (action, explanation) = sentence.split_first_sentence();
-        self.add(action);
-        self.add(explanation.then(others));
+        option.into_iter().chain(options.iter().copied()).collect()
     }
 
     /// Says how to obtain a complete result when parts of the store were not simulated.
-    fn add_limits(&mut self) {
+    fn limits(&self) -> Vec<DescribedStep> {
         let context = self.context;
-        let kinds = [FindingText::Fix, FindingText::Restore];
-        let limits = context.diagnosis.limits();
-        let advice = limits.filter_map(|it| context.language.finding_text(&kinds, it));
-        self.add(join_sentences(advice).unwrap_or_else(|| context.text(keys::FIX_LIMITED)));
+        let steps = context.diagnosis.limits().filter_map(|limit| {
+            let text = |kinds: &[FindingText]| context.language.finding_text(kinds, limit);
+            Some(DescribedStep {
+                otherwise: text(&[FindingText::Otherwise]).unwrap_or_default(),
+                ..plain(text(&[FindingText::Fix, FindingText::Restore])?)
+            })
+        });
+        let steps: Vec<_> = steps.collect();
+        if steps.is_empty() {
+            return vec![self.text(keys::FIX_LIMITED)];
+        }
+        steps
     }
 
-    fn add_lack_of_repair(&mut self) {
-        let context = self.context;
-        let mut repairs = context.plans.iter().flat_map(|plan| &plan.remedies);
-        let is_backup_only = repairs.any(|repair| repair.id == FROM_BACKUP);
-        let has_restore = !is_backup_only && context.plans.iter().any(Plan::needs_a_backup);
-        let has_intact = context.losses.readable > 0;
-        let parts = [
-            (keys::FIX_BEYOND_REPAIR, !has_intact),
-            (keys::FIX_NO_KNOWN_REPAIR, has_intact),
-            (keys::FIX_OR_RESTORE, has_restore),
-        ];
-        (parts.into_iter().filter(|(_, applies)| *applies)).for_each(|(key, _)| self.add_text(key));
-    }
-
-    fn add_repair(&mut self, plan: usize) {
+    fn repair(&self, plan: usize) -> DescribedStep {
         let (context, diagnosis) = (self.context, self.context.diagnosis);
-        let saved = diagnosis.saved_messages();
-        match diagnosis.exportable_messages().filter(|_| saved > 0) {
-            Some(_) => self.add_repair_command(keys::FIX_OR_REPAIR, facts! { n = saved }, plan),
-            None => self.add_repair_command(keys::FIX_REPAIR, facts! {}, plan),
-        }
-        // The causes count the losses after a restore, and not those after this repair.
+        let command = Some(self.repair_command(plan));
+        let mut step = worded_with_command(context, keys::FIX_REPAIR, facts! {}, command);
+        step.sentence = context.sentence(keys::FIX_REPAIR, &self.cause_numbers());
         let lost = |plan: Option<&Plan>| plan?.expect.user_lost();
-        if let Some((before, after)) = lost(context.unrepaired).zip(lost(context.plans.get(plan)))
-            && diagnosis.advised().is_none()
-            && after < before
-        {
-            self.add(context.count_sentence(keys::FIX_REPAIR_SAVES, before.saturating_sub(after)));
-        }
-        // A list of steps stands below the causes, which have these figures.
-        if let (StepForm::Prose, Some(cost)) =
-            (self.form, diagnosis.advised().map(|ledger| &ledger.total))
-        {
-            // The plans of an edited store do not count the messages that the edit has destroyed.
-            let lost = cost
-                .lost()
-                .max(context.lost_user_message_count().saturating_sub(saved));
-            let key = if lost == 0 {
-                keys::FIX_LOSES_NONE
-            } else {
-                keys::FIX_LOSES
-            };
-            let mut facts = context.amount(lost, cost.is_lower_bound);
-            facts.extend(facts! { lost = lost });
-            self.add(context.sentence(key, &facts));
+        let losses = lost(context.unrepaired).zip(lost(context.plans.get(plan)));
+        match (diagnosis.advised(), losses) {
+            // A list of steps is below the causes, which have these figures.
+            (Some(ledger), _) => {
+                // The plans of an edited store do not count what the edit has destroyed.
+                let unsaved =
+                    (context.lost_user_message_count()).saturating_sub(diagnosis.saved_messages());
+                let lost = ledger.total.lost().max(unsaved);
+                let key = if lost == 0 {
+                    keys::FIX_LOSES_NONE
+                } else {
+                    keys::FIX_LOSES
+                };
+                let mut facts = context.amount(lost, ledger.total.is_lower_bound);
+                facts.extend(facts! { lost = lost });
+                step.in_prose = step.in_prose.then(context.sentence(key, &facts));
+                step
+            }
+            // The causes count the losses after a restore, and not those after this repair.
+            (None, Some((before, after))) if after < before => {
+                let saved = before.saturating_sub(after);
+                step.with_reason(context.count_sentence(keys::FIX_REPAIR_SAVES, saved))
+            }
+            (None, _) => step,
         }
     }
 
-    fn add_repair_command(&mut self, key: &str, facts: Facts, plan: usize) {
+    /// Returns a plan that only corrects offsets. Its own instructions say what it does.
+    fn offer(&self, plan: usize) -> DescribedStep {
+        let context = self.context;
+        let repairs = context
+            .plans
+            .get(plan)
+            .into_iter()
+            .flat_map(|it| &it.remedies);
+        let orders = repairs.map(|repair| plans::repair_instruction(repair, context.language));
+        let order = join_sentences(orders).unwrap_or_default();
+        let command = Some(self.repair_command(plan));
+        let named = worded_with_command(context, keys::FIX_OFFER, facts! {}, command);
+        DescribedStep {
+            in_prose: order.clone().then(named.in_prose),
+            ..step(order, Vec::new(), named.commands)
+        }
+    }
+
+    fn repair_command(&self, plan: usize) -> ShellCommand {
         let (diagnosis, invocation) = (self.context.diagnosis, self.context.invocation);
-        let command = match plan == 0 && diagnosis.action() == AdvisedAction::Repair {
-            true => invocation.repair_command(None, &diagnosis.basis().depends_on()),
-            false => invocation.repair_command(Some(plan.saturating_add(1)), &[]),
-        };
-        self.add_with_command(key, facts, command);
+        if plan == 0 && diagnosis.action() == AdvisedAction::Repair {
+            invocation.repair_command(None, &diagnosis.basis().depends_on())
+        } else {
+            invocation.repair_command(Some(plan.saturating_add(1)), &[])
+        }
+    }
+
+    /// Returns the numbers of the causes that the step is for, unless it is for all of them.
+    fn cause_numbers(&self) -> Facts {
+        let causes = self.causes.iter().filter(|cause| !cause.is_downtime);
+        let is_own =
+            |cause: &ListedCause| cause.problems.iter().any(|it| self.problems.contains(it));
+        let own = (1usize..)
+            .zip(causes.clone())
+            .filter(|(_, cause)| is_own(cause));
+        let numbers: Vec<_> = own.map(|(number, _)| number.to_string()).collect();
+        if numbers.len() == causes.count() {
+            return Facts::new();
+        }
+        facts! { count = numbers.len(), causes = join_names(&numbers, 0, self.context.language) }
     }
 
     /// Names the settings that a plan needs. The settings file may seem to have one already, but
     /// with a space after its value.
-    fn add_settings(&mut self, plan: usize) {
+    fn settings(&self, plan: usize) -> Vec<DescribedStep> {
         let context = self.context;
-        for step in context.plans.get(plan).into_iter().flat_map(Plan::steps) {
-            let Edit::Set { setting, value } = step else {
-                continue;
+        let edits = context.plans.get(plan).into_iter().flat_map(Plan::steps);
+        let steps = edits.filter_map(|edit| {
+            let Edit::Set { setting, value } = edit else {
+                return None;
             };
-            self.add(context.sentence(
-                keys::FIX_SETTING,
-                &facts! { setting = setting, value = value },
-            ));
-            let mut spaced = context
-                .outcome
-                .findings
-                .iter()
-                .filter_map(Finding::spaced_setting);
-            if spaced.any(|key| key == setting) {
-                self.add(context.sentence(keys::FIX_REMOVE_SPACE, &facts! { key = setting }));
-            }
-        }
+            let facts = facts! { setting = setting, key = setting, value = value };
+            let findings = context.outcome.findings.iter();
+            let mut spaced = findings.filter_map(Finding::spaced_setting);
+            let how = (spaced.any(|key| key == setting))
+                .then(|| context.sentence(keys::FIX_REMOVE_SPACE, &facts));
+            let order = context.sentence(keys::FIX_SETTING, &facts);
+            Some(plain(order.then(how.unwrap_or_default())))
+        });
+        steps.collect()
     }
 }

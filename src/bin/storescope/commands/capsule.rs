@@ -6,8 +6,9 @@ use crate::args::Args;
 use crate::clock::now_ms;
 use crate::exit::{fail, usage_error};
 use crate::input::report_unreadable;
-use crate::output_file::OutputFile;
+use crate::output_file::{OutputFile, written_note};
 use crate::progress::with_read_progress;
+use crate::terminal::queue_note;
 use std::ffi::OsStr;
 use std::path::Path;
 use std::process::ExitCode;
@@ -57,7 +58,12 @@ pub fn run(args: &Args, mut analysis: Analysis) -> ExitCode {
     };
     report_unreadable(analysis.opened());
     match pack_and_write(args, &mut analysis, output, page) {
-        Ok(status) => ExitCode::from(status),
+        Ok(status) => {
+            let names = Some(names_file_path(output)).filter(|it| !args.unredacted && it.exists());
+            let paths = [output.as_path()].into_iter().chain(names.as_deref());
+            queue_note(&written_note(paths, args.language));
+            ExitCode::from(status)
+        }
         Err(error) => fail(&error),
     }
 }

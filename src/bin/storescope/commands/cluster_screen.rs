@@ -1,24 +1,20 @@
-//! Lays out the diagnosis of a cluster on one screen, in the form of `recover`.
+//! Prints the answer for a cluster, with what a repair of all nodes adds to it.
 
-use super::screen::{LABEL_COLUMNS, label_first_row, screen_width, wrap_shell_command};
+use super::answer::Layout;
 use crate::args::Args;
 use crate::node_address::Address;
 use crate::settings_file::is_settings_file;
-use crate::wrap;
+use crate::{undo_path, wrap};
 use std::path::Path;
 use std::process::ExitCode;
 use storescope::advice::ClusterDiagnosis;
 use storescope::contents::replicas::ReplicaComparison;
-use storescope::facts;
 use storescope::language::{Language, Sentence, keys};
 use storescope::view_model::cluster::advice::json_of;
 use storescope::view_model::cluster::words::{ClusterWords, NODE_PLACEHOLDER};
 use storescope::view_model::compare::replicas;
 use storescope::view_model::summary::{DescribedStep, Invocation};
 use textwrap::core::display_width;
-
-/// Further problems are only counted, unless `--verbose` is given.
-const MAX_CAUSES: usize = 5;
 
 pub struct ClusterScreen<'s> {
     args: &'s Args,
@@ -60,7 +56,7 @@ pub fn invocation<'n>(args: &Args, names: impl Iterator<Item = &'n str>) -> Invo
             .chain(args.nodes.typed.clone())
             .collect(),
         scans_entire_log: args.scans_entire_log,
-        undo_file: args.nodes.suggested_undo_folder().to_owned(),
+        undo_file: undo_path::for_nodes(args),
         ..Invocation::default()
     }
 }
@@ -127,38 +123,24 @@ impl<'s> ClusterScreen<'s> {
     }
 
     pub fn lines(&self) -> Vec<String> {
-        let width = screen_width(self.args).saturating_sub(LABEL_COLUMNS);
-        let wrap = |sentence: &Sentence| wrap::wrap_line(&sentence.to_string(), width);
-        let step_rows = |steps: &[DescribedStep]| -> Vec<String> {
-            let rows = steps.iter().flat_map(|step| {
-                let commands = step
-                    .commands
-                    .iter()
-                    .flat_map(|command| wrap_shell_command(command, width));
-                wrap(&step.sentence).into_iter().chain(commands)
-            });
-            rows.collect()
+        let layout = Layout::new(self.args);
+        let summary = self
+            .words()
+            .summary_with(self.headline.clone(), self.steps.clone());
+        let label = if self.is_repaired {
+            keys::SCREEN_NEXT
+        } else {
+            keys::SCREEN_FIX
         };
-        let mut lines = wrap::wrap_line(&self.headline.to_string(), screen_width(self.args));
-        lines.push(String::new());
-        for (label, rows) in [
-            (keys::SCREEN_CAUSE, self.cause_rows(width)),
-            (self.section.0, step_rows(&self.section.1)),
-            (
-                if self.is_repaired {
-                    keys::SCREEN_NEXT
-                } else {
-                    keys::SCREEN_FIX
-                },
-                step_rows(&self.steps),
-            ),
-            (
-                keys::SCREEN_NOTE,
-                self.words().notes().iter().flat_map(wrap).collect(),
-            ),
-        ] {
-            lines.extend(label_first_row(self.language.text(label), rows));
-        }
+        let mut lines = [
+            layout.headline(&summary.headline),
+            vec![String::new()],
+            layout.causes(&summary),
+            layout.section(self.section.0, layout.unnumbered(&self.section.1)),
+            layout.steps(label, summary.question(), &summary.steps),
+            layout.paragraphs(keys::SCREEN_NOTE, &summary.conditions),
+        ]
+        .concat();
         let (headings, mut rows) = replicas::table(self.diagnosis.comparison, self.language);
         if self.args.verbose && !rows.is_empty() {
             rows.insert(0, headings.into_iter().map(str::to_owned).collect());
@@ -166,31 +148,6 @@ impl<'s> ClusterScreen<'s> {
             lines.extend(align_columns(&rows));
         }
         lines
-    }
-
-    fn cause_rows(&self, width: usize) -> Vec<String> {
-        let causes = self.words().causes();
-        let shown = if self.args.verbose {
-            causes.len()
-        } else {
-            MAX_CAUSES
-        };
-        let mut rows = Vec::new();
-        for (number, cause) in (1..=shown).zip(&causes) {
-            let label = if causes.len() > 1 {
-                format!("{number}. ")
-            } else {
-                String::new()
-            };
-            rows.extend(wrap::wrap_after_label(&label, &cause.to_string(), width));
-        }
-        if let n @ 1.. = causes.len().saturating_sub(shown) {
-            rows.push(
-                self.language
-                    .plain(keys::ALL_NODES_MORE_PROBLEMS, &facts! { n = n }),
-            );
-        }
-        rows
     }
 }
 

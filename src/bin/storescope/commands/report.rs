@@ -5,7 +5,7 @@ use crate::args::Args;
 use crate::clock::now_ms;
 use crate::exit::{fail, usage_error};
 use crate::input::{note_about_other_stores, note_ignored_input, report_unreadable};
-use crate::output_file::OutputFile;
+use crate::output_file::{OutputFile, written_note};
 use crate::paths::is_stream;
 use crate::progress::with_read_progress;
 use crate::terminal::{EXIT_FAILED, print_error, queue_note, withdraw_note};
@@ -109,6 +109,8 @@ struct ReportFiles {
     report: OutputFile,
     /// The SVG file that a Markdown report links to.
     picture: Option<OutputFile>,
+    /// Says which files were written.
+    confirmation: String,
 }
 
 impl ReportFiles {
@@ -120,7 +122,9 @@ impl ReportFiles {
         let open = |path: &Path| OutputFile::new_outside_stores(&stores, path);
         // The extension is appended, so that no other report's file is overwritten.
         let svg_path = (format == Format::Markdown).then(|| output.with_added_extension("svg"));
+        let paths = [output].into_iter().chain(svg_path.as_deref());
         Ok(Self {
+            confirmation: written_note(paths, args.language),
             report: open(output)?,
             picture: svg_path.as_deref().map(open).transpose()?,
             options: ReportOptions {
@@ -149,7 +153,11 @@ impl ReportFiles {
         let written = picture
             .try_for_each(|file| file.write(render(subject.clone(), &as_picture).as_bytes()))
             .and_then(|()| self.report.write(render(subject, &self.options).as_bytes()));
-        written.map_or_else(|error| fail(&error), |()| ExitCode::from(status))
+        if let Err(error) = written {
+            return fail(&error);
+        }
+        queue_note(&self.confirmation);
+        ExitCode::from(status)
     }
 }
 

@@ -10,10 +10,10 @@ use storescope::facts;
 use storescope::language::Language;
 use storescope::protocol::StoreSummary;
 use storescope::view_model::cluster::nodes::{Node, NodePlace, ServedCluster, route_to_all_nodes};
-use storescope::view_model::cluster::summary::ClusterSummary;
+use storescope::view_model::cluster::summary::cluster_summary;
 use storescope::view_model::cluster::words::invocation_for_copies;
 use storescope::view_model::navigation::route::Route;
-use storescope::view_model::summary::Invocation;
+use storescope::view_model::summary::{Invocation, Summary};
 
 #[derive(Clone)]
 pub struct Cluster {
@@ -146,7 +146,7 @@ impl Cluster {
             .or(self.nodes.first())
     }
 
-    pub fn describe(&self, comparison: &ReplicaComparison, language: Language) -> ClusterSummary {
+    pub fn describe(&self, comparison: &ReplicaComparison, language: Language) -> Summary {
         let invocation = self.invocation.clone().unwrap_or_else(|| {
             let options = [
                 ("--broker", self.options.release.clone()),
@@ -160,6 +160,6 @@ impl Cluster {
                 ..invocation_for_copies(comparison)
             }
         });
-        ClusterSummary::with_commands(comparison, language, &invocation)
+        cluster_summary(comparison, language, &invocation)
     }
 }

@@ -6,10 +6,12 @@ use super::input::{FolderWalkProgress, InputFiles};
 use super::pending::PendingWork;
 use std::cell::RefCell;
 use std::rc::Rc;
+use storescope::advice::Diagnosis;
 use storescope::broker::RecoveryOptions;
 use storescope::contents::loss_map::LossMap;
 use storescope::language::Language;
 use storescope::model::result::losses::LossCount;
+use storescope::model::result::plan::Plan;
 use storescope::model::result::preview::StartupPreview;
 use storescope::model::{Finding, Outcome};
 use storescope::protocol::{OutcomeChunk, OutcomeDetail, StoreSummary};
@@ -181,6 +183,7 @@ impl PartialOutcome {
             deciding_step: verdict_data.deciding,
             retention_findings: Vec::new(),
             glossary_cache: RefCell::default(),
+            diagnosis_cache: DiagnosisCache::default(),
         })
     }
 }
@@ -206,6 +209,20 @@ pub struct LoadedStore {
 
     /// Caches the glossary for the most recently used language.
     pub(super) glossary_cache: RefCell<Option<(Language, Rc<Glossary>)>>,
+    pub(super) diagnosis_cache: DiagnosisCache,
+}
+
+/// The diagnosis of an outcome, with the plans that it was made from. A clone is empty, because a
+/// store is cloned in order to change its outcome.
+#[derive(Default)]
+pub(super) struct DiagnosisCache(RefCell<Option<(KnownPlans, Rc<Diagnosis>)>>);
+
+type KnownPlans = Option<PtrEqRc<Vec<Plan>>>;
+
+impl Clone for DiagnosisCache {
+    fn clone(&self) -> Self {
+        Self::default()
+    }
 }
 
 impl LoadedStore {
@@ -325,6 +342,17 @@ impl LoadedStore {
             }
             _ => None,
         }
+    }
+
+    /// Returns the one diagnosis that all views show.
+    pub fn diagnosis(&self, plans: KnownPlans) -> Rc<Diagnosis> {
+        let mut cached = self.diagnosis_cache.0.borrow_mut();
+        cached.take_if(|(known, _)| *known != plans);
+        let (_, diagnosis) = cached.get_or_insert_with(|| {
+            let diagnosis = Diagnosis::new(&self.outcome, plans.as_ref().map(|it| it.as_slice()));
+            (plans.clone(), diagnosis.into())
+        });
+        diagnosis.clone()
     }
 
     /// Returns the glossary of this broker's terms, which the views show as tooltips.

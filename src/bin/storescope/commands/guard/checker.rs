@@ -15,6 +15,7 @@ use storescope::facts;
 use storescope::language::keys;
 use storescope::model::Outcome;
 use storescope::model::result::outcome::EndKind;
+use storescope::types::Store;
 use storescope::view_model::summary::summary;
 use storescope::{Analysis, GuardAnalysis};
 
@@ -82,6 +83,7 @@ fn check(mut args: Args) -> Result<Round, String> {
         send(&Report::Start(
             language.plain(key, &facts! { paths = paths }),
         ));
+        report_empty_voter(&args, &Store::default())?;
         return Ok(Round::Decided);
     };
     match settle_interrupted_repair(&args, Mark::of_store(analysis.store())) {
@@ -132,6 +134,9 @@ fn decide(
         (wording.causes_and_commands(&analysis)).map(|lines| send(&Report::Details(lines)))
     } else {
         report_condition(&wording, &analysis);
+        if outcome.ledger.total.bytes == 0 {
+            report_empty_voter(args, analysis.store())?;
+        }
         // A file that could not be read may hide a truncation.
         failed_reads::require_none(analysis.store(), args.language)?;
         report_start(&wording, decision, has_doubts, &quick, &analysis)
@@ -271,6 +276,15 @@ fn report_condition(wording: &Wording<'_>, analysis: &Analysis) {
     } else if let Some(condition) = wording.condition() {
         send(&Report::Condition(condition));
     }
+}
+
+/// A first startup looks the same, so this neither holds the node nor is a warning.
+fn report_empty_voter(args: &Args, store: &Store) -> Result<(), String> {
+    if Analysis::is_empty_voter(store, &args.options).map_err(text_of)? {
+        let sentence = args.language.plain(keys::GUARD_EMPTY_VOTER, &facts! {});
+        send(&Report::Condition(sentence));
+    }
+    Ok(())
 }
 
 /// Returns true if there was any doubt to report.

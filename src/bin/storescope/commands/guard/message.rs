@@ -167,10 +167,17 @@ impl Wording<'_> {
 
     /// Returns what to ask the other nodes, and the hold if none of them leads.
     pub fn awaited_leader(&self, node: String) -> AwaitedLeader {
+        let mut confirmation =
+            self.plain(keys::GUARD_CONFIRMED, &facts! { logs = self.named_logs() });
+        // A leader with a fixed role has not waited for anything, even if its host went down too.
+        if self.has_unseen(UnseenCause::HostWentDown) && !self.verdict.awaited_logs.is_empty() {
+            let doubt = self.plain(keys::GUARD_LEADER_MAY_LACK, &facts! {});
+            confirmation = format!("{confirmation} {doubt}");
+        }
         AwaitedLeader {
             node,
             logs: self.awaited_logs.join(" "),
-            confirmation: self.plain(keys::GUARD_CONFIRMED, &facts! { logs = self.named_logs() }),
+            confirmation,
             hold: self.hold_without_leader(),
         }
     }
@@ -257,7 +264,8 @@ impl Wording<'_> {
     /// Returns the causes of a held startup, and the commands for this node's role.
     pub fn causes_and_commands(&self, analysis: &Analysis) -> Result<Vec<String>, String> {
         let summary = self.assess(analysis)?;
-        let mut commands = summary.steps.iter().flat_map(|step| &step.commands);
+        let steps = summary.steps.iter().chain(&summary.steps_without_copy);
+        let mut commands = steps.flat_map(|step| &step.commands);
         let alone = commands.find(|it| it.subcommand == Some("repair"));
         let alone = alone.filter(|_| summary.action == AdvisedAction::Repair);
         let token = self.verdict.token();

@@ -11,6 +11,7 @@ use storescope::model::Outcome;
 use storescope::model::result::advice::AdvisedAction;
 use storescope::model::result::basis::{Basis, Subject};
 use storescope::model::result::plan::{ExpectedPlanResult, Plan};
+use storescope::view_model::summary::DescribedStep;
 use storescope::{Analysis, facts};
 
 /// Plans are numbered from 1, best first.
@@ -27,6 +28,8 @@ pub struct Choice<'a> {
     pub action: AdvisedAction,
     /// The advice for the store, in the user's language.
     pub advice: String,
+    /// The steps that a command still has to carry out, each with that command.
+    pub open_steps: Vec<DescribedStep>,
     /// The premises that could change the advice. There are none if the user chose the plan.
     pub unsettled_premises: Vec<Subject>,
 }
@@ -50,12 +53,18 @@ impl<'a> Choice<'a> {
         }
         ensure_applicable(plan, number)?;
         let basis = Basis::of(&outcome, Some(plans));
+        let mut open_steps = summary.steps;
+        open_steps.retain(|step| {
+            let mut commands = step.commands.iter();
+            commands.any(|command| matches!(command.subcommand, None | Some("repair")))
+        });
         Ok(Self {
             plan,
             number,
             unrepaired,
             action,
             advice,
+            open_steps,
             unsettled_premises: match args.plan_number {
                 Some(_) => Vec::new(),
                 None => basis.depends_on(),
@@ -82,6 +91,7 @@ impl<'a> Choice<'a> {
             basis: diagnosis.basis().clone(),
             action: diagnosis.action(),
             advice: String::new(),
+            open_steps: Vec::new(),
             unsettled_premises,
         })
     }

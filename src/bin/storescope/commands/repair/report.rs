@@ -64,16 +64,27 @@ impl<'a> Report<'a> {
             self.add_uncopied(uncopied);
             return self.finish(EXIT_NEEDS_ATTENTION);
         }
-        self.add_text(keys::REPAIR_NOTHING, facts! {});
+        let commands = choice.open_steps.iter().flat_map(|step| &step.commands);
+        let is_open = choice.number == BEST_PLAN_NUMBER && !choice.open_steps.is_empty();
+        self.add_text(
+            if is_open {
+                keys::REPAIR_STEPS_REMAIN
+            } else {
+                keys::REPAIR_NOTHING
+            },
+            facts! {},
+        );
         if choice.number == BEST_PLAN_NUMBER {
             self.add_sentence(&choice.advice);
+            self.lines
+                .extend(commands.map(|command| format!("  {command}")));
         }
         let has_settings = !choice.plan.is_unrepaired();
         if has_settings {
             self.add_plan_settings();
         }
         let is_done = choice.action == AdvisedAction::Start && choice.unsettled_premises.is_empty();
-        self.finish(attention_status(has_settings || !is_done))
+        self.finish(attention_status(has_settings || is_open || !is_done))
     }
 
     /// Prints what a plan would change.

@@ -35,6 +35,7 @@ use storescope::view_model::browse::message_filter::{self, FilterFields};
 use storescope::view_model::common::broker_terms;
 use storescope::view_model::common::glossary::Glossary;
 use storescope::view_model::navigation::route::{Navigation, Route};
+use storescope::view_model::summary::Diagnosed;
 use widgets::icons;
 use yew::{Callback, Component, Context, MouseEvent, Properties};
 
@@ -146,6 +147,16 @@ impl ViewProps {
     /// only if [`Self::has_own_steps`].
     pub fn repair_plans(&self) -> Option<&[Plan]> {
         self.background.found_plans()
+    }
+
+    /// Passes the diagnosis of the store to `view`.
+    pub fn with_diagnosis<T>(&self, view: impl FnOnce(Diagnosed<'_>) -> T) -> T {
+        let plans = self.background.plans.clone().and_then(Result::ok);
+        view(Diagnosed {
+            diagnosis: &self.loaded.diagnosis(plans),
+            outcome: &self.loaded.outcome,
+            plans: self.repair_plans().unwrap_or_default(),
+        })
     }
 
     /// Returns the route that opens the store with another release, given by its full name.

@@ -18,7 +18,7 @@ use storescope::contents::rows::Explanation;
 use storescope::facts;
 use storescope::language::{Sentence, keys};
 use storescope::view_model::cluster::words::repair_command;
-use storescope::view_model::summary::{DescribedStep, Invocation, ShellCommand};
+use storescope::view_model::summary::{self, DescribedStep, Invocation, ShellCommand};
 
 type Records = BTreeMap<usize, RepairRecord>;
 
@@ -30,7 +30,7 @@ pub fn preview(args: &Args, comparison: &ReplicaComparison) -> ExitCode {
     let mut screen = ClusterScreen::new(args, comparison);
     let language = screen.language;
     let mut changes = Vec::new();
-    for (index, node) in comparison.nodes.iter().enumerate() {
+    for index in 0..comparison.nodes.len() {
         let logs = comparison.logs.iter();
         if let n @ 1.. = logs
             .filter(|log| {
@@ -41,7 +41,7 @@ pub fn preview(args: &Args, comparison: &ReplicaComparison) -> ExitCode {
         {
             changes.push(language.sentence(
                 keys::ALL_NODES_RECEIVES,
-                &facts! { node = &node.name, n = n },
+                &facts! { node = screen.words().name(index).to_owned(), n = n },
             ));
         }
     }
@@ -92,7 +92,7 @@ pub fn repaired(
     let diagnosis = ClusterDiagnosis::new(after);
     let mut is_ready = diagnosis.is_ready();
     for (node, record) in records {
-        let node = &after.nodes[*node].name;
+        let node = &screen.words().name(*node).to_owned();
         if record.lost > 0 && !after.has_partitions {
             done.push(text(
                 keys::ALL_NODES_LOST,
@@ -178,8 +178,5 @@ fn revert_command(args: &Args, folder: &Path) -> ShellCommand {
 }
 
 fn step(sentence: Sentence) -> DescribedStep {
-    DescribedStep {
-        sentence,
-        ..DescribedStep::default()
-    }
+    summary::step(sentence, Vec::new(), [])
 }

@@ -11,10 +11,11 @@ use storescope::contents::replicas::ReplicaComparison;
 use storescope::facts;
 use storescope::language::{Language, keys};
 use storescope::model::result::advice::AdvisedAction;
-use storescope::view_model::cluster::summary::ClusterSummary;
+use storescope::view_model::cluster::advice::replica_advice;
 use storescope::view_model::compare::replicas;
 use storescope::view_model::diagram;
 use storescope::view_model::navigation::route::{Navigation, Route};
+use storescope::view_model::summary::Summary;
 use yew::prelude::*;
 
 /// The maximum number of rows in the table. The `storescope replicas` command prints them all.
@@ -49,7 +50,7 @@ pub(super) fn render_advice(view: &ViewProps) -> Option<(Html, Html)> {
     Some((render_headline(&summary), render_steps(&summary, &props)))
 }
 
-fn render_headline(ClusterSummary { advice, .. }: &ClusterSummary) -> Html {
+fn render_headline(advice: &Summary) -> Html {
     html! {
         <header id="advice" class={format!("headline of-cluster verdict-{}", advice.tone.id())} data-action={advice.action.as_str()}>
             <h1 id="verdict">{ sentence::render_sentence(&advice.headline) }</h1>
@@ -121,7 +122,7 @@ pub fn ClusterResult(props: &ClusterProps) -> Html {
     let width = use_width(area.clone());
     let drawing = (width > 0.0).then(|| diagram::replicas::draw(comparison, language, width));
     let summary = props.cluster.describe(comparison, language);
-    let advice = &summary.advice;
+    let advice = replica_advice(comparison, language);
     let leader = advice
         .leader
         .and_then(|leader| Some(comparison.nodes.get(leader)?.name.clone()));
@@ -152,16 +153,17 @@ pub fn ClusterResult(props: &ClusterProps) -> Html {
     }
 }
 
-fn render_steps(summary: &ClusterSummary, props: &ClusterProps) -> Html {
+fn render_steps(summary: &Summary, props: &ClusterProps) -> Html {
     let language = props.language;
     let is_past = props.way_back.is_some();
     let items = summary.steps.iter().map(|step| {
-        let causes = summary.causes.iter().enumerate();
-        let own = causes.filter(|(index, _)| summary.causes.len() > 1 && step.problems.contains(index));
+        let numbers = summary.numbers_of(step);
+        let causes = (1..).zip(&summary.causes);
+        let own = causes.filter(|(number, _)| summary.causes.len() > 1 && numbers.contains(number));
         let commands: Vec<_> = step.commands.iter().filter(|_| !is_past).collect();
         html! {
             <li>
-                { steps::render_title(step, own.map(|(index, cause)| (index + 1, cause.costs.tone))) }
+                { steps::render_title(step, own.map(|(number, cause)| (number, cause.costs.tone))) }
                 { steps::render_commands(language, &commands) }
                 { steps::render_copy_button(language, &props.copy, &commands) }
             </li>
@@ -170,8 +172,9 @@ fn render_steps(summary: &ClusterSummary, props: &ClusterProps) -> Html {
     let content = html! {
         <>
             { props.way_back.clone() }
+            { steps::render_question(summary) }
             <ol id="fix">
-                if !is_past && summary.advice.action != AdvisedAction::Start {
+                if !is_past && summary.action != AdvisedAction::Start {
                     <li>
                         <h3>{ language.text(keys::CLUSTER_KEEP_STOPPED) }</h3>
                         <p>{ language.text(keys::TO_DO_NO_RESTARTS) }</p>
@@ -179,7 +182,7 @@ fn render_steps(summary: &ClusterSummary, props: &ClusterProps) -> Html {
                 }
                 { for items }
             </ol>
-            { steps::render_conditions(&summary.notes) }
+            { steps::render_conditions(&summary.conditions) }
             { props.write_up.clone() }
         </>
     };

@@ -57,7 +57,7 @@ fn StoreResult(view: &ViewProps) -> Html {
             .as_ref()
             .map_or(&[][..], |report| &report.findings);
         let input = view.loaded.diagram_input(view.language);
-        FindingsByProblem::new(summary, view.repair_plans(), checked, &input)
+        view.with_diagnosis(|diagnosed| FindingsByProblem::of(diagnosed, summary, checked, &input))
     });
     let selected = selected.or_else(|| findings::linked_problem(&findings, view));
     let pins = summary.map(|it| it.pins.clone()).unwrap_or_default();
@@ -72,7 +72,7 @@ fn StoreResult(view: &ViewProps) -> Html {
             <div class="result-main">
                 <div class="result-first">
                     { headline }
-                    { summary.and_then(|summary| wanted_input::render_request(view, summary)) }
+                    { summary.and_then(|_| wanted_input::render_request(view)) }
                     { assumptions::render_assumptions(view, summary) }
                     if let Some(summary) = summary {
                         <problems::Problems causes={summary.causes.clone()}

@@ -17,7 +17,7 @@ use storescope::report::script::{FILE, Script};
 use storescope::view_model::navigation::route::{Navigation, View};
 use storescope::view_model::results::plans as plan_text;
 use storescope::view_model::results::startup_time;
-use storescope::view_model::summary::summary;
+use storescope::view_model::summary::Invocation;
 use yew::prelude::*;
 
 /// The filter value in the route that makes the Plans view open with the script of the best plan
@@ -111,13 +111,7 @@ fn render_plan_list(
         return html! { <ol id="plans" data-plans={plan_count}></ol> };
     };
     // The summary is needed only for the plans' titles.
-    let retention_findings = &[];
-    let summary = summary(
-        &view.loaded.outcome,
-        Some(plans.as_slice()),
-        retention_findings,
-        view.language,
-    );
+    let summary = view.with_diagnosis(|it| it.summary(&[], view.language, &Invocation::default()));
     let best_repair = plan_text::best_repair(plans);
     let cards = plans.iter().enumerate().map(|(index, plan)| {
         let option = summary.options.iter().find(|option| option.plan == index);

@@ -24,15 +24,12 @@ pub fn render_steps(view: &ViewProps, summary: Option<&Summary>) -> Html {
     let is_past = view.loaded.starts_in_the_past();
     let content = summary.map(|summary| {
         // The conditions then have to be read before the only step.
-        let own_steps = summary.steps.iter().filter(|step| !step.compares_nodes());
-        let starts_at_once = own_steps.count() == 1 && summary.action == AdvisedAction::Start;
+        let starts_at_once = summary.only_starts();
         html! {
             <>
                 if is_past { { render_way_back(view) } }
-                if let Some(branches) = &summary.branches {
-                    <p id="branches">{ sentence::render_sentence(branches) }</p>
-                }
-                if starts_at_once { { render_conditions(&summary.conditions_beside_steps()) } }
+                { render_question(summary) }
+                if starts_at_once { { render_conditions(&summary.conditions) } }
                 <ol id="fix">
                     if !is_past && must_stay_stopped(summary) {
                         <li>
@@ -42,12 +39,18 @@ pub fn render_steps(view: &ViewProps, summary: Option<&Summary>) -> Html {
                     }
                     { render_each_step(view, summary) }
                 </ol>
-                if !starts_at_once { { render_conditions(&summary.conditions_beside_steps()) } }
+                if !starts_at_once { { render_conditions(&summary.conditions) } }
                 { render_way_to_consumers(view) }
             </>
         }
     });
     render_panel(view.language, is_past, content.unwrap_or_default())
+}
+
+/// Renders what the steps assume, and what to do otherwise.
+pub fn render_question(summary: &Summary) -> Option<Html> {
+    let question = summary.branches.as_ref()?;
+    Some(html! { <p id="branches">{ sentence::render_sentence(question) }</p> })
 }
 
 fn must_stay_stopped(summary: &Summary) -> bool {
@@ -127,7 +130,6 @@ fn render_each_step(view: &ViewProps, summary: &Summary) -> Html {
     let of_plan = steps
         .iter()
         .position(|step| runs(step, "repair"))
-        .or_else(|| steps.iter().position(|step| !step.compares_nodes()))
         .unwrap_or(0);
     let render = |(index, step): (usize, &DescribedStep)| {
         let numbers = summary.numbers_of(step);

@@ -24,7 +24,7 @@ pub fn summary_with_recommendation(view: &ViewProps) -> Option<Summary> {
     let (outcome, plans) = (&loaded.outcome, view.repair_plans());
     let hazards = &loaded.retention_findings;
     let mut summary =
-        summary::summary_with_commands(outcome, plans, hazards, *language, &invocation(view));
+        view.with_diagnosis(|diagnosed| diagnosed.summary(hazards, *language, &invocation(view)));
     if !view.has_own_steps() {
         remove_remedy(&mut summary, *language);
     }

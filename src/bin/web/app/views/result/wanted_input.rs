@@ -6,19 +6,17 @@ use crate::app::views::widgets::form::drop_handler;
 use storescope::facts;
 use storescope::language::keys;
 use storescope::view_model::navigation::drops::Listing;
-use storescope::view_model::summary::Summary;
-use storescope::view_model::wanted_input::{WantedInput, wanted_inputs};
+use storescope::view_model::wanted_input::WantedInput;
 use yew::prelude::*;
 
 /// Renders the request. A drop on it is always added, whereas elsewhere a store replaces this one.
-pub fn render_request(view: &ViewProps, summary: &Summary) -> Option<Html> {
+pub fn render_request(view: &ViewProps) -> Option<Html> {
     let ViewProps {
         loaded, language, ..
     } = view;
-    let plans = view
-        .repair_plans()
+    view.repair_plans()
         .filter(|_| loaded.is_users_live_store())?;
-    let mut wanted = wanted_inputs(&loaded.outcome, plans, summary);
+    let mut wanted = view.with_diagnosis(|diagnosed| diagnosed.wanted_inputs());
     wanted.retain(|input| *input != WantedInput::OtherNode || view.cluster.is_none());
     wanted.first()?;
     let names: Vec<_> = wanted

@@ -1,0 +1,58 @@
+//! Lists the names of groups, queues and files in a sentence.
+
+use crate::facts;
+use crate::language::{Language, Sentence, keys};
+use crate::model::{Fact, Finding};
+use std::collections::BTreeSet;
+
+/// A list has this many names, and counts the others.
+const MAX_NAMES: usize = 8;
+
+/// Joins `names`, and says how many `more` there are.
+pub(super) fn join_names(names: &[String], more: usize, language: Language) -> String {
+    let names = names.join(language.text(keys::LOSSES_AND));
+    match more {
+        0 => names,
+        _ => language.plain(keys::CAUSE_MORE_NAMES, &facts! { names = names, n = more }),
+    }
+}
+
+/// Lists the first few different `names`.
+pub(super) fn list_names<'n>(names: impl Iterator<Item = &'n str>, language: Language) -> String {
+    let mut seen = BTreeSet::new();
+    let mut names = names.filter(|name| seen.insert(*name));
+    let first: Vec<_> = names.by_ref().take(MAX_NAMES).map(str::to_owned).collect();
+    join_names(&first, names.count(), language)
+}
+
+/// Says that `sentence` also holds for those of `names` that it does not mention.
+pub(super) fn same_applies_to<'n>(
+    sentence: &Sentence,
+    names: impl Iterator<Item = &'n str>,
+    language: Language,
+) -> Sentence {
+    let names = list_names(names.filter(|name| !mentions(sentence, name)), language);
+    language.sentence(keys::CAUSE_SAME, &facts! { names = names })
+}
+
+/// Returns the name of what a finding is about.
+pub(super) fn subject_of(finding: &Finding) -> Option<&str> {
+    let names = ["group", "queue", "topic", "path", "key"].into_iter();
+    let mut names = names.filter_map(|name| finding.facts.get(name).and_then(Fact::as_text));
+    names
+        .next()
+        .or_else(|| Some(finding.place.as_ref()?.file.as_str()))
+}
+
+/// Returns true if `name` is in `sentence`, and not only as a part of a longer name.
+pub(super) fn mentions(sentence: &Sentence, name: &str) -> bool {
+    let text = sentence.to_string();
+    let is_in_name = |c: char| c.is_ascii_alphanumeric() || c == '_';
+    let mut parts = text.split(name).peekable();
+    while let Some((before, after)) = parts.next().zip(parts.peek()) {
+        if !before.ends_with(is_in_name) && !after.starts_with(is_in_name) {
+            return true;
+        }
+    }
+    name.is_empty()
+}

@@ -1,0 +1,143 @@
+//! One step of an answer in words, and the steps that findings call for.
+
+use super::commands::{broker_commands, has_command};
+use super::invocation::ShellCommand;
+use super::names::{same_applies_to, subject_of};
+use crate::language::{FindingText, Language, Sentence};
+use crate::model::Finding;
+use crate::model::result::advice::AdvisedAction;
+
+/// This many findings of one kind get a step of their own. The last step names the others.
+const MAX_STEPS_OF_A_KIND: usize = 3;
+
+/// One order, with its reason and its commands.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct DescribedStep {
+    pub sentence: Sentence,
+    /// The form for a paragraph without commands. It is empty if the only step starts the broker.
+    pub in_prose: Sentence,
+    /// The order, without the numbers of the causes.
+    pub title: Sentence,
+    /// The reason.
+    pub detail: Sentence,
+    /// When the order does not apply, and what to do then. An answer has it among its notes.
+    pub otherwise: Sentence,
+    pub starts_broker: bool,
+    pub commands: Vec<ShellCommand>,
+    /// The indexes of the problems that it is for.
+    pub problems: Vec<usize>,
+}
+
+impl DescribedStep {
+    /// Returns true if the step compares this node with its replicas.
+    pub fn compares_nodes(&self) -> bool {
+        let mut commands = self.commands.iter();
+        commands.any(|command| command.subcommand == Some("replicas"))
+    }
+
+    pub(super) fn with_reason(self, reason: Sentence) -> Self {
+        Self {
+            sentence: self.sentence.then(reason.clone()),
+            in_prose: self.in_prose.then(reason.clone()),
+            detail: self.detail.then(reason),
+            ..self
+        }
+    }
+}
+
+/// Returns a step whose order is its first sentence.
+#[doc(hidden)]
+pub fn step(
+    sentence: Sentence,
+    problems: Vec<usize>,
+    commands: impl IntoIterator<Item = ShellCommand>,
+) -> DescribedStep {
+    let (title, detail) = sentence.clone().split_first_sentence();
+    DescribedStep {
+        title,
+        detail,
+        in_prose: sentence.clone(),
+        sentence,
+        problems,
+        commands: commands.into_iter().collect(),
+        ..DescribedStep::default()
+    }
+}
+
+/// Returns the steps for each kind of the `findings` of several nodes. A command that two nodes
+/// need appears once, and one command covers all partitions of a group.
+pub(crate) fn steps_for_findings(findings: &[&Finding], language: Language) -> Vec<DescribedStep> {
+    let kind_of = |finding: &Finding| {
+        let joint = Language::English.find(&FindingText::JointCommand.key(&finding.id));
+        joint.map_or_else(|| finding.id.clone(), str::to_owned)
+    };
+    let mut kinds: Vec<(String, Vec<&Finding>)> = Vec::new();
+    for finding in findings {
+        let own = kind_of(finding);
+        match kinds.iter_mut().find(|(kind, _)| *kind == own) {
+            Some((_, known)) => known.push(finding),
+            None => kinds.push((own, vec![finding])),
+        }
+    }
+    let kinds = kinds.into_iter();
+    kinds
+        .flat_map(|(_, findings)| steps_for_kind(&findings, language))
+        .collect()
+}
+
+/// Returns the steps for `findings` of one kind. One is enough if its commands have the values of
+/// all.
+pub(super) fn steps_for_kind(findings: &[&Finding], language: Language) -> Vec<DescribedStep> {
+    let has_own_text = findings.iter().any(|finding| !finding.is_item());
+    let mut worded: Vec<_> = findings.to_vec();
+    worded.retain(|finding| !has_own_text || !finding.is_item());
+    // The steps follow the repair, so its counts are the ones that hold.
+    let is_recounted = |finding: &Finding| {
+        let mut recounts = findings.iter().filter(|other| other.is_after_repair());
+        !finding.is_after_repair() && recounts.any(|it| subject_of(it) == subject_of(finding))
+    };
+    worded.retain(|finding| !is_recounted(finding));
+    let has_commands = findings.iter().any(|finding| has_command(finding));
+    let most = if has_commands { 1 } else { MAX_STEPS_OF_A_KIND };
+    let (mut steps, mut others) = (Vec::<DescribedStep>::new(), Vec::new());
+    for finding in worded {
+        let own = step_for(finding, language);
+        if own.sentence.is_empty() || steps.iter().any(|known| known.sentence == own.sentence) {
+            continue;
+        }
+        if steps.len() < most {
+            steps.push(own);
+        } else {
+            others.extend(subject_of(finding));
+        }
+    }
+    let last = steps.pop().map(|last| {
+        let others = same_applies_to(&last.sentence, others.into_iter(), language);
+        DescribedStep {
+            commands: broker_commands(findings.iter().copied()),
+            ..last.with_reason(others)
+        }
+    });
+    steps.extend(last);
+    steps
+}
+
+fn step_for(finding: &Finding, language: Language) -> DescribedStep {
+    let kinds = [FindingText::Restore, FindingText::Next, FindingText::Fix];
+    // The full text of such a finding says what to do. That of any other would only repeat it.
+    let says_what_to_do = AdvisedAction::for_finding(finding).is_some() || finding.blocks_startup();
+    let own = [FindingText::Full].into_iter().filter(|_| says_what_to_do);
+    let kinds: Vec<_> = kinds.into_iter().chain(own).collect();
+    let text = |kinds| language.finding_text(kinds, finding).unwrap_or_default();
+    DescribedStep {
+        otherwise: text(&[FindingText::Otherwise]),
+        ..step(without_referral(text(&kinds)), Vec::new(), [])
+    }
+}
+
+/// Leaves out where a cure that `explain` shares sends the reader to this very answer.
+fn without_referral(text: Sentence) -> Sentence {
+    let refers = |sentence: &Sentence| sentence.to_string().contains("storescope recover PATH");
+    let own = text.sentences().filter(|sentence| !refers(sentence));
+    own.fold(Sentence::default(), Sentence::then)
+}
