@@ -33,6 +33,8 @@ mod one_answer;
 #[cfg(unix)]
 mod problems;
 #[cfg(unix)]
+mod questions;
+#[cfg(unix)]
 mod resending;
 #[cfg(unix)]
 mod rocketmq_commands;

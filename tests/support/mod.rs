@@ -3,6 +3,8 @@
 pub mod advice;
 #[cfg(unix)]
 pub mod aged;
+#[cfg(unix)]
+pub mod answers;
 pub mod archives;
 pub mod auxiliary;
 pub mod cache;
