@@ -26,6 +26,16 @@ fn a_replica_waits_for_another_leader_or_its_token() {
     assert!(assert_starts(&store, "--check-replicas true").contains("has confirmed"));
 }
 
+/// The check cannot tell a leader that stayed up from one that has lost its own tail.
+#[test]
+fn a_damaged_replica_is_warned_that_its_leader_can_lack_messages_too() {
+    let damaged = |time| written_at(node_of_site("kafka-cluster-one-damaged", "n1"), time);
+    for (time, is_warned) in [(before_boot(), true), (SystemTime::now(), false)] {
+        let line = assert_starts(&damaged(time), "--check-replicas true");
+        assert_eq!(shows(&line, "guard.leader-may-lack"), is_warned, "{line}");
+    }
+}
+
 #[test]
 fn a_killed_process_has_lost_nothing() {
     let line = assert_starts(&replica(SystemTime::now()), NO_LEADER);

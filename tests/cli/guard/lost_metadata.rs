@@ -3,6 +3,7 @@
 use super::{HELD, STARTED, assert_starts, guard};
 use crate::support::incidents::{action, operation};
 use crate::support::steps::{run_printed_repair, stated_losses};
+use crate::support::texts::shows;
 use std::fs;
 
 /// Kafka 4.4.0 deleted 100 of the 201 records from remote storage.
@@ -73,5 +74,18 @@ fn metadata_that_another_voter_or_directory_may_have_is_not_lost() {
         let (status, log) = guard(&store, flags);
         assert_eq!(status, STARTED, "{log}");
         assert_eq!(stated_losses(&store)[0], 0, "{setting}");
+    }
+}
+
+/// A first startup looks the same, so the node is not held.
+#[test]
+fn an_empty_voter_starts_and_is_told_what_several_of_them_can_do() {
+    let mut store = operation("kafka-metadata-log-gone", "");
+    store.store.set_file_name("new");
+    fs::create_dir(&store.store).unwrap();
+    for (voters, is_told) in [("1@a:1,2@b:1,3@c:1", true), ("1@a:1", false)] {
+        let (status, log) = guard(&store, &format!("--set controller.quorum.voters={voters}"));
+        assert_eq!(status, STARTED, "{log}");
+        assert_eq!(shows(&log, "guard.empty-voter"), is_told, "{log}");
     }
 }
