@@ -13,6 +13,7 @@ pub struct ClusterAdvice {
 
 #[derive(Deserialize)]
 struct Advice {
+    sentence: String,
     steps: Vec<Statement>,
 }
 
@@ -42,6 +43,11 @@ impl ClusterAdvice {
     pub fn has_step_with(&self, text: &str) -> bool {
         let mut steps = self.advice.steps.iter();
         steps.any(|step| step.sentence.contains(text))
+    }
+
+    /// Returns true if the steps or the notes on them have `text`.
+    pub fn says(&self, text: &str) -> bool {
+        self.advice.sentence.contains(text)
     }
 
     pub fn tool_commands(&self) -> Vec<String> {

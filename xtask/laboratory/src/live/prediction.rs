@@ -116,10 +116,7 @@ impl Advice {
 
     /// Returns true if an operator who has a replica should restore files from it.
     pub fn prefers_a_replica(&self) -> bool {
-        self.asks_for_files()
-            || self
-                .sentence
-                .contains("or a replica, restore the damaged files")
+        self.asks_for_files() || self.sentence.contains("or a replica, restore ")
     }
 
     /// Returns true if the advice itself names files to get first, with or without a repair.

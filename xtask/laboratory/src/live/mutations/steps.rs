@@ -9,8 +9,8 @@ use std::{fs, io::Write, path::Path, process::Command};
 
 /// The advice is followed again at most this often, if a step says to repeat the analysis.
 const MAX_ANALYSES: usize = 4;
-/// The steps after this one do without a backup.
-const WITHOUT_BACKUP: &str = "If you have nothing to restore from";
+/// The steps after a question with these words do without a backup.
+const WITHOUT_BACKUP: &str = "nothing to restore from";
 /// With one of these, the advice states a loss whose size no file shows.
 const UNCOUNTED_LOSSES: [&str; 7] = [
     "lose at least",
@@ -47,11 +47,14 @@ impl Followed {
             let steps = answer.json["advice"]["steps"].as_array();
             let mut may_start = matches!(&*answer.action, "start" | "repair");
             let mut has_changed = false;
-            for step in steps.into_iter().flatten() {
+            let mut steps = steps.into_iter().flatten();
+            while let Some(step) = steps.next() {
                 let sentence = step["sentence"].as_str().unwrap_or_default();
                 let commands = step["command"].as_str().unwrap_or_default();
                 if sentence.starts_with("Start the broker.") {
-                    let of_tools = commands.lines().filter(|line| admin::is_tool_command(line));
+                    let later = steps.filter_map(|step| step["command"].as_str());
+                    let lines = later.flat_map(str::lines);
+                    let of_tools = lines.filter(|line| admin::is_tool_command(line));
                     followed.tool_commands.extend(of_tools.map(String::from));
                     followed.count_listed_losses(&folder)?;
                     return Ok((may_start || has_changed).then_some(followed));
@@ -59,7 +62,7 @@ impl Followed {
                 if has_changed && commands.starts_with("storescope recover ") {
                     break;
                 }
-                may_start |= sentence.starts_with(WITHOUT_BACKUP);
+                may_start |= sentence.contains(WITHOUT_BACKUP);
                 has_changed |= apply_settings(sentence, settings)?;
                 for line in commands.lines() {
                     has_changed |= run(storescope.program, line, &folder)?;

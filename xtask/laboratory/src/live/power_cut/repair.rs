@@ -117,17 +117,17 @@ pub fn run(
     if answer.has_step_with("Set brokerRole=ASYNC_MASTER") {
         hosts[0].change_settings("brokerRole=ASYNC_MASTER")?;
     }
-    if answer.has_step_with(UNCLEAN_MASTER) {
+    if answer.says(UNCLEAN_MASTER) {
         let conf = folder.join(COORDINATOR_CONF);
         fs::write(&conf, fs::read_to_string(&conf)? + UNCLEAN_MASTER)?;
     }
     if !answer.has_step_with("Start ") {
         return Err("no step starts the nodes".into());
     }
-    let starts_first = |host: &Host| answer.has_step_with(&format!("Start {}:", host.name));
+    let starts_first = |host: &Host| answer.has_step_with(&format!("Start {} first", host.name));
     Ok(Repair {
         status,
-        allows_token: answer.has_step_with("accept the token"),
+        allows_token: answer.says("accept the token"),
         first_host: hosts.iter().position(starts_first),
         sentences: answer.sentences(),
         tool_commands: answer.tool_commands(),
