@@ -203,7 +203,15 @@ fn real_stores_give_the_same_outcome_with_any_worker_pool() -> Result<()> {
             // A dropped folder shows neither the free space nor the owners.
             let basis = outcome["advice"]["basis"].as_array_mut().unwrap();
             basis.retain(|it| it["subject"] != "space" && it["subject"] != "owners");
-            // Nor does it show the path that a command needs.
+            // The page therefore asks to check the disk after a torn write.
+            let steps = outcome["advice"]["steps"].as_array_mut().unwrap();
+            let text = |part: &Value| part["sentence"].as_str().unwrap().to_owned();
+            let checks_disk = |step: &Value| text(step).starts_with("Check that the broker's own");
+            if let Some(index) = steps.iter().position(checks_disk) {
+                let step = format!(" {}", text(&steps.remove(index)));
+                outcome["advice"]["sentence"] = text(&outcome["advice"]).replace(&step, "").into();
+            }
+            // It does not know the path that a command needs either.
             for step in outcome["advice"]["steps"].as_array_mut().unwrap() {
                 step["command"].take();
             }
