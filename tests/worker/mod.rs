@@ -100,7 +100,12 @@ fn the_worker_gives_the_verdict_and_the_counts_of_the_command_line() {
         let store = incident(name).with(&format!("--at {NOW_MS}"));
         let mut of_command = json(&store, "recover");
         of_command["shown"] = of_command["losses"].clone();
-        let outcomes = [outcome_on_page(store.store.clone()), of_command];
+        // Only the command is given the disk's usage, so only the page asks to check it.
+        let mut on_page = outcome_on_page(store.store.clone());
+        let step = storescope::language::Language::English.text("fix.check-space");
+        let advice = &mut on_page["advice"]["sentence"];
+        *advice = json!(advice.as_str().unwrap().replace(&format!(" {step}"), ""));
+        let outcomes = [on_page, of_command];
         assert!(outcomes[0]["advice"].is_object(), "{name}");
         let members = [
             "/advice/action",
